@@ -274,6 +274,25 @@ describe("registration", () => {
     expect(world.sent("ExitedExecutorMessage")).toHaveLength(1);
   });
 
+  it("reports anew when its connection broke after the report: the end of an executor may have been lost with it", () => {
+    const world = new World().up();
+    const executor = { executor_id: { value: "e" }, command: { value: "./run" } };
+    world.run({ ...commandTask("hosted"), command: undefined, executor });
+    world.containerStarted("e");
+    world.feed({ kind: "linkBroken", pid: masterPid });
+    world.feed({ kind: "masterDetected", pid: masterPid });
+    world.advance(1_000);
+    expect(world.sent("ReregisterSlaveMessage").at(-1)?.executor_infos).toHaveLength(1);
+    world.feed({ kind: "linkBroken", pid: masterPid });
+    world.containerExited("e", { kind: "signaled", signal: 15 });
+    const answer = { name: "mesos.internal.SlaveReregisteredMessage", body: { agent_id: { value: agentId } } } as const;
+    world.master(answer);
+    world.advance(1_000);
+    expect(world.sent("ReregisterSlaveMessage").at(-1)?.executor_infos).toEqual([]);
+    world.master(answer);
+    expect(world.agent.state.phase).toBe("running");
+  });
+
   it("tells after a restart which status the framework knows: the one that waits, or else the newest", () => {
     const world = new World().up();
     for (const id of ["acknowledged", "waiting"]) {
