@@ -49,7 +49,14 @@ export function begin(event: AgentStarted, nowMs: number): Beginning {
         : forbiddenChange(event.config.reconfigurationPolicy, store.value.info, event.agentInfo)
       : undefined;
   if (change !== undefined && !rebooted && !event.isForgotten) {
-    return { random, state: newState(event, nowMs, random, nothing), effects: [exit(reconfigurationMessage(change, event))] };
+    const wider = (["additive", "any"] as const).filter(
+      (policy) => store.value.info && forbiddenChange(policy, store.value.info, event.agentInfo) === undefined,
+    );
+    return {
+      random,
+      state: newState(event, nowMs, random, nothing),
+      effects: [exit(reconfigurationMessage(change, wider, event))],
+    };
   }
   const { kept } = store.value;
   const fits = withCheckpointed(event.agentInfo.resources ?? [], kept.resources);
@@ -84,10 +91,11 @@ function exit(message: string): AgentEffect {
   return { kind: "exit", code: 1, message };
 }
 
-function reconfigurationMessage(change: string, { config }: AgentStarted): string {
+/** @param wider policies that permit the change */
+function reconfigurationMessage(change: string, wider: readonly string[], { config }: AgentStarted): string {
   return (
     `The agent's configuration is not what it was registered with: ${change}. --reconfiguration_policy=${config.reconfigurationPolicy} does not permit that: ` +
-    `restore the old value, start with --reconfiguration_policy=additive or any, or make it a new agent, which ends its tasks: rm -f ${config.workDir}/meta/slaves/latest, or one start with --recover=cleanup`
+    `restore the old value, start with --reconfiguration_policy=${wider.join(" or ")}, or make it a new agent, which ends its tasks: rm -f ${config.workDir}/meta/slaves/latest, or one start with --recover=cleanup`
   );
 }
 
@@ -110,6 +118,7 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
     masterPid: undefined,
     pingTimeoutMs: defaultPingTimeoutMs,
     registrationAttempt: 0,
+    isReportCut: false,
     authentication: notAuthenticated,
     silenceLoggedAtMs: nowMs,
     lookingAgain: false,

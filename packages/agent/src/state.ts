@@ -47,6 +47,8 @@ export interface AgentState {
   pingTimeoutMs: number;
   /** The attempt that waits or was sent last; older `registrationDue` timers are stale. */
   registrationAttempt: number;
+  /** The connection broke after the last attempt was sent: what was said since may be lost. */
+  isReportCut: boolean;
   authentication: Authentication;
   /** When the log last said that the master does not answer. */
   silenceLoggedAtMs: number;

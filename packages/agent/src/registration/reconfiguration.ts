@@ -1,4 +1,4 @@
-import { containsResources } from "@mesolite/resources";
+import { containsResources, formatResources } from "@mesolite/resources";
 import { AgentInfo, type Attribute } from "@mesolite/wire";
 import type { AgentConfig } from "../config.ts";
 
@@ -30,7 +30,7 @@ function identityChange(previous: AgentInfo, current: AgentInfo): string | undef
 
 /** Resources may grow and attributes may be added, nothing may go. */
 function shrunk(previous: AgentInfo, current: AgentInfo): string | undefined {
-  if (!containsResources(current.resources ?? [], previous.resources ?? [])) return "resources shrank or disappeared";
+  if (!containsResources(current.resources ?? [], previous.resources ?? [])) return resourcesChange(previous, current);
   const missing = (previous.attributes ?? []).find(
     (attribute) => !(current.attributes ?? []).some((now) => sameAttribute(attribute, now)),
   );
@@ -41,9 +41,13 @@ function changed(previous: AgentInfo, current: AgentInfo): string | undefined {
   const sameResources =
     containsResources(current.resources ?? [], previous.resources ?? []) &&
     containsResources(previous.resources ?? [], current.resources ?? []);
-  if (!sameResources) return "the resources changed";
+  if (!sameResources) return resourcesChange(previous, current);
   if (text({ attributes: previous.attributes }) !== text({ attributes: current.attributes })) return "the attributes changed";
   return text({ domain: previous.domain }) === text({ domain: current.domain }) ? undefined : "the domain changed";
+}
+
+function resourcesChange(previous: AgentInfo, current: AgentInfo): string {
+  return `the resources were ${formatResources(previous.resources ?? [])} and are now ${formatResources(current.resources ?? [])}`;
 }
 
 function sameAttribute(a: Attribute, b: Attribute): boolean {

@@ -110,6 +110,7 @@ export function onRegistrationDue(turn: Turn, attempt: number): void {
   turn.effects.push({ kind: "link", to: state.masterPid });
   send(turn, state.masterPid, agentIdOf(state) === undefined ? registerMessage(state) : reregisterMessage(state));
   const ceilingMs = Math.min(state.config.registrationBackoffFactorMs * 2 ** (attempt + 1), longestBackoffMs);
+  state.isReportCut = false;
   state.registrationAttempt = attempt + 1;
   scheduleRegistration(turn, ceilingMs * (0.5 + turn.random.unit() / 2));
 }
@@ -206,6 +207,8 @@ export function onReregistered(turn: Turn, body: internal.SlaveReregisteredMessa
   if (known !== body.agent_id.value) return wrongId(turn, known, body.agent_id.value);
   // The answer to a report of before the connection broke. The master may have launched since what was not heard here: it needs a new one.
   if (state.registrationAttempt === 0) return;
+  // It may count executors whose end it has not heard of.
+  if (state.isReportCut) return beginRegistration(turn);
   log(turn, "info", `Registered again with master ${state.masterPid} as agent ${known}`);
   for (const reconciliation of body.reconciliations ?? []) reconcile(turn, reconciliation);
   confirmed(turn, body.connection);
@@ -299,7 +302,9 @@ export function onPingTimedOut(turn: Turn): void {
 
 /** The connection broke. Where the master is the same, registering again is harmless. */
 export function onLinkBroken(turn: Turn, pid: string): void {
-  if (turn.state.phase !== "running" || pid !== turn.state.masterPid) return;
+  if (pid !== turn.state.masterPid) return;
+  if (turn.state.phase === "registering") turn.state.isReportCut = true;
+  if (turn.state.phase !== "running") return;
   loseMaster(turn, `The connection to master ${pid} broke`);
 }
 

@@ -114,7 +114,7 @@ describe("an agent that comes back after a crash", () => {
     const [exit] = world.of("exit");
     expect(exit?.code).toBe(1);
     expect(exit?.message).toContain("the hostname was host and is now other");
-    expect(exit?.message).toContain("--reconfiguration_policy=additive or any");
+    expect(exit?.message).toContain("--reconfiguration_policy=any, or make it");
     expect(world.of("recoverContainers")).toEqual([]);
     expect(world.feed({ kind: "masterDetected", pid: "master@10.0.0.1:5050" })).toEqual([]);
   });
