@@ -72,7 +72,7 @@ function launch(turn: Turn, asked: Launch): void {
     return rememberFramework(turn, asked.framework, frameworkId, asked.schedulerPid);
   }
   const started = start(turn, asked);
-  if (started.ok) return;
+  if (started.ok) return log(turn, "info", `Launching ${nameOf(asked)} of framework ${frameworkId}`);
   refuse(turn, asked, launchFailed(started.error));
   rememberFramework(turn, asked.framework, frameworkId, asked.schedulerPid);
 }

@@ -30,7 +30,17 @@ export function enqueueUpdate(turn: Turn, update: internal.StatusUpdate): void {
   turn.state.streams.set(key, stream);
   turn.state.counters.validStatusUpdates++;
   count(turn.state, update);
+  if (isTerminal(update.status.state)) logEnd(turn, update);
   if (!previous) sendHead(turn, stream);
+}
+
+/** Its framework hears of it, and who looks into this agent's log. */
+function logEnd(turn: Turn, { status: { task_id, state, message = "" }, framework_id }: internal.StatusUpdate): void {
+  const isWell = state === "TASK_FINISHED" || state === "TASK_KILLED";
+  // The lines after the first are statistics.
+  const [why = ""] = message.split("\n", 1);
+  const text = `Task ${task_id.value} of framework ${framework_id.value} has ended: ${state}${why === "" ? "" : `, ${why}`}`;
+  log(turn, isWell ? "info" : "warn", text);
 }
 
 function newStream(frameworkId: string, taskId: string, update: internal.StatusUpdate): UpdateStream {
