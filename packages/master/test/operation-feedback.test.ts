@@ -92,6 +92,23 @@ describe("an operation with an id", () => {
     expect(agent.messages("mesos.internal.AcknowledgeOperationStatusMessage")).toHaveLength(2);
   });
 
+  test("is not entered anew when its agent comes back and still lists it, as the acknowledgement got lost", () => {
+    const { world, agent, framework } = start();
+    framework.accept([framework.lastOffer], [reserve("one")]);
+    const status = agent.endOperation();
+    const { list } = agent;
+    framework.acknowledgeOperation(must(framework.operationStatuses[0], "status"));
+    const { framework_id, operation_uuid } = must(agent.messages("mesos.internal.ApplyOperationMessage")[0], "operation");
+    agent.disconnect();
+    agent.reregister(list);
+    agent.say({
+      name: "mesos.internal.UpdateOperationStatusMessage",
+      body: { framework_id, operation_uuid, status, latest_status: status },
+    });
+    expect(books(world)).toEqual([]);
+    expect(agent.messages("mesos.internal.AcknowledgeOperationStatusMessage")).toHaveLength(2);
+  });
+
   test("that names an id in use is done like any other, and each answer has its own acknowledgement", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("same")]);

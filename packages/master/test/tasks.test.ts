@@ -139,6 +139,16 @@ describe("KILL", () => {
     ]);
   });
 
+  test("for an agent that is given up before it is back it is sent all the same", () => {
+    const { world, agent, framework } = running();
+    agent.disconnect();
+    framework.call({ type: "KILL", kill: { task_id: { value: "t1" } } });
+    world.advance(world.flags.agentReregisterTimeoutMs);
+    expect(framework.lastStatus.state).toBe("TASK_UNREACHABLE");
+    agent.reregister();
+    expect(agent.messages("mesos.internal.KillTaskMessage")).toMatchObject([{ task_id: { value: "t1" } }]);
+  });
+
   test("of an unknown task answers with what is known; with another agent's id it is ignored", () => {
     const { agent, framework } = running();
     framework.call({ type: "KILL", kill: { task_id: { value: "t9" }, agent_id: { value: "m0-S0" } } });
