@@ -14,13 +14,20 @@ import { operationsOn, putOperation, removeOperation } from "./table.ts";
 /** An agent that lists more than masters leave open is not to fill this one's memory. */
 const mostListed = 2_000;
 
-/** Enters what an agent lists and this master has not heard of: a former one asked for it. */
+/**
+ * Enters what an agent lists and this master has not heard of: a former one asked for it. Whose end was acknowledged the agent repeats, and
+ * is answered again: in the books it would stay for ever.
+ */
 export function takeInOperations(turn: Turn, agentId: string, listed: readonly Operation[] = []): void {
   const known = operationsOn(turn.state, agentId);
   if (listed.length > mostListed)
     log(turn, "warn", `Agent ${agentId} lists ${listed.length} operations: the first ${mostListed} are taken in`);
-  for (const operation of listed.slice(0, mostListed))
-    if (!known.has(hexText(operation.uuid.value))) putOperation(turn.state, { ...operation, agent_id: { value: agentId } });
+  const { acknowledgedOperations } = turn.state;
+  for (const operation of listed.slice(0, mostListed)) {
+    const key = hexText(operation.uuid.value);
+    if (known.has(key) || acknowledgedOperations.has(key)) continue;
+    putOperation(turn.state, { ...operation, agent_id: { value: agentId } });
+  }
 }
 
 /** What an agent was asked for and has never done, for its connection broke. */

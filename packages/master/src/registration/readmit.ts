@@ -7,6 +7,7 @@ import { erase, keys } from "../registry/registry.ts";
 import { ordersOf } from "../state/agent.ts";
 import { completedKey } from "../state/framework-tasks.ts";
 import type { TaskRecord } from "../state/task.ts";
+import { killAgain } from "../tasks/kill.ts";
 import { lastKnown, statusOf } from "../tasks/status.ts";
 import { addTasks } from "../tasks/table.ts";
 import { countTaskEnd } from "../tasks/terminal-counters.ts";
@@ -38,6 +39,8 @@ export function readmitAgent(
   if (unreachable) persist(turn, erase(keys.unreachable(id)));
   reportedFrameworks(turn, message);
   const { tasks, kills } = reportedTasks(turn, id, message);
+  // Those that were asked for before the agent was given up.
+  const again = tasks.flatMap((task) => killAgain(turn, task, state.tasks.get(task.frameworkId)?.unreachable.get(task.id)) ?? []);
   const executors = reportedExecutors(turn, id, message);
   const since = { registeredAtMs: turn.nowMs, reregisteredAtMs: turn.nowMs, ...orders };
   admitAgent(turn, pid, id, description, since, usedBy(tasks, executors), recovered);
@@ -49,7 +52,7 @@ export function readmitAgent(
   takeInHistory(turn, message);
   count(turn, "slave_reregistrations");
   log(turn, "info", `Agent ${id} at ${pid} (${description.info.hostname}) registered again with ${tasks.length} tasks`);
-  return kills;
+  return [...kills, ...again];
 }
 
 function tellReturn(turn: Turn, agentId: string, tasks: readonly TaskRecord[], message: string): void {

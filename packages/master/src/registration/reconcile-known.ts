@@ -8,9 +8,10 @@ import { offersOnAgent } from "../offers/table.ts";
 import type { ExecutorRecord } from "../state/executor.ts";
 import { completedKey } from "../state/framework-tasks.ts";
 import type { TaskRecord } from "../state/task.ts";
+import { killAgain } from "../tasks/kill.ts";
 import { statusOf } from "../tasks/status.ts";
 import { addTask, findTask, removeTask, tasksOnAgent } from "../tasks/table.ts";
-import { log, type Turn } from "../turn.ts";
+import type { Turn } from "../turn.ts";
 import { reportedExecutors, reportedFrameworks, reportedTasks, usedBy } from "./report.ts";
 
 /** What the agent is to do about its report. */
@@ -31,7 +32,8 @@ export function reconcileKnownAgent(turn: Turn, agentId: string, message: intern
   const missing = missingTasks(turn, agentId, tasks);
   dropMissingExecutors(turn, agentId, message, missing);
   takeInUnknown(turn, agentId, tasks, reportedExecutors(turn, agentId, message));
-  return { missing, kills: [...kills, ...tasks.flatMap((task) => killAgain(turn, agentId, task) ?? [])] };
+  const again = tasks.flatMap((task) => killAgain(turn, task, findTask(turn.state, task.frameworkId, task.id)) ?? []);
+  return { missing, kills: [...kills, ...again] };
 }
 
 function missingTasks(turn: Turn, agentId: string, reported: readonly TaskRecord[]): internal.ReconcileTasksMessage[] {
@@ -81,14 +83,6 @@ function takeInUnknown(turn: Turn, agentId: string, tasks: readonly TaskRecord[]
 
 function hasEnded({ state }: Turn, { frameworkId, agentId, id }: TaskRecord): boolean {
   return state.tasks.get(frameworkId)?.completed.has(completedKey(agentId, id)) ?? false;
-}
-
-/** A kill that was asked for while the agent could not hear it. */
-function killAgain(turn: Turn, agentId: string, reported: TaskRecord): internal.KillTaskMessage | undefined {
-  const task = findTask(turn.state, reported.frameworkId, reported.id);
-  if (!task?.kill || isTerminal(reported.state)) return undefined;
-  log(turn, "info", `Task ${task.id} of framework ${task.frameworkId} was to be killed: telling agent ${agentId} again`);
-  return { framework_id: { value: task.frameworkId }, task_id: { value: task.id }, kill_policy: task.kill.policy };
 }
 
 /** The launch of an executor may be on its way with that of its task: it stays until the agent has answered for the task. */

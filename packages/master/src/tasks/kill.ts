@@ -1,5 +1,6 @@
-import type { scheduler } from "@mesolite/wire";
+import { type internal, isTerminal, type scheduler } from "@mesolite/wire";
 import type { FrameworkRecord } from "../state/framework.ts";
+import type { TaskRecord } from "../state/task.ts";
 import { count, log, send, type Turn } from "../turn.ts";
 import { stepTask } from "./machine.ts";
 import { reconcileTask } from "./reconcile.ts";
@@ -21,4 +22,12 @@ export function killTask(turn: Turn, framework: FrameworkRecord, kill: scheduler
     name: "mesos.internal.KillTaskMessage",
     body: { framework_id: { value: framework.id }, task_id: kill.task_id, kill_policy: kill.kill_policy },
   });
+}
+
+/** A kill that was asked for while the agent could not hear it. @param known what this master knew of the task */
+export function killAgain(turn: Turn, reported: TaskRecord, known: TaskRecord | undefined): internal.KillTaskMessage | undefined {
+  if (!known?.kill || known.agentId !== reported.agentId || isTerminal(reported.state)) return undefined;
+  const { id, frameworkId, agentId } = reported;
+  log(turn, "info", `Task ${id} of framework ${frameworkId} was to be killed: telling agent ${agentId} again`);
+  return { framework_id: { value: frameworkId }, task_id: { value: id }, kill_policy: known.kill.policy };
 }
