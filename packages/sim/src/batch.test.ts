@@ -78,8 +78,8 @@ test("the rarest cells come first, and none that is met in more than a hundredth
 
 test("cells beyond the list count for nothing; every rule names states and events of its machine", () => {
   expect(shareOfCells(["agent: asleep x dream"]).share).toBe(0);
-  for (const { states, events, never } of Object.values(machines)) {
-    for (const rule of never) {
+  for (const { states, events, never, seldom = [] } of Object.values(machines)) {
+    for (const rule of [...never, ...seldom]) {
       expect(states).toEqual(expect.arrayContaining([...rule.states]));
       expect(events).toEqual(expect.arrayContaining([...rule.events]));
     }

@@ -95,3 +95,13 @@ test("a connection that can't be made is given up after a while, and what waits 
   pass(1_000);
   expect(received).toEqual(["in time"]);
 });
+
+test("what is said twice arrives twice, but nothing that nobody says twice", () => {
+  const { network, received, pass } = rig();
+  network.faults.duplicate = 1;
+  const [update, exit] = ["StatusUpdateMessage", "ExitedExecutorMessage"].map((name) => ({ name: `mesos.internal.${name}` }));
+  network.send(`y@${a}`, pid, update);
+  network.send(`y@${a}`, pid, exit);
+  pass(1_000);
+  expect(received).toEqual([update, update, exit]);
+});

@@ -24,6 +24,12 @@ export interface NetworkFaults {
   duplicate: number;
 }
 
+/**
+ * No connection doubles anything: what arrives twice stands for what is said twice. Nobody says these twice, and a copy could not be told from
+ * the end of the next executor of that name.
+ */
+const saidOnce = new Set(["mesos.internal.ExitedExecutorMessage"]);
+
 /** A connection attempt into a partition fails after this long and up to as long again. */
 const connectTimeoutMs = 5_000;
 
@@ -78,7 +84,7 @@ export class SimulatedNetwork {
     };
     const deliver = (): void => {
       this.#queue.at(this.#arrivalMs(from, to), arrive);
-      if (isLocal || isExact || !this.#random.chance(this.faults.duplicate)) return;
+      if (isLocal || isExact || !this.#random.chance(this.faults.duplicate) || isSaidOnce(message)) return;
       this.counts.duplicated++;
       this.#queue.at(this.#arrivalMs(from, to), arrive);
     };
@@ -258,4 +264,8 @@ function directionsOf({ from, pid }: Link): readonly string[] {
 /** `127.0.0.1:5050` of `master@127.0.0.1:5050`. */
 export function addressOf(pid: string): string {
   return pid.slice(pid.indexOf("@") + 1);
+}
+
+function isSaidOnce(message: unknown): boolean {
+  return saidOnce.has((message as { readonly name?: string }).name ?? "");
 }
