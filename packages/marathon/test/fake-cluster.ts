@@ -69,6 +69,8 @@ export class FakeCluster {
   readonly agents: FakeAgent[];
   readonly tasks = new Map<string, FakeTask>();
   readonly reservations = new FakeReservations();
+  /** Without one nobody answers who subscribes. */
+  hasMaster = true;
   /** Agents that the master does not reach: it offers nothing of them. */
   readonly away = new Set<string>();
   readonly calls: scheduler.Call[] = [];
@@ -386,6 +388,7 @@ export class FakeCluster {
   }
 
   #subscribe(roles: readonly string[], suppressed: readonly string[]): void {
+    if (!this.hasMaster) return;
     this.#roles = roles;
     this.#suppressed = new Set(suppressed);
     this.#refused.clear();

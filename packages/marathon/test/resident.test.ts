@@ -217,6 +217,37 @@ describe("the same instance with the same data", () => {
   });
 });
 
+describe("is waited for, too, when its agent was lost before anybody knew, and it had to end", () => {
+  it.each<[string, (c: FakeCluster) => void, (c: FakeCluster) => void]>([
+    ["for an update", (c) => c.http("PUT", "/v2/apps//pg", { env: { A: "1" } }), () => {}],
+    ["for a restart", (c) => c.http("POST", "/v2/apps//pg/restart"), () => {}],
+    [
+      "as none was wanted for a while",
+      (c) => c.http("PUT", "/v2/apps//pg", { instances: 0 }),
+      (c) => c.http("PUT", "/v2/apps//pg?force=true", { instances: 1 }),
+    ],
+  ])("%s", (_why, before, after) => {
+    const c = cluster(2);
+    c.http("POST", "/v2/apps", resident("/pg"));
+    c.advance(30_000);
+    const home = places(c, "/pg");
+    const [task] = c.running("/pg");
+    c.obeysKills = false; // They don't arrive.
+    c.away.add(task!.agent.id);
+    before(c);
+    c.advance(10_000);
+    c.update(task!.info.task_id.value, "TASK_UNREACHABLE");
+    after(c);
+    c.advance(600_000);
+    expect(c.running("/pg"), "an instance without the data").toEqual([]);
+    c.away.clear();
+    c.obeysKills = true;
+    c.update(task!.info.task_id.value, "TASK_RUNNING");
+    c.advance(60_000);
+    expect([places(c, "/pg"), c.http("GET", "/v2/deployments").json]).toEqual([home, []]);
+  });
+});
+
 it("gives way to another instance when its agent has been away for as long as the app says", () => {
   const c = cluster(2);
   const residency = { taskLostBehavior: "RELAUNCH_AFTER_TIMEOUT", relaunchEscalationTimeoutSeconds: 600 };
