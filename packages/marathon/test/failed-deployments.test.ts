@@ -128,6 +128,27 @@ describe("canaries", () => {
     expect(c.running("/a").filter((task) => before.includes(task))).toHaveLength(2);
   });
 
+  it.each([
+    ["more", 4, 2],
+    ["fewer", 2, 1],
+    ["one", 1, 1],
+  ])(
+    "are no more than that when the app is to have %s instances meanwhile, and go back to what has proved itself",
+    (_, instances, old) => {
+      const c = running(canary());
+      c.http("PUT", "/v2/apps//a", { cmd: "sleep 2000" });
+      c.advance(20_000);
+      expect(c.http("PUT", "/v2/apps//a?force=true", { instances }).status).toBe(200);
+      c.advance(100_000);
+      const run = () => c.running("/a").map(({ info }) => info.command?.value);
+      expect([deployments(c)[0].isPaused, run().length]).toEqual([true, instances]);
+      expect(run().filter((command) => command === "sleep 1000")).toHaveLength(old);
+      c.http("DELETE", `/v2/deployments/${deployments(c)[0].id}`);
+      c.advance(100_000);
+      expect([deployments(c), commandOf(c), run()]).toEqual([[], "sleep 1000", Array(instances).fill("sleep 1000")]);
+    },
+  );
+
   it("promote the deployment themselves after their pause, in which no deadline counts", () => {
     const strategy = { ...canary({ pauseSeconds: 120 }).upgradeStrategy, deadlineSeconds: 60 };
     const c = running({ upgradeStrategy: strategy });
