@@ -127,7 +127,7 @@ export const defaultConfig: MarathonConfig = {
       task_reservation_timeout: 20000,
     },
     zookeeper: {
-      zk: "zk://localhost:2181/marathon",
+      zk: "", // Its state is elsewhere.
       zk_compression: true,
       zk_compression_threshold: 65536,
       zk_connection_timeout: 10000,

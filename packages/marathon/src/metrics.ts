@@ -1,26 +1,73 @@
-/** Counters behind GET /metrics. Names without the configured prefix. */
-export interface Counters {
-  offersReceived: number;
-  offersDeclined: number;
-  offersUsed: number;
-  tasksLaunched: number;
-  tasksKilled: number;
-  deploymentsStarted: number;
-  deploymentsFinished: number;
-  statusUpdates: number;
-  healthChecksFailed: number;
-}
+import type { scheduler, TaskState } from "@mesolite/wire";
+
+const taskStates: readonly TaskState[] = [
+  "TASK_STAGING",
+  "TASK_STARTING",
+  "TASK_RUNNING",
+  "TASK_KILLING",
+  "TASK_FINISHED",
+  "TASK_FAILED",
+  "TASK_KILLED",
+  "TASK_ERROR",
+  "TASK_LOST",
+  "TASK_DROPPED",
+  "TASK_UNREACHABLE",
+  "TASK_GONE",
+  "TASK_GONE_BY_OPERATOR",
+  "TASK_UNKNOWN",
+];
+
+/** As Marathon calls them, without the prefix and the type at the end. */
+const names = [
+  "deployments",
+  "deployments.dismissed",
+  "deployments.finished",
+  "health-checks.failed",
+  "mesos.calls.revive",
+  "mesos.calls.suppress",
+  "mesos.offer-operations.launch",
+  "mesos.offer-operations.launch-group",
+  "mesos.offer-operations.reserve",
+  "mesos.offers.declined",
+  "mesos.offers.incoming",
+  "mesos.offers.used",
+  "mesos.task-updates",
+  "tasks.killed",
+  "tasks.launched",
+] as const;
+
+/** Counters behind GET /metrics, since this Marathon leads. */
+export type Counters = Record<(typeof names)[number], number> & {
+  /** Of status updates, by what they say. */
+  readonly byTaskState: Map<TaskState, number>;
+};
 
 export function newCounters(): Counters {
-  return {
-    offersReceived: 0,
-    offersDeclined: 0,
-    offersUsed: 0,
-    tasksLaunched: 0,
-    tasksKilled: 0,
-    deploymentsStarted: 0,
-    deploymentsFinished: 0,
-    statusUpdates: 0,
-    healthChecksFailed: 0,
-  };
+  const zeros = Object.fromEntries(names.map((name) => [name, 0])) as Record<(typeof names)[number], number>;
+  return { ...zeros, byTaskState: new Map(taskStates.map((state) => [state, 0])) };
+}
+
+/** By their names in metrics. */
+export function countersByName({ byTaskState, ...counters }: Counters): Record<string, number> {
+  const updates = [...byTaskState].map(([state, count]) => [
+    `mesos.task-updates.${state.toLowerCase().replaceAll("_", "-")}`,
+    count,
+  ]);
+  // Mesolite's first release said "deployments.started": somebody's dashboard may.
+  return { ...counters, "deployments.started": counters.deployments, ...Object.fromEntries(updates) };
+}
+
+const operations = {
+  LAUNCH: "mesos.offer-operations.launch",
+  LAUNCH_GROUP: "mesos.offer-operations.launch-group",
+  RESERVE: "mesos.offer-operations.reserve",
+} as const;
+
+export function countCall(counters: Counters, { type, accept }: scheduler.Call): void {
+  if (type === "REVIVE") counters["mesos.calls.revive"]++;
+  if (type === "SUPPRESS") counters["mesos.calls.suppress"]++;
+  for (const operation of accept?.operations ?? []) {
+    const name = operations[operation.type as keyof typeof operations];
+    if (name !== undefined) counters[name]++;
+  }
 }

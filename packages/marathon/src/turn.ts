@@ -3,6 +3,7 @@ import { encodeAllUtf8, type scheduler } from "@mesolite/wire";
 import { timestampOf } from "./runspec/timestamp.ts";
 import { jobPath } from "./jobs/run-spec.ts";
 import type { MarathonEventType } from "./events/event-types.ts";
+import { countCall } from "./metrics.ts";
 import type { MarathonEffect, MarathonTimer } from "./messages.ts";
 import { appsPerSlice } from "./slices.ts";
 import type { MarathonState } from "./state.ts";
@@ -103,6 +104,7 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
   }
 
   call(call: scheduler.Call): void {
+    countCall(this.state.counters, call);
     this.effects.push({ kind: "callScheduler", call });
   }
 

@@ -25,3 +25,13 @@ it("a list has of each app what it has alone, whatever has changed since the lis
   compare();
   expect(c.http("GET", "/v2/apps//web").json.app).toMatchObject({ tasksRunning: 3, labels: { a: "b" } });
 });
+
+it("says how many instances can't be reached, to who asks for it", () => {
+  const c = cluster();
+  c.http("POST", "/v2/apps", sleepApp("/web", 2, { unreachableStrategy: "disabled" }));
+  c.advance(10_000);
+  const [task] = c.running();
+  c.update(task?.info.task_id.value ?? "", "TASK_UNREACHABLE");
+  expect(c.http("GET", "/v2/apps?embed=unreachable").json.apps).toMatchObject([{ tasksRunning: 1, tasksUnreachable: 1 }]);
+  expect(c.http("GET", "/v2/apps").json.apps[0]).not.toHaveProperty("tasksUnreachable");
+});

@@ -124,9 +124,9 @@ it("health checks that fail within the grace period, and when that begins to cou
   c.http("POST", "/v2/apps", sleepApp("/slow", 1, { ports: [0], healthChecks: [{ protocol: "HTTP", path: "/" }] }));
   c.advance(60_000);
   const [cause] = explained(c, "/slow").causes;
-  expect(cause).toMatchObject({ kind: "healthUnknown", failure: "HTTP status 503" });
+  expect(cause).toMatchObject({ kind: "healthUnknown", failure: "HTTP status 503 for /" });
   expect(cause.text).toBe(
-    "1 running instance without a passed health check so far: HTTP status 503. Failures count when the grace period is over, in 4 min",
+    "1 running instance without a passed health check so far: HTTP status 503 for /. Failures count when the grace period is over, in 4 min",
   );
   c.probe = () => ({ kind: "http", status: 200 });
   c.advance(10_000);
@@ -192,4 +192,32 @@ it("a running task that its agent holds back, until it has ended", () => {
   c.update(id, "TASK_FAILED");
   c.advance(60_000);
   expect(kinds(c, "/bomb")).not.toContain("heldBack");
+});
+
+it("names tasks that do not end, and a master that cannot be told to end them", () => {
+  const texts = (): string[] => explained(c, "/web").causes.map(({ text }: Json) => text);
+  const c = cluster(1);
+  c.http("POST", "/v2/apps", sleepApp("/web", 3));
+  c.advance(10_000);
+  c.obeysKills = false;
+  c.http("PUT", "/v2/apps//web", { instances: 1 });
+  c.advance(5_000);
+  expect(texts()).toEqual(["2 instances are still ending, one on host-0", "no instance waits for an offer"]);
+  c.hasMaster = false;
+  c.disconnect();
+  expect(texts()).toContain("Marathon is not connected to a Mesos master");
+});
+
+it("says when Marathon asks for offers again, which it does seldom", () => {
+  const c = cluster(1);
+  c.http("POST", "/v2/apps", sleepApp("/first"));
+  c.advance(1_000);
+  c.http("POST", "/v2/apps", sleepApp("/second"));
+  c.advance(100);
+  const { causes } = explained(c, "/second");
+  expect(causes).toMatchObject([
+    { kind: "asksSoon", text: expect.stringMatching(/^Marathon asks for offers again in \d\.\d s/) },
+  ]);
+  c.advance(10_000);
+  expect(kinds(c, "/second")).toEqual(["nothingToLaunch"]);
 });

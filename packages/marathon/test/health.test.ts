@@ -145,7 +145,7 @@ describe("a task that is killed for failing health checks is a failure that peop
     c.advance(1_000);
     const killed = taskOf(c);
     c.advance(5_000);
-    expectSeen(c, killed, "HTTP status 500");
+    expectSeen(c, killed, "HTTP status 500 for /");
   });
 
   it("by Marathon, once, however long the task takes to end", () => {
@@ -154,7 +154,7 @@ describe("a task that is killed for failing health checks is a failure that peop
     c.obeysKills = false;
     c.http("POST", "/v2/apps", sleepApp("/a", 1, { healthChecks: [{ ...checks, protocol: "HTTP", path: "/" }] }));
     c.advance(25_000);
-    expectSeen(c, taskOf(c), "HTTP status 500");
+    expectSeen(c, taskOf(c), "HTTP status 500 for /");
   });
 
   it("by its executor, and the next task starts without its results", () => {

@@ -80,6 +80,17 @@ describe("what would help", () => {
     expect(c.running("/torn")).toHaveLength(1);
   });
 
+  it("a host for each instance: let two share one, or get another", () => {
+    const c = cluster(2);
+    c.http("POST", "/v2/apps", sleepApp("/spread", 3, { constraints: [["hostname", "UNIQUE"]] }));
+    c.advance(30_000);
+    expect(c.running("/spread")).toHaveLength(2);
+    expect(texts(explained(c, "/spread"))).toEqual([
+      "change the constraint hostname UNIQUE to hostname MAX_PER 2: then it fits on host-0",
+      "add an agent with at least 0.1 cpus and 32 mem",
+    ]);
+  });
+
   it("a delay after failures: wait, and nothing else", () => {
     const c = cluster(1);
     c.outcome = () => ["TASK_RUNNING", "TASK_FAILED"];
@@ -106,7 +117,7 @@ describe("what would help", () => {
     c.http("POST", "/v2/apps", sleepApp("/second", 1, port));
     c.advance(1000);
     expect(texts(explained(c, "/second"))).toEqual([
-      "let Mesos choose the port, or free port 31005 on an agent that has it to offer (host-0)",
+      "let Mesos choose the port, or have an agent offer port 31005: free there, and in its --resources",
     ]);
   });
 

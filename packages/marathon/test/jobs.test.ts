@@ -366,6 +366,15 @@ describe("a definition", () => {
     });
   });
 
+  it("whose secret nobody has set says so when it is planned", () => {
+    const c = cluster();
+    const run = { env: { P: { secret: "s" } }, secrets: { s: { source: "shop/db" } } };
+    const { apps } = c.http("PUT", "/v0/scheduled-jobs/j?mayCreate=true&dryRun=true", job("j", {}, run)).json;
+    expect(apps[0].causes).toMatchObject([
+      { kind: "waitsForSecrets", text: expect.stringContaining("mesolite secret set shop/db") },
+    ]);
+  });
+
   it("is planned with dryRun, and changes nothing", () => {
     const c = cluster();
     const planned = (path: string, body: unknown) => c.http("PUT", `/v0/scheduled-jobs/${path}dryRun=true`, body);

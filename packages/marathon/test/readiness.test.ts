@@ -35,7 +35,7 @@ describe("a deployment waits until the tasks that it launches are ready", () => 
     expect(results(c, "/a")).toMatchObject([{ ready: false }, { ready: false }]);
     const { causes } = c.http("GET", "/v2/apps//a/explain").json;
     const [{ waitsFor }] = c.http("GET", "/v2/deployments?embed=waitsFor").json;
-    const readiness = [{ name: "up", ready: false, problem: "HTTP status 503" }];
+    const readiness = [{ name: "up", ready: false, problem: "HTTP status 503 for /" }];
     expect(waitsFor).toMatchObject([
       { app: "/a", action: "ScaleApplication", wanted: 2, counts: { readiness: 2 }, instances: [{ readiness }, { readiness }] },
     ]);

@@ -166,8 +166,31 @@ describe("as Marathon", () => {
   it("metrics are there for Prometheus", () => {
     const answer = cluster().http("GET", "/metrics/prometheus");
     expect(answer.text).toMatch(/^# TYPE marathon_apps_active_gauge gauge\nmarathon_apps_active_gauge 0\n/);
+    expect(answer.text).toMatch(/^marathon_uptime_gauge_seconds 0$/m);
     const off = cluster(1, { metricsPrometheus: false }).http("GET", "/metrics/prometheus");
     expect(off.status).toBe(404);
+  });
+
+  it("metrics have the names that alerts on Marathon ask for", () => {
+    const c = cluster();
+    c.http("POST", "/v2/apps", sleepApp("/a", 2));
+    c.advance(10_000);
+    const { gauges, counters } = c.http("GET", "/metrics").json;
+    expect(gauges).toMatchObject({
+      "marathon.uptime.gauge.seconds": { value: 10 },
+      "marathon.leadership.duration.gauge.seconds": { value: 10 },
+      "marathon.instances.running.gauge": { value: 2 },
+    });
+    expect(counters).toMatchObject({
+      "marathon.deployments.counter": { count: 1 },
+      "marathon.deployments.dismissed.counter": { count: 0 },
+      "marathon.mesos.offer-operations.launch.counter": { count: 1 },
+      "marathon.mesos.task-updates.task-running.counter": { count: 2 },
+      "marathon.mesos.task-updates.task-failed.counter": { count: 0 },
+    });
+    // As the first release of Mesolite called them.
+    expect(gauges["marathon.uptime.seconds.gauge"]).toEqual({ value: 10 });
+    expect(counters["marathon.deployments.started.counter"]).toEqual({ count: 1 });
   });
 
   it("a fixed port beside an open one starts", () => {

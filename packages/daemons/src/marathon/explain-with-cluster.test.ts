@@ -93,6 +93,17 @@ test("the master is asked only for an app that looks for offers, and says which 
 });
 
 test.each([
+  [{ kind: "agentInactive", why: "notConnected" }, ", whose agent is not connected to the master"],
+  [{ kind: "filtered" }, ""],
+])("of a task that does not end the master says whether its agent could hear that: %j", async (reason, more) => {
+  const agents = [{ text: "it is like that", reason }];
+  const master = await serve(() => ({ frameworks: [{ roles: [{ role: "*", agents }] }] }));
+  const ending = { kind: "ending", instances: 1, host: "node-a", agentId: "S0", text: "1 instance is still ending on node-a" };
+  const { causes } = await explained([ending], undefined, master);
+  expect(causes[0].text).toBe(`1 instance is still ending on node-a${more}`);
+});
+
+test.each([
   ["a filter ends by itself", { kind: "filtered", untilMs: 9_000 }, "wait 8 s: what was declined is offered again then"],
   ["a free agent is offered soon", { kind: "wouldBeOffered" }, "wait: nothing is in the way of an offer"],
   ["a full agent needs room for the whole task", { kind: "nothingFree" }, "free 64 cpus and 32 mem on node-a"],

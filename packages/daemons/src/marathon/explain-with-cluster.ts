@@ -2,6 +2,8 @@ import { askUrl, clusterUrl } from "@mesolite/net";
 import {
   type Answer as CoreAnswer,
   dataText,
+  type Ending,
+  endingText,
   type Explained,
   type Help,
   helpToGetOffers,
@@ -90,32 +92,62 @@ interface CoveredAgent {
 }
 
 function withMore(cause: Cause, explanation: AppExplanation, cluster: Cluster): Promise<Cause> {
-  if (cause.kind === "waitsForData") return withAgentState(cause, explanation, cluster);
-  return withStderr(cause, explanation.frameworkId, cluster);
+  switch (cause.kind) {
+    case "waitsForData":
+      return withPlaceOfData(cause as Cause & WaitsForData, explanation, cluster);
+    case "ending":
+      return withAgentAway(cause as Cause & Ending, explanation, cluster);
+    default:
+      return withStderr(cause, explanation.frameworkId, cluster);
+  }
 }
 
 /** Of an agent that has an instance's data and does not offer it: what the master knows. */
-async function withAgentState(
-  cause: Cause,
+async function withPlaceOfData(cause: Cause & WaitsForData, explanation: AppExplanation, cluster: Cluster): Promise<Cause> {
+  const told = cause.why === "doesNotFit" ? undefined : await askOfAgent(cause.agentId, explanation, cluster);
+  if (!told) return cause; // What Marathon knows itself is true without it.
+  return { ...cause, text: told.isGone ? dataText(cause, told.text) : `${cause.text}: ${told.text}` };
+}
+
+/** Of a task that does not end: whether its agent could hear that it should. */
+async function withAgentAway(cause: Cause & Ending, explanation: AppExplanation, cluster: Cluster): Promise<Cause> {
+  const told = await askOfAgent(cause.agentId, explanation, cluster);
+  if (told?.isGone) return { ...cause, text: endingText(cause, told.text) };
+  return told?.why === "notConnected" ? { ...cause, text: endingText(cause, "is not connected to the master") } : cause;
+}
+
+interface AgentState {
+  /** Not among the registered ones: `text` says where it is instead, and follows on its name. */
+  readonly isGone: boolean;
+  /** Else why it is not offered. */
+  readonly text: string;
+  readonly why?: string | undefined;
+}
+
+async function askOfAgent(
+  agentId: string,
   { frameworkId = "", role }: AppExplanation,
   { masterUrl, authorization }: Cluster,
-): Promise<Cause> {
-  const data = cause as Cause & WaitsForData;
-  if (data.why === "doesNotFit" || masterUrl === undefined) return cause;
-  const query = new URLSearchParams({ framework_id: frameworkId, role, agent_id: data.agentId });
+): Promise<AgentState | undefined> {
+  if (masterUrl === undefined) return undefined;
+  const query = new URLSearchParams({ framework_id: frameworkId, role, agent_id: agentId });
   try {
     const { status, text } = await askUrl(`${clusterUrl(masterUrl)}/explain?${query}`, { deadlineMs: timeoutMs, authorization });
-    const prefix = `Agent ${data.agentId} `;
-    if (status === 404 && text.startsWith(prefix)) return { ...cause, text: dataText(data, text.slice(prefix.length).trim()) };
-    const told = status === 200 ? (JSON.parse(text) as AgentsExplanation).frameworks[0]?.roles[0]?.agents[0]?.text : undefined;
-    return told === undefined ? cause : { ...cause, text: `${data.text}: ${told}` };
+    const prefix = `Agent ${agentId} `;
+    if (status === 404 && text.startsWith(prefix)) return { isGone: true, text: text.slice(prefix.length).trim() };
+    const told = status === 200 ? (JSON.parse(text) as AgentsExplanation).frameworks[0]?.roles[0]?.agents[0] : undefined;
+    return told && { isGone: false, text: told.text, why: told.reason?.why };
   } catch {
-    return cause; // What Marathon knows itself is true without it.
+    return undefined;
   }
 }
 
 interface AgentsExplanation {
-  readonly frameworks: readonly { readonly roles: readonly { readonly agents: readonly { readonly text: string }[] }[] }[];
+  readonly frameworks: readonly {
+    readonly roles: readonly {
+      readonly agents: readonly { readonly text: string; readonly reason?: { readonly why?: string } }[];
+    }[];
+  }[];
 }
 
 async function withStderr(cause: Cause, frameworkId: string | undefined, cluster: Cluster): Promise<Cause> {

@@ -67,11 +67,18 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   app.route(["GET", "HEAD"], "/", () => ({ status: 302, headers: { Location: "/ui/" } }));
   app.route(["GET", "HEAD"], "/ui", () => ({ status: 302, headers: { Location: "/ui/" } }));
   const known = new KnownAnswers(() => parts.state().steps);
+  let openRequests = 0;
   const read = async (request: HttpRequest): Promise<Answer> => {
     const { method, path, query } = request;
     const who = visitor(request);
     const { steps } = parts.state();
-    return known.of({ method, path, query, principal: who.principal }, await answer(parts, request, who), steps);
+    openRequests++;
+    try {
+      const found = await answer(parts, request, who, openRequests);
+      return known.of({ method, path, query, principal: who.principal }, found, steps);
+    } finally {
+      openRequests--;
+    }
   };
   const ask = (request: HttpRequest, target: string): Promise<Answer> => {
     const { pathname: path, searchParams: query } = new URL(target, "http://localhost");
@@ -126,7 +133,12 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   return app.listener;
 }
 
-async function answer(parts: MarathonHttpParts, request: HttpRequest, { principal }: Visitor): Promise<Answer> {
+async function answer(
+  parts: MarathonHttpParts,
+  request: HttpRequest,
+  { principal }: Visitor,
+  openRequests: number,
+): Promise<Answer> {
   const requestId = parts.newId();
   const result = handleApi(
     parts.state(),
@@ -140,6 +152,7 @@ async function answer(parts: MarathonHttpParts, request: HttpRequest, { principa
       remoteAddress: request.remoteAddress,
       principal,
       seal: parts.options.secrets,
+      process: { upMs: process.uptime() * 1000, openRequests },
     },
     parts.nowMs(),
   );

@@ -5,7 +5,7 @@ import type { MarathonState } from "../state.ts";
 import { tasksOf } from "./task-json.ts";
 import { countTasks, taskStats } from "./task-stats.ts";
 
-export type AppEmbed = "tasks" | "counts" | "deployments" | "readiness" | "lastTaskFailure" | "taskStats";
+export type AppEmbed = "tasks" | "counts" | "deployments" | "readiness" | "lastTaskFailure" | "taskStats" | "unreachable";
 
 const names: Readonly<Record<string, readonly AppEmbed[]>> = {
   tasks: ["tasks", "deployments"],
@@ -15,6 +15,7 @@ const names: Readonly<Record<string, readonly AppEmbed[]>> = {
   lastTaskFailure: ["lastTaskFailure"],
   failures: ["lastTaskFailure", "tasks", "deployments"],
   taskStats: ["taskStats"],
+  unreachable: ["unreachable"],
 };
 
 /** What `?embed=` asks for; `prefixes` such as "apps." may stand before a name. Unknown values are ignored. */
@@ -63,6 +64,8 @@ function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, 
     fields["tasksHealthy"] = counts.healthy;
     fields["tasksUnhealthy"] = counts.unhealthy;
   }
+  // Only here: who does not ask for it sees no key that Marathon does not have.
+  if (embed.has("unreachable")) fields["tasksUnreachable"] = state.instances.tallyOf(app.id).unreachable;
   if (embed.has("deployments")) fields["deployments"] = deploymentsOf(state, app.id);
   if (embed.has("readiness")) fields["readinessCheckResults"] = readinessResults(state, app.id);
   if (embed.has("lastTaskFailure")) fields["lastTaskFailure"] = state.failures.get(app.id);

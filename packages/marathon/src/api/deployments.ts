@@ -65,7 +65,7 @@ export const deleteDeployment: Change = function* (now, [id = ""], request) {
       },
     };
   }
-  return yield* answered(takeBack(now, deployment.plan.change, request, "taken back by a request"));
+  return yield* answered(takeBack(now, deployment.plan, request, "taken back by a request"));
 };
 
 /** Not of Marathon: the instances that wait for the canaries are replaced, too. */

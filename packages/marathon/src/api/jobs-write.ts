@@ -1,5 +1,7 @@
 /** `/v1/jobs` as Metronome has it: changes. Each is done within one step. */
 import { err, ok, type Result } from "@mesolite/base";
+import { causeText } from "../queue/explain-text.ts";
+import { lackingSecrets } from "../secrets/stored-secret.ts";
 import { violation } from "../runspec/failure.ts";
 import { planJob } from "../jobs/agenda.ts";
 import { publishJob } from "../jobs/job-events.ts";
@@ -79,7 +81,10 @@ function definitionRoute(wanted: Resolve): { readonly write: Write; readonly pre
     // The jobs that it depends on may be about to be made as well.
     preview: (state, params, request, nowMs) => {
       const change = resolve(state, params, request, nowMs);
-      return change.ok ? json(forecastJob(change.value)) : refusalAnswer(change.error);
+      if (!change.ok) return refusalAnswer(change.error);
+      const { after } = change.value;
+      const lacking = lackingSecrets(state, runSpecOf(after, jobPath(after.id), state.config, state.root.version));
+      return json(forecastJob(change.value, lacking ? [{ ...lacking, text: causeText(lacking, nowMs) }] : []));
     },
   };
 }
@@ -89,7 +94,7 @@ export const updateJob = definitionRoute(resolveUpdate);
 export const updateScheduledJob = definitionRoute(resolveWhole);
 
 /** In the form of a change of apps, which nothing of has to be launched. */
-function forecastJob({ before, after }: JobChange): Record<string, unknown> {
+function forecastJob({ before, after }: JobChange, causes: readonly unknown[]): Record<string, unknown> {
   const differences = before ? differencesBetween(before, after) : [];
   const job = {
     id: after.id,
@@ -100,6 +105,7 @@ function forecastJob({ before, after }: JobChange): Record<string, unknown> {
     start: 0,
     stop: 0,
     keep: 0,
+    ...(causes.length > 0 && { causes }),
   };
   return { steps: [], deployments: [], apps: before && differences.length === 0 ? [] : [job] };
 }

@@ -1,41 +1,42 @@
+import { prometheusText, prometheusType } from "@mesolite/http-api";
+import { countersByName } from "../metrics.ts";
 import { podsOf } from "../runspec/kinds.ts";
 import type { MarathonState } from "../state.ts";
-import { prometheusText, prometheusType } from "@mesolite/http-api";
 import { json, refusalAnswer } from "./answers.ts";
-import type { Read } from "./request.ts";
+import type { ProcessView, Read } from "./request.ts";
 
-/** Metrics in the form of Marathon since 1.7; names under the prefix "marathon.". */
-export const getMetrics: Read = (state, _params, _request, nowMs) =>
+/** Metrics in the form of Marathon since 1.7; names under the prefix "marathon.", with their type and unit at the end. */
+export const getMetrics: Read = (state, _params, { process }, nowMs) =>
   json({
     version: "5.0.0",
-    gauges: prefixed(gauges(state, nowMs), "gauge", (value) => ({ value })),
-    counters: prefixed(counters(state), "counter", (count) => ({ count })),
+    gauges: wrapped(gauges(state, nowMs, process), (value) => ({ value })),
+    counters: wrapped(counters(state), (count) => ({ count })),
     histograms: {},
     meters: {},
     timers: {},
   });
 
-export const getPrometheusMetrics: Read = (state, _params, _request, nowMs) => {
+export const getPrometheusMetrics: Read = (state, _params, { process }, nowMs) => {
   if (state.config.metricsPrometheus === false) {
     const message = "Prometheus reporter is disabled: start Marathon without --disable_metrics_prometheus";
     return refusalAnswer({ kind: "notFound", message });
   }
-  const named = (values: Record<string, number>, suffix: string): [string, number][] =>
-    Object.entries(values).map(([name, value]) => [`marathon.${name}.${suffix}`, value]);
-  const body =
-    prometheusText(named(gauges(state, nowMs), "gauge"), "gauge") + prometheusText(named(counters(state), "counter"), "counter");
+  const body = prometheusText(gauges(state, nowMs, process), "gauge") + prometheusText(counters(state), "counter");
   return { status: 200, body, contentType: prometheusType };
 };
 
-function prefixed(values: Record<string, number>, suffix: string, wrap: (value: number) => unknown): Record<string, unknown> {
-  return Object.fromEntries(Object.entries(values).map(([name, value]) => [`marathon.${name}.${suffix}`, wrap(value)]));
+type Metrics = readonly (readonly [name: string, value: number])[];
+
+function wrapped(metrics: Metrics, wrap: (value: number) => unknown): Record<string, unknown> {
+  return Object.fromEntries(metrics.map(([name, value]) => [name, wrap(value)]));
 }
 
-function gauges(state: MarathonState, nowMs: number): Record<string, number> {
+function gauges(state: MarathonState, nowMs: number, process: ProcessView | undefined): Metrics {
   const all = [...state.instances.all()];
   const running = all.filter((instance) => instance.condition === "Running");
   const pods = podsOf(state.root).length;
-  return {
+  const leadsMs = nowMs - state.startedAtMs;
+  const counts = {
     "apps.active": state.root.apps.size - pods,
     "pods.active": pods,
     "groups.active": state.root.groups.size,
@@ -44,21 +45,16 @@ function gauges(state: MarathonState, nowMs: number): Record<string, number> {
     "instances.staged": all.filter((instance) => ["Provisioned", "Staging", "Starting"].includes(instance.condition)).length,
     "instances.inflight-kills": state.kills.inFlight.size,
     "health-checks.active": state.health.inFlight.size,
-    "uptime.seconds": Math.floor((nowMs - state.startedAtMs) / 1000),
+    ...(process && { "http.requests.active": process.openRequests }),
+    "uptime.seconds": Math.floor(leadsMs / 1000), // As Mesolite's first release called it.
   };
+  const seconds = { uptime: process?.upMs ?? leadsMs, "leadership.duration": leadsMs };
+  return [
+    ...Object.entries(counts).map(([name, value]) => [`marathon.${name}.gauge`, value] as const),
+    ...Object.entries(seconds).map(([name, ms]) => [`marathon.${name}.gauge.seconds`, Math.floor(ms / 1000)] as const),
+  ];
 }
 
-function counters(state: MarathonState): Record<string, number> {
-  const { counters: c } = state;
-  return {
-    "mesos.offers.incoming": c.offersReceived,
-    "mesos.offers.declined": c.offersDeclined,
-    "mesos.offers.used": c.offersUsed,
-    "tasks.launched": c.tasksLaunched,
-    "tasks.killed": c.tasksKilled,
-    "deployments.started": c.deploymentsStarted,
-    "deployments.finished": c.deploymentsFinished,
-    "mesos.task-updates": c.statusUpdates,
-    "health-checks.failed": c.healthChecksFailed,
-  };
+function counters(state: MarathonState): Metrics {
+  return Object.entries(countersByName(state.counters)).map(([name, value]) => [`marathon.${name}.counter`, value]);
 }

@@ -5,6 +5,13 @@ import type { SecretSeal } from "../secrets/stored-secret.ts";
 import type { MarathonState } from "../state.ts";
 import type { Moment, Turn } from "../turn.ts";
 
+/** What the shell knows of the process that answers. */
+export interface ProcessView {
+  readonly upMs: number;
+  /** Requests that are being answered, this one among them. */
+  readonly openRequests: number;
+}
+
 /** An HTTP request as the shell hands it over. */
 export interface ApiRequest {
   readonly requestId: string;
@@ -21,6 +28,7 @@ export interface ApiRequest {
   readonly principal?: string | undefined;
   /** Closes a secret before the core hears of it; absent: there is no key. */
   readonly seal?: SecretSeal | undefined;
+  readonly process?: ProcessView | undefined;
 }
 
 /** The groups that a route's pattern caught, in order. */

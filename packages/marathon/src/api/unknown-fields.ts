@@ -29,6 +29,7 @@ const written = [
   "tasksStaged",
   "tasksStats",
   "tasksUnhealthy",
+  "tasksUnreachable",
 ];
 
 function knownOf(schema: unknown): Known {

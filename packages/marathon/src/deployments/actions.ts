@@ -6,7 +6,7 @@ import { isAwaited, isReady } from "../health/readiness-checks.ts";
 import { counts, hasLiveTask, isHealthy, isLeaving, isSuspended, isUnreachable, type Instance } from "../instances/instance.ts";
 import { inKillOrder } from "../instances/kill-selection.ts";
 import { isBeingKilled } from "../instances/kill-state.ts";
-import { giveUp, giveUpAll, scaleTo, scheduleInstances } from "../instances/scale-app.ts";
+import { awaitLostData, giveUp, giveUpAll, scaleTo, scheduleInstances } from "../instances/scale-app.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import type { DeploymentAction, DeploymentPlan } from "./deployment.ts";
 import { mostAtOnce, replaceMoves, strategyOf } from "./replace.ts";
@@ -22,14 +22,21 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
   if (found?.onEveryAgent && isPlaced) keepOnePerAgent(turn, found);
   const app = found && sized(turn.state, found);
   const canaries = app && action.action === "RestartApplication" ? canariesOf(plan, app) : undefined;
-  if (app && canaries !== undefined) return replace(turn, app, canaries) ? "paused" : "underWay";
+  if (app && canaries !== undefined) {
+    if (plan.proven?.[app.id]) trimCanaries(turn, app, canaries);
+    return replace(turn, app, canaries) ? "paused" : "underWay";
+  }
   return isFinished(turn, plan, action, app) ? "done" : "underWay";
 }
 
 /** How many instances are replaced before the others; undefined when all are. */
-function canariesOf({ isPromoted, isReturn }: DeploymentPlan, { instances, upgradeStrategy }: App): number | undefined {
+function canariesOf(plan: DeploymentPlan, { id, instances, upgradeStrategy, versionInfo }: App): number | undefined {
   const canaries = upgradeStrategy.canary?.instances;
-  return canaries === undefined || canaries >= instances || isPromoted || isReturn ? undefined : canaries;
+  if (canaries === undefined || plan.isPromoted || plan.isReturn) return undefined;
+  if (canaries < instances) return canaries;
+  // Where only its number of instances has changed, canaries that have not proved themselves don't become all that there is.
+  const isScaled = plan.change.apps[id]?.before?.versionInfo.lastConfigChangeAt === versionInfo.lastConfigChangeAt;
+  return isScaled && plan.proven?.[id] ? Math.max(0, instances - 1) : undefined;
 }
 
 function isFinished(turn: Turn, plan: DeploymentPlan, { action, app: appId }: DeploymentAction, app: App | undefined): boolean {
@@ -126,6 +133,7 @@ function replace(turn: Turn, app: App, canaries = app.instances): boolean {
   const isIdle = (instance: Instance): boolean => !hasLiveTask(instance) && !isSuspended(instance);
   const idle = turn.state.instances.ofApp(app.id).filter((instance) => !isFresh(instance) && isIdle(instance));
   giveUp(turn, app.id, idle);
+  awaitLostData(turn, app);
   trimNew(turn, app);
   trimWaiting(turn, app);
   const instances = turn.state.instances.ofApp(app.id).filter((instance) => !isSuspended(instance));
@@ -162,6 +170,14 @@ function trimNew(turn: Turn, app: App): void {
   const fresh = turn.state.instances.ofApp(app.id).filter((instance) => isNew(app, instance) && counts(instance));
   if (fresh.length <= app.instances) return;
   giveUp(turn, app.id, orderOfKills(turn, app, fresh).slice(0, fresh.length - app.instances));
+}
+
+/** An app that is to have fewer instances keeps those that have proved themselves. */
+function trimCanaries(turn: Turn, app: App, canaries: number): void {
+  const present = turn.state.instances.ofApp(app.id).filter(counts);
+  const fresh = present.filter((instance) => isNew(app, instance));
+  const surplus = Math.min(fresh.length - canaries, present.length - app.instances);
+  if (surplus > 0) giveUp(turn, app.id, orderOfKills(turn, app, fresh).slice(0, surplus));
 }
 
 /**

@@ -44,6 +44,8 @@ export interface DeploymentPlan {
   readonly toKill: Readonly<Record<string, readonly string[]>>;
   /** It takes a change back, and goes on however long that lasts: there is nothing to go back to. */
   readonly isReturn?: true;
+  /** Of apps whose canaries have not proved themselves yet, and that are changed again: what they were before. */
+  readonly proven?: Readonly<Record<string, App>>;
   /** Canaries have proved themselves: the other instances follow. */
   readonly isPromoted?: true;
 }

@@ -13,7 +13,7 @@ import { publishFailed, publishStep, publishSucceeded } from "./deployment-event
 export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uint8Array): void {
   const { plan } = deployment;
   turn.state.deployments.set(plan.id, deployment);
-  turn.state.counters.deploymentsStarted++;
+  turn.state.counters["deployments"]++;
   turn.persist(storeKeys.deployment(plan.id), encoded);
   logChange(turn, plan, "starts");
   publishStep(turn, "deployment_info", deployment);
@@ -128,7 +128,7 @@ function advanceStep(turn: Turn, deployment: Deployment, touched: readonly strin
 
 function finish(turn: Turn, plan: DeploymentPlan): void {
   remove(turn, plan);
-  turn.state.counters.deploymentsFinished++;
+  turn.state.counters["deployments.finished"]++;
   logChange(turn, plan, "is finished");
   publishSucceeded(turn, plan);
 }

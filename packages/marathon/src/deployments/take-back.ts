@@ -1,13 +1,15 @@
-import { revertChange, type RootChange } from "../runspec/root.ts";
+import { revertChange } from "../runspec/root.ts";
 import { log, type Moment, type Turn } from "../turn.ts";
 import type { Sliced } from "../slices.ts";
+import type { DeploymentPlan } from "./deployment.ts";
 import { deadlineSeconds } from "./deployment-times.ts";
+import { provenChange } from "./proven.ts";
 import { cancelDeployment } from "./run-deployments.ts";
 import { editAtOnce, type RootUpdate, type UpdateOptions, updateRoot } from "./update-root.ts";
 
 /** Everything is to be as it was before a change, whatever else has changed since. */
-export function takeBack(now: Moment, change: RootChange, by: UpdateOptions["by"], because: string): Sliced<RootUpdate> {
-  const edit = editAtOnce((draft) => revertChange(draft, change));
+export function takeBack(now: Moment, plan: DeploymentPlan, by: UpdateOptions["by"], because: string): Sliced<RootUpdate> {
+  const edit = editAtOnce((draft) => revertChange(draft, provenChange(plan, draft.version)));
   return updateRoot(now, edit, { by, force: true, returnsBecause: because });
 }
 
@@ -22,7 +24,10 @@ export function* endOverdue(now: Moment, deploymentId: string): Sliced<(turn: Tu
   const { plan } = deployment;
   const because = `it was not done within ${deadlineSeconds(plan)} s`;
   const apps = Object.fromEntries(Object.entries(plan.change.apps).filter(([, { before }]) => before !== null));
-  const update = Object.keys(apps).length > 0 ? yield* takeBack(now, { ...plan.change, apps }, "marathon", because) : undefined;
+  const update =
+    Object.keys(apps).length > 0
+      ? yield* takeBack(now, { ...plan, change: { ...plan.change, apps } }, "marathon", because)
+      : undefined;
   return (turn) => {
     const returned = update?.make(turn);
     const left = turn.state.deployments.get(deploymentId);

@@ -19,6 +19,7 @@ import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan } f
 import { planText } from "./deployment-events.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
 import { planDeployment } from "./plan.ts";
+import { provenBefore } from "./proven.ts";
 import { cancelDeployment, startDeployment } from "./run-deployments.ts";
 import { saveRoot } from "./save-root.ts";
 import { unfinishedRestarts, withApps } from "./unfinished-restarts.ts";
@@ -110,7 +111,11 @@ function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Resul
   const change = withApps(diff, unfinished, after);
   yield unfinished.size / appsPerPause;
   const forward = planDeployment(state.random.uuid(), after, change, options.toKill ?? {}, unfinished);
-  const plan: DeploymentPlan = options.returnsBecause === undefined ? forward : { ...forward, isReturn: true };
+  const proven = provenBefore(conflicting, change);
+  const plan: DeploymentPlan =
+    options.returnsBecause !== undefined
+      ? { ...forward, isReturn: true }
+      : { ...forward, ...(Object.keys(proven).length > 0 && { proven }) };
   const affected = affectedApps(plan).length / appsPerPause;
   yield affected;
   const deployment = beginDeployment(plan);
@@ -148,6 +153,7 @@ function checkLimits(turn: Turn, conflicting: readonly Deployment[], force: bool
   const { deployments, config } = turn.state;
   if (conflicting.length > 0 && !force) return { kind: "locked", deployments: conflicting.map(({ plan: { id } }) => id) };
   const isFull = deployments.size - conflicting.length >= config.maxRunningDeployments;
+  if (isFull) turn.state.counters["deployments.dismissed"]++;
   return isFull ? { kind: "tooManyDeployments", limit: config.maxRunningDeployments } : undefined;
 }
 

@@ -21,7 +21,7 @@ export function applyHealth(
   turn.state.health.results.set(instance.id, results);
   if (before?.alive !== next.alive) publishAlive(turn, instance, next.alive);
   if (!next.alive) {
-    turn.state.counters.healthChecksFailed++;
+    turn.state.counters["health-checks.failed"]++;
     const { appId, id: instanceId } = instance;
     turn.publish("failed_health_check_event", { appId, taskId: instance.task?.id, instanceId, healthCheck: check });
   }

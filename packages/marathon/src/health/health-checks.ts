@@ -53,7 +53,7 @@ function verdictOf(check: HealthCheck, result: ProbeResult): Verdict {
     case "http":
       if (result.status >= 200 && result.status <= 399) return { kind: "alive" };
       if (result.status < 200 && check.ignoreHttp1xx) return { kind: "ignored" };
-      return { kind: "failed", cause: `HTTP status ${result.status}` };
+      return { kind: "failed", cause: `HTTP status ${result.status} for ${check.path ?? "/"}` };
   }
 }
 

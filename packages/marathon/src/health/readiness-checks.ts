@@ -1,4 +1,5 @@
 import type { App } from "../runspec/app/app.ts";
+import type { ReadinessCheck } from "../runspec/app/app-parts.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import { definitionOf } from "../runspec/definition-of.ts";
 import { instanceAddress } from "../instances/instance-address.ts";
@@ -62,13 +63,13 @@ export function onReadinessProbed(turn: Turn, instanceId: string, index: number,
     isAnswer && check.preserveLastResponse
       ? { status: result.status, contentType: result.contentType ?? "application/octet-stream", body: result.body ?? "" }
       : undefined;
-  results.set(index, { name: check.name, ready, lastResponse, problem: ready ? undefined : problemOf(result) });
+  results.set(index, { name: check.name, ready, lastResponse, problem: ready ? undefined : problemOf(check, result) });
   turn.touchedApps.add(instance.appId);
 }
 
-function problemOf(result: ProbeResult): string | undefined {
+function problemOf({ path }: ReadinessCheck, result: ProbeResult): string | undefined {
   if (result.kind === "failed") return result.message;
-  return result.kind === "http" ? `HTTP status ${result.status}` : undefined;
+  return result.kind === "http" ? `HTTP status ${result.status} for ${path}` : undefined;
 }
 
 /** True when every readiness check of the app has succeeded once. */

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Condition } from "./condition.ts";
-import { counts, type Instance, isHealthy, isLeaving, isOnItsWay, isScheduled } from "./instance.ts";
+import { counts, type Instance, isHealthy, isLeaving, isOnItsWay, isScheduled, isUnreachable } from "./instance.ts";
 import { InstanceIndex } from "./instance-index.ts";
 import type { Reservation } from "../volumes/reservation.ts";
 
@@ -48,6 +48,7 @@ test("the tally of an app is what counting its instances gives, after any change
           running: index.countWhere(appId, isRunning),
           shownHealthy: index.countWhere(appId, (instance) => isRunning(instance) && instance.healthy === true),
           shownSick: index.countWhere(appId, (instance) => isRunning(instance) && instance.healthy === false),
+          unreachable: index.countWhere(appId, isUnreachable),
         };
         expect(index.tallyOf(appId)).toEqual(expected);
         expect(index.countOf(appId)).toBe(index.ofApp(appId).length);

@@ -19,6 +19,8 @@ export interface Tally {
   shownHealthy: number;
   /** Running, and its checks say that it is not healthy. */
   shownSick: number;
+  /** {@link isUnreachable} */
+  unreachable: number;
 }
 
 const nothing: Readonly<Tally> = {
@@ -31,6 +33,7 @@ const nothing: Readonly<Tally> = {
   running: 0,
   shownHealthy: 0,
   shownSick: 0,
+  unreachable: 0,
 };
 
 /** The instances of one app. An app of thousands is compared with what is wanted at every status update: so they are not counted then. */
@@ -133,6 +136,7 @@ function count(tally: Tally, instance: Instance, by: 1 | -1): void {
   if (isScheduled(instance)) tally.scheduled += by;
   if (isLeaving(instance)) tally.leaving += by;
   if (isOnItsWay(instance)) tally.staged += by;
+  if (isUnreachable(instance)) tally.unreachable += by;
   if (instance.condition === "Running") {
     tally.running += by;
     if (instance.healthy === true) tally.shownHealthy += by;

@@ -12,12 +12,18 @@ export function requestKill(turn: Turn, id: string): void {
   sendKills(turn);
 }
 
-/** The task ended, or nobody wants it killed any more. */
+/** Nobody wants it killed any more. */
+export function withdrawKill({ state: { kills } }: Turn, id: string): void {
+  kills.waiting.delete(id);
+  kills.inFlight.delete(id);
+}
+
+/** The task ended, or is forgotten. */
 export function killFinished(turn: Turn, id: string): void {
   const { waiting, inFlight } = turn.state.kills;
   waiting.delete(id);
   if (inFlight.delete(id)) {
-    turn.state.counters.tasksKilled++;
+    turn.state.counters["tasks.killed"]++;
     sendKills(turn);
   }
 }

@@ -5,16 +5,39 @@ import type { Turn } from "../turn.ts";
 import { counts, hasLiveTask, type Instance, isLeaving, isSuspended, isUnreachable } from "./instance.ts";
 import { freeNumbers } from "./instance-numbers.ts";
 import { selectForKill } from "./kill-selection.ts";
+import { withdrawKill } from "./kill-service.ts";
 import { isAskedFor, isBeingKilled } from "./kill-state.ts";
+import { escalatesAtMs } from "./periodic-checks.ts";
 import { instanceIdOf } from "./task-id.ts";
 import { decommission, putInstance, retire } from "./update-instance.ts";
 
 /** Brings the number of an app's wanted instances to `wanted`: schedules what lacks, gives up the surplus. */
 export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: ReadonlySet<string>): void {
+  awaitLostData(turn, app, wanted);
   const { instances } = turn.state;
   const present = instances.tallyOf(app.id).counted;
   if (present < wanted) scheduleInstances(turn, app, wanted - present - returningOf(turn, app));
   else if (present > wanted) giveUpSurplus(turn, app, instances.ofApp(app.id).filter(counts), present - wanted, preferred);
+}
+
+/**
+ * Of instances that had to end when their agent was lost, as many as the app lacks are wanted again, and waited for: new ones elsewhere would
+ * be without their data.
+ */
+export function awaitLostData(turn: Turn, app: App, wanted = app.instances): void {
+  if (!isResident(app)) return;
+  const { state, nowMs } = turn;
+  const lacking = wanted - state.instances.tallyOf(app.id).counted - returningOf(turn, app);
+  if (lacking <= 0) return;
+  const awaited = state.instances.ofApp(app.id).flatMap((one): Instance[] => {
+    const again: Instance = { ...one, goal: "Running" };
+    const isLost = one.goal === "Stopped" && one.condition === "Unreachable" && escalatesAtMs(state, again) > nowMs;
+    return isLost ? [again] : [];
+  });
+  for (const instance of awaited.slice(0, lacking)) {
+    withdrawKill(turn, instance.id);
+    putInstance(turn, instance);
+  }
 }
 
 /** Instances with data that are still ending, although they are wanted again: they go on when they have ended. */

@@ -20,7 +20,7 @@ import { expungeInstance, putInstance } from "./update-instance.ts";
 
 /** A status update from Mesos. What it changes is stored before it is acknowledged: the driver performs effects after persisting. */
 export function onStatusUpdate(turn: Turn, status: TaskStatus): void {
-  turn.state.counters.statusUpdates++;
+  countUpdate(turn, status);
   const taskId = status.task_id.value;
   const instanceId = instanceIdOfTask(taskId);
   const instance = instanceId === undefined ? undefined : turn.state.instances.get(instanceId);
@@ -28,6 +28,11 @@ export function onStatusUpdate(turn: Turn, status: TaskStatus): void {
   if (own) updateKnown(turn, instance, own, status);
   else updateUnknown(turn, taskId, instanceId, conditionOf(status));
   acknowledge(turn, status);
+}
+
+function countUpdate({ state: { counters } }: Turn, { state }: TaskStatus): void {
+  counters["mesos.task-updates"]++;
+  counters.byTaskState.set(state, (counters.byTaskState.get(state) ?? 0) + 1);
 }
 
 function acknowledge(turn: Turn, status: TaskStatus): void {

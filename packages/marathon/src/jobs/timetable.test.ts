@@ -74,6 +74,8 @@ it.each([
   ["2026-05-01T00:00:00", "UTC", { cron: expect.stringMatching("five fields") }],
   [`${"1,".repeat(200)}1 * * * *`, "UTC", { cron: expect.stringMatching("five fields") }],
   ["0 0 * * *", "Europe/Berlin", {}],
+  ["0 0 2 * * *", "UTC", { cron: expect.stringContaining("there are no seconds") }],
+  ["0 0 2 * * 2027", "UTC", {}],
 ])("%s in %s is refused with a sentence, or is none", (cron, timezone, problem) => {
   expect(timetableProblem({ cron, timezone }, Date.parse("2026-04-22T19:00Z"))).toEqual(problem);
 });

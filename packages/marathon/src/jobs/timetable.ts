@@ -28,6 +28,9 @@ export function timetableProblem(timetable: Timetable, nowMs: number): { readonl
     return { timezone: `"${timezone.slice(0, 60)}" is no time zone: expected a name such as Europe/Berlin or UTC` };
   if (cron.length > longestCron || !(fields.test(cron.trim()) || nicknames.test(cron.trim())))
     return { cron: "expected five fields: minute, hour, day of the month, month, weekday; 0 3 * * 1-5 is 3:00 on working days" };
+  const year = cron.trim().split(/\s+/)[5];
+  if (year !== undefined && !/\d{4}/.test(year))
+    return { cron: "has six fields, and the sixth is a year: there are no seconds. 0 2 * * * is 2:00 each day" };
   try {
     return nextAfter(timetable, nowMs) === undefined ? { cron: "is never due: no day fits, or all that do are over" } : {};
   } catch (error) {

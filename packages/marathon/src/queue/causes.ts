@@ -10,7 +10,7 @@ import { coverageCauses, type CoverageCause } from "../every-agent/coverage-caus
 import { failureCause } from "../health/check-result.ts";
 import { isAwaited } from "../health/readiness-checks.ts";
 import { overdueAtMs } from "../instances/periodic-checks.ts";
-import { counts, isHealthy, isScheduled, isUnreachable, type Instance } from "../instances/instance.ts";
+import { counts, isHealthy, isLeaving, isScheduled, isUnreachable, type Instance } from "../instances/instance.ts";
 import { type LackingSecrets, lackingSecrets } from "../secrets/stored-secret.ts";
 import type { MarathonState } from "../state.ts";
 import { delayLeftMs } from "./backoff.ts";
@@ -58,6 +58,7 @@ export type Cause =
     }
   /** Being killed, while their command before the kill runs. One of them is told about. */
   | { readonly kind: "beforeKill"; readonly instances: number; readonly host: string; readonly message: string }
+  | Ending
   /** Running, and the deployment waits until their readiness checks pass. */
   | { readonly kind: "notReady"; readonly instances: number; readonly failure?: string }
   /** Running, for too short a time to count: the deployment wants to know that they don't end at once. */
@@ -69,6 +70,8 @@ export type Cause =
   | WaitsForData
   | QuotaLack
   | CoverageCause
+  /** Until Marathon asks for offers again, which it does seldom. */
+  | { readonly kind: "asksSoon"; readonly leftMs: number }
   | { readonly kind: "noOffers"; readonly role: string }
   | { readonly kind: "offersDoNotFit" };
 
@@ -79,6 +82,14 @@ export type QuotaLack = {
   /** So much less, or so much more quota, would do. */
   readonly lacking: Readonly<Record<string, number>>;
 };
+
+/** Given up, and told to end. One of them is told about. */
+export interface Ending {
+  readonly kind: "ending";
+  readonly instances: number;
+  readonly host: string;
+  readonly agentId: string;
+}
 
 /** Its last task of this configuration that failed: within ten minutes, or while fewer instances are well than wanted. */
 interface TasksFail {
@@ -187,7 +198,7 @@ function sickness(state: MarathonState, app: App, nowMs: number): Cause[] {
   if (sick.length > 0) causes.push({ kind: "unhealthy", instances: sick.length, failure: healthFailure(state, sick) });
   const unknown = app.healthChecks.length === 0 ? [] : running.filter(({ healthy }) => healthy === undefined);
   if (unknown.length > 0) causes.push({ kind: "healthUnknown", instances: unknown.length, ...excuse(state, unknown, nowMs) });
-  causes.push(...heldBack(running), ...beforeKill(instances));
+  causes.push(...heldBack(running), ...beforeKill(instances), ...ending(instances));
   const notReady = running.filter((instance) => isAwaited(state, instance));
   if (notReady.length > 0)
     causes.push({ kind: "notReady", instances: notReady.length, failure: readinessFailure(state, notReady) });
@@ -222,10 +233,23 @@ function heldBack(running: readonly Instance[]): Cause[] {
 }
 
 function beforeKill(instances: readonly Instance[]): Cause[] {
-  const busy = instances.filter(({ condition, task }) => condition === "Killing" && task?.message?.startsWith(beforeKillRuns));
+  const busy = instances.filter(isInCommand);
   const [first] = busy;
   if (!first) return [];
   return [{ kind: "beforeKill", instances: busy.length, host: first.agent?.host ?? "", message: first.task?.message ?? "" }];
+}
+
+function ending(instances: readonly Instance[]): Cause[] {
+  const leaving = instances.filter((instance) => isLeaving(instance) && !isInCommand(instance));
+  const [first] = leaving;
+  if (!first) return [];
+  const { host = "", agentId = "" } = first.agent ?? {};
+  return [{ kind: "ending", instances: leaving.length, host, agentId }];
+}
+
+/** Its command before the kill runs. */
+function isInCommand({ condition, task }: Instance): boolean {
+  return condition === "Killing" && task?.message?.startsWith(beforeKillRuns) === true;
 }
 
 /** Not by spreading: there may be more instances than a call takes arguments. */
@@ -280,9 +304,10 @@ function readinessFailure({ health }: MarathonState, notReady: readonly Instance
 function queueCauses(state: MarathonState, app: App, nowMs: number): Cause[] {
   const entry = state.queue.get(app.id);
   const places = app.onEveryAgent ? coverageCauses(state, app, nowMs) : undefined;
-  if (!entry?.scheduled) return places?.length ? places : [{ kind: "nothingToLaunch" }];
   const causes: Cause[] = [];
-  if (!state.isSubscribed) causes.push({ kind: "notConnected" });
+  if (!state.isSubscribed && (entry?.scheduled || state.instances.tallyOf(app.id).leaving > 0))
+    causes.push({ kind: "notConnected" });
+  if (!entry?.scheduled) return [...causes, ...(places?.length ? places : [{ kind: "nothingToLaunch" } as const])];
   if (entry.launchable === 0 && !places)
     causes.push({ kind: "atOverCapacity", launched: state.instances.countWhere(app.id, takesRoom), most: mostAtOnce(app) });
   const leftMs = delayLeftMs(entry, app, nowMs);
@@ -298,5 +323,8 @@ function queueCauses(state: MarathonState, app: App, nowMs: number): Cause[] {
   if (state.launchTokens <= 0) causes.push({ kind: "noLaunchTokens" });
   if (causes.length > 0) return causes;
   if (places) return places;
-  return [entry.stats.processed === 0 ? { kind: "noOffers", role: app.role } : { kind: "offersDoNotFit" }];
+  if (entry.stats.processed > 0) return [{ kind: "offersDoNotFit" }];
+  const { revive, config } = state;
+  const askInMs = revive.due.has(app.role) ? revive.lastAtMs + config.minReviveOffersIntervalMs - nowMs : 0;
+  return [askInMs > 0 ? { kind: "asksSoon", leftMs: askInMs } : { kind: "noOffers", role: app.role }];
 }

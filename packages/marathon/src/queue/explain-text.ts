@@ -3,7 +3,7 @@ import { fieldOf } from "./patch-for-all.ts";
 import { spanText, unreachable } from "@mesolite/base";
 import { isForeignRoles, type Mismatch } from "../matching/mismatch.ts";
 import type { FitChange } from "../matching/smallest-fit.ts";
-import type { Cause } from "./causes.ts";
+import type { Cause, Ending } from "./causes.ts";
 import type { LackingSecrets } from "../secrets/stored-secret.ts";
 import type { WaitsForData } from "./data-causes.ts";
 
@@ -51,6 +51,8 @@ export function causeText(cause: Cause, nowMs: number): string {
       return `${cause.instances === 1 ? "its task" : `${cause.instances} of its tasks are held back; the one`} on ${cause.host} is ${cause.message}`;
     case "beforeKill":
       return `${cause.instances} ${plural(cause.instances, "instance")} ${cause.instances === 1 ? "is" : "are"} ending; of the one on ${cause.host}: ${cause.message}`;
+    case "ending":
+      return endingText(cause);
     case "notReady":
       return `${cause.instances} running ${plural(cause.instances, "instance")} not ready yet by ${cause.instances === 1 ? "its" : "their"} readiness check${cause.failure === undefined ? "" : `: ${cause.failure}`}`;
     case "notSteady":
@@ -71,6 +73,8 @@ export function causeText(cause: Cause, nowMs: number): string {
       return "no agent that has offered anything matches: it starts on the first one that does";
     case "agentsWithoutInstance":
       return withoutInstanceText(cause);
+    case "asksSoon":
+      return `Marathon asks for offers again in ${spanText(cause.leftMs)} (--min_revive_offers_interval)`;
     case "noOffers":
       return `no offer has come for role ${cause.role} since it began to wait`;
     case "offersDoNotFit":
@@ -93,6 +97,12 @@ export function dataText(
   }[why];
   const end = leftMs === undefined ? "" : `. Without it another instance starts in ${spanText(leftMs)}`;
   return `${whose} is on agent ${host}, which ${known ?? state}${end}`;
+}
+
+/** @param known what somebody who knows the agent says of it */
+export function endingText({ instances, host }: Omit<Ending, "kind" | "agentId">, known?: string): string {
+  const who = instances === 1 ? "1 instance is" : `${instances} instances are`;
+  return `${who} still ending${instances === 1 ? "" : ", one"} on ${host}${known === undefined ? "" : `, whose agent ${known}`}`;
 }
 
 function healthUnknownText({ instances, failure, graceLeftMs }: Extract<Cause, { kind: "healthUnknown" }>): string {
@@ -270,7 +280,7 @@ function portsText({ missing, more }: Extract<FitChange, { kind: "ports" }>): st
     missing.length === 0
       ? []
       : [
-          `let Mesos choose the port, or free ${plural(missing.length, "port")} ${missing.join(", ")} on an agent that has ${missing.length === 1 ? "it" : "them"} to offer`,
+          `let Mesos choose the port, or have an agent offer ${plural(missing.length, "port")} ${missing.join(", ")}: free there, and in its --resources`,
         ];
   const others = more === 0 ? [] : [`free ${more} more ${plural(more, "port")} on the agent`];
   return [...named, ...others].join(", and ");

@@ -54,4 +54,8 @@ export interface Worded {
   readonly resource?: string;
   readonly by?: number;
   readonly wanted?: number;
+  /** Ports that the agent has not offered, or names of secrets. */
+  readonly missing?: readonly (number | string)[];
+  /** The constraint that is in the way. */
+  readonly drop?: readonly string[];
 }

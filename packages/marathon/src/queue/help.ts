@@ -1,6 +1,6 @@
 import { spanText } from "@mesolite/base";
 import type { Patch } from "../matching/fitting-patch.ts";
-import { type Explained, isSearch, type Room } from "./explained.ts";
+import { type Explained, isSearch, type Room, type Worded } from "./explained.ts";
 import { remedyFor } from "./remedy.ts";
 import { amountsText, fewerText, lowerText } from "./explain-text.ts";
 
@@ -28,6 +28,9 @@ export function helpFor({ needs, causes, agents }: Explained, room?: Room): Help
     const failed = causes.find(({ kind }) => kind === "tasksFail");
     return failed && failures > 1 ? [{ kind: "mend", text: remedyFor(failed.message ?? "") }] : [wait];
   }
+  const asked = causes.find(({ kind }) => kind === "asksSoon");
+  if (asked?.leftMs !== undefined)
+    return [{ kind: "wait", leftMs: asked.leftMs, text: `wait ${spanText(asked.leftMs)}: offers come then` }];
   const quotas = causes.flatMap(({ kind, role = "", lacking = {} }): Help[] => {
     if (kind === "quotaLimit")
       return [{ kind: "quota", role, text: `raise the quota limit of role ${role} by ${amountsText(lacking)}` }];
@@ -44,16 +47,25 @@ export function helpFor({ needs, causes, agents }: Explained, room?: Room): Help
     const parts = changes.map((change) => (change.kind === "scalar" ? lowerText(change, patch) : change.text)).join("; and ");
     const advice = patch?.instances === undefined ? `${parts}: then it fits on ${host}` : fewerText(patch.instances);
     const change: Help[] = patch ? [{ kind: "change", patch, host, text: advice }] : [];
-    if (scalars.length === 0) return patch ? change : [{ kind: "free", host, text: `${parts} (${host})` }];
+    // Marathon does not know which agent has a port, and uses it.
+    const where = changes.every(({ missing = [] }) => missing.length > 0) ? "" : ` (${host})`;
+    if (scalars.length === 0) return patch ? change : [{ kind: "free", host, text: `${parts}${where}` }];
     if (scalars.length < changes.length || !isThere) return change;
     const amounts = Object.fromEntries(scalars.map(({ resource = "", by = 0 }) => [resource, by]));
     return [...change, { kind: "free", host, text: `free ${amountsText(amounts)} on ${host}` }];
   });
-  const larger: Help[] =
-    room && room.largeEnough === 0
-      ? [{ kind: "addAgent", text: `add an agent with at least ${amountsText(positive(needs))}` }]
-      : [];
-  return [...distinct(found).slice(0, most - larger.length), ...larger];
+  const isMissing = room?.largeEnough === 0 || areAllTaken(agents);
+  const another: Help[] = isMissing
+    ? [{ kind: "addAgent", text: `add an agent with at least ${amountsText(positive(needs))}` }]
+    : [];
+  return [...distinct(found).slice(0, most - another.length), ...another];
+}
+
+/** Whether each agent has as many instances as its constraints allow on one host. */
+function areAllTaken(agents: Explained["agents"]): boolean {
+  const isTaken = ({ drop: [field = "", operator = ""] = [] }: Worded): boolean =>
+    /^@?hostname$/.test(field) && /^(UNIQUE|MAX_PER)$/.test(operator);
+  return agents.length > 0 && agents.every(({ changes }) => changes.some(isTaken));
 }
 
 /** What is read of a master's reasons for not offering agents to a role. */

@@ -26,7 +26,7 @@ const watchedForMs = 3_600_000;
 
 export function addOffers(turn: Turn, offers: readonly Offer[]): void {
   const { state } = turn;
-  state.counters.offersReceived += offers.length;
+  state.counters["mesos.offers.incoming"] += offers.length;
   const surplus: Offer[] = [];
   for (const offer of offers) {
     if (state.offers.size < maxQueuedOffers) state.offers.set(offer.id.value, offer);
@@ -75,7 +75,7 @@ export function processOffers(turn: Turn): void {
 /** Without a duration Mesos's own short filter applies and the offer comes back soon. */
 function decline(turn: Turn, offers: readonly Offer[], durationMs: number | undefined): void {
   if (offers.length === 0) return;
-  turn.state.counters.offersDeclined += offers.length;
+  turn.state.counters["mesos.offers.declined"] += offers.length;
   const filters = durationMs === undefined ? undefined : { refuse_seconds: durationMs / 1000 };
   turn.call({ type: "DECLINE", decline: { offer_ids: offers.map((offer) => offer.id), filters } });
 }
@@ -96,7 +96,7 @@ function useOffer(turn: Turn, run: Run, offer: Offer): boolean {
     const app = specOf(state, appId);
     if (app) launchFrom(turn, run, app, use);
   }
-  if (launchedOf(use) > 0) state.counters.offersUsed++;
+  if (launchedOf(use) > 0) state.counters["mesos.offers.used"]++;
   if (use.tasks.length > 0) use.operations.push({ type: "LAUNCH", launch: { task_infos: use.tasks } });
   use.operations.push(...use.groups);
   if (use.operations.length > 0) {

@@ -81,7 +81,7 @@ export function launch(turn: Turn, run: Run, app: App, use: Use, start: Start, m
     groups.push(launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole));
   else tasks.push(taskInfo(numbered(app, instance), instance.task.id, offer, fitted, config, random, enforceRole));
   state.launchTokens--;
-  state.counters.tasksLaunched++;
+  state.counters["tasks.launched"]++;
   run.attempts += attemptsPerLaunch;
   if (!start.instance.reservation) placedOf(turn, run, app).push(instance); // Else it had its place already.
   return instance;
