@@ -1,4 +1,5 @@
 import { spanText } from "@mesolite/base/span-text";
+import { shortId } from "../ask/task.ts";
 import type { AgentMisfit, AppExplanation, Cause, RoleExplanation } from "./explanation.ts";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 import { roleLines, toDo } from "./role-report.ts";
@@ -6,8 +7,7 @@ import { roleLines, toDo } from "./role-report.ts";
 /** Why an app of Marathon is not as it is wanted, in plain words. */
 export function appReport(explanation: AppExplanation, nowMs: number): string {
   const { appId, wanted, running, causes, agents, master, help = [] } = explanation;
-  const instances = `${running} of ${wanted} ${wanted === 1 ? "instance runs" : "instances run"}`;
-  const head = explanation.headline ?? `${appId}: ${instances}${waiting(explanation, nowMs)}`;
+  const head = explanation.headline ?? `${appId}: ${countText(explanation)}${waiting(explanation, nowMs)}`;
   const reasons = causes.filter(({ kind }) => kind !== "nothingToLaunch");
   if (reasons.length === 0) return joined([head, ...(running === wanted ? [] : bullet("nothing is in the way"))]);
   const role = master !== undefined && "role" in master ? master : undefined;
@@ -18,6 +18,12 @@ export function appReport(explanation: AppExplanation, nowMs: number): string {
   if (rest !== undefined) lines.push("", `What the master says of role ${rest.role}`, ...roleLines(rest));
   if (master !== undefined && "problem" in master) lines.push("", "The master's reasons are missing", ...bullet(master.problem));
   return joined(lines);
+}
+
+function countText({ running, wanted }: AppExplanation): string {
+  const are = (count: number, one: string, more: string): string => `${count} ${count === 1 ? one : more}`;
+  if (running > wanted) return `${are(running, "instance runs", "instances run")}, ${are(wanted, "is", "are")} wanted`;
+  return `${running} of ${are(wanted, "instance runs", "instances run")}`;
 }
 
 /** That an offer which did not fit was declined is no news; undefined when nothing else is left to say. */
@@ -32,11 +38,13 @@ function withoutMisfits(role: RoleExplanation, misfits: readonly AgentMisfit[]):
 }
 
 /** What a task that failed said last. Nobody has to look for it on the agent. */
-export function stderrLines({ kind, stderr }: Cause, appId: string): string[] {
+export function stderrLines({ kind, stderr, taskId }: Cause, appId: string): string[] {
   if (stderr === undefined) return [];
   if ("problem" in stderr) return [`    its stderr can't be read: ${stderr.problem}`];
-  if (stderr.lines.length === 0) return [`    it printed nothing to stderr; "mesolite logs ${appId}" shows its stdout`];
-  const head = kind === "tasksFail" ? [`    the end of its stderr ("mesolite logs ${appId}" shows all):`] : [];
+  // The app's other tasks may run: their logs are not what is meant.
+  const task = taskId === undefined ? appId : shortId({ id: taskId });
+  if (stderr.lines.length === 0) return [`    it printed nothing to stderr; "mesolite logs ${task}" shows its stdout`];
+  const head = kind === "tasksFail" ? [`    the end of its stderr ("mesolite logs ${task}" shows all):`] : [];
   return [...head, ...stderr.lines.map((line) => `      ${line}`)];
 }
 

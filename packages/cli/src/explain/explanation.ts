@@ -54,6 +54,8 @@ export interface FrameworkExplanation {
   readonly phase: string;
   /** Messages of its scheduler that the master holds up. */
   readonly held?: { readonly text: string };
+  /** Updates that it has not acknowledged. */
+  readonly unacknowledged?: { readonly text: string };
   readonly roles: readonly RoleExplanation[];
 }
 

@@ -111,6 +111,7 @@ What the master says of role *
       causes: [{ kind: "nothingToLaunch", text: "-" }],
     };
     expect(appReport(fine, nowMs)).toBe("/big: 2 of 2 instances run\n");
+    expect(appReport({ ...fine, running: 3, wanted: 1 }, nowMs)).toContain("/big: 3 instances run, 1 is wanted\n");
   });
 });
 

@@ -8,11 +8,12 @@ export function frameworksReport({ frameworks, leftOut }: ClusterExplanation): s
   return joined(lines);
 }
 
-function frameworkLines({ name, frameworkId, phase, held, roles }: FrameworkExplanation): string[] {
+function frameworkLines({ name, frameworkId, phase, held, unacknowledged, roles }: FrameworkExplanation): string[] {
   const state = phase === "active" ? "" : `, ${phase}`;
   return [
     `Framework ${name} (${frameworkId})${state}`,
     ...(held ? bullet(held.text) : []),
+    ...(unacknowledged ? bullet(unacknowledged.text) : []),
     ...roles.flatMap((role) => [`Role ${role.role}`, ...roleLines(role)]),
   ];
 }

@@ -22,6 +22,8 @@ export interface FrameworkExplanation {
   readonly phase: FrameworkPhase;
   /** Set while --rate_limits holds its scheduler's messages up. */
   readonly held?: { readonly messages: number; readonly text: string };
+  /** Set while it leaves updates of tasks without an acknowledgement. */
+  readonly unacknowledged?: { readonly tasks: number; readonly text: string };
   readonly roles: readonly RoleAnswer[];
 }
 

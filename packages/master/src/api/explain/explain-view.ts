@@ -17,6 +17,7 @@ import type {
   RoleAnswer,
 } from "./cluster-explanation.ts";
 import { type Room, roomFor } from "./room.ts";
+import { unacknowledged } from "./unacknowledged.ts";
 import { changeText, throttledText, lostText, reasonText, roleReasonText, summaryText, unbanText } from "./reason-text.ts";
 
 /**
@@ -141,6 +142,7 @@ function explanationOf(
     name: framework.info.name,
     phase: framework.phase,
     ...heldMessages(context.state, framework),
+    ...unacknowledged(context.state, framework.id, context.nowMs),
     roles: explained.filter((pair) => pair.framework === framework).map(({ answer }) => answer),
   }));
   return {
