@@ -6,19 +6,10 @@ import { agentOptionsFromFlags } from "../agent/agent-options-from-flags.ts";
 import type { AgentOptions } from "../agent/agent-options.ts";
 import { type AgentDaemon, startAgent } from "../agent/start-agent.ts";
 import { Cleanup } from "../shared/cleanup.ts";
-import type { UpOptions } from "../up/up-options.ts";
+import { agentIp, masterIp, type UpOptions } from "../up/up-options.ts";
 import { agentShare } from "./agent-share.ts";
 import { whyNoDocker } from "./docker-answers.ts";
-import {
-  agentIp,
-  endInWords,
-  guardOf,
-  masterIp,
-  openPartLog,
-  type PartStart,
-  readFlags,
-  type RunningPart,
-} from "./running-part.ts";
+import { endInWords, guardOf, openPartLog, type PartStart, readFlags, type RunningPart } from "./running-part.ts";
 
 /** All agents of the cluster. */
 export async function startPart(start: PartStart): Promise<RunningPart> {

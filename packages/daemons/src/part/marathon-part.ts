@@ -1,7 +1,8 @@
 import { marathonFlags, parseMarathonFlags, readTextFile } from "@mesolite/runtime";
 import { marathonOptionsFromFlags } from "../marathon/marathon-options-from-flags.ts";
 import { startMarathon } from "../marathon/start-marathon.ts";
-import { endInWords, guardOf, masterIp, openPartLog, type PartStart, readFlags, type RunningPart } from "./running-part.ts";
+import { masterIp } from "../up/up-options.ts";
+import { endInWords, guardOf, openPartLog, type PartStart, readFlags, type RunningPart } from "./running-part.ts";
 
 const program = "marathon";
 

@@ -1,7 +1,8 @@
 import { masterFlags, parseStoutFlags, readTextFile } from "@mesolite/runtime";
 import { masterOptionsFromFlags } from "../master/master-options-from-flags.ts";
 import { startMaster } from "../master/start-master.ts";
-import { endInWords, guardOf, masterIp, openPartLog, type PartStart, readFlags, type RunningPart } from "./running-part.ts";
+import { masterIp } from "../up/up-options.ts";
+import { endInWords, guardOf, openPartLog, type PartStart, readFlags, type RunningPart } from "./running-part.ts";
 
 const program = "mesos-master";
 

@@ -3,7 +3,7 @@ import type { MasterOptions } from "../master/master-options.ts";
 import { type Failure, StartError } from "../shared/daemon.ts";
 import { tellLastWords } from "../shared/last-words.ts";
 import { openLog } from "../shared/open-log.ts";
-import type { PartData, PartReady, UpOptions } from "../up/up-options.ts";
+import { agentIp, masterIp, type PartData, type PartReady, type UpOptions } from "../up/up-options.ts";
 
 /** One part of `mesolite up`, as the program of its thread holds it. */
 export interface RunningPart {
@@ -23,11 +23,6 @@ export interface PartStart extends PartData {
   /** Ends the thread. */
   readonly end: (why: string) => never;
 }
-
-export const masterIp = "127.0.0.1";
-
-/** Loopback addresses: a second agent gets one of its own, so that it has a host name of its own. */
-export const agentIp = (index: number): string => `127.0.0.${index + 1}`;
 
 /** Only pages of this cluster may change anything, and only under these names. */
 export function guardOf(options: UpOptions): NonNullable<MasterOptions["guardOrigin"]> {

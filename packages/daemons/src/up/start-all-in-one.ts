@@ -4,6 +4,7 @@ import { programBeside } from "@mesolite/base";
 import { Cleanup } from "../shared/cleanup.ts";
 import { makeDir } from "../shared/make-dirs.ts";
 import { Part } from "./supervise.ts";
+import { namingAll, takenPorts } from "./taken-ports.ts";
 import { maxUpAgents, type PartData, type PartFlags, type PartName, type PartReady, type UpOptions } from "./up-options.ts";
 
 /** A whole cluster in this process: each part in a thread of its own, which is started again when it ends. */
@@ -34,6 +35,7 @@ async function start(given: UpOptions, tell: (line: string) => void, cleanup: Cl
   makeDir("up", "dir", given.dir);
   const options = { ...given, agents: await agentsNeeded(given) };
   const flags = await assign(options.flags, options.dir);
+  const taken = await takenPorts(options);
   const part = (name: string, which: PartName, more: { after?: Promise<unknown>; onReady?: () => void } = {}) => {
     const data: PartData = { part: which, options, flags: flags[which] };
     return new Part<PartReady>({ name, program, data, tell, ...more });
@@ -48,7 +50,11 @@ async function start(given: UpOptions, tell: (line: string) => void, cleanup: Cl
   // Its thread loads its code meanwhile; a Marathon that finds no master waits before it looks again.
   const marathon = part("marathon", "marathon", { after: master.started });
   cleanup.add(async () => void (await marathon.stop()));
-  const [ofMaster, ofAgents, ofMarathon] = await Promise.all([master.started, agents.started, marathon.started]);
+  const [ofMaster, ofAgents, ofMarathon] = await Promise.all([master.started, agents.started, marathon.started]).catch(
+    (error: unknown) => {
+      throw namingAll(taken, error);
+    },
+  );
   return {
     masterUrl: ofMaster.urls[0] ?? "",
     agentUrls: ofAgents.urls,

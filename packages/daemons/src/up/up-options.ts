@@ -26,6 +26,11 @@ export const defaultUpOptions: UpOptions = {
 /** More agents than loopback addresses and ports would make sense for on one machine. */
 export const maxUpAgents = 64;
 
+export const masterIp = "127.0.0.1";
+
+/** Loopback addresses: a second agent gets one of its own, so that it has a host name of its own. */
+export const agentIp = (index: number): string => `127.0.0.${index + 1}`;
+
 /** The parts of a cluster that end and come back on their own. All agents are one: 64 heaps would cost a GB. */
 export type PartName = "agents" | "master" | "marathon";
 
