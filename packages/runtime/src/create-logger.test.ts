@@ -23,16 +23,22 @@ test("terminal lines are readable, one a record, with fields at the end", () => 
   logger.warn("first\nsecond");
   logger.debug("not shown");
   expect(screen.lines).toEqual([
-    '12:34:56.789 INFO  agent registered agent=S0 note="two words"\n',
-    "12:34:56.789 WARN  first\\nsecond\n",
+    '2026-01-31 12:34:56.789 INFO  agent registered agent=S0 note="two words"\n',
+    "2026-01-31 12:34:56.789 WARN  first\\nsecond\n",
   ]);
+});
+
+test("who watches knows the date", () => {
+  const screen = { ...terminal(), isTTY: true };
+  createLogger({ program: "p", terminal: screen, nowMs }).info("said");
+  expect(screen.lines).toEqual(["12:34:56.789 INFO  said\n"]);
 });
 
 test("an error among the fields is its message, and its stack below the line", () => {
   const screen = terminal();
   const error = new Error("no such thing");
   createLogger({ program: "p", terminal: screen, nowMs }).error("it failed", { path: "/x", error });
-  expect(screen.lines).toEqual([`12:34:56.789 ERROR it failed path=/x error="no such thing"\n${error.stack}\n`]);
+  expect(screen.lines).toEqual([`2026-01-31 12:34:56.789 ERROR it failed path=/x error="no such thing"\n${error.stack}\n`]);
 });
 
 test("fields without a value are left out, and those that are no JSON do not throw", () => {
@@ -40,7 +46,9 @@ test("fields without a value are left out, and those that are no JSON do not thr
   const itself: Record<string, unknown> = {};
   itself["itself"] = itself;
   createLogger({ program: "p", terminal: screen, nowMs }).info("said", { a: undefined, b: [1, "x"], c: 7n, d: itself });
-  expect(screen.lines).toEqual([expect.stringMatching(/^12:34:56.789 INFO  said b=\[1,"x"\] c="7n" d=".*Circular.*"\n$/)]);
+  expect(screen.lines).toEqual([
+    expect.stringMatching(/^2026-01-31 12:34:56.789 INFO  said b=\[1,"x"\] c="7n" d=".*Circular.*"\n$/),
+  ]);
 });
 
 test("the level changes while running, for children too", () => {
@@ -52,7 +60,7 @@ test("the level changes while running, for children too", () => {
   child.debug("shown");
   logger.level = logger.startLevel;
   child.info("hidden again");
-  expect(screen.lines).toEqual(["12:34:56.789 DEBUG shown part=api\n"]);
+  expect(screen.lines).toEqual(["2026-01-31 12:34:56.789 DEBUG shown part=api\n"]);
 });
 
 test("warnings and errors are in a file of their own too", async () => {

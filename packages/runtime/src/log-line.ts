@@ -11,12 +11,13 @@ export interface LogRecord {
 /** How much a level matters, from 0. */
 export const severity: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 };
 
-/** `12:34:56.789 WARN  what happened key=value`; colours only where a person looks. */
-export function terminalLine(record: LogRecord, colours: boolean): string {
-  const time = new Date(record.timeMs).toISOString().slice(11, 23);
+/** `12:34:56.789 WARN  what happened key=value`, in colours where a person looks; elsewhere it is kept, and needs a date. */
+export function terminalLine(record: LogRecord, isWatched: boolean): string {
+  const [date = "", clock = ""] = new Date(record.timeMs).toISOString().split(/[TZ]/);
+  const time = isWatched ? clock : `${date} ${clock}`;
   const name = record.level.toUpperCase().padEnd(5);
   const colour = { debug: undefined, info: undefined, warn: 33, error: 31 }[record.level];
-  const shown = colours && colour !== undefined ? `\u001b[${colour}m${name}\u001b[0m` : name;
+  const shown = isWatched && colour !== undefined ? `\u001b[${colour}m${name}\u001b[0m` : name;
   return `${time} ${shown} ${textOf(record)}\n`;
 }
 
