@@ -49,10 +49,8 @@ if (name === "--version" || name === "-V") {
 } else if (Object.hasOwn(commands, aliases[name] ?? name)) {
   await run(aliases[name] ?? name);
 } else {
-  const { nearestNames } = await import("@mesolite/base");
-  const near = nearestNames(name, Object.keys(commands));
-  const hint = near.length > 0 ? `did you mean ${near.join(" or ")}?` : `it has ${Object.keys(commands).join(", ")}.`;
-  process.stderr.write(`mesolite has no command "${name}": ${hint} See mesolite --help\n`);
+  const { unknownCommand } = await import("./unknown-command.ts");
+  process.stderr.write(`${unknownCommand(name, Object.keys(commands))}\n`);
   process.exitCode = 1;
 }
 

@@ -4,7 +4,7 @@ import { endWithReader } from "../ask/print.ts";
 import { filesHelp } from "./read-definitions.ts";
 import { report } from "../report.ts";
 import { apply } from "./apply.ts";
-import { addWaitOptions, type WaitOptions } from "./wait-options.ts";
+import { addForceOption, addWaitOptions, type WaitOptions } from "./wait-options.ts";
 
 /** Adds `apply`. */
 export function addApplyCommand(program: Command): void {
@@ -13,7 +13,7 @@ export function addApplyCommand(program: Command): void {
     .argument("[file...]", filesHelp)
     .description("Start or update apps of Marathon, and wait until they run")
     .option("-f, --file <file...>", "the same, for hands that are used to it");
-  addAddresses(addWaitOptions(command))
+  addAddresses(addWaitOptions(addForceOption(command)))
     .addHelpText(
       "after",
       `

@@ -1,10 +1,8 @@
-import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
+import { serve } from "../../test/serve.ts";
 import { apply } from "./apply.ts";
 
 const cleanups: (() => void)[] = [];
@@ -20,16 +18,13 @@ const probe = "PUT /v2/groups?dryRun=true";
 async function marathon(given: Readonly<Record<string, () => Answer>>) {
   const answers: typeof given = { [probe]: () => [200, { steps: [] }], ...given };
   const asked: string[] = [];
-  const server = createServer((request, response) => {
+  const url = await serve((request, response) => {
     const question = `${request.method} ${request.url}`;
     asked.push(question);
     const [status, body, headers] = answers[question]?.() ?? [404, { message: "unknown" }];
     request.resume().on("end", () => response.writeHead(status, headers).end(JSON.stringify(body)));
   });
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  cleanups.push(() => server.close().closeAllConnections());
-  return { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, asked };
+  return { url, asked };
 }
 
 function file(text: string | Uint8Array): string {
@@ -177,6 +172,20 @@ test.each<[string, string, string, Answer, RegExp]>([
   await expect(apply([file(text)], { ...options, marathon: url })).rejects.toThrow(sentence);
 });
 
+test("of several files nothing is sent when another deployment holds the apps of one", async () => {
+  const plan = { steps: [], deployments: [], apps: [] };
+  const { url, asked } = await marathon({
+    [probe]: () => [200, plan],
+    [`${put}&dryRun=true`]: () => [200, plan],
+    "PUT /v2/apps/db?partialUpdate=false&dryRun=true": () => [200, { ...plan, deployments: [{ id: "d" }] }],
+  });
+  const files = [file(web), file('{"id":"/db","cmd":"sleep 1"}')];
+  await expect(apply(files, { ...options, marathon: url })).rejects.toThrow(
+    /another deployment changes these apps.*\nNothing has been changed/,
+  );
+  expect(asked.every((question) => question.endsWith("dryRun=true"))).toBe(true);
+});
+
 test("a file that Windows wrote is read, and one in an older encoding is not sent with other letters", async () => {
   const json = '{"id":"/web","env":{"PASSWORD":"clé"}}';
   const { url, asked } = await marathon({ [put]: () => [200, { deploymentId: "d" }] });
@@ -189,8 +198,7 @@ test("a file that Windows wrote is read, and one in an older encoding is not sen
 });
 
 test("a file that isn't there, and a Marathon that isn't, are named", async () => {
-  const { url } = await marathon({});
-  for (const clean of cleanups.splice(0)) clean(); // It has ended.
+  const url = "http://127.0.0.1:1"; // Nothing listens there.
   const gone = { ...options, marathon: url };
   await expect(apply(["/nowhere.json"], gone)).rejects.toThrow("/nowhere.json can't be read: ENOENT");
   await expect(apply([file(web)], gone)).rejects.toThrow(`Nobody answers at ${url}. Name the right address`);

@@ -1,9 +1,12 @@
+import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../ask/addresses.ts";
+import { lockedText } from "../ask/ask-to-change.ts";
 import { known } from "../ask/ask.ts";
 import { print } from "../ask/print.ts";
 import { canForecast, forecastOf } from "../plan/forecast.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
+import { jobsInOrder, missingJobs } from "./jobs-in-order.ts";
 import { type Definition, readDefinitions } from "./read-definitions.ts";
 import { send } from "./send.ts";
 import { waitForApps } from "./wait-for-apps.ts";
@@ -18,9 +21,9 @@ export async function apply(
   files: readonly string[],
   { wait, timeout, force, marathon }: WaitOptions & Addresses,
 ): Promise<void> {
-  const definitions = await readDefinitions(files);
+  const definitions = jobsInOrder(await readDefinitions(files));
   const isPlanned = await canForecast(marathon);
-  if (isPlanned) await print(await plannedAll(definitions, marathon));
+  if (isPlanned) await print(await plannedAll(definitions, marathon, force === true));
   const begun = [];
   for (const definition of definitions) {
     const answer = (await send(definition, marathon, { force, isPlanned })) as { readonly deploymentId: string } | SavedJob;
@@ -46,11 +49,16 @@ export async function apply(
 interface SavedJob {
   readonly id: string;
   readonly schedules: readonly { readonly nextRunAt?: string }[];
+  readonly dependencies?: readonly { readonly id: string }[];
 }
 
-function savedText({ id, schedules }: SavedJob): string {
-  const [next] = schedules.flatMap(({ nextRunAt }) => nextRunAt ?? []).toSorted();
-  return `${id} is saved: ${next === undefined ? `"mesolite job run ${id}" runs it` : `it runs next at ${new Date(next).toISOString()}`}`;
+function savedText({ id, schedules, dependencies = [] }: SavedJob): string {
+  const [next] = schedules
+    .flatMap(({ nextRunAt }) => (nextRunAt === undefined ? [] : [Date.parse(nextRunAt)]))
+    .toSorted((a, b) => a - b);
+  if (next !== undefined) return `${id} is saved: it runs next in ${spanText(next - Date.now())}`;
+  const others = dependencies.map((one) => one.id).join(" and ");
+  return `${id} is saved: ${others === "" ? `"mesolite job run ${id}" runs it` : `it runs after ${others}`}`;
 }
 
 /** A deployment that was not done in time, or that somebody took back, has left everything as it was before. */
@@ -70,11 +78,11 @@ interface FailedDeployment {
 }
 
 /** @throws CommandError for all that are refused, before anything is printed or changed */
-async function plannedAll(definitions: readonly Definition[], marathon: string): Promise<string> {
-  const [plans, refusals]: [string[], string[]] = [[], []];
+async function plannedAll(definitions: readonly Definition[], marathon: string, isForced: boolean): Promise<string> {
+  const [plans, refusals]: [string[], string[]] = [[], [...(await missingJobs(definitions, marathon))]];
   for (const definition of definitions) {
     try {
-      plans.push(await planned(definition, marathon));
+      plans.push(await planned(definition, marathon, isForced));
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
       refusals.push(error.message);
@@ -85,7 +93,10 @@ async function plannedAll(definitions: readonly Definition[], marathon: string):
   throw new CommandError([...refusals, ...rest].join("\n"));
 }
 
-async function planned(definition: Definition, marathon: string): Promise<string> {
-  const forecast = await forecastOf(definition, marathon);
-  return forecast.apps.length === 0 ? `${definition.file}: nothing to change\n` : `${planReport(forecast)}\n`;
+async function planned(definition: Definition, marathon: string, isForced: boolean): Promise<string> {
+  const { deployments, ...forecast } = await forecastOf(definition, marathon);
+  if (deployments.length > 0 && !isForced) throw new CommandError(lockedText(definition.file));
+  return forecast.apps.length === 0
+    ? `${definition.file}: nothing to change\n`
+    : `${planReport({ ...forecast, deployments: [] })}\n`;
 }

@@ -51,3 +51,13 @@ test.each([
 ])("%s is refused with a sentence", async (_what, files, sentence) => {
   await expect(readDefinitions(files === undefined ? [] : [folder(files)])).rejects.toThrow(sentence);
 });
+
+test("a list of jobs is as many jobs; an id of an app's kind is none of a job", async () => {
+  const path = folder({ "jobs.yaml": "- id: a\n  run: { cmd: x }\n- id: b\n  run: { cmd: y }\n" });
+  expect((await readDefinitions([path])).map(({ route }) => route?.path)).toEqual([
+    "/v0/scheduled-jobs/a?mayCreate=true",
+    "/v0/scheduled-jobs/b?mayCreate=true",
+  ]);
+  const wrong = folder({ "job.json": '{"id":"/shop/clean","run":{"cmd":"x"}}' });
+  await expect(readDefinitions([wrong])).rejects.toThrow("/shop/clean is no id of a job: write shop.clean");
+});

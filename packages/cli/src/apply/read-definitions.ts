@@ -53,13 +53,36 @@ function isFolder(path: string): boolean {
 async function definitionsIn(file: string): Promise<readonly Definition[]> {
   const text = textOf(file);
   // Everything that Marathon takes in JSON begins so, and hardly any YAML does.
-  if (/^\s*[[{]/.test(text) || text.trim() === "") return [{ file, text, route: routeOf(parsed(text)) }];
+  if (text.trim() === "") throw new CommandError(`${file} is empty`);
+  if (/^\s*[[{]/.test(text)) {
+    const value = parsed(text);
+    return jobsIn(file, value) ?? [{ file, text, route: routeOf(value) }];
+  }
   const values = await documentsIn(file, text);
-  return values.map((value, index) => ({
-    file: values.length === 1 ? file : `${file}, document ${index + 1}`,
-    text: JSON.stringify(value),
-    route: routeOf(value),
-  }));
+  return values.flatMap((value, index) => {
+    const where = values.length === 1 ? file : `${file}, document ${index + 1}`;
+    return jobsIn(where, value) ?? [{ file: where, text: JSON.stringify(value), route: routeOf(value) }];
+  });
+}
+
+/** Marathon takes lists of apps, and jobs one by one. @returns undefined for what is neither a job nor a list of them */
+function jobsIn(file: string, value: unknown): readonly Definition[] | undefined {
+  const jobs = Array.isArray(value) ? value : [value];
+  if (jobs.length === 0 || !jobs.every(isJob)) return undefined;
+  return jobs.map((job, index) => {
+    // An app's id has slashes, a job's dots.
+    if (job.id.includes("/")) throw new CommandError(`${file}: ${job.id} is no id of a job: write ${dotted(job.id)}`);
+    return { file: jobs.length === 1 ? file : `${file}, job ${index + 1}`, text: JSON.stringify(job), route: routeOf(job) };
+  });
+}
+
+function isJob(value: unknown): value is { readonly id: string } {
+  const { id, run } = (value ?? {}) as { readonly id?: unknown; readonly run?: unknown };
+  return typeof id === "string" && typeof run === "object" && run !== null;
+}
+
+function dotted(id: string): string {
+  return id.replace(/^\/+|\/+$/g, "").replaceAll("/", ".");
 }
 
 function textOf(file: string): string {

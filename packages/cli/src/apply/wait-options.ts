@@ -1,5 +1,5 @@
-import { parseDurationMs } from "@mesolite/base";
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { typedDurationMs } from "../ask/typed-duration.ts";
 
 /** Of commands that change apps and wait until it is done. */
 export interface WaitOptions {
@@ -9,9 +9,12 @@ export interface WaitOptions {
   readonly timeout?: number;
 }
 
+export function addForceOption(command: Command): Command {
+  return command.option("--force", "also while another deployment changes them: that one is given up");
+}
+
 export function addWaitOptions(command: Command): Command {
   return command
-    .option("--force", "also while another deployment changes them: that one is given up")
     .option("--no-wait", "end as soon as Marathon has accepted it")
     .addOption(
       new Option("--timeout <duration>", "wait no longer, and fail; the deployment goes on")
@@ -21,7 +24,7 @@ export function addWaitOptions(command: Command): Command {
 }
 
 function toMs(text: string): number {
-  const parsed = parseDurationMs(text);
+  const parsed = typedDurationMs(text);
   if (!parsed.ok) throw new InvalidArgumentError(`${parsed.error}.`);
   return parsed.value;
 }

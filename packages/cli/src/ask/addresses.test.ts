@@ -1,7 +1,6 @@
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { Command } from "commander";
 import { afterEach, expect, test, vi } from "vitest";
+import { serve } from "../../test/serve.ts";
 import { type Addresses, addAddresses, masterOf } from "./addresses.ts";
 
 afterEach(() => vi.unstubAllEnvs());
@@ -17,14 +16,11 @@ async function given(...args: readonly string[]): Promise<Addresses> {
 }
 
 /** A Marathon that says this of itself. @returns its address */
-async function marathonWith(info: unknown): Promise<string> {
-  const server = createServer((request, response) => {
+function marathonWith(info: unknown): Promise<string> {
+  return serve((request, response) => {
     response.statusCode = request.url === "/v2/info" ? 200 : 404;
     response.end(JSON.stringify(info));
   });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  server.unref();
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 const infoOf = (url: string) => ({ marathon_config: { mesos_leader_ui_url: url } });
@@ -53,7 +49,7 @@ test("a Marathon that has no master yet, or names no URL, leaves it open", async
 });
 
 test("a Marathon that does not answer is told as such", async () => {
-  await expect(masterOf("http://127.0.0.1:1")).rejects.toThrow("Nobody answers at http://127.0.0.1:1/v2/info");
+  await expect(masterOf("http://127.0.0.1:1")).rejects.toThrow("Nobody answers at http://127.0.0.1:1. Name");
 });
 
 test("a token comes before the password of the environment, not before one that is typed", async () => {

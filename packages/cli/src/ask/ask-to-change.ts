@@ -11,6 +11,10 @@ interface Change {
   readonly about: string;
 }
 
+export function lockedText(about: string): string {
+  return `${about}: another deployment changes these apps. --force gives that one up for this change`;
+}
+
 /** Asks Marathon for a change of apps. @throws CommandError with what it says against it */
 export async function askToChange(
   url: string | URL,
@@ -23,10 +27,7 @@ export async function askToChange(
   });
   if (status === 401) throw new CommandError(wantsLogin(where, "--marathon", text));
   // Else the id is that of a pod, or of an app where a pod was sent.
-  if (status === 409 && !text.includes("already exists"))
-    throw new CommandError(
-      `${about}: another deployment changes these apps. --force gives that one up, and its changes stay half done`,
-    );
+  if (status === 409 && !text.includes("already exists")) throw new CommandError(lockedText(about));
   if (status < 200 || status > 299) throw new CommandError(`${about}: ${problemText(text)}`);
   return { text, headers };
 }

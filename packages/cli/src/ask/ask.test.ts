@@ -1,7 +1,5 @@
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { serve } from "../../test/serve.ts";
 import { ask } from "./ask.ts";
 
 test.each([
@@ -9,12 +7,8 @@ test.each([
   [403, "Principal 'ann' is not authorized for view_flags\n", "Principal 'ann' is not authorized for view_flags"],
   [500, "disk full", "answered 500: disk full"],
 ])("an answer of %i with %s is one sentence", async (status, body, sentence) => {
-  const server = createServer((_, response) => response.writeHead(status).end(body));
-  onTestFinished(() => void server.close());
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/x`;
-  const asked = await ask(url, "--master");
+  const url = await serve((_, response) => response.writeHead(status).end(body));
+  const asked = await ask(`${url}/x`, "--master");
   expect(asked).toEqual({
     kind: "failed",
     ...(status === 403 && { lacksRight: true }),

@@ -47,11 +47,12 @@ export async function ask<T>(url: string, option: string, send?: unknown, silenc
   }
 }
 
-/** What helps where no answer came. @param where without a name and password */
-export function noAnswer(error: unknown, where: string, option: string): string {
-  if (isTlsProblem(error)) return `${where} can't be asked: ${error.message}`;
-  const isHere = /\/\/(127\.0\.0\.1|localhost)[:/]/.test(`${where}/`);
-  return `Nobody answers at ${where}. Name the right address with ${option} http://HOST:PORT${isHere ? ', or start a cluster here: "mesolite up"' : ""}`;
+/** What helps where no answer came, whatever was asked there. @param url without a name and password */
+export function noAnswer(error: unknown, url: string, option: string): string {
+  const server = url.replace(/^(\w+:\/\/[^/]+).*/s, "$1");
+  if (isTlsProblem(error)) return `${server} can't be asked: ${error.message}`;
+  const isHere = /\/\/(127\.0\.0\.1|localhost)[:/]/.test(`${server}/`);
+  return `Nobody answers at ${server}. Name the right address with ${option} http://HOST:PORT${isHere ? ', or start a cluster here: "mesolite up"' : ""}`;
 }
 
 /** What helps where a server answers 401. @param where without the name and password that it refused @param said by the server */

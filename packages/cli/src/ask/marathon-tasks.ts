@@ -81,10 +81,13 @@ function idleTasks(tasks: readonly WireTask[], wanted: number): ReadonlyMap<stri
 export function withMarathon(tasks: readonly Task[], marathon: MarathonTasks): Task[] {
   const known = new Map(marathon.tasks.map((task) => [task.id, task]));
   const told = tasks.map((task) => {
-    const { health, message, heldBack, idle } = known.get(task.id) ?? {};
+    const { health, message, heldBack, idle, ...own } = known.get(task.id) ?? task;
     known.delete(task.id);
     return {
       ...task,
+      // The master forgets the names of agents that are gone, and keeps only the newest of several statuses of one state.
+      host: task.host === task.agentId ? own.host : task.host,
+      sinceMs: task.state === "running" && own.state === "running" ? own.sinceMs : task.sinceMs,
       health: task.health ?? health,
       message: message ?? task.message,
       heldBack: heldBack ?? task.heldBack,

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { addWaitOptions, type WaitOptions } from "../apply/wait-options.ts";
+import { addForceOption, addWaitOptions, type WaitOptions } from "../apply/wait-options.ts";
 import { type Addresses, addAddresses } from "../ask/addresses.ts";
 import { endWithReader } from "../ask/print.ts";
 import { CommandError, report } from "../report.ts";
@@ -21,7 +21,7 @@ export function addChangeCommands(program: Command): void {
 }
 
 function add(program: Command, usage: string, description: string): Command {
-  return addAddresses(addWaitOptions(program.command(usage).description(description)));
+  return addAddresses(addWaitOptions(addForceOption(program.command(usage).description(description))));
 }
 
 function act(run: () => Promise<void>): Promise<void> {

@@ -61,6 +61,7 @@ test("what is not there, or not meant, is refused in a sentence", async () => {
   await expect(scale("nothing", 3, options)).rejects.toThrow("Marathon has no app nothing.");
   await expect(restart("shop", options)).rejects.toThrow("/shop is a group: name one of its apps");
   await expect(remove("/", options)).rejects.toThrow("Name an app");
-  await expect(remove("nothing", options)).rejects.toThrow("does not exist");
+  await expect(remove("nothing", options)).rejects.toThrow("Marathon has no app or job nothing");
+  await expect(remove("/shop/no", options)).rejects.toThrow("Marathon has no app /shop/no");
   expect(asked).toEqual([]);
 });

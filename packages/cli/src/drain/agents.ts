@@ -8,6 +8,8 @@ export interface Agent {
   readonly id: string;
   readonly hostname: string;
   readonly port?: number;
+  /** Connected, and not deactivated. */
+  readonly active?: boolean;
   readonly deactivated?: boolean;
   readonly drain_info?: { readonly state: string };
 }

@@ -1,9 +1,8 @@
-import { once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
 import type { master } from "@mesolite/wire";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { serve } from "../../test/serve.ts";
 import { drain, undrain } from "./drain.ts";
 import type { Agent } from "./agents.ts";
 
@@ -18,16 +17,14 @@ const task = {
 };
 
 let lines: string[] = [];
-let stops: (() => void)[] = [];
 
 beforeEach(() => {
-  [lines, stops] = [[], []];
+  lines = [];
   vi.spyOn(process.stdout, "write").mockImplementation((line) => lines.push(String(line)) > 0);
 });
 
 afterEach(() => {
   vi.restoreAllMocks();
-  for (const stop of stops) stop();
 });
 
 type State = Partial<Agent> | undefined;
@@ -37,7 +34,7 @@ type State = Partial<Agent> | undefined;
  * @param looks what the first one is like at each look; as the last says from then on
  * @param refuse why it does not do the nth call, counted from 1
  */
-async function serve(looks: readonly State[], refuse: (nth: number) => string | undefined = () => undefined) {
+async function masterWith(looks: readonly State[], refuse: (nth: number) => string | undefined = () => undefined) {
   const calls: master.Call[] = [];
   let looked = 0;
   const answer = async (request: IncomingMessage, response: ServerResponse): Promise<unknown> => {
@@ -51,13 +48,7 @@ async function serve(looks: readonly State[], refuse: (nth: number) => string | 
     const refusal = refuse(calls.push(call));
     return response.writeHead(refusal === undefined ? 200 : 400).end(refusal);
   };
-  const server = createServer((request, response) => void answer(request, response)).listen(0, "127.0.0.1");
-  await once(server, "listening");
-  stops.push(() => {
-    server.close();
-    server.closeAllConnections();
-  });
-  const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const address = await serve((request, response) => void answer(request, response));
   return { calls, addresses: { master: address, marathon: "http://127.0.0.1:1" } };
 }
 
@@ -65,7 +56,7 @@ const draining = { deactivated: true, drain_info: { state: "DRAINING" } };
 const drained = { deactivated: true, drain_info: { state: "DRAINED" } };
 
 test("a drain says what it waits for, and ends when the agent is empty", async () => {
-  const { calls, addresses } = await serve([{}, draining, drained]);
+  const { calls, addresses } = await masterWith([{}, draining, drained]);
   await drain("node-a", { ...addresses, grace: "1.5mins" });
   expect(calls).toEqual([
     {
@@ -81,7 +72,7 @@ test("a drain says what it waits for, and ends when the agent is empty", async (
 });
 
 test("one that is to be gone is done with when the master does not know it any more", async () => {
-  const { addresses } = await serve([{}, undefined], (nth) => (nth > 2 ? "Unknown agent" : undefined));
+  const { addresses } = await masterWith([{}, undefined], (nth) => (nth > 2 ? "Unknown agent" : undefined));
   await drain("S0", { ...addresses, gone: true });
   expect(lines.slice(1)).toEqual([
     "  it is out of reach: its tasks are ended when it is back\n",
@@ -90,12 +81,18 @@ test("one that is to be gone is done with when the master does not know it any m
 });
 
 test("what the master says against it is passed on", async () => {
-  const { addresses } = await serve([{}], () => "Agent is not capable of draining");
+  const { addresses } = await masterWith([{}], () => "Agent is not capable of draining");
   await expect(drain("node-a", addresses)).rejects.toThrow("node-a is not drained: Agent is not capable of draining");
 });
 
+test("who is active, and away, gets tasks when it is back", async () => {
+  const { addresses } = await masterWith([{ deactivated: false, active: false }]);
+  await undrain("node-a", addresses);
+  expect(lines).toEqual(["node-a is not connected: it gets tasks when it is back\n"]);
+});
+
 test("who is drained already gets tasks again; who is active needs nothing", async () => {
-  const { calls, addresses } = await serve([draining, drained]);
+  const { calls, addresses } = await masterWith([draining, drained]);
   await undrain(id, addresses);
   await undrain("node-b:5051", addresses);
   expect(calls.map(({ type }) => type)).toEqual(["REACTIVATE_AGENT"]);
@@ -104,7 +101,7 @@ test("who is drained already gets tasks again; who is active needs nothing", asy
 });
 
 test("a name that nobody has, or a grace that is none, is named", async () => {
-  const { calls, addresses } = await serve([{}]);
+  const { calls, addresses } = await masterWith([{}]);
   await expect(drain("node-x", addresses)).rejects.toThrow(/No agent is called node-x.*\n.*node-a:5051/);
   await expect(drain("node-a", { ...addresses, grace: "soon" })).rejects.toThrow(/--grace: expected a duration/);
   expect(calls).toEqual([]);

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseDurationMs } from "@mesolite/base";
 import type { master } from "@mesolite/wire";
 import type { Addresses } from "../ask/addresses.ts";
 import { clusterTasks } from "../ask/cluster-tasks.ts";
 import { print } from "../ask/print.ts";
+import { typedDurationMs } from "../ask/typed-duration.ts";
 import { CommandError } from "../report.ts";
 import { type Agent, findAgent, lookAt, operate } from "./agents.ts";
 import { waitingText } from "./waiting-text.ts";
@@ -45,7 +45,12 @@ export async function drain(name: string, { grace, gone, ...addresses }: DrainOp
 export async function undrain(name: string, addresses: Addresses): Promise<void> {
   const { master: url } = addresses;
   const agent = await findAgent(url, name);
-  if (agent.deactivated === false) return print(`${agent.hostname} is active: it gets tasks already\n`);
+  if (agent.deactivated === false) {
+    const isAway = agent.active === false;
+    return print(
+      `${agent.hostname} is ${isAway ? "not connected: it gets tasks when it is back" : "active: it gets tasks already"}\n`,
+    );
+  }
   if (agent.drain_info?.state === "DRAINING") {
     await print(`${agent.hostname} is still being drained, which can't be stopped: waiting until it is empty\n`);
     await untilDrained(agent, addresses, () => Promise.resolve(true));
@@ -57,7 +62,7 @@ export async function undrain(name: string, addresses: Addresses): Promise<void>
 
 /** As the protocol wants it. @throws CommandError */
 function graceOf(text: string): { readonly seconds: number; readonly nanos: number } {
-  const parsed = parseDurationMs(text);
+  const parsed = typedDurationMs(text);
   if (!parsed.ok) throw new CommandError(`--grace: ${parsed.error}`);
   if (parsed.value < 0) throw new CommandError(`--grace: ${text} is less than nothing`);
   const seconds = Math.floor(parsed.value / 1000);

@@ -1,8 +1,7 @@
-import { once } from "node:events";
-import { createServer, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { ServerResponse } from "node:http";
 import { Command } from "commander";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { serve } from "../../test/serve.ts";
 import { addJobCommand } from "./job-command.ts";
 import { jobReport, jobTable } from "./job-table.ts";
 import type { Job } from "./jobs-api.ts";
@@ -76,20 +75,17 @@ r0   succeeded  1 h ago   30 s    1      node-a  Command exited with status 3
 async function typed(answers: Readonly<Record<string, readonly unknown[]>>, ...args: readonly string[]) {
   const asked: string[] = [];
   const left = new Map(Object.entries(answers).map(([question, all]) => [question, [...all]]));
-  const server = createServer((request, response) => {
-    let sent = "";
-    request.on("data", (chunk: Buffer) => (sent += chunk.toString()));
-    request.on("end", () => reply(`${request.method} ${request.url?.replace("/v1/jobs", "")}`, sent, response));
-  });
   const reply = (question: string, sent: string, response: ServerResponse): void => {
     asked.push(sent === "" ? question : `${question} ${sent}`);
     const all = left.get(question);
     const answer = all && all.length > 1 ? all.shift() : all?.[0];
     response.writeHead(answer === undefined ? 404 : 200).end(JSON.stringify(answer ?? { message: "Job 'x' does not exist" }));
   };
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  onTestFinished(() => void server.close().closeAllConnections());
+  const marathon = await serve((request, response) => {
+    let sent = "";
+    request.on("data", (chunk: Buffer) => (sent += chunk.toString()));
+    request.on("end", () => reply(`${request.method} ${request.url?.replace("/v1/jobs", "")}`, sent, response));
+  });
   const printed: string[] = [];
   for (const stream of [process.stdout, process.stderr]) {
     const write = vi.spyOn(stream, "write").mockImplementation((text) => printed.push(String(text)) > 0);
@@ -101,7 +97,6 @@ async function typed(answers: Readonly<Record<string, readonly unknown[]>>, ...a
   onTestFinished(() => exit.mockRestore());
   const program = new Command("mesolite");
   addJobCommand(program);
-  const marathon = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const addresses = ["--marathon", marathon, "--master", "http://127.0.0.1:1"];
   const status = await program.parseAsync(["job", ...args, ...addresses], { from: "user" }).then(
     () => 0,

@@ -9,8 +9,10 @@ import { CommandError } from "../report.ts";
 import { type ActiveRun, askJobs, findJob, type FinishedRun } from "./jobs-api.ts";
 
 const pollMs = 500;
-/** Who has waited for so long wants to know what for, and again after as long. */
-const patienceMs = 10_000;
+/** Who has waited for so long wants to know what for. */
+const patienceMs = 3_000;
+/** And what has changed after as long. */
+const laterMs = 10_000;
 
 /** Starts a run, and waits until it is over. @throws CommandError when it fails */
 export async function runJob(id: string, { wait, ...addresses }: Addresses & { readonly wait: boolean }): Promise<void> {
@@ -18,7 +20,7 @@ export async function runJob(id: string, { wait, ...addresses }: Addresses & { r
   await print(`Run ${run.id} of ${id} has begun\n`);
   if (!wait) return;
   let told = "";
-  let askedMs = performance.now();
+  let askAtMs = performance.now() + patienceMs;
   for (;;) {
     await sleep(pollMs);
     const { history } = await findJob(addresses, id);
@@ -30,11 +32,11 @@ export async function runJob(id: string, { wait, ...addresses }: Addresses & { r
       );
     const failed = history.failedFinishedRuns.find(isIt);
     if (failed) throw new CommandError(await failureText(id, failed, addresses));
-    if (performance.now() - askedMs < patienceMs) continue;
+    if (performance.now() < askAtMs) continue;
     const cause = (await explained(id, addresses))?.causes.find(({ kind }) => kind !== "nothingToLaunch");
     if (cause && cause.kind !== told) process.stderr.write(`${[cause.text, ...stderrLines(cause, id)].join("\n")}\n`);
     told = cause?.kind ?? "";
-    askedMs = performance.now();
+    askAtMs = performance.now() + laterMs;
   }
 }
 

@@ -1,21 +1,11 @@
-import { createServer, type Server } from "node:http";
-import { once } from "node:events";
-import type { AddressInfo } from "node:net";
-import { afterEach, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { serve } from "../../test/serve.ts";
 import type { Task } from "../ask/task.ts";
 import { type LogFile, logFile, startOfLines } from "./log-file.ts";
 
-const servers: Server[] = [];
-afterEach(() => {
-  for (const server of servers.splice(0)) {
-    server.close();
-    server.closeAllConnections();
-  }
-});
-
 /** An agent with one file, which answers as agents do: 64 KiB at most, bytes that are no UTF-8 as U+FFFD. */
-async function agentWith(file: { bytes?: Buffer }, prefix = ""): Promise<string> {
-  const server = createServer(({ url = "" }, response) => {
+function agentWith(file: { bytes?: Buffer }, prefix = ""): Promise<string> {
+  return serve(({ url = "" }, response) => {
     const { pathname, searchParams: query } = new URL(url, "http://agent");
     if (!pathname.startsWith(`${prefix}/files/`) || file.bytes === undefined) return response.writeHead(404).end();
     if (pathname.endsWith("/download")) return response.end(file.bytes);
@@ -25,9 +15,6 @@ async function agentWith(file: { bytes?: Buffer }, prefix = ""): Promise<string>
     const data = isBeyond ? "" : file.bytes.subarray(offset, offset + length).toString();
     return response.end(JSON.stringify({ offset: isBeyond ? size : offset, data }));
   });
-  servers.push(server.listen(0, "127.0.0.1"));
-  await once(server, "listening");
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
 const task: Task = {
@@ -46,7 +33,7 @@ const task: Task = {
 const nobody = "http://127.0.0.1:1";
 
 async function openFile(file: { bytes?: Buffer }): Promise<LogFile> {
-  return logFile(task, "stdout", { master: `http://${await agentWith(file, "/agents/S0")}`, marathon: nobody });
+  return logFile(task, "stdout", { master: await agentWith(file, "/agents/S0"), marathon: nobody });
 }
 
 async function textFrom(file: LogFile, offset: number): Promise<string> {
@@ -105,8 +92,8 @@ test("a file that was cut off is read again from its beginning; one that is not 
 });
 
 test("where the master has no such path the agent is asked; where nobody answers that is told", async () => {
-  const other = `http://${await agentWith({ bytes: Buffer.from("x") }, "/elsewhere")}`;
-  const agentAddress = await agentWith({ bytes: Buffer.from("of the agent") });
+  const other = await agentWith({ bytes: Buffer.from("x") }, "/elsewhere");
+  const agentAddress = (await agentWith({ bytes: Buffer.from("of the agent") })).replace("http://", "");
   const file = logFile({ ...task, agentAddress }, "stdout", { master: other, marathon: nobody });
   expect(await textFrom(file, 0)).toBe("of the agent");
   await expect(logFile(task, "stdout", { master: nobody, marathon: nobody }).size()).rejects.toThrow("Nobody answers at");

@@ -55,7 +55,7 @@ function appLines(app: AppForecast): string[] {
   return [
     `${id}: ${whatHappens(app)}`,
     ...differences.map(({ path, before, after }) => `  ${path.slice(1)}: ${valueText(before)} -> ${valueText(after)}`),
-    ...(places.length > 0 ? [`  would run on ${shortened(places).join(", ")}`] : []),
+    ...(places.length > 0 ? [`  there is room on ${shortened(places).join(", ")}`] : []),
     ...(waiting > 0 ? [`  ${count(waiting)} would wait`] : []),
     ...causes.map(({ text }) => `  - ${text}`),
     ...(hasNamedThem ? [] : agents)

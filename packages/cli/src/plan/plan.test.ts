@@ -88,7 +88,7 @@ test("the report", () => {
 /web: 2 instances replaced by 3 new
   cpus: 0.1 -> 2
   env/A: "1" -> nothing
-  would run on node-a (2)
+  there is room on node-a (2)
   1 instance would wait
   - offers come, but none fits
     node-b: 1 cpus short

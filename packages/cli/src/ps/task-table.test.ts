@@ -68,6 +68,30 @@ marathon   loop       loop-2      failed   10 s   -          node-a:31000,31001 
   );
 });
 
+test("an update that fails is shown beside the tasks that it was to replace, with the first part of a long reason", () => {
+  const message = "Memory limit exceeded\n\nMEMORY STATISTICS:\ncache 0";
+  const tasks = tasksOf(
+    state({
+      tasks: [task(instance("aaaaaaaa", 1), "web.shop")],
+      completed_tasks: [task(instance("bbbbbbbb", 4), "web.shop", { ...failed, message, agoS: 5 })],
+    }),
+  );
+  expect(
+    taskTable(rowsOf(tasks, { name: "web" }, nowMs), nowMs)
+      .split("\n")
+      .slice(1, 3),
+  ).toEqual([
+    "marathon   /shop/web  aaaaaaaa.1  running  60 s  -       node-a:31000,31001  -",
+    "marathon   /shop/web  bbbbbbbb.4  failed   5 s   -       node-a:31000,31001  Memory limit exceeded",
+  ]);
+});
+
+test("Marathon knows since when a task runs whose last status told of its health, and the host of a lost agent", () => {
+  const [web] = cluster;
+  const marathon = { frameworkId: "F", apps: new Set(["/shop/web"]), tasks: [{ ...web!, sinceMs: 1_000 }] };
+  expect(withMarathon([{ ...web!, host: web!.agentId }], marathon)).toMatchObject([{ sinceMs: 1_000, host: "node-a" }]);
+});
+
 test("a task that its agent holds back is marked", () => {
   const held = {
     ...task("job-1", "job"),

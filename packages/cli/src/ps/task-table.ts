@@ -3,7 +3,7 @@ import { cleanText } from "../ask/clean-text.ts";
 import { columns } from "../ask/columns.ts";
 import { instanceKey, lastEnded, marathonId, shortId, type Task } from "../ask/task.ts";
 
-/** An app whose tasks keep failing has none for up to five minutes (Marathon's longest delay): it must not be missing then. */
+/** An app whose tasks keep failing has none for up to five minutes (Marathon's longest delay), and one that is updated has its old ones. */
 const recentMs = 10 * 60_000;
 
 export interface Shown {
@@ -20,13 +20,13 @@ export interface Row {
 }
 
 /**
- * What there is to show: what has not ended, the last tasks of instances that keep data, and that of an app that failed a while ago and has
- * none now.
+ * What there is to show: what has not ended, the last tasks of instances that keep data, and that of an app that failed a while ago and that
+ * no other has replaced.
  */
 export function rowsOf(tasks: readonly Task[], { name, all = false }: Shown, nowMs: number): Row[] {
   const asked = name === undefined ? tasks : tasks.filter((task) => isNamed(task, name));
   const newest = new Map<string, Task>();
-  const alive = new Set(asked.filter(({ hasEnded }) => !hasEnded).map(appKey));
+  const replaced = new Set(asked.filter(({ hasEnded }) => !hasEnded).map(instanceKey));
   const ended = asked.filter(({ hasEnded }) => hasEnded).sort(byTime);
   const previous = new Map<Task, Task | undefined>();
   for (const task of ended) {
@@ -45,7 +45,7 @@ export function rowsOf(tasks: readonly Task[], { name, all = false }: Shown, now
     (task.state !== "finished" &&
       task.state !== "killed" &&
       nowMs - task.sinceMs < recentMs &&
-      !alive.has(appKey(task)) &&
+      !replaced.has(instanceKey(task)) &&
       lastOfApp.get(appKey(task)) === task);
   return asked
     .filter(isShown)
@@ -56,7 +56,10 @@ export function rowsOf(tasks: readonly Task[], { name, all = false }: Shown, now
 function isNamed(task: Task, name: string): boolean {
   const app = marathonId(task.id)?.appId;
   const isInGroup = app?.startsWith(`/${name.replace(/^\//, "")}/`) === true;
-  return isInGroup || [task.app, app?.slice(1), task.framework, task.frameworkId, task.id, shortId(task)].includes(name);
+  return (
+    isInGroup ||
+    [task.app, app?.slice(1), app?.split("/").at(-1), task.framework, task.frameworkId, task.id, shortId(task)].includes(name)
+  );
 }
 
 function appKey({ frameworkId, app }: Task): string {
@@ -90,12 +93,22 @@ function cellsOf({ task, before }: Row, nowMs: number): string[] {
     sinceMs === 0 ? "-" : spanText(nowMs - sinceMs),
     health.join(", ") || "-",
     ports.length === 0 ? host : `${host}:${ports.join(",")}`,
-    task.idle ? `its data is there; ${endText(task, nowMs)}` : task.hasEnded ? (task.message ?? "-") : endText(before, nowMs),
+    task.idle
+      ? `its data is there; ${endText(task, nowMs)}`
+      : task.hasEnded
+        ? (firstPart(task.message) ?? "-")
+        : endText(before, nowMs),
   ].map(cleanText);
 }
 
 /** `failed 12 s ago: Command exited with status 3` */
 export function endText(task: Task | undefined, nowMs: number): string {
   if (task === undefined) return "-";
-  return `${task.state} ${spanText(nowMs - task.sinceMs)} ago${task.message === undefined ? "" : `: ${task.message}`}`;
+  const why = firstPart(task.message);
+  return `${task.state} ${spanText(nowMs - task.sinceMs)} ago${why === undefined ? "" : `: ${why}`}`;
+}
+
+/** Mesos writes pages of the kernel's numbers below a sentence. */
+function firstPart(message: string | undefined): string | undefined {
+  return message?.split("\n\n", 1)[0];
 }

@@ -3,7 +3,7 @@ import { serve } from "../../test/serve.ts";
 import { promote, rollBack } from "./rollout.ts";
 
 /** A Marathon whose deployments are those of `lists`, one list for each time that it is asked. @returns what it was sent */
-async function marathon(lists: unknown[][], versions: readonly string[] = []) {
+async function marathon(lists: unknown[][], versions: readonly string[] = [], version = versions[0], upgradeStrategy = {}) {
   const asked: string[] = [];
   const url = await serve((request, response) => {
     const question = `${request.method} ${request.url?.replace("?embed=waitsFor", "")}`;
@@ -13,36 +13,64 @@ async function marathon(lists: unknown[][], versions: readonly string[] = []) {
       if (request.method !== "GET") asked.push(`${question} ${body}`.trim());
       const answers: Record<string, unknown> = {
         "GET /v2/deployments": lists.length > 1 ? lists.shift() : lists[0],
+        "GET /v2/apps/web": { app: { version, upgradeStrategy } },
         "GET /v2/apps/web/versions": { versions },
+        "GET /v2/pods/pod": { version },
+        "GET /v2/pods/pod::versions": versions,
+        "GET /v2/pods/pod::versions/v1": { id: "/pod", containers: [] },
         "GET /v2/apps?embed=apps.tasks": { apps: [] },
         "GET /v2/pods/::status": [],
       };
+      if (question === "GET /v2/apps/pod") response.statusCode = 404;
       response.end(JSON.stringify(answers[question] ?? { deploymentId: "e" }));
     });
   });
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  return { asked, addresses: { marathon: url, master: "" } };
+  return { asked, write, options: { marathon: url, master: "", wait: true } };
 }
 
 const deployment = { id: "d", affectedApps: ["/web"], currentActions: [] };
 
 test("promote has the deployment go on that is paused, and refuses where none is", async () => {
-  const { asked, addresses } = await marathon([[{ ...deployment, isPaused: true }], []]);
-  await promote("web", addresses);
+  const { asked, options } = await marathon([[{ ...deployment, isPaused: true }], []]);
+  await promote("web", options);
   expect(asked).toEqual(["POST /v2/deployments/d/promote {}"]);
-  await expect(promote("/web", addresses)).rejects.toThrow("/web has no deployment that waits to be promoted.");
+  await expect(promote("/web", options)).rejects.toThrow("/web has no deployment that waits to be promoted.");
 });
 
 test("rollback takes back what is under way, else the last change", async () => {
-  const { asked, addresses } = await marathon([[deployment], []], ["v3", "v2", "v1"]);
-  await rollBack("/web/", addresses);
-  await rollBack("/web", addresses);
+  const { asked, options } = await marathon([[deployment], []], ["v3", "v2", "v1"]);
+  await rollBack("/web/", options);
+  await rollBack("/web", options);
   expect(asked).toEqual(["DELETE /v2/deployments/d", 'PUT /v2/apps/web {"version":"v2"}']);
 });
 
-test("an app that was never changed has nothing to go back to", async () => {
-  const { asked, addresses } = await marathon([[]], ["v1"]);
-  await expect(rollBack("/web", addresses)).rejects.toThrow("/web has never been changed: there is nothing to go back to.");
+test("a pod goes back, too: to the whole of what it was", async () => {
+  const { asked, options } = await marathon([[{ ...deployment, affectedApps: [], affectedPods: ["/pod"] }], []], ["v2", "v1"]);
+  await rollBack("pod", options);
+  await rollBack("pod", options);
+  expect(asked).toEqual(["DELETE /v2/deployments/d", 'PUT /v2/pods/pod {"id":"/pod","containers":[]}']);
+});
+
+test("who does not want to wait, or only so long, does not", async () => {
+  const { write, options } = await marathon([[{ ...deployment, isPaused: true }], [deployment]]);
+  await promote("web", { ...options, wait: false });
+  expect(write).toHaveBeenLastCalledWith("/web: deployment d has begun\n");
+  await expect(rollBack("web", { ...options, timeout: 1 })).rejects.toThrow("Not done after");
+});
+
+test("what ran before needs no canaries", async () => {
+  const { asked, options } = await marathon([[], []], ["v2", "v1"], "v2", { canary: { instances: 1 } });
+  await rollBack("web", options);
+  expect(asked).toEqual(['PUT /v2/apps/web {"version":"v1"}', "POST /v2/deployments/e/promote {}"]);
+});
+
+test.each([
+  ["was never changed", ["v1"], "v1"],
+  ["has had its only change taken back", ["v2", "v1"], "v1"],
+])("an app that %s has nothing to go back to", async (_what, versions, version) => {
+  const { asked, options } = await marathon([[]], versions, version);
+  await expect(rollBack("/web", options)).rejects.toThrow("/web is as it was made: there is nothing to go back to.");
   expect(asked).toEqual([]);
 });

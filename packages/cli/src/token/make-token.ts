@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
-import { parseDurationMs } from "@mesolite/base";
 import { operatorToken } from "@mesolite/http-api";
 import { parseTokenSigner } from "@mesolite/net";
+import { typedDurationMs } from "../ask/typed-duration.ts";
 import { CommandError } from "../report.ts";
 
 export interface TokenOptions {
@@ -12,14 +12,10 @@ export interface TokenOptions {
   readonly audience: string;
 }
 
-/** Units as most programs write them, beside Mesos's. */
-const shortUnits: Readonly<Record<string, string>> = { s: "secs", m: "mins", h: "hrs", d: "days", w: "weeks" };
-
 /** @throws CommandError without a word of the key */
 export function makeToken(principal: string, { expires, key, audience }: TokenOptions, nowMs: number): string {
   if (principal === "") throw new CommandError("Whose token? Name the principal");
-  const typed = expires.replace(/(\d)\s*([smhdw])$/, (_, digit: string, unit: string) => digit + shortUnits[unit]);
-  const lifetime = parseDurationMs(typed);
+  const lifetime = typedDurationMs(expires);
   if (!lifetime.ok || !(lifetime.value > 0))
     throw new CommandError(`--expires=${expires}: expected how long it is good, such as 8h, 30mins or 90d`);
   const signer = parseTokenSigner(readKey(key));

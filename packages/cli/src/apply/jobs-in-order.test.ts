@@ -1,0 +1,25 @@
+import { expect, test } from "vitest";
+import { serve } from "../../test/serve.ts";
+import { jobsInOrder, missingJobs } from "./jobs-in-order.ts";
+import type { Definition } from "./read-definitions.ts";
+import { routeOf } from "./route-of.ts";
+
+function job(id: string, ...dependencies: readonly string[]): Definition {
+  const value = { id, run: {}, dependencies: dependencies.map((one) => ({ id: one })) };
+  return { file: `${id}.json`, text: JSON.stringify(value), route: routeOf(value) };
+}
+const app: Definition = { file: "app.json", text: '{"id":"/web"}', route: routeOf({ id: "/web" }) };
+
+test("jobs come after those that they wait for, all else where it stands", () => {
+  const order = jobsInOrder([job("a", "c"), app, job("b"), job("c", "b"), job("x", "y"), job("y", "x")]);
+  expect(order.map(({ file }) => file)).toEqual(["b.json", "c.json", "a.json", "app.json", "y.json", "x.json"]);
+});
+
+test("a job that neither the files nor Marathon have is missed", async () => {
+  const url = await serve((request, response) => {
+    response.writeHead(request.url === "/v1/jobs/there" ? 200 : 404).end("{}");
+  });
+  expect(await missingJobs([app, job("a", "b", "there", "nobody"), job("b")], url)).toEqual([
+    "a.json: there is no job nobody, for which it waits",
+  ]);
+});
