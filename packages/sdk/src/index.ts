@@ -1,4 +1,20 @@
 export type { CallOutcome, ContentKind, MasterLocator } from "@mesolite/net";
+export type {
+  AgentID,
+  ExecutorID,
+  ExecutorInfo,
+  FrameworkInfo,
+  Offer,
+  Offer_Operation,
+  OfferID,
+  OperationStatus,
+  Resource,
+  scheduler,
+  TaskID,
+  TaskInfo,
+  TaskState,
+  TaskStatus,
+} from "@mesolite/wire";
 export { isTerminal } from "@mesolite/wire";
 export { Executor, type ExecutorEnd, type ExecutorHandlers, runExecutor } from "./executor.ts";
 export type { ExecutorTask, TaskReport } from "./executor-task.ts";

@@ -1,6 +1,8 @@
 import { operatorToken } from "@mesolite/http-api";
 import { listenHttp } from "@mesolite/net";
 import type { Offer, TaskStatus } from "@mesolite/wire";
+import { ZooKeeper } from "@mesolite/zookeeper";
+import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
 import { afterEach, expect, test, vi } from "vitest";
 import type { SchedulerHandlers } from "./handlers.ts";
 import { Scheduler, type SchedulerOptions } from "./scheduler.ts";
@@ -268,7 +270,34 @@ test("stop before a master is found rejects start", async () => {
   await expect(started).rejects.toThrow("stopped before");
 });
 
+test("one that was stopped says so when it is started again", async () => {
+  const { scheduler } = await rig({});
+  await scheduler.start();
+  scheduler.stop();
+  await expect(scheduler.start()).rejects.toThrow("this scheduler was stopped: make a new Scheduler");
+});
+
+test("finds the master that ZooKeeper's group has elected", async () => {
+  const { master } = await rig({});
+  const server = await FakeZooKeeper.start();
+  closers.push(() => server.stop());
+  const zk = new ZooKeeper(`zk://${server.connectString}`);
+  closers.push(() => zk.close());
+  const port = Number(master.address.split(":")[1]);
+  const info = { id: "m", ip: 0, port, address: { ip: "127.0.0.1", port } };
+  await zk.create("/mesos");
+  await zk.create("/mesos/json.info_", new TextEncoder().encode(JSON.stringify(info)), { mode: "ephemeralSequential" });
+  const scheduler = new Scheduler({ master: `zk://${server.connectString}/mesos`, framework: { name: "test" } });
+  closers.push(() => scheduler.stop());
+  expect(await scheduler.start()).toBe("framework-1");
+  expect(scheduler.masterUrl).toBe(`http://${master.address}`);
+  expect(() => new Scheduler({ master: "zk://a:b@h:2181", framework: { name: "x" } })).toThrow(
+    /^zk:\/\/…@h:2181: expected a path/,
+  );
+});
+
 test("nonsense is refused when the scheduler is made", () => {
+  expect(() => new Scheduler({ master: undefined, framework: { name: "x" } } as never)).toThrow("expected an address such as");
   expect(() => new Scheduler({ master: "h:port", framework: { name: "x" } })).toThrow(/host:port/);
   expect(() => new Scheduler({ master: "h", framework: { name: "x", capabilities: [], roles: ["a", "b"] } })).toThrow(
     /exactly one role/,

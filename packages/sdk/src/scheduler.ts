@@ -21,6 +21,7 @@ import type {
   TaskStatus,
 } from "@mesolite/wire";
 import { readTextFile } from "@mesolite/runtime";
+import { electedMaster } from "./elected-master.ts";
 import { type FrameworkOptions, frameworkInfo } from "./framework-info.ts";
 import type { SchedulerHandlers } from "./handlers.ts";
 import { describeShortfalls, placeTasks } from "./place-tasks.ts";
@@ -30,7 +31,7 @@ import type { UnplacedTask } from "./task.ts";
 const nextTurn = globalThis.setImmediate;
 
 export interface SchedulerOptions extends SchedulerHandlers {
-  /** `host:port`, `http://host:port`, `file://path` that holds one, or a locator for everything else. */
+  /** `host:port`, `http://host:port`, `zk://host1:2181,host2:2181/mesos`, `file://path` that holds one, or a locator for everything else. */
   readonly master: string | MasterLocator;
   readonly framework: FrameworkOptions;
   /** Who the framework is, for a master that asks. Is sent as HTTP's basic authentication, in the clear. */
@@ -69,10 +70,14 @@ export class Scheduler {
   readonly #client: SchedulerClient;
   #started: Promise<string> | undefined;
   #isTearingDown = false;
+  /** Why it can't be started (again). */
+  #end: string | undefined;
   #settle: { resolve(frameworkId: string): void; reject(error: Error): void } | undefined;
 
   /** @throws TypeError when `master` is no address, or the framework's roles don't fit its capabilities */
   constructor(options: SchedulerOptions) {
+    // Where it comes from a variable that is not set.
+    if (!options.master) throw new TypeError(`master: ${options.master}: expected an address such as "127.0.0.1:5050"`);
     this.#options = options;
     this.#info();
     const { client = createSchedulerClient } = options;
@@ -101,9 +106,10 @@ export class Scheduler {
   /**
    * Connects, and reconnects until `stop`. Waits for a master as long as it takes.
    * @returns the framework's id once it is subscribed
-   * @throws when the master says ERROR, or when `stop` is called, before that
+   * @throws when the master says ERROR, or when `stop` is called, before that; and afterwards: a new Scheduler takes the framework over by its id
    */
   start(): Promise<string> {
+    if (this.#end !== undefined) return Promise.reject(new Error(`${this.#end}: make a new Scheduler`));
     if (this.#started) return this.#started;
     this.#started = new Promise((resolve, reject) => (this.#settle = { resolve, reject }));
     this.#started.catch(() => {}); // Those who don't wait for it hear of errors through onError.
@@ -215,6 +221,7 @@ export class Scheduler {
 
   /** Closes the stream. Tasks go on until the failover timeout, and another run with this framework's id takes them over. */
   stop(): void {
+    this.#end ??= "this scheduler was stopped";
     this.#client.close();
     this.#settle?.reject(new Error("the scheduler was stopped before it was subscribed"));
     this.#settle = undefined;
@@ -235,6 +242,7 @@ export class Scheduler {
         if (event.subscribed) this.#subscribed(event.subscribed);
         return;
       case "OFFERS":
+        if (this.#isTearingDown) return; // They end with the framework.
         return run(() => this.#options.onOffers?.(event.offers?.offers ?? []));
       case "RESCIND":
         return run(() => event.rescind && this.#options.onRescind?.(event.rescind.offer_id));
@@ -285,6 +293,7 @@ export class Scheduler {
   }
 
   #refused(message: string): void {
+    this.#end ??= `the master refuses this framework: ${message}`;
     const error = new Error(`the master refuses this framework: ${message}`);
     const { onError } = this.#options;
     if (onError) run(() => onError(message));
@@ -314,7 +323,7 @@ function tokenOf({ token }: SchedulerOptions): (() => string) | undefined {
 }
 
 function locatorOf(address: string): MasterLocator {
-  const locator = masterLocator(address, { readFile: readTextFile });
+  const locator = masterLocator(address, { readFile: readTextFile, watchOf: electedMaster });
   if (!locator.ok) throw new TypeError(locator.error);
   return locator.value;
 }

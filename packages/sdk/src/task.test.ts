@@ -95,6 +95,16 @@ test("an executor has the command, and memory for itself", () => {
   });
 });
 
+test.each([
+  [{ cpus: Number.NaN }, "task 'x': cpus: NaN: expected a number of at least 0"],
+  [{ memMiB: -5 }, "task 'x': memMiB: -5: expected a number of at least 0"],
+  [{ diskMiB: "abc" }, "task 'x': diskMiB: abc: expected a number of at least 0"],
+  [{ env: { PORT: 8080 } }, "task 'x': env.PORT: 8080: expected a text"],
+  [{ executor: { labels: { tier: undefined } } }, "task 'x': its executor: labels.tier: undefined: expected a text"],
+])("%o is refused: without it the task would run otherwise than meant", (wrong, message) => {
+  expect(() => task({ name: "x", ...(wrong as object) })).toThrow(message);
+});
+
 test.each([{ command: "true" }, { dockerImage: "nginx" }])("%o beside an executor is one thing too many", (more) => {
   expect(() => task({ name: "x", executor: { command: "node x.mjs" }, ...more })).toThrow(/^task 'x': its command and image/);
 });

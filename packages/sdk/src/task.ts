@@ -67,10 +67,12 @@ export interface ExecutorOptions extends Pick<TaskOptions, OfCommand | "cpus" | 
 
 /**
  * A TaskInfo without its agent, from plain values. Everything else of TaskInfo can be added to the result.
- * @throws TypeError when there is an executor and a command too
+ * @throws TypeError when there is an executor and a command too, and for what is no amount or no text
  */
 export function task(options: TaskOptions): UnplacedTask {
   const { labels, killGraceMs, executor, data } = options;
+  checkValues(`task '${options.name}'`, options);
+  if (executor) checkValues(`task '${options.name}': its executor`, executor);
   if (executor && (options.command !== undefined || options.dockerImage !== undefined))
     throw new TypeError(`task '${options.name}': its command and image are those of its executor: give them there`);
   return {
@@ -83,6 +85,20 @@ export function task(options: TaskOptions): UnplacedTask {
     kill_policy: killGraceMs === undefined ? undefined : { grace_period: { nanoseconds: Math.round(killGraceMs * 1e6) } },
     labels: labels && labelsOf(labels),
   };
+}
+
+const amounts = ["cpus", "memMiB", "diskMiB", "gpus"] as const;
+
+/** Values that come from variables which are not set, or from programs without types: they would be left out without a word. */
+function checkValues(whose: string, options: Omit<TaskOptions, "name">): void {
+  for (const name of amounts) {
+    const amount: unknown = options[name];
+    if (amount !== undefined && !(typeof amount === "number" && amount >= 0 && Number.isFinite(amount)))
+      throw new TypeError(`${whose}: ${name}: ${String(amount)}: expected a number of at least 0`);
+  }
+  for (const list of ["env", "labels"] as const)
+    for (const [name, value] of Object.entries<unknown>(options[list] ?? {}))
+      if (typeof value !== "string") throw new TypeError(`${whose}: ${list}.${name}: ${String(value)}: expected a text`);
 }
 
 function executorOf({ id = "default", memMiB = 128, labels, data, ...options }: ExecutorOptions): ExecutorInfo {

@@ -16,6 +16,8 @@ export interface ListenHttpOptions {
   /** Of a unix socket, in place of host and port. */
   readonly socketPath?: string;
   readonly listener: RequestListener;
+  /** Whether the process may end while nothing but this listens. */
+  readonly mayEnd?: boolean;
   /** Absent: plain HTTP, whatever this process does elsewhere. */
   readonly tls?: Tls | undefined;
   /** What an operator should know of peers, each of which may cause as many lines as it likes. */
@@ -38,6 +40,7 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
       resolve();
     });
   });
+  if (options.mayEnd) port.unref();
   port.on("error", (error) => note(`can't accept a connection: ${error.message}`, "new connections"));
   server.emit("listening"); // It never listens itself, but only this event starts its timeouts and its list of connections.
   const address = port.address();

@@ -146,6 +146,7 @@ export class FakeAgent {
     this.#listening = await listenHttp({
       host: "127.0.0.1",
       port: this.#port,
+      mayEnd: true,
       listener: (request, response) => {
         const chunks: Buffer[] = [];
         request.on("data", (chunk: Buffer) => chunks.push(chunk));

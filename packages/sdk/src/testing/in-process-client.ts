@@ -50,7 +50,13 @@ export class InProcessClient implements SchedulerClient {
     if (streamId === undefined || !this.#isSubscribed) return { kind: "failed", message: "not subscribed to a master" };
     this.#stillness.stir();
     const framework_id = call.framework_id ?? (this.frameworkId === undefined ? undefined : { value: this.frameworkId });
-    const sent = copy(scheduler.Call, { ...call, framework_id });
+    let sent: scheduler.Call;
+    try {
+      sent = copy(scheduler.Call, { ...call, framework_id });
+    } catch (error) {
+      // As over HTTP: what can't be written is not sent, and no call rejects.
+      return { kind: "failed", message: error instanceof Error ? error.message : String(error) };
+    }
     const problem = schedulerCallProblem(sent);
     if (problem !== undefined) return { kind: "refused", status: 400, message: problem };
     const reply = await this.#master.ask({ kind: "schedulerCall", requestId: this.#master.newId(), streamId, call: sent });

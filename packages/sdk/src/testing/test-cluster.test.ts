@@ -1,4 +1,6 @@
+import { execFile } from "node:child_process";
 import { setTimeout } from "node:timers/promises";
+import { promisify } from "node:util";
 import { Scheduler, type SchedulerHandlers, type SchedulerOptions, task, type TaskOptions } from "@mesolite/sdk";
 import type { TaskStatus } from "@mesolite/wire";
 import { afterEach, describe, expect, test, vi } from "vitest";
@@ -257,6 +259,22 @@ test("time can't pass twice at once", async () => {
   const first = cluster.advance("1s");
   await expect(cluster.advance("1s")).rejects.toThrow("virtual time passes already");
   await first;
+});
+
+test("waits for a condition that is a promise", async () => {
+  const cluster = await open();
+  const startedMs = cluster.nowMs;
+  await cluster.until(async () => cluster.nowMs >= startedMs + 60_000);
+  expect(cluster.nowMs).toBeGreaterThanOrEqual(startedMs + 60_000);
+});
+
+test("a test that fails before it closes its cluster ends all the same", async () => {
+  const program = `import { testCluster } from "@mesolite/sdk/testing"; await testCluster(); console.log("fails");`;
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], {
+    cwd: import.meta.dirname,
+    timeout: 20_000,
+  });
+  expect(stdout).toBe("fails\n");
 });
 
 test("says what did not come true, and when it gave up", async () => {

@@ -121,7 +121,9 @@ export class TestCluster {
 
   /** Called by {@link testCluster}: listens, and runs until all agents are registered. */
   async open(): Promise<void> {
-    this.#listening = await listenHttp({ host: "127.0.0.1", port: 0, listener: testMasterHttp(this.#master, this.#stillness) });
+    const listener = testMasterHttp(this.#master, this.#stillness);
+    // A test that fails before it closes the cluster must end all the same.
+    this.#listening = await listenHttp({ host: "127.0.0.1", port: 0, listener, mayEnd: true });
     try {
       this.#master.process.start();
       for (const { node } of this.#machines) node.process.start();
@@ -167,7 +169,7 @@ export class TestCluster {
   }
 
   /** Lets virtual time pass until the condition holds, at most `within` (default 10 minutes). @throws Error when it does not come true */
-  async until(condition: () => boolean, within: VirtualTime = "10m"): Promise<void> {
+  async until(condition: () => boolean | Promise<boolean>, within: VirtualTime = "10m"): Promise<void> {
     const endMs = this.#queue.nowMs + virtualMs(within);
     if (await this.#run(endMs, condition)) return;
     const last = this.#notes.slice(-12).join("\n  ");
@@ -234,6 +236,11 @@ export class TestCluster {
     this.#master.process.start();
   }
 
+  /** For `await using cluster = await testCluster()`: it is closed also when the test fails. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   /** Ends everything. Schedulers that came over HTTP must be stopped by whoever made them. */
   async close(): Promise<void> {
     for (const scheduler of this.#schedulers.splice(0)) scheduler.stop();
@@ -245,14 +252,16 @@ export class TestCluster {
   }
 
   /** @returns whether the condition came true by `endMs`; else it is `endMs` now */
-  async #run(endMs: number, condition: () => boolean): Promise<boolean> {
+  async #run(endMs: number, condition: () => boolean | Promise<boolean>): Promise<boolean> {
     if (this.#isAdvancing) throw new Error("virtual time passes already: await the advance() or until() before the next");
     this.#isAdvancing = true;
     try {
       let { said } = this.#stillness;
       await this.#stillness.settle();
       for (let events = 1; ; events++) {
-        if (condition()) return true;
+        const isMet = condition();
+        // A promise costs more than an event of the cluster: only who gives one is waited for.
+        if (typeof isMet === "boolean" ? isMet : await isMet) return true;
         const ran = this.#queue.runNext(endMs);
         if (said !== this.#stillness.said) await this.#stillness.settle();
         else if (!ran) return condition();

@@ -1,0 +1,22 @@
+import type { LeaderWatch } from "@mesolite/net";
+
+/** Follows the masters of a `zk://` address. What it takes for that is loaded when somebody has one. */
+export function electedMaster(address: string): LeaderWatch {
+  if (!/^zk:\/\/[^/]+\/./.test(address))
+    throw new TypeError(
+      `${address.replace(/\/\/.*@/, "//…@")}: expected a path after the servers, as in zk://host1:2181,host2:2181/mesos`,
+    );
+  return {
+    async watchLeader(onChange) {
+      const { ZkMembership, ZkSessions } = await import("@mesolite/coordination");
+      const sessions = new ZkSessions({ address, log: (line) => void process.stderr.write(`${line}\n`) });
+      const watch = await new ZkMembership({ sessions }).watchLeader(onChange);
+      return {
+        stop() {
+          watch.stop();
+          void sessions.close();
+        },
+      };
+    },
+  };
+}
