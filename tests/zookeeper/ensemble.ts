@@ -1,6 +1,6 @@
 // Real ZooKeeper servers (Debian's package `zookeeper`) for tests: own zoo.cfg, data folders, myid and ports of 127.0.0.1.
 import { type ChildProcess, spawn } from "node:child_process";
-import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { eventually } from "../support/eventually.ts";
@@ -39,7 +39,7 @@ export interface Ensemble {
   /** kill -9, and waits for its end. */
   killServer(index: number): Promise<void>;
   /** SIGSTOP: from now on it is silent, but its connections stay open. */
-  stopServer(index: number): void;
+  stopServer(index: number): Promise<void>;
   contServer(index: number): void;
   /** Ends it when it runs, starts it again on its data, and waits until it serves. */
   restart(index: number): Promise<void>;
@@ -72,7 +72,13 @@ export async function startEnsemble(count: number, options: EnsembleOptions = {}
     servers,
     connectString: addresses.map(({ client }) => `127.0.0.1:${client}`).join(","),
     killServer: (index) => at(index).kill(),
-    stopServer: (index) => void at(index).child?.kill("SIGSTOP"),
+    stopServer: async (index) => {
+      const pid = at(index).child?.pid;
+      if (pid === undefined) return;
+      process.kill(pid, "SIGSTOP");
+      // On a busy machine some of its threads go on for a moment, and answer.
+      await eventually("a server's threads stand still", () => threadsOf(pid).every((state) => state === "T"));
+    },
     contServer: (index) => void at(index).child?.kill("SIGCONT"),
     restart: async (index) => {
       await at(index).kill("SIGTERM");
@@ -207,4 +213,12 @@ async function modeOf(port: number): Promise<string | undefined> {
     socket.on("close", () => resolve(answer));
   });
   return /^Mode: (\w+)$/m.exec(text)?.[1];
+}
+
+/** Their states, as `S` or `T`. */
+function threadsOf(pid: number): string[] {
+  return readdirSync(`/proc/${pid}/task`).map((thread) => {
+    const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8");
+    return stat.slice(stat.lastIndexOf(")") + 2)[0] ?? "";
+  });
 }

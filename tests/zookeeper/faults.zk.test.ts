@@ -74,57 +74,62 @@ function goneAt(observer: ZooKeeper, path: string): Promise<number> {
 
 const riskAt = (zk: ZooKeeper): Promise<number> => new Promise((resolve) => zk.onSessionAtRisk(() => resolve(performance.now())));
 
+/** A test that is tried again finds what the first try has left. */
+const freshPath = (name: string): string => `/${name}-${crypto.randomUUID()}`;
+
 describe("a session over three servers", () => {
   test("silent cut: the client notices, goes elsewhere with the same session, and its watches tell what it missed", async () => {
+    const cut = freshPath("cut");
     const [follower = 0] = await followers();
     const observer = await client({ only: others(follower) });
-    await observer.create("/cut", bytes("0"));
+    await observer.create(cut, bytes("0"));
     const zk = await clientAt(follower);
     const session = zk.session;
-    await zk.create("/cut/mine", bytes(""), { mode: "ephemeral" });
+    await zk.create(`${cut}/mine`, bytes(""), { mode: "ephemeral" });
     const events: WatchEvent[] = [];
-    await zk.getData("/cut", { watch: (event) => events.push(event) });
-    await zk.getChildren("/cut", { watch: (event) => events.push(event) });
-    ensemble.stopServer(follower);
+    await zk.getData(cut, { watch: (event) => events.push(event) });
+    await zk.getChildren(cut, { watch: (event) => events.push(event) });
+    await ensemble.stopServer(follower);
     const stoppedAtMs = performance.now();
     try {
-      const write = zk.setData("/cut/mine", bytes("late"), -1, { timeoutMs: 60_000 });
-      const read = zk.getData("/cut", { timeoutMs: 60_000 });
-      await observer.setData("/cut", bytes("1"));
-      await expect(write).rejects.toMatchObject({ code: "OutcomeUnknown", path: "/cut/mine" });
+      const write = zk.setData(`${cut}/mine`, bytes("late"), -1, { timeoutMs: 60_000 });
+      const read = zk.getData(cut, { timeoutMs: 60_000 });
+      await observer.setData(cut, bytes("1"));
+      await expect(write).rejects.toMatchObject({ code: "OutcomeUnknown", path: `${cut}/mine` });
       await expect(read).rejects.toMatchObject({ code: "ConnectionLoss" });
       expect(performance.now() - stoppedAtMs).toBeLessThan(sessionTimeoutMs);
       await zk.connected(10_000);
       expect(serverOf(zk)).not.toBe(follower);
       expect(zk.session).toEqual(session);
       await eventually("the watch tells the missed change", () => events.length > 0);
-      expect((await observer.exists("/cut/mine"))?.ephemeralOwner).toBe(session?.id);
+      expect((await observer.exists(`${cut}/mine`))?.ephemeralOwner).toBe(session?.id);
       await sleep(300);
-      expect(events).toEqual([{ kind: "dataChanged", path: "/cut" }]);
+      expect(events).toEqual([{ kind: "dataChanged", path: cut }]);
     } finally {
       ensemble.contServer(follower);
     }
   });
 
   test("the step-down clock runs out before any other session sees the ephemeral node gone", async () => {
+    const lead = freshPath("lead");
     const [follower = 0] = await followers();
     const observer = await client({ only: others(follower) });
-    await observer.create("/lead");
+    await observer.create(lead);
     // The shortest session that the servers grant, where the margin is smallest, and longer ones; their pings at different moments.
     const timeouts = [1000, 1000, 1000, 1000, 1000, 1000, 1700, 2500];
     const leaders = await Promise.all(
       timeouts.map(async (timeoutMs, index) => {
         await sleep(index * 97);
         const zk = await client({ only: [follower], sessionTimeoutMs: timeoutMs });
-        await zk.create(`/lead/${index}`, bytes(""), { mode: "ephemeral" });
-        return { zk, risk: riskAt(zk), gone: goneAt(observer, `/lead/${index}`) };
+        await zk.create(`${lead}/${index}`, bytes(""), { mode: "ephemeral" });
+        return { zk, risk: riskAt(zk), gone: goneAt(observer, `${lead}/${index}`) };
       }),
     );
     await sleep(500);
     const lost: string[] = [];
-    await leaders[0]!.zk.getData("/lead", { watch: ({ kind }) => lost.push(kind) });
+    await leaders[0]!.zk.getData(lead, { watch: ({ kind }) => lost.push(kind) });
     const stoppedAtMs = performance.now();
-    ensemble.stopServer(follower);
+    await ensemble.stopServer(follower);
     try {
       for (const { zk, risk, gone } of leaders) {
         const [riskAtMs, goneAtMs] = [await risk, await gone];
@@ -138,7 +143,7 @@ describe("a session over three servers", () => {
     await eventually("the client learns that its session has expired", () => leaders[0]!.zk.state.kind === "expired");
     await eventually("its watch is told so", () => lost.length > 0);
     expect(lost).toEqual(["lost"]);
-    await expect(leaders[0]!.zk.getData("/lead")).rejects.toMatchObject({ code: "SessionExpired" });
+    await expect(leaders[0]!.zk.getData(lead)).rejects.toMatchObject({ code: "SessionExpired" });
   });
 
   test("server kill: the session moves at once, is never at risk, and what was not sent yet is done there", async () => {
