@@ -6,7 +6,7 @@ import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
 import { runProgram, start } from "../support/program.ts";
 import { freePorts } from "../support/scratch.ts";
-import { startCluster } from "./cluster.ts";
+import { startApps, startCluster } from "./cluster.ts";
 import { inEveryLook } from "./looks.ts";
 import { openBrowser } from "./pages.ts";
 import { startPrefixProxy } from "./prefix-proxy.ts";
@@ -20,14 +20,6 @@ const apps = [
   { id: "/shop/search", cmd: "sleep 1000", cpus: 1, mem: 512, instances: 2 },
   { id: "/ops/crash", cmd: "echo no configuration >&2; exit 3", cpus: 0.1, mem: 32, backoffSeconds: 2, backoffFactor: 1 },
 ];
-
-async function startApps(marathonUrl: string): Promise<void> {
-  for (const app of apps) {
-    const headers = { "Content-Type": "application/json" };
-    const answer = await fetch(`${marathonUrl}/v2/apps`, { method: "POST", headers, body: JSON.stringify(app) });
-    expect(answer.status, await answer.text()).toBe(201);
-  }
-}
 
 const row = (page: Page, table: string, text: string) =>
   page.getByRole("table", { name: table }).getByRole("row").filter({ hasText: text });
@@ -47,7 +39,7 @@ async function openPages() {
     }
   };
   try {
-    await startApps(cluster.marathonUrl);
+    await startApps(cluster.marathonUrl, apps);
     await open("/tasks");
     await page.getByRole("button", { name: /^Running (1[7-9]|2\d)/ }).waitFor();
   } catch (error) {
@@ -137,7 +129,7 @@ test("a task's files, log and terminal, an agent, quota and maintenance, in ever
 test("addresses of the original's pages lead to the right ones, also behind a path prefix", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
-  await startApps(cluster.marathonUrl);
+  await startApps(cluster.marathonUrl, apps);
   const state = async () => (await (await fetch(`${cluster.masterUrl}/state`)).json()) as State;
   await eventually("a task of the shop runs", async () => (await state()).frameworks[0]?.tasks.some(isOpenShop) ?? false);
   const task = (await state()).frameworks[0]!.tasks.find(isOpenShop)!;

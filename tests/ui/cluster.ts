@@ -74,3 +74,11 @@ function processesOf(dir: string): string[] {
     }
   });
 }
+
+export async function startApps(marathonUrl: string, apps: readonly object[]): Promise<void> {
+  for (const app of apps) {
+    const headers = { "Content-Type": "application/json" };
+    const answer = await fetch(`${marathonUrl}/v2/apps`, { method: "POST", headers, body: JSON.stringify(app) });
+    if (answer.status !== 201) throw new Error(`Marathon does not take ${JSON.stringify(app)}: ${await answer.text()}`);
+  }
+}

@@ -3,21 +3,13 @@ import type { Locator, Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
-import { startCluster } from "./cluster.ts";
+import { startApps, startCluster } from "./cluster.ts";
 import { inEveryLook } from "./looks.ts";
 import { openBrowser } from "./pages.ts";
 import { startPrefixProxy } from "./prefix-proxy.ts";
 
 const server = "exec python3 -m http.server $PORT0 --bind 127.0.0.1";
 const healthChecks = [{ protocol: "HTTP", path: "/", portIndex: 0, intervalSeconds: 1, delaySeconds: 0 }];
-
-async function startApps(marathonUrl: string, apps: readonly object[]): Promise<void> {
-  for (const app of apps) {
-    const headers = { "Content-Type": "application/json" };
-    const answer = await fetch(`${marathonUrl}/v2/apps`, { method: "POST", headers, body: JSON.stringify(app) });
-    expect(answer.status, await answer.text()).toBe(201);
-  }
-}
 
 const row = (page: Page, text: string): Locator =>
   page.getByRole("table", { name: "Applications" }).getByRole("row").filter({ hasText: text });
@@ -41,6 +33,10 @@ test("the tutorial's clicks: create by form, plan, deploy, scale, read what it s
   await page.getByText("did you mean mem?").waitFor();
   await json.fill(JSON.stringify({ ...definition, instances: 2 }));
   await eventually("the form has what the JSON has", async () => (await page.getByLabel("Instances").inputValue()) === "2");
+  // What was typed is there again after a look at another page.
+  await page.getByRole("link", { name: "Applications" }).last().click();
+  await page.getByText("There is no application yet").waitFor();
+  await page.goBack();
   await page.getByRole("button", { name: "See the plan" }).click();
   await page.getByText("2 instances start").waitFor();
   await page.getByRole("button", { name: "Deploy" }).click();
@@ -59,6 +55,9 @@ test("the tutorial's clicks: create by form, plan, deploy, scale, read what it s
   await page.getByRole("dialog").getByText("1 instance starts").waitFor();
   await page.getByRole("button", { name: "Scale to 3" }).click();
   await eventually("three instances run", async () => (await running.count()) === 3);
+  await page.goto(`${cluster.marathonUrl}/ui/#/create`);
+  expect(await page.getByLabel("Id", { exact: true }).inputValue(), "what was deployed is not kept").toBe("/");
+  await page.goBack();
 
   await running
     .first()
@@ -138,6 +137,53 @@ test("a bad release is rolled back, and an old version brought back", async (con
   await page.getByRole("button", { name: "Plan the roll back" }).click();
   await page.getByRole("heading", { name: "Plan: /web" }).waitFor();
   await page.getByText("1 new instance starts").waitFor();
+});
+
+test("canaries that have proved themselves are promoted from the app's page", async (context) => {
+  need(context, "chromium");
+  await using cluster = await startCluster();
+  const app = { id: "/web", cmd: "sleep 100", cpus: 0.1, mem: 32, instances: 2, upgradeStrategy: { canary: { instances: 1 } } };
+  await startApps(cluster.marathonUrl, [app]);
+  const headers = { "Content-Type": "application/json" };
+  const changed = JSON.stringify({ env: { GREETING: "hello" } });
+  const change = () => fetch(`${cluster.marathonUrl}/v2/apps//web`, { method: "PUT", headers, body: changed });
+  await eventually("the first deployment is over, and a second begins", async () => (await change()).ok);
+  await using browser = await openBrowser();
+  const { page } = browser;
+  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb`);
+  const panel = page.getByRole("region", { name: "Why it is not as it should be" });
+  await panel.getByRole("button", { name: "Promote" }).click();
+  await panel.waitFor({ state: "hidden" });
+  const instances = page.getByRole("table", { name: "Instances" });
+  await eventually("both are new", async () => (await instances.getByText("Running").count()) === 2);
+  expect(await instances.getByText("old version").count()).toBe(0);
+});
+
+test("what somebody else changes between a plan and its button is not lost unseen", async (context) => {
+  need(context, "chromium");
+  await using cluster = await startCluster();
+  await startApps(cluster.marathonUrl, [{ id: "/web", cmd: "sleep 100", cpus: 0.1, mem: 32 }]);
+  await using browser = await openBrowser();
+  const { page } = browser;
+  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb?tab=configuration`);
+  await page.getByLabel("Command").fill("sleep 200");
+  await page.getByRole("button", { name: "See the plan" }).click();
+  await page.getByText("sleep 200").waitFor();
+
+  const app = `${cluster.marathonUrl}/v2/apps//web`;
+  const put = (body: object) =>
+    fetch(app, { method: "PUT", body: JSON.stringify(body), headers: { "Content-Type": "application/json" } });
+  expect((await put({ labels: { team: "shop" } })).status).toBe(200);
+  await page.getByText("labels.team").waitFor(); // It would go.
+  await page.getByRole("button", { name: "Deploy" }).click();
+  await page.getByText("Somebody else has changed it meanwhile").waitFor();
+  expect(((await (await fetch(app)).json()) as { app: object }).app).toMatchObject({
+    cmd: "sleep 100",
+    labels: { team: "shop" },
+  });
+  await page.getByRole("button", { name: "Deploy" }).click();
+  await page.getByRole("table", { name: "Instances" }).getByText("Running").first().waitFor();
+  expect(((await (await fetch(app)).json()) as { app: object }).app).toMatchObject({ cmd: "sleep 200", labels: {} });
 });
 
 /** What a page must not take for its own. */

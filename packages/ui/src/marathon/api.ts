@@ -1,6 +1,6 @@
 import { queryOptions } from "@tanstack/react-query";
 import { HttpError, getJson } from "../shared/http.ts";
-import type { App, Instance } from "./app.ts";
+import { type App, appsPath, type Instance } from "./app.ts";
 import { askDeployments } from "./deployments.ts";
 import type { Draft } from "./form-fields.ts";
 import { isLive } from "./live.ts";
@@ -35,7 +35,7 @@ export const apps = queryOptions({
   queryKey: ["apps"],
   queryFn: async ({ signal }) => {
     const [{ apps: own }, pods] = await Promise.all([
-      getJson<{ apps: App[] }>("../v2/apps", signal),
+      getJson<{ apps: App[] }>(appsPath, signal),
       getJson<PodStatus[]>("../v2/pods/::status", signal),
     ]);
     if (pods.length === 0) return own;

@@ -34,8 +34,9 @@ test.each<[string, Partial<App>, Partial<QueueItem> | undefined, AppState]>([
   ["an ended one is to be replaced", { tasksRunning: 3 }, {}, "waiting"],
   ["tasks end at once", { tasksRunning: 0 }, { delay: { timeLeftSeconds: 3, overdue: false } }, "delayed"],
   ["one fails its checks", { tasksUnhealthy: 1, deployments }, undefined, "unhealthy"],
-  ["some are missing and none is looked for", { tasksRunning: 2 }, undefined, "unreachable"],
-  ["one is ending, and its successor not yet looked for", { tasksRunning: 3, tasks: [ending] }, undefined, "deploying"],
+  ["some can't be reached, and none is looked for", { tasksRunning: 2, tasksUnreachable: 2 }, undefined, "unreachable"],
+  ["one has ended, and its successor is not yet looked for", { tasksRunning: 3, tasksUnreachable: 0 }, undefined, "deploying"],
+  ["one is ending", { tasksRunning: 3, tasks: [ending] }, undefined, "deploying"],
   ["none is wanted", { instances: 0, tasksRunning: 0 }, undefined, "suspended"],
   ["the last ones are ending", { instances: 0, tasksRunning: 1 }, undefined, "running"],
 ])("when %s", (_when, change, item, state) => {

@@ -29,7 +29,11 @@ export function appState(app: App, queued: QueueItem | undefined, nowMs: number)
   if (app.instances === 0 && app.tasksRunning + app.tasksStaged === 0) return app.onEveryAgent ? "waiting" : "suspended";
   if (missing(app) === 0 || queued) return "running";
   // Nobody looks for an offer for what is missing: it may still run on agents that can't be reached, or is just ending.
-  return app.tasks?.every(({ state }) => state !== "TASK_UNREACHABLE") ? "deploying" : "unreachable";
+  return countUnreachable(app) > 0 ? "unreachable" : "deploying";
+}
+
+function countUnreachable({ tasks = [], tasksUnreachable }: App): number {
+  return tasksUnreachable ?? tasks.filter(({ state }) => state === "TASK_UNREACHABLE").length;
 }
 
 function isWaiting({ deployments }: App, { since, processedOffersSummary }: QueueItem, nowMs: number): boolean {

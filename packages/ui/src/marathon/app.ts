@@ -1,11 +1,16 @@
 import type { PodStatus } from "./pod-status.ts";
 
+/** The list of all apps. */
+export const appsPath = "../v2/apps?embed=unreachable";
+
 /** The parts of Marathon's App JSON that the pages show. `mem` and `disk` in MiB. */
 export interface App extends Definition {
   readonly tasksStaged: number;
   readonly tasksRunning: number;
   readonly tasksHealthy: number;
   readonly tasksUnhealthy: number;
+  /** Absent where `tasks` are there. */
+  readonly tasksUnreachable?: number;
   readonly deployments: readonly { readonly id: string }[];
   readonly tasks?: readonly Instance[];
   readonly lastTaskFailure?: TaskFailure;

@@ -91,6 +91,13 @@ export function needsForce(change: Change, plan: Plan | undefined): boolean {
   return !change.isUnforced && (plan?.deployments.length ?? 0) > 0;
 }
 
+/** Whether two plans change the same; where it runs and what waits may differ. */
+export function isSameChange(a: Plan, b: Plan): boolean {
+  const changes = ({ apps }: Plan): string =>
+    JSON.stringify(apps.map(({ id, change, differences }) => [id, change, differences]));
+  return changes(a) === changes(b);
+}
+
 /** @param how `force` stops deployments that hold the same apps; without it they are a reason to refuse */
 export function send({ method, path, body, isWhole }: Change, how?: "dryRun" | "force"): Promise<unknown> {
   const query = [...(how === undefined ? [] : [`${how}=true`]), ...(isWhole ? ["partialUpdate=false"] : [])].join("&");

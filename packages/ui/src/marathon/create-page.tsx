@@ -2,8 +2,7 @@ import { Link, getRouteApi } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { Tabs } from "../shared/tabs.tsx";
 import { DefinitionEditor } from "./definition-editor.tsx";
-import { keptDraft } from "./draft.ts";
-import { type Draft, appForm } from "./form-fields.ts";
+import { appForm } from "./form-fields.ts";
 import { emptyPod, podForm } from "./pod-fields.ts";
 import { words } from "./words.ts";
 
@@ -15,8 +14,6 @@ export function CreatePage(): ReactNode {
   const { tab = "app" } = route.useSearch();
   const isPod = tab === "pod";
   const path = isPod ? "pods" : "apps";
-  const draft = keptDraft();
-  const kept = draft?.change.method === "POST" && draft.change.path === path ? (draft.change.body as Draft) : undefined;
   const tabs = [
     { key: "app", text: words.application },
     { key: "pod", text: words.podTitle },
@@ -30,7 +27,7 @@ export function CreatePage(): ReactNode {
       <DefinitionEditor
         key={tab}
         heading={isPod ? words.newPod : words.newApp}
-        first={kept ?? (isPod ? emptyPod : emptyApp)}
+        first={isPod ? emptyPod : emptyApp}
         form={isPod ? podForm : appForm}
         isNew
         changeOf={(body) => ({ method: "POST", path, body })}

@@ -2,7 +2,7 @@ import { useNavigate } from "@tanstack/react-router";
 import { type ReactNode, useId, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import type { Change } from "./change.ts";
-import { keepDraft } from "./draft.ts";
+import { keepDraft, keepTyped, keptTyped } from "./draft.ts";
 import { type Draft, type Form, type FormField, type FormPart, appForm, errorsByField, fieldsOf } from "./form-fields.ts";
 import { useCheck } from "./use-check.ts";
 import { words } from "./words.ts";
@@ -21,8 +21,9 @@ interface Props {
 
 /** A definition as a form and as its JSON, which is the truth: what is typed in one is in the other at once. */
 export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint, form = appForm }: Props): ReactNode {
-  const [base, setBase] = useState(() => textOf(first));
-  const [text, setText] = useState(base);
+  const [kept] = useState(() => keptTyped(changeOf(first)));
+  const [base, setBase] = useState(() => kept?.base ?? textOf(first));
+  const [text, setText] = useState(kept?.text ?? base);
   const [last, setLast] = useState<Draft>(first);
   const now = textOf(first);
   if (now !== base && text === base) {
@@ -38,13 +39,22 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
   const parts = form.partsOf(app);
   const errors = errorsByField(fieldsOf(parts), check.details);
   const navigate = useNavigate();
-  const change = (next: Draft): void => {
-    setLast(next);
-    setText(textOf(next));
+  const type = (typed: string): void => {
+    setText(typed);
+    keepTyped(changeOf(first), { base, text: typed });
+    const next = parse(typed);
+    if (next.ok) setLast(next.value);
+  };
+  const change = (next: Draft): void => type(textOf(next));
+  const startOver = (): void => {
+    setBase(now);
+    setText(now);
+    setLast(first);
+    keepTyped(changeOf(first), { base: now, text: now });
   };
   const plan = (): void => {
     if (!parsed.ok) return;
-    keepDraft({ title: title ?? String(parsed.value["id"]), change: changeOf(parsed.value) });
+    keepDraft({ title: title ?? String(parsed.value["id"]), change: changeOf(parsed.value), isTyped: true });
     void navigate({ to: "/plan" });
   };
   const fieldProps = { app, change, errors: errors.fields, isDisabled: !parsed.ok };
@@ -59,6 +69,11 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
         {heading !== undefined && <h1>{heading}</h1>}
         <span className="muted opt">{hint}</span>
         <span className="push" />
+        {!isSame && (
+          <Button look="quiet" onClick={startOver}>
+            {words.startOver}
+          </Button>
+        )}
         <Button look="main" type="submit" disabled={!parsed.ok || (isSame && !isNew)}>
           {words.seePlan}
         </Button>
@@ -80,11 +95,7 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
             aria-label={words.json}
             spellCheck={false}
             value={text}
-            onChange={({ currentTarget }) => {
-              setText(currentTarget.value);
-              const next = parse(currentTarget.value);
-              if (next.ok) setLast(next.value);
-            }}
+            onChange={({ currentTarget }) => type(currentTarget.value)}
           />
           <Remarks
             errors={parsed.ok ? [...errors.others, ...check.problems] : [parsed.error]}
@@ -176,7 +187,7 @@ function Field({ field, value, error, isDisabled, change }: FieldProps): ReactNo
     id,
     value: shown,
     disabled: isDisabled,
-    placeholder: hint,
+    placeholder: field.hint ?? hint,
     "aria-invalid": error !== undefined,
     "aria-describedby": error === undefined ? undefined : `${id}-error`,
     onChange: ({ currentTarget }: { currentTarget: { value: string } }) => {

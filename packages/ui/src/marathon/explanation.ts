@@ -9,6 +9,11 @@ interface Worded {
 
 export interface Cause extends Worded {
   readonly kind: string;
+  /** Of the one that waits for somebody to promote it. */
+  readonly deploymentId?: string;
+  /** Secrets that it waits for: those that nobody has set, and those that Marathon's key does not open. */
+  readonly missing?: readonly string[];
+  readonly closed?: readonly string[];
   /** How the stderr of the task that it is about ends. */
   readonly stderr?: { readonly lines?: readonly string[] };
 }

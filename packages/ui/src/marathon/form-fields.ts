@@ -8,6 +8,8 @@ export interface FormField {
   readonly kind: "text" | "number" | "lines" | "flag";
   /** Where it stands in the JSON; errors of the schema below this path belong to it. */
   readonly path: string;
+  /** An example, where the usual one of its key would mislead. */
+  readonly hint?: string;
   readonly read: (app: Draft) => string;
   /** The JSON with the field changed; everything else in it stays as it is. */
   readonly write: (app: Draft, typed: string) => Draft;

@@ -104,9 +104,18 @@ const jobTask = createRoute({
   validateSearch: (search: Search): { path?: string; agent?: string } => ({ ...text(search, "path"), ...text(search, "agent") }),
   component: lazyRouteComponent(() => import("./jobs/job-task-page.tsx"), "JobTaskPage"),
 });
+const secrets = createRoute({
+  getParentRoute: () => root,
+  path: "/secrets",
+  validateSearch: (search: Search): { set?: string } => text(search, "set"),
+  component: lazyRouteComponent(() => import("./secrets/secrets-page.tsx"), "SecretsPage"),
+});
 const ofJobs = [jobs, createJob, job, jobTask];
 const router = createRouter({
-  routeTree: root.addChildren([home, appsToo, group, create, plan, app, oldView, instance, deploymentsRoute, events, ...ofJobs]),
+  routeTree: root.addChildren([
+    ...[home, appsToo, group, create, plan, app, oldView, instance],
+    ...[deploymentsRoute, events, ...ofJobs, secrets],
+  ]),
   history: createHashHistory(),
   defaultNotFoundComponent: () => <p>{words.noSuchPage}</p>,
   defaultPreload: "intent",

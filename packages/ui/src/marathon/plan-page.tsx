@@ -4,7 +4,7 @@ import { type ReactNode, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { apps } from "./api.ts";
-import { type Plan, needsForce, planOf, send } from "./change.ts";
+import { type Plan, isSameChange, needsForce, planOf, send } from "./change.ts";
 import { Diff } from "./diff.tsx";
 import { type Draft, dropDraft, keptDraft } from "./draft.ts";
 import { Placement } from "./placement.tsx";
@@ -27,12 +27,23 @@ export function PlanPage(): ReactNode {
 }
 
 function Prepared({ draft }: { draft: Draft }): ReactNode {
-  const { data: plan, error } = useQuery(planOf(draft.change));
+  const { data: plan, error, isFetching } = useQuery(planOf(draft.change));
+  // The plan is kept up to date: this is the one that was there to be read.
+  const [read, setRead] = useState<Plan>();
+  if (!read && plan && !isFetching) setRead(plan);
   const queries = useQueryClient();
   const navigate = useNavigate();
   const { history } = useRouter();
   const deploy = useAction(
-    (force) => send(draft.change, force ? "force" : undefined),
+    async (force) => {
+      const latest = await queries.fetchQuery({ ...planOf(draft.change), staleTime: 0 });
+      if (read && !isSameChange(read, latest)) {
+        // Somebody else has changed the app since, and would lose that unseen.
+        setRead(latest);
+        throw new Error(words.changesDiffer);
+      }
+      await send(draft.change, force ? "force" : undefined);
+    },
     async () => {
       dropDraft();
       const [app] = plan?.apps ?? [];

@@ -75,6 +75,7 @@ function containerPart({ name }: Draft, index: number, count: number): FormPart 
 function command(path: string): FormField {
   return {
     ...text("cmd", `${path}/exec/command/shell`),
+    hint: "python3 -m http.server $ENDPOINT_HTTP",
     path: `${path}/exec`,
     // What is typed takes the place of a command in parts (`argv`).
     write: (pod, typed) => {

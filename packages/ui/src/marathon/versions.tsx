@@ -16,8 +16,8 @@ export function Versions({ app }: { app: App }): ReactNode {
   const { data: all = [] } = useQuery(versions(app));
   const [chosen, choose] = useState<string>();
   const current = app.version ?? "";
-  const older = all.filter((version) => version !== current);
-  const shown = chosen ?? older[0];
+  // What was rolled back is newer than what runs: nobody wants that back at once.
+  const shown = chosen ?? all.find((version) => version < current) ?? all.find((version) => version !== current);
   return (
     <div className="split versions">
       <div className="card">

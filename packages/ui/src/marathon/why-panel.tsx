@@ -1,11 +1,13 @@
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import { Button } from "../shared/button.tsx";
+import { Problem } from "../shared/problem.tsx";
 import type { QueueItem } from "./api.ts";
 import type { App } from "./app.ts";
 import { causeText, sentence } from "./cause-text.ts";
-import { resetDelay, scaling } from "./change.ts";
+import { promote, resetDelay, rollBack, scaling } from "./change.ts";
+import { ChangeDialog } from "./change-dialog.tsx";
 import { keepDraft } from "./draft.ts";
 import {
   type Advice,
@@ -19,6 +21,7 @@ import {
 } from "./explanation.ts";
 import { Funnel } from "./funnel-bars.tsx";
 import { changesOf, type MendChange } from "./mend.ts";
+import { SetLinks } from "./secrets/set-links.tsx";
 import { useAction } from "./use-action.ts";
 import { words } from "./words.ts";
 import { mib, trim } from "../shared/format.ts";
@@ -56,7 +59,7 @@ function Reasons({ app, why, queued }: Props & { readonly why: Explanation }): R
   return (
     <>
       {mainCauses(why).map((cause) => (
-        <CauseText key={cause.kind + cause.text} cause={cause} />
+        <CauseText key={cause.kind + cause.text} app={app} cause={cause} />
       ))}
       {why.agents.length > 0 && <Funnel app={app} why={why} />}
       {note !== undefined && <p>{note}</p>}
@@ -67,12 +70,41 @@ function Reasons({ app, why, queued }: Props & { readonly why: Explanation }): R
   );
 }
 
-function CauseText({ cause }: { cause: Cause }): ReactNode {
+function CauseText({ app, cause }: { app: App; cause: Cause }): ReactNode {
   const lines = cause.stderr?.lines ?? [];
   return (
     <div className="cause">
       <p>{causeText(cause)}</p>
       {lines.length > 0 && <pre className="last-words">{lines.join("\n")}</pre>}
+      {cause.kind === "waitsForSecrets" && <SetLinks {...cause} />}
+      {cause.kind === "waitsForPromotion" && cause.deploymentId !== undefined && (
+        <Decide app={app} deploymentId={cause.deploymentId} />
+      )}
+    </div>
+  );
+}
+
+/** Its canaries run: what follows is somebody's choice. */
+function Decide({ app, deploymentId }: { app: App; deploymentId: string }): ReactNode {
+  const promoted = useAction(() => promote(deploymentId));
+  const [isAsking, setAsking] = useState(false);
+  return (
+    <div className="buttons">
+      <Button isSmall isPending={promoted.isPending} onClick={() => promoted.run(false)}>
+        {words.promote}
+      </Button>
+      <Button isSmall onClick={() => setAsking(true)}>
+        {words.rollBack}
+      </Button>
+      <Problem error={promoted.error} what={words.notPromoted} />
+      {isAsking && (
+        <ChangeDialog
+          title={words.rollBackTitle(app.id)}
+          confirm={words.rollBack}
+          change={rollBack(deploymentId)}
+          close={() => setAsking(false)}
+        />
+      )}
     </div>
   );
 }

@@ -60,9 +60,9 @@ function lineOf(item: Attention, nowMs: number): Line {
     case "disconnected":
       return ofAgent(item.agent, words.disconnected, "bad", words.disconnectedAgent(item.agent.host, item.tasks));
     case "unhealthy":
-      return ofTasks(words.unhealthy, words.unhealthyTasks(item.name, item.tasks), item.name);
+      return ofTasks(words.unhealthy, words.unhealthyTasks(item.name, item.tasks), item.search);
     case "failing":
-      return ofTasks(words.failing, words.failingTasks(item.name, item.tasks), item.name);
+      return ofTasks(words.failing, words.failingTasks(item.name, item.tasks), item.search);
     case "frameworkAway":
       return {
         word: words.away,
@@ -89,6 +89,6 @@ function ofAgent({ id }: Agent, word: string, tone: Tone, text: string): Line {
   return { word, tone, text, to: "/agents/$agentId", params: { agentId: id } };
 }
 
-function ofTasks(word: string, text: string, name: string): Line {
-  return { word, tone: "bad", text, to: "/tasks", search: { q: name, state: "trouble" } };
+function ofTasks(word: string, text: string, q: string): Line {
+  return { word, tone: "bad", text, to: "/tasks", search: { q, state: "trouble" } };
 }

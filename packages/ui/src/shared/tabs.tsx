@@ -1,5 +1,5 @@
 import { Link } from "@tanstack/react-router";
-import type { ReactNode } from "react";
+import { type ReactNode, useEffect, useRef } from "react";
 import { numberText } from "./language.ts";
 
 export interface Tab {
@@ -16,8 +16,14 @@ interface Props {
 
 /** Parts of one page. Each has an address of its own: the page's, with `?tab=`. */
 export function Tabs({ label, tabs, value }: Props): ReactNode {
+  const bar = useRef<HTMLElement>(null);
+  // A narrow screen has no room for all of them: the one that is open comes into sight.
+  useEffect(() => {
+    const open = bar.current?.querySelector<HTMLElement>("[aria-current]");
+    if (bar.current && open) bar.current.scrollLeft = open.offsetLeft - (bar.current.clientWidth - open.offsetWidth) / 2;
+  }, [value]);
   return (
-    <nav className="tabs" aria-label={label}>
+    <nav ref={bar} className="tabs" aria-label={label}>
       {tabs.map((tab, i) => (
         <Link
           key={tab.key}

@@ -1,7 +1,6 @@
 import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { DefinitionEditor } from "../definition-editor.tsx";
-import { keptDraft } from "../draft.ts";
 import { jobForm } from "./job-fields.ts";
 import type { Job } from "./jobs.ts";
 import { words } from "./words.ts";
@@ -10,8 +9,6 @@ const empty = { id: "", run: { cmd: "", cpus: 0.1, mem: 64, disk: 0 }, schedules
 
 /** A new job, from a form or from its JSON. */
 export function CreateJobPage(): ReactNode {
-  const { change } = keptDraft() ?? {};
-  const kept = change?.path === "../v1/jobs" ? (change.body as Record<string, unknown>) : undefined;
   return (
     <>
       <nav className="crumbs">
@@ -19,7 +16,7 @@ export function CreateJobPage(): ReactNode {
       </nav>
       <DefinitionEditor
         heading={words.newJob}
-        first={kept ?? empty}
+        first={empty}
         form={jobForm}
         isNew
         changeOf={(body) => ({ method: "POST", path: "../v1/jobs", body })}

@@ -26,7 +26,13 @@ function withSchedule(job: Draft, schedule: Draft | undefined): Draft {
 
 /** Views of a job's JSON, as those of an app's. */
 const jobFields = {
-  basics: [text("id", "/id"), text("cmd", "/run/cmd"), text("image", "/run/docker/image"), cron, timezone],
+  basics: [
+    { ...text("id", "/id"), hint: "shop.report" },
+    { ...text("cmd", "/run/cmd"), hint: "make report" },
+    text("image", "/run/docker/image"),
+    cron,
+    timezone,
+  ],
   amounts: [number("cpus", "/run/cpus"), number("mem", "/run/mem"), number("disk", "/run/disk")],
   rest: [environment("/run/env", "/run/secrets"), map("labels")],
 };

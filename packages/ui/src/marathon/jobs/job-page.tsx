@@ -10,6 +10,7 @@ import { Tabs } from "../../shared/tabs.tsx";
 import { isGone } from "../api.ts";
 import { causeText } from "../cause-text.ts";
 import type { Cause } from "../explanation.ts";
+import { SetLinks } from "../secrets/set-links.tsx";
 import { useAction } from "../use-action.ts";
 import { JobRuns } from "./job-runs.tsx";
 import { type Job, type Schedule, deleteJob, jobQuery, runNow } from "./jobs.ts";
@@ -131,6 +132,7 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
       {causes.map((cause) => (
         <div key={cause.kind} className="cause">
           <p>{causeText(cause)}</p>
+          {cause.kind === "waitsForSecrets" && <SetLinks {...cause} />}
           {(cause.stderr?.lines ?? []).length > 0 && <pre className="last-words">{cause.stderr?.lines?.join("\n")}</pre>}
         </div>
       ))}

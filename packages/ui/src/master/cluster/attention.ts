@@ -4,8 +4,7 @@ import type { Agent, Cluster, LostAgent } from "./cluster.ts";
 export type Attention =
   | { readonly kind: "unreachable"; readonly agent: LostAgent; readonly tasks: number }
   | { readonly kind: "disconnected"; readonly agent: Agent; readonly tasks: number }
-  | { readonly kind: "unhealthy"; readonly name: string; readonly tasks: number; readonly row: number }
-  | { readonly kind: "failing"; readonly name: string; readonly tasks: number; readonly row: number }
+  | ({ readonly kind: "unhealthy" | "failing" } & TasksOfName)
   | { readonly kind: "frameworkAway"; readonly id: string; readonly name: string }
   | { readonly kind: "draining" | "drained"; readonly agent: Agent; readonly tasks: number }
   | {
@@ -15,6 +14,13 @@ export type Attention =
       readonly cpus: number;
       readonly sinceMs: number;
     };
+
+interface TasksOfName {
+  readonly name: string;
+  readonly tasks: number;
+  /** Finds them in the list of tasks. */
+  readonly search: string;
+}
 
 /** An agent that was lost longer ago has been replaced, or is no news. */
 const recentMs = 24 * 3_600_000;
@@ -27,14 +33,13 @@ const leastFailures = 3;
 
 export function attention(cluster: Cluster, nowMs: number): readonly Attention[] {
   const onAgent = new Map<string, number>();
-  const unhealthy = new Map<string, { tasks: number; row: number }>();
-  const failing = new Map<string, { tasks: number; row: number }>();
+  const unhealthy = new Map<string, TasksOfName>();
+  const failing = new Map<string, TasksOfName>();
   const { tasks, agents, frameworks } = cluster;
   for (const [row, state] of tasks.state.entries()) {
-    const name = tasks.name[row] ?? "";
-    if (state === "TASK_RUNNING" && tasks.health[row] === 0) count(unhealthy, name, row);
+    if (state === "TASK_RUNNING" && tasks.health[row] === 0) count(unhealthy, tasks, row);
     if ((state === "TASK_FAILED" || state === "TASK_ERROR") && (tasks.sinceMs[row] ?? 0) > nowMs - failedMs)
-      count(failing, name, row);
+      count(failing, tasks, row);
     if (state === "TASK_RUNNING" || state === "TASK_UNREACHABLE" || state === "TASK_KILLING")
       onAgent.set(tasks.agentId[row] ?? "", (onAgent.get(tasks.agentId[row] ?? "") ?? 0) + 1);
   }
@@ -46,10 +51,8 @@ export function attention(cluster: Cluster, nowMs: number): readonly Attention[]
       .filter(({ sinceMs }) => sinceMs > nowMs - recentMs)
       .map((agent) => ({ kind: "unreachable" as const, agent, tasks: onAgent.get(agent.id) ?? 0 })),
     ...ofState("disconnected").map((item) => ({ kind: "disconnected" as const, ...item })),
-    ...[...unhealthy].map(([name, item]) => ({ kind: "unhealthy" as const, name, ...item })),
-    ...[...failing]
-      .filter(([, item]) => item.tasks >= leastFailures)
-      .map(([name, item]) => ({ kind: "failing" as const, name, ...item })),
+    ...[...unhealthy.values()].map((item) => ({ kind: "unhealthy" as const, ...item })),
+    ...[...failing.values()].filter((item) => item.tasks >= leastFailures).map((item) => ({ kind: "failing" as const, ...item })),
     ...[...frameworks.values()]
       .filter(({ state }) => state === "disconnected" || state === "recovered")
       .map(({ id, name }) => ({ kind: "frameworkAway" as const, id, name })),
@@ -59,10 +62,14 @@ export function attention(cluster: Cluster, nowMs: number): readonly Attention[]
   ];
 }
 
-function count(sums: Map<string, { tasks: number; row: number }>, name: string, row: number): void {
-  const known = sums.get(name);
-  if (known) known.tasks++;
-  else sums.set(name, { tasks: 1, row });
+/** Tasks of a pod, whose ids Marathon makes, have only their container's name. */
+const podTask = /^(.+)\.instance-[0-9a-f-]{36}\.(?!_app\.)[^.]+\.\d+$/;
+
+function count(sums: Map<string, TasksOfName>, { name: names, id }: Cluster["tasks"], row: number): void {
+  const own = names[row] ?? "";
+  const [, pod] = podTask.exec(id[row] ?? "") ?? [];
+  const name = pod === undefined ? own : `${pod}/${own}`;
+  sums.set(name, { name, search: pod ?? own, tasks: (sums.get(name)?.tasks ?? 0) + 1 });
 }
 
 function longHeld({ offers, frameworks }: Cluster, nowMs: number): readonly Extract<Attention, { kind: "held" }>[] {

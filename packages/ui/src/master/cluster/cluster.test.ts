@@ -106,6 +106,19 @@ test("sums up agents and frameworks; ended tasks hold nothing", () => {
   expect(tasksByAgent(cluster).get("A")).toEqual([0, 1]);
 });
 
+test("a container that needs attention is named with its pod, one of an application by its task's name", () => {
+  const instance = "instance-2f0a4b1c-7f5e-4c52-9d5d-0a1b2c3d4e5f";
+  const sick = [`shop_clock.${instance}.writer.1`, `shop_web.${instance}._app.1`].map((id): Row<"tasks"> => {
+    const [, ...rest] = task(id);
+    return [id, ...rest].with(9, 0) as unknown as Row<"tasks">;
+  });
+  const found = attention(clusterOf(...usual, { tasks: sick }), 10_000);
+  expect(found).toEqual([
+    { kind: "unhealthy", name: "shop_clock/web", search: "shop_clock", tasks: 1 },
+    { kind: "unhealthy", name: "web", search: "web", tasks: 1 },
+  ]);
+});
+
 test("names what needs attention, the gravest first, and nothing when all is well", () => {
   const cluster = clusterOf(...usual);
   expect(attention(cluster, 10_000)).toEqual([]);

@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import { pathOf, withoutBreak } from "./secrets.ts";
+
+test.for([
+  ["hunter2\n", "hunter2"],
+  ["hunter2", "hunter2"],
+  ["", ""],
+  ["-----BEGIN\nEND-----\n", "-----BEGIN\nEND-----\n"],
+  ["two\nlines", "two\nlines"],
+])("the value %j is sent as %j", ([typed, sent]) => {
+  expect(withoutBreak(typed!)).toBe(sent);
+});
+
+test.for([
+  ["shop/db", "../v2/secrets/shop/db"],
+  ["/shop/db ", "../v2/secrets/shop/db"],
+  ["a b?force=true", "../v2/secrets/a%20b%3Fforce%3Dtrue"],
+])("%j is at %s", ([name, path]) => {
+  expect(pathOf(name!)).toBe(path);
+});

@@ -1,0 +1,74 @@
+import { type ReactNode, useId, useState } from "react";
+import { PlanDialog } from "../../shared/plan-dialog.tsx";
+import { useAction } from "../use-action.ts";
+import { type Secret, setSecret } from "./secrets.ts";
+import { usersText } from "./users.tsx";
+import { words } from "./words.ts";
+
+interface Props {
+  /** Empty: whoever sets it chooses one. */
+  readonly name: string;
+  /** It is there already, and gets another value. */
+  readonly present: Secret | undefined;
+  readonly close: () => void;
+}
+
+/** Takes a value that nobody is shown again. */
+export function SetSecret({ name, present, close }: Props): ReactNode {
+  const [typedName, setName] = useState(name);
+  const [value, setValue] = useState("");
+  const [isShown, setShown] = useState(false);
+  const set = useAction(() => setSecret(typedName, value), close);
+  const ids = { name: useId(), value: useId() };
+  return (
+    <PlanDialog
+      title={present ? words.replaceTitle(name) : words.setOne}
+      confirm={words.set}
+      isPending={set.isPending}
+      error={set.error}
+      run={() => set.run(false)}
+      close={close}
+    >
+      <div className="form">
+        {!present && (
+          <div className="field">
+            <label htmlFor={ids.name}>{words.name}</label>
+            <input
+              id={ids.name}
+              value={typedName}
+              placeholder={words.nameHint}
+              required
+              spellCheck={false}
+              autoComplete="off"
+              data-autofocus={name === "" || undefined}
+              onChange={({ currentTarget }) => setName(currentTarget.value)}
+            />
+          </div>
+        )}
+        <div className="field">
+          <label htmlFor={ids.value}>{words.value}</label>
+          <textarea
+            id={ids.value}
+            className={isShown ? "mono" : "mono concealed"}
+            value={value}
+            rows={2}
+            required
+            spellCheck={false}
+            autoComplete="off"
+            data-autofocus={name !== "" || undefined}
+            onChange={({ currentTarget }) => setValue(currentTarget.value)}
+          />
+        </div>
+        <div className="field flag">
+          <label>
+            <input type="checkbox" checked={isShown} onChange={({ currentTarget }) => setShown(currentTarget.checked)} />
+            {words.showValue}
+          </label>
+        </div>
+        {present && present.apps.length > 0 && (
+          <p className="muted">{words.restartNeeded(usersText({ ...present, jobs: [] }))}</p>
+        )}
+      </div>
+    </PlanDialog>
+  );
+}

@@ -1,0 +1,39 @@
+import type { ReactNode } from "react";
+import { PlainLink } from "../../shared/plain-link.tsx";
+import type { Secret } from "./secrets.ts";
+import { words } from "./words.ts";
+
+type Used = Pick<Secret, "apps" | "jobs">;
+
+/** A password of everything may have thousands. */
+const most = 4;
+
+/** What uses a secret, with links there. */
+export function Users({ apps, jobs }: Used): ReactNode {
+  const links = [
+    ...apps.slice(0, most).map((id) => ({ id, to: "/apps/$appId", params: { appId: id } })),
+    ...jobs.slice(0, Math.max(0, most - apps.length)).map((id) => ({ id, to: "/jobs/$jobId", params: { jobId: id } })),
+  ];
+  const more = apps.length + jobs.length - links.length;
+  if (links.length === 0) return <span className="muted">{words.nothing}</span>;
+  return (
+    <>
+      {links.map(({ id, to, params }, i) => (
+        <span key={to + id}>
+          {i > 0 && ", "}
+          <PlainLink to={to} params={params}>
+            {id}
+          </PlainLink>
+        </span>
+      ))}
+      {more > 0 && <span className="muted"> {words.andMore(more)}</span>}
+    </>
+  );
+}
+
+/** The same as text. */
+export function usersText({ apps, jobs }: Used): string {
+  const all = [...apps, ...jobs];
+  const more = all.length - most;
+  return all.slice(0, most).join(", ") + (more > 0 ? ` ${words.andMore(more)}` : "");
+}

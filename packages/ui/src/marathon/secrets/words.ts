@@ -1,0 +1,55 @@
+import { catalogue } from "../../shared/language.ts";
+import { words as marathon } from "../words.ts";
+
+/** What the page of secrets says beside the words of all of Marathon's pages. */
+const own = catalogue({
+  en: {
+    secret: "Secret",
+    setOne: "Set a secret",
+    noSecretYet:
+      "There is no secret yet. Apps and jobs name passwords and keys that are kept here: nobody is shown their values.",
+    changedAt: "Set",
+    usedBy: "Used by",
+    nothing: "Nothing",
+    andMore: (n: number) => `and ${n} more`,
+    replaceValue: "Replace",
+    replaceOf: (name: string) => `Replace ${name}`,
+    remove: "Delete",
+    removeOf: (name: string) => `Delete ${name}`,
+    replaceTitle: (name: string) => `A new value for ${name}`,
+    set: "Set",
+    name: "Name",
+    nameHint: "shop/db",
+    value: "Value",
+    showValue: "Show what I type",
+    restartNeeded: (users: string) => `What runs keeps the old value until it is restarted: ${users}.`,
+    removeTitle: (name: string) => `Delete ${name}?`,
+    removePlan: "Nobody can bring its value back.",
+    removeHurts: (users: string) => `It is used by ${users}. What runs goes on; new tasks wait until it is set again.`,
+  },
+  zh: {
+    secret: "密钥",
+    setOne: "设置密钥",
+    noSecretYet: "还没有密钥。应用和作业引用保存在这里的密码和密钥：任何人都看不到它们的值。",
+    changedAt: "设置于",
+    usedBy: "使用者",
+    nothing: "无",
+    andMore: (n) => `以及另外 ${n} 个`,
+    replaceValue: "替换",
+    replaceOf: (name) => `替换 ${name}`,
+    remove: "删除",
+    removeOf: (name) => `删除 ${name}`,
+    replaceTitle: (name) => `${name} 的新值`,
+    set: "设置",
+    name: "名称",
+    nameHint: "shop/db",
+    value: "值",
+    showValue: "显示输入内容",
+    restartNeeded: (users) => `正在运行的任务在重启之前保留旧值：${users}。`,
+    removeTitle: (name) => `删除 ${name}？`,
+    removePlan: "没有人能找回它的值。",
+    removeHurts: (users) => `${users} 正在使用它。运行中的任务继续运行；新任务会等待它被重新设置。`,
+  },
+});
+
+export const words = { ...marathon, ...own };

@@ -1,0 +1,45 @@
+/** The page of secrets in a real browser against a real cluster. */
+import { expect, test } from "vitest";
+import { need } from "../support/needs.ts";
+import { startApps, startCluster } from "./cluster.ts";
+import { inEveryLook } from "./looks.ts";
+import { openBrowser } from "./pages.ts";
+
+test("an app waits for a password: set it from its page, see what uses it, replace and delete it", async (context) => {
+  need(context, "chromium");
+  await using cluster = await startCluster();
+  const env = { DB_PASSWORD: { secret: "db" } };
+  const app = { id: "/web", cmd: 'echo "it has ${#DB_PASSWORD} letters"; sleep 100', cpus: 0.1, mem: 32 };
+  await startApps(cluster.marathonUrl, [{ ...app, env, secrets: { db: { source: "shop/db" } } }]);
+  await using browser = await openBrowser();
+  const { page, troubles } = browser;
+  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb`);
+  await page.getByRole("link", { name: "Set shop/db" }).click();
+  const dialog = page.getByRole("dialog");
+  const value = dialog.getByRole("textbox", { name: "Value" });
+  await value.fill("hunter2\n");
+  await dialog.getByRole("button", { name: "Set", exact: true }).click();
+  const row = page.getByRole("table", { name: "Secrets" }).getByRole("row").filter({ hasText: "shop/db" });
+  const barriers = await inEveryLook(page, "secrets", row);
+  await row.getByRole("link", { name: "/web" }).click();
+  await page.getByRole("region", { name: "Log of /web" }).getByText("it has 7 letters").waitFor();
+
+  await page.getByRole("link", { name: "Secrets" }).click();
+  await row.getByRole("link", { name: "Replace shop/db" }).click();
+  await dialog.getByText("until it is restarted: /web").waitFor();
+  await value.fill("a longer one");
+  await dialog.getByRole("button", { name: "Set", exact: true }).click();
+  await dialog.waitFor({ state: "hidden" });
+  await row.getByRole("button", { name: "Delete shop/db" }).click();
+  await dialog.getByText("It is used by /web").waitFor();
+  await dialog.getByRole("button", { name: "Delete" }).click();
+  await page.getByText("There is no secret yet").waitFor();
+
+  await page.getByRole("link", { name: "Set a secret" }).click();
+  await dialog.getByRole("textbox", { name: "Name" }).fill("no good name");
+  await value.fill("x");
+  await dialog.getByRole("button", { name: "Set", exact: true }).click();
+  await dialog.getByRole("alert").getByText("made of letters").waitFor();
+  expect(barriers).toEqual([]);
+  expect(troubles.filter((trouble) => !trouble.includes("422"))).toEqual([]);
+});

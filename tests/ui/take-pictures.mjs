@@ -1,0 +1,92 @@
+// node tests/ui/take-pictures.mjs: takes the pictures of README and docs/pages.md anew. It needs chromium at /usr/bin/chromium, and a minute.
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { chromium } from "playwright-core";
+import { checkNode, ensureBuilt, ensureInstalled, root } from "../../scripts/prepare.mjs";
+
+checkNode();
+ensureInstalled();
+ensureBuilt();
+
+const serves = "i=0; while sleep 2; do i=$((i+1)); echo GET /similar/$i 200; done";
+const apps = [
+  { id: "/data/store", cmd: serves, cpus: 1, mem: 5632, instances: 5, constraints: [["hostname", "UNIQUE"]] },
+  { id: "/edge/gateway", cmd: serves, cpus: 0.1, mem: 32, instances: 8 },
+  { id: "/ops/log-shipper", cmd: serves, cpus: 0.01, mem: 8, instances: 24 },
+  { id: "/shop/cart", cmd: serves, cpus: 0.1, mem: 32, instances: 4 },
+  { id: "/ml/notebook", cmd: serves, cpus: 1, mem: 1024, instances: 0 },
+  { id: "/ml/trainer", cmd: "echo the data set is not there >&2; exit 3", cpus: 0.5, mem: 512, backoffSeconds: 5 },
+];
+const waits = { id: "/shop/recommender", cmd: serves, cpus: 1, mem: 3072, instances: 8, labels: { team: "shop" } };
+
+const ports = { master: 15050, agent: 15051, marathon: 18080 };
+const marathon = `http://127.0.0.1:${ports.marathon}`;
+const folder = mkdtempSync(join(tmpdir(), "mesolite-pictures-"));
+const program = join(root, "bin/mesolite");
+const flags = Object.entries(ports).flatMap(([name, port]) => [`--${name}-port`, String(port)]);
+const agents = ["--agents", "8", "--resources", "cpus:4;mem:8192;disk:65536", "--attributes", "rack:r1"];
+const up = spawn(program, ["up", "--dir", folder, ...flags, ...agents], { stdio: ["ignore", "pipe", "inherit"] });
+
+try {
+  await isUp();
+  for (const app of apps) await start(app);
+  await runs("/data/store", 5);
+  await start({ ...waits, constraints: [["rack", "UNLIKE", "r4"]] });
+  await runs(waits.id, 6);
+  await takePictures();
+} finally {
+  up.kill("SIGTERM");
+  if (up.exitCode === null) await once(up, "exit");
+  spawnSync(program, ["down", "--dir", folder], { stdio: "ignore" });
+  rmSync(folder, { recursive: true, force: true });
+}
+
+async function isUp() {
+  for await (const line of createInterface(up.stdout)) if (line.includes("Mesolite is up")) return void up.stdout.resume();
+  throw new Error("mesolite up has ended");
+}
+
+async function start(app) {
+  const headers = { "Content-Type": "application/json" };
+  const answer = await fetch(`${marathon}/v2/apps`, { method: "POST", headers, body: JSON.stringify(app) });
+  if (!answer.ok) throw new Error(`${app.id}: ${await answer.text()}`);
+}
+
+async function runs(id, instances) {
+  for (let tries = 0; tries < 120; tries++) {
+    const { app } = await (await fetch(`${marathon}/v2/apps/${id}`)).json();
+    if (app.tasksRunning >= instances) return;
+    await new Promise((resolve) => setTimeout(resolve, 500));
+  }
+  throw new Error(`${id} does not have ${instances} running instances after a minute`);
+}
+
+async function takePictures() {
+  const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox"] });
+  try {
+    const page = await browser.newPage();
+    const take = async (name, height) => {
+      await page.setViewportSize({ width: 1280, height });
+      await page.waitForTimeout(6000); // Usage is known after two looks at it.
+      // Not every machine has letters for the name of the other language.
+      await page.locator(".rail-foot .choices").evaluate((choices) => (choices.style.visibility = "hidden"));
+      await page.screenshot({ path: join(root, "docs/img", `${name}.png`), animations: "disabled" });
+    };
+    await page.goto(`${marathon}/ui/#/`);
+    await take("apps", 600);
+    await page.goto(`${marathon}/ui/#/apps/${encodeURIComponent(waits.id)}`);
+    await page.getByRole("button", { name: "Plan it" }).waitFor();
+    await take("app", 792);
+    await page.getByRole("button", { name: "Plan it" }).click();
+    await page.getByText("fit now").waitFor();
+    await take("plan", 560);
+    await page.goto(`http://127.0.0.1:${ports.master}/`);
+    await take("cluster", 640);
+  } finally {
+    await browser.close();
+  }
+}
