@@ -100,9 +100,22 @@ test.each([
   [{ memMiB: -5 }, "task 'x': memMiB: -5: expected a number of at least 0"],
   [{ diskMiB: "abc" }, "task 'x': diskMiB: abc: expected a number of at least 0"],
   [{ env: { PORT: 8080 } }, "task 'x': env.PORT: 8080: expected a text"],
-  [{ executor: { labels: { tier: undefined } } }, "task 'x': its executor: labels.tier: undefined: expected a text"],
+  [{ executor: { labels: { tier: 1 } } }, "task 'x': its executor: labels.tier: 1: expected a text"],
 ])("%o is refused: without it the task would run otherwise than meant", (wrong, message) => {
   expect(() => task({ name: "x", ...(wrong as object) })).toThrow(message);
+});
+
+test.each([
+  [{ cpus: "0.5" }, { cpus: 0.5 }],
+  [{ gpus: null }, {}],
+  [{ diskMiB: "" }, {}],
+])("%o, which a program without types may give, is taken as %o", (loose, meant) => {
+  const sent = (options: object) => TaskInfo.encode({ ...task({ name: "x", id: "x", ...options }), agent_id: { value: "a" } });
+  expect(sent(loose)).toEqual(sent(meant));
+});
+
+test("a label needs no value", () => {
+  expect(task({ name: "x", labels: { canary: undefined } } as never).labels).toEqual({ labels: [{ key: "canary" }] });
 });
 
 test.each([{ command: "true" }, { dockerImage: "nginx" }])("%o beside an executor is one thing too many", (more) => {
