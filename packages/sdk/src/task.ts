@@ -89,16 +89,19 @@ export function task(options: TaskOptions): UnplacedTask {
 
 const amounts = ["cpus", "memMiB", "diskMiB", "gpus"] as const;
 
-/** Values that come from variables which are not set, or from programs without types: they would be left out without a word. */
+/**
+ * Programs without types give what they have. An amount that is none would be left out without a word, and a number where a text belongs
+ * fails far from here. The digits of an environment variable are an amount, and a label needs no value.
+ */
 function checkValues(whose: string, options: Omit<TaskOptions, "name">): void {
   for (const name of amounts) {
-    const amount: unknown = options[name];
-    if (amount !== undefined && !(typeof amount === "number" && amount >= 0 && Number.isFinite(amount)))
-      throw new TypeError(`${whose}: ${name}: ${String(amount)}: expected a number of at least 0`);
+    const amount = Number((options[name] as unknown) ?? 0);
+    if (!(amount >= 0 && Number.isFinite(amount)))
+      throw new TypeError(`${whose}: ${name}: ${options[name]}: expected a number of at least 0`);
   }
   for (const list of ["env", "labels"] as const)
     for (const [name, value] of Object.entries<unknown>(options[list] ?? {}))
-      if (typeof value !== "string") throw new TypeError(`${whose}: ${list}.${name}: ${String(value)}: expected a text`);
+      if (typeof (value ?? "") !== "string") throw new TypeError(`${whose}: ${list}.${name}: ${String(value)}: expected a text`);
 }
 
 function executorOf({ id = "default", memMiB = 128, labels, data, ...options }: ExecutorOptions): ExecutorInfo {
