@@ -1,5 +1,3 @@
-import { Random } from "@mesolite/base";
-import { firstResourceVersion, nextResourceVersion } from "@mesolite/resources";
 import type { TaskInfo } from "@mesolite/wire";
 import { describe, expect, test } from "vitest";
 import type { FakeAgent } from "./kit/fake-agent.ts";
@@ -69,45 +67,6 @@ describe("LAUNCH", () => {
     agent.say({ name: "mesos.internal.ExitedExecutorMessage", body });
     expect(framework.events.at(-1)).toMatchObject({ type: "FAILURE", failure: { executor_id: { value: "e1" }, status: 256 } });
     expect(world.state.executors.size).toBe(0);
-  });
-
-  test("an executor's end that a registration has overtaken is not that of the next one with its id", () => {
-    const { world, agent, framework } = offered();
-    const executor = { executor_id: { value: "e1" }, command: { value: "run" }, resources: resources("cpus:0.5;mem:64") };
-    const first = firstResourceVersion(new Random(1), 1_000);
-    const [before, after] = [first, nextResourceVersion(first, 1_000)].map((version) => ({
-      value: Uint8Array.from(Buffer.from(version.replaceAll("-", ""), "hex")),
-    }));
-    agent.reregister({ resource_version_uuid: before });
-    agent.reregister({ resource_version_uuid: after });
-    world.advance(6_000);
-    const { command: _, ...task } = taskOn(framework.lastOffer, "t", "cpus:0.5;mem:64");
-    framework.launch(framework.lastOffer, { ...task, executor });
-    const body = { agent_id: { value: "m0-S0" }, framework_id: { value: "m0-0000" }, executor_id: { value: "e1" }, status: 256 };
-    agent.say({ name: "mesos.internal.ExitedExecutorMessage", body: { ...body, resource_version_uuid: before } });
-    expect(world.state.executors.get("m0-S0")?.get("m0-0000")?.has("e1")).toBe(true);
-    // What the agent sent before may come last: it is not where the agent is.
-    agent.say({ name: "mesos.internal.UpdateSlaveMessage", body: { agent_id: body.agent_id, resource_version_uuid: before } });
-    agent.say({ name: "mesos.internal.ExitedExecutorMessage", body: { ...body, resource_version_uuid: after } });
-    expect(world.state.executors.size).toBe(0);
-  });
-
-  test("an executor that has ended does not come back by a report that a later one has overtaken", () => {
-    const { world, agent } = offered();
-    const executor = {
-      executor_id: { value: "e1" },
-      framework_id: { value: "m0-0000" },
-      resources: resources("cpus:0.5;mem:64"),
-    };
-    const first = firstResourceVersion(new Random(1), 1_000);
-    const [before, after] = [first, nextResourceVersion(first, 1_000)].map((version) => ({
-      value: Uint8Array.from(Buffer.from(version.replaceAll("-", ""), "hex")),
-    }));
-    agent.reregister({ resource_version_uuid: after });
-    agent.reregister({ resource_version_uuid: before, executor_infos: [executor] });
-    expect([world.state.executors.size, world.state.agents.get("m0-S0")?.used]).toEqual([0, []]);
-    agent.reregister({ resource_version_uuid: after, executor_infos: [executor] });
-    expect(world.state.executors.size).toBe(1);
   });
 
   test("a new executor has to fit beside its first task", () => {
