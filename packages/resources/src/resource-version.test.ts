@@ -30,5 +30,6 @@ describe("resource versions of an agent", () => {
     expect(isEarlierVersion(before, after)).toBe(true);
     const [one, other] = [random.uuid(), random.uuid()].map(bytesOf);
     expect([isEarlierVersion(one, other), isEarlierVersion(other, one)]).toEqual([false, false]);
+    expect(isOfSameRun(one, one)).toBe(false);
   });
 });

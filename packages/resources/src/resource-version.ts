@@ -22,9 +22,12 @@ export function isEarlierVersion(version: Uint8Array, other: Uint8Array): boolea
   return isOrdered(version) && isOrdered(other) && timeOf(version) < timeOf(other);
 }
 
-/** Whether both are of one agent between its start and its end. One that was started anew may have a clock that was set back. */
+/**
+ * Whether both are of one agent between its start and its end: never, where they have no order. One that was started anew may have a clock
+ * that was set back.
+ */
 export function isOfSameRun(version: Uint8Array, other: Uint8Array): boolean {
-  return version.length === other.length && version.every((byte, i) => i < timeChars / 2 || byte === other[i]);
+  return isOrdered(version) && isOrdered(other) && version.every((byte, i) => i < timeChars / 2 || byte === other[i]);
 }
 
 function versionAt(timeMs: number, rest: string): string {

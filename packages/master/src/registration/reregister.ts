@@ -30,7 +30,7 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
   const known = turn.state.agents.get(id);
   // What has ended since would count again, on an agent that has given it to others by now. Each attempt has a version of its own.
   if (known && isLate(known, message.resource_version_uuid?.value))
-    return log(turn, "info", `Agent ${id} has reported anew since it sent this re-registration: ignored`);
+    return log(turn, "info", `Agent ${id} has been heard since it sent this re-registration: ignored`);
   const problem =
     (turn.state.goneAgents.has(id) ? "Agent has been marked gone" : undefined) ??
     (isDown(turn.state, { pid: from, info: message.agent }) ? machineDown : undefined) ??
