@@ -97,14 +97,12 @@ export const machines: Readonly<Record<string, Machine>> = {
       rule("alone|launching|ended", "executorDisconnected", "what ends is the connection of one that has one"),
       rule("alone|connected|launching", "killGraceExpired", "the timer belongs to a kill"),
       rule("unknown", "containerExited containerLaunchFailed containerStarted killGraceExpired", "these count as a container's"),
-      rule("ended|unknown", "executorSpoke", "who has not subscribed is refused before the core"),
-      rule("unknown", "executorSubscribed", "the same: there is no such executor"),
     ],
     seldom: [
       rule("launching", "containerExited", "its process ended before its launch was answered"),
       rule("ended", "containerLaunchFailed containerStarted", "the same"),
       rule("alone", "executorSpoke", "a driver's message was on its way when its connection ended"),
-      rule("ended", "executorSubscribed", "the same, when its process ended"),
+      rule("ended|unknown", "executorSpoke executorSubscribed", "the same, when its process ended"),
     ],
   },
   "master's agent": {
