@@ -43,18 +43,28 @@ async function runBatch() {
     next += count;
     return count > 0 ? { kind: "run", from: next - count, seeds: count } : { kind: "end" };
   };
+  const startedMs = performance.now();
   const took = (batch) => {
+    showProgress("");
     for (const [i, failure] of batch.failures.entries())
       console.error(total.failures.length + i < mostReported ? `${failure}\n` : failure.split("\n", 1)[0]);
     total = mergeBatches([total, batch]);
+    const minutes = Math.ceil((((performance.now() - startedMs) / total.seeds) * (seeds - total.seeds)) / 60_000);
+    showProgress(`${total.seeds} of ${seeds} seeds, ${total.failures.length} failed, about ${minutes} min to go`);
   };
   const codes = await Promise.all(Array.from({ length: Math.min(jobs, Math.ceil(seeds / portion)) }, () => work(take, took)));
+  showProgress("");
   const { line, problems } = summarise(total);
   for (const problem of problems) console.error(problem);
   if (codes.some((code) => code !== 0)) console.error("a process ended before its time");
   if (cells) for (const cell of rareCells(total)) console.log(cell);
   console.log(line);
   process.exitCode = problems.length > 0 || codes.some((code) => code !== 0) ? 1 : 0;
+}
+
+/** Thousands of seeds take an hour. Who watches sees one line that replaces itself; a file gets none. */
+function showProgress(text) {
+  if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
 }
 
 /** @returns the exit status of a child that worked until nothing was left */
