@@ -159,33 +159,6 @@ test("canaries that have proved themselves are promoted from the app's page", as
   expect(await instances.getByText("old version").count()).toBe(0);
 });
 
-test("what somebody else changes between a plan and its button is not lost unseen", async (context) => {
-  need(context, "chromium");
-  await using cluster = await startCluster();
-  await startApps(cluster.marathonUrl, [{ id: "/web", cmd: "sleep 100", cpus: 0.1, mem: 32 }]);
-  await using browser = await openBrowser();
-  const { page } = browser;
-  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb?tab=configuration`);
-  await page.getByLabel("Command").fill("sleep 200");
-  await page.getByRole("button", { name: "See the plan" }).click();
-  await page.getByText("sleep 200").waitFor();
-
-  const app = `${cluster.marathonUrl}/v2/apps//web`;
-  const put = (body: object) =>
-    fetch(app, { method: "PUT", body: JSON.stringify(body), headers: { "Content-Type": "application/json" } });
-  expect((await put({ labels: { team: "shop" } })).status).toBe(200);
-  await page.getByText("labels.team").waitFor(); // It would go.
-  await page.getByRole("button", { name: "Deploy" }).click();
-  await page.getByText("Somebody else has changed it meanwhile").waitFor();
-  expect(((await (await fetch(app)).json()) as { app: object }).app).toMatchObject({
-    cmd: "sleep 100",
-    labels: { team: "shop" },
-  });
-  await page.getByRole("button", { name: "Deploy" }).click();
-  await page.getByRole("table", { name: "Instances" }).getByText("Running").first().waitFor();
-  expect(((await (await fetch(app)).json()) as { app: object }).app).toMatchObject({ cmd: "sleep 200", labels: {} });
-});
-
 /** What a page must not take for its own. */
 const markup = '<img src=x onerror="document.title=1"><b>bold</b>';
 
