@@ -1,11 +1,11 @@
-import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
-import { type Change, needsForce, planOf, send } from "./change.ts";
+import { type Change, needsForce, send } from "./change.ts";
 import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
 import { useAction } from "./use-action.ts";
+import { usePlan } from "./use-plan.ts";
 
 interface Props {
   readonly title: string;
@@ -20,11 +20,7 @@ interface Props {
 
 /** A change in a dialog: Marathon says what it would do, and one button does it. */
 export function ChangeDialog({ title, confirm, isDanger = false, change, close, done, children }: Props): ReactNode {
-  const { data: plan, error } = useQuery({
-    ...planOf(change ?? { method: "PUT", path: "" }),
-    enabled: change !== undefined,
-    placeholderData: (before) => before, // Nothing jumps while a number is typed.
-  });
+  const { data: plan, error } = usePlan(change);
   const act = useAction(
     async (force) => change && send(change, force ? "force" : undefined),
     () => {

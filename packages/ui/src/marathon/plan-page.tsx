@@ -1,4 +1,4 @@
-import { useQuery, useQueryClient } from "@tanstack/react-query";
+import { useQueryClient } from "@tanstack/react-query";
 import { Link, useNavigate, useRouter } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
 import { Button } from "../shared/button.tsx";
@@ -10,6 +10,7 @@ import { type Draft, dropDraft, keptDraft } from "./draft.ts";
 import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
 import { useAction } from "./use-action.ts";
+import { usePlan } from "./use-plan.ts";
 import { words } from "./words.ts";
 
 /** What will happen? A prepared change, before the one button that makes it. */
@@ -27,7 +28,7 @@ export function PlanPage(): ReactNode {
 }
 
 function Prepared({ draft }: { draft: Draft }): ReactNode {
-  const { data: plan, error, isFetching } = useQuery(planOf(draft.change));
+  const { data: plan, error, isFetching } = usePlan(draft.change);
   // The plan is kept up to date: this is the one that was there to be read.
   const [read, setRead] = useState<Plan>();
   if (!read && plan && !isFetching) setRead(plan);
