@@ -1,28 +1,10 @@
-import { isPersistentVolume } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, portsOfTask, sleepApp } from "./fake-cluster.ts";
 import type { Json } from "./http-answer.ts";
+import { places, resident, volumesOf } from "./resident-app.ts";
 import { appShape, mismatches, taskShape } from "./shapes.ts";
-
-const container = { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 100 } }] };
-
-function resident(id: string, instances = 1, more: Record<string, unknown> = {}): Record<string, unknown> {
-  return sleepApp(id, instances, { container, disk: 10, ...more });
-}
-
-/** The names of the volumes that running tasks of an app write to, on which agent. */
-function places(c: FakeCluster, id: string): string[] {
-  return c
-    .running(id)
-    .map(({ info, agent }) => `${agent.id} ${volumesOf(info.resources).join()}`)
-    .sort();
-}
-
-function volumesOf(resources: readonly Resource[] = []): string[] {
-  return resources.filter(isPersistentVolume).map(({ disk }) => disk?.persistence?.id ?? "");
-}
 
 function names(c: FakeCluster): string[] {
   return c.reservations.volumes().map(({ disk }) => disk?.persistence?.id ?? "");
@@ -214,37 +196,6 @@ describe("the same instance with the same data", () => {
     c.advance(60_000);
     expect(places(c, "/pg")).toEqual(before);
     expect(c.http("GET", "/v2/deployments").json).toEqual([]);
-  });
-});
-
-describe("is waited for, too, when its agent was lost before anybody knew, and it had to end", () => {
-  it.each<[string, (c: FakeCluster) => void, (c: FakeCluster) => void]>([
-    ["for an update", (c) => c.http("PUT", "/v2/apps//pg", { env: { A: "1" } }), () => {}],
-    ["for a restart", (c) => c.http("POST", "/v2/apps//pg/restart"), () => {}],
-    [
-      "as none was wanted for a while",
-      (c) => c.http("PUT", "/v2/apps//pg", { instances: 0 }),
-      (c) => c.http("PUT", "/v2/apps//pg?force=true", { instances: 1 }),
-    ],
-  ])("%s", (_why, before, after) => {
-    const c = cluster(2);
-    c.http("POST", "/v2/apps", resident("/pg"));
-    c.advance(30_000);
-    const home = places(c, "/pg");
-    const [task] = c.running("/pg");
-    c.obeysKills = false; // They don't arrive.
-    c.away.add(task!.agent.id);
-    before(c);
-    c.advance(10_000);
-    c.update(task!.info.task_id.value, "TASK_UNREACHABLE");
-    after(c);
-    c.advance(600_000);
-    expect(c.running("/pg"), "an instance without the data").toEqual([]);
-    c.away.clear();
-    c.obeysKills = true;
-    c.update(task!.info.task_id.value, "TASK_RUNNING");
-    c.advance(60_000);
-    expect([places(c, "/pg"), c.http("GET", "/v2/deployments").json]).toEqual([home, []]);
   });
 });
 
