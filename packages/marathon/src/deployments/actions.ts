@@ -7,6 +7,7 @@ import { counts, hasLiveTask, isHealthy, isLeaving, isSuspended, isUnreachable, 
 import { inKillOrder } from "../instances/kill-selection.ts";
 import { isBeingKilled } from "../instances/kill-state.ts";
 import { awaitLostData, giveUp, giveUpAll, scaleTo, scheduleInstances } from "../instances/scale-app.ts";
+import { isResident } from "../runspec/app/resident.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import type { DeploymentAction, DeploymentPlan } from "./deployment.ts";
 import { mostAtOnce, replaceMoves, strategyOf } from "./replace.ts";
@@ -134,6 +135,7 @@ function replace(turn: Turn, app: App, canaries = app.instances): boolean {
   const idle = turn.state.instances.ofApp(app.id).filter((instance) => !isFresh(instance) && isIdle(instance));
   giveUp(turn, app.id, idle);
   awaitLostData(turn, app);
+  trimLost(turn, app);
   trimNew(turn, app);
   trimWaiting(turn, app);
   const instances = turn.state.instances.ofApp(app.id).filter((instance) => !isSuspended(instance));
@@ -163,6 +165,15 @@ function replace(turn: Turn, app: App, canaries = app.instances): boolean {
   giveUp(turn, app.id, order.filter(isFit).slice(0, moves.killHealthy));
   scheduleInstances(turn, app, moves.start);
   return moves.isDone;
+}
+
+/** Instances with data that can't be reached are waited for only as far as the app needs them: a restart may also scale down. */
+function trimLost(turn: Turn, app: App): void {
+  const { instances } = turn.state;
+  const surplus = instances.tallyOf(app.id).counted - app.instances;
+  if (surplus <= 0 || !isResident(app)) return;
+  const lost = instances.ofApp(app.id).filter((instance) => counts(instance) && isUnreachable(instance));
+  giveUp(turn, app.id, orderOfKills(turn, app, lost).slice(0, surplus));
 }
 
 /** A restart that also scales down has too many new ones only when it is resumed. */

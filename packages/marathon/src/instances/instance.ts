@@ -21,6 +21,8 @@ export interface Instance {
   readonly number?: number;
   /** When the condition was entered. */
   readonly sinceMs: number;
+  /** When its goal last became Stopped; absent where an older release or the original has stored it. */
+  readonly stoppedAtMs?: number;
   /** When the instance was made: the order of age of those that never ran. */
   readonly createdAtMs: number;
   readonly healthy?: boolean;

@@ -21,23 +21,33 @@ export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: Readon
 }
 
 /**
- * Of instances that had to end when their agent was lost, as many as the app lacks are wanted again, and waited for: new ones elsewhere would
- * be without their data.
+ * Instances that had to end when their agent was lost are wanted again, and waited for, where the app lacks them and has no data as fresh as
+ * theirs: new ones elsewhere would be without it.
  */
 export function awaitLostData(turn: Turn, app: App, wanted = app.instances): void {
   if (!isResident(app)) return;
   const { state, nowMs } = turn;
   const lacking = wanted - state.instances.tallyOf(app.id).counted - returningOf(turn, app);
   if (lacking <= 0) return;
-  const awaited = state.instances.ofApp(app.id).flatMap((one): Instance[] => {
-    const again: Instance = { ...one, goal: "Running" };
-    const isLost = one.goal === "Stopped" && one.condition === "Unreachable" && escalatesAtMs(state, again) > nowMs;
-    return isLost ? [again] : [];
-  });
-  for (const instance of awaited.slice(0, lacking)) {
+  const isLost = (one: Instance): boolean =>
+    one.goal === "Stopped" && one.condition === "Unreachable" && escalatesAtMs(state, { ...one, goal: "Running" }) > nowMs;
+  const kept = state.instances.ofApp(app.id).filter((one) => isSuspended(one) || isLost(one));
+  for (const instance of kept.sort(freshestFirst).slice(0, lacking).filter(isLost)) {
     withdrawKill(turn, instance.id);
-    putInstance(turn, instance);
+    putInstance(turn, { ...instance, goal: "Running" });
   }
+}
+
+/** What was wanted last has the newest data. Of what was stopped together, that which can be reached comes first. */
+function freshestFirst(a: Instance, b: Instance): number {
+  const stoppedAtMs = (instance: Instance): number => instance.stoppedAtMs ?? instance.sinceMs;
+  return stoppedAtMs(b) - stoppedAtMs(a) || Number(isUnreachable(a)) - Number(isUnreachable(b));
+}
+
+/** In the order in which they go on. */
+function suspendedOf({ state }: Turn, app: App): readonly Instance[] {
+  const suspended = isResident(app) ? state.instances.ofApp(app.id).filter(isSuspended) : [];
+  return suspended.sort((a, b) => (a.number ?? 0) - (b.number ?? 0) || freshestFirst(a, b));
 }
 
 /** Instances with data that are still ending, although they are wanted again: they go on when they have ended. */
@@ -83,7 +93,7 @@ export function scheduleInstances(turn: Turn, app: App, count: number): void {
   if (count <= 0 || app.onEveryAgent) return; // There each offer brings its own.
   const now = Math.min(count, turn.scheduleBudget);
   turn.scheduleBudget -= now;
-  const suspended = isResident(app) ? turn.state.instances.ofApp(app.id).filter(isSuspended).slice(0, now) : [];
+  const suspended = suspendedOf(turn, app).slice(0, now);
   for (const instance of suspended) putInstance(turn, resumed(app, instance));
   const numbers = app.instanceNumbers ? freeNumbers([...turn.state.instances.ofApp(app.id)]) : undefined;
   for (let i = suspended.length; i < now; i++) {

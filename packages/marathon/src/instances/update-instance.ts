@@ -74,6 +74,6 @@ export function decommission(turn: Turn, instance: Instance): void {
 /** An instance is not wanted now. One with data is killed and kept: the next one that is wanted goes on with it. */
 export function retire(turn: Turn, instance: Instance): void {
   if (!instance.reservation) return decommission(turn, instance);
-  if (instance.goal === "Running") putInstance(turn, { ...instance, goal: "Stopped" });
+  if (instance.goal === "Running") putInstance(turn, { ...instance, goal: "Stopped", stoppedAtMs: turn.nowMs });
   if (hasLiveTask(instance) && !isUnreachable(instance)) requestKill(turn, instance.id);
 }
