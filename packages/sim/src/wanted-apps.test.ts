@@ -49,6 +49,19 @@ test("an instance that an app waits for in vain counts, and holds up its deploym
   expect(() => checkWanted(waiting("disabled", "Stopped"), [], none, () => true)).toThrow(/wants 1 instances, 0 run/);
 });
 
+test("the others of that app keep their old command while its update is held up, and only so long", () => {
+  const updated = (deployments: readonly string[]): MarathonView => {
+    const view = marathon({ "/a": { instances: 2, cmd: "new", before: "old" } }, { "a.1": "Running" }, deployments);
+    const lost = { appId: "/a", goal: "Running", condition: "Unreachable", unreachableStrategy: "disabled", agent: {} };
+    return { ...view, instances: { all: () => [...view.instances.all(), lost].values() } } as unknown as MarathonView;
+  };
+  const check = (deployments: readonly string[], cmd: string) => () =>
+    checkWanted(updated(deployments), [container("a.1", cmd)], new Set(["/a"]), () => true);
+  expect(check(["d"], "old")).not.toThrow();
+  expect(check(["d"], "other")).toThrow(/does not run the command/);
+  expect(check([], "old")).toThrow(/does not run the command/);
+});
+
 describe("wanted = running: forged clusters", () => {
   test("one instance too few", () => {
     const view = marathon({ "/a": { instances: 2 } }, { "a.1": "Running" });
