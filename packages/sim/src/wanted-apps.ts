@@ -9,7 +9,7 @@ export type MarathonView = Pick<MarathonState, "root" | "versions" | "deployment
  * In calm: wanted = running. No deployment is unfinished; of every app exactly the wanted number of containers runs; Marathon holds
  * exactly those for running, and each has the command of the definition that Marathon believes it was launched from.
  * @param alive Marathon's containers of all machines
- * @param upToDate apps of which that must be the present definition
+ * @param upToDate apps of which that must be the present definition, unless their deployment waits in vain
  * @param isGone whether an agent will not come back under this id. What it had of apps with `unreachableStrategy: "disabled"` is waited for
  *   all the same, until somebody wipes it: that is what such apps ask for.
  */
@@ -22,6 +22,7 @@ export function checkWanted(
   const awaited = countAwaited(view, isGone);
   checkDeployments(view, awaited);
   checkNumbers(view);
+  const heldUp = new Set([...view.deployments.values()].flatMap(({ open }) => [...open.keys()]));
   const byTask = new Map([...view.instances.all()].flatMap(tasksOf));
   const running = new Map<string, number>();
   for (const { taskId, command } of alive) {
@@ -32,7 +33,8 @@ export function checkWanted(
     const app = view.root.apps.get(appId);
     if (!app) throw new Violation("wanted", `task ${taskId} runs and its app is deleted`);
     if (condition !== "Running") throw new Violation("wanted", `task ${taskId} runs and is ${condition} to Marathon`);
-    checkCommand(taskId, command, upToDate.has(appId) ? app : view.versions.get(appId)?.get(runSpecVersion), container);
+    const isUpdated = upToDate.has(appId) && !heldUp.has(appId);
+    checkCommand(taskId, command, isUpdated ? app : view.versions.get(appId)?.get(runSpecVersion), container);
     byTask.delete(taskId);
     if (container === undefined) running.set(appId, (running.get(appId) ?? 0) + 1);
   }
