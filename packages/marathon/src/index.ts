@@ -14,6 +14,7 @@ export type { Prospects } from "./forecast/prospects.ts";
 export type { ApiRequest } from "./api/request.ts";
 export type { Cause } from "./queue/causes.ts";
 export { type Explanation, explain } from "./queue/explain.ts";
+export { appIdOfTask } from "./instances/task-id.ts";
 export { holderOf } from "./volumes/reservation.ts";
 export { dataText, endingText } from "./queue/explain-text.ts";
 export type { Ending } from "./queue/causes.ts";

@@ -1,10 +1,11 @@
-import { Random } from "@mesolite/base";
+import { type ContainerSpec, Random } from "@mesolite/base";
+import { appIdOfTask } from "@mesolite/marathon";
 import { checkExecutorsKept } from "./executors/executor-invariants.ts";
 import { beRough, type Fault, faultKinds } from "./faults.ts";
 import type { MarathonOperator } from "./marathon-operator.ts";
 import type { MasterOperator } from "./master-operator.ts";
 import { checkSettled, countInVain } from "./settled.ts";
-import { checkKept } from "./wanted-apps.ts";
+import { checkKept, heldUpApps } from "./wanted-apps.ts";
 import { type Shape, World } from "./world.ts";
 
 /** What one seed did. */
@@ -97,9 +98,13 @@ export class SeedFailure extends Error {
 
 /** A restart in calm loses nothing and moves nothing, whoever is first. */
 function restartAll(world: World, draw: Random): void {
-  const before = world.marathonTasks();
+  const { marathon } = world.leadingMarathon ?? {};
+  const heldUp = marathon ? heldUpApps(marathon.state) : new Set<string>();
+  // An update goes on when a new master has forgotten the agent that it waited for.
+  const stays = ({ taskId }: ContainerSpec): boolean => !heldUp.has(appIdOfTask(taskId));
+  const before = world.marathonTasks().filter(stays);
   const inVain = countInVain(world);
-  const executors = world.executors();
+  const executors = world.executors().filter(stays);
   for (const daemon of draw.shuffle([...world.daemons])) {
     world.run(draw.int(5_000));
     daemon.crash();
@@ -107,8 +112,8 @@ function restartAll(world: World, draw: Random): void {
     world.queue.after(draw.int(10_000), () => daemon.start());
   }
   world.run(restartedMs);
-  checkKept(before, world.marathonTasks(), inVain);
-  checkExecutorsKept(executors, world.executors());
+  checkKept(before, world.marathonTasks().filter(stays), inVain);
+  checkExecutorsKept(executors, world.executors().filter(stays));
 }
 
 function drawShape(draw: Random): Shape {

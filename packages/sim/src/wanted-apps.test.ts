@@ -6,7 +6,12 @@ import { checkKept, checkWanted, type MarathonView } from "./wanted-apps.ts";
 type Wanted = Readonly<Record<string, { readonly instances: number; readonly cmd?: string; readonly before?: string }>>;
 
 /** Instance and task of the same name; the app is what stands before the dot. Tasks are of version 1, the present one is 2. */
-function marathon(wanted: Wanted, tasks: Readonly<Record<string, string>>, deployments: readonly string[] = []): MarathonView {
+function marathon(
+  wanted: Wanted,
+  tasks: Readonly<Record<string, string>>,
+  deployments: readonly string[] = [],
+  action = "ScaleApplication",
+): MarathonView {
   const apps = Object.entries(wanted).map(
     ([id, { instances, cmd = "run" }]) => [id, { id, instances, cmd, version: "2" } as App] as const,
   );
@@ -16,9 +21,7 @@ function marathon(wanted: Wanted, tasks: Readonly<Record<string, string>>, deplo
   const instances = Object.entries(tasks).map(([id, condition]) => {
     return { id, appId: `/${id.split(".")[0]}`, condition, runSpecVersion: "1", task: { id } };
   });
-  const plans = deployments.map(
-    (id) => [id, { plan: { id }, open: new Map([["/a", { action: "ScaleApplication", app: "/a" }]]) }] as const,
-  );
+  const plans = deployments.map((id) => [id, { plan: { id }, open: new Map([["/a", { action, app: "/a" }]]) }] as const);
   const view = { root: { apps: new Map(apps) }, versions: new Map(versions), deployments: new Map(plans) };
   return { ...view, instances: { all: () => instances.values() } } as unknown as MarathonView;
 }
@@ -51,7 +54,12 @@ test("an instance that an app waits for in vain counts, and holds up its deploym
 
 test("the others of that app keep their old command while its update is held up, and only so long", () => {
   const updated = (deployments: readonly string[]): MarathonView => {
-    const view = marathon({ "/a": { instances: 2, cmd: "new", before: "old" } }, { "a.1": "Running" }, deployments);
+    const view = marathon(
+      { "/a": { instances: 2, cmd: "new", before: "old" } },
+      { "a.1": "Running" },
+      deployments,
+      "RestartApplication",
+    );
     const lost = { appId: "/a", goal: "Running", condition: "Unreachable", unreachableStrategy: "disabled", agent: {} };
     return { ...view, instances: { all: () => [...view.instances.all(), lost].values() } } as unknown as MarathonView;
   };

@@ -9,7 +9,7 @@ export type MarathonView = Pick<MarathonState, "root" | "versions" | "deployment
  * In calm: wanted = running. No deployment is unfinished; of every app exactly the wanted number of containers runs; Marathon holds
  * exactly those for running, and each has the command of the definition that Marathon believes it was launched from.
  * @param alive Marathon's containers of all machines
- * @param upToDate apps of which that must be the present definition, unless their deployment waits in vain
+ * @param upToDate apps of which that must be the present definition, unless their update waits in vain
  * @param isGone whether an agent will not come back under this id. What it had of apps with `unreachableStrategy: "disabled"` is waited for
  *   all the same, until somebody wipes it: that is what such apps ask for.
  */
@@ -22,7 +22,7 @@ export function checkWanted(
   const awaited = countAwaited(view, isGone);
   checkDeployments(view, awaited);
   checkNumbers(view);
-  const heldUp = new Set([...view.deployments.values()].flatMap(({ open }) => [...open.keys()]));
+  const heldUp = heldUpApps(view);
   const byTask = new Map([...view.instances.all()].flatMap(tasksOf));
   const running = new Map<string, number>();
   for (const { taskId, command } of alive) {
@@ -87,6 +87,12 @@ export function countAwaited({ instances }: MarathonView, isGone: (agentId: stri
     if (isLost) found.set(appId, (found.get(appId) ?? 0) + (goal === "Running" ? 1 : 0));
   }
   return found;
+}
+
+/** In calm: apps whose update can't go on, as they must keep instances healthy while one is waited for in vain. */
+export function heldUpApps({ deployments }: MarathonView): ReadonlySet<string> {
+  const actions = [...deployments.values()].flatMap(({ open }) => [...open.values()]);
+  return new Set(actions.filter(({ action }) => action === "RestartApplication").map(({ app }) => app));
 }
 
 function checkDeployments({ deployments }: MarathonView, awaited: ReadonlyMap<string, number>): void {
