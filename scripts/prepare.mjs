@@ -11,6 +11,9 @@ import { buildDriver } from "./jvm-driver.mjs";
 
 export const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
+/** Whether this tree is the clone that npm makes of a git URL, to pack it. */
+export const isClonedByNpm = basename(root).startsWith("git-clone");
+
 const installStamp = join(root, "node_modules/.mesolite-installed");
 const buildStamp = join(root, "node_modules/.mesolite-built");
 
@@ -58,7 +61,7 @@ function withoutNpmTarget(env) {
  * unpack the package: it would unpack into the clone, and delete that. An empty folder in the link's place is what it expects.
  */
 export function unlinkClone({ npm_config_global, npm_config_global_prefix, npm_config_prefix } = process.env) {
-  if (npm_config_global !== "true" || !basename(root).startsWith("git-clone")) return;
+  if (npm_config_global !== "true" || !isClonedByNpm) return;
   const place = join(npm_config_global_prefix ?? npm_config_prefix ?? "", "lib/node_modules/mesolite");
   if (!lstatSync(place, { throwIfNoEntry: false })?.isSymbolicLink() || realpathSync(place) !== realpathSync(root)) return;
   rmSync(place);
