@@ -13,7 +13,7 @@ describe("resource versions of an agent", () => {
         const versions = [firstResourceVersion(new Random(seed), first)];
         for (const timeMs of times) versions.push(nextResourceVersion(versions.at(-1) ?? "", timeMs));
         for (const [i, version] of versions.entries()) {
-          expect(version).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/);
+          expect(version).toMatch(/^[0-9a-f]{8}-[0-9a-f]{4}-1[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/);
           for (const [k, other] of versions.entries()) {
             expect(isEarlierVersion(bytesOf(version), bytesOf(other))).toBe(i < k);
             expect(isOfSameRun(bytesOf(version), bytesOf(other))).toBe(true);
@@ -21,6 +21,14 @@ describe("resource versions of an agent", () => {
         }
       }),
     );
+  });
+
+  test("keep their order when an earlier release made them as version 7 UUIDs", () => {
+    const first = bytesOf("019b58a0-0000-7123-a456-0123456789ab");
+    const second = bytesOf("019b58a0-0001-7123-a456-0123456789ab");
+    expect([isEarlierVersion(first, second), isEarlierVersion(second, first)]).toEqual([true, false]);
+    expect(isOfSameRun(first, second)).toBe(true);
+    expect(isEarlierVersion(second, bytesOf(firstResourceVersion(new Random(1), 0x019b58a00002)))).toBe(true);
   });
 
   test("are of another run after its restart, and those of Mesos's agents have no order", () => {

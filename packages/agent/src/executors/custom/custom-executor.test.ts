@@ -1,3 +1,4 @@
+import { hexText, must } from "@mesolite/base";
 import type { ExecutorInfo, TaskInfo, TaskState } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { agentPid, commandTask, framework, scalar, World } from "../../../test/world.ts";
@@ -105,6 +106,35 @@ describe("an executor that its framework brought", () => {
     update(world, "a", "TASK_RUNNING");
     expect(world.states("a")).toEqual(["TASK_RUNNING"]);
     expect(told(world).filter((type) => type === "ACKNOWLEDGED")).toHaveLength(2);
+  });
+
+  it("may send a UUID that Mesos rejects: the master receives a valid one, and the executor's own is acknowledged", () => {
+    const world = withExecutor();
+    update(world, "a", "TASK_RUNNING", 0xff);
+    const { uuid, status: sent } = must(world.sent("StatusUpdateMessage").at(-1), "an update").update;
+    expect(hexText(must(uuid, "uuid"))).toBe("ffffffffffff4fffbfffffffffffffff");
+    expect(sent.uuid).toEqual(uuid);
+    expect(world.of("sendToExecutor").at(-1)?.event.acknowledged?.uuid).toEqual(new Uint8Array(16).fill(0xff));
+    world.ackAll("a");
+    update(world, "a", "TASK_RUNNING", 0xff);
+    expect(world.updates("a")).toHaveLength(1);
+  });
+
+  it("has invalid UUIDs in checkpoints of earlier releases replaced during recovery", () => {
+    const world = withExecutor();
+    update(world, "a", "TASK_RUNNING", 0x11);
+    // Earlier releases stored the executor's bytes unchanged, in otherwise identical records.
+    for (const [key, value] of world.store) {
+      const stored = Buffer.from(value).toString("latin1").replaceAll("\x11".repeat(16), "\xff".repeat(16));
+      world.store.set(key, Buffer.from(stored, "latin1"));
+    }
+    world.crash().up();
+    const [task] = must(world.sent("ReregisterSlaveMessage").at(-1)?.tasks, "tasks");
+    const { uuid, status: sent } = must(world.sent("StatusUpdateMessage").at(-1), "an update").update;
+    const all = [uuid, sent.uuid, task?.status_update_uuid, task?.statuses?.at(-1)?.uuid];
+    expect(all.map((one) => one && hexText(one))).toEqual(Array(4).fill("ffffffffffff4fffbfffffffffffffff"));
+    world.ackAll("a");
+    expect(world.agent.state.streams.size).toBe(0);
   });
 
   it("cannot speak of tasks that are not its own, nor after their end", () => {
