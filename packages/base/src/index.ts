@@ -19,3 +19,4 @@ export * from "./result.ts";
 export * from "./same-bytes.ts";
 export * from "./span-text.ts";
 export * from "./turn.ts";
+export * from "./uuid.ts";

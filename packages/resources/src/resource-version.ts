@@ -1,7 +1,8 @@
 /**
  * An agent draws a new resource version whenever launches that are on their way must not be taken any more. Messages may overtake each other on
- * another connection, so that versions of our agents are UUIDs in the order of time (version 7): the random rest stays as long as the agent runs.
- * Those of Mesos's agents have no order.
+ * another connection, so the versions of Mesolite agents are ordered: a timestamp in milliseconds, then random bits that stay the same while the
+ * agent runs. They are marked as version 1 UUIDs, because a master of Mesos 1.5 aborts on a version above 5. Earlier releases marked them as
+ * version 7. Agents of Mesos send version 4 UUIDs, which have no order.
  */
 import type { Random } from "@mesolite/base";
 
@@ -31,7 +32,7 @@ export function isOfSameRun(version: Uint8Array, other: Uint8Array): boolean {
 }
 
 function versionAt(timeMs: number, rest: string): string {
-  const hex = `${timeMs.toString(16).padStart(timeChars, "0")}7${rest.slice(1)}`;
+  const hex = `${timeMs.toString(16).padStart(timeChars, "0")}1${rest.slice(1)}`;
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join("-");
 }
 
@@ -40,7 +41,8 @@ function hexOf(version: string): string {
 }
 
 function isOrdered(version: Uint8Array): boolean {
-  return version.length === 16 && (version[6] ?? 0) >> 4 === 7;
+  const uuidVersion = (version[6] ?? 0) >> 4;
+  return version.length === 16 && (uuidVersion === 1 || uuidVersion === 7);
 }
 
 function timeOf(version: Uint8Array): number {

@@ -5,6 +5,7 @@ import { sandboxOf, withSandbox } from "../sandboxes/executor-sandbox.ts";
 import type { ContainerPhase, KillIntent, TaskRecord } from "../tasks/task-run.ts";
 import { taskMessage } from "../tasks/task-message.ts";
 import { decodeRecord, encodeRecord } from "./record-codec.ts";
+import { withValidUuid } from "./task-checkpoint.ts";
 
 /** What the store holds of an executor besides its ExecutorInfo. */
 interface ExecutorHeader {
@@ -79,7 +80,7 @@ export function decodeCompletedExecutor(
     info: task,
     frameworkId,
     state,
-    statuses,
+    statuses: statuses.map(withValidUuid),
   }));
   return { ...decodeExecutor(frameworkId, bytes.slice(0, executorLength), workDir), completedTasks };
 }

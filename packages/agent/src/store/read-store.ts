@@ -16,7 +16,7 @@ import type { CompletedHeader } from "../sandboxes/sandbox-gc.ts";
 import type { OperationRecord } from "../operations/operation-record.ts";
 import { decodeKept, type KeptResources, nothingKept } from "../resources/kept-resources.ts";
 import { agentInfoKey, bootIdKey, drainKey, keptResourcesKey } from "./store-keys.ts";
-import { decodeTask } from "./task-checkpoint.ts";
+import { decodeTask, withValidUuid } from "./task-checkpoint.ts";
 import type { PendingUpdate, UpdateStream } from "../tasks/update-stream.ts";
 import { firstRetryMs, streamKey } from "../tasks/task-updates.ts";
 
@@ -136,7 +136,8 @@ function readTask(reader: Reader, key: string, frameworkId: string, runBytes: Ui
 function readUpdate(reader: Reader, frameworkId: string, taskId: string, sequence: number, value: Uint8Array): void {
   const key = streamKey(frameworkId, taskId);
   const stream = reader.pending.get(key) ?? { frameworkId, taskId, updates: [] };
-  stream.updates.push({ sequence, update: internal.StatusUpdate.decode(value) });
+  const update = withValidUuid(internal.StatusUpdate.decode(value));
+  stream.updates.push({ sequence, update: { ...update, status: withValidUuid(update.status) } });
   reader.pending.set(key, stream);
 }
 

@@ -1,4 +1,4 @@
-import type { ContainerNetwork, ContainerSpec } from "@mesolite/base";
+import { type ContainerNetwork, type ContainerSpec, toValidUuid } from "@mesolite/base";
 import { Task, TaskInfo } from "@mesolite/wire";
 import { checkEnvironment } from "../checks/check-probe.ts";
 import { withSandbox } from "../sandboxes/executor-sandbox.ts";
@@ -79,8 +79,14 @@ function toFind(task: TaskInfo, spec: ContainerSpec): Pick<TaskRun, "spec" | "ch
   return { spec, checkEnvironment: checkEnvironment(task, spec) };
 }
 
+/** Earlier releases stored the UUID of an executor's update unchanged, even if it was not valid. */
+export function withValidUuid<T extends { readonly uuid?: Uint8Array | undefined }>(stored: T): T {
+  return stored.uuid ? { ...stored, uuid: toValidUuid(stored.uuid) } : stored;
+}
+
 function taskRecord(info: TaskInfo, frameworkId: string, executorId: string | undefined, task: Task): TaskRecord {
-  const { state, statuses = [] } = task;
+  const { state } = task;
+  const statuses = (task.statuses ?? []).map(withValidUuid);
   // Unless updates wait, which are records of their own, the newest has been acknowledged.
   const newest = statuses.at(-1);
   const forwarded = newest?.uuid && newest;

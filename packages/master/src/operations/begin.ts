@@ -1,3 +1,4 @@
+import { toVersion4Uuid } from "@mesolite/base";
 import type { Offer_Operation, Operation } from "@mesolite/wire";
 import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
@@ -25,7 +26,7 @@ export function beginOperation(turn: Turn, agent: AgentRecord, info: Offer_Opera
     agent_id,
     info,
     latest_status: { operation_id: info.id, state: "OPERATION_PENDING", agent_id },
-    uuid: { value: randomBytes(turn) },
+    uuid: { value: newUuid(turn) },
   };
   putOperation(turn.state, operation);
   sendOperation(turn, agent, operation);
@@ -38,11 +39,12 @@ export function sendOperation(turn: Turn, agent: AgentRecord, { framework_id, in
       ...(framework_id && { framework_id }),
       operation_info: info,
       operation_uuid: uuid,
-      resource_version_uuid: { uuid: { value: agent.resourceVersion ?? new Uint8Array(16) } },
+      resource_version_uuid: { uuid: { value: agent.resourceVersion ?? toVersion4Uuid(new Uint8Array(16)) } },
     },
   });
 }
 
-function randomBytes({ random }: Turn): Uint8Array {
-  return Uint8Array.from({ length: 16 }, () => random.int(256));
+function newUuid({ random, state }: Turn): Uint8Array {
+  const bytes = Uint8Array.from({ length: 16 }, () => random.int(256));
+  return state.flags.revision === undefined ? bytes : toVersion4Uuid(bytes);
 }

@@ -50,6 +50,11 @@ export interface MasterFlags {
   readonly maxOperatorEventStreamSubscribers?: number;
   /** No flag of the original: long work is cut into slices of at most so many, so that a small simulated cluster has slices. Absent: of a few milliseconds. */
   readonly mostPerSlice?: number;
+  /**
+   * Not a flag: the revision of the core's behavior. It is absent only while a recording of the first two releases is replayed, and the core
+   * then behaves as those did, so that the replay reaches the recorded state.
+   */
+  readonly revision: 1 | undefined;
 }
 
 /** How many agents, offers or tasks a slice of long work takes. @param usual a few milliseconds' worth */
@@ -79,6 +84,7 @@ export const defaultMasterFlags: MasterFlags = {
   offerConstraintsMaxProgramSize: 100,
   allocatorAgentRecoveryFactor: 0.8,
   allocatorRecoveryTimeoutMs: 600_000,
+  revision: 1,
 };
 
 /** Whether a role is one of those that --roles accepts: the default role always is. Without the flag all are. */

@@ -1,4 +1,4 @@
-import { sameBytes } from "@mesolite/base";
+import { isValidUuid, sameBytes } from "@mesolite/base";
 import { isTerminal, type scheduler } from "@mesolite/wire";
 import type { FrameworkRecord } from "../state/framework.ts";
 import { count, log, send, type Turn } from "../turn.ts";
@@ -13,7 +13,9 @@ export function acknowledgeUpdate(turn: Turn, framework: FrameworkRecord, acknow
   const ignored =
     (!agent && "the agent is not registered") ||
     (!agent?.connected && "the agent is disconnected") ||
-    (task && task.agentId === agent_id.value && !task.forwardedUuid && "no update of the task has been sent yet");
+    (task && task.agentId === agent_id.value && !task.forwardedUuid && "no update of the task has been sent yet") ||
+    // An agent of Mesos would abort. Agents of earlier Mesolite releases may have sent such a UUID, and need its acknowledgement.
+    (turn.state.flags.revision && !isValidUuid(uuid) && !sameBytes(task?.forwardedUuid, uuid) && "its UUID is not valid");
   if (!agent || ignored) {
     count(turn, "invalid_status_update_acknowledgements");
     return log(turn, "warn", `Acknowledgement by framework ${framework.id} for task ${task_id.value} ignored: ${ignored}`);

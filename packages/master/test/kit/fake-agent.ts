@@ -1,4 +1,4 @@
-import { hexText, must } from "@mesolite/base";
+import { hexText, must, toVersion4Uuid } from "@mesolite/base";
 import type { AgentBoundMessage, MasterMessage } from "@mesolite/master";
 import {
   checkpointedOf,
@@ -109,7 +109,7 @@ export class FakeAgent {
   update(taskId: string, state: TaskState, change: Partial<internal.StatusUpdate> = {}): Uint8Array {
     const task = must(this.tasks.get(taskId), `task ${taskId} on ${this.id}`);
     task.state = state;
-    const uuid = new Uint8Array(16).fill(++this.#updates);
+    const uuid = toVersion4Uuid(new Uint8Array(16).fill(++this.#updates));
     const status = { task_id: { value: taskId }, state, source: "SOURCE_EXECUTOR" as const, uuid };
     const timestamp = this.world.nowMs / 1000;
     const framework_id = must(task.framework.id, "framework id");

@@ -1,4 +1,4 @@
-import { type Exit, type Random, unreachable } from "@mesolite/base";
+import { type Exit, type Random, toVersion4Uuid, unreachable } from "@mesolite/base";
 import type { executor, TaskInfo, TaskState, TaskStatus } from "@mesolite/wire";
 import type { EventQueue } from "../event-queue.ts";
 import type { ExecutorManners } from "./executor-manners.ts";
@@ -202,7 +202,7 @@ export class ExecutorProcess {
 
   #say(taskId: string, state: TaskState): void {
     const { random, queue } = this.#parts;
-    const uuid = Uint8Array.from({ length: 16 }, () => random.int(256));
+    const uuid = toVersion4Uuid(Uint8Array.from({ length: 16 }, () => random.int(256)));
     const status: TaskStatus = { task_id: { value: taskId }, state, uuid, timestamp: queue.nowMs / 1000 };
     this.#untold.set(uuid.join(), status);
     if (this.#isConnected && !this.#isBehind) this.#link.update(status);

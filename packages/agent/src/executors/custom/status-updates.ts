@@ -1,4 +1,4 @@
-import { sameBytes } from "@mesolite/base";
+import { sameBytes, toValidUuid } from "@mesolite/base";
 import { type internal, isTerminal, type TaskStatus } from "@mesolite/wire";
 import { becauseOfDrain } from "../../drain/drain.ts";
 import { completeRun } from "../../tasks/completion.ts";
@@ -22,7 +22,8 @@ const mostWaiting = 500;
 export function onExecutorUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus): void {
   const { uuid } = status;
   if (uuid?.length !== 16) return reject(turn, executor, status, "it has no uuid of 16 bytes");
-  const problem = takeUpdate(turn, executor, status, uuid);
+  // Any 16 bytes are accepted from an executor, but a master of Mesos needs a valid UUID.
+  const problem = takeUpdate(turn, executor, status, toValidUuid(uuid));
   if (problem !== undefined) reject(turn, executor, status, problem);
   tellExecutor(turn, executor, { type: "ACKNOWLEDGED", acknowledged: { task_id: status.task_id, uuid } });
   if (isTerminal(status.state)) endIdle(turn, executor);
@@ -69,6 +70,7 @@ function updateOf(turn: Turn, executor: ExecutorRecord, run: TaskRun, said: Task
     agent_id,
     executor_id,
     timestamp,
+    uuid,
     source: "SOURCE_EXECUTOR",
     container_status: {
       ...ours,
