@@ -46,6 +46,8 @@ const missing = {
       ? undefined
       : "needs pidof, pgrep and ps (package procps)",
   systemdAnalyze: () => (spawnSync("systemd-analyze", ["--version"]).status === 0 ? undefined : "needs systemd-analyze"),
+  curlAndJq: () =>
+    ["curl", "jq"].every((name) => spawnSync(name, ["--version"]).status === 0) ? undefined : "needs curl and jq",
   python3: () => (spawnSync("python3", ["--version"]).status === 0 ? undefined : "needs python3"),
 } satisfies Record<string, () => string | undefined>;
 

@@ -129,6 +129,7 @@ export type MasterTimerEvent =
   | { readonly kind: "pingDue"; readonly agentId: string; readonly observer: number }
   | { readonly kind: "agentReregisterTimedOut"; readonly agentId: string }
   | { readonly kind: "recoveredAgentsTimedOut" }
+  | { readonly kind: "migrationWindowEnded" }
   /** The next agent may be declared unreachable. */
   | { readonly kind: "removalDue" }
   /** Scheduler drivers under a limit of --rate_limits may be heard again. */

@@ -32,6 +32,7 @@ import { registerAgent } from "./registration/register.ts";
 import { reregisterAgent } from "./registration/reregister.ts";
 import { updateAgent } from "./registration/update.ts";
 import { collectRegistryGarbage } from "./registry/collect-garbage.ts";
+import { closeMigrationWindow } from "./registry/migration-window.ts";
 import { receiveFromDriver } from "./schedulers/driver/receive.ts";
 import { countDriverMessage } from "./schedulers/driver/message-counts.ts";
 import { takeThrottled, throttle } from "./schedulers/driver/rate-limits.ts";
@@ -110,6 +111,8 @@ function handle(turn: Turn, event: MasterEvent): void {
       return reregisterTimedOut(turn, event.agentId);
     case "recoveredAgentsTimedOut":
       return recoveredAgentsTimedOut(turn);
+    case "migrationWindowEnded":
+      return closeMigrationWindow(turn);
     case "removalDue":
       return removeNext(turn);
     case "allocatorRecoveryTimedOut":

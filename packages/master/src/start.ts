@@ -1,6 +1,7 @@
 import { pauseForRecovery } from "./allocation/recovery.ts";
 import type { Started } from "./events.ts";
 import { allocatorQuota } from "./operator-calls/update-quota.ts";
+import { openMigrationWindow } from "./registry/migration-window.ts";
 import { recoverRegistry } from "./registry/recover.ts";
 import { putMaster, putWeight } from "./registry/registry.ts";
 import { log, persist, setTimer, type Turn } from "./turn.ts";
@@ -14,6 +15,7 @@ export function start(turn: Turn, event: Started): void {
   state.startedAtMs = nowMs;
   state.electedAtMs = nowMs;
   recoverRegistry(state, event.recovered);
+  openMigrationWindow(turn, event.recovered);
   takeWeights(turn, event.flags.weights);
   allocator.updateWeights(state.weights);
   for (const [role, config] of state.quotas) allocator.updateQuota(role, allocatorQuota(config));

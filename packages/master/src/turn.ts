@@ -44,6 +44,7 @@ export function timerId(event: MasterTimerEvent): string {
     case "agentReregisterTimedOut":
       return `reregister/${event.agentId}`;
     case "recoveredAgentsTimedOut":
+    case "migrationWindowEnded":
     case "removalDue":
     case "allocatorRecoveryTimedOut":
     case "registryGcDue":

@@ -12,7 +12,7 @@ describe("leaving and changing", () => {
     expect(world.state.agents.size).toBe(1);
     agent.unregister();
     expect(world.state.agents.size).toBe(0);
-    expect([...world.store.keys()]).toEqual(["registry/master"]);
+    expect([...world.store.keys()]).toEqual(["registry/migration", "registry/master"]);
   });
 
   // One by one, giving back what thousands of tasks hold takes a fifth of a second.

@@ -17,7 +17,7 @@ describe("registration", () => {
     expect(agent.messages("mesos.internal.SlaveRegisteredMessage")).toEqual([
       { agent_id: { value: "m0-S0" }, connection: { total_ping_timeout_seconds: 75 } },
     ]);
-    expect([...world.store.keys()]).toEqual(["registry/master", "registry/agents/m0-S0"]);
+    expect([...world.store.keys()]).toEqual(["registry/migration", "registry/master", "registry/agents/m0-S0"]);
     expect(agent.pings).toEqual([{ from: "slave-observer(1)", connected: true }]);
     expect(effects).toContainEqual({ kind: "link", to: agent.pid });
     world.advance(30_000);
@@ -143,7 +143,7 @@ describe("registration", () => {
     agent.reregister({ tasks: [], frameworks: [] });
     expect(framework.statuses.at(-1)).toMatchObject({ state: "TASK_GONE", reason: "REASON_AGENT_REMOVED" });
     expect(framework.eventTypes).toContain("FAILURE");
-    expect([...world.store.keys()]).toEqual(["registry/master", "registry/agents/m0-S1"]);
+    expect([...world.store.keys()]).toEqual(["registry/migration", "registry/master", "registry/agents/m0-S1"]);
     expect([...world.state.agents.values()]).toMatchObject([{ id: "m0-S1", connected: true }]);
   });
 
@@ -159,7 +159,7 @@ describe("registration", () => {
     agent.reregister();
     expect(framework.statuses.map(({ state }) => state)).toEqual(["TASK_RUNNING"]);
     expect([...world.state.agents.values()]).toMatchObject([{ id: "m0-S0", connected: true }]);
-    expect([...world.store.keys()]).toEqual(["registry/master", "registry/agents/m0-S0"]);
+    expect([...world.store.keys()]).toEqual(["registry/migration", "registry/master", "registry/agents/m0-S0"]);
   });
 });
 

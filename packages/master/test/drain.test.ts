@@ -126,7 +126,7 @@ describe("DRAIN_AGENT", () => {
     expect([...world.state.goneAgents.keys()]).toEqual(["m0-S0"]);
     expect(world.state.agents.size).toBe(0);
     expect(agent.messages("mesos.internal.ShutdownMessage")).toEqual([{ message: "Agent has been marked gone" }]);
-    expect([...world.store.keys()].sort()).toEqual(["registry/gone/m0-S0", "registry/master"]);
+    expect([...world.store.keys()].sort()).toEqual(["registry/gone/m0-S0", "registry/master", "registry/migration"]);
   });
 
   test("can't be taken back, or asked of an agent that can't do it", () => {
@@ -176,7 +176,7 @@ describe("MARK_AGENT_GONE", () => {
     expect(framework.lastStatus.state).toBe("TASK_UNREACHABLE");
     markGone(world);
     expect(framework.lastStatus.state).toBe("TASK_GONE_BY_OPERATOR");
-    expect([...world.store.keys()].sort()).toEqual(["registry/gone/m0-S0", "registry/master"]);
+    expect([...world.store.keys()].sort()).toEqual(["registry/gone/m0-S0", "registry/master", "registry/migration"]);
     expect(world.state.tasks.get(framework.id ?? "")?.unreachable.size).toBe(0);
   });
 

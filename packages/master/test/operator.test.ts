@@ -188,7 +188,7 @@ describe("UPDATE_QUOTA", () => {
   test("guarantees of nothing are no quota, limits of nothing are", () => {
     const world = new World();
     expect(set(world, { quota_configs: [{ role: "web", guarantees: { cpus: { value: 0 } } }] })).toBe(200);
-    expect([...world.state.quotas.keys(), ...world.store.keys()]).toEqual(["registry/master"]);
+    expect([...world.state.quotas.keys(), ...world.store.keys()]).toEqual(["registry/migration", "registry/master"]);
     expect(set(world, { quota_configs: [{ role: "web", limits: { cpus: { value: 0 } } }] })).toBe(200);
     expect([...world.state.quotas.keys()]).toEqual(["web"]);
   });

@@ -1,6 +1,7 @@
 import type { OperationState, OperationStatus, scheduler } from "@mesolite/wire";
 import { tell } from "../frameworks/tell.ts";
 import { goOnLater } from "../jobs/queue.ts";
+import { mayBeMigrating } from "../registry/migration-window.ts";
 import { jobKey, type JobOf } from "../state/job.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
@@ -43,7 +44,7 @@ export function tellOperations(turn: Turn, { frameworkId, asked, kind }: JobOf<"
   const statuses = statusesOf(turn, frameworkId);
   const most = sliceOf(turn.state.flags, sliceSize);
   for (const question of asked.slice(0, most)) {
-    const status = statuses.get(question.operation_id.value) ?? ofUnknown(turn, question);
+    const status = statuses.get(question.operation_id.value) ?? ofUnknown(turn, frameworkId, question);
     tell(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
   }
   if (asked.length > most) goOnLater(turn, { kind, frameworkId, asked: asked.slice(most) });
@@ -60,7 +61,11 @@ function statusesOf({ state }: Turn, frameworkId: string): ReadonlyMap<string, O
 }
 
 /** Mesos's words for what it does not know. */
-function ofUnknown({ state }: Turn, { operation_id, agent_id, resource_provider_id }: Question): OperationStatus {
+function ofUnknown(
+  { state }: Turn,
+  frameworkId: string,
+  { operation_id, agent_id, resource_provider_id }: Question,
+): OperationStatus {
   const id = agent_id?.value;
   const say = (operationState: OperationState, what: string): OperationStatus => ({
     operation_id,
@@ -69,6 +74,8 @@ function ofUnknown({ state }: Turn, { operation_id, agent_id, resource_provider_
     agent_id,
     resource_provider_id,
   });
+  if (mayBeMigrating(state, frameworkId, id))
+    return say("OPERATION_RECOVERING", "Agents may still re-register with the new master");
   if (id === undefined) return say("OPERATION_UNKNOWN", "Operation is unknown and no 'agent_id' was provided");
   if (state.recoveredAgents.has(id)) return say("OPERATION_RECOVERING", "Agent is recovered but has not re-registered");
   if (state.agents.has(id)) return say("OPERATION_UNKNOWN", "Operation is unknown");

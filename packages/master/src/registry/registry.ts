@@ -9,6 +9,8 @@ import { timeInfo } from "../tasks/status.ts";
 
 export const keys = {
   master: "registry/master",
+  /** Present while the migration window is open: the IDs of the masters that have led since the registry was created, one per line. */
+  migration: "registry/migration",
   agent: (id: string): string => `registry/agents/${id}`,
   unreachable: (id: string): string => `registry/unreachable/${id}`,
   gone: (id: string): string => `registry/gone/${id}`,

@@ -20,6 +20,13 @@ export interface Reconciling {
   readonly next: number;
 }
 
+/** The time after a start with an empty registry in which agents of other masters may reregister: see `registry/migration-window.ts`. */
+interface MigrationWindow {
+  readonly masterIds: readonly string[];
+  /** Unknown agents that frameworks have asked about, by `<framework ID>/<agent ID>`. */
+  readonly awaited: Map<string, { readonly frameworkId: string; readonly agentId: string }>;
+}
+
 /**
  * Everything that the master knows. The Maps are owned by the core and change inside `step`; the records in them are immutable
  * and replaced, so that a reader who copies references at one moment has a consistent snapshot.
@@ -36,6 +43,7 @@ export interface MasterState {
   readonly recoveredAgents: Map<string, RecoveredAgent>;
   /** How many agents the registry had when this master was elected: what the removal limit is a fraction of. */
   recoveredAgentCount: number;
+  migration?: MigrationWindow | undefined;
   /** Oldest first. */
   readonly unreachableAgents: Map<string, UnreachableAgent>;
   readonly goneAgents: Map<string, GoneAgent>;

@@ -1,6 +1,7 @@
 import type { scheduler, TaskState, TaskStatus } from "@mesolite/wire";
 import { tellStatus } from "../frameworks/tell.ts";
 import { goOnLater } from "../jobs/queue.ts";
+import { awaitMigratingAgent, mayBeMigrating } from "../registry/migration-window.ts";
 import type { JobOf } from "../state/job.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import { sliceOf } from "../state/flags.ts";
@@ -69,9 +70,12 @@ export function tellLatest(turn: Turn, { frameworkId, taskIds }: JobOf<"reconcil
 export function reconcileTask(turn: Turn, framework: FrameworkRecord, taskId: string, agentId: string | undefined): void {
   const task = findTask(turn.state, framework.id, taskId);
   if (task) return tellStatus(turn, framework, latest(turn, task));
-  if (isAwaited(turn, agentId))
+  const status = ofUnknown(turn, framework, taskId, agentId);
+  const isMigrating = status.state === "TASK_UNKNOWN" && mayBeMigrating(turn.state, framework.id, agentId);
+  if (isMigrating && agentId !== undefined) awaitMigratingAgent(turn.state, framework.id, agentId);
+  if (isMigrating || isAwaited(turn, agentId))
     return log(turn, "info", `Reconciliation of task ${taskId} waits for agents that have yet to register again`);
-  tellStatus(turn, framework, ofUnknown(turn, framework, taskId, agentId));
+  tellStatus(turn, framework, status);
 }
 
 function isAwaited(turn: Turn, agentId: string | undefined): boolean {

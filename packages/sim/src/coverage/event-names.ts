@@ -109,6 +109,7 @@ export const masterEvents = all<
   heartbeatDue: true,
   linkBroken: true,
   markUnreachable: true,
+  migrationWindowEnded: true,
   offerTimedOut: true,
   operatorCall: true,
   operatorStreamClosed: true,

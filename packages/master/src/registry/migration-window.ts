@@ -1,0 +1,62 @@
+/**
+ * A master that starts with an empty registry may have replaced other masters, whose agents it does not know until they reregister. For
+ * --agent_reregister_timeout it therefore does not report their tasks and operations as unknown, just as after a failover.
+ *
+ * The IDs of frameworks and agents begin with the ID of the master that issued them. Nothing that was issued since the registry was created can
+ * predate it, so a new cluster never waits. The window is stored, and restarts at each election until one master has led for its whole length.
+ */
+import { idProblem } from "@mesolite/base";
+import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
+import { tell } from "../frameworks/tell.ts";
+import type { MasterState } from "../state/master-state.ts";
+import { persist, setTimer, type Turn } from "../turn.ts";
+import { erase, keys } from "./registry.ts";
+
+/** Elections within one window. IDs that a forgotten master issued are treated as older than the registry, which only delays responses. */
+const maxMasterIds = 100;
+
+/** As many agents as the largest clusters have. For further ones, a framework is not notified and has to reconcile again by itself. */
+const maxAwaited = 10_000;
+
+export function openMigrationWindow(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void {
+  const { state } = turn;
+  const stored = recovered.get(keys.migration);
+  if (state.flags.revision === undefined || (recovered.has(keys.master) && !stored)) return;
+  const masterIds = [...(stored ? decodeUtf8(stored).split("\n") : []), state.masterInfo.id].slice(-maxMasterIds);
+  state.migration = { masterIds, awaited: new Map() };
+  persist(turn, { key: keys.migration, value: encodeUtf8(masterIds.join("\n")) });
+  setTimer(turn, state.flags.agentReregisterTimeoutMs, { kind: "migrationWindowEnded" });
+}
+
+/**
+ * Whether a task or operation that this master does not know may be on an agent of the previous masters that has yet to reregister.
+ * @param agentId where the framework expects it, if the framework says so
+ */
+export function mayBeMigrating(state: MasterState, frameworkId: string, agentId: string | undefined): boolean {
+  const { migration } = state;
+  if (!migration) return false;
+  const isNew = (id: string): boolean => migration.masterIds.some((masterId) => id.startsWith(`${masterId}-`));
+  return !isNew(frameworkId) && (agentId === undefined || !(isNew(agentId) || isKnown(state, agentId)));
+}
+
+/** Records that the framework's request about this agent got no response. */
+export function awaitMigratingAgent({ migration }: MasterState, frameworkId: string, agentId: string): void {
+  if (migration && migration.awaited.size < maxAwaited && idProblem(agentId) === undefined)
+    migration.awaited.set(`${frameworkId}/${agentId}`, { frameworkId, agentId });
+}
+
+/** Reports the agents that never came as lost, as after a failover. That prompts frameworks to reconcile their tasks again. */
+export function closeMigrationWindow(turn: Turn): void {
+  const { state } = turn;
+  for (const { frameworkId, agentId } of state.migration?.awaited.values() ?? []) {
+    const framework = state.frameworks.get(frameworkId);
+    if (framework && !isKnown(state, agentId))
+      tell(turn, framework, { type: "FAILURE", failure: { agent_id: { value: agentId } } });
+  }
+  state.migration = undefined;
+  persist(turn, erase(keys.migration));
+}
+
+function isKnown({ agents, recoveredAgents, unreachableAgents, goneAgents }: MasterState, id: string): boolean {
+  return agents.has(id) || recoveredAgents.has(id) || unreachableAgents.has(id) || goneAgents.has(id);
+}
