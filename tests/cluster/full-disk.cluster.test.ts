@@ -1,15 +1,18 @@
-// A full disk under a daemon: it says so once, goes on answering, acknowledges nothing that it could not save, and goes on when there is space.
+// Daemons on a full disk. They keep working from their reserve. Without one they keep responding, acknowledge nothing that they could not
+// store, and resume when there is space.
 import { execFileSync } from "node:child_process";
-import { closeSync, mkdirSync, openSync, rmSync, writeSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
 import { isAlive, startCluster, type TestCluster } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { TestFramework } from "../support/framework.ts";
 import { json } from "../support/http.ts";
-import { need } from "../support/needs.ts";
-import { type Program, start } from "../support/program.ts";
+import { onMachineWith } from "../support/needs.ts";
+import { type Program, runProgram, start } from "../support/program.ts";
 import { freePorts, scratchFolder } from "../support/scratch.ts";
+
+onMachineWith("root");
 
 /** Larger than a page: what is left of the last page of a log on a full tmpfs does not hold it. */
 const big = "x".repeat(20_000);
@@ -22,26 +25,45 @@ afterEach(async () => {
   cleanups = [];
 });
 
-/** A file system of 16 MB at `path`. @returns what unmounts it */
+/** Mounts a small file system at `path`. @returns a function that unmounts it */
 function mountSmall(path: string): () => void {
   mkdirSync(path, { recursive: true });
-  execFileSync("mount", ["-t", "tmpfs", "-o", "size=16m", "tmpfs", path]);
+  execFileSync("mount", ["-t", "tmpfs", "-o", "size=32m,nr_inodes=500", "tmpfs", path]);
   return () => void execFileSync("umount", [path]);
 }
 
-/** Writes a file until nothing fits. @returns what frees the space again */
-function fill(path: string): () => void {
-  const file = `${path}/filler`;
-  const fd = openSync(file, "w");
-  for (let size = 2 ** 20; size >= 1; size >>= 1) {
-    try {
-      for (;;) if (writeSync(fd, Buffer.alloc(size)) < size) break;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
+function smallDisk(name: string): string {
+  const scratch = scratchFolder(name);
+  cleanups.push(() => scratch.remove(), mountSmall(`${scratch.path}/disk`));
+  return `${scratch.path}/disk`;
+}
+
+type Resource = "blocks" | "inodes";
+const resources: readonly Resource[] = ["blocks", "inodes"];
+
+/** Uses up what is left of the resource. @returns a function that frees everything that any call has used */
+function fill(disk: string, resource: Resource = "blocks"): () => void {
+  const filler = `${disk}/filler`;
+  const data = Buffer.alloc(2 ** 20);
+  expect(() => {
+    mkdirSync(filler, { recursive: true });
+    for (let i = 0; i < 1_000; i++) {
+      if (resource === "blocks") appendFileSync(`${filler}/data`, data);
+      else writeFileSync(`${filler}/${i}`, "");
     }
-  }
-  closeSync(fd);
-  return () => rmSync(file);
+  }).toThrow("ENOSPC");
+  return () => rmSync(filler, { recursive: true });
+}
+
+/** The daemon allocates its reserve in the background after it has started. */
+async function hasReserve(storeDir: string): Promise<void> {
+  await eventually(`${storeDir} has its reserve`, () => [0, 1].every((n) => existsSync(`${storeDir}/reserve.${n}`)));
+}
+
+/** Leaves the store as an earlier release would have. */
+async function removeReserve(storeDir: string): Promise<void> {
+  await hasReserve(storeDir);
+  for (const n of [0, 1]) rmSync(`${storeDir}/reserve.${n}`);
 }
 
 async function complains(program: Program): Promise<void> {
@@ -51,12 +73,25 @@ async function complains(program: Program): Promise<void> {
   expect(isAlive(program.pid)).toBe(true);
 }
 
-async function clusterOn(name: string): Promise<{ cluster: TestCluster; framework: TestFramework; disk: string }> {
+/** A cluster whose agent has its work_dir on a small disk, or with `isAllOnDisk` all of its directories. */
+async function clusterOn(
+  name: string,
+  { isAllOnDisk = false, masterFlags = [] as readonly string[] } = {},
+): Promise<{ cluster: TestCluster; framework: TestFramework; disk: string }> {
   let disk = "";
-  const cluster = await startCluster(name, [], (folder) => mountSmall((disk = `${folder}/agent`)));
+  const prepare = (folder: string): (() => void) => {
+    const unmount = mountSmall((disk = `${folder}/agent`));
+    for (const dir of isAllOnDisk ? ["run", "fetch"] : []) {
+      mkdirSync(`${disk}/${dir}`);
+      symlinkSync(`${disk}/${dir}`, `${folder}/${dir}`);
+    }
+    return unmount;
+  };
+  const cluster = await startCluster(name, [], prepare, undefined, masterFlags);
   cleanups.push(() => cluster.stop());
   const framework = await TestFramework.start(cluster.masterAddress, name);
   cleanups.push(() => framework.end());
+  await hasReserve(`${disk}/meta`);
   return { cluster, framework, disk };
 }
 
@@ -85,48 +120,101 @@ async function agentTasks(cluster: TestCluster): Promise<readonly string[]> {
     .toSorted();
 }
 
-test("an agent's work_dir", async (context) => {
-  need(context, "root");
-  const { cluster, framework, disk } = await clusterOn("full-agent");
-  await framework.launch({ name: "kept", id: "kept", command: "sleep 1000" });
-  await framework.reaches("kept", "TASK_RUNNING");
+test.each(resources)("an agent without free %s rejects launches, restarts, kills tasks and recovers", async (resource) => {
+  const { cluster, framework, disk } = await clusterOn(`full-${resource}`, { isAllOnDisk: true });
+  const health_check = {
+    type: "COMMAND",
+    command: { value: "true" },
+    delay_seconds: 0,
+    interval_seconds: 0.1,
+    consecutive_failures: 1,
+  } as const;
+  await framework.launch({ name: "kept", id: "kept", command: "sleep 1000" }, { health_check });
+  await eventually("the task is healthy", () => framework.updates.some(({ healthy }) => healthy));
+  // It takes whatever becomes free, such as the agent's lock file.
+  const take = resource === "blocks" ? "head -c 1000000 /dev/zero" : "i=$((i + 1)); true > $i";
+  const command = `until [ -e ${cluster.folder}/go ]; do sleep 0.05; done; while :; do ${take}; sleep 0.01; done`;
+  await framework.launch({ name: "chatty", id: "chatty", command });
+  await framework.reaches("chatty", "TASK_RUNNING");
+  const free = fill(disk, resource);
+  writeFileSync(`${cluster.folder}/go`, "");
 
-  const free = fill(disk);
-  await framework.launch({ name: "waits", id: "waits", command: "sleep 1000", labels: { big } });
-  await complains(cluster.agent);
-  expect((await fetch(`http://${cluster.agentAddress}/health`)).status).toBe(200);
-  expect(framework.states("waits")).toEqual([]);
+  for (const signal of ["SIGKILL", "SIGTERM"] as const) {
+    await framework.launch({ name: signal, id: signal, command: "sleep 1000", labels: { big } });
+    expect((await framework.reaches(signal, "TASK_FAILED")).message).toContain("the agent's disk is full");
+    await cluster.agent.stop(signal);
+    fill(disk, resource);
+    await cluster.startAgent();
+  }
+  expect(await agentTasks(cluster)).toEqual(["chatty TASK_RUNNING", "kept TASK_RUNNING"]);
+  const second = await runProgram("mesos-agent", [`--work_dir=${disk}`, `--master=${cluster.masterAddress}`, "--ip=127.0.0.1"]);
+  expect(second.output).toContain(`is in use already (process ${cluster.agent.pid}`);
 
+  await framework.kill("chatty");
+  await framework.reaches("chatty", "TASK_KILLED");
   free();
-  await framework.reaches("waits", "TASK_RUNNING");
-  expect(cluster.agent.output()).toContain("saved again after");
-
-  cluster.killAgent();
-  await cluster.startAgent();
-  await eventually(
-    "both tasks are known and run",
-    async () => `${await agentTasks(cluster)}` === "kept TASK_RUNNING,waits TASK_RUNNING",
+  await cluster.agent.says("has free space again");
+  await framework.launch(
+    { name: "next", id: "next", command: "sleep 1000" },
+    {
+      command: { value: "sleep 1000", uris: [{ value: "/etc/passwd" }] },
+    },
   );
+  await framework.reaches("next", "TASK_RUNNING");
+  await hasReserve(`${disk}/meta`);
+  expect(framework.states("kept")).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
 });
 
-test("an agent whose work_dir old sandboxes fill makes room by itself", async (context) => {
-  need(context, "root");
-  const { framework, disk } = await clusterOn("full-sandboxes");
-  await framework.launch({ name: "old", id: "old", command: "head -c 4000000 /dev/zero > zeros" });
+test("an agent without a reserve responds to pings while it waits for space", async () => {
+  const masterFlags = ["--agent_ping_timeout=1secs", "--max_agent_ping_timeouts=4"];
+  const { cluster, framework, disk } = await clusterOn("full-agent", { masterFlags });
+  await framework.launch({ name: "kept", id: "kept", command: "sleep 1000" });
+  await framework.launch(
+    { name: "killed", id: "killed", command: "sleep 1000" },
+    { labels: { labels: [{ key: "big", value: big }] } },
+  );
+  await framework.reaches("killed", "TASK_RUNNING");
+  await framework.reaches("kept", "TASK_RUNNING");
+
+  await removeReserve(`${disk}/meta`);
+  const free = fill(disk);
+  await framework.kill("killed");
+  await complains(cluster.agent);
+  await sleep(3_500); // With the wait above, longer than the master tolerates missed pings.
+  expect((await fetch(`http://${cluster.agentAddress}/health`)).status).toBe(200);
+  expect(framework.states("kept")).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
+
+  free();
+  await framework.reaches("killed", "TASK_KILLED");
+  await cluster.agent.says("saved again after");
+  cluster.killAgent();
+  await cluster.startAgent();
+  await expect.poll(() => agentTasks(cluster)).toEqual(["kept TASK_RUNNING"]);
+});
+
+test("an agent that starts on a disk that old sandboxes fill removes them", async () => {
+  const { cluster, framework, disk } = await clusterOn("full-sandboxes");
+  await framework.launch({ name: "old", id: "old", command: "head -c 8000000 /dev/zero > zeros" });
   await framework.reaches("old", "TASK_FINISHED");
+  await expect.poll(() => agentTasks(cluster)).toEqual([]);
+  await cluster.agent.stop("SIGKILL");
   fill(disk);
+  await cluster.startAgent();
+  await cluster.agent.says("has free space again");
   await framework.launch({ name: "new", id: "new", command: "sleep 1000", labels: { big } });
   await framework.reaches("new", "TASK_RUNNING");
 });
 
-test("an agent that is killed while its work_dir is full", async (context) => {
-  need(context, "root");
+test("an agent that crashes while it waits for space has acted on nothing that it could not store", async () => {
   const { cluster, framework, disk } = await clusterOn("full-killed");
   await framework.launch({ name: "kept", id: "kept", command: "sleep 1000" });
   await framework.reaches("kept", "TASK_RUNNING");
+  // The launch is accepted with this much free space, but its checkpoint fits neither there nor into the reserve.
+  writeFileSync(`${disk}/spare`, Buffer.alloc(1.5 * 2 ** 20));
   const free = fill(disk);
-  await framework.launch({ name: "unsaved", id: "unsaved", command: "sleep 1000", labels: { big } });
-  await complains(cluster.agent);
+  rmSync(`${disk}/spare`);
+  await framework.launch({ name: "unsaved", id: "unsaved", command: "sleep 1000", labels: { big: big.repeat(150) } });
+  await cluster.agent.says("no space to save state");
   cluster.killAgent();
   free();
   await cluster.startAgent();
@@ -137,44 +225,93 @@ test("an agent that is killed while its work_dir is full", async (context) => {
   expect(await agentTasks(cluster)).toEqual(["kept TASK_RUNNING"]);
 });
 
-test("Marathon's data_dir", async (context) => {
-  need(context, "root");
-  let disk = "";
-  const cluster = await startCluster("full-marathon", [], (folder) => mountSmall((disk = `${folder}/marathon`)));
+function app(id: string, labels = {}): object {
+  return { id, cmd: "sleep 1000", cpus: 0.1, mem: 32, labels };
+}
+
+async function appIds(url: string): Promise<readonly string[]> {
+  return (await json<{ apps: { id: string }[] }>(`${url}/v2/apps`)).apps.map(({ id }) => id).toSorted();
+}
+
+test.each(resources)("Marathon without free %s restarts, rejects new apps and deletes old ones", async (resource) => {
+  const cluster = await startCluster(`full-marathon-${resource}`);
   cleanups.push(() => cluster.stop());
+  const disk = smallDisk("full-marathon");
   const [port = 0] = await freePorts(1);
   const flags = ["--master", cluster.masterAddress, "--http_address", "127.0.0.1", "--http_port", `${port}`, "--data_dir", disk];
   const url = `http://127.0.0.1:${port}`;
-  const app = (id: string, labels = {}): object => ({ id, cmd: "sleep 1000", cpus: 0.1, mem: 32, labels });
-  const appIds = async (): Promise<string> =>
-    (await json<{ apps: { id: string }[] }>(`${url}/v2/apps`)).apps
-      .map(({ id }) => id)
-      .toSorted()
-      .join(" ");
+  const running = async (): Promise<number> =>
+    (await json<{ tasks: { state: string }[] }>(`http://${cluster.masterAddress}/tasks`)).tasks.filter(
+      ({ state }) => state === "TASK_RUNNING",
+    ).length;
   let marathon = start("marathon", flags);
   cleanups.push(() => marathon.stop("SIGKILL"));
-  await eventually("Marathon takes an app", () => json(`${url}/v2/apps`, { method: "POST", body: app("/kept") }));
+  for (const id of ["/kept", "/deleted", "/suspended"])
+    await eventually("Marathon accepts an app", () => json(`${url}/v2/apps`, { method: "POST", body: app(id, { big }) }));
+  await expect.poll(running).toBe(3);
+  await hasReserve(disk);
 
-  const free = fill(disk);
-  expect(await refusal(`${url}/v2/apps`, app("/waits", { big }))).toMatch(/No space to save state: .*may still happen/);
-  expect(await refusal(`${url}/v2/apps`, app("/late"))).toMatch(/No space to save state: .*Nothing was changed/);
-  await complains(marathon);
-  expect((await fetch(`${url}/ping`)).status).toBe(200);
+  await marathon.stop();
+  const free = fill(disk, resource);
+  marathon = start("marathon", [...flags, "--audit_log", `${disk}/audit.log`]);
+  await expect.poll(() => appIds(url)).toEqual(["/deleted", "/kept", "/suspended"]);
+  expect(await refusal(`${url}/v2/apps`, app("/rejected"))).toMatch(/No space to save state: .*Nothing was changed/);
+  await json(`${url}/v2/apps/deleted?force=true`, { method: "DELETE" });
+  await json(`${url}/v2/apps/suspended?force=true`, { method: "PUT", body: { instances: 0 } });
+  await expect.poll(running).toBe(1);
 
-  free();
-  await eventually("Marathon takes apps again", () => json(`${url}/v2/apps`, { method: "POST", body: app("/new") }));
-  expect(await appIds()).toBe("/kept /new /waits");
   await marathon.stop("SIGKILL");
   marathon = start("marathon", flags);
-  await eventually("all apps are there again", async () => (await appIds()) === "/kept /new /waits");
+  await expect.poll(() => appIds(url)).toEqual(["/kept", "/suspended"]);
+  free();
+  await eventually("Marathon accepts apps again", () => json(`${url}/v2/apps`, { method: "POST", body: app("/new") }));
+  await expect.poll(running).toBe(2);
 });
 
-test("a master's work_dir", async (context) => {
-  need(context, "root");
-  const scratch = scratchFolder("full-master");
-  cleanups.push(() => scratch.remove());
-  const disk = `${scratch.path}/master`;
-  cleanups.push(mountSmall(disk));
+test("Marathon's first start on a full disk serves reads, and stores changes and its secret key when there is space", async () => {
+  const disk = smallDisk("full-first");
+  const [port = 0, unused = 0] = await freePorts(2);
+  const flags = ["--master", `127.0.0.1:${unused}`, "--http_address", "127.0.0.1", "--http_port", `${port}`, "--data_dir", disk];
+  const url = `http://127.0.0.1:${port}`;
+  const free = fill(disk);
+  const marathon = start("marathon", [...flags, "--backup_location", `file://${disk}/backup`]);
+  cleanups.push(() => marathon.stop("SIGKILL"));
+  await expect.poll(() => appIds(url)).toEqual([]);
+  expect(await refusal(`${url}/v2/apps`, app("/rejected"))).toMatch(/No space to save state: .*Nothing was changed/);
+
+  free();
+  await eventually("Marathon accepts an app", () => json(`${url}/v2/apps`, { method: "POST", body: app("/new") }));
+  await json(`${url}/v2/secrets/password`, { method: "PUT", body: { value: "hidden" } });
+  expect(readFileSync(`${disk}/secret.key`)).toHaveLength(32);
+});
+
+test("mesolite up restarts on a full disk, and explain shows why a task does not start", async () => {
+  const disk = smallDisk("full-up");
+  const [master, agent, marathon] = await freePorts(3);
+  const ports = `--master-port ${master} --agent-port ${agent} --marathon-port ${marathon}`.split(" ");
+  const url = `http://127.0.0.1:${marathon}`;
+  const launch = (): Program => start("mesolite", ["up", "--dir", disk, ...ports]);
+  const tasks = async () => (await json<{ tasks: { state: string }[] }>(`${url}/v2/tasks`)).tasks.map(({ state }) => state);
+  let up = launch();
+  cleanups.push(
+    () => runProgram("mesolite", ["down", "--dir", disk]),
+    () => up.stop(),
+  );
+  await eventually("Marathon accepts an app", () => json(`${url}/v2/apps`, { method: "POST", body: app("/web") }));
+  await expect.poll(tasks).toEqual(["TASK_RUNNING"]);
+  await up.stop();
+  fill(disk);
+  up = launch();
+  await eventually("Marathon kills the task", () => json(`${url}/v2/apps/web/tasks`, { method: "DELETE" }));
+  const explain = async () => {
+    fill(disk); // The killed task's files are removed.
+    return (await runProgram("mesolite", ["explain", "/web", "--marathon", url])).output;
+  };
+  await expect.poll(explain).toContain("the agent's disk is full");
+});
+
+test("a master restarts on a full disk and stores what fits into its reserve; a larger change waits for space", async () => {
+  const disk = smallDisk("full-master");
   const [port = 0] = await freePorts(1);
   const flags = [`--work_dir=${disk}`, "--ip=127.0.0.1", `--port=${port}`, "--no-hostname_lookup"];
   const url = `http://127.0.0.1:${port}`;
@@ -188,8 +325,15 @@ test("a master's work_dir", async (context) => {
   await master.says("leads at");
   await json(`${url}/api/v1`, { method: "POST", body: weigh(["kept"]) });
 
+  await hasReserve(`${disk}/registry`);
+  await master.stop("SIGKILL");
+
   const free = fill(disk);
-  const many = Array.from({ length: 1_000 }, (_, i) => `a-role-with-a-rather-long-name-${i}`);
+  fill(disk, "inodes");
+  master = start("mesos-master", [...flags, `--log_dir=${disk}/logs`]);
+  await master.says("leads at");
+  await json(`${url}/api/v1`, { method: "POST", body: weigh(Array.from({ length: 200 }, (_, i) => `reserve-${i}`)) });
+  const many = Array.from({ length: 1_000 }, (_, i) => `${"long".repeat(400)}-${i}`);
   expect(await refusal(`${url}/api/v1`, weigh(many))).toMatch(/No space to save state: .*may still happen/);
   expect(await refusal(`${url}/api/v1`, weigh(["late"]))).toMatch(/No space to save state: .*Nothing was changed/);
   await complains(master);
@@ -199,8 +343,9 @@ test("a master's work_dir", async (context) => {
     await json(`${url}/api/v1`, { method: "POST", body: weigh(["new"]) });
     return true;
   });
-  expect(await weights()).toBe(1_002);
+  expect(await weights()).toBe(1_202);
+  await expect.poll(() => readFileSync(`${disk}/logs/mesos-master.INFO`, "utf8")).toContain("saved again after");
   await master.stop("SIGKILL");
   master = start("mesos-master", flags);
-  await eventually("all weights are there again", async () => (await weights()) === 1_002);
+  await eventually("all weights are there again", async () => (await weights()) === 1_202);
 });
