@@ -35,7 +35,7 @@ import {
   onRegistrationDue,
   onReregistered,
 } from "./registration/registration.ts";
-import { onCheckpointResources, onVolumeRemoved, onVolumesArranged } from "./resources/checkpoint.ts";
+import { onCheckpointResources, onVolumeRemoved, onVolumesArranged, retryVolumeSteps } from "./resources/checkpoint.ts";
 import { onAgentDirectoriesFound } from "./sandboxes/former-agents.ts";
 import { onDiskUsage, onDiskWatchDue, onPathRemoved } from "./sandboxes/sandbox-gc.ts";
 import { exitWhenDone, onShutdown, onShutdownGraceExpired, onUnregisterRequested } from "./shutdown.ts";
@@ -118,6 +118,8 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
           : onCheckFinished(turn, run, event.checkId, event.result),
       );
     case "diskUsage":
+      if ((turn.state.diskShortage ?? event.shortage) !== undefined) retryVolumeSteps(turn);
+      turn.state.diskShortage = event.shortage;
       return onDiskUsage(turn, event.fraction);
     case "volumesArranged":
       return onVolumesArranged(turn, event.done, event.problems);

@@ -123,8 +123,8 @@ export type AgentEvent =
   | { readonly kind: "executorSpoke"; readonly frameworkId: string; readonly executorId: string; readonly data: Uint8Array }
   | { readonly kind: "executorDisconnected"; readonly streamId: string }
   | { readonly kind: "checkFinished"; readonly checkId: string; readonly result: CheckResult }
-  /** Answers `measureDisk`: used part of the file system of the work directory, 0 to 1. */
-  | { readonly kind: "diskUsage"; readonly fraction: number }
+  /** Answers `measureDisk`: used part of the file system of the work directory, 0 to 1. Also sent when `shortage`, why the disk is full, comes or goes. */
+  | { readonly kind: "diskUsage"; readonly fraction: number; readonly shortage?: string | undefined }
   /** Answers `removePath`; `error` when it could not be removed (it is counted, and tried again later). */
   | { readonly kind: "pathRemoved"; readonly path: string; readonly error?: string }
   /** Once, after the start: what lies below `<work_dir>/slaves`. */

@@ -14,4 +14,4 @@ export * from "./tasks/update-stream.ts";
 export * from "./agent.ts";
 export * from "./api/index.ts";
 export * from "./sandboxes/files-path.ts";
-export { agentCapabilities, agentVersion } from "./registration/registration.ts";
+export { agentCapabilities, agentVersion, isAtMaster } from "./registration/registration.ts";

@@ -69,6 +69,8 @@ export interface AgentState {
   /** Sandboxes of the past by path, oldest first. */
   readonly gc: Map<string, GcEntry>;
   gcMaxAgeMs: number;
+  /** Why the disk of the work directory counts as full. Launches are rejected meanwhile. */
+  diskShortage?: string | undefined;
   readonly startedAtMs: number;
   recoveredAtMs: number | undefined;
   readonly counters: AgentCounters;

@@ -232,8 +232,8 @@ export type CheckResult =
   | { readonly kind: "command"; readonly exitCode: number; readonly message?: string }
   | { readonly kind: "http"; readonly statusCode: number; readonly message?: string }
   | { readonly kind: "tcp"; readonly connected: boolean; readonly message?: string }
-  /** It could not be run, or gave no answer in time. */
-  | { readonly kind: "failed"; readonly message: string };
+  /** It could not be run, or gave no answer in time. `isInconclusive`: the agent is at fault, so the task's health is unchanged. */
+  | { readonly kind: "failed"; readonly message: string; readonly isInconclusive?: true };
 
 /** Whether a check went well. HTTP: 200 to 399, the original's rule. */
 export function isGoodResult(result: CheckResult): boolean {

@@ -13,6 +13,7 @@ export * from "./json-text.ts";
 export * from "./kept-bytes.ts";
 export * from "./nearest-names.ts";
 export * from "./one-line.ts";
+export * from "./out-of-space.ts";
 export * from "./program-beside.ts";
 export * from "./random.ts";
 export * from "./result.ts";

@@ -6,11 +6,10 @@ const complainEveryMs = 60_000;
 
 /**
  * Appends lines to a file, each written before the call returns: the last line before a crash is the one that matters.
- * @throws when the file can't be opened
+ * @throws when the file can't be opened, unless the disk is full
  */
 export function openLogFile(file: string, complain: (line: string) => void, nowMs: () => number): { write(line: string): void } {
-  makeDirectory(dirname(file));
-  const appended = new AppendedFile(file, { mode: 0o644, nowMs });
+  const appended = new AppendedFile(file, { mode: 0o644, nowMs, prepare: () => makeDirectory(dirname(file)) });
   let complainedMs = -Infinity;
   let endsInLine = false; // A full disk may have taken half a line.
   return {

@@ -52,6 +52,8 @@ export interface CoreRunner<Event> {
   nowMs(): number;
   /** Resolves when the inbox is empty and all effects of what was in it are performed. */
   idle(): Promise<void>;
+  /** Like `idle`, but also resolves while a commit waits for a full store: a daemon's start must not wait for that. */
+  idleOrFull(): Promise<void>;
   /** Takes no more events, finishes those in the inbox, forgets the timers. A commit that waits for a full disk is given up. */
   stop(): Promise<void>;
   readonly stats: CoreRunnerStats;
@@ -97,6 +99,8 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
   #state: "running" | "stopping" | "ended" = "running";
   #pumping = false;
   #idleWaiters: (() => void)[] = [];
+  #isFull = false;
+  #fullWaiters: (() => void)[] = [];
   #timeout: NodeJS.Timeout | undefined;
   #timeoutAtMs = Infinity;
   #events = 0;
@@ -139,6 +143,10 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
   async idle(): Promise<void> {
     if (!this.#pumping) return;
     await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
+  }
+
+  async idleOrFull(): Promise<void> {
+    if (!this.#isFull) await Promise.race([this.idle(), new Promise<void>((resolve) => this.#fullWaiters.push(resolve))]);
   }
 
   async stop(): Promise<void> {
@@ -184,12 +192,18 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     const { puts, effects } = stepBatch(this.#options.core, next, () => this.nowMs());
     this.#batches++;
     if (puts.length > 0) {
-      const { store, env, log, onFull } = this.#options;
-      const durable = await commitUntilDurable(store, puts, env, log, this.#giveUp.signal, onFull);
+      const { store, env, log } = this.#options;
+      const durable = await commitUntilDurable(store, puts, env, log, this.#giveUp.signal, (why) => this.#onFull(why));
       if (!durable) return this.#end();
       this.#commits++;
     }
     await this.#perform(effects);
+  }
+
+  #onFull(why: string | undefined): void {
+    this.#isFull = why !== undefined;
+    this.#options.onFull?.(why);
+    for (const waiter of this.#fullWaiters.splice(0)) waiter();
   }
 
   #take(): Event | undefined {

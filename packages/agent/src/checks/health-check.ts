@@ -42,6 +42,11 @@ export function newHealthCheck(check: HealthCheck, startedAtMs: number, knownHea
   };
 }
 
+/** Ends a check whose result says nothing about the task. */
+export function skipHealth(state: HealthCheckState): HealthOutcome {
+  return { next: { ...state, runningCheckId: undefined }, kill: false };
+}
+
 /** Takes in one result. */
 export function stepHealth(state: HealthCheckState, healthy: boolean, nowMs: number): HealthOutcome {
   const idle = { ...state, runningCheckId: undefined };

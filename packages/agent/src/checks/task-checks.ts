@@ -4,7 +4,7 @@ import { generalProbe, healthProbe } from "./check-probe.ts";
 import { armCheck, type CheckKind } from "./check-timers.ts";
 import type { TaskRun } from "../tasks/task-run.ts";
 import { newGeneralCheck, stepCheck } from "./general-check.ts";
-import { newHealthCheck, stepHealth } from "./health-check.ts";
+import { newHealthCheck, skipHealth, stepHealth } from "./health-check.ts";
 import { killGraceMs } from "../tasks/kill-policy.ts";
 import { killOrderly } from "../tasks/kill-task.ts";
 import { report, save } from "../tasks/task-report.ts";
@@ -59,9 +59,10 @@ export function onCheckFinished(turn: Turn, run: TaskRun, checkId: string, resul
 function healthChecked(turn: Turn, run: TaskRun, result: CheckResult): void {
   if (!run.health) return;
   const reason = reasonOf(result);
-  const outcome = stepHealth(run.health, reason === undefined, turn.nowMs);
+  const isInconclusive = result.kind === "failed" && result.isInconclusive;
+  const outcome = isInconclusive ? skipHealth(run.health) : stepHealth(run.health, reason === undefined, turn.nowMs);
   const isIgnored = reason !== undefined && outcome.report === undefined;
-  const told = isIgnored ? `${reason} (within the grace period: it does not count)` : reason;
+  const told = isIgnored ? `${reason} (${isInconclusive ? "" : "within the grace period: "}it does not count)` : reason;
   const notes = note(turn, run, outcome.next.notes, "health check", told);
   let next: TaskRun = { ...run, health: { ...outcome.next, notes } };
   if (outcome.report === undefined) replaceRun(turn.state, next);

@@ -1,4 +1,4 @@
-import { ok, type Result, sameBytes } from "@mesolite/base";
+import { err, ok, type Result, sameBytes } from "@mesolite/base";
 import type { ExecutorInfo, FrameworkInfo, internal, TaskInfo } from "@mesolite/wire";
 import { type FrameworkRecord, hasCapability, newFramework, schedulerPid } from "../frameworks/framework-record.ts";
 import { rememberFramework, saveFramework } from "../frameworks/save-framework.ts";
@@ -157,6 +157,9 @@ function launchFailed(message: string): Refusal {
 /** An error is a sentence for the status of all its tasks; nothing has changed then. */
 function start(turn: Turn, asked: Launch): Result<undefined> {
   const { executor, tasks, isGroup } = asked;
+  const { diskShortage } = turn.state;
+  // The checkpoint of a launch is large, and the store's reserve is needed to kill tasks.
+  if (diskShortage !== undefined) return err(`the agent's disk is full: ${diskShortage}`);
   const place = placeOf(turn, asked);
   if (executor?.type === "DEFAULT") return launchGroup(turn, place, executor, tasks);
   if (executor) return launchHosted(turn, place, executor, tasks, isGroup);

@@ -277,14 +277,18 @@ function reconcile(turn: Turn, reconciliation: internal.ReconcileTasksMessage): 
 export function onPing(turn: Turn, from: string, connected: boolean): void {
   const { state } = turn;
   if (state.phase !== "running" && state.phase !== "registering") return;
-  if (state.masterPid === undefined || hostOf(from) !== hostOf(state.masterPid)) {
+  if (!isAtMaster(state, from))
     return log(turn, "warn", `Ignoring a ping from ${from}: it is not at the leading master's address`);
-  }
   send(turn, from, { name: "mesos.internal.PongSlaveMessage", body: {} });
   if (state.phase !== "running") return;
   if (connected) return armPingTimeout(turn);
   log(turn, "warn", `Master ${state.masterPid} has lost the connection to this agent: registering again`);
   beginRegistration(turn);
+}
+
+/** Whether a pid has the address of the leading master. */
+export function isAtMaster({ masterPid }: AgentState, pid: string): boolean {
+  return masterPid !== undefined && hostOf(pid) === hostOf(masterPid);
 }
 
 function hostOf(pid: string): string {

@@ -101,6 +101,14 @@ export function resumeVolumes(turn: Turn): void {
   for (const path of removing) turn.effects.push({ kind: "removePath", path });
 }
 
+/** Retries the steps that may have failed on a full disk, except those that a later operation on the same directory has made stale. */
+export function retryVolumeSteps(turn: Turn): void {
+  const { kept, config } = turn.state;
+  const inUse = new Set(kept.resources.filter(isPersistentVolume).map((volume) => volumePath(config.workDir, volume)));
+  const steps = kept.steps.filter(({ kind, path }) => inUse.has(path) === (kind === "make"));
+  if (steps.length > 0) turn.effects.push({ kind: "arrangeVolumes", steps });
+}
+
 /** @param done ids of steps; those that failed are tried again at the next start, and no task gets such a volume */
 export function onVolumesArranged(turn: Turn, done: readonly string[], problems: readonly string[]): void {
   const { kept } = turn.state;

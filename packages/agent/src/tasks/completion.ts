@@ -65,6 +65,7 @@ function addCompleted(turn: Turn, framework: FrameworkRecord, owner: SandboxOwne
   const details = "agentId" in owner ? encodeCompletedExecutor(owner, config.workDir) : encodeCompleted(owner, config);
   keepSandbox(turn, owner, turn.nowMs, details);
   forgetOldest(turn);
+  if (turn.state.diskShortage !== undefined) turn.effects.push({ kind: "measureDisk" }); // Its sandbox is removed right away.
   const all = [...framework.completedExecutors, owner];
   framework.completedExecutors = newestShown(all, config);
   for (const evicted of all.slice(0, all.length - framework.completedExecutors.length)) forgetDetails(turn, evicted);

@@ -7,7 +7,7 @@ import { closeSync, constants, mkdirSync, openSync, rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { defaultPath, type Environment, programBeside } from "@mesolite/base";
+import { defaultPath, type Environment, isOutOfSpace, programBeside } from "@mesolite/base";
 import type { ScriptRunner, ToolOutcome } from "../process/script-runner.ts";
 import {
   aliveEveryMs,
@@ -60,7 +60,7 @@ const maxLineLength = 16 * maxErrorLength;
 export class FetchProcesses {
   readonly #runner: ScriptRunner;
   readonly #directory: string;
-  readonly #directoryFd: number;
+  #directoryFd: number | undefined;
   readonly #server: Server;
   readonly #running = new Map<string, Running>();
   readonly #connections = new Set<Socket>();
@@ -71,11 +71,20 @@ export class FetchProcesses {
     this.#runner = runner;
     this.#directory = directory;
     rmSync(directory, { recursive: true, force: true });
-    mkdirSync(directory, { recursive: true, mode: 0o700 });
-    // The address of a socket has at most 107 characters, which people's folders may exceed.
-    this.#directoryFd = openSync(directory, constants.O_RDONLY | constants.O_DIRECTORY);
     this.#server = createServer((socket) => this.#onConnection(socket));
     this.#server.on("error", (error) => log(`the fetcher can't listen in ${directory}: ${error.message}`));
+    try {
+      this.#listen();
+    } catch (error) {
+      if (!isOutOfSpace(error)) throw error; // The agent must start on a full disk. Each fetch tries again.
+    }
+  }
+
+  #listen(): void {
+    if (this.#server.listening) return;
+    mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
+    // The address of a socket has at most 107 characters, which people's folders may exceed.
+    this.#directoryFd ??= openSync(this.#directory, constants.O_RDONLY | constants.O_DIRECTORY);
     this.#server.listen(`/proc/self/fd/${this.#directoryFd}/agent`).unref();
   }
 
@@ -93,6 +102,7 @@ export class FetchProcesses {
     this.#running.set(id, running);
     const watch = watchSilence(running, cancel);
     try {
+      this.#listen();
       const ended = await this.#runner.runTool(this.#tool(id), stop.signal);
       // What it said last may arrive behind the news of its end.
       if (ended.kind === "ended") await Promise.race([gone, sleep(lastWordMs, undefined, { ref: false })]);
@@ -111,7 +121,7 @@ export class FetchProcesses {
   async close(): Promise<void> {
     for (const socket of this.#connections) socket.destroy();
     await new Promise((resolve) => this.#server.close(resolve));
-    closeSync(this.#directoryFd);
+    if (this.#directoryFd !== undefined) closeSync(this.#directoryFd);
     rmSync(this.#directory, { recursive: true, force: true });
   }
 

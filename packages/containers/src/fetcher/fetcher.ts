@@ -6,7 +6,7 @@
 import { randomUUID } from "node:crypto";
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { err, ok, type FetchUri, type Result } from "@mesolite/base";
+import { err, isOutOfSpace, ok, type FetchUri, type Result } from "@mesolite/base";
 import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
@@ -72,8 +72,11 @@ export class Fetcher {
     this.#settings = { stallTimeoutMs, hadoop, proxies: fetchProxies(process.env, log) };
     this.#directory = `${options.cacheDir}/${ownerTag(options.owner)}`;
     rmSync(this.#directory, { recursive: true, force: true });
-    mkdirSync(this.#directory, { recursive: true });
-    chmodSync(this.#directory, 0o711); // Task users read their own files by name and list nothing.
+    try {
+      this.#makeDirectory();
+    } catch (error) {
+      if (!isOutOfSpace(error)) throw error; // The agent must start on a full disk. Each download into the cache tries again.
+    }
     this.#processes = new FetchProcesses(runner, `${options.runtimeDir}/fetch-${ownerTag(options.owner)}`, log);
   }
 
@@ -97,6 +100,11 @@ export class Fetcher {
   async close(): Promise<void> {
     await this.#processes.close();
     rmSync(this.#directory, { recursive: true, force: true });
+  }
+
+  #makeDirectory(): void {
+    mkdirSync(this.#directory, { recursive: true });
+    chmodSync(this.#directory, 0o711); // Task users read their own files by name and list nothing.
   }
 
   /** First what the cache has or gets, then one URI after the other, as Mesos does. */
@@ -147,6 +155,7 @@ export class Fetcher {
 
   async #fill(item: FetchItem, { file, signal, onRoom }: Filling, user: SystemUser | undefined): Promise<FetchOutcome> {
     try {
+      this.#makeDirectory();
       await createFor(user, file); // Its user may create nothing in this directory.
     } catch (error) {
       return { kind: "failed", error: `the cache can't be written: ${sentenceOf(error)}` };

@@ -3,9 +3,10 @@
  * launch n, and `record.<n>`, what became of it (record.ts). A launch without its script can't start; a record that exists can't be
  * claimed again. So creating the missing records of all scripts proves that nothing will start any more.
  */
-import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, unlinkSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, unlinkSync, writeFileSync } from "node:fs";
 import { rm, rmdir } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import { isOutOfSpace } from "@mesolite/base";
 import { heldEnd, heldRecord, type LaunchRecord, parseRecord, voidRecord } from "./record.ts";
 import { throwShortage } from "./shortage.ts";
 import { claim } from "./script-runner.ts";
@@ -87,7 +88,17 @@ export class ContainerFiles {
 
   /** True: the launch had not started and now never will. */
   claimVoid(containerId: string, launch: string): boolean {
-    return claim(this.recordFile(containerId, launch), voidRecord);
+    const record = this.recordFile(containerId, launch);
+    try {
+      return claim(record, voidRecord);
+    } catch (error) {
+      if (!isOutOfSpace(error)) throw error;
+      // The record exists but is empty, which blocks the launch as well.
+      if (existsSync(record)) return this.readRecord(containerId, launch)?.kind === "claimed";
+      // No inode was free. The script's is not needed any more.
+      rmSync(this.scriptFile(containerId, launch), { force: true });
+      return claim(record, "");
+    }
   }
 
   /** The launch of a container without a command: its record is all that there is. */

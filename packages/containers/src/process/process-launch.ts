@@ -13,6 +13,7 @@ import { isSupervisor, killMembers } from "./container-processes.ts";
 import type { ContainerFiles } from "./container-files.ts";
 import { environmentText, type LaunchScript, launchScript, unrunnable } from "./launch-script.ts";
 import type { ProcessContainer } from "./process-container.ts";
+import { findRunningWith } from "./process-table.ts";
 import type { ScriptRunner } from "./script-runner.ts";
 import { staysNote, type SystemUser, taskUser } from "./system-user.ts";
 
@@ -197,11 +198,22 @@ function watchSupervisor(
   let timer: NodeJS.Timeout | undefined;
   const lost = new Promise<"failed">((resolve) => {
     let losses = 0;
+    let emptyLooks = 0;
     const look = (): void => {
       try {
         const record = files.readRecord(containerId, launch);
         const claimed = record?.kind === "started" ? { containerId, pid: record.pid } : undefined;
         losses = claimed && !isSupervisor(claimed) ? losses + 1 : 0;
+        // On a full disk the supervisor creates the record, fails to write its pid, and exits.
+        emptyLooks = record?.kind === "claimed" ? emptyLooks + 1 : 0;
+        if (emptyLooks >= 2) {
+          const failIfGone = (pids: readonly number[]): void => {
+            if (pids.length === 0 && files.readRecord(containerId, launch)?.kind === "claimed") resolve("failed");
+          };
+          findRunningWith(files.scriptFile(containerId, launch))
+            .then(failIfGone)
+            .catch(() => {});
+        }
         if (claimed && losses === 2) {
           clearInterval(timer);
           const tell = (): void => resolve("failed");
@@ -228,6 +240,8 @@ function failureText(container: ProcessContainer, files: ContainerFiles): string
     const [, step = ""] = /(\w+)$/.exec(record.what) ?? [];
     return `it could not ${steps[step] ?? "join its cgroups"}: ${record.what}`;
   }
+  if (record?.kind === "claimed")
+    return "its launch could not be recorded: the disk of the agent's runtime directory may be full";
   return "it ended before its command started; stderr in the sandbox says why";
 }
 

@@ -121,14 +121,22 @@ export class ScriptRunner {
     const id = randomUUID();
     const file = `${this.#toolsDir}/${id}`;
     const environmentFile = tool.secretVariables && `${file}.environment`;
-    if (environmentFile !== undefined) writeFileSync(environmentFile, environmentText(tool), { mode: 0o600 });
-    writeFileSync(file, toolScript({ ...tool, environmentFile }, id, file, this.#pipe.path), { mode: 0o600 });
+    const removeFiles = (): void => {
+      for (const name of [file, `${file}.claim`, `${file}.output`, `${file}.environment`]) rmSync(name, { force: true });
+    };
+    try {
+      if (environmentFile !== undefined) writeFileSync(environmentFile, environmentText(tool), { mode: 0o600 });
+      writeFileSync(file, toolScript({ ...tool, environmentFile }, id, file, this.#pipe.path), { mode: 0o600 });
+    } catch (error) {
+      removeFiles(); // On a full disk, every health check would leave an empty file behind.
+      throw error;
+    }
     return new Promise((resolve) => {
       const done = (outcome: ToolOutcome) => {
         signal.removeEventListener("abort", abort);
         this.#tools.delete(id);
         this.#unheard.delete(id);
-        for (const name of [file, `${file}.claim`, `${file}.output`, `${file}.environment`]) rmSync(name, { force: true });
+        removeFiles();
         resolve(outcome);
       };
       const abort = () => void this.#abortTool(id, file, done);

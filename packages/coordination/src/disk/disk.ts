@@ -13,6 +13,8 @@ export interface Disk {
   open(path: string): Promise<DiskFile>;
   /** Atomic: whoever looks sees either the old or the new. Durable after `syncDir`. */
   rename(from: string, to: string): Promise<void>;
+  /** Gives a file a second name, which must not exist. Durable after `syncDir`. */
+  link(existing: string, added: string): Promise<void>;
   /** Fine when the file is missing. Durable after `syncDir`. */
   remove(path: string): Promise<void>;
   /** Makes creations, renames and removals in `dir` durable. */

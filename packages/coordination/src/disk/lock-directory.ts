@@ -2,7 +2,9 @@ import { randomUUID } from "node:crypto";
 import { type FileHandle, link, open, readdir, readFile, readlink, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { isOutOfSpace } from "@mesolite/base";
 import { type DiskLock, errorCode, LockHeldError } from "./disk.ts";
+import { socketLockHolder, takeSocketLock } from "./socket-lock.ts";
 
 /** A takeover takes microseconds; whoever still holds the right to one after this long has died in it. */
 const takeoverStaleMs = 10_000;
@@ -18,12 +20,52 @@ export interface LockTiming {
 const usualTiming: LockTiming = { touchMs: 2_000, silentMs: 10_000 };
 
 /**
+ * Locks a directory with a file, or on a full disk with a socket. Either way the lock is taken first and the other kind is checked afterwards,
+ * so that two processes can't both succeed.
+ */
+export async function lockDirectory(dir: string, timing = usualTiming): Promise<DiskLock> {
+  let lock: DiskLock;
+  try {
+    lock = await takeFileLock(dir, timing);
+  } catch (error) {
+    if (isOutOfSpace(error)) return lockOnFullDisk(dir, timing);
+    throw error;
+  }
+  const holder = await socketLockHolder(dir);
+  if (holder === undefined) return lock;
+  await lock.release();
+  throw new LockHeldError(join(dir, "lock"), holder);
+}
+
+/** Adds the lock file as soon as it can be written: processes in other containers and of earlier releases see only that. */
+async function lockOnFullDisk(dir: string, timing: LockTiming): Promise<DiskLock> {
+  const socket = await takeSocketLock(dir);
+  try {
+    await deadHolder(join(dir, "lock"), timing);
+  } catch (error) {
+    await socket.release();
+    throw error;
+  }
+  let file = Promise.resolve<DiskLock | undefined>(undefined);
+  const retry = setInterval(() => {
+    file = file.then((taken) => taken ?? takeFileLock(dir, timing).catch(() => undefined));
+  }, timing.touchMs).unref();
+  return {
+    release: async () => {
+      clearInterval(retry);
+      await (await file)?.release();
+      await socket.release();
+    },
+  };
+}
+
+/**
  * A lock file naming its holder by pid and start time, so that a crash leaves nothing that a person must clean up: a holder that
  * is dead, or whose pid meanwhile belongs to another process, is taken over. (Node has no flock. Where /proc is missing a reused
  * pid can't be told from the old holder: the lock is then taken to be held.) The pid of a holder in another container says nothing
  * here: such a one is watched until it touches its lock, or has not for long enough.
  */
-export async function lockDirectory(dir: string, timing = usualTiming): Promise<DiskLock> {
+async function takeFileLock(dir: string, timing: LockTiming): Promise<DiskLock> {
   const path = join(dir, "lock");
   const mine = `${process.pid} ${(await startTime(process.pid)) ?? "?"} ${randomUUID()} ${(await pidNamespace()) ?? "?"}\n`;
   const draft = join(dir, `lock.${randomUUID()}`);
@@ -60,13 +102,21 @@ function hold(path: string, mine: string, file: FileHandle, { touchMs }: LockTim
   };
 }
 
-/** @throws LockHeldError when the holder lives */
 async function removeDead(dir: string, path: string, timing: LockTiming): Promise<void> {
+  const holder = await deadHolder(path, timing);
+  if (holder) await removeStale(dir, path, holder);
+}
+
+/**
+ * @returns undefined when there is no lock file
+ * @throws LockHeldError when the holder lives
+ */
+async function deadHolder(path: string, timing: LockTiming): Promise<Holder | undefined> {
   const holder = await readHolder(path);
-  if (!holder) return;
+  if (!holder) return undefined;
   const lives = (await isElsewhere(holder)) ? await isTouched(path, timing) : await isAlive(holder, path);
   if (lives) throw new LockHeldError(path, holder.pid);
-  await removeStale(dir, path, holder);
+  return holder;
 }
 
 /** link() creates the lock with its content in one step: nobody ever reads a half-written lock. */

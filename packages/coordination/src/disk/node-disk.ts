@@ -1,4 +1,4 @@
-import { mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
+import { link, mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
 import { type Disk, type DiskFile, errorCode } from "./disk.ts";
 import { lockDirectory } from "./lock-directory.ts";
 
@@ -10,6 +10,7 @@ export function nodeDisk(): Disk {
     readFile: readIfExists,
     open: openFile,
     rename: (from, to) => rename(from, to),
+    link: (existing, added) => link(existing, added),
     remove: (path) => rm(path, { force: true }),
     syncDir,
     lock: (dir) => lockDirectory(dir),

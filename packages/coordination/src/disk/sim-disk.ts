@@ -2,7 +2,7 @@ import type { Random } from "@mesolite/base";
 import { type Disk, type DiskFile, type DiskLock, LockHeldError } from "./disk.ts";
 import { SimFile } from "./sim-file.ts";
 
-export type SimDiskCall = "open" | "rename" | "remove" | "syncDir" | "write" | "sync" | "truncate" | "close";
+export type SimDiskCall = "open" | "rename" | "link" | "remove" | "syncDir" | "write" | "sync" | "truncate" | "close";
 
 /**
  * A disk in memory, for tests and the simulator. `crash` is a power cut: each write that was not synced survives whole, in part
@@ -53,6 +53,12 @@ export class SimDisk {
       rename: async (from, to) => {
         enter("rename", from);
         this.#rename(from, to);
+      },
+      link: async (existing, added) => {
+        enter("link", existing);
+        const file = this.#names.get(existing);
+        if (!file || this.#names.has(added)) throw fault(file ? "EEXIST" : "ENOENT", `link ${existing}`);
+        this.#names.set(added, file);
       },
       remove: async (path) => {
         enter("remove", path);
@@ -138,7 +144,7 @@ export class SimDisk {
     return {
       write: async (bytes, offset) => {
         enter("write");
-        const room = this.capacityBytes - this.usedBytes() + Math.max(0, file.length - offset);
+        const room = Math.max(0, this.capacityBytes - this.usedBytes()) + Math.max(0, file.length - offset);
         const kept = bytes.slice(0, Math.max(0, Math.min(bytes.length, room)));
         file.write(kept, offset);
         if (kept.length < bytes.length) throw fault("ENOSPC", "no space left on simulated device");

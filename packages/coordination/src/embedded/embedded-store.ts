@@ -1,7 +1,9 @@
+import { isOutOfSpace } from "@mesolite/base";
 import { type Disk, type DiskFile, type DiskLock, errorCode, LockHeldError } from "../disk/disk.ts";
 import { type Put, type Store, StoreError } from "../ports.ts";
 import { encodeFrame } from "./frame.ts";
 import { logName, readGenerations, type Recovered } from "./read-generations.ts";
+import { Reserve } from "./reserve.ts";
 import { writeSnapshot } from "./write-snapshot.ts";
 
 export interface EmbeddedStoreOptions {
@@ -10,8 +12,15 @@ export interface EmbeddedStoreOptions {
   readonly dir: string;
   /** The log is compacted when it is this large and twice the size of what the store held at the last compaction. Default 4 MiB. */
   readonly compactAtBytes?: number;
+  /** The size of each of the two reserve files. Default 2 MiB. */
+  readonly reserveFileBytes?: number;
   /** Told of damage that a compaction finds in an old file: commits go on, but the next opening will refuse it. */
   readonly warn?: (message: string) => void;
+}
+
+/** A store that can commit on a full disk once its reserve has been allocated: see `reserve.ts`. */
+export interface ReservingStore extends Store {
+  readonly reserve: Readonly<Pick<Reserve, "fileBytes" | "isComplete" | "refill">>;
 }
 
 /** Commits that wait while a sync runs share the next one, up to this much in one frame. */
@@ -23,7 +32,7 @@ const groupBytes = 16 * 2 ** 20;
  * Memory holds none of it after `load`: the daemon has the same in a form of its own, and a compaction reads the files again.
  * @throws StoreError "locked" naming path and pid, "corrupt" naming file and byte, "full", "io"
  */
-export async function openEmbeddedStore(options: EmbeddedStoreOptions): Promise<Store> {
+export async function openEmbeddedStore(options: EmbeddedStoreOptions): Promise<ReservingStore> {
   const { disk, dir } = options;
   let lock: DiskLock | undefined;
   try {
@@ -32,15 +41,22 @@ export async function openEmbeddedStore(options: EmbeddedStoreOptions): Promise<
     const recovered = await readGenerations(disk, dir);
     const path = `${dir}/${logName(recovered.generation)}`;
     const log = await disk.open(path);
-    if (recovered.logFileBytes > recovered.logBytes) await log.truncate(recovered.logBytes);
+    const reserve = new Reserve(disk, dir, options.reserveFileBytes ?? 2 * 2 ** 20);
+    const keptBytes = Math.max(recovered.logBytes, allocatedBytesOf(recovered, reserve));
+    if (recovered.logFileBytes > keptBytes) await log.truncate(keptBytes);
     await log.sync();
     for (const name of recovered.leftovers) await disk.remove(`${dir}/${name}`);
     await disk.syncDir(dir);
-    return new EmbeddedStore(options, lock, recovered, log);
+    return new EmbeddedStore(options, lock, recovered, log, reserve);
   } catch (error) {
     await lock?.release();
     throw toStoreError(error, dir);
   }
+}
+
+/** A log that came from the reserve keeps its unused space across a restart, because the disk may still be full. */
+function allocatedBytesOf({ logBytes, logFileBytes }: Recovered, { fileBytes }: Reserve): number {
+  return logBytes <= fileBytes && logFileBytes >= fileBytes ? fileBytes : 0;
 }
 
 interface Pending {
@@ -49,7 +65,8 @@ interface Pending {
   readonly reject: (error: StoreError) => void;
 }
 
-class EmbeddedStore implements Store {
+class EmbeddedStore implements ReservingStore {
+  readonly reserve: Reserve;
   readonly #disk: Disk;
   readonly #dir: string;
   readonly #lock: DiskLock;
@@ -68,10 +85,17 @@ class EmbeddedStore implements Store {
   #compacting: Promise<void> | undefined;
   #postponedUntilBytes = 0;
   /** After a fault: bytes beyond #logBytes may exist and must go before the next write. */
-  #tailIsDirty = false;
+  #tailIsDirty: boolean;
+  /** The size of a log that came from the reserve, otherwise 0. Up to here it is overwritten and never truncated. */
+  #allocatedBytes: number;
+  /** The log's name is not durable yet. */
+  #directoryIsDirty = false;
   #ended: StoreError | undefined;
 
-  constructor(options: EmbeddedStoreOptions, lock: DiskLock, recovered: Recovered, log: DiskFile) {
+  constructor(options: EmbeddedStoreOptions, lock: DiskLock, recovered: Recovered, log: DiskFile, reserve: Reserve) {
+    this.reserve = reserve;
+    this.#allocatedBytes = allocatedBytesOf(recovered, reserve);
+    this.#tailIsDirty = this.#allocatedBytes > recovered.logBytes;
     this.#disk = options.disk;
     this.#dir = options.dir;
     this.#lock = lock;
@@ -106,6 +130,7 @@ class EmbeddedStore implements Store {
     await this.#flushing;
     this.#ended = new StoreError("io", closedMessage(this.#dir));
     await this.#compacting;
+    await this.reserve.settled();
     await this.#log.close();
     await this.#lock.release();
   }
@@ -137,8 +162,19 @@ class EmbeddedStore implements Store {
 
   async #write(puts: readonly Put[]): Promise<void> {
     if (puts.length === 0) return;
-    if (this.#tailIsDirty) await this.#dropTail();
     const frame = encodeFrame(this.#sequence, puts);
+    try {
+      await this.#append(frame);
+    } catch (error) {
+      if (!isOutOfSpace(error) || !(await this.#switchToReserve(frame.length))) throw error;
+      await this.#append(encodeFrame(this.#sequence, puts));
+    }
+  }
+
+  async #append(frame: Uint8Array): Promise<void> {
+    if (this.#directoryIsDirty) await this.#disk.syncDir(this.#dir);
+    this.#directoryIsDirty = false;
+    if (this.#tailIsDirty) await this.#dropTail();
     this.#tailIsDirty = true;
     await this.#log.write(frame, this.#logBytes);
     await this.#log.sync();
@@ -149,8 +185,38 @@ class EmbeddedStore implements Store {
   }
 
   async #dropTail(): Promise<void> {
-    await this.#log.truncate(this.#logBytes);
+    const unusedBytes = Math.max(0, this.#allocatedBytes - this.#logBytes);
+    await this.#log.truncate(this.#logBytes + unusedBytes);
+    if (unusedBytes > 0) await this.#log.write(new Uint8Array(unusedBytes), this.#logBytes);
     this.#tailIsDirty = false;
+  }
+
+  /** A log that is followed by another one must end with its last frame. */
+  async #sealLog(): Promise<void> {
+    this.#allocatedBytes = 0;
+    await this.#log.truncate(this.#logBytes);
+    await this.#log.sync();
+  }
+
+  /** @returns false when the reserve has no room for the frame */
+  async #switchToReserve(frameBytes: number): Promise<boolean> {
+    if (frameBytes > this.reserve.fileBytes || this.#directoryIsDirty) return false;
+    await this.#compacting; // It removes files that a rewrite reads.
+    const isReserveLog = this.#allocatedBytes > 0;
+    await this.#dropTail();
+    const taken = await this.reserve.takeLog(
+      { generation: this.#generation, isReserveLog, seal: () => this.#sealLog() },
+      frameBytes,
+    );
+    if (!taken) return false;
+    await this.#log.close().catch(() => {});
+    this.#log = taken.file;
+    this.#generation = taken.generation;
+    this.#logBytes = taken.logBytes;
+    this.#sequence = taken.nextSequence ?? this.#sequence;
+    this.#allocatedBytes = this.reserve.fileBytes;
+    this.#directoryIsDirty = true;
+    return true;
   }
 
   /** What queued up behind a refused commit was built on it and is refused too, so that commits are never applied out of order. */
@@ -174,9 +240,7 @@ class EmbeddedStore implements Store {
       log = await this.#disk.open(path);
       await log.truncate(0);
       await log.sync();
-      // A log that is followed by commits must be whole: make the end of the old one certain first.
-      await this.#log.truncate(this.#logBytes);
-      await this.#log.sync();
+      await this.#sealLog();
       await this.#disk.syncDir(this.#dir);
     } catch {
       // No room for a new file: go on with the old log and try when it has doubled. A real fault shows at the next commit.

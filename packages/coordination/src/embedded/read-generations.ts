@@ -117,18 +117,28 @@ async function replayLog(
   firstSequence: number | undefined,
   contents: Map<string, Uint8Array>,
 ): Promise<LogTail> {
+  const { endOffset: offset, nextSequence } = await readFrames(bytes, firstSequence, (puts) => apply(puts, contents));
+  // A later frame was written only after this one had been synced.
+  if (offset < bytes.length && findLaterFrame(bytes, offset, nextSequence ?? 0) !== undefined) throw damaged(path, offset);
+  return { generation, logBytes: offset, fileBytes: bytes.length, nextSequence };
+}
+
+/** Passes on the puts of a log's frames, up to the first frame that is damaged or out of sequence. */
+export async function readFrames(
+  bytes: Uint8Array,
+  firstSequence: number | undefined,
+  onPuts: (puts: Puts) => void,
+): Promise<{ readonly endOffset: number; readonly nextSequence: number | undefined }> {
   let nextSequence = firstSequence;
   let offset = 0;
   for (let frame = decodeFrame(bytes, 0); frame; frame = decodeFrame(bytes, offset)) {
     if (nextSequence !== undefined && frame.sequence !== nextSequence) break;
-    apply(frame.puts, contents);
+    onPuts(frame.puts);
     nextSequence = frame.sequence + 1;
     if (crossesSlice(offset, frame.endOffset)) await nextTurn();
     offset = frame.endOffset;
   }
-  // A later frame was written only after this one had been synced.
-  if (offset < bytes.length && findLaterFrame(bytes, offset, nextSequence ?? 0) !== undefined) throw damaged(path, offset);
-  return { generation, logBytes: offset, fileBytes: bytes.length, nextSequence };
+  return { endOffset: offset, nextSequence };
 }
 
 function damaged(path: string, offset: number): StoreError {

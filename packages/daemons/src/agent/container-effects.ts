@@ -1,5 +1,5 @@
 import type { AgentEffect, AgentEvent } from "@mesolite/agent";
-import type { ContainerSpec } from "@mesolite/base";
+import type { CheckResult, ContainerSpec } from "@mesolite/base";
 import type { Containerizer } from "@mesolite/containers";
 import type { Log } from "@mesolite/runtime";
 import { begin } from "../shared/busy-with.ts";
@@ -20,6 +20,7 @@ const tokenVariable = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 
 /**
  * Performs the agent core's container effects, and feeds back what comes of them.
+ * @param runtimeShortage returns why the disk of the runtime directory counts as full, or undefined
  * @param tokens absent: executors get none. Nobody else hears of them: what the core knows is stored and shown
  */
 export function containerEffects(
@@ -27,6 +28,7 @@ export function containerEffects(
   feed: (event: AgentEvent) => void,
   log: Log,
   recoveryFailed: (cause: Error) => void,
+  runtimeShortage: () => string | undefined,
   tokens?: Pick<ExecutorTokens, "tokenOf">,
 ): { readonly [K in ContainerEffectKind]: (effect: Effect<K>) => void } {
   containerizer.onHeldBack((held) => feed({ kind: "containerHeldBack", ...held }));
@@ -78,12 +80,14 @@ export function containerEffects(
     },
     noteInSandbox: ({ containerId, sandboxDir, line }) => containerizer.note(containerId, sandboxDir, line),
     runCheck: ({ checkId, containerId, probe, timeoutMs }) => {
-      const run = containerizer
-        .runProbe(containerId, probe, timeoutMs)
-        .then((result) => feed({ kind: "checkFinished", checkId, result }));
-      watch(`checking ${containerId}`, run, ({ message }) =>
-        feed({ kind: "checkFinished", checkId, result: { kind: "failed", message } }),
-      );
+      const finished = (result: CheckResult): void => {
+        // A command is started through files in the runtime directory. When these can't be written, the task is not at fault.
+        const shortage = result.kind === "failed" && probe.kind === "command" ? runtimeShortage() : undefined;
+        const skipped = { kind: "failed", message: `it could not be run: ${shortage}`, isInconclusive: true } as const;
+        feed({ kind: "checkFinished", checkId, result: shortage === undefined ? result : skipped });
+      };
+      const run = containerizer.runProbe(containerId, probe, timeoutMs).then(finished);
+      watch(`checking ${containerId}`, run, ({ message }) => finished({ kind: "failed", message }));
     },
   };
 }

@@ -7,6 +7,7 @@ import {
   agentInboundNames,
   countTasks,
   expiredSandboxes,
+  isAtMaster,
 } from "@mesolite/agent";
 import { type Containerizer, NestedContainers } from "@mesolite/containers";
 import { AuthenticationClient, isAuthenticationClient } from "@mesolite/http-api";
@@ -20,11 +21,12 @@ import { openAuditLog } from "../shared/audit-log.ts";
 import { Cleanup } from "../shared/cleanup.ts";
 import { type Daemon, failureSwitch } from "../shared/daemon.ts";
 import { openTls } from "../shared/daemon-tls.ts";
+import { diskShortage } from "../shared/disk-space.ts";
 import { decodeInternal, encodeInternal } from "../shared/internal-messages.ts";
 import { whatNow } from "../shared/last-words.ts";
 import { listenError } from "../shared/listen-error.ts";
 import { OutageLog } from "../shared/outage-log.ts";
-import { openStore } from "../shared/open-store.ts";
+import { openWatchedStore } from "../shared/open-store.ts";
 import { watchMasters } from "../shared/zookeeper-coordinator.ts";
 import { hostOfPid, ThrottledLog } from "../shared/throttled-log.ts";
 import { agentDirectories } from "./agent-directories.ts";
@@ -33,7 +35,7 @@ import type { AgentOptions } from "./agent-options.ts";
 import { agentSecrets } from "./agent-secrets.ts";
 import { containerEffects } from "./container-effects.ts";
 import { openExecutorSocket } from "./executor-socket.ts";
-import { diskUsage } from "./disk-usage.ts";
+import { DiskReporter } from "./disk-usage.ts";
 import { electedMaster, fixedMaster } from "./master-finder.ts";
 import { isIdentityRemoved, showIdentity } from "./identity-link.ts";
 import { arrangeVolumes } from "./arrange-volumes.ts";
@@ -43,6 +45,9 @@ import { withRoomFromSandboxes } from "./room-for-store.ts";
 
 const messageNames: ReadonlySet<string> = new Set(agentInboundNames);
 const processId = "slave(1)";
+const pong = { name: "mesos.internal.PongSlaveMessage", body: {} } as const;
+
+type MessageReceived = Extract<AgentEvent, { kind: "messageReceived" }>;
 
 export interface AgentDaemon extends Daemon {
   /** Tasks that are not over. They go on when the agent stops. */
@@ -64,7 +69,7 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
   const env = nodeEnv();
   const { failed, fail } = failureSwitch();
   await openTls({ program: "agent", log, listens: true });
-  const store = await openStore("agent", `${config.workDir}/meta`, "work_dir", log);
+  const store = await openWatchedStore("agent", `${config.workDir}/meta`, "work_dir", log);
   cleanup.add(() => store.close());
   const { containerizer: makers, fetches, isolation, notLimited } = await openContainerizer(options);
   cleanup.add(() => makers.close());
@@ -81,6 +86,9 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
   const core = new Agent();
   let runner: CoreRunner<AgentEvent> | undefined;
   const feed = (event: AgentEvent): void => runner?.dispatchFact(event);
+  const disk = new DiskReporter(config.workDir, () => store.space.shortage(), feed);
+  /** The core is blocked, because its last step can't be stored even in the reserve. */
+  let isBlocked = false;
   const masters = options.zookeeper && watchMasters(options.zookeeper, (message) => log.warn(message));
   if (masters) cleanup.add(() => masters.close());
   const outage = new OutageLog((message) => log.warn(message));
@@ -103,8 +111,14 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
   });
   cleanup.add(() => streams.closeAll());
   // Messages have a bound, as limits.md says: whoever sends them asks again or is told by reconciliation. Facts come once.
-  const dispatch = (event: AgentEvent): void =>
-    void runner?.dispatch(event.kind === "messageReceived" ? { ...event, message: secrets.closeIn(event.message) } : event);
+  const dispatch = ({ from, message }: MessageReceived): void => {
+    if (message.name === "mesos.internal.RunTaskMessage" || message.name === "mesos.internal.RunTaskGroupMessage")
+      disk.reportChange();
+    // A pong acknowledges nothing, so it need not wait for the commit. Without it the master would mark all tasks unreachable.
+    if (isBlocked && message.name === "mesos.internal.PingSlaveMessage" && isAtMaster(core.state, from))
+      node.send(processId, from, pong.name, encodeInternal(pong));
+    runner?.dispatch({ kind: "messageReceived", from, message: secrets.closeIn(message) });
+  };
   const authentication =
     options.credential &&
     new AuthenticationClient({
@@ -121,7 +135,7 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
     cleanup.add(() => socket.close());
   }
   const sandboxes = {
-    find: async () => expiredSandboxes(core.state, await diskUsage(config.workDir), runner?.nowMs() ?? env.now()),
+    find: async () => expiredSandboxes(core.state, disk.usage(), runner?.nowMs() ?? env.now()),
     remove: removeSandbox,
   };
   const running = runCore<AgentEvent, AgentEffect>({
@@ -131,6 +145,7 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
     env,
     log,
     onFatal: (error) => fail(`The agent stopped: ${error.message}. ${whatNow}`),
+    onFull: (why) => (isBlocked = why !== undefined),
     executors: {
       send: ({ to, message }) => node.send(processId, to, message.name, encodeInternal(secrets.openFor(message))),
       link: ({ to }) => node.link(to),
@@ -144,6 +159,7 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
         feed,
         log,
         (cause) => fail(`The agent can't find out what became of its containers: ${cause.message}. ${whatNow}`),
+        () => diskShortage(options.runtimeDir),
         options.executorTokens,
       ),
       arrangeVolumes: ({ steps }) => feed({ kind: "volumesArranged", ...arrangeVolumes(steps) }),
@@ -156,7 +172,7 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
           log.warn(`can't make the link ${config.workDir}/meta/slaves/latest: ${(error as Error).message}`);
         }
       },
-      measureDisk: () => void diskUsage(config.workDir).then((fraction) => feed({ kind: "diskUsage", fraction })),
+      measureDisk: () => disk.report(),
       exit: ({ message, code }) => fail(message, code),
     },
   });
@@ -174,8 +190,10 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
     bootId,
     isForgotten: isIdentityRemoved(config.workDir),
   });
-  await running.idle();
+  await running.idleOrFull();
   feed({ kind: "agentDirectoriesFound", directories: await agentDirectories(config.workDir) });
+  store.space.onChange = () => disk.reportChange();
+  disk.reportChange();
   await finder.start((pid, isBack = false) =>
     feed(pid === undefined ? { kind: "masterDetected" } : { kind: "masterDetected", pid, isBack }),
   );
@@ -201,7 +219,7 @@ function isUrgent(event: AgentEvent): boolean {
 async function listen(
   options: AgentOptions,
   listener: ReturnType<typeof agentHttp>,
-  dispatch: (event: AgentEvent) => void,
+  dispatch: (event: MessageReceived) => void,
   dispatchFact: (event: AgentEvent) => void,
   authentication: AuthenticationClient | undefined,
 ): Promise<LibprocessNode> {

@@ -30,6 +30,7 @@ import type { EventBus } from "./event-bus.ts";
 import { firstPage } from "./first-page.ts";
 import { explainWithCluster, isExplainPath } from "./explain-with-cluster.ts";
 import { forecastWithCluster } from "./forecast-with-cluster.ts";
+import { rejectionOnFullDisk } from "./full-disk.ts";
 import { inSlices } from "./in-slices.ts";
 import { LoggingDoor } from "./logging-door.ts";
 import { KnownAnswers } from "./known-answers.ts";
@@ -43,6 +44,8 @@ export interface MarathonHttpParts {
   readonly dispatch: (event: MarathonEvent) => boolean;
   readonly newId: () => string;
   readonly pending: PendingReplies;
+  /** Why the store's disk counts as full; undefined while it has space. */
+  readonly diskShortage: () => string | undefined;
   readonly events: EventBus;
   readonly page: Handler;
   /** `host:port`, as the master knows it. */
@@ -157,6 +160,8 @@ async function answer(
     parts.nowMs(),
   );
   if (result.kind === "event") {
+    const rejection = rejectionOnFullDisk(result.event, parts.diskShortage());
+    if (rejection !== undefined) return jsonAnswer({ message: rejection }, 503);
     const reply = await parts.pending.ask(requestId, request.response, () => parts.dispatch(result.event));
     return toAnswer({ ...reply, headers: { ...reply.headers, ...result.headers } });
   }

@@ -41,6 +41,7 @@ export interface MarathonTermParts extends TermStart {
   /** With the address that this Marathon is reached at. */
   readonly config: MarathonConfig;
   readonly doorkeeper: Doorkeeper;
+  readonly diskShortage: () => string | undefined;
   /** DELETE /v2/leader. */
   readonly onAbdicated: () => void;
   /** The core says that this process must end. */
@@ -94,6 +95,7 @@ export class MarathonTerm implements Term {
       dispatch: (event) => this.#runner.dispatch(event),
       newId: () => nodeEnv().newId(),
       pending: this.#pending,
+      diskShortage: parts.diskShortage,
       events: this.#events,
       page: staticFiles({ root: options.pagesDir, index: "marathon.html", headers: pageHeaders }),
       agentAddress: (agentId) => agentAddress(this.#client.masterUrl, agentId, authorization),
@@ -110,7 +112,7 @@ export class MarathonTerm implements Term {
     if (zookeeper) await lookForOriginal(zookeeper, recovered, log);
     const term = new MarathonTerm(parts);
     term.#feed({ kind: "started", seed: nodeEnv().randomInt(2 ** 32), recovered, config: parts.config });
-    await term.#runner.idle();
+    await term.#runner.idleOrFull();
     return term;
   }
 

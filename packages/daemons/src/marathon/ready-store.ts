@@ -1,4 +1,4 @@
-import type { Put, Store } from "@mesolite/coordination";
+import { type Put, type Store, StoreError } from "@mesolite/coordination";
 import { errandIn, storeKeys } from "@mesolite/marathon";
 import type { Log } from "@mesolite/runtime";
 import { readBackup, writeBackup } from "./backup-file.ts";
@@ -39,8 +39,23 @@ export async function readyStore(store: Store, { location, build, log }: ReadyOp
   if (restored) puts.push(...replacing(found, restored));
   else if (errand) puts.push({ key: storeKeys.errand, value: undefined });
   if (puts.length === 0) return found;
-  await store.commit(puts);
-  return applied(found, puts);
+  if (await commitIfSpace(store, puts, log)) return applied(found, puts);
+  if (!errand) return found;
+  // A restore that stayed pending would take the operator by surprise at a later start.
+  const cancelled = [{ key: storeKeys.errand, value: undefined }];
+  await store.commit(cancelled);
+  return applied(found, cancelled);
+}
+
+async function commitIfSpace(store: Store, puts: readonly Put[], log: Log): Promise<boolean> {
+  try {
+    await store.commit(puts);
+    return true;
+  } catch (error) {
+    if (!(error instanceof StoreError && error.fault === "full")) throw error;
+    log.error(`The state stays as it is, and any restore is canceled, because the disk is full: ${error.message}`);
+    return false;
+  }
 }
 
 async function restoredFrom(path: string, log: Log): Promise<Contents | undefined> {

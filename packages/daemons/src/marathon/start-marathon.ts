@@ -7,10 +7,11 @@ import { type Coordinator, standalone } from "../shared/coordinator.ts";
 import { type Daemon, failureSwitch } from "../shared/daemon.ts";
 import { openTls } from "../shared/daemon-tls.ts";
 import { openAuditLog } from "../shared/audit-log.ts";
+import type { DiskSpace } from "../shared/disk-space.ts";
 import { Doorkeeper } from "../shared/doorkeeper.ts";
 import { Leadership } from "../shared/leadership.ts";
 import { whatNow } from "../shared/last-words.ts";
-import { forEveryTerm, openStore } from "../shared/open-store.ts";
+import { forEveryTerm, openWatchedStore } from "../shared/open-store.ts";
 import { zookeeperCoordinator } from "../shared/zookeeper-coordinator.ts";
 import { exitStatus } from "./exit-status.ts";
 import { LeaderProxy } from "../shared/leader-proxy.ts";
@@ -34,6 +35,7 @@ async function start(options: MarathonOptions, cleanup: Cleanup): Promise<Daemon
   const tls = await openTls({ program: "marathon", log, listens: false, isEnabled, exitStatus: exitStatus.invalidFlag });
   const coordinator = await openCoordinator(options);
   cleanup.add(() => coordinator.close());
+  const diskShortage = (): string | undefined => coordinator.space?.shortage();
   let leadership: Leadership<MarathonTerm> | undefined;
   let leader: string | undefined;
   let proxy: LeaderProxy | undefined;
@@ -62,7 +64,15 @@ async function start(options: MarathonOptions, cleanup: Cleanup): Promise<Daemon
     newCandidacy: () => ({
       data: new TextEncoder().encode(self),
       begin: (term) =>
-        MarathonTerm.begin({ ...term, options, config, doorkeeper, onAbdicated: () => leading.abdicate(), onExit: fail }),
+        MarathonTerm.begin({
+          ...term,
+          options,
+          config,
+          doorkeeper,
+          diskShortage,
+          onAbdicated: () => leading.abdicate(),
+          onExit: fail,
+        }),
     }),
     onLeader: (data) => {
       const before = leader;
@@ -95,7 +105,11 @@ function reachedAt(core: MarathonConfig, { httpPort, httpsPort }: MarathonDoors)
   return { ...core, leaderHostPort, leaderUrl, webuiUrl, masterScheme: clusterTls().settings.isEnabled ? "https" : "http", info };
 }
 
-async function openCoordinator({ zookeeper, dataDir, log }: MarathonOptions): Promise<Coordinator> {
+async function openCoordinator({
+  zookeeper,
+  dataDir,
+  log,
+}: MarathonOptions): Promise<Coordinator & { readonly space?: DiskSpace }> {
   if (zookeeper) {
     return zookeeperCoordinator({
       ...zookeeper,
@@ -104,6 +118,6 @@ async function openCoordinator({ zookeeper, dataDir, log }: MarathonOptions): Pr
     });
   }
   // One machine: the store is opened at once, so that a directory that can't be used stops the start. It serves every term.
-  const store = await openStore("marathon", dataDir, "data_dir", log);
-  return { ...standalone(async () => forEveryTerm(store)), close: () => store.close() };
+  const store = await openWatchedStore("marathon", dataDir, "data_dir", log);
+  return { ...standalone(async () => forEveryTerm(store)), close: () => store.close(), space: store.space };
 }

@@ -120,7 +120,7 @@ export class MasterTerm implements Term {
     const seed = nodeEnv().randomInt(2 ** 32);
     term.runner.dispatchFact({ kind: "started", seed, recovered, masterInfo: parts.masterInfo, flags: parts.flags });
     await term.#watchWhitelist();
-    await term.runner.idle();
+    await term.runner.idleOrFull();
     parts.log.info("Elected as the leading master!"); // Word for word Mesos's: scripts look for it.
     parts.log.info(`master ${parts.masterInfo.id} leads at ${parts.masterInfo.pid}`);
     return term;

@@ -28,7 +28,7 @@ import { whatNow } from "../shared/last-words.ts";
 import { LeaderProxy } from "../shared/leader-proxy.ts";
 import { listenError } from "../shared/listen-error.ts";
 import { LoggingToggle } from "../shared/logging-toggle.ts";
-import { forEveryTerm, memoryStore, openStore } from "../shared/open-store.ts";
+import { forEveryTerm, memoryStore, openWatchedStore } from "../shared/open-store.ts";
 import { zookeeperCoordinator } from "../shared/zookeeper-coordinator.ts";
 import { pageHeaders } from "../shared/pages-dir.ts";
 import { systemStats } from "../shared/system-stats.ts";
@@ -196,7 +196,7 @@ async function openCoordinator(options: MasterOptions): Promise<Coordinator> {
   const store =
     registry === "in_memory" || workDir === undefined
       ? memoryStore()
-      : await openStore("master", `${workDir}/registry`, "work_dir", log);
+      : await openWatchedStore("master", `${workDir}/registry`, "work_dir", log);
   return { ...standalone(async () => forEveryTerm(store)), close: () => store.close() };
 }
 

@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Credential, parseCredentials } from "@mesolite/http-api";
 import { readTextFile } from "@mesolite/runtime";
@@ -47,6 +47,8 @@ function credentialOf(name: string, path: string): Credential | undefined {
 }
 
 function saved(credential: Credential, path: string): string {
-  writeFileSync(path, JSON.stringify(credential), { mode: 0o600 });
+  const text = JSON.stringify(credential);
+  // An unchanged file is not written again, so that the cluster can restart on a full disk.
+  if (!existsSync(path) || readTextFile(path) !== text) writeFileSync(path, text, { mode: 0o600 });
   return path;
 }

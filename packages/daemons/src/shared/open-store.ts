@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { LockHeldError, nodeDisk, openEmbeddedStore, type Store, StoreError } from "@mesolite/coordination";
+import { LockHeldError, nodeDisk, openEmbeddedStore, type ReservingStore, type Store, StoreError } from "@mesolite/coordination";
 import type { Log } from "@mesolite/runtime";
 import { StartError } from "./daemon.ts";
+import { DiskSpace } from "./disk-space.ts";
 import { processText } from "./who-holds.ts";
 
 /** A store's directory is another daemon's. */
@@ -20,7 +21,7 @@ const patienceMs = 1_000;
 const retryMs = 50;
 
 /** Opens the store of a daemon, or says which flag to change. */
-export async function openStore(daemon: string, dir: string, flag: string, log: Log, waitedMs = 0): Promise<Store> {
+export async function openStore(daemon: string, dir: string, flag: string, log: Log, waitedMs = 0): Promise<ReservingStore> {
   try {
     return await openEmbeddedStore({ disk: nodeDisk(), dir, warn: (message) => log.error(message) });
   } catch (error) {
@@ -33,6 +34,26 @@ export async function openStore(daemon: string, dir: string, flag: string, log: 
     const advice = error.fault === "full" ? "; free some space there, or choose another directory" : "";
     throw new StartError(`${daemon}: ${error.message}${advice} (--${flag})`);
   }
+}
+
+/** Opens the store of a daemon that keeps running, and keeps its reserve allocated until the store is closed. */
+export async function openWatchedStore(
+  daemon: string,
+  dir: string,
+  flag: string,
+  log: Log,
+): Promise<Store & { readonly space: DiskSpace }> {
+  const store = await openStore(daemon, dir, flag, log);
+  const space = new DiskSpace(store, dir, log);
+  return {
+    space,
+    load: () => store.load(),
+    commit: (puts) => store.commit(puts),
+    close: () => {
+      space.close();
+      return store.close();
+    },
+  };
 }
 
 /** A store for each of a daemon's terms of leadership: a term's end does not close it. */

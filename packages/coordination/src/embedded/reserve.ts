@@ -1,0 +1,167 @@
+/**
+ * Disk space that the embedded store sets aside so that it can still commit when the disk is full: two files of a fixed size. The space is
+ * never released in order to be used, because another process could take it first. Instead, a reserve file is renamed to become the log and
+ * is overwritten in place. Readers, also those of earlier releases, ignore the zeros after a log's last frame.
+ *
+ * When that log is full too, its net changes are written to the second file, and the two files swap names. The store can therefore commit
+ * indefinitely, as long as the data that changed since the disk became full fits into one file.
+ */
+import type { Disk, DiskFile } from "../disk/disk.ts";
+import type { Put } from "../ports.ts";
+import { decodeFrame, encodeFrame } from "./frame.ts";
+import { logName, readFrames, readGenerations, snapshotName } from "./read-generations.ts";
+
+const names = ["reserve.0", "reserve.1"];
+
+/** A rewritten log must leave this share of its file free. Otherwise it would be rewritten after every few commits. */
+const minFreeShare = 0.25;
+
+/** A reserve file that has become the store's log. Its new name is durable only after the next `syncDir`. */
+export interface ReserveLog {
+  readonly file: DiskFile;
+  readonly generation: number;
+  readonly logBytes: number;
+  /** Of its next frame; undefined: it continues the previous log. */
+  readonly nextSequence: number | undefined;
+}
+
+/** The store's current log. */
+interface FullLog {
+  readonly generation: number;
+  /** It came from the reserve. */
+  readonly isReserveLog: boolean;
+  /** Prepares it for being followed by another log. */
+  readonly seal: () => Promise<void>;
+}
+
+export class Reserve {
+  readonly fileBytes: number;
+  /** False until `refill` has succeeded, and again once a file has been used. */
+  isComplete = false;
+  readonly #disk: Disk;
+  readonly #dir: string;
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(disk: Disk, dir: string, fileBytes: number) {
+    this.#disk = disk;
+    this.#dir = dir;
+    this.fileBytes = fileBytes;
+  }
+
+  /** Allocates the files that are missing. */
+  refill(): Promise<void> {
+    return this.#exclusively(async () => {
+      const present = await this.#present();
+      const draft = `${this.#dir}/reserve.draft`;
+      for (const name of names.filter((one) => !present.includes(one))) {
+        try {
+          await (await this.#overwrite(draft, new Uint8Array())).close();
+          await this.#disk.rename(draft, `${this.#dir}/${name}`);
+        } catch (error) {
+          await this.#disk.remove(draft);
+          throw error;
+        }
+      }
+      this.isComplete = true;
+    });
+  }
+
+  /** Returns a log with room for a frame that did not fit on the disk, or undefined when the reserve is used up. */
+  takeLog({ generation, isReserveLog, seal }: FullLog, frameBytes: number): Promise<ReserveLog | undefined> {
+    return this.#exclusively(async () => {
+      const [name, another] = await this.#present();
+      this.isComplete = false;
+      if (name === undefined) return undefined;
+      const path = `${this.#dir}/${name}`;
+      const rewritten = isReserveLog && another === undefined ? await this.#rewrite(path, generation, frameBytes) : undefined;
+      if (rewritten) return rewritten;
+      await seal();
+      const file = await this.#install(path, new Uint8Array(), generation + 1);
+      return { file, generation: generation + 1, logBytes: 0, nextSequence: undefined };
+    });
+  }
+
+  /** Resolves when no operation is in progress. */
+  async settled(): Promise<void> {
+    await this.#queue;
+  }
+
+  /** Replaces the log by one frame with the same effect. The replaced file becomes a reserve file. */
+  async #rewrite(path: string, generation: number, frameBytes: number): Promise<ReserveLog | undefined> {
+    const logPath = `${this.#dir}/${logName(generation)}`;
+    const net = await this.#netChanges(logPath, generation);
+    if (!net || net.frame.length + frameBytes > (1 - minFreeShare) * this.fileBytes) return undefined;
+    // A second name keeps the old log's blocks allocated. It is never opened: until the rename is durable, it is the log.
+    const recycled = `${this.#dir}/recycled.draft`;
+    await this.#disk.remove(recycled);
+    await this.#disk.link(logPath, recycled).catch(() => {});
+    const file = await this.#install(path, net.frame, generation);
+    try {
+      await this.#disk.syncDir(this.#dir);
+      await this.#disk.rename(recycled, path);
+    } catch {
+      // The new log is in place either way. The reserve lacks a file until it is refilled.
+    }
+    return { file, generation, logBytes: net.frame.length, nextSequence: net.sequence + 1 };
+  }
+
+  /** One frame with the last write of each key in the log, without deletions of keys that no older file has. */
+  async #netChanges(logPath: string, generation: number): Promise<{ frame: Uint8Array; sequence: number } | undefined> {
+    // With a snapshot of its own generation it is an ordinary log, and the older files are gone.
+    if ((await this.#disk.list(this.#dir)).includes(snapshotName(generation))) return undefined;
+    const older = (await readGenerations(this.#disk, this.#dir, generation)).contents;
+    const bytes = (await this.#disk.readFile(logPath)) ?? new Uint8Array();
+    const first = decodeFrame(bytes, 0);
+    if (!first || bytes.length > this.fileBytes) return undefined;
+    const changes = new Map<string, Put>();
+    const { endOffset } = await readFrames(bytes, undefined, (puts) => {
+      for (const put of puts) {
+        if (put.value || older.has(put.key)) changes.set(put.key, put);
+        else changes.delete(put.key);
+      }
+    });
+    // Anything after the last frame is damage, which a rewrite would hide.
+    if (bytes.subarray(endOffset).some((byte) => byte !== 0)) return undefined;
+    return { frame: encodeFrame(first.sequence, [...changes.values()]), sequence: first.sequence };
+  }
+
+  async #install(path: string, content: Uint8Array, generation: number): Promise<DiskFile> {
+    const file = await this.#overwrite(path, content);
+    try {
+      await this.#disk.rename(path, `${this.#dir}/${logName(generation)}`);
+      return file;
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+  }
+
+  /** Writes `content`, then zeros up to the fixed size. A recycled file still holds its old frames. */
+  async #overwrite(path: string, content: Uint8Array): Promise<DiskFile> {
+    const padded = new Uint8Array(this.fileBytes);
+    padded.set(content);
+    const file = await this.#disk.open(path);
+    try {
+      await file.write(padded, 0);
+      await file.truncate(this.fileBytes);
+      await file.sync();
+      return file;
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+  }
+
+  /** Listed each time, because an operator who looks for space may have deleted them. */
+  async #present(): Promise<readonly string[]> {
+    const found = await this.#disk.list(this.#dir);
+    return names.filter((name) => found.includes(name));
+  }
+
+  /** A refill must not replace a file that is about to become the log. */
+  #exclusively<T>(operation: () => Promise<T>): Promise<T> {
+    const result = this.#queue.then(operation);
+    this.#queue = result.catch(() => {});
+    return result;
+  }
+}
