@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
+import { ContainerFiles } from "../../packages/containers/src/process/container-files.ts";
 import { isAlive, startCluster, type TestCluster } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { TestFramework } from "../support/framework.ts";
@@ -224,6 +225,19 @@ test("an agent that crashes while it waits for space has acted on nothing that i
   expect(framework.states("kept")).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
   expect(await agentTasks(cluster)).toEqual(["kept TASK_RUNNING"]);
 });
+
+test.each(resources)(
+  "recovery cancels a launch that has not started, even without free %s in the runtime directory",
+  (resource) => {
+    const disk = smallDisk("full-runtime");
+    const files = new ContainerFiles(disk, "/work");
+    files.create("c");
+    files.writeScript("c", "1", "true");
+    fill(disk, resource);
+    expect(files.claimVoid("c", "1")).toBe(true);
+    expect(existsSync(files.recordFile("c", "1"))).toBe(true);
+  },
+);
 
 function app(id: string, labels = {}): object {
   return { id, cmd: "sleep 1000", cpus: 0.1, mem: 32, labels };

@@ -1,5 +1,6 @@
 /** A supervisor that dies between its claim and its first word: it is held there by a cgroup file that is a FIFO nobody reads. */
 import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
@@ -43,5 +44,14 @@ test("a launch whose supervisor was killed fails, and does not wait for ever", a
     kind: "failed",
     message: expect.stringContaining("before its command started") as string,
   });
+  await maker.close();
+});
+
+test("a launch fails when its supervisor exits and leaves an empty record, as it does on a full disk", async () => {
+  const maker = await world.make();
+  const spec = world.command("sleep 1000");
+  const record = join(world.directory, "run/containers", spec.containerId, "record.1");
+  const launched = await maker.launch(spec, 1, () => writeFileSync(record, ""));
+  expect(launched).toMatchObject({ kind: "failed", message: expect.stringContaining("could not be recorded") as string });
   await maker.close();
 });

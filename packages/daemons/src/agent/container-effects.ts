@@ -1,5 +1,5 @@
 import type { AgentEffect, AgentEvent } from "@mesolite/agent";
-import type { CheckResult, ContainerSpec } from "@mesolite/base";
+import { type CheckResult, type ContainerSpec, isOutOfSpace } from "@mesolite/base";
 import type { Containerizer } from "@mesolite/containers";
 import type { Log } from "@mesolite/runtime";
 import { begin } from "../shared/busy-with.ts";
@@ -78,7 +78,13 @@ export function containerEffects(
       });
       watch("recovering containers", recover, recoveryFailed);
     },
-    noteInSandbox: ({ containerId, sandboxDir, line }) => containerizer.note(containerId, sandboxDir, line),
+    noteInSandbox: ({ containerId, sandboxDir, line }) => {
+      try {
+        containerizer.note(containerId, sandboxDir, line);
+      } catch (error) {
+        if (!isOutOfSpace(error)) throw error; // A lost note is no reason to stop the agent.
+      }
+    },
     runCheck: ({ checkId, containerId, probe, timeoutMs }) => {
       const finished = (result: CheckResult): void => {
         // A command is started through files in the runtime directory. When these can't be written, the task is not at fault.

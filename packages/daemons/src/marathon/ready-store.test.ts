@@ -1,7 +1,7 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Put, Store } from "@mesolite/coordination";
+import { type Put, type Store, StoreError } from "@mesolite/coordination";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readyStore } from "./ready-store.ts";
 
@@ -73,4 +73,15 @@ test("--backup_location has the state of before another build, not that of each 
   expect(existsSync(location)).toBe(false);
   await ready(store, location, "2");
   expect(existsSync(location)).toBe(true);
+});
+
+test("cancels a restore that does not fit on the disk, and keeps the state", async () => {
+  const file = join(dir, "copy");
+  await ready(storeWith({ "apps/a": { id: "/a" }, "root-version": "1", errand: { backup: file } }).store);
+  const { store, now } = storeWith({ "apps/b": { id: "/b" }, errand: { restore: file } });
+  const commit: Store["commit"] = (puts) =>
+    puts.some(({ value }) => value) ? Promise.reject(new StoreError("full", "no space")) : store.commit(puts);
+  expect([...(await ready({ ...store, commit })).keys()]).toEqual(["apps/b"]);
+  expect(now()).toEqual({ "apps/b": '{"id":"/b"}' });
+  expect(logged.at(-1)).toContain("the disk is full");
 });
