@@ -44,10 +44,10 @@ const laughs = Array.from({ length: 9 }, (_, i) => `a${i + 1}: &a${i + 1} [${Arr
 test.each([
   ["no file", undefined, /^Name a file or folder/],
   ["an empty folder", {}, /has no \.json, \.yaml or \.yml file$/],
-  ["a mistake in YAML", { "x.yaml": "id: web\n cmd: x" }, /x\.yaml is no YAML: .*at line 1/],
+  ["a mistake in YAML", { "x.yaml": "id: web\n cmd: x" }, /x\.yaml, line 1: invalid YAML: /],
   ["a sentence", { "x.yaml": "start the web" }, /x\.yaml has "start the web" where an app should be$/],
   ["only a remark", { "x.yaml": "# later" }, /x\.yaml has no definition$/],
-  ["aliases of aliases", { "x.yaml": `a0: &a0 [x]\n${laughs}` }, /x\.yaml is no YAML that can be read: Excessive alias count/],
+  ["aliases of aliases", { "x.yaml": `a0: &a0 [x]\n${laughs}` }, /x\.yaml, line \d+: aliases expand to more than/],
 ])("%s is refused with a sentence", async (_what, files, sentence) => {
   await expect(readDefinitions(files === undefined ? [] : [folder(files)])).rejects.toThrow(sentence);
 });
@@ -60,4 +60,97 @@ test("a list of jobs is as many jobs; an id of an app's kind is none of a job", 
   ]);
   const wrong = folder({ "job.json": '{"id":"/shop/clean","run":{"cmd":"x"}}' });
   await expect(readDefinitions([wrong])).rejects.toThrow("/shop/clean is no id of a job: write shop.clean");
+});
+
+async function valueOf(text: string, name = "x.yaml"): Promise<unknown> {
+  const [definition] = await readDefinitions([folder({ [name]: text })]);
+  return JSON.parse(definition?.text ?? "");
+}
+
+test.each<[string, string, unknown]>([
+  [
+    "a merge key: the mapping's own keys win wherever they stand",
+    "- &base {mem: 512, user: nobody, env: {A: a}}\n- mem: 64\n  <<: *base\n  env: {B: b}",
+    [expect.anything(), { mem: 64, user: "nobody", env: { B: "b" } }],
+  ],
+  [
+    "a list of merged mappings: the first wins",
+    "a: &a {x: 1}\nb: &b {<<: *a, x: 2, y: 2}\nc: {<<: [*a, *b, {z: 3}]}",
+    { a: { x: 1 }, b: { x: 2, y: 2 }, c: { x: 1, y: 2, z: 3 } },
+  ],
+  ["a merge key with its tag, as yq writes it", "a: &a {x: 1}\nb:\n  !!merge <<: *a", { a: { x: 1 }, b: { x: 1 } }],
+  ["a quoted '<<' as an ordinary key", "'<<': x", { "<<": "x" }],
+  ["a file in flow style", "[&a {x: 1}, {<<: *a}]", [{ x: 1 }, { x: 1 }]],
+  ["one anchor for many apps", `- &a {x: 1}\n${"- <<: *a\n".repeat(500)}`, Array(501).fill({ x: 1 })],
+  ["a redefined anchor", "- &a 1\n- *a\n- &a 2\n- *a", [1, 1, 2, 2]],
+  [
+    "keys that look like numbers or booleans",
+    "8080: a\ntrue: b\n1.10: c\n007: d",
+    { 8080: "a", true: "b", "1.10": "c", "007": "d" },
+  ],
+  ["tags of JSON's types", "a: !!str 007\nb: !!int '7'\nc: ! 1\nd: !!seq []", { a: "007", b: 7, c: "1", d: [] }],
+  ["exact numbers", "- 0o17\n- 0x1F\n- 0.10\n- 0\n- 1e21\n- 9007199254740992", [15, 31, 0.1, 0, 1e21, 2 ** 53]],
+  ["what only YAML 1.1 converts", "%YAML 1.2\n---\n- no\n- 22:22\n- 2026-01-01", ["no", "22:22", "2026-01-01"]],
+  [
+    "the key __proto__",
+    "a: &a {__proto__: {x: 1}}\nb: {<<: *a}",
+    JSON.parse('{"a":{"__proto__":{"x":1}},"b":{"__proto__":{"x":1}}}'),
+  ],
+])("YAML supports %s", async (_, text, value) => {
+  expect(await valueOf(text)).toEqual(value);
+});
+
+test.each([
+  ["user: !secret x", "unsupported tag !secret"],
+  ["env: !include {a: b}", "unsupported tag !include"],
+  ["!secret user: x", "unsupported tag !secret"],
+  ["a: !!binary aGk=", "unsupported tag !!binary"],
+  ["a: !!set {b}", "unsupported tag !!set"],
+  ["a: !!omap [b: c]", "unsupported tag !!omap"],
+  ["a: !!timestamp 2026-01-01", "unsupported tag !!timestamp"],
+  ["a: !!merge <<", "unsupported tag !!merge"],
+  ["a: !!int many", "invalid YAML"],
+  ["a: !!str [b]", "invalid YAML"],
+  ["mem: .inf", "JSON cannot represent the number .inf"],
+  ["mem: [-.Inf]", "JSON cannot represent the number -.Inf"],
+  ["mem: .nan", "JSON cannot represent the number .nan"],
+  ["mem: 1e999", "JSON cannot represent the number 1e999"],
+  ["mem: 1e-999", "1e-999 would be rounded to 0"],
+  ["mem: 9007199254740993", "9007199254740993 would be rounded to 9007199254740992"],
+  ["mem: 0x20000000000001", "0x20000000000001 would be rounded"],
+  ["mode: 0755", "0755 has a leading zero"],
+  ["id: again", 'duplicate key "id"'],
+  ["a: {1: b, '1': c}", 'duplicate key "1"'],
+  ["a: {<<: {b: c}, <<: {d: e}}", "duplicate merge key"],
+  ["<<: text", "<< needs a mapping or a list of mappings"],
+  ["<<: [[]]", "<< needs a mapping or a list of mappings"],
+  ["[a, b]: c", "a key must be a string"],
+  ["~: c", "a key must be a string"],
+  ["env: {A: {{ value }}}", "a key must be a string"],
+  ["<<: *missing", "*missing has no anchor"],
+  ["a: &a [*a]", "*a has no anchor"],
+])("YAML with %s is rejected with its line", async (line, message) => {
+  await expect(valueOf(`id: first\n---\nid: second\n${line}\ncmd: x`)).rejects.toThrow(`x.yaml, line 4: ${message}`);
+});
+
+test.each([
+  ["# old\n%YAML 1.1\n---\nid: x", "line 2: only YAML 1.2 is supported"],
+  ["%UNKNOWN directive\n---\nid: x", "line 1: invalid YAML"],
+  ["a: &a 1\n---\nb: *a", "line 3: *a has no anchor"],
+])("the YAML stream %j is rejected with its line", async (text, message) => {
+  await expect(valueOf(text)).rejects.toThrow(`x.yaml, ${message}`);
+});
+
+test.each([
+  ['"\\u0069d": "again"', 'duplicate key "id"'],
+  ['"env": {"A": "a", "B": ["A"], "A": "b"}', 'duplicate key "A"'],
+  ['"mem": 1e999', "JSON cannot represent the number 1e999"],
+  ['"ports": [1, -9007199254740993]', "-9007199254740993 would be rounded"],
+])("JSON with %s is rejected with its line", async (line, message) => {
+  await expect(valueOf(`{\n"id": "x",\n${line}\n}`, "x.json")).rejects.toThrow(`x.json, line 3: ${message}`);
+});
+
+test("JSON may repeat a key in other objects, and have keys and numbers inside strings", async () => {
+  const value = { id: "id", apps: [{ id: "a" }, { id: "b" }], cmd: 'echo {"id": 1e999, "id": 2} \\', cpus: 0.1 + 0.2 };
+  expect(await valueOf(JSON.stringify(value), "x.json")).toEqual(value);
 });
