@@ -3,6 +3,7 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { readTextFile } from "@mesolite/runtime";
 import { CommandError } from "../report.ts";
+import { checkJson } from "./check-json.ts";
 import { type Route, routeOf } from "./route-of.ts";
 
 /** An app, a group or a list of apps. */
@@ -56,7 +57,9 @@ async function definitionsIn(file: string): Promise<readonly Definition[]> {
   if (text.trim() === "") throw new CommandError(`${file} is empty`);
   if (/^\s*[[{]/.test(text)) {
     const value = parsed(text);
-    return jobsIn(file, value) ?? [{ file, text, route: routeOf(value) }];
+    if (value !== undefined) checkJson(file, text);
+    const isYamlInFlowStyle = value === undefined && /\.ya?ml$/i.test(file);
+    if (!isYamlInFlowStyle) return jobsIn(file, value) ?? [{ file, text, route: routeOf(value) }];
   }
   const values = await documentsIn(file, text);
   return values.flatMap((value, index) => {
@@ -104,26 +107,13 @@ function parsed(text: string): unknown {
 
 /** @throws CommandError for what is no YAML, and for text that is nothing else either */
 async function documentsIn(file: string, text: string): Promise<readonly object[]> {
-  const { parseAllDocuments } = await import("yaml"); // Most files are JSON, and every command would wait for it.
-  const documents = parseAllDocuments(text);
+  const { readYaml } = await import("./read-yaml.ts"); // Most files are JSON, and every command would wait for it.
   const values: object[] = [];
-  for (const document of Array.isArray(documents) ? documents : []) {
-    const [mistake] = document.errors;
-    if (mistake) throw new CommandError(`${file} is no YAML: ${mistake.message}`);
-    const value: unknown = valueOf(file, document);
+  for (const value of readYaml(file, text)) {
     if (value === null || value === undefined) continue;
     if (typeof value !== "object") throw new CommandError(`${file} has ${JSON.stringify(value)} where an app should be`);
     values.push(value);
   }
   if (values.length === 0) throw new CommandError(`${file} has no definition`);
   return values;
-}
-
-/** Aliases may stand for more than there is memory: the library stops at some. */
-function valueOf(file: string, document: { toJS(): unknown }): unknown {
-  try {
-    return document.toJS();
-  } catch (error) {
-    throw new CommandError(`${file} is no YAML that can be read: ${(error as Error).message}`);
-  }
 }
