@@ -16,7 +16,10 @@ test("operations of frameworks and of operators are sent with version 4 UUIDs", 
   for (let i = 0; i < 10; i++) world.operate({ type: "RESERVE_RESOURCES", reserve_resources: { agent_id, resources: reserved } });
   const framework = world.newScheduler().subscribe();
   world.settle();
-  framework.accept([framework.lastOffer], Array(10).fill(reserve));
+  framework.accept(
+    [framework.lastOffer],
+    Array.from({ length: 10 }, () => reserve),
+  );
   const sent = agent.messages("mesos.internal.ApplyOperationMessage");
   expect(new Set(sent.map(({ operation_uuid }) => hexText(operation_uuid.value))).size).toBe(20);
   for (const { operation_uuid, resource_version_uuid } of sent) {

@@ -81,7 +81,7 @@ test.each<[string, string, unknown]>([
   ["a merge key with its tag, as yq writes it", "a: &a {x: 1}\nb:\n  !!merge <<: *a", { a: { x: 1 }, b: { x: 1 } }],
   ["a quoted '<<' as an ordinary key", "'<<': x", { "<<": "x" }],
   ["a file in flow style", "[&a {x: 1}, {<<: *a}]", [{ x: 1 }, { x: 1 }]],
-  ["one anchor for many apps", `- &a {x: 1}\n${"- <<: *a\n".repeat(500)}`, Array(501).fill({ x: 1 })],
+  ["one anchor for many apps", `- &a {x: 1}\n${"- <<: *a\n".repeat(500)}`, Array.from({ length: 501 }, () => ({ x: 1 }))],
   ["a redefined anchor", "- &a 1\n- *a\n- &a 2\n- *a", [1, 1, 2, 2]],
   [
     "keys that look like numbers or booleans",
