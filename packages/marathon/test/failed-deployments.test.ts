@@ -129,7 +129,7 @@ describe("canaries", () => {
   });
 
   it.each([
-    ["more", 4, 2],
+    ["more", 4, 3],
     ["fewer", 2, 1],
     ["one", 1, 1],
   ])(

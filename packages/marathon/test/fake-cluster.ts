@@ -27,6 +27,7 @@ import {
   type TaskState,
   type TaskStatus,
 } from "@mesolite/wire";
+import type { AgentReservations } from "../src/messages.ts";
 
 export interface FakeAgent {
   readonly id: string;
@@ -87,6 +88,8 @@ export class FakeCluster {
   outcome: (info: TaskInfo) => readonly TaskState[] = () => ["TASK_STARTING", "TASK_RUNNING"];
   /** Whether the master can be asked for a dry run. */
   tellsWhatIsFree = true;
+  /** Whether the master responds to a request for the reservations on all agents. */
+  listsReservations = true;
   /** Whether a KILL ends the task at once. */
   obeysKills = true;
   probe: (probe: ProbeEffect) => ProbeResult | undefined = () => ({ kind: "http", status: 200 });
@@ -380,11 +383,29 @@ export class FakeCluster {
         if (result) this.#inbox.push({ kind: "probeFinished", probeId: effect.probeId, result });
         return;
       }
+      case "listReservations":
+        this.#inbox.push({ kind: "reservationsListed", agents: this.listsReservations ? this.#listReservations() : undefined });
+        return;
       case "abdicate":
       case "exit":
         this.logs.push(effect.kind === "exit" ? `exit ${effect.code}` : effect.kind);
         return;
     }
+  }
+
+  #listReservations(): AgentReservations[] {
+    return this.agents
+      .filter(({ id }) => !this.away.has(id))
+      .map(({ id: agentId, hostname: host, attributes = [] }) => ({
+        agent: { agentId, host, attributes },
+        isActive: true,
+        resources: this.reservations.of(agentId),
+      }));
+  }
+
+  /** The roles that the master makes offers to. */
+  get askingRoles(): readonly string[] {
+    return this.#roles.filter((role) => !this.#suppressed.has(role));
   }
 
   #subscribe(roles: readonly string[], suppressed: readonly string[]): void {

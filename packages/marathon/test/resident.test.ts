@@ -73,7 +73,7 @@ describe("the first launch", () => {
     expect(tasks(c, "/pg").flatMap((task) => mismatches(task, taskShape))).toEqual([]);
   });
 
-  it("that came to nothing is made again, and what was reserved all the same is given back", () => {
+  it("that came to nothing is made again, on the volume that was created all the same", () => {
     const c = cluster(1);
     c.outcome = () => ["TASK_DROPPED"];
     c.http("POST", "/v2/apps", resident("/pg"));
@@ -304,7 +304,7 @@ describe("explain says where the data is of an instance that cannot start", () =
     c.http("PUT", "/v2/apps//pg", { cpus: 6 });
     c.advance(60_000);
     expect(causes(c)).toEqual([
-      `waitsForData: the data of 1 instance is on agent ${host}, which has too little for a task: 2 cpus short (wants 6, offered 4)`,
+      `waitsForData: the data of 1 instance is on agent ${host}, which cannot run the task: 2 cpus short (wants 6, offered 4)`,
     ]);
   });
 });
@@ -349,8 +349,8 @@ describe("data goes", () => {
     c.http("DELETE", "/v2/apps//db/pg");
     c.advance(60_000);
     expect(c.agents.flatMap(({ id }) => c.reservations.of(id))).toEqual([]);
-    c.advance(2 * 3600_000);
-    expect([...c.store.keys()].filter((key) => /^(releases|instances)/.test(key))).toEqual([]);
+    c.advance(25 * 3600_000);
+    expect([...c.store.keys()].filter((key) => /^(volume-deletions|retained-volumes|instances)/.test(key))).toEqual([]);
     expect(c.calls.findLast(({ type }) => type === "UPDATE_FRAMEWORK")?.update_framework?.framework_info.roles).toEqual(["*"]);
   });
 
@@ -366,7 +366,7 @@ describe("data goes", () => {
     c.advance(minutes * 60_000);
     c.away.clear();
     c.reservations.missed("agent-0", kept);
-    c.advance(60_000);
+    c.advance(11 * 60_000); // The role has stopped asking for offers, so it takes the next poll of the master.
     expect(c.reservations.of("agent-0")).toEqual([]);
   });
 

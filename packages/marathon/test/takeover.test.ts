@@ -2,7 +2,7 @@ import type { Resource } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { isInUse, takeOver } from "../src/index.ts";
 import { agents, FakeCluster } from "./fake-cluster.ts";
-import { appFields, type Field, message, OldMarathon, type Release } from "./old-marathon.ts";
+import { appFields, type Field, message, nodeTime, OldMarathon, type Release } from "./old-marathon.ts";
 import { app, defaults, goOn, port, running, t0, t1, taken } from "./taken-over.ts";
 
 describe.each<Release>(["1.4", "1.5", "1.6", "1.7", "1.8", "1.9", "1.11"])("the state of Marathon %s", (release) => {
@@ -205,6 +205,29 @@ describe.each<Release>(["1.4", "1.6", "1.7", "1.8", "1.11"])("an app with data o
     expect(cluster.calls.flatMap(({ accept }) => accept?.operations?.map(({ type }) => type) ?? [])).toEqual(["LAUNCH"]);
   });
 
+  it("retains the volume of an instance whose definition cannot be read, and reports it", () => {
+    const old = new OldMarathon(release);
+    old.root(t0, [app("/db/pg", t0, 1, ...resident)]);
+    old.put("apps", "db_pg", Uint8Array.of(255, 255, 255), nodeTime(t0));
+    const task = old.task({ appId: "/db/pg", versionMs: t0, volume, condition: "Failed", reservationState: "suspended" });
+    expect(taken(old.nodes).remarks).toContainEqual(expect.objectContaining({ kind: "orphans", about: "/db/pg" }));
+    const cluster = goOn(old, [], (c) => reserve(c, task));
+    expect(cluster.http("GET", "/v2/volumes").json.volumes).toMatchObject([{ appId: "/db/pg", state: "retained", sizeMiB: 100 }]);
+    expect(cluster.reservations.of("agent-0").map(({ disk }) => disk?.persistence?.id)).toEqual([`db_pg#${volume.join("#")}`]);
+  });
+
+  it("keeps its volume although a master had removed the framework", () => {
+    const old = new OldMarathon(release);
+    old.root(t0, [app("/db/pg", t0, 1, ...resident)]);
+    const task = old.task({ appId: "/db/pg", versionMs: t0, volume });
+    old.put("framework-id", "id", new Uint8Array(0));
+    const cluster = goOn(old, [], (c) => reserve(c, task));
+    const volumes = cluster
+      .running("/db/pg")
+      .flatMap(({ info }) => info.resources?.flatMap(({ disk }) => disk?.persistence?.id ?? []));
+    expect(volumes).toEqual([`db_pg#${volume.join("#")}`]);
+  });
+
   it("takes up an instance again whose task had ended", () => {
     const old = new OldMarathon(release);
     old.root(t0, [app("/db/pg", t0, 1, ...resident)]);
@@ -331,4 +354,15 @@ it("only a store in which nothing would be lost may be overwritten", () => {
   expect(isInUse(cluster.store.keys())).toBe(false);
   cluster.http("POST", "/v1/jobs", { id: "job", run: { cmd: "true", cpus: 0.1, mem: 32, disk: 0 } });
   expect(isInUse(cluster.store.keys())).toBe(true);
+});
+
+it.each(["app", "pod"])("takes over the %s that has the id of a deleted one of the other kind", (kind) => {
+  const containers = [{ name: "c", exec: { command: { shell: "sleep 9" } }, resources: { cpus: 0.1, mem: 32 } }];
+  const define = (isPod: boolean, versionMs: number) =>
+    isPod ? { id: "/shop", versionMs, json: { containers } } : app("/shop", versionMs, 1);
+  const old = new OldMarathon("1.11");
+  old.root(t0, [define(kind !== "pod", t0)]);
+  old.root(t1, [define(kind === "pod", t1)]);
+  const { root, versions, remarks } = taken(old.nodes);
+  expect([root.apps.get("/shop")?.pod !== undefined, versions.length, remarks]).toEqual([kind === "pod", 1, []]);
 });

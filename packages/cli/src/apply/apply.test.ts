@@ -106,7 +106,7 @@ test("a deployment that somebody gave up is no success", async () => {
   });
   output("stdout");
   await expect(apply([file(web)], { ...options, marathon: url })).rejects.toThrow(
-    '/web does not run as wanted. "mesolite explain /web" says why; "mesolite rollback /web" takes the change back.',
+    '/web does not run as wanted. "mesolite explain /web" says why; "mesolite rollback /web" rolls it back.',
   );
 });
 
@@ -132,7 +132,7 @@ test("it waits as long as it was told to, and the deployment goes on", async () 
     "GET /v2/deployments?embed=waitsFor": () => [200, [{ id: "d", affectedApps: ["/web"], currentActions: [] }]],
   });
   await expect(apply([file(web)], { ...options, marathon: url, timeout: 600 })).rejects.toThrow(
-    /^Not done after 0\.6 s\. The deployment goes on: "mesolite explain \/web"/,
+    /^Not done after 0\.6 s\. The deployment continues: "mesolite explain \/web"/,
   );
   expect(asked.filter((question) => question.startsWith("DELETE"))).toEqual([]);
 });

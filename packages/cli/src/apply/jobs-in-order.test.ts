@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { serve } from "../../test/serve.ts";
-import { jobsInOrder, missingJobs } from "./jobs-in-order.ts";
+import { jobsInOrder, jobProblems } from "./jobs-in-order.ts";
 import type { Definition } from "./read-definitions.ts";
 import { routeOf } from "./route-of.ts";
 
@@ -19,7 +19,12 @@ test("a job that neither the files nor Marathon have is missed", async () => {
   const url = await serve((request, response) => {
     response.writeHead(request.url === "/v1/jobs/there" ? 200 : 404).end("{}");
   });
-  expect(await missingJobs([app, job("a", "b", "there", "nobody"), job("b")], url)).toEqual([
+  expect(await jobProblems([app, job("a", "b", "there", "nobody"), job("b")], url)).toEqual([
     "a.json: there is no job nobody, for which it waits",
   ]);
+});
+
+test("a cycle is reported before any job is sent, also one through a stored job", async () => {
+  const url = await serve((_request, response) => response.end('{"id":"stored","dependencies":[{"id":"a"}]}'));
+  expect(await jobProblems([job("a", "stored"), job("b", "a")], url)).toEqual(["a.json: the dependencies of job a form a cycle"]);
 });

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { serve } from "../../test/serve.ts";
 import { promote, rollBack } from "./rollout.ts";
 
-/** A Marathon whose deployments are those of `lists`, one list for each time that it is asked. @returns what it was sent */
+/** A Marathon without the rollback route, whose deployments are those of `lists`, one list for each time that it is asked. @returns what it was sent */
 async function marathon(lists: unknown[][], versions: readonly string[] = [], version = versions[0], upgradeStrategy = {}) {
   const asked: string[] = [];
   const url = await serve((request, response) => {
@@ -10,6 +10,7 @@ async function marathon(lists: unknown[][], versions: readonly string[] = [], ve
     let body = "";
     request.on("data", (part) => (body += part));
     request.on("end", () => {
+      if (question.includes("/rollback")) return void response.writeHead(405).end("{}");
       if (request.method !== "GET") asked.push(`${question} ${body}`.trim());
       const answers: Record<string, unknown> = {
         "GET /v2/deployments": lists.length > 1 ? lists.shift() : lists[0],
@@ -35,8 +36,8 @@ const deployment = { id: "d", affectedApps: ["/web"], currentActions: [] };
 test("promote has the deployment go on that is paused, and refuses where none is", async () => {
   const { asked, options } = await marathon([[{ ...deployment, isPaused: true }], []]);
   await promote("web", options);
-  expect(asked).toEqual(["POST /v2/deployments/d/promote {}"]);
-  await expect(promote("/web", options)).rejects.toThrow("/web has no deployment that waits to be promoted.");
+  expect(asked).toEqual(["POST /v2/deployments/d/promote?app=/web {}"]);
+  await expect(promote("/web", options)).rejects.toThrow("/web has no canaries that wait for a promotion.");
 });
 
 test("rollback takes back what is under way, else the last change", async () => {
@@ -71,6 +72,12 @@ test.each([
   ["has had its only change taken back", ["v2", "v1"], "v1"],
 ])("an app that %s has nothing to go back to", async (_what, versions, version) => {
   const { asked, options } = await marathon([[]], versions, version);
-  await expect(rollBack("/web", options)).rejects.toThrow("/web is as it was made: there is nothing to go back to.");
+  await expect(rollBack("/web", options)).rejects.toThrow("/web has no earlier version.");
+  expect(asked).toEqual([]);
+});
+
+test("a deployment of several apps is not rolled back for one of them", async () => {
+  const { asked, options } = await marathon([[{ ...deployment, affectedApps: ["/db", "/web"] }]]);
+  await expect(rollBack("/web", options)).rejects.toThrow("also changes other apps");
   expect(asked).toEqual([]);
 });

@@ -1,0 +1,63 @@
+/**
+ * A backup that release 3a85261 wrote, with the tasks and reservations of its agents. /db is resident. A group update has removed the
+ * resident /g/dropped while its agent was away. /paused has a canary, /promoted was just promoted, and /twice has finished an update.
+ */
+import { readFileSync } from "node:fs";
+import { BackupReader } from "@mesolite/marathon";
+import { expect, test } from "vitest";
+import { agents, FakeCluster } from "../../packages/marathon/test/fake-cluster.ts";
+
+const read = (name: string): string => readFileSync(new URL(`second-release/${name}`, import.meta.url), "utf8");
+
+function open(): FakeCluster {
+  const reader = new BackupReader();
+  for (const line of read("marathon.backup").split("\n")) reader.take(line);
+  const contents = reader.end();
+  if (!contents.ok) throw new Error(contents.error);
+  const { nowMs, tasks, reservations } = JSON.parse(read("agents.json"));
+  const cluster = new FakeCluster(agents(2));
+  cluster.nowMs = nowMs + 1000;
+  for (const [key, value] of contents.value) cluster.store.set(key, value);
+  for (const { id } of cluster.agents) cluster.reservations.missed(id, reservations[id]);
+  for (const { info, agentId } of tasks)
+    cluster.tasks.set(info.task_id.value, {
+      info,
+      agent: cluster.agents.find(({ id }) => id === agentId)!,
+      state: "TASK_RUNNING",
+    });
+  cluster.start(7).advance(60_000);
+  return cluster;
+}
+
+const commands = (cluster: FakeCluster, id: string): unknown[] =>
+  cluster
+    .running(id)
+    .map(({ info }) => info.command?.value ?? "")
+    .sort();
+
+test("a volume that the old release was about to destroy is retained", () => {
+  expect(open().http("GET", "/v2/volumes").json.volumes).toMatchObject([
+    { appId: "/db", state: "in-use", sizeMiB: 100 },
+    { appId: "/g/dropped", state: "retained", sizeMiB: 100 },
+  ]);
+});
+
+test("a paused deployment stays paused, and a promoted one finishes", () => {
+  const cluster = open();
+  for (const { info } of cluster.running("/paused")) cluster.update(info.task_id.value, "TASK_FAILED");
+  cluster.advance(60_000);
+  expect([commands(cluster, "/paused"), commands(cluster, "/promoted")]).toEqual([
+    ["v1", "v2"],
+    ["v2", "v2"],
+  ]);
+});
+
+test("a rollback returns to a version whose health was not recorded", () => {
+  const cluster = open();
+  for (const id of ["/twice", "/paused"]) cluster.http("POST", `/v2/apps${id}/rollback`);
+  cluster.advance(60_000);
+  expect([commands(cluster, "/twice"), commands(cluster, "/paused")]).toEqual([
+    ["v1", "v1"],
+    ["v1", "v1"],
+  ]);
+});
