@@ -3,11 +3,11 @@ import { onPauseEnded } from "./deployments/promote.ts";
 import { type ChangeState, newChangeState } from "./api/change-state.ts";
 import { continueChange, performWrite, takeBackOverdue } from "./api/perform-change.ts";
 import { resumeDeployments } from "./deployments/run-deployments.ts";
-import { hasLiveTask } from "./instances/instance.ts";
+import { hasLiveTask, isScheduled } from "./instances/instance.ts";
 import { retryKills } from "./instances/kill-service.ts";
 import { checkOverdue, checkScale, checkUnreachable, overdueInitialDelayMs } from "./instances/periodic-checks.ts";
 import { reconcile } from "./instances/reconcile.ts";
-import { decommission, retire } from "./instances/update-instance.ts";
+import { decommission, expungeInstance, retire } from "./instances/update-instance.ts";
 import { onHealthCheckDue, onHealthProbed } from "./health/health-checks.ts";
 import { watchHealth } from "./health/watch-health.ts";
 import { probeAnswered } from "./health/probe-queue.ts";
@@ -25,6 +25,8 @@ import { settle } from "./settle.ts";
 import type { MarathonState } from "./state.ts";
 import { storeKeys } from "./store-keys.ts";
 import { log, setTimer, Turn } from "./turn.ts";
+import { isResident } from "./runspec/app/resident.ts";
+import { onReservationsListed, pollReservations } from "./volumes/poll-reservations.ts";
 
 /** Marathon as a state machine: keeps applications running over Mesos's v1 scheduler API. */
 export class Marathon implements Core<MarathonEvent, MarathonEffect> {
@@ -49,7 +51,7 @@ export class Marathon implements Core<MarathonEvent, MarathonEffect> {
 function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
   switch (event.kind) {
     case "started":
-      return onStarted(turn);
+      return onStarted(turn, event.recovered);
     case "schedulerEvent":
       return onSchedulerEvent(turn, event.event);
     case "schedulerDisconnected":
@@ -60,6 +62,8 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
       return performWrite(changes, turn, event);
     case "probeFinished":
       return onProbeFinished(turn, event.probeId, event.result);
+    case "reservationsListed":
+      return onReservationsListed(turn, event.agents);
     case "clockSet":
       return onClockSet(turn, event.aheadMs);
     case "eventStreamAttached":
@@ -74,7 +78,7 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
 }
 
 /** Recovery: nothing is killed that was not doomed before; what is known is checked against the master, deployments go on. */
-function onStarted(turn: Turn): void {
+function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void {
   const { state, nowMs } = turn;
   const { config } = state;
   if (state.frameworkId === undefined && [...state.instances.all()].some(hasLiveTask)) {
@@ -86,7 +90,12 @@ function onStarted(turn: Turn): void {
     if (instance.goal === "Decommissioned") decommission(turn, instance);
     if (instance.goal === "Stopped") retire(turn, instance);
     if (instance.condition === "Running") watchHealth(turn, instance);
+    // If the store is an older copy, an agent may already have volumes under this instance's id. A new id avoids a second set.
+    const isUnplaced = isScheduled(instance) && !instance.reservation;
+    if (isUnplaced && isResident(state.root.apps.get(instance.appId) ?? {})) expungeInstance(turn, instance);
   }
+  // Volumes of these records that still exist are discovered and retained.
+  for (const key of recovered.keys()) if (key.startsWith(storeKeys.legacyReleases)) turn.persist(key, undefined);
   warnOfClosedSecrets(turn);
   resumeDeployments(turn);
   for (const active of state.jobs.runs.all()) {
@@ -95,6 +104,7 @@ function onStarted(turn: Turn): void {
   }
   wakeForAgenda(turn);
   turn.persist(storeKeys.root, state.root.version);
+  turn.persist(storeKeys.healthRecordedAfter, state.healthRecordedAfter);
   setTimer(turn, "scale-check", nowMs + config.scaleAppsInitialDelayMs, { kind: "scaleCheck" });
   setTimer(turn, "reconcile", nowMs + config.reconciliationInitialDelayMs, { kind: "reconcile" });
   setTimer(turn, "overdue", nowMs + overdueInitialDelayMs, { kind: "overdueCheck" });
@@ -123,6 +133,8 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return checkScale(turn);
     case "reconcile":
       return reconcile(turn);
+    case "pollReservations":
+      return pollReservations(turn);
     case "overdueCheck":
       return checkOverdue(turn);
     case "unreachableCheck":
@@ -140,7 +152,7 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
     case "deploymentOverdue":
       return takeBackOverdue(changes, turn, timer.deploymentId);
     case "pauseEnded":
-      return onPauseEnded(turn, timer.deploymentId);
+      return onPauseEnded(turn, timer.deploymentId, timer.appId);
     case "changeContinued":
       return continueChange(changes, turn);
     case "matchOffers":

@@ -1,7 +1,8 @@
 import type { CommonEffect } from "@mesolite/base";
-import type { FrameworkInfo, scheduler } from "@mesolite/wire";
+import type { FrameworkInfo, Resource, scheduler } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
 import type { PublishedEvent } from "./events/published-event.ts";
+import type { AgentInfo } from "./instances/instance.ts";
 
 /** What happens to Marathon. */
 export type MarathonEvent =
@@ -17,6 +18,8 @@ export type MarathonEvent =
   | { readonly kind: "schedulerDisconnected" }
   | SchedulerCallFailedEvent
   | ApiRequestEvent
+  /** The result of `listReservations`. `agents` is absent if the request failed. */
+  | { readonly kind: "reservationsListed"; readonly agents?: readonly AgentReservations[] | undefined }
   | { readonly kind: "probeFinished"; readonly probeId: string; readonly result: ProbeResult }
   /**
    * The machine's clock is so far ahead of the core's, which only counts what passes: it was set, or the machine slept. Schedules go by the
@@ -26,6 +29,14 @@ export type MarathonEvent =
   | { readonly kind: "eventStreamAttached"; readonly remoteAddress: string }
   | { readonly kind: "eventStreamDetached"; readonly remoteAddress: string }
   | { readonly kind: "timer"; readonly timer: MarathonTimer };
+
+/** An agent that is registered with the master, and the reservations that any Marathon has made on it. */
+export interface AgentReservations {
+  readonly agent: AgentInfo;
+  /** It is connected and not deactivated, so its resources are offered. */
+  readonly isActive: boolean;
+  readonly resources: readonly Resource[];
+}
 
 /** A call did not do what it should: logged, and the instances that an ACCEPT was to launch are seen to. */
 export interface SchedulerCallFailedEvent {
@@ -58,6 +69,7 @@ export type Query = Readonly<Record<string, readonly string[]>>;
 export type MarathonTimer =
   | { readonly kind: "scaleCheck" }
   | { readonly kind: "reconcile" }
+  | { readonly kind: "pollReservations" }
   | { readonly kind: "overdueCheck" }
   | { readonly kind: "unreachableCheck" }
   | { readonly kind: "killRetry" }
@@ -70,8 +82,8 @@ export type MarathonTimer =
   | { readonly kind: "steadyCheck"; readonly appId: string }
   /** It should be done by now. */
   | { readonly kind: "deploymentOverdue"; readonly deploymentId: string }
-  /** Its canaries have run for as long as they were to. */
-  | { readonly kind: "pauseEnded"; readonly deploymentId: string }
+  /** The canaries of an app have run for their `pauseSeconds`. */
+  | { readonly kind: "pauseEnded"; readonly deploymentId: string; readonly appId: string }
   /** The next slice of a long change over REST, or the next change. */
   | { readonly kind: "changeContinued" }
   | { readonly kind: "launchTokens" }
@@ -97,6 +109,8 @@ export type MarathonEffect =
   | { readonly kind: "callScheduler"; readonly call: scheduler.Call }
   | ({ readonly kind: "publish" } & PublishedEvent)
   | ProbeEffect
+  /** Requests the reservations on all agents from the master. The driver responds with `reservationsListed`. */
+  | { readonly kind: "listReservations" }
   /** Leadership was given up by DELETE /v2/leader: the driver ends this core, after replies are written. */
   | { readonly kind: "abdicate" }
   /** Marathon cannot go on; `code` as in Marathon's table of exit codes. */

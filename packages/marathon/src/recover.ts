@@ -19,9 +19,9 @@ import { recoverJobs } from "./jobs/job-state.ts";
 import { newCounters } from "./metrics.ts";
 import { newReviveState } from "./queue/revive-state.ts";
 import type { StoredSecret } from "./secrets/stored-secret.ts";
-import type { MarathonState, RootVersion, TaskFailure, UnknownFields } from "./state.ts";
+import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownFields } from "./state.ts";
 import { storeKeys } from "./store-keys.ts";
-import type { Release } from "./volumes/reservation.ts";
+import { newVolumeState } from "./volumes/volume-state.ts";
 
 /** The state of a Marathon that has just started: what the store holds, and nothing else. */
 export function recoverState(
@@ -52,14 +52,16 @@ export function recoverState(
       groups: new Map([...emptyRoot(version).groups, ...byId(all<GroupNode>("groups/"))]),
     }),
     versions: versionsByApp(all<App>("versions/").map(openApp)),
+    healthyVersions: new Map(all<HealthyVersions>("healthy-versions/").map((record) => [record.appId, record])),
+    healthRecordedAfter: (read(storeKeys.healthRecordedAfter) as string | undefined) ?? version,
     rootVersions: all<RootVersion>("root-versions/")
       .map(openChange)
       .sort((a, b) => (a.version < b.version ? -1 : 1)),
     instances,
-    releases: new Map(all<Release>("releases/").map((release) => [release.instanceId, release])),
+    volumes: newVolumeState(all(storeKeys.retainedVolumes("")), all(storeKeys.volumeDeletion(""))),
     jobs: recoverJobs(all, config),
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),
-    deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(openChange)),
+    deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(openChange).map(openProven)),
     queue: new Map(),
     coverage: new Map(),
     failures: new Map(all<TaskFailure>("failures/").map((failure) => [failure.appId, failure])),
@@ -95,6 +97,11 @@ function openChange<T extends { readonly change: RootChange }>(stored: T): T {
     return [id, { before: before && openApp(before), after: after && openApp(after) }] as const;
   });
   return { ...stored, change: { ...stored.change, apps: Object.fromEntries(apps) } };
+}
+
+function openProven(plan: DeploymentPlan): DeploymentPlan {
+  if (!plan.proven) return plan;
+  return { ...plan, proven: Object.fromEntries(Object.entries(plan.proven).map(([id, app]) => [id, openApp(app)])) };
 }
 
 function byId<T extends { readonly id: string }>(items: readonly T[]): Map<string, T> {

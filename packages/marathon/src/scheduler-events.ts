@@ -15,6 +15,7 @@ import { addOffers } from "./queue/process-offers.ts";
 import { suppressedAtStart } from "./queue/revive.ts";
 import { storeKeys } from "./store-keys.ts";
 import { log, type Turn } from "./turn.ts";
+import { pollReservations } from "./volumes/poll-reservations.ts";
 
 /** One event of the master's stream. Kinds that Marathon does not use are ignored. */
 export function onSchedulerEvent(turn: Turn, event: scheduler.Event): void {
@@ -75,6 +76,8 @@ function onSubscribed(turn: Turn, subscribed: scheduler.Event_Subscribed): void 
   resumeKills(turn);
   reconcileUnconfirmed(turn);
   lookAgain(turn);
+  state.volumes.pollSinceMs = turn.nowMs;
+  pollReservations(turn);
 }
 
 /** Opens the stream (again): the first call of a life and after each loss. */

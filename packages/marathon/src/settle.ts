@@ -8,6 +8,9 @@ import { processOffers } from "./queue/process-offers.ts";
 import { refreshQueue } from "./queue/refresh-queue.ts";
 import { settleOfferDemand } from "./queue/revive.ts";
 import { setTimer, type Turn } from "./turn.ts";
+import { preferRetained } from "./volumes/reuse-retained.ts";
+import { keepStableScale } from "./deployments/actions.ts";
+import { recordIfSteady } from "./deployments/version-health.ts";
 
 /** Looking at an app may touch it again; a handful of rounds brings every app to rest. More would be two rules that undo each other. */
 const maxRounds = 50;
@@ -29,11 +32,16 @@ function settleApps(turn: Turn): void {
     assert(round < maxRounds, `apps do not come to rest: ${[...turn.touchedApps].join(", ")}`);
     settleRuns(turn);
     const touched = turn.takeTouched();
-    for (const appId of touched) followAgents(turn, appId);
+    for (const appId of touched) {
+      followAgents(turn, appId);
+      preferRetained(turn, appId);
+    }
     advanceDeployments(turn, touched);
     for (const appId of touched) {
-      if (!deploymentBusyWith(turn, appId)) keepScale(turn, appId);
+      if (deploymentBusyWith(turn, appId)) keepStableScale(turn, appId);
+      else keepScale(turn, appId);
       refreshQueue(turn, appId);
+      recordIfSteady(turn, appId);
     }
   }
 }

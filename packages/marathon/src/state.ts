@@ -13,7 +13,7 @@ import type { Counters } from "./metrics.ts";
 import type { QueueEntry } from "./queue/queue-entry.ts";
 import type { ReviveState } from "./queue/revive-state.ts";
 import type { StoredSecret } from "./secrets/stored-secret.ts";
-import type { Release } from "./volumes/reservation.ts";
+import type { VolumeState } from "./volumes/volume-state.ts";
 
 /** Everything that Marathon knows. Owned by the core, mutated inside `step` only; records in the collections are immutable. */
 export interface MarathonState {
@@ -22,11 +22,14 @@ export interface MarathonState {
   root: Root;
   /** Versions of each app, oldest first; bounded. */
   readonly versions: Map<string, Map<string, App>>;
+  /** By app. */
+  readonly healthyVersions: Map<string, HealthyVersions>;
+  /** The root version at which `healthyVersions` began. The health of configurations up to this version may be unknown. */
+  readonly healthRecordedAfter: string;
   /** What each root version changed, oldest first; bounded. */
   readonly rootVersions: RootVersion[];
   readonly instances: InstanceIndex;
-  /** By the instance that they were for. */
-  readonly releases: Map<string, Release>;
+  readonly volumes: VolumeState;
   readonly jobs: JobState;
   /** By name. */
   readonly secrets: Map<string, StoredSecret>;
@@ -68,6 +71,15 @@ export interface MarathonState {
 export interface RootVersion {
   readonly version: string;
   readonly change: RootChange;
+}
+
+/** The versions of an app that have been healthy. */
+export interface HealthyVersions {
+  readonly appId: string;
+  /** In the order in which they were last the current version. `configVersion` is their `lastConfigChangeAt`. */
+  readonly versions: readonly { readonly version: string; readonly configVersion: string }[];
+  /** If a task of this configuration exits before this time, its versions are removed from the list. */
+  readonly probation?: { readonly configVersion: string; readonly untilMs: number } | undefined;
 }
 
 export interface UnknownFields {

@@ -104,7 +104,8 @@ function withMore(cause: Cause, explanation: AppExplanation, cluster: Cluster): 
 
 /** Of an agent that has an instance's data and does not offer it: what the master knows. */
 async function withPlaceOfData(cause: Cause & WaitsForData, explanation: AppExplanation, cluster: Cluster): Promise<Cause> {
-  const told = cause.why === "doesNotFit" ? undefined : await askOfAgent(cause.agentId, explanation, cluster);
+  const told =
+    cause.why === "doesNotFit" || cause.why === "missing" ? undefined : await askOfAgent(cause.agentId, explanation, cluster);
   if (!told) return cause; // What Marathon knows itself is true without it.
   return { ...cause, text: told.isGone ? dataText(cause, told.text) : `${cause.text}: ${told.text}` };
 }

@@ -31,6 +31,7 @@ import { marathonHttp } from "./marathon-http.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { masterListener } from "./master-listener.ts";
 import { Probes } from "./probe.ts";
+import { listReservations } from "./list-reservations.ts";
 
 /** Schedules of jobs are exact to the minute. */
 const clockWatchMs = 10_000;
@@ -62,6 +63,9 @@ export class MarathonTerm implements Term {
   readonly #outage: OutageLog;
   readonly listener: RequestListener;
   #isSubscribing = false;
+  #isListing = false;
+  /** The last logged failure to list reservations. The same failure is not logged again. */
+  #listingProblem: string | undefined;
   /** How far the core believes the machine's clock to be ahead of its own. */
   #aheadMs = 0;
   readonly #clockWatch = setInterval(() => this.#compareClocks(), clockWatchMs).unref();
@@ -172,6 +176,7 @@ export class MarathonTerm implements Term {
           this.#callbacks?.publish(event, this.#core.state.callbackUrls);
         },
         probe: (probe) => void this.#probe(probe),
+        listReservations: () => void this.#listReservations(),
         abdicate: onAbdicated,
         exit: ({ message, code }) => onExit(message, code),
       },
@@ -193,6 +198,23 @@ export class MarathonTerm implements Term {
     const result = await this.#probes.run(probe);
     end();
     this.#feed({ kind: "probeFinished", probeId: probe.probeId, result });
+  }
+
+  async #listReservations(): Promise<void> {
+    const { masterCredential, log } = this.#parts.options;
+    const { masterUrl } = this.#client;
+    if (masterUrl === undefined || this.#isListing) return;
+    this.#isListing = true;
+    const agents = await listReservations(masterUrl, masterCredential && basicAuthorization(masterCredential)).catch(
+      (error: unknown) => {
+        const problem = `Cannot list the reservations at ${masterUrl}/slaves: ${(error as Error).message}`;
+        if (problem !== this.#listingProblem) log.warn(`${problem}. Unknown persistent volumes are found only through offers`);
+        this.#listingProblem = problem;
+        return undefined;
+      },
+    );
+    this.#isListing = false;
+    this.#feed({ kind: "reservationsListed", agents });
   }
 
   #schedulerClient(): SchedulerClient {

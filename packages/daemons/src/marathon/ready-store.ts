@@ -1,5 +1,5 @@
 import { type Put, type Store, StoreError } from "@mesolite/coordination";
-import { errandIn, storeKeys } from "@mesolite/marathon";
+import { errandIn, restoredStore, storeKeys } from "@mesolite/marathon";
 import type { Log } from "@mesolite/runtime";
 import { readBackup, writeBackup } from "./backup-file.ts";
 
@@ -36,7 +36,7 @@ export async function readyStore(store: Store, { location, build, log }: ReadyOp
   const errand = errandIn(found);
   const isSafe = errand?.backup === undefined || (await backUp(errand.backup));
   const restored = errand?.restore !== undefined && isSafe ? await restoredFrom(errand.restore, log) : undefined;
-  if (restored) puts.push(...replacing(found, restored));
+  if (restored) puts.push(...replacing(found, restoredStore(found, restored, Date.now())));
   else if (errand) puts.push({ key: storeKeys.errand, value: undefined });
   if (puts.length === 0) return found;
   if (await commitIfSpace(store, puts, log)) return applied(found, puts);

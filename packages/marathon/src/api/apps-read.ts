@@ -12,6 +12,7 @@ import { parseLabelSelector } from "./label-selector.ts";
 import type { Read } from "./request.ts";
 import { tasksOf } from "./task-json.ts";
 import { textTasks } from "./tasks-text.ts";
+import { versionHistory } from "./versions.ts";
 
 /** With whichever prefix, or none: clients mix them up. */
 const prefixes = ["group.apps.", "apps.", "app.", ""];
@@ -74,11 +75,12 @@ export function appsBelow(state: MarathonState, group: string, visitor: Visitor)
   return appsOf(state.root).filter((app) => isWithin(app.id, group) && sees(app.id));
 }
 
-export const listAppVersions: Read = (state, [path = ""]) => {
+export const listAppVersions: Read = (state, [path = ""], { query }) => {
   const id = absoluteId(path);
   const versions = state.versions.get(id);
   if (!versions || podAt(state.root, id)) return refusalAnswer({ kind: "appNotFound", id });
-  return json({ versions: [...versions.keys()].sort().reverse() });
+  const history = query["embed"]?.includes("history") ? versionHistory(state, id) : undefined;
+  return json({ versions: [...versions.keys()].sort().reverse(), history });
 };
 
 export const getAppVersion: Read = (state, [path = "", text = ""]) => {

@@ -46,7 +46,7 @@ export const createApp: Change = function* (now, _params, request) {
   const update = updateRoot(now, put([app.value]), { by: request, force: flag(request.query, "force") });
   return yield* answered(update, (plan, turn) => {
     const stored = turn.state.root.apps.get(id) ?? app.value;
-    announce(turn, request, stored);
+    announceApp(turn, request, stored);
     return json({ ...appToJson(shownApp(turn.state, stored)), ...newAppInfo(plan) }, 201, {
       ...deploymentHeader(plan),
       Location: `/v2/apps/${id}`,
@@ -69,7 +69,7 @@ export function put(apps: readonly App[]): Edit {
   });
 }
 
-function announce(turn: Turn, request: ApiRequestEvent, app: App): void {
+export function announceApp(turn: Turn, request: ApiRequestEvent, app: App): void {
   keepUnknownFields(turn, app.id, request.unknownFields);
   const fields = { clientIp: request.remoteAddress, uri: request.path, appDefinition: appToJson(app) };
   turn.publish("api_post_event", fields, app.id);
@@ -95,12 +95,12 @@ function changeApp(mayCreate: boolean): Change {
     const refusal = forbidden(now.state, request, isNew && mayCreate ? "create_apps" : "update_apps", id);
     if (refusal) return refused(refusal);
     const partial = flag(request.query, "partialUpdate", true);
-    const app = resolve(now, { ...raw.value, id }, mayCreate, partial);
+    const app = resolveApp(now, { ...raw.value, id }, { mayCreate, partial });
     if (!app.ok) return refused(app.error);
     const update = updateRoot(now, put([app.value]), { by: request, force: flag(request.query, "force") });
     return yield* answered(update, (plan, turn) => {
       const stored = turn.state.root.apps.get(id);
-      if (stored) announce(turn, request, stored);
+      if (stored) announceApp(turn, request, stored);
       return isNew ? deploymentStarted(plan, 201, { Location: `/v2/apps/${id}` }) : deploymentStarted(plan);
     });
   };
@@ -119,7 +119,7 @@ function changeApps(mayCreate: boolean): Change {
     for (const raw of raws.value) {
       if (raw.id === undefined) return refused({ kind: "unprocessable", message: "App Update must have app id set" });
       const checked = checkRawApp(raw);
-      const app = checked.ok ? resolve(now, checked.value, mayCreate, partial) : checked;
+      const app = checked.ok ? resolveApp(now, checked.value, { mayCreate, partial }) : checked;
       if (!app.ok) return refused(app.error);
       apps.push(app.value);
       yield 1;
@@ -131,11 +131,19 @@ function changeApps(mayCreate: boolean): Change {
 export const putApps: Change = changeApps(true);
 export const patchApps: Change = changeApps(false);
 
+interface ResolveOptions {
+  readonly mayCreate: boolean;
+  readonly partial: boolean;
+  /** The version and the groups of a draft, if one has begun. */
+  readonly version?: string;
+  readonly groups?: Root["groups"];
+}
+
 /** The app that an update describes: a change of the present one, a former version, or a new app. */
-function resolve(now: Moment, sent: RawApp, mayCreate: boolean, partial: boolean): Result<App, Refusal> {
+export function resolveApp(now: Moment, sent: RawApp, options: ResolveOptions): Result<App, Refusal> {
   const { root, config, versions } = now.state;
   const id = absoluteId(sent.id ?? "/");
-  const version = nextVersion(now);
+  const { mayCreate, partial, version = nextVersion(now), groups = root.groups } = options;
   const present = root.apps.get(id);
   if (present?.pod) return err(idIsTaken(present));
   const counted = withoutInstances(now.state, sent, present, !partial);
@@ -152,10 +160,8 @@ function resolve(now: Moment, sent: RawApp, mayCreate: boolean, partial: boolean
       ? ok({ ...former, version, versionInfo: { lastScalingAt: version, lastConfigChangeAt: version } })
       : err({ kind: "appNotFound", id, version: wanted.value });
   }
-  if (!present) return mayCreate ? newApp(raw, "/", config, version, root.groups) : err({ kind: "appNotFound", id });
-  return partial
-    ? ok(updatedApp(present, raw, config, version, root.groups))
-    : newApp({ ...raw, id }, "/", config, version, root.groups);
+  if (!present) return mayCreate ? newApp(raw, "/", config, version, groups) : err({ kind: "appNotFound", id });
+  return partial ? ok(updatedApp(present, raw, config, version, groups)) : newApp({ ...raw, id }, "/", config, version, groups);
 }
 
 /** Apps and pods are restarted alike. @param find what has the id, if it is of the right kind */
@@ -185,7 +191,7 @@ export const deleteApp: Change = function* (now, [path = ""], request) {
   if (refusal) return refused(refusal);
   if (!appAt(now.state.root, id)) return refused({ kind: "appNotFound", id });
   const edit = editAtOnce((draft) => draft.apps.delete(id));
-  return yield* answered(updateRoot(now, edit, { by: request, force: flag(request.query, "force", true) }));
+  return yield* answered(updateRoot(now, edit, { by: request, force: flag(request.query, "force", true), deletesVolumes: true }));
 };
 
 /** Scales an app down and names the instances that are to go; used where tasks are killed with `scale=true`. */

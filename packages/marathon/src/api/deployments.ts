@@ -1,8 +1,8 @@
 import { actionJson, affectedApps, affectedPods, type Deployment, isPaused, stepJson } from "../deployments/deployment.ts";
 import { pauseSeconds } from "../deployments/deployment-times.ts";
 import { cancelDeployment } from "../deployments/run-deployments.ts";
-import { promote } from "../deployments/promote.ts";
-import { takeBack } from "../deployments/take-back.ts";
+import { nextToPromote, promote } from "../deployments/promote.ts";
+import { rollBackDeployment } from "../deployments/roll-back.ts";
 import { forbidden, type Sees, viewOf, type Visitor } from "../rights/rights.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state.ts";
@@ -11,6 +11,7 @@ import { readinessResults } from "./app-info.ts";
 import { answered, refused } from "./change-answers.ts";
 import type { Change, Read, Write } from "./request.ts";
 import { waitsFor } from "./waits-for.ts";
+import { absoluteId } from "../runspec/path-id.ts";
 
 /** `?embed=waitsFor` asks for what Marathon's own clients don't know: strict ones refuse unknown keys. */
 export const listDeployments: Read = (state, _params, request) => {
@@ -22,7 +23,8 @@ export const listDeployments: Read = (state, _params, request) => {
       ...deploymentJson(state, deployment, sees),
       ...(tellsWhy && {
         isPaused: isPaused(deployment),
-        promotesItself: isPaused(deployment) && pauseSeconds(state, deployment) !== undefined,
+        promotesItself: isPaused(deployment) && [...deployment.paused].every((id) => pauseSeconds(state, id) !== undefined),
+        pausedApps: [...deployment.paused].filter(sees),
         waitsFor: waitsFor(state, deployment, sees),
       }),
     })),
@@ -65,16 +67,22 @@ export const deleteDeployment: Change = function* (now, [id = ""], request) {
       },
     };
   }
-  return yield* answered(takeBack(now, deployment.plan, request, "taken back by a request"));
+  return yield* answered(rollBackDeployment(now, deployment.plan, request));
 };
 
-/** Not of Marathon: the instances that wait for the canaries are replaced, too. */
+/** Promotes the canaries of the app that `?app=` names, or else those of the current step. Apache Marathon has no such route. */
 export const promoteDeployment: Write = (turn, [id = ""], request) => {
-  const deployment = turn.state.deployments.get(id);
+  const { state } = turn;
+  const deployment = state.deployments.get(id);
   if (!deployment) return refusalAnswer({ kind: "deploymentNotFound", id });
-  const refusal = forbiddenToSteer(turn.state, request, deployment);
+  const named = request.query["app"]?.[0];
+  const appId = named === undefined ? undefined : absoluteId(named);
+  const refusal =
+    appId === undefined ? forbiddenToSteer(state, request, deployment) : forbidden(state, request, "update_apps", appId);
   if (refusal) return refusalAnswer(refusal);
-  promote(turn, deployment);
+  if (appId !== undefined && !deployment.plan.change.apps[appId])
+    return refusalAnswer({ kind: "notFound", message: `Deployment ${id} does not change '${appId}'` });
+  promote(turn, deployment, appId === undefined ? nextToPromote(deployment) : [appId]);
   return deploymentStarted(deployment.plan);
 };
 

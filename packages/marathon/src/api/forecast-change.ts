@@ -63,7 +63,7 @@ function known(answer: Answer): DryRun {
 }
 
 function* answerOf(now: Moment, update: PreparedUpdate, prospects: readonly Prospects[] | string): Sliced<DryRunAnswer> {
-  const { steps, lockedBy, apps } = yield* forecastOf(now.state, update);
+  const { steps, lockedBy, apps } = yield* forecastOf(now, update);
   const isKnown = typeof prospects !== "string";
   const rehearsal = isKnown ? yield* rehearse(now, update.deployment.plan, prospects) : undefined;
   const problem = isKnown ? (rehearsal?.stage.isExhausted ? exhausted : undefined) : prospects;

@@ -10,7 +10,7 @@ import { readVersion } from "../runspec/timestamp.ts";
 import { type ReadApp, updateGroup } from "../runspec/update-group.ts";
 import { validateRawGroup } from "../runspec/validate-raw-group.ts";
 import { rootAt } from "../deployments/old-root.ts";
-import { editAtOnce, type RootUpdate, updateRoot, type UpdateOptions } from "../deployments/update-root.ts";
+import { type Edit, editAtOnce, updateRoot } from "../deployments/update-root.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { Moment } from "../turn.ts";
@@ -27,17 +27,17 @@ export const createGroup: Change = function* (now, [parent = "/"], request) {
   const { id, group } = raw.value;
   const bad = checkNewGroup(now.state.root, id);
   if (bad) return refused(bad);
-  const update = changeGroup(now, id, group, { by: request, force: flag(request.query, "force") });
+  const update = updateRoot(now, groupEdit(now, id, group), { by: request, force: flag(request.query, "force") });
   return yield* answered(update, (plan) => deploymentStarted(plan, 201, { Location: `/v2/groups/${id}` }));
 };
 
-interface NamedGroup {
+export interface NamedGroup {
   readonly id: string;
   readonly group: RawGroup;
 }
 
 /** A group's JSON and which group it is about: the one of the path, or the one that its id names, seen from there. */
-function* readNamedGroup(path: string, body: unknown): Sliced<Result<NamedGroup, Refusal>> {
+export function* readNamedGroup(path: string, body: unknown): Sliced<Result<NamedGroup, Refusal>> {
   const raw = yield* readGroup(body);
   if (!raw.ok) return raw;
   const base = absoluteId(path);
@@ -63,19 +63,19 @@ export const putGroup: Change = function* (now, [path = "/"], request) {
   if (!raw.ok) return refused(raw.error);
   const { id, group } = raw.value;
   const isNew = group.scaleBy === undefined && !now.state.root.groups.has(id);
-  const update = changeGroup(now, id, group, { by: request, force: flag(request.query, "force") });
+  const update = updateRoot(now, groupEdit(now, id, group), { by: request, force: flag(request.query, "force") });
   return yield* answered(update, (plan) =>
     isNew ? deploymentStarted(plan, 201, { Location: `/v2/groups/${id}` }) : deploymentStarted(plan),
   );
 };
 
-function changeGroup(now: Moment, id: string, raw: RawGroup, options: UpdateOptions): Sliced<RootUpdate> {
+export function groupEdit(now: Moment, id: string, raw: RawGroup): Edit {
   const { version, scaleBy } = raw;
-  if (version !== undefined) return updateRoot(now, (draft) => restore(now, draft, id, version), options);
-  if (scaleBy !== undefined) return updateRoot(now, (draft) => scaleGroup(draft, id, scaleBy), options);
+  if (version !== undefined) return (draft) => restore(now, draft, id, version);
+  if (scaleBy !== undefined) return (draft) => scaleGroup(draft, id, scaleBy);
   const { config, root } = now.state;
   const readApp: ReadApp = (app, appId) => withoutInstances(now.state, app, root.apps.get(appId), true);
-  return updateRoot(now, (draft) => updateGroup(draft, id, raw, config, readApp), options);
+  return (draft) => updateGroup(draft, id, raw, config, readApp);
 }
 
 /** Everything inside the group becomes what it was, in new versions where it differs. */
@@ -111,7 +111,7 @@ export const deleteGroup: Change = function* (now, [path = "/"], request) {
   const id = absoluteId(path);
   if (!now.state.root.groups.has(id)) return refused({ kind: "groupNotFound", id });
   const edit = editAtOnce((draft) => removeGroups(draft, [id]));
-  return yield* answered(updateRoot(now, edit, { by: request, force: flag(request.query, "force") }));
+  return yield* answered(updateRoot(now, edit, { by: request, force: flag(request.query, "force"), deletesVolumes: true }));
 };
 
 const partialSchema = z.object({ enforceRole: z.boolean().optional() });

@@ -1,5 +1,5 @@
 /** Changes are made one after the other. A long one takes several steps, between which everything else goes on; those after it wait. */
-import { endOverdue } from "../deployments/take-back.ts";
+import { endOverdue } from "../deployments/roll-back.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import { runSlice, type Sliced } from "../slices.ts";
 import { type Moment, setTimer, type Turn } from "../turn.ts";

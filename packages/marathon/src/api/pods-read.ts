@@ -9,6 +9,7 @@ import { json, refusalAnswer } from "./answers.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import { podStatus } from "./pod-status.ts";
 import type { Read } from "./request.ts";
+import { versionHistory } from "./versions.ts";
 
 export function podJson(app: PodAsApp): Record<string, unknown> {
   return podToJson(podOf(app) ?? app.pod);
@@ -41,10 +42,12 @@ export const getPodStatus: Read = (state, [path = ""], _request, nowMs) => {
   return pod ? json(podStatus(state, pod, nowMs)) : refusalAnswer({ kind: "podNotFound", id });
 };
 
-export const listPodVersions: Read = ({ root, versions }, [path = ""]) => {
+/** Marathon returns a bare list. With `?embed=history` the response has the same form as for an app. */
+export const listPodVersions: Read = (state, [path = ""], { query }) => {
   const id = absoluteId(path);
-  if (!podAt(root, id)) return refusalAnswer({ kind: "podNotFound", id });
-  return json([...(versions.get(id)?.keys() ?? [])].sort().reverse());
+  if (!podAt(state.root, id)) return refusalAnswer({ kind: "podNotFound", id });
+  const versions = [...(state.versions.get(id)?.keys() ?? [])].sort().reverse();
+  return json(query["embed"]?.includes("history") ? { versions, history: versionHistory(state, id) } : versions);
 };
 
 export const getPodVersion: Read = ({ versions }, [path = "", text = ""]) => {

@@ -1,9 +1,7 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { z } from "zod";
 import { editAtOnce, nextVersion, updateRoot } from "../deployments/update-root.ts";
-import { hasLiveTask, type Instance, isUnreachable } from "../instances/instance.ts";
-import { requestKill } from "../instances/kill-service.ts";
-import { decommission } from "../instances/update-instance.ts";
+import type { Instance } from "../instances/instance.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import type { Refusal } from "../refusal.ts";
 import { forbidden } from "../rights/rights.ts";
@@ -20,9 +18,10 @@ import { answered, refused } from "./change-answers.ts";
 import { podJson } from "./pods-read.ts";
 import { attributeJson } from "./queue.ts";
 import type { Change, Write } from "./request.ts";
+import { killInstance } from "./tasks.ts";
 
 export const createPod: Change = function* (now, _params, request) {
-  const pod = podIn(now, request);
+  const pod = podIn(now, request.body);
   if (!pod.ok) return refused(pod.error);
   const { id } = pod.value;
   const refusal = forbidden(now.state, request, "create_apps", id);
@@ -31,7 +30,7 @@ export const createPod: Change = function* (now, _params, request) {
   if (existing) return refused(idIsTaken(existing));
   const update = updateRoot(now, put([pod.value]), { by: request, force: flag(request.query, "force") });
   return yield* answered(update, (plan, turn) => {
-    const stored = announce(turn, request, "pod_created_event", pod.value);
+    const stored = announcePod(turn, request, "pod_created_event", pod.value);
     return json(podJson(stored), 201, { ...deploymentHeader(plan), Location: `/v2/pods/${id}` });
   });
 };
@@ -39,7 +38,7 @@ export const createPod: Change = function* (now, _params, request) {
 /** A pod is always sent whole, and made where there is none. */
 export const putPod: Change = function* (now, [path = ""], request) {
   const id = absoluteId(path);
-  const pod = podIn(now, request);
+  const pod = podIn(now, request.body);
   if (!pod.ok) return refused(pod.error);
   if (pod.value.id !== id)
     return refused({ kind: "badRequest", message: `'${id}' does not match definition's id ('${pod.value.id}')` });
@@ -50,21 +49,24 @@ export const putPod: Change = function* (now, [path = ""], request) {
   const event = existing ? "pod_updated_event" : "pod_created_event";
   const update = updateRoot(now, put([pod.value]), { by: request, force: flag(request.query, "force") });
   return yield* answered(update, (plan, turn) => {
-    return json(podJson(announce(turn, request, event, pod.value)), 200, deploymentHeader(plan));
+    return json(podJson(announcePod(turn, request, event, pod.value)), 200, deploymentHeader(plan));
   });
 };
 
-function podIn(now: Moment, { body }: ApiRequestEvent): Result<PodAsApp, Refusal> {
+export function podIn(
+  now: Moment,
+  body: unknown,
+  version = nextVersion(now),
+  groups = now.state.root.groups,
+): Result<PodAsApp, Refusal> {
   const raw = readRawPod(body);
   if (!raw.ok) return raw;
-  const version = nextVersion(now);
-  const { config, root } = now.state;
-  const pod = newPod(raw.value, "/", config, version, root.groups);
+  const pod = newPod(raw.value, "/", now.state.config, version, groups);
   return ok({ ...podAsApp(pod, { lastScalingAt: version, lastConfigChangeAt: version }), pod });
 }
 
 /** @returns the pod as it was stored */
-function announce(
+export function announcePod(
   turn: Turn,
   request: ApiRequestEvent,
   event: "pod_created_event" | "pod_updated_event",
@@ -81,7 +83,8 @@ export const deletePod: Change = function* (now, [path = ""], request) {
   if (refusal) return refused(refusal);
   if (!podAt(now.state.root, id)) return refused({ kind: "podNotFound", id });
   const edit = editAtOnce((draft) => draft.apps.delete(id));
-  return yield* answered(updateRoot(now, edit, { by: request, force: flag(request.query, "force") }), (plan, turn) => {
+  const update = updateRoot(now, edit, { by: request, force: flag(request.query, "force"), deletesVolumes: true });
+  return yield* answered(update, (plan, turn) => {
     turn.publish("pod_deleted_event", { clientIp: request.remoteAddress, uri: request.path }, id);
     return { status: 202, headers: deploymentHeader(plan) };
   });
@@ -115,10 +118,7 @@ function killAll(
   if (missing !== undefined) return err({ kind: "notFound", message: `Pod '${podId}' has no instance '${missing}'` });
   const instances = ids.flatMap((id) => state.instances.get(id) ?? []);
   const shown = instances.map(instanceJson);
-  for (const instance of instances) {
-    if (flag(request.query, "wipe") || (isUnreachable(instance) && !instance.reservation)) decommission(turn, instance);
-    else if (hasLiveTask(instance)) requestKill(turn, instance.id);
-  }
+  for (const instance of instances) killInstance(turn, instance, flag(request.query, "wipe"));
   return ok(shown);
 }
 

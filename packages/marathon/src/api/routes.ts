@@ -32,6 +32,9 @@ import { listQueue, resetQueueDelay } from "./queue.ts";
 import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
 import type { Change, Preview, Read, Write } from "./request.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
+import { deleteVolume, listVolumes } from "./volumes.ts";
+import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
+import { applyDefinitions } from "./apply.ts";
 
 export type Route = RoutePath & { readonly pattern: RegExp } & (
     | { readonly read: Read }
@@ -124,6 +127,7 @@ export const routes: readonly Route[] = [
   change("PUT", "/v2/apps", putApps),
   change("PATCH", "/v2/apps", patchApps),
   change("POST", "/v2/apps/*/restart", restartApp),
+  change("POST", "/v2/apps/*/rollback", rollBackOneApp),
   getApps("/v2/apps/*/versions", listAppVersions),
   getApps("/v2/apps/*/versions/:", getAppVersion),
   getApps("/v2/apps/*/tasks", listAppTasks),
@@ -143,6 +147,7 @@ export const routes: readonly Route[] = [
   write("DELETE", "/v2/pods/*::instances", deletePodInstances),
   write("DELETE", "/v2/pods/*::instances/:", deletePodInstance),
   change("POST", "/v2/pods/*/restart", restartPod),
+  change("POST", "/v2/pods/*/rollback", rollBackOnePod),
   getApps("/v2/pods/*", getPod),
   change("PUT", "/v2/pods/*", putPod),
   change("DELETE", "/v2/pods/*", deletePod),
@@ -163,12 +168,15 @@ export const routes: readonly Route[] = [
   change("PUT", "/v2/groups/*", putGroup),
   change("PATCH", "/v2/groups/*", patchGroup),
   change("DELETE", "/v2/groups/*", deleteGroup),
+  change("POST", "/v2/apply", applyDefinitions),
   get("/v2/deployments", listDeployments),
   change("DELETE", "/v2/deployments/:", deleteDeployment),
   write("POST", "/v2/deployments/:/promote", promoteDeployment),
   get("/v2/secrets", listSecrets),
   { ...write("PUT", "/v2/secrets/*", putSecret), sealBody },
   write("DELETE", "/v2/secrets/*", deleteSecret),
+  get("/v2/volumes", listVolumes),
+  definition("DELETE", "/v2/volumes/:", deleteVolume),
   get("/v2/queue", listQueue),
   write("DELETE", "/v2/queue/*/delay", resetQueueDelay),
   get("/v1/jobs", listJobs),

@@ -17,6 +17,9 @@ import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { flag, json, refusalAnswer } from "./answers.ts";
 import type { Params, Read, Write } from "./request.ts";
+import { deadlineSeconds } from "../deployments/deployment-times.ts";
+import { lastHealthy } from "../deployments/version-health.ts";
+import { definitionOf } from "../runspec/definition-of.ts";
 
 export const secretSchema = z.object({ value: z.string().optional(), base64: z.string().optional() });
 
@@ -114,7 +117,8 @@ function usersBySecret(state: MarathonState, visitor: Visitor, unseen?: () => st
       if (shown !== undefined && !users[kind].includes(shown)) users[kind].push(shown);
     }
   };
-  for (const app of state.root.apps.values()) add("apps", app.id, app.id, app);
+  for (const app of definitionsInUse(state)) add("apps", app.id, app.id, app);
+  for (const { run, spec } of state.jobs.runs.all()) add("jobs", run.job.id, jobPath(run.job.id), spec);
   for (const job of state.jobs.jobs.values()) {
     if (Object.keys(job.run.secrets).length === 0) continue;
     const path = jobPath(job.id);
@@ -123,10 +127,26 @@ function usersBySecret(state: MarathonState, visitor: Visitor, unseen?: () => st
   return found;
 }
 
+/** Current definitions, older ones that instances still run, and those that a deployment in progress would roll back to. */
+function definitionsInUse(state: MarathonState): ReadonlySet<App> {
+  const { root, instances, deployments } = state;
+  const found = new Set<App | null | undefined>(root.apps.values());
+  for (const instance of instances.all()) {
+    if (instance.goal === "Running" && root.apps.has(instance.appId)) found.add(definitionOf(state, instance));
+  }
+  for (const { plan } of deployments.values()) {
+    if (plan.isReturn) continue;
+    const mayTimeOut = deadlineSeconds(plan) !== undefined;
+    for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
+      if (after || mayTimeOut) found.add(before).add(plan.proven?.[id]).add(lastHealthy(state, id));
+    }
+  }
+  return new Set([...found].flatMap((app) => app ?? []));
+}
+
 /** What has waited for it may be launched. What runs goes on with the value that it has. */
 function wakeUsers(turn: Turn, name: string): void {
-  const { root, jobs } = turn.state;
-  const specs = [...root.apps.values(), ...[...jobs.runs.all()].map(({ spec }) => spec)];
+  const specs = [...definitionsInUse(turn.state), ...[...turn.state.jobs.runs.all()].map(({ spec }) => spec)];
   for (const app of specs) {
     if (!namedSecrets(app).includes(name)) continue;
     wantRevive(turn, app.role);

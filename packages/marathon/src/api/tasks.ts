@@ -21,6 +21,7 @@ import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Change, Read } from "./request.ts";
 import { taskJson } from "./task-json.ts";
 import { textTasks } from "./tasks-text.ts";
+import { wipeInstance } from "../volumes/remove-volumes.ts";
 
 export const listTasks: Read = (state, _params, request) => {
   const { query, headers } = request;
@@ -120,11 +121,15 @@ function isWanted(instance: Instance): boolean {
 
 function killNow(turn: Turn, withTask: readonly Instance[], wipe: boolean): Answer {
   const tasks = withTask.flatMap((instance) => taskJson(turn.state, instance) ?? []);
-  for (const instance of withTask) {
-    if (wipe || (isUnreachable(instance) && !instance.reservation)) decommission(turn, instance);
-    else if (hasLiveTask(instance)) requestKill(turn, instance.id);
-  }
+  for (const instance of withTask) killInstance(turn, instance, wipe);
   return json({ tasks });
+}
+
+/** Kills an instance at a client's request. An unreachable one cannot be killed, so it is removed unless it has data. */
+export function killInstance(turn: Turn, instance: Instance, wipe: boolean): void {
+  if (wipe) wipeInstance(turn, instance);
+  else if (isUnreachable(instance) && !instance.reservation) decommission(turn, instance);
+  else if (hasLiveTask(instance)) requestKill(turn, instance.id);
 }
 
 function byApp(instances: readonly Instance[]): ReadonlyMap<string, readonly string[]> {

@@ -7,6 +7,7 @@ import { rawPodSchema } from "../runspec/pod/read-pod.ts";
 import { rawGroupShell } from "../runspec/group-schema.ts";
 import { embeds } from "./job-json.ts";
 import { secretSchema } from "./secrets.ts";
+import { definitionKind } from "../runspec/definition-kind.ts";
 
 /** What may stand somewhere in a document. Without `fields` and `items` anything may: values, and objects with names of the user's. */
 interface Known {
@@ -64,6 +65,7 @@ job.fields.set("schedules", { items: schedule });
 /** What a request's body should be: undefined where it is no definition. */
 function documentAt(method: string, path: string): Known | undefined {
   if (method === "DELETE" || /\/(?:restart|delay|delete)$/.test(path)) return undefined;
+  if (method === "POST" && /^\/v2\/(?:apps|pods)\/.+\/rollback$/.test(path)) return undefined;
   if (/^\/v2\/pods(?:\/|$)/.test(path)) return pod;
   if (path === "/v2/apps") return method === "POST" ? app : { items: app };
   if (path.startsWith("/v2/apps/")) return app;
@@ -92,8 +94,16 @@ const mostNamed = 5;
  * @param path as `plainPath` makes it
  */
 export function findUnknownFields(method: string, path: string, body: unknown): readonly string[] {
+  if (path === "/v2/apply" && Array.isArray(body)) return [...firstOf(unknownInDefinitions(body), mostNamed)];
   const known = documentAt(method, path);
   return known ? [...firstOf(unknownFields(known, body, "", path.startsWith("/v2/") ? app : known), mostNamed)] : [];
+}
+
+function* unknownInDefinitions(definitions: readonly unknown[]): Generator<string> {
+  for (const [i, definition] of definitions.entries()) {
+    const known = Array.isArray(definition) ? { items: app } : { app, pod, group }[definitionKind(definition)];
+    yield* unknownFields(known, definition, `/(${i})`, app);
+  }
 }
 
 function* firstOf<T>(items: Iterable<T>, count: number): Generator<T> {

@@ -1,8 +1,8 @@
 import type { App } from "../runspec/app/app.ts";
-import { isGood, isNew } from "../deployments/actions.ts";
+import { isGood } from "../deployments/actions.ts";
 import type { Deployment, DeploymentAction } from "../deployments/deployment.ts";
 import { isAwaited } from "../health/readiness-checks.ts";
-import { hasLiveTask, type Instance, isLeaving, isScheduled, isSuspended, isUnreachable } from "../instances/instance.ts";
+import { hasLiveTask, type Instance, isLeaving, isNew, isScheduled, isSuspended, isUnreachable } from "../instances/instance.ts";
 import { instancesOf } from "../every-agent/coverage.ts";
 import type { Sees } from "../rights/rights.ts";
 import type { MarathonState } from "../state.ts";

@@ -3,7 +3,16 @@ import type { App } from "../runspec/app/app.ts";
 import { isLookingAround, sized } from "../every-agent/coverage.ts";
 import { keepOnePerAgent } from "../every-agent/follow-agents.ts";
 import { isAwaited, isReady } from "../health/readiness-checks.ts";
-import { counts, hasLiveTask, isHealthy, isLeaving, isSuspended, isUnreachable, type Instance } from "../instances/instance.ts";
+import {
+  counts,
+  hasLiveTask,
+  isHealthy,
+  isLeaving,
+  isNew,
+  isSuspended,
+  isUnreachable,
+  type Instance,
+} from "../instances/instance.ts";
 import { inKillOrder } from "../instances/kill-selection.ts";
 import { isBeingKilled } from "../instances/kill-state.ts";
 import { awaitLostData, giveUp, giveUpAll, scaleTo, scheduleInstances } from "../instances/scale-app.ts";
@@ -11,6 +20,8 @@ import { isResident } from "../runspec/app/resident.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import type { DeploymentAction, DeploymentPlan } from "./deployment.ts";
 import { mostAtOnce, replaceMoves, strategyOf } from "./replace.ts";
+import { canariesOf, heldUpdateOf } from "./canaries.ts";
+import { recordDeployed, steadyMs } from "./version-health.ts";
 
 /** A paused action has its canaries, and replaces no more instances until its deployment is promoted. */
 type Progress = "done" | "underWay" | "paused";
@@ -23,21 +34,29 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
   if (found?.onEveryAgent && isPlaced) keepOnePerAgent(turn, found);
   const app = found && sized(turn.state, found);
   const canaries = app && action.action === "RestartApplication" ? canariesOf(plan, app) : undefined;
-  if (app && canaries !== undefined) {
-    if (plan.proven?.[app.id]) trimCanaries(turn, app, canaries);
-    return replace(turn, app, canaries) ? "paused" : "underWay";
-  }
-  return isFinished(turn, plan, action, app) ? "done" : "underWay";
+  if (app && canaries !== undefined)
+    return replace(turn, app, canaries, heldUpdateOf(turn.state, app.id)?.stable) ? "paused" : "underWay";
+  if (!isFinished(turn, plan, action, app)) return "underWay";
+  if (found && app && isPlaced) recordDeployed(turn, found, app.instances);
+  return "done";
 }
 
-/** How many instances are replaced before the others; undefined when all are. */
-function canariesOf(plan: DeploymentPlan, { id, instances, upgradeStrategy, versionInfo }: App): number | undefined {
-  const canaries = upgradeStrategy.canary?.instances;
-  if (canaries === undefined || plan.isPromoted || plan.isReturn) return undefined;
-  if (canaries < instances) return canaries;
-  // Where only its number of instances has changed, canaries that have not proved themselves don't become all that there is.
-  const isScaled = plan.change.apps[id]?.before?.versionInfo.lastConfigChangeAt === versionInfo.lastConfigChangeAt;
-  return isScaled && plan.proven?.[id] ? Math.max(0, instances - 1) : undefined;
+/** Replaces lost instances of an app whose update waits for an earlier step of its deployment, which may be paused for days. */
+export function keepStableScale(turn: Turn, appId: string): void {
+  const app = turn.state.root.apps.get(appId);
+  const held = heldUpdateOf(turn.state, appId);
+  if (!app || held?.canaries !== 0 || turn.state.deployments.ofApp(appId).some(({ open }) => open.has(appId))) return;
+  // After a failover a deployment repeats its finished steps, although the update of this app may have begun.
+  if (turn.state.instances.countWhere(appId, (instance) => isNew(app, instance)) > 0) return;
+  fillWithStable(turn, app, held.stable, Math.min(app.instances, held.stable.instances));
+}
+
+/** Schedules instances of the stable definition until there are `wanted` old ones, within the capacity limit of the app. */
+function fillWithStable(turn: Turn, app: App, stable: App, wanted: number): void {
+  const { instances } = turn.state;
+  const old = instances.countWhere(app.id, (instance) => counts(instance) && !isNew(app, instance));
+  const { counted, leaving } = instances.tallyOf(app.id);
+  scheduleInstances(turn, stable, Math.min(wanted - old, mostAtOnce(app) - counted - leaving));
 }
 
 function isFinished(turn: Turn, plan: DeploymentPlan, { action, app: appId }: DeploymentAction, app: App | undefined): boolean {
@@ -92,8 +111,6 @@ export function isGood(app: App, instance: Instance): boolean {
   return isHealthy(instance, isNew(app, instance) && app.healthChecks.length > 0);
 }
 
-/** What only crashes runs for a moment each time. */
-const steadyMs = 10_000;
 /** Where nobody asked for more care: by then a program that isn't there, or that knows no such option, has ended. */
 const firstMomentMs = 2_000;
 
@@ -118,37 +135,33 @@ function isCautious({ upgradeStrategy: { deadlineSeconds, canary } }: App): bool
   return deadlineSeconds !== undefined || canary !== undefined;
 }
 
-/** Of the app's present definition, but for its scale. */
-export function isNew(app: App, instance: Instance): boolean {
-  return instance.configVersion === app.versionInfo.lastConfigChangeAt;
-}
-
 /**
  * The rolling restart: old instances give way to new ones within the bounds of the upgrade strategy.
- * @param canaries how many do for now; what is missing anyway is new, too
+ * @param canaries how many instances are replaced for now
+ * @param stable the definition of all other instances; without one, missing instances are new
  */
-function replace(turn: Turn, app: App, canaries = app.instances): boolean {
+function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): boolean {
   const isFresh = (instance: Instance): boolean => isNew(app, instance);
   const isFit = (instance: Instance): boolean => isGood(app, instance);
   // An old one that only waits for an offer has nothing to keep alive.
   const isIdle = (instance: Instance): boolean => !hasLiveTask(instance) && !isSuspended(instance);
   const idle = turn.state.instances.ofApp(app.id).filter((instance) => !isFresh(instance) && isIdle(instance));
-  giveUp(turn, app.id, idle);
+  if (!stable) giveUp(turn, app.id, idle);
   awaitLostData(turn, app);
   trimLost(turn, app);
-  trimNew(turn, app);
+  trimNew(turn, app, stable ? canaries : app.instances);
   trimWaiting(turn, app);
   const instances = turn.state.instances.ofApp(app.id).filter((instance) => !isSuspended(instance));
   const old = instances.filter((instance) => !isFresh(instance) && counts(instance));
   const fresh = instances.filter((instance) => isFresh(instance) && counts(instance));
-  const wanted = Math.min(app.instances, Math.max(canaries, fresh.length, app.instances - old.length));
+  const wanted = stable ? canaries : Math.min(app.instances, Math.max(canaries, fresh.length, app.instances - old.length));
   const oldHealthy = old.filter(isFit).length;
   const [healthyStay, stay] = [Math.min(oldHealthy, app.instances - wanted), app.instances - wanted];
   const moves = replaceMoves(
     {
       wanted,
       oldHealthy: oldHealthy - healthyStay,
-      oldUnhealthy: old.length - oldHealthy - (stay - healthyStay),
+      oldUnhealthy: Math.max(0, old.length - oldHealthy - (stay - healthyStay)),
       oldDying: instances.filter((instance) => !counts(instance) && !isUnreachable(instance)).length,
       newTotal: fresh.length,
       newReady: fresh.filter(
@@ -158,12 +171,15 @@ function replace(turn: Turn, app: App, canaries = app.instances): boolean {
     },
     strategyOf(app),
   );
-  const order = orderOfKills(turn, app, old);
+  // The canaries of a cancelled deployment are replaced before the instances of the stable definition.
+  const isStable = (instance: Instance): number => Number(stable !== undefined && isNew(stable, instance));
+  const order = orderOfKills(turn, app, old).sort((a, b) => isStable(a) - isStable(b));
   // What runs where data is and cannot be reached is waited for: a new instance elsewhere would be without it.
   const canEnd = (instance: Instance): boolean => !isUnreachable(instance) || !instance.reservation;
   giveUp(turn, app.id, order.filter((instance) => !isFit(instance) && canEnd(instance)).slice(0, moves.killUnhealthy));
   giveUp(turn, app.id, order.filter(isFit).slice(0, moves.killHealthy));
   scheduleInstances(turn, app, moves.start);
+  if (stable) fillWithStable(turn, app, stable, stay);
   return moves.isDone;
 }
 
@@ -176,19 +192,10 @@ function trimLost(turn: Turn, app: App): void {
   giveUp(turn, app.id, orderOfKills(turn, app, lost).slice(0, surplus));
 }
 
-/** A restart that also scales down has too many new ones only when it is resumed. */
-function trimNew(turn: Turn, app: App): void {
-  const fresh = turn.state.instances.ofApp(app.id).filter((instance) => isNew(app, instance) && counts(instance));
-  if (fresh.length <= app.instances) return;
-  giveUp(turn, app.id, orderOfKills(turn, app, fresh).slice(0, fresh.length - app.instances));
-}
-
-/** An app that is to have fewer instances keeps those that have proved themselves. */
-function trimCanaries(turn: Turn, app: App, canaries: number): void {
-  const present = turn.state.instances.ofApp(app.id).filter(counts);
-  const fresh = present.filter((instance) => isNew(app, instance));
-  const surplus = Math.min(fresh.length - canaries, present.length - app.instances);
-  if (surplus > 0) giveUp(turn, app.id, orderOfKills(turn, app, fresh).slice(0, surplus));
+/** There are too many new instances after the app is scaled down, or when an unreachable one returns after it was replaced. */
+function trimNew(turn: Turn, app: App, max: number): void {
+  const fresh = turn.state.instances.ofApp(app.id).filter((instance) => counts(instance) && isNew(app, instance));
+  if (fresh.length > max) giveUp(turn, app.id, orderOfKills(turn, app, fresh).slice(0, fresh.length - max));
 }
 
 /**

@@ -10,6 +10,14 @@ export function watchDeadline(turn: Turn, plan: DeploymentPlan): void {
   setTimer(turn, deadlineTimer(plan), turn.nowMs + seconds * 1000, { kind: "deploymentOverdue", deploymentId: plan.id });
 }
 
+/** Called when apps have left a deployment. Its deadline goes with them if none of the remaining apps has one. */
+export function reviseDeadline(turn: Turn, before: Deployment, after: Deployment): void {
+  const isSame = deadlineSeconds(before.plan) === deadlineSeconds(after.plan) && isPaused(before) === isPaused(after);
+  if (isSame) return;
+  clearTimer(turn, deadlineTimer(before.plan));
+  if (!isPaused(after)) watchDeadline(turn, after.plan);
+}
+
 export function deadlineSeconds({ change, isReturn }: DeploymentPlan): number | undefined {
   if (isReturn) return undefined;
   let shortest: number | undefined;
@@ -20,36 +28,40 @@ export function deadlineSeconds({ change, isReturn }: DeploymentPlan): number | 
   return shortest;
 }
 
-/** While a deployment is paused its deadline does not count, but perhaps the time until it goes on by itself. */
+/** The deadline does not count while all open apps of a deployment are paused. Afterwards it starts again. */
 export function watchPause(turn: Turn, deployment: Deployment, wasPaused: boolean): void {
-  const { plan } = deployment;
   if (isPaused(deployment) === wasPaused) return;
-  if (wasPaused) {
-    clearTimer(turn, pauseTimer(plan));
-    return watchDeadline(turn, plan);
+  if (wasPaused) watchDeadline(turn, deployment.plan);
+  else clearTimer(turn, deadlineTimer(deployment.plan));
+}
+
+/** Records whether an app waits for its promotion. Each app has its own timer for `pauseSeconds`. */
+export function notePause(turn: Turn, { plan, paused }: Deployment, appId: string, isWaiting: boolean): void {
+  if (paused.has(appId) === isWaiting) return;
+  const seconds = pauseSeconds(turn.state, appId);
+  if (!isWaiting) {
+    paused.delete(appId);
+    return clearTimer(turn, pauseTimer(plan, appId));
   }
-  clearTimer(turn, deadlineTimer(plan));
-  const seconds = pauseSeconds(turn.state, deployment);
-  if (seconds === undefined) return;
-  setTimer(turn, pauseTimer(plan), turn.nowMs + seconds * 1000, { kind: "pauseEnded", deploymentId: plan.id });
+  paused.add(appId);
+  if (seconds !== undefined)
+    setTimer(turn, pauseTimer(plan, appId), turn.nowMs + seconds * 1000, { kind: "pauseEnded", deploymentId: plan.id, appId });
 }
 
-/** How long it is paused before it goes on by itself; undefined where somebody has to promote it. */
-export function pauseSeconds({ root }: Pick<MarathonState, "root">, { paused }: Pick<Deployment, "paused">): number | undefined {
-  const seconds = [...paused].map((appId) => root.apps.get(appId)?.upgradeStrategy.canary?.pauseSeconds ?? Infinity);
-  const longest = Math.max(...seconds);
-  return longest === Infinity ? undefined : longest;
+/** Returns undefined if the canaries of the app wait for a manual promotion. */
+export function pauseSeconds({ root }: Pick<MarathonState, "root">, appId: string): number | undefined {
+  return root.apps.get(appId)?.upgradeStrategy.canary?.pauseSeconds;
 }
 
-export function forgetTimes(turn: Turn, plan: DeploymentPlan): void {
+export function forgetTimes(turn: Turn, { plan, paused }: Deployment): void {
   if (deadlineSeconds(plan) !== undefined) clearTimer(turn, deadlineTimer(plan));
-  if (Object.values(plan.change.apps).some(({ after }) => after?.upgradeStrategy.canary)) clearTimer(turn, pauseTimer(plan));
+  for (const appId of paused) clearTimer(turn, pauseTimer(plan, appId));
 }
 
 function deadlineTimer({ id }: DeploymentPlan): string {
   return `deadline/${id}`;
 }
 
-function pauseTimer({ id }: DeploymentPlan): string {
-  return `pause/${id}`;
+function pauseTimer({ id }: DeploymentPlan, appId: string): string {
+  return `pause/${id}${appId}`;
 }

@@ -44,9 +44,11 @@ export interface DeploymentPlan {
   readonly toKill: Readonly<Record<string, readonly string[]>>;
   /** It takes a change back, and goes on however long that lasts: there is nothing to go back to. */
   readonly isReturn?: true;
-  /** Of apps whose canaries have not proved themselves yet, and that are changed again: what they were before. */
-  readonly proven?: Readonly<Record<string, App>>;
-  /** Canaries have proved themselves: the other instances follow. */
+  /** The definitions that old instances run, where these differ from `before` because an earlier deployment did not finish. */
+  readonly proven?: Readonly<Record<string, App>> | undefined;
+  /** The apps whose canaries are promoted. */
+  readonly promoted?: Readonly<Record<string, true>> | undefined;
+  /** The canaries of all apps are promoted. Only older releases store this. */
   readonly isPromoted?: true;
 }
 

@@ -10,6 +10,8 @@ import type { DeploymentPlan } from "./deployment.ts";
 export interface EncodedUpdate {
   /** Each app that changed, its new version, and the versions of it that go. */
   readonly apps: readonly Put[];
+  /** By app: the stored versions that exceed `--zk_max_versions`. */
+  readonly evicted: ReadonlyMap<string, readonly string[]>;
   readonly rootVersion: Uint8Array;
   readonly deployment: Uint8Array;
 }
@@ -20,9 +22,10 @@ export interface EncodedUpdate {
  */
 export function* encodeUpdate(
   plan: DeploymentPlan,
-  { versions, config: { zkMaxVersions } }: MarathonState,
+  { versions, healthyVersions, config: { zkMaxVersions } }: MarathonState,
 ): Sliced<EncodedUpdate> {
   const apps: Put[] = [];
+  const evicted = new Map<string, readonly string[]>();
   const pieces: Uint8Array[] = [];
   let entries: string[] = [];
   for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
@@ -31,8 +34,10 @@ export function* encodeUpdate(
     apps.push({ key: storeKeys.app(id), value });
     const kept = new Set(versions.get(id)?.keys());
     if (after) kept.add(after.version);
-    const gone = after ? surplusVersions(kept, zkMaxVersions) : kept;
-    if (after && !new Set(gone).has(after.version)) apps.push({ key: storeKeys.version(id, after.version), value });
+    const pinned = [after?.version, healthyVersions.get(id)?.versions.at(-1)?.version, plan.proven?.[id]?.version];
+    const gone = after ? surplusVersions(kept, zkMaxVersions, pinned) : [...kept];
+    if (after && gone.length > 0) evicted.set(id, gone);
+    if (after) apps.push({ key: storeKeys.version(id, after.version), value });
     for (const version of gone) apps.push({ key: storeKeys.version(id, version), value: undefined });
     entries.push(`${JSON.stringify(id)}:{"before":${beforeText},"after":${afterText}}`);
     if (entries.length === appsPerSlice) {
@@ -47,12 +52,16 @@ export function* encodeUpdate(
   yield apps.length / 40;
   const deployment = joined(deploymentHead(plan), pieces, `${tail}}`);
   yield apps.length / 40;
-  return { apps, rootVersion, deployment };
+  return { apps, evicted, rootVersion, deployment };
 }
 
-/** Of an app's versions the oldest beyond the limit. */
-export function surplusVersions(kept: ReadonlySet<string>, most: number): readonly string[] {
-  return kept.size <= most ? [] : [...kept].sort().slice(0, kept.size - most);
+/** The oldest versions beyond the limit. The current version and those that a rollback needs are never among them. */
+function surplusVersions(kept: ReadonlySet<string>, max: number, pinned: readonly (string | undefined)[]): readonly string[] {
+  if (kept.size <= max) return [];
+  return [...kept]
+    .filter((version) => !pinned.includes(version))
+    .sort()
+    .slice(0, kept.size - max);
 }
 
 function changeTail({ groups }: RootChange): string {

@@ -1,21 +1,38 @@
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
-import { type Deployment, type DeploymentPlan } from "./deployment.ts";
-import { watchPause } from "./deployment-times.ts";
+import { isPromoted } from "./canaries.ts";
+import { type Deployment, type DeploymentPlan, isPaused } from "./deployment.ts";
+import { notePause, watchPause } from "./deployment-times.ts";
 
-export function onPauseEnded(turn: Turn, deploymentId: string): void {
+export function onPauseEnded(turn: Turn, deploymentId: string, appId: string): void {
   const deployment = turn.state.deployments.get(deploymentId);
-  if (deployment) promote(turn, deployment);
+  if (deployment?.paused.has(appId)) promote(turn, deployment, [appId]);
 }
 
-/** The canaries have proved themselves: the other instances follow. */
-export function promote(turn: Turn, deployment: Deployment): void {
-  if (deployment.plan.isPromoted) return;
-  const plan: DeploymentPlan = { ...deployment.plan, isPromoted: true };
-  const promoted: Deployment = { ...deployment, plan, paused: new Set() };
-  turn.state.deployments.set(plan.id, promoted);
+/** The apps of the first unfinished step that has unpromoted canaries. The apps of later steps get their own pause. */
+export function nextToPromote({ plan, stepIndex }: Deployment): readonly string[] {
+  const hasCanaries = (id: string): boolean =>
+    plan.change.apps[id]?.after?.upgradeStrategy.canary !== undefined && !isPromoted(plan, id);
+  const byStep = plan.steps
+    .slice(stepIndex)
+    .map(({ actions }) => actions.flatMap(({ action, app }) => (action === "RestartApplication" && hasCanaries(app) ? app : [])));
+  return byStep.find((ids) => ids.length > 0) ?? [];
+}
+
+/** Lets the remaining instances of these apps follow their canaries. */
+export function promote(turn: Turn, deployment: Deployment, appIds: readonly string[]): void {
+  const ids = appIds.filter((id) => !isPromoted(deployment.plan, id));
+  if (ids.length === 0) return;
+  const promoted = { ...deployment.plan.promoted, ...Object.fromEntries(ids.map((id) => [id, true] as const)) };
+  const plan: DeploymentPlan = { ...deployment.plan, promoted };
+  const next: Deployment = { ...deployment, plan };
+  const wasPaused = isPaused(deployment);
+  turn.state.deployments.set(plan.id, next);
   turn.persist(storeKeys.deployment(plan.id), plan);
-  log(turn, "info", `Deployment ${plan.id} is promoted: all instances follow the canaries`);
-  watchPause(turn, promoted, deployment.paused.size > 0);
-  for (const appId of promoted.open.keys()) turn.touchedApps.add(appId);
+  for (const id of ids) {
+    log(turn, "info", `The canaries of ${id} in deployment ${plan.id} are promoted`);
+    notePause(turn, next, id, false);
+    turn.touchedApps.add(id);
+  }
+  watchPause(turn, next, wasPaused);
 }

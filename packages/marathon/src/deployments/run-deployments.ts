@@ -4,10 +4,13 @@ import { appsPerSlice } from "../slices.ts";
 import { forgetTraces } from "../queue/forget-traces.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
-import { advanceAction, isNew } from "./actions.ts";
+import { isNew } from "../instances/instance.ts";
+import { advanceAction } from "./actions.ts";
 import { affectedApps, atStep, isBusyWith, isPaused, type Deployment, type DeploymentPlan } from "./deployment.ts";
-import { forgetTimes, watchDeadline, watchPause } from "./deployment-times.ts";
+import { forgetTimes, notePause, reviseDeadline, watchDeadline, watchPause } from "./deployment-times.ts";
 import { publishFailed, publishStep, publishSucceeded } from "./deployment-events.ts";
+import { deploymentOfApps } from "./split-plan.ts";
+import { forgetHealthyVersions } from "./version-health.ts";
 
 /** Begins to carry a plan out. It moves on at the end of this step, and of every later one that touches its apps. */
 export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uint8Array): void {
@@ -58,9 +61,24 @@ function awaitSurvivors(turn: Turn, plan: DeploymentPlan, sinceMs = Infinity): v
  * @param successor the plan that takes its place: it waits for the same instances to be ready
  */
 export function cancelDeployment(turn: Turn, deployment: Deployment, reason: string, successor?: DeploymentPlan): void {
-  remove(turn, deployment.plan, successor);
+  remove(turn, deployment, successor);
   log(turn, "warn", `Deployment ${deployment.plan.id} of ${namesOf(deployment.plan)} ends unfinished: ${reason}`);
   publishFailed(turn, deployment.plan, reason);
+}
+
+/** Moves the apps of `successor` out of a deployment, which continues with its other apps. It is cancelled if it has no others. */
+export function detachApps(turn: Turn, deployment: Deployment, reason: string, successor: DeploymentPlan): void {
+  const others = new Set(affectedApps(deployment.plan).filter((id) => !successor.change.apps[id]));
+  if (others.size === 0) return cancelDeployment(turn, deployment, reason, successor);
+  const rest = deploymentOfApps(deployment, others);
+  const { deployments } = turn.state;
+  deployments.delete(rest.plan.id);
+  deployments.set(rest.plan.id, rest);
+  turn.persist(storeKeys.deployment(rest.plan.id), rest.plan);
+  log(turn, "info", `Deployment ${rest.plan.id} continues without ${namesOf(successor)}: ${reason}`);
+  reviseDeadline(turn, deployment, rest);
+  for (const appId of rest.open.keys()) turn.touchedApps.add(appId);
+  if (rest.open.size === 0) advance(turn, rest, []);
 }
 
 /** A request that changes nothing makes a deployment, too, which its answer and the events name: for the log it is none. */
@@ -75,10 +93,11 @@ function namesOf(plan: DeploymentPlan): string {
 }
 
 /** However a deployment ends, the apps that it removed are gone, unless the present root has them (again). */
-function remove(turn: Turn, plan: DeploymentPlan, successor?: DeploymentPlan): void {
+function remove(turn: Turn, deployment: Deployment, successor?: DeploymentPlan): void {
+  const { plan } = deployment;
   turn.state.deployments.delete(plan.id);
   turn.persist(storeKeys.deployment(plan.id), undefined);
-  forgetTimes(turn, plan);
+  forgetTimes(turn, deployment);
   forgetReadiness(turn, (appId) => plan.change.apps[appId] !== undefined && successor?.change.apps[appId] === undefined);
   for (const appId of affectedApps(plan)) {
     turn.touchedApps.add(appId);
@@ -101,22 +120,19 @@ export function advance(turn: Turn, deployment: Deployment, touched: readonly st
 
 /** @returns the deployment at its next step; `undefined` when it has to wait or is finished */
 function advanceStep(turn: Turn, deployment: Deployment, touched: readonly string[]): Deployment | undefined {
-  const { plan, open, paused, stepIndex } = deployment;
+  const { plan, open, stepIndex } = deployment;
   const wasPaused = isPaused(deployment);
   for (const appId of touched) {
     const action = open.get(appId);
     if (!action) continue;
     const progress = advanceAction(turn, plan, action);
     if (progress === "done") open.delete(appId);
-    if (progress === "paused") paused.add(appId);
-    else paused.delete(appId);
+    notePause(turn, deployment, appId, progress === "paused");
   }
-  if (open.size > 0) {
-    watchPause(turn, deployment, wasPaused);
-    return undefined;
-  }
+  watchPause(turn, deployment, wasPaused);
+  if (open.size > 0) return undefined;
   if (stepIndex >= plan.steps.length) {
-    finish(turn, plan);
+    finish(turn, deployment);
     return undefined;
   }
   publishStep(turn, "deployment_step_success", deployment);
@@ -126,8 +142,9 @@ function advanceStep(turn: Turn, deployment: Deployment, touched: readonly strin
   return next;
 }
 
-function finish(turn: Turn, plan: DeploymentPlan): void {
-  remove(turn, plan);
+function finish(turn: Turn, deployment: Deployment): void {
+  const { plan } = deployment;
+  remove(turn, deployment);
   turn.state.counters["deployments.finished"]++;
   logChange(turn, plan, "is finished");
   publishSucceeded(turn, plan);
@@ -136,5 +153,6 @@ function finish(turn: Turn, plan: DeploymentPlan): void {
 function forgetApp(turn: Turn, appId: string): void {
   turn.publish("app_terminated_event", { appId });
   forgetTraces(turn, appId);
+  forgetHealthyVersions(turn, appId);
   if (turn.state.unknownFields.delete(appId)) turn.persist(storeKeys.unknownFields(appId), undefined);
 }

@@ -2,7 +2,7 @@ import type { App } from "../runspec/app/app.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
-import { type EncodedUpdate, surplusVersions } from "./encode-update.ts";
+import type { EncodedUpdate } from "./encode-update.ts";
 
 /** Makes a root the present one, in memory and in the store, and keeps what is needed to go back. Old versions beyond the limit go. */
 export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: EncodedUpdate): void {
@@ -11,7 +11,7 @@ export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: E
   turn.persist(storeKeys.root, after.version);
   for (const put of encoded.apps) turn.puts.push(put); // Nothing else in this step writes these keys.
   for (const [id, { before, after: app }] of Object.entries(change.apps)) {
-    if (app) keepVersion(turn, app);
+    if (app) keepVersion(turn, app, encoded.evicted.get(id));
     else state.versions.delete(id); // A root version can still bring the app back.
     publishHealthChecks(turn, id, before, app);
   }
@@ -31,12 +31,11 @@ function publishHealthChecks(turn: Turn, appId: string, before: App | null, afte
 }
 
 /** What is stored of it is among the encoded. */
-function keepVersion({ state: { versions, config } }: Turn, app: App): void {
+function keepVersion({ state: { versions } }: Turn, app: App, evicted: readonly string[] = []): void {
   const kept = versions.get(app.id) ?? new Map<string, App>();
   kept.set(app.version, app);
   versions.set(app.id, kept);
-  if (kept.size <= config.zkMaxVersions) return;
-  for (const version of surplusVersions(new Set(kept.keys()), config.zkMaxVersions)) kept.delete(version);
+  for (const version of evicted) kept.delete(version);
 }
 
 function keepRootVersion(turn: Turn, version: string, change: RootChange, bytes: Uint8Array): void {

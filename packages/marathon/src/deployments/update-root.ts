@@ -19,10 +19,13 @@ import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan } f
 import { planText } from "./deployment-events.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
 import { planDeployment } from "./plan.ts";
-import { provenBefore } from "./proven.ts";
-import { cancelDeployment, startDeployment } from "./run-deployments.ts";
+import { inheritedRollouts } from "./canaries.ts";
+import { planOfApps } from "./split-plan.ts";
+import { encodeUtf8 } from "@mesolite/wire";
+import { cancelDeployment, detachApps, startDeployment } from "./run-deployments.ts";
 import { saveRoot } from "./save-root.ts";
 import { unfinishedRestarts, withApps } from "./unfinished-restarts.ts";
+import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
 
 export interface UpdateOptions {
   /** Who wants it, and needs the rights for it. Marathon itself needs none. */
@@ -30,8 +33,14 @@ export interface UpdateOptions {
   /** Cancels deployments that hold the same apps instead of refusing. */
   readonly force: boolean;
   readonly toKill?: DeploymentPlan["toKill"];
+  /** The request is an explicit delete: the persistent volumes of the apps that it removes are destroyed instead of retained. */
+  readonly deletesVolumes?: true;
   /** It takes a deployment back, for this reason. */
-  readonly returnsBecause?: string;
+  readonly returnsBecause?: string | undefined;
+  /** A conflicting deployment is not cancelled. It continues without the apps of this update. */
+  readonly detaches?: true;
+  /** Divides the changed apps into sets that each get a deployment of their own. */
+  readonly partition?: (after: Root, appIds: readonly string[]) => readonly ReadonlySet<string>[];
 }
 
 /** Changes a draft, or refuses; a refusal leaves everything as it was. */
@@ -79,7 +88,15 @@ export interface RootUpdate {
 export interface PreparedUpdate {
   readonly deployment: Deployment;
   readonly after: Root;
+  readonly deletesVolumes: boolean;
   readonly encoded: EncodedUpdate;
+  /** The deployments that start in place of `deployment`, if the update is partitioned. */
+  readonly parts: readonly EncodedDeployment[];
+}
+
+interface EncodedDeployment {
+  readonly deployment: Deployment;
+  readonly bytes: Uint8Array;
 }
 
 function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Result<PreparedUpdate, Refusal>> {
@@ -103,44 +120,69 @@ function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Resul
   const refusal =
     options.by === "marathon"
       ? undefined
-      : forbiddenChange(state, options.by, { ...diff, named, cancelled: options.force ? conflicting : [] });
+      : forbiddenChange(state, options.by, { ...diff, named, cancelled: options.force && !options.detaches ? conflicting : [] });
   if (refusal) return err(refusal);
   yield changed;
-  const unfinished = unfinishedRestarts(conflicting, after);
+  const restarting = unfinishedRestarts(conflicting, after);
+  // A rollback has no canaries, so it must not take over the update of an app that it leaves unchanged.
+  const unfinished =
+    options.detaches || options.returnsBecause !== undefined
+      ? new Set([...restarting].filter((id) => diff.apps[id]))
+      : restarting;
   yield unfinished.size / appsPerPause;
   const change = withApps(diff, unfinished, after);
   yield unfinished.size / appsPerPause;
   const forward = planDeployment(state.random.uuid(), after, change, options.toKill ?? {}, unfinished);
-  const proven = provenBefore(conflicting, change);
   const plan: DeploymentPlan =
-    options.returnsBecause !== undefined
-      ? { ...forward, isReturn: true }
-      : { ...forward, ...(Object.keys(proven).length > 0 && { proven }) };
+    options.returnsBecause === undefined
+      ? { ...forward, ...inheritedRollouts(state, conflicting, change) }
+      : { ...forward, isReturn: true };
   const affected = affectedApps(plan).length / appsPerPause;
   yield affected;
   const deployment = beginDeployment(plan);
   yield affected;
-  if (now.isDryRun) return ok({ deployment, after, encoded: noTexts });
+  const deletesVolumes = options.deletesVolumes === true;
+  if (now.isDryRun) return ok({ deployment, after, deletesVolumes, encoded: noTexts, parts: [] });
   planText(plan); // The events of the deployment have it.
   yield affected;
-  return ok({ deployment, after, encoded: yield* encodeUpdate(plan, state) });
+  const parts = yield* partsOf(state, plan, options.partition?.(after, affectedApps(plan)) ?? []);
+  return ok({ deployment, after, deletesVolumes, parts, encoded: yield* encodeUpdate(plan, state) });
+}
+
+/** The first part has the id of the whole plan. Returns no parts if there is only one, or more than may run at a time. */
+function* partsOf(
+  state: MarathonState,
+  whole: DeploymentPlan,
+  sets: readonly ReadonlySet<string>[],
+): Sliced<EncodedDeployment[]> {
+  const parts: EncodedDeployment[] = [];
+  if (sets.length < 2 || sets.length > state.config.maxRunningDeployments) return parts;
+  for (const appIds of sets) {
+    const plan = planOfApps(whole, appIds, parts.length === 0 ? whole.id : state.random.uuid());
+    parts.push({ deployment: beginDeployment(plan), bytes: encodeUtf8(JSON.stringify(plan)) });
+    yield appIds.size + affectedApps(whole).length / appsPerPause;
+  }
+  return parts;
 }
 
 /** Of what looks at all apps of a change one after the other, as many make a slice's worth of 1. */
 const appsPerPause = 100;
 
-const noTexts: EncodedUpdate = { apps: [], rootVersion: new Uint8Array(), deployment: new Uint8Array() };
+const noTexts: EncodedUpdate = { apps: [], evicted: new Map(), rootVersion: new Uint8Array(), deployment: new Uint8Array() };
 
 function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Result<DeploymentPlan, Refusal> {
-  const { deployment, after, encoded } = prepared;
+  const { deployment, after, encoded, parts } = prepared;
   const { plan } = deployment;
   const conflicting = conflictsOf(turn.state, plan.change);
   const refusal = checkLimits(turn, conflicting, options.force);
   if (refusal) return err(refusal);
   saveRoot(turn, after, plan.change, encoded);
-  for (const cancelled of conflicting)
-    cancelDeployment(turn, cancelled, options.returnsBecause ?? "cancelled by a forced change", plan);
-  startDeployment(turn, deployment, encoded.deployment);
+  releaseRemovedApps(turn, plan.change, prepared.deletesVolumes);
+  const reason = options.returnsBecause ?? "cancelled by a forced change";
+  for (const other of conflicting) (options.detaches ? detachApps : cancelDeployment)(turn, other, reason, plan);
+  const fitsParts = parts.length > 0 && turn.state.deployments.size + parts.length <= turn.state.config.maxRunningDeployments;
+  for (const part of fitsParts ? parts : [{ deployment, bytes: encoded.deployment }])
+    startDeployment(turn, part.deployment, part.bytes);
   return ok(plan);
 }
 
@@ -194,6 +236,9 @@ function* setVersions(before: Root, draft: RootDraft): Sliced<void> {
 function versioned(old: App, app: App, version: string): App {
   if (app.versionInfo.lastConfigChangeAt === forcedRestart)
     return { ...app, versionInfo: { lastScalingAt: version, lastConfigChangeAt: version } };
+  // A rollback restores an earlier configuration under its own configuration version.
+  const configVersion = app.versionInfo.lastConfigChangeAt;
+  if (configVersion !== version && configVersion !== old.versionInfo.lastConfigChangeAt) return app;
   // A difference of form alone, as between releases, restarts nothing.
   if (!isSameConfig(old, app) && !isSameConfig(inTodaysForm(old), inTodaysForm(app))) return app;
   if (old.instances === app.instances) return old;

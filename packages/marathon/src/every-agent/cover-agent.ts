@@ -12,6 +12,7 @@ import { hasTurn, launch, placedOf, type Run, type Use } from "../queue/use-offe
 import type { Turn } from "../turn.ts";
 import { type Coverage, instancesOf } from "./coverage.ts";
 import { isHeld } from "./follow-agents.ts";
+import { nextSpec } from "../deployments/canaries.ts";
 
 /** Launches one instance of each app with `onEveryAgent` that belongs on the agent of an offer and has none there. */
 export function coverAgent(turn: Turn, run: Run, use: Use): void {
@@ -21,7 +22,7 @@ export function coverAgent(turn: Turn, run: Run, use: Use): void {
     const agentId = use.offer.agent_id.value;
     if (!app || (use.offer.allocation_info?.role ?? app.role) !== app.role) continue;
     const there = coveredOf(turn, run, appId).get(agentId);
-    if (!there) cover(turn, run, app, coverage, use);
+    if (!there) cover(turn, run, nextSpec(state, app), coverage, use);
     else if (coverage.open.delete(agentId)) turn.touchedApps.add(appId); // It had more than one, and has one still.
     // The agent is back. Whether its instance is there, too, a master that has begun meanwhile does not say by itself.
     if (there && isUnreachable(there)) askAbout(turn, [there]);

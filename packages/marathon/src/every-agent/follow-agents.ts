@@ -7,6 +7,7 @@ import { wantRevive } from "../queue/revive-state.ts";
 import { lackingSecrets } from "../secrets/stored-secret.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { type Coverage, patienceMs } from "./coverage.ts";
+import { heldUpdateOf, nextSpec } from "../deployments/canaries.ts";
 
 /** Offers of all agents come within a second or two after they were asked for. */
 const lookMs = 3_000;
@@ -23,8 +24,9 @@ export function followAgents(turn: Turn, appId: string): void {
   const app = state.root.apps.get(appId);
   if (!app?.onEveryAgent) return void state.coverage.delete(appId);
   const known = state.coverage.get(appId);
-  const isKnown = known?.configVersion === app.versionInfo.lastConfigChangeAt;
-  const coverage = isKnown ? known : lookAround(turn, app);
+  // Agents that match only the new definition are declined while an update is held, so they must be offered again afterwards.
+  const configVersion = `${app.versionInfo.lastConfigChangeAt}${isHeldElsewhere(turn, app) ? " held" : ""}`;
+  const coverage = known?.configVersion === configVersion ? known : lookAround(turn, app, configVersion);
   if (state.instances.tallyOf(appId).scheduled > 0) {
     // Whatever became of their tasks: the next instance there comes with the next offer.
     for (const instance of state.instances.ofApp(appId)) if (isScheduled(instance)) expungeInstance(turn, instance);
@@ -32,10 +34,15 @@ export function followAgents(turn: Turn, appId: string): void {
   waitForOffers(turn, app, coverage);
 }
 
-function lookAround(turn: Turn, app: App): Coverage {
+function isHeldElsewhere({ state }: Turn, app: App): boolean {
+  const stable = heldUpdateOf(state, app.id)?.stable;
+  const placement = ({ constraints, acceptedResourceRoles }: App): string => JSON.stringify([constraints, acceptedResourceRoles]);
+  return stable !== undefined && placement(stable) !== placement(app);
+}
+
+function lookAround(turn: Turn, app: App, configVersion: string): Coverage {
   const { revive, config, coverage } = turn.state;
   const askedAtMs = Math.max(turn.nowMs, revive.lastAtMs + config.minReviveOffersIntervalMs);
-  const { lastConfigChangeAt: configVersion } = app.versionInfo;
   const made: Coverage = { configVersion, lookUntilMs: 0, open: new Map(), full: new Map(), isHeld: false };
   coverage.set(app.id, made);
   lookUntil(turn, app.id, made, askedAtMs + lookMs);
@@ -79,7 +86,7 @@ function waitForOffers(turn: Turn, app: App, coverage: Coverage): void {
   const { open } = coverage;
   const { nowMs } = turn;
   const wasHeld = coverage.isHeld;
-  coverage.isHeld = isHeld(turn, app);
+  coverage.isHeld = isHeld(turn, nextSpec(turn.state, app));
   if (open.size === 0) return;
   for (const [agentId, vacancy] of open) {
     if (wasHeld || coverage.isHeld) vacancy.sinceMs = nowMs;

@@ -1,11 +1,13 @@
 import type { App } from "../runspec/app/app.ts";
-import { isNew } from "../deployments/actions.ts";
 import type { DeploymentStep } from "../deployments/deployment.ts";
 import { conflictsOf, type PreparedUpdate } from "../deployments/update-root.ts";
-import { counts, hasLiveTask, type Instance } from "../instances/instance.ts";
+import { counts, hasLiveTask, isNew, type Instance } from "../instances/instance.ts";
 import type { Sliced } from "../slices.ts";
-import type { MarathonState } from "../state.ts";
 import { type Difference, differencesOf } from "./differences.ts";
+import { canariesOf } from "../deployments/canaries.ts";
+import { sized } from "../every-agent/coverage.ts";
+import type { Moment } from "../turn.ts";
+import { type VolumeChange, volumeChanges } from "./volume-changes.ts";
 
 /** What a change would do, as far as Marathon knows it by itself. */
 export interface Forecast {
@@ -23,6 +25,10 @@ export interface AppForecast extends Moves {
   readonly differences: readonly Difference[];
   /** Whether instances of the old definition give way to new ones. */
   readonly restarts: boolean;
+  /** The deployment pauses when this many instances are replaced. Without `pauseSeconds` it waits for a promotion. */
+  readonly canary?: { readonly instances: number; readonly pauseSeconds?: number | undefined } | undefined;
+  /** The persistent volumes that the change deletes, retains or reuses. */
+  readonly volumes?: readonly VolumeChange[] | undefined;
 }
 
 /** Instances that are launched, ended and left alone. */
@@ -32,19 +38,24 @@ interface Moves {
   readonly keep: number;
 }
 
-export function* forecastOf(state: MarathonState, { deployment: { plan } }: PreparedUpdate): Sliced<Forecast> {
+export function* forecastOf(now: Moment, { deployment: { plan }, deletesVolumes }: PreparedUpdate): Sliced<Forecast> {
+  const { state } = now;
   const restarting = new Set(
     plan.steps.flatMap(({ actions }) => actions.filter(({ action }) => action === "RestartApplication").map(({ app }) => app)),
   );
   const apps: AppForecast[] = [];
   for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
     const restarts = restarting.has(id);
+    const canaries = restarts && after ? canariesOf(plan, sized(state, after)) : undefined;
+    const volumes = volumeChanges(now, before, after, deletesVolumes);
     apps.push({
       id,
       isPod: (after ?? before)?.pod && true,
       change: before === null ? "create" : after === null ? "remove" : "update",
       differences: before && after ? differencesOf(before, after) : [],
       restarts,
+      canary: canaries === undefined ? undefined : { ...after?.upgradeStrategy.canary, instances: canaries },
+      volumes: volumes.length > 0 ? volumes : undefined,
       ...movesOf(
         state.instances.ofApp(id).filter((instance) => counts(instance) && hasLiveTask(instance)),
         after,

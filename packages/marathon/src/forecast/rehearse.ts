@@ -4,10 +4,9 @@
  */
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
-import { isNew } from "../deployments/actions.ts";
 import type { DeploymentPlan } from "../deployments/deployment.ts";
 import { replaceMoves, strategyOf } from "../deployments/replace.ts";
-import { counts, hasLiveTask, type Instance } from "../instances/instance.ts";
+import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../instances/instance.ts";
 import { inKillOrder, selectForKill } from "../instances/kill-selection.ts";
 import { lackingSecrets } from "../secrets/stored-secret.ts";
 import type { Sliced } from "../slices.ts";
@@ -15,6 +14,7 @@ import type { Moment } from "../turn.ts";
 import { newOutcome, type Outcome } from "./outcome.ts";
 import type { Prospects } from "./prospects.ts";
 import { Stage } from "./stage.ts";
+import { dormantOf } from "../instances/scale-app.ts";
 
 /** An app in the step that is being rehearsed. */
 interface Actor {
@@ -69,7 +69,8 @@ export function* rehearse(now: Moment, plan: DeploymentPlan, prospects: readonly
   return { stage, outcomes };
 }
 
-function actorOf({ state }: Moment, plan: DeploymentPlan, app: App, live: readonly Instance[], isRestart: boolean): Actor {
+function actorOf(now: Moment, plan: DeploymentPlan, app: App, live: readonly Instance[], isRestart: boolean): Actor {
+  const { state } = now;
   const isOld = (instance: Instance): boolean => isRestart && !isNew(app, instance);
   const own = live.filter((instance) => !isOld(instance));
   const nobody = (): boolean => false;
@@ -85,7 +86,7 @@ function actorOf({ state }: Moment, plan: DeploymentPlan, app: App, live: readon
       lackingSecrets(state, app),
     ),
     old,
-    homes: all.filter((instance) => instance.reservation && !hasLiveTask(instance)),
+    homes: [...all.filter((instance) => instance.reservation && isScheduled(instance)), ...dormantOf(now, app)],
     isRestart,
   };
 }
@@ -95,7 +96,7 @@ function* advance(stage: Stage, actor: Actor): Sliced<boolean> {
   const { outcome, old, homes } = actor;
   const { start, stop } = movesOf(actor);
   for (const instance of old.splice(0, stop)) {
-    if (instance.reservation) homes.push(instance);
+    if (instance.reservation) homes.unshift(instance); // The data that was used last is reused first.
     else stage.end(instance);
   }
   outcome.waiting += start;

@@ -5,14 +5,24 @@ import type { App } from "../runspec/app/app.ts";
 import type { Instance } from "../instances/instance.ts";
 import { placeOfOffer } from "../matching/constraint-value.ts";
 import { EvenChoice } from "../matching/even-choice.ts";
-import { matchOffer, type MatchContext, scalarNames, shortageOf, wantedAmount } from "../matching/match-offer.ts";
-import { isPassing } from "../matching/mismatch.ts";
+import {
+  agentMismatches,
+  matchOffer,
+  portShortage,
+  type MatchContext,
+  scalarNames,
+  shortageOf,
+  wantedAmount,
+} from "../matching/match-offer.ts";
+import { isPassing, type Mismatch } from "../matching/mismatch.ts";
 import { OfferPool, unreserved } from "../matching/offer-pool.ts";
 import type { Sliced } from "../slices.ts";
 import type { Moment } from "../turn.ts";
 import { type Budget, budgetOf, lackOf, spend } from "./budget.ts";
 import type { Outcome } from "./outcome.ts";
 import { giveBack, offerOf, type Prospects, type Site, sitesOf, take } from "./prospects.ts";
+import { matchPorts } from "../matching/port-match.ts";
+import { portsOf } from "../runspec/app/app-ports.ts";
 
 /** Attempts to fit a task into an agent: half a second of work, in slices. What has not been looked at then is not foretold. */
 const maxAttempts = 100_000;
@@ -58,28 +68,39 @@ export class Stage {
     if (site) giveBack(site, resourcesOf(app, instance));
   }
 
-  /** Starts an instance where its data is. It has there what its last task had; what it wants more must be free. */
+  /** Starts an instance where its data is. It keeps what its last task had reserved; anything beyond that must be free. */
   resume(outcome: Outcome, instance: Instance): void {
+    if (outcome.lack?.kind === "waitsForSecrets") return;
+    const { app } = outcome;
+    const { state } = this.#now;
     const { agentId = "", host = "" } = instance.agent ?? {};
+    const home = { instances: 1, agentId, host, taskId: instance.task?.id ?? "" };
     const site = this.#byAgent.get(agentId);
-    const former = this.#definitionOf(instance) ?? outcome.app;
-    const more = site ? growth(former, outcome.app) : [];
-    const pool = site && new OfferPool(offerOf(site, outcome.app.role));
-    const mismatches = more.flatMap(({ name, amount }) => {
-      const available = pool?.available(name, new Set([unreserved])) ?? 0;
-      return available < amount ? [shortageOf(name, amount, available)] : [];
-    });
-    if (site && mismatches.length === 0) {
-      take(
-        site,
-        more.flatMap(({ name, amount }) => pool?.take(name, amount, new Set([unreserved])) ?? []),
-      );
-      outcome.placed.push(instance);
-      settle(outcome, agentId);
-    } else {
-      const why = site ? "doesNotFit" : "notOffered";
-      outcome.atHome.push({ instances: 1, agentId, host, taskId: instance.task?.id ?? "", why, mismatches });
-    }
+    if (instance.reservation?.volumes.some(({ uuid }) => state.volumes.missing.has(uuid)))
+      return void outcome.atHome.push({ ...home, why: "missing" });
+    if (!site) return void outcome.atHome.push({ ...home, why: "notOffered", mismatches: [] });
+    // A retained volume has no CPU, memory or ports reserved.
+    const former = state.instances.get(instance.id) && (this.#definitionOf(instance) ?? app);
+    const offer = offerOf(site, app.role);
+    const pool = new OfferPool(offer);
+    const free = new Set([unreserved]);
+    const more = growth(former, app);
+    const ports = former ? undefined : matchPorts(portsOf(app), pool.portRanges(free), this.context.random);
+    const others = state.instances.ofApp(app.id).filter(({ id, reservation }) => reservation && id !== instance.id);
+    const mismatches: Mismatch[] = [
+      ...agentMismatches(app, offer, others, this.context),
+      ...more.flatMap(({ name, amount }) =>
+        pool.available(name, free) < amount ? shortageOf(name, amount, pool.available(name, free)) : [],
+      ),
+      ...(ports?.ok === false ? [portShortage(ports)] : []),
+    ];
+    if (mismatches.length > 0) return void outcome.atHome.push({ ...home, why: "doesNotFit", mismatches });
+    take(
+      site,
+      more.flatMap(({ name, amount }) => pool.take(name, amount, free)),
+    );
+    outcome.placed.push(instance);
+    settle(outcome, agentId);
   }
 
   /** Launches what can be anywhere: from the agent on that was used last, around all of them, as long as something fits. */
@@ -171,9 +192,12 @@ function settle(outcome: Outcome, agentId: string): void {
   outcome.waiting--;
 }
 
-function growth(from: App, to: App): { readonly name: (typeof scalarNames)[number]; readonly amount: number }[] {
+function growth(from: App | undefined, to: App): { readonly name: (typeof scalarNames)[number]; readonly amount: number }[] {
   return scalarNames
-    .map((name) => ({ name, amount: fromMillis(toMillis(wantedAmount(to, name)) - toMillis(wantedAmount(from, name))) }))
+    .map((name) => ({
+      name,
+      amount: fromMillis(toMillis(wantedAmount(to, name)) - toMillis(from ? wantedAmount(from, name) : 0)),
+    }))
     .filter(({ amount }) => amount > 0);
 }
 

@@ -2,6 +2,7 @@ import type { Attribute, CheckStatusInfo } from "@mesolite/wire";
 import type { UnreachableStrategy } from "../runspec/app/app.ts";
 import { isTerminal, type Condition } from "./condition.ts";
 import type { Reservation } from "../volumes/reservation.ts";
+import type { App } from "../runspec/app/app.ts";
 
 /** Running: to be kept alive. Stopped: to be killed, and kept with its data. Decommissioned: to be killed and forgotten. */
 type Goal = "Running" | "Stopped" | "Decommissioned";
@@ -21,7 +22,7 @@ export interface Instance {
   readonly number?: number;
   /** When the condition was entered. */
   readonly sinceMs: number;
-  /** When its goal last became Stopped; absent where an older release or the original has stored it. */
+  /** When an instance with data last stopped being wanted; absent where an older release or the original has stored it. */
   readonly stoppedAtMs?: number;
   /** When the instance was made: the order of age of those that never ran. */
   readonly createdAtMs: number;
@@ -104,4 +105,9 @@ export function isSuspended(instance: Instance): boolean {
 /** Running, and not known to be sick. */
 export function isHealthy(instance: Instance, hasHealthChecks: boolean): boolean {
   return instance.condition === "Running" && (hasHealthChecks ? instance.healthy === true : instance.healthy !== false);
+}
+
+/** Whether the instance has this definition, apart from its scale. */
+export function isNew(app: Pick<App, "versionInfo">, instance: Instance): boolean {
+  return instance.configVersion === app.versionInfo.lastConfigChangeAt;
 }

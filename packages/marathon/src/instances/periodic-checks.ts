@@ -4,7 +4,6 @@ import { log, setTimer, type Turn } from "../turn.ts";
 import { hasLiveTask, type Instance } from "./instance.ts";
 import { requestKill } from "./kill-service.ts";
 import { isBeingKilled } from "./kill-state.ts";
-import { checkReleases } from "../volumes/releases.ts";
 import { expungeInstance, putInstance, retire } from "./update-instance.ts";
 
 /** First after 30 s, then every 5 s. */
@@ -43,7 +42,6 @@ const maxExpired = 500;
 /** Unreachable instances become inactive (and are replaced) after a while, and are forgotten after a longer one. */
 export function checkUnreachable(turn: Turn): void {
   const { config, instances } = turn.state;
-  checkReleases(turn);
   let left = maxExpired;
   for (const instance of [...instances.all()]) {
     const sinceMs = instance.task?.unreachableSinceMs;

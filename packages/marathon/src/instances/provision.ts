@@ -4,7 +4,7 @@ import type { Match } from "../matching/match-offer.ts";
 import { endpointsOf } from "../runspec/pod/pod.ts";
 import type { Turn } from "../turn.ts";
 import type { Reservation } from "../volumes/reservation.ts";
-import type { ContainerRun, Instance, Task } from "./instance.ts";
+import type { AgentInfo, ContainerRun, Instance, Task } from "./instance.ts";
 import { containerTaskIdOf, executorIdOf, taskIdOf } from "./task-id.ts";
 import { putInstance } from "./update-instance.ts";
 
@@ -20,7 +20,6 @@ export function provision(
   reservation: Reservation | undefined,
 ): Provisioned {
   const incarnation = (instance.task?.incarnation ?? 0) + 1;
-  const fault = offer.domain?.fault_domain;
   const next: Provisioned = {
     ...instance,
     role: app.role,
@@ -30,18 +29,29 @@ export function provision(
     condition: "Provisioned",
     sinceMs: turn.nowMs,
     healthy: undefined,
-    agent: {
-      agentId: offer.agent_id.value,
-      host: offer.hostname,
-      region: fault?.region?.name,
-      zone: fault?.zone?.name,
-      attributes: offer.attributes ?? [],
-    },
+    agent: agentOfOffer(offer),
     task: newTask(instance.id, incarnation, app, hostPorts, turn.nowMs),
     reservation,
   };
   putInstance(turn, next);
   return next;
+}
+
+export function agentOfOffer(offer: Pick<Offer, "agent_id" | "hostname" | "domain" | "attributes">): AgentInfo {
+  const fault = offer.domain?.fault_domain;
+  return {
+    agentId: offer.agent_id.value,
+    host: offer.hostname,
+    region: fault?.region?.name,
+    zone: fault?.zone?.name,
+    attributes: offer.attributes ?? [],
+  };
+}
+
+/** Stands in for the last task of an instance that is rebuilt from its volumes. */
+export function endedTask(instanceId: string, incarnation: number, app: App, nowMs: number): Task {
+  const task = newTask(instanceId, incarnation, app, [], nowMs);
+  return { ...task, containers: task.containers?.map((container) => ({ ...container, condition: "Killed" })) };
 }
 
 function newTask(instanceId: string, incarnation: number, { pod }: App, ports: Match["hostPorts"], stagedAtMs: number): Task {

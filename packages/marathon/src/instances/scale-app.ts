@@ -1,7 +1,7 @@
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
-import type { Turn } from "../turn.ts";
+import type { Moment, Turn } from "../turn.ts";
 import { counts, hasLiveTask, type Instance, isLeaving, isSuspended, isUnreachable } from "./instance.ts";
 import { freeNumbers } from "./instance-numbers.ts";
 import { selectForKill } from "./kill-selection.ts";
@@ -10,6 +10,8 @@ import { isAskedFor, isBeingKilled } from "./kill-state.ts";
 import { escalatesAtMs } from "./periodic-checks.ts";
 import { instanceIdOf } from "./task-id.ts";
 import { decommission, putInstance, retire } from "./update-instance.ts";
+import { instanceOfRetained, reusableVolumes } from "../volumes/reuse-retained.ts";
+import { removeRetained } from "../volumes/volume-records.ts";
 
 /** Brings the number of an app's wanted instances to `wanted`: schedules what lacks, gives up the surplus. */
 export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: ReadonlySet<string>): void {
@@ -44,15 +46,20 @@ function freshestFirst(a: Instance, b: Instance): number {
   return stoppedAtMs(b) - stoppedAtMs(a) || Number(isUnreachable(a)) - Number(isUnreachable(b));
 }
 
-/** In the order in which they go on. */
-function suspendedOf({ state }: Turn, app: App): readonly Instance[] {
-  const suspended = isResident(app) ? state.instances.ofApp(app.id).filter(isSuspended) : [];
-  return suspended.sort((a, b) => (a.number ?? 0) - (b.number ?? 0) || freshestFirst(a, b));
+/** The data that the next instances of an app start on, in that order: suspended instances, and retained volumes in the form of such. */
+export function dormantOf({ state, nowMs }: Moment, app: App): readonly Instance[] {
+  if (!isResident(app)) return [];
+  const retained = reusableVolumes(state, app).map((kept) => instanceOfRetained(app, kept, nowMs));
+  const rank = ({ number }: Instance): number => number ?? Number.MAX_SAFE_INTEGER;
+  return [...state.instances.ofApp(app.id).filter(isSuspended), ...retained].sort(
+    (a, b) => rank(a) - rank(b) || freshestFirst(a, b),
+  );
 }
 
-/** Instances with data that are still ending, although they are wanted again: they go on when they have ended. */
-function returningOf({ state: { instances } }: Turn, app: App): number {
-  return isResident(app) ? instances.countWhere(app.id, (one) => one.goal === "Stopped" && isLeaving(one)) : 0;
+/** Instances that are still stopping and whose data will be reused, also those of an app that was removed and created again. */
+function returningOf({ state: { instances, volumes } }: Turn, app: App): number {
+  const isReturning = (one: Instance): boolean => isLeaving(one) && !!one.reservation && !volumes.deletions.has(one.id);
+  return isResident(app) ? instances.countWhere(app.id, isReturning) : 0;
 }
 
 function giveUpSurplus(
@@ -93,20 +100,31 @@ export function scheduleInstances(turn: Turn, app: App, count: number): void {
   if (count <= 0 || app.onEveryAgent) return; // There each offer brings its own.
   const now = Math.min(count, turn.scheduleBudget);
   turn.scheduleBudget -= now;
-  const suspended = suspendedOf(turn, app).slice(0, now);
-  for (const instance of suspended) putInstance(turn, resumed(app, instance));
+  const dormant = dormantOf(turn, app).slice(0, now);
+  for (const instance of dormant) resume(turn, app, instance);
   const numbers = app.instanceNumbers ? freeNumbers([...turn.state.instances.ofApp(app.id)]) : undefined;
-  for (let i = suspended.length; i < now; i++) {
+  for (let i = dormant.length; i < now; i++) {
     const instance = newInstance(turn, app);
     putInstance(turn, numbers ? { ...instance, number: numbers.next().value } : instance);
   }
   if (now < count) turn.state.unsettledApps.add(app.id);
 }
 
-/** Its last task has ended: that it is wanted is enough to make it wait for an offer. */
-function resumed({ version, versionInfo, unreachableStrategy }: App, instance: Instance): Instance {
+/** The last task of the instance has ended, so the goal Running makes it wait for an offer. */
+function resume(turn: Turn, app: App, instance: Instance): void {
+  const { version: runSpecVersion, versionInfo, unreachableStrategy } = app;
+  const isRetained = !turn.state.instances.get(instance.id);
+  const number =
+    isRetained && app.instanceNumbers ? numberFor(turn.state.instances.ofApp(app.id), instance.number) : instance.number;
+  if (isRetained) removeRetained(turn, instance.id);
   const configVersion = versionInfo.lastConfigChangeAt;
-  return { ...instance, goal: "Running", runSpecVersion: version, configVersion, unreachableStrategy };
+  putInstance(turn, { ...instance, goal: "Running", number, runSpecVersion, configVersion, unreachableStrategy });
+}
+
+function numberFor(siblings: readonly Instance[], previous: number | undefined): number {
+  return previous !== undefined && siblings.every(({ number }) => number !== previous)
+    ? previous
+    : freeNumbers(siblings).next().value;
 }
 
 /** With all its members: V8 copies an object quickly, and takes ten times as long to add something to the copy. */

@@ -14,9 +14,11 @@ import { hasLiveTask, type Instance, isUnreachable, type Task } from "./instance
 import { requestKill } from "./kill-service.ts";
 import { isAskedFor, isBeingKilled } from "./kill-state.ts";
 import { recordTaskFailure } from "./task-failure.ts";
-import { appIdOfTask, instanceIdOfTask } from "./task-id.ts";
-import { hasLostItsPlace, withReservation } from "../volumes/confirm.ts";
+import { appIdOfTask, incarnationOf, instanceIdOfTask } from "./task-id.ts";
+import { hasLostItsPlace, isAgentGone, withReservation } from "../volumes/confirm.ts";
 import { expungeInstance, putInstance } from "./update-instance.ts";
+import { requestCleanup } from "../volumes/volume-records.ts";
+import { recordCrash } from "../deployments/version-health.ts";
 
 /** A status update from Mesos. What it changes is stored before it is acknowledged: the driver performs effects after persisting. */
 export function onStatusUpdate(turn: Turn, status: TaskStatus): void {
@@ -26,7 +28,10 @@ export function onStatusUpdate(turn: Turn, status: TaskStatus): void {
   const instance = instanceId === undefined ? undefined : turn.state.instances.get(instanceId);
   const own = instance && withOnly(instance, taskId);
   if (own) updateKnown(turn, instance, own, status);
-  else updateUnknown(turn, taskId, instanceId, conditionOf(status));
+  else {
+    if (instanceId !== undefined) skipIncarnation(turn, instanceId, incarnationOf(taskId));
+    updateUnknown(turn, taskId, instanceId, conditionOf(status));
+  }
   acknowledge(turn, status);
 }
 
@@ -40,10 +45,21 @@ function acknowledge(turn: Turn, status: TaskStatus): void {
   turn.call({ type: "ACKNOWLEDGE", acknowledge: { agent_id: status.agent_id, task_id: status.task_id, uuid: status.uuid } });
 }
 
+/** After a restore, an instance may have had later tasks than the store knows. Its next task must not get the id of one of them. */
+function skipIncarnation(turn: Turn, instanceId: string, incarnation: number): void {
+  const instance = turn.state.instances.get(instanceId);
+  if (instance?.task && instance.task.incarnation < incarnation)
+    putInstance(turn, { ...instance, task: { ...instance.task, incarnation } });
+}
+
 /** A task that is none of ours (any more) is killed, unless it has ended, is ending, or cannot be reached. */
 function updateUnknown(turn: Turn, taskId: string, instanceId: string | undefined, condition: Condition): void {
   if (isTerminal(condition) || condition === "Unreachable") {
     publishUnknownTerminated(turn, instanceId ?? taskId, appIdOfTask(taskId), condition);
+    // Its agent is back, and its volumes are free now.
+    const { retained, deletions } = turn.state.volumes;
+    const unowned = deletions.get(instanceId ?? "") ?? retained.get(instanceId ?? "");
+    if (unowned && isTerminal(condition)) requestCleanup(turn, unowned);
     return;
   }
   killStray(turn, taskId, condition);
@@ -81,14 +97,17 @@ function withContainer(turn: Turn, instance: Instance, own: Instance, moved: Ins
 /** Where the new condition leads: forgotten, relaunched after a delay, or just noted. */
 function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus): void {
   if (isTerminal(next.condition)) {
-    if (next.goal === "Decommissioned") return expungeInstance(turn, publishing(turn, next));
+    if (next.condition === "Failed" || next.condition === "Finished") recordCrash(turn, next);
+    // An agent that is marked gone never offers its volumes again, so an app must not wait for them.
+    const removed = isAgentGone(status) ? { ...next, reservation: undefined } : next;
+    if (next.goal === "Decommissioned") return expungeInstance(turn, publishing(turn, removed));
     // That its agent is drained says nothing of the app: another one gets its tasks at once, whatever failed before.
     if (isDrained(status)) resetDelay(turn, next.appId);
     // Killed is someone's wish, not a failure of the app.
     else if (before.condition !== next.condition && next.condition !== "Killed") addDelay(turn, next);
     // On every agent another one takes its place, with the next offer from there.
     if (hasLostItsPlace(next, status) || turn.state.coverage.has(next.appId))
-      return expungeInstance(turn, publishing(turn, next));
+      return expungeInstance(turn, publishing(turn, removed));
   }
   if (next.condition === "Unreachable" && isGivenUp(turn, next)) return expungeInstance(turn, publishing(turn, next));
   // What belongs on its agent has no other place: nobody waits for it.

@@ -31,6 +31,11 @@ export function instanceIdOfTask(taskId: string): string | undefined {
   return old ? `${old[1]}.marathon-${old[2]}` : undefined;
 }
 
+/** Returns 0 for a task id without an incarnation. */
+export function incarnationOf(taskId: string): number {
+  return Number(/\.(\d{1,9})$/.exec(taskId)?.[1] ?? 0);
+}
+
 /** The app id that an instance id or task id begins with ("a_b.instance-..." -> "/a/b"). */
 export function appIdOfTask(taskId: string): string {
   const instanceId = instanceIdOfTask(taskId) ?? taskId;

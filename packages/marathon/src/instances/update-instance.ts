@@ -8,7 +8,7 @@ import { isTerminal } from "./condition.ts";
 import { publishHealthChanged, publishInstanceChanged } from "./instance-events.ts";
 import { hasLiveTask, isUnreachable, type Instance } from "./instance.ts";
 import { killFinished, requestKill } from "./kill-service.ts";
-import { release } from "../volumes/releases.ts";
+import { releaseReservation } from "../volumes/volume-records.ts";
 
 /** Stores a new or changed instance. */
 export function putInstance(turn: Turn, next: Instance): void {
@@ -47,10 +47,10 @@ function storedForm(instance: Instance): Instance {
   return { ...instance, healthy: undefined, task: { ...task, containers } };
 }
 
-/** Forgets an instance for good, and has its data destroyed. */
+/** Removes an instance. Its volumes are retained unless a client has deleted them. */
 export function expungeInstance(turn: Turn, instance: Instance): void {
   turn.state.instances.delete(instance.id);
-  release(turn, instance);
+  releaseReservation(turn, instance);
   leaveVacant(turn, instance);
   turn.touchedApps.add(instance.appId);
   turn.persist(storeKeys.instance(instance.id), undefined);
@@ -67,7 +67,8 @@ export function decommission(turn: Turn, instance: Instance): void {
     expungeInstance(turn, instance);
     return;
   }
-  if (instance.goal !== "Decommissioned") putInstance(turn, { ...instance, goal: "Decommissioned" });
+  const stoppedAtMs = instance.goal === "Running" && instance.reservation ? turn.nowMs : instance.stoppedAtMs;
+  if (instance.goal !== "Decommissioned") putInstance(turn, { ...instance, goal: "Decommissioned", stoppedAtMs });
   requestKill(turn, instance.id);
 }
 

@@ -11,7 +11,7 @@ import { type DiskPlace, matchDisks } from "./disk-match.ts";
 import { isShortage, type Mismatch, type ResourceShortfall } from "./mismatch.ts";
 import { reservedRole, unreserved, type OfferPool } from "./offer-pool.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
-import { matchPorts } from "./port-match.ts";
+import { matchPorts, type PortMatch } from "./port-match.ts";
 
 export interface Match {
   /** What the task takes; its volumes are not among it. */
@@ -50,19 +50,13 @@ export function matchOffer(
 ): MatchResult {
   const offered = offer.allocation_info?.role ?? app.role;
   if (offered !== app.role) return refuse([{ reason: "UnfulfilledRole", wanted: app.role, offered }]);
-  const place = placeOfOffer(offer);
   const roles = usableRoles(app, pool);
   const volumes = pool.instanceId === undefined ? localVolumesOf(app).map(({ persistent }) => persistent) : [];
-  const found: Mismatch[] = [
-    ...constraintMismatches(app, place, placed, context.homeRegion),
-    ...maintenance(offer, context),
-    ...shortfalls(app, pool, roles, volumes),
-  ];
+  const found: Mismatch[] = [...agentMismatches(app, offer, placed, context), ...shortfalls(app, pool, roles, volumes)];
   const disks = matchDisks(volumes.filter(isOnOwnDisk), pool.disks());
   if (!disks.ok) found.push({ reason: "InsufficientDisk", wanted: disks.wanted, available: disks.available });
   const ports = matchPorts(portsOf(app), pool.portRanges(roles), context.random);
-  if (!ports.ok)
-    found.push({ reason: "InsufficientPorts", wanted: ports.wanted, available: ports.available, missing: ports.missing });
+  if (!ports.ok) found.push(portShortage(ports));
   if (pool.instanceId === undefined && isScarce(app, offer, context.config))
     found.push({ reason: "DeclinedScarceResources", resource: "gpus" });
   if (found.length > 0 || !ports.ok || !disks.ok) return refuse([...foreignRoles(pool, roles, found), ...found]);
@@ -72,6 +66,15 @@ export function matchOffer(
     ok: true,
     match: { resources, executorResources, disks: takeDisks(volumes, pool, disks.places), hostPorts: ports.hostPorts },
   };
+}
+
+/** Why an app cannot run on the agent of an offer, whatever resources are free there. */
+export function agentMismatches(app: App, offer: Offer, placed: readonly PlacedInstance[], context: MatchContext): Mismatch[] {
+  return [...constraintMismatches(app, placeOfOffer(offer), placed, context.homeRegion), ...maintenance(offer, context)];
+}
+
+export function portShortage({ wanted, available, missing }: Extract<PortMatch, { ok: false }>): Mismatch {
+  return { reason: "InsufficientPorts", wanted, available, missing };
 }
 
 function isOnOwnDisk({ type }: PersistentVolume): boolean {

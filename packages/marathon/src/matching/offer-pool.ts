@@ -43,7 +43,7 @@ export class OfferPool {
   readonly instanceId: string | undefined;
   /** The persistent volumes that are kept for it. */
   readonly volumes: readonly Resource[];
-  readonly #entries: readonly Entry[];
+  readonly #entries: Entry[];
   /** Disks beside the agent's own, which only volumes use. */
   readonly #disks: readonly Entry[];
 
@@ -58,6 +58,11 @@ export class OfferPool {
     const shared = others ? others.#entries.filter((e) => isUnreserved(e) && e.resource.name !== "ports") : [];
     this.#entries = [...entries.sort((a, b) => isUnreserved(a) - isUnreserved(b)), ...shared];
     this.#disks = usable.filter((r) => r.disk?.source && reservedRole(r) === unreserved).map(entryOf);
+  }
+
+  /** Lets an instance choose among the unreserved ports too. */
+  addPortsOf(others: OfferPool): void {
+    this.#entries.push(...others.#of("ports", new Set([unreserved])));
   }
 
   disks(): readonly Disk[] {
@@ -97,8 +102,11 @@ export class OfferPool {
 
   /** What is kept for the instance, and was not taken. */
   surplus(): readonly Resource[] {
-    const left = this.#entries.filter(({ resource, leftMilli }) => leftMilli > 0 && holderOf(resource) !== undefined);
-    return left.map(({ resource, leftMilli }) => ({ ...resource, scalar: { value: fromMillis(leftMilli) } }));
+    return this.#entries.flatMap(({ resource, leftMilli, ranges }): Resource[] => {
+      if (!holderOf(resource)) return [];
+      if (ranges.length > 0) return [{ ...resource, ranges: { range: [...ranges] } }];
+      return leftMilli > 0 ? [{ ...resource, scalar: { value: fromMillis(leftMilli) } }] : [];
+    });
   }
 
   portRanges(roles: ReadonlySet<string>): readonly PortRange[] {

@@ -17,8 +17,9 @@ export function nextDelayMs(
 
 /** A delay is forgotten once it has lain maxLaunchDelay in the past, or the app's configuration is another. */
 export function validBackoff(entry: QueueEntry, app: App, nowMs: number): Backoff | undefined {
-  const backoff = entry.backoff;
-  if (backoff?.configVersion !== app.versionInfo.lastConfigChangeAt) return undefined;
+  const configVersion = app.versionInfo.lastConfigChangeAt;
+  const backoff = entry.backoff?.configVersion === configVersion ? entry.backoff : entry.stableBackoff;
+  if (backoff?.configVersion !== configVersion) return undefined;
   return nowMs > backoff.untilMs + app.maxLaunchDelaySeconds * 1000 ? undefined : backoff;
 }
 

@@ -13,7 +13,7 @@ import { overdueAtMs } from "../instances/periodic-checks.ts";
 import { counts, isHealthy, isLeaving, isScheduled, isUnreachable, type Instance } from "../instances/instance.ts";
 import { type LackingSecrets, lackingSecrets } from "../secrets/stored-secret.ts";
 import type { MarathonState } from "../state.ts";
-import { delayLeftMs } from "./backoff.ts";
+import { delayLeftMs, validBackoff } from "./backoff.ts";
 import { dataCauses, type WaitsForData } from "./data-causes.ts";
 import { takesRoom } from "./launch-room.ts";
 
@@ -134,12 +134,17 @@ const maxBlockers = 10;
 /** What stands in the way first comes first. */
 export function causesOf(state: MarathonState, app: App, nowMs: number): Cause[] {
   const waiting = state.deployments.ofApp(app.id).flatMap((deployment) => waitsFor(state, app, deployment));
-  const queued = queueCauses(state, app, nowMs);
+  const queued = queueCauses(state, waitingSpec(state, app), nowMs);
   const isLooking = queued.some(isSearch);
   const data = dataCauses(state, app, isLooking, nowMs);
   // Where all that wait have data, other agents have nothing to do with it.
   const others = isLooking && !hasHomeless(state, app) ? queued.filter((cause) => !isSearch(cause)) : queued;
   return [...waiting, ...sickness(state, app, nowMs), ...data, ...others];
+}
+
+/** The definition that waits for an offer. While an update is held, that may be the stable one. */
+export function waitingSpec({ queue }: MarathonState, app: App): App {
+  return queue.get(app.id)?.specs?.[0] ?? app;
 }
 
 function isSearch({ kind }: Cause): boolean {
@@ -153,7 +158,7 @@ function hasHomeless({ instances }: MarathonState, app: App): boolean {
 
 function waitsFor(state: MarathonState, app: App, deployment: Deployment): Cause[] {
   const { plan, stepIndex, open, paused } = deployment;
-  const promotesItself = pauseSeconds(state, deployment) !== undefined;
+  const promotesItself = pauseSeconds(state, app.id) !== undefined;
   if (paused.has(app.id)) return [{ kind: "waitsForPromotion", deploymentId: plan.id, appId: app.id, promotesItself }];
   const isLater = !open.has(app.id) && isBusyWith(deployment, app.id);
   if (!isLater) return [];
@@ -311,13 +316,8 @@ function queueCauses(state: MarathonState, app: App, nowMs: number): Cause[] {
   if (entry.launchable === 0 && !places)
     causes.push({ kind: "atOverCapacity", launched: state.instances.countWhere(app.id, takesRoom), most: mostAtOnce(app) });
   const leftMs = delayLeftMs(entry, app, nowMs);
-  if (leftMs > 0)
-    causes.push({
-      kind: "backingOff",
-      leftMs,
-      delayMs: entry.backoff?.delayMs ?? leftMs,
-      failures: entry.backoff?.failures ?? 1,
-    });
+  const backoff = validBackoff(entry, app, nowMs);
+  if (backoff && leftMs > 0) causes.push({ kind: "backingOff", leftMs, delayMs: backoff.delayMs, failures: backoff.failures });
   const lacking = lackingSecrets(state, app);
   if (lacking) causes.push(lacking);
   if (state.launchTokens <= 0) causes.push({ kind: "noLaunchTokens" });

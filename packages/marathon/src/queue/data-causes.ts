@@ -13,8 +13,8 @@ export interface WaitsForData {
   readonly host: string;
   /** The last task of one of them, which `wipe=true` takes to give the data up. */
   readonly taskId: string;
-  /** `unreachable`: its task may be running there. `notOffered`: whoever knows more of the agent can say why. */
-  readonly why: "unreachable" | "notOffered" | "doesNotFit";
+  /** `unreachable`: its task may be running there. `notOffered`: whoever knows more of the agent can say why. `missing`: the agent does not have the volume. */
+  readonly why: "unreachable" | "notOffered" | "doesNotFit" | "missing";
   /** Until an instance without data takes the place; absent where that never happens. */
   readonly leftMs?: number;
   /** What the agent lacked when it last offered the data. */
@@ -52,6 +52,7 @@ function whyNot(
     return atMs === Number.POSITIVE_INFINITY ? { why: "unreachable" } : { why: "unreachable", leftMs: Math.max(0, atMs - nowMs) };
   }
   if (!isLooking || !isScheduled(instance)) return undefined;
+  if (instance.reservation.volumes.some(({ uuid }) => state.volumes.missing.has(uuid))) return { why: "missing" };
   const last = state.queue.get(instance.appId)?.stats.lastOffers.get(instance.agent?.agentId ?? "");
   const mismatches = last?.mismatches.filter((mismatch) => !isForeignAgent(mismatch)) ?? [];
   return mismatches.length > 0 ? { why: "doesNotFit", mismatches } : { why: "notOffered" };

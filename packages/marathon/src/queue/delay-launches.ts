@@ -1,26 +1,30 @@
-import type { Instance } from "../instances/instance.ts";
+import { heldUpdateOf } from "../deployments/canaries.ts";
+import { type Instance, isNew } from "../instances/instance.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { nextDelayMs, queueEntry, validBackoff } from "./backoff.ts";
 import type { Backoff } from "./queue-entry.ts";
 import { wantRevive } from "./revive-state.ts";
 import { specOf } from "../runspec/spec-of.ts";
 
-/** A task of an app failed: the next launch of the same configuration waits. Failures of older configurations change nothing. */
+/** A task failed, so the next launch of its configuration waits. A configuration that is no longer launched is ignored. */
 export function addDelay(turn: Turn, instance: Instance): void {
-  const app = specOf(turn.state, instance.appId);
-  if (!app || app.versionInfo.lastConfigChangeAt !== instance.configVersion) return;
+  const current = specOf(turn.state, instance.appId);
+  const app = current && (isNew(current, instance) ? current : heldUpdateOf(turn.state, current.id)?.stable);
+  if (!app || !isNew(app, instance)) return;
   const entry = queueEntry(turn, app.id);
   const before = validBackoff(entry, app, turn.nowMs);
   const delayMs = nextDelayMs(app, before?.delayMs);
   const failures = (before?.failures ?? 0) + 1;
   const backoff: Backoff = { configVersion: instance.configVersion, delayMs, untilMs: turn.nowMs + delayMs, failures };
-  turn.state.queue.set(app.id, { ...entry, backoff });
-  setTimer(turn, `backoff/${app.id}`, backoff.untilMs, { kind: "backoffEnded", appId: app.id });
+  const others = entry.backoff?.configVersion === instance.configVersion ? undefined : entry.backoff;
+  turn.state.queue.set(app.id, app === current ? { ...entry, backoff } : { ...entry, backoff: others, stableBackoff: backoff });
+  const timerId = `${app === current ? "backoff" : "stable-backoff"}/${app.id}`;
+  setTimer(turn, timerId, backoff.untilMs, { kind: "backoffEnded", appId: app.id });
 }
 
 export function resetDelay(turn: Turn, appId: string): void {
   const entry = turn.state.queue.get(appId);
-  if (entry?.backoff) turn.state.queue.set(appId, { ...entry, backoff: undefined });
+  if (entry) turn.state.queue.set(appId, { ...entry, backoff: undefined, stableBackoff: undefined });
   onBackoffEnded(turn, appId);
 }
 

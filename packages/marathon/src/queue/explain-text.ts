@@ -90,10 +90,12 @@ export function dataText(
   known?: string,
 ): string {
   const whose = instances === 1 ? "the data of 1 instance" : `the data of ${instances} instances`;
+  if (why === "missing")
+    return `${whose} no longer exists on agent ${host}. To start with an empty volume, delete the missing one: see "mesolite volumes"`;
   const state = {
     unreachable: "cannot be reached",
     notOffered: "has not offered it yet",
-    doesNotFit: `has too little for a task: ${mismatches.map(mismatchText).join("; ")}`,
+    doesNotFit: `cannot run the task: ${mismatches.map(mismatchText).join("; ")}`,
   }[why];
   const end = leftMs === undefined ? "" : `. Without it another instance starts in ${spanText(leftMs)}`;
   return `${whose} is on agent ${host}, which ${known ?? state}${end}`;

@@ -8,7 +8,7 @@ import { type FitChange, smallestFit } from "../matching/smallest-fit.ts";
 import { instancesOf } from "../every-agent/coverage.ts";
 import { hasLiveTask } from "../instances/instance.ts";
 import type { MarathonState } from "../state.ts";
-import { type Cause, causesOf } from "./causes.ts";
+import { type Cause, causesOf, waitingSpec } from "./causes.ts";
 import { isSearch } from "./explained.ts";
 import { patchForAll } from "./patch-for-all.ts";
 import { lastOffersFunnel, rejectFunnel, type DeclinedStep } from "./reject-summary.ts";
@@ -57,12 +57,12 @@ export function explain(state: MarathonState, app: App, nowMs: number): Explanat
     running: state.instances.ofApp(app.id).filter(({ condition }) => condition === "Running").length,
     scheduled: entry?.scheduled ?? 0,
     waitingSinceMs: entry?.scheduled ? entry.sinceMs : undefined,
-    needs: needsOf(app),
+    needs: needsOf(waitingSpec(state, app)),
     causes,
     processedOffers: stats?.processed ?? 0,
     sinceLaunchAttempt: rejectFunnel(stats?.processed ?? 0, stats?.declined ?? new Map()),
     lastOffers: stats ? lastOffersFunnel(stats) : [],
-    agents: isLooking ? misfits(state, app, nowMs) : [],
+    agents: isLooking ? misfits(state, waitingSpec(state, app), nowMs) : [],
   };
 }
 

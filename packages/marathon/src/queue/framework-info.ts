@@ -1,13 +1,16 @@
 import type { FrameworkInfo } from "@mesolite/wire";
 import type { Root } from "../runspec/root.ts";
 import type { MarathonState } from "../state.ts";
-import { rolesOfReleases } from "../volumes/releases.ts";
 
-/** The roles that apps ask for, the default role, and those for which something is still reserved that nobody needs. */
+/** The roles that apps ask for, the default role, and the roles of reservations that wait for a cleanup. */
 export function wantedRoles(state: MarathonState): readonly string[] {
   const roles = rolesOfApps(state);
-  if (state.releases.size === 0) return roles;
-  return [...new Set([...roles, ...rolesOfReleases(state.releases)])].sort();
+  if (state.volumes.cleanups.size === 0) return roles;
+  return [...new Set([...roles, ...cleanupRoles(state)])].sort();
+}
+
+export function cleanupRoles({ volumes }: MarathonState): readonly string[] {
+  return [...volumes.cleanups.values()].map(({ role }) => role);
 }
 
 function rolesOfApps({ root, config }: MarathonState): readonly string[] {

@@ -7,6 +7,7 @@ import type { Turn } from "../turn.ts";
 import { queueEntry } from "./backoff.ts";
 import { recordUnused, recordUsed } from "./offer-stats.ts";
 import { hasTurn, launch, moveToEnd, placedOf, type Run, scheduledOf, useOf } from "./use-offer.ts";
+import { launchSpecs } from "./launchable-apps.ts";
 
 /**
  * Launches what apps with `spread` wait for, before other apps look at the offers one by one: each instance goes to the best of all that there
@@ -15,11 +16,15 @@ import { hasTurn, launch, moveToEnd, placedOf, type Run, scheduledOf, useOf } fr
 export function launchSpread(turn: Turn, run: Run, maxAttempts: number): void {
   for (const appId of [...run.candidates]) {
     const app = specOf(turn.state, appId);
-    if (app?.spread) launchEvenly(turn, run, app, app.spread, maxAttempts);
+    if (!app) continue;
+    const specs = launchSpecs(turn, app);
+    const launched = specs.filter((spec) => spec.spread && launchEvenly(turn, run, spec, spec.spread, maxAttempts));
+    if (launched.length > 0 && specs.every(({ spread }) => spread)) moveToEnd(turn, run, app, specs);
   }
 }
 
-function launchEvenly(turn: Turn, run: Run, app: App, fields: readonly string[], maxAttempts: number): void {
+/** Returns whether an instance was launched. */
+function launchEvenly(turn: Turn, run: Run, app: App, fields: readonly string[], maxAttempts: number): boolean {
   const { state, nowMs } = turn;
   const { config, random, homeRegion } = state;
   const scheduled = scheduledOf(turn, run, app);
@@ -47,5 +52,5 @@ function launchEvenly(turn: Turn, run: Run, app: App, fields: readonly string[],
     used.add(offer.id.value);
     recordUsed(stats, offer.agent_id.value, nowMs);
   }
-  if (used.size > 0) moveToEnd(turn, run, app);
+  return used.size > 0;
 }

@@ -4,6 +4,9 @@ import type { Turn } from "../turn.ts";
 import { delayLeftMs } from "./backoff.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 import { specOf } from "../runspec/spec-of.ts";
+import { heldUpdateOf, launchedFrom } from "../deployments/canaries.ts";
+import { isScheduled } from "../instances/instance.ts";
+import type { MarathonState } from "../state.ts";
 
 /** Apps that may launch now, longest untouched first. Those with `onEveryAgent` look at every offer anyway. */
 export function launchableApps(turn: Turn): string[] {
@@ -15,6 +18,26 @@ export function launchableApps(turn: Turn): string[] {
     .map((entry) => entry.appId);
 }
 
-export function mayLaunch({ state, nowMs }: Turn, entry: QueueEntry, app: App): boolean {
-  return entry.launchable > 0 && delayLeftMs(entry, app, nowMs) === 0 && !lackingSecrets(state, app);
+/** Whether an instance of the app may be launched now, from any of its definitions. */
+export function mayLaunch(turn: Turn, entry: QueueEntry, app: App): boolean {
+  return entry.launchable > 0 && (entry.specs ? entry.specs.some((spec) => isUnblocked(turn, spec)) : isUnblocked(turn, app));
+}
+
+function isUnblocked({ state, nowMs }: Turn, spec: App): boolean {
+  return delayLeftMs(state.queue.get(spec.id), spec, nowMs) === 0 && !lackingSecrets(state, spec);
+}
+
+/** While an update is held: the definitions that have scheduled instances, the stable one first. */
+export function waitingSpecs(state: MarathonState, app: App): readonly App[] | undefined {
+  const held = heldUpdateOf(state, app.id);
+  if (!held) return undefined;
+  const scheduled = state.instances.ofApp(app.id).filter(isScheduled);
+  return [held.stable, app].filter((spec) => scheduled.some(launchedFrom(state, spec)));
+}
+
+/** The definitions to match an offer with, for an app that may launch. The queue entry is not used, because it may be stale. */
+export function launchSpecs(turn: Turn, app: App): readonly App[] {
+  const held = heldUpdateOf(turn.state, app.id);
+  if (!held) return turn.state.queue.get(app.id)?.specs && !isUnblocked(turn, app) ? [] : [app];
+  return [held.stable, app].filter((spec) => isUnblocked(turn, spec));
 }

@@ -8,11 +8,13 @@ import type { Mismatch } from "../matching/mismatch.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { type Start, startsOnKept } from "../volumes/use-kept.ts";
 import { queueEntry } from "./backoff.ts";
-import { launchableApps } from "./launchable-apps.ts";
+import { launchableApps, launchSpecs } from "./launchable-apps.ts";
 import { launchSpread } from "./launch-spread.ts";
 import { recordUnused, recordUsed } from "./offer-stats.ts";
 import { specOf } from "../runspec/spec-of.ts";
 import { hasTurn, launch, launchedOf, moveToEnd, placedOf, type Run, scheduledOf, type Use, useOf } from "./use-offer.ts";
+import { discoverInOffer } from "../volumes/unowned-reservations.ts";
+import { launchedFrom } from "../deployments/canaries.ts";
 
 /** Attempts to match one app with one offer in one step: some 10 ms. The rest of the offers waits for the next step. */
 const maxAttemptsPerStep = 1_000;
@@ -29,6 +31,7 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
   state.counters["mesos.offers.incoming"] += offers.length;
   const surplus: Offer[] = [];
   for (const offer of offers) {
+    discoverInOffer(turn, offer);
     if (state.offers.size < maxQueuedOffers) state.offers.set(offer.id.value, offer);
     else surplus.push(offer);
   }
@@ -112,25 +115,28 @@ function useOffer(turn: Turn, run: Run, offer: Offer): boolean {
 function launchFrom(turn: Turn, run: Run, app: App, use: Use): void {
   const { state, nowMs } = turn;
   const { offer } = use;
-  const placed = placedOf(turn, run, app);
   const stats = queueEntry(turn, app.id).stats;
   const before = launchedOf(use);
   let unused: readonly Mismatch[] | undefined;
   const { config, random, homeRegion } = state;
-  for (const start of startsOf(turn, run, app, use)) {
-    if (!hasTurn(turn, use)) break;
-    run.attempts++;
-    const others = start.instance.reservation ? placed.filter(({ id }) => id !== start.instance.id) : placed;
-    const result = matchOffer(app, offer, start.pool, others, { config, random, nowMs, homeRegion });
-    if (!result.ok) {
-      unused ??= result.mismatches;
-      if (start.pool === use.pool) break; // The others want the same.
-      continue;
+  const specs = launchSpecs(turn, app);
+  for (const spec of specs) {
+    const placed = placedOf(turn, run, spec);
+    for (const start of startsOf(turn, run, spec, use)) {
+      if (!hasTurn(turn, use)) break;
+      run.attempts++;
+      const others = start.instance.reservation ? placed.filter(({ id }) => id !== start.instance.id) : placed;
+      const result = matchOffer(spec, offer, start.pool, others, { config, random, nowMs, homeRegion });
+      if (!result.ok) {
+        unused ??= result.mismatches;
+        if (start.pool === use.pool) break; // The others want the same.
+        continue;
+      }
+      launch(turn, run, spec, use, start, result.match);
+      recordUsed(stats, offer.agent_id.value, nowMs);
     }
-    launch(turn, run, app, use, start, result.match);
-    recordUsed(stats, offer.agent_id.value, nowMs);
   }
-  if (launchedOf(use) > before) return moveToEnd(turn, run, app);
+  if (launchedOf(use) > before) return moveToEnd(turn, run, app, specs);
   if (app.spread) return; // It has looked at all offers already.
   unused ??= isResident(app) ? [{ reason: "NoCorrespondingReservationFound" }] : undefined;
   if (unused) recordUnused(stats, offer, unused, nowMs);
@@ -138,7 +144,10 @@ function launchFrom(turn: Turn, run: Run, app: App, use: Use): void {
 
 /** Whoever has data goes where it is. The others take what is free, one after the other as long as it fits. */
 function* startsOf(turn: Turn, run: Run, app: App, { offer, pool }: Use): Generator<Start> {
-  if (isResident(app)) yield* startsOnKept(turn.state, app, offer, pool);
+  if (isResident(app)) {
+    const isOwn = launchedFrom(turn.state, app);
+    yield* startsOnKept(turn.state, app, offer, pool).filter(({ instance }) => isOwn(instance));
+  }
   if (app.spread) return;
   const scheduled = scheduledOf(turn, run, app);
   for (let [instance] = scheduled; instance; [instance] = scheduled) {

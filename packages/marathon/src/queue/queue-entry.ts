@@ -1,4 +1,5 @@
 import type { OfferStats } from "./offer-stats.ts";
+import type { App } from "../runspec/app/app.ts";
 
 /** What the launch queue remembers of one app. */
 export interface QueueEntry {
@@ -11,7 +12,11 @@ export interface QueueEntry {
   readonly launchable: number;
   /** Configuration that was last asked for. */
   readonly configVersion: string;
+  /** While an update is held: the definitions that scheduled instances are launched from, the stable one first. */
+  readonly specs?: readonly App[] | undefined;
   readonly backoff?: Backoff;
+  /** The backoff of the stable definition while an update is held. */
+  readonly stableBackoff?: Backoff | undefined;
   readonly stats: OfferStats;
 }
 

@@ -6,6 +6,8 @@ import { delayLeftMs, queueEntry, validBackoff } from "./backoff.ts";
 import { launchRoom } from "./launch-room.ts";
 import { newOfferStats } from "./offer-stats.ts";
 import { wantRevive } from "./revive-state.ts";
+import { heldUpdateOf } from "../deployments/canaries.ts";
+import { waitingSpecs } from "./launchable-apps.ts";
 
 /**
  * Compares an app's scheduled instances with its queue entry: new work, work that there is room for again, or work of another
@@ -24,16 +26,23 @@ export function refreshQueue(turn: Turn, appId: string): void {
   if (scheduled === 0 && !state.queue.has(appId)) return;
   const entry = queueEntry(turn, appId);
   const configVersion = app.versionInfo.lastConfigChangeAt;
-  if (scheduled === 0 && !validBackoff(entry, app, nowMs)) {
+  const stable = heldUpdateOf(state, appId)?.stable;
+  if (scheduled === 0 && !validBackoff(entry, app, nowMs) && !(stable && validBackoff(entry, stable, nowMs))) {
     state.queue.delete(appId);
     return;
   }
   const launchable = launchRoom(state, app, scheduled);
   const isNew = entry.scheduled === 0 && scheduled > 0;
-  const hasNewWork = launchable > entry.launchable || (launchable > 0 && configVersion !== entry.configVersion);
+  const specs = waitingSpecs(state, app);
+  const isOtherWork = configVersion !== entry.configVersion || versionsText(specs) !== versionsText(entry.specs);
+  const hasNewWork = launchable > entry.launchable || (launchable > 0 && isOtherWork);
   const started = isNew ? { sinceMs: nowMs, stats: newOfferStats() } : {};
-  state.queue.set(appId, { ...entry, ...started, scheduled, launchable, configVersion });
-  if (hasNewWork && delayLeftMs(entry, app, nowMs) === 0) wantRevive(turn, app.role);
+  state.queue.set(appId, { ...entry, ...started, scheduled, launchable, configVersion, specs });
+  if (hasNewWork && (specs ?? [app]).some((spec) => delayLeftMs(entry, spec, nowMs) === 0)) wantRevive(turn, app.role);
+}
+
+function versionsText(specs: readonly App[] | undefined): string | undefined {
+  return specs?.map(({ version }) => version).join();
 }
 
 /** In the queue stand the agents that lack an instance. Where none matches the entry stays: it knows why. */

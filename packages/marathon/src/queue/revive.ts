@@ -3,15 +3,16 @@
  * apps run on every agent is never suppressed: agents that come later are to be offered. What comes is declined for long.
  */
 import { setTimer, type Turn } from "../turn.ts";
-import { frameworkInfo, rolesOnEveryAgent, wantedRoles } from "./framework-info.ts";
+import { cleanupRoles, frameworkInfo, rolesOnEveryAgent, wantedRoles } from "./framework-info.ts";
 import { mayLaunch } from "./launchable-apps.ts";
-import { rolesOfReleases } from "../volumes/releases.ts";
 import { specOf } from "../runspec/spec-of.ts";
 
 /** Called at the end of a step in which the queue may have changed. */
 export function settleOfferDemand(turn: Turn): void {
   const { state } = turn;
   if (!state.isSubscribed) return;
+  const { cleanups } = state.volumes;
+  for (const [instanceId, { untilMs }] of cleanups) if (untilMs <= turn.nowMs) cleanups.delete(instanceId);
   updateRoles(turn);
   const { revive } = state;
   const wanting = wantingRoles(turn, state.subscribedRoles);
@@ -25,8 +26,8 @@ export function settleOfferDemand(turn: Turn): void {
 }
 
 function wantingRoles(turn: Turn, subscribedRoles: readonly string[]): ReadonlySet<string> {
-  const { queue, releases, instances } = turn.state;
-  const roles = new Set([...rolesOfReleases(releases), ...instances.awaitedRoles()]);
+  const { queue, instances } = turn.state;
+  const roles = new Set([...cleanupRoles(turn.state), ...instances.awaitedRoles()]);
   for (const entry of queue.values()) {
     if (roles.size === subscribedRoles.length) break; // All that there are: mostly it is one, and the queue may have thousands of apps.
     const app = entry.launchable > 0 ? specOf(turn.state, entry.appId) : undefined;

@@ -13,14 +13,16 @@ import { launchGroup } from "../matching/task-group.ts";
 import { taskInfo } from "../matching/task-info.ts";
 import { podOf } from "../runspec/pod/pod.ts";
 import type { Turn } from "../turn.ts";
-import { releaseFrom } from "../volumes/releases.ts";
+import { releaseFrom } from "../volumes/unowned-reservations.ts";
 import { endUnreachable, homeOf, type Start } from "../volumes/use-kept.ts";
 import { launchRoom } from "./launch-room.ts";
+import { launchedFrom } from "../deployments/canaries.ts";
 
 /** What the matching of one step shares. */
 export interface Run {
   /** Apps with something to launch; one that launched goes to the end. */
   readonly candidates: string[];
+  /** This map and the next are keyed by app id and configuration version. */
   readonly scheduled: Map<string, Instance[]>;
   readonly placed: Map<string, Instance[]>;
   /** By app with `onEveryAgent`: agents that need no instance. */
@@ -89,27 +91,31 @@ export function launch(turn: Turn, run: Run, app: App, use: Use, start: Start, m
 
 /** Those that there is room for now: the app may wait for its turn to be compared, so that its queue entry is out of date. */
 export function scheduledOf({ state }: Turn, run: Run, app: App): Instance[] {
-  const known = run.scheduled.get(app.id);
+  const known = run.scheduled.get(keyOf(app));
   if (known) return known;
   const scheduled = state.instances.unboundOf(app.id);
-  const launchable = scheduled.slice(0, launchRoom(state, app, scheduled.length));
-  run.scheduled.set(app.id, launchable);
+  const room = launchRoom(state, state.root.apps.get(app.id) ?? app, scheduled.length);
+  const launchable = scheduled.filter(launchedFrom(state, app)).slice(0, room);
+  run.scheduled.set(keyOf(app), launchable);
   return launchable;
 }
 
-/** The app has had its turn: others that wait come before it now. */
-export function moveToEnd({ state }: Turn, run: Run, app: App): void {
+function keyOf({ id, versionInfo }: App): string {
+  return `${id} ${versionInfo.lastConfigChangeAt}`;
+}
+
+/** The app has had its turn: others that wait come before it now. @param specs the definitions that it is launched from */
+export function moveToEnd({ state }: Turn, run: Run, app: App, specs: readonly App[]): void {
   run.candidates.splice(run.candidates.indexOf(app.id), 1);
-  const hasMore =
-    (run.scheduled.get(app.id)?.length ?? 0) > 0 || (isResident(app) && state.instances.tallyOf(app.id).scheduled > 0);
-  if (hasMore) run.candidates.push(app.id);
+  const hasUnbound = specs.some((spec) => (run.scheduled.get(keyOf(spec))?.length ?? 0) > 0);
+  if (hasUnbound || (isResident(app) && state.instances.tallyOf(app.id).scheduled > 0)) run.candidates.push(app.id);
 }
 
 /** Instances beside which others find their place. An app without a rule about places has none: nobody looks at its thousands for each offer. */
 export function placedOf(turn: Turn, run: Run, app: App): Instance[] {
   const hasRules = app.constraints.length > 0 || app.spread !== undefined;
-  const known = run.placed.get(app.id) ?? (hasRules ? placedInstances(turn.state, app) : []);
-  run.placed.set(app.id, known);
+  const known = run.placed.get(keyOf(app)) ?? (hasRules ? placedInstances(turn.state, app) : []);
+  run.placed.set(keyOf(app), known);
   return known;
 }
 

@@ -21,13 +21,63 @@ const layersOfRoot = new WeakMap<Root, { readonly layers: ReadonlyMap<string, nu
 /** Most roots have no dependencies at all: then every app is in the first layer. */
 function computeLayers(root: Root): ReadonlyMap<string, number> | undefined {
   if (root.tally.dependants === 0) return new Map();
+  return layersOf(graphOf(root));
+}
+
+function graphOf(root: Root): ReadonlyMap<string, readonly string[]> {
   const wanted = new Map<string, ReadonlySet<string>>();
   const byGroups = [...root.groups.values()].some(({ dependencies }) => dependencies.length > 0);
   for (const app of root.apps.values()) {
     const ids = byGroups ? wantedBy(root, app) : app.dependencies;
     if (ids.length > 0) wanted.set(app.id, new Set(ids));
   }
-  return layersOf(needsOf(root, wanted));
+  return needsOf(root, wanted);
+}
+
+/**
+ * Divides apps into sets that can be deployed independently. Two apps are in the same set if they have the same key, or if one depends on
+ * the other, also through apps that are not among `appIds`.
+ */
+export function linkedApps(
+  root: Root,
+  appIds: readonly string[],
+  keyOf: (appId: string) => unknown,
+): readonly ReadonlySet<string>[] {
+  const needs = root.tally.dependants === 0 ? new Map<string, readonly string[]>() : graphOf(root);
+  const edges = [...needs].flatMap(([id, ids]) => ids.map((need): Edge => [id, need]));
+  const backwards = edges.map(([id, need]): Edge => [need, id]);
+  const [below, above] = [reachable(appIds, neighbours(edges)), reachable(appIds, neighbours(backwards))];
+  const links = edges.filter(([id, need]) => below.has(id) && above.has(need));
+  const firstOfKey = new Map<unknown, string>();
+  for (const id of appIds) {
+    const first = firstOfKey.get(keyOf(id));
+    if (first === undefined) firstOfKey.set(keyOf(id), id);
+    else links.push([id, first]);
+  }
+  const linked = neighbours([...links, ...links.map(([a, b]): Edge => [b, a])]);
+  const left = new Set(appIds);
+  const sets: ReadonlySet<string>[] = [];
+  for (const id of left) sets.push(new Set([...reachable([id], linked)].filter((one) => left.delete(one))));
+  return sets;
+}
+
+type Edge = readonly [string, string];
+
+function neighbours(edges: readonly Edge[]): ReadonlyMap<string, readonly string[]> {
+  const found = new Map<string, string[]>();
+  for (const [from, to] of edges) {
+    const known = found.get(from);
+    if (known) known.push(to);
+    else found.set(from, [to]);
+  }
+  return found;
+}
+
+/** Includes the nodes to start from. */
+function reachable(start: readonly string[], next: ReadonlyMap<string, readonly string[]>): ReadonlySet<string> {
+  const seen = new Set(start);
+  for (const node of seen) for (const other of next.get(node) ?? []) seen.add(other);
+  return seen;
 }
 
 /** Ids of apps and groups that an app depends on. */

@@ -7,10 +7,9 @@ import type { OldNode } from "./old-storage.ts";
 import { msOfOldTime } from "./old-values.ts";
 import { messageOf } from "./remark.ts";
 
-interface Versions {
+interface StoredVersion {
   readonly isPod: boolean;
-  /** By time, oldest first. */
-  readonly byMs: ReadonlyMap<number, Uint8Array>;
+  readonly bytes: Uint8Array;
 }
 
 /**
@@ -18,16 +17,17 @@ interface Versions {
  * two roots does so by reference.
  */
 export class OldApps {
-  readonly #bytes = new Map<string, Versions>();
+  /** By id and time. Marathon keeps the versions of a deleted app or pod, so one id may have versions of both kinds. */
+  readonly #versions = new Map<string, Map<number, StoredVersion>>();
   readonly #read = new Map<string, App | string>();
   readonly #defaults: OldDefaults;
 
   constructor(nodes: readonly OldNode[], defaults: OldDefaults) {
     this.#defaults = defaults;
     for (const { category, id, versions } of nodes) {
-      const byTime = [...versions].map(([name, bytes]) => [msOfOldTime(name) ?? 0, bytes] as const);
-      const byMs = new Map(byTime.sort(([a], [b]) => a - b));
-      this.#bytes.set(idOfSafePath(id), { isPod: category === "pods", byMs });
+      const byMs = this.#versions.get(idOfSafePath(id)) ?? new Map<number, StoredVersion>();
+      for (const [name, bytes] of versions) byMs.set(msOfOldTime(name) ?? 0, { isPod: category === "pods", bytes });
+      this.#versions.set(idOfSafePath(id), byMs);
     }
   }
 
@@ -41,18 +41,23 @@ export class OldApps {
     return app;
   }
 
-  /** Of one app, oldest first; those that can't be read as their reasons. */
-  versionsOf(id: string): readonly (App | string)[] {
-    return [...(this.#bytes.get(id)?.byMs.keys() ?? [])].map((versionMs) => this.at({ id, versionMs }));
+  /** The versions of an app or pod, oldest first. An unreadable version is represented by the reason. */
+  versionsOf({ id, pod }: App): readonly (App | string)[] {
+    return this.#timesOf(id, pod !== undefined).map((versionMs) => this.at({ id, versionMs }));
+  }
+
+  #timesOf(id: string, isPod: boolean): readonly number[] {
+    return [...(this.#versions.get(id) ?? [])]
+      .flatMap(([ms, stored]) => (stored.isPod === isPod ? ms : []))
+      .sort((a, b) => a - b);
   }
 
   #readVersion(id: string, versionMs: number): App | string {
-    const versions = this.#bytes.get(id);
-    const bytes = versions?.byMs.get(versionMs);
-    if (!versions || !bytes?.length) return "the node of this version is missing";
+    const { bytes, isPod } = this.#versions.get(id)?.get(versionMs) ?? {};
+    if (!bytes?.length) return "the node of this version is missing";
     try {
-      if (!versions.isPod) return readOldApp(bytes, this.#defaults);
-      const beforeMs = [...versions.byMs.keys()].findLast((ms) => ms < versionMs);
+      if (!isPod) return readOldApp(bytes, this.#defaults);
+      const beforeMs = this.#timesOf(id, true).findLast((ms) => ms < versionMs);
       const before = beforeMs === undefined ? undefined : this.at({ id, versionMs: beforeMs });
       return readOldPod(bytes, timestampOf(versionMs), this.#defaults, typeof before === "string" ? undefined : before);
     } catch (error) {

@@ -135,8 +135,8 @@ function conditionOfWord(word: string, mesos: TaskStatus | undefined): Condition
 }
 
 /**
- * The place that its data has. One that was asked for and never used has no data: it is given back
- * when an offer shows it, and another one is made.
+ * The place that its data has. One that was requested and never used is not taken over; if it exists, it is
+ * discovered and retained.
  */
 function keptFor(old: OldInstance, oldTask: OldTask | undefined, frameworkId: string, hasTask: boolean): Reservation | undefined {
   const kept = old.reservation ?? oldTask?.reservation;

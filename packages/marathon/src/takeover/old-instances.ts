@@ -9,42 +9,63 @@ import type { OldApps } from "./old-apps.ts";
 import { oldInstanceSchema, type TakenInstance, takenInstance } from "./old-instance.ts";
 import type { OldNode } from "./old-storage.ts";
 import { messageOf, type Remark } from "./remark.ts";
+import { retainedOf, type RetainedVolumes } from "../volumes/volume-state.ts";
 
 export interface InstanceContext {
   readonly root: Root;
   readonly apps: OldApps;
-  readonly frameworkId: string;
+  /** Undefined if a master has removed the framework. Its tasks are gone then, but its volumes are not. */
+  readonly frameworkId: string | undefined;
+  readonly defaultRole: string;
   readonly remarks: Remark[];
 }
 
+interface TakenInstances {
+  readonly instances: readonly Instance[];
+  readonly retained: readonly RetainedVolumes[];
+}
+
 /**
- * The instances of apps. What runs of anything else is remarked on: our Marathon would find its
- * tasks at the master, and end them.
+ * Takes over the instances of the imported apps. The volumes of all other instances are retained. Their running tasks are reported,
+ * because the new Marathon would kill them.
  */
-export function takeInstances(nodes: readonly OldNode[], context: InstanceContext): readonly Instance[] {
-  const taken: Instance[] = [];
+export function takeInstances(nodes: readonly OldNode[], context: InstanceContext): TakenInstances {
+  const { frameworkId, root, remarks } = context;
+  const instances: Instance[] = [];
+  const retained: RetainedVolumes[] = [];
   const strays = new Map<string, number>();
   for (const { id, data } of nodes) {
     if (data.length === 0) continue;
     const read = readInstance(data, context);
     if (typeof read === "string") {
-      context.remarks.push({
-        kind: "ends",
-        about: id,
-        text: `this instance can't be read: ${read}`,
-      });
+      remarks.push({ kind: "ends", about: id, text: `this instance can't be read: ${read}` });
       continue;
     }
     const appId = appIdOfTask(read.id);
-    const app = context.root.apps.get(appId);
-    if (app) taken.push(ofApp(read, app, context));
-    else if (hasLiveTask({ ...read, appId } as Instance)) strays.set(appId, (strays.get(appId) ?? 0) + 1);
+    const app = root.apps.get(appId);
+    if (app && frameworkId !== undefined) {
+      instances.push(ofApp(read, app, context));
+      continue;
+    }
+    const role = app?.role ?? read.role ?? context.defaultRole;
+    const orphan: Instance = { ...read, appId, role, configVersion: read.runSpecVersion, unreachableStrategy: "disabled" };
+    if (frameworkId !== undefined && hasLiveTask(orphan)) strays.set(appId, (strays.get(appId) ?? 0) + 1);
+    const kept = retainedOf(orphan, "imported", read.sinceMs);
+    if (!kept?.volumes.length) continue;
+    retained.push(kept);
+    if (!app) remarks.push(orphanRemark(kept));
   }
-  for (const [appId, count] of strays) context.remarks.push(strayRemark(appId, count));
-  return taken;
+  for (const [appId, count] of strays) remarks.push(strayRemark(appId, count));
+  return { instances, retained };
 }
 
-function readInstance(data: Uint8Array, { root, apps, frameworkId }: InstanceContext): TakenInstance | string {
+function orphanRemark({ appId, volumes, agent }: RetainedVolumes): Remark {
+  const paths = volumes.map(({ containerPath }) => `"${containerPath}"`).join(", ");
+  const text = `the app is not taken over, so its volume ${paths} on ${agent.host} is retained until you create the app again or delete the volume`;
+  return { kind: "orphans", about: appId, text };
+}
+
+function readInstance(data: Uint8Array, { root, apps, frameworkId = "" }: InstanceContext): TakenInstance | string {
   try {
     const read = readJson(oldInstanceSchema, JSON.parse(decodeUtf8(data)));
     if (read.ok) {

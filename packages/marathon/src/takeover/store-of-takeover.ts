@@ -5,7 +5,7 @@ import type { Takeover } from "./take-over.ts";
 
 /** What makes an empty store that of a Marathon which goes on where the original has stopped. */
 export function storeOfTakeover(takeover: Takeover): readonly Put[] {
-  const { root, versions, rootVersions, instances, deployments, failures, frameworkId } = takeover;
+  const { root, versions, rootVersions, instances, retained, deployments, failures, frameworkId } = takeover;
   const records: readonly (readonly [string, unknown])[] = [
     ...(frameworkId === undefined ? [] : [[storeKeys.frameworkId, frameworkId] as const]),
     [storeKeys.root, root.version],
@@ -14,6 +14,7 @@ export function storeOfTakeover(takeover: Takeover): readonly Put[] {
     ...versions.map((app) => [storeKeys.version(app.id, app.version), app] as const),
     ...rootVersions.map((one) => [storeKeys.rootVersion(one.version), one] as const),
     ...instances.map((instance) => [storeKeys.instance(instance.id), instance] as const),
+    ...retained.map((kept) => [storeKeys.retainedVolumes(kept.instanceId), kept] as const),
     ...deployments.map((plan) => [storeKeys.deployment(plan.id), plan] as const),
     ...failures.map((failure) => [storeKeys.failure(failure.appId), failure] as const),
   ];
@@ -21,7 +22,13 @@ export function storeOfTakeover(takeover: Takeover): readonly Put[] {
 }
 
 /** What a Marathon stores that has started, and has had nothing to do. */
-const ofEveryOne: ReadonlySet<string> = new Set([storeKeys.frameworkId, storeKeys.root, storeKeys.build, storeKeys.errand]);
+const ofEveryOne: ReadonlySet<string> = new Set([
+  storeKeys.frameworkId,
+  storeKeys.root,
+  storeKeys.healthRecordedAfter,
+  storeKeys.build,
+  storeKeys.errand,
+]);
 
 /** Whether something would be lost with this store. */
 export function isInUse(keys: Iterable<string>): boolean {

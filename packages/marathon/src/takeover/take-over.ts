@@ -18,6 +18,7 @@ import { takeInstances } from "./old-instances.ts";
 import { groupNodes, type OldNode, type OldNodes, type OldVersion, readOldVersion } from "./old-storage.ts";
 import type { Remark } from "./remark.ts";
 import { remarkOnApps, remarkOnCategories } from "./remarks-on-apps.ts";
+import type { RetainedVolumes } from "../volumes/volume-state.ts";
 
 export interface Takeover {
   /**
@@ -30,6 +31,8 @@ export interface Takeover {
   readonly versions: readonly App[];
   readonly rootVersions: readonly RootVersion[];
   readonly instances: readonly Instance[];
+  /** The volumes of instances that are not taken over. */
+  readonly retained: readonly RetainedVolumes[];
   readonly deployments: readonly DeploymentPlan[];
   readonly failures: readonly TaskFailure[];
   readonly remarks: readonly Remark[];
@@ -51,14 +54,14 @@ export function takeOver(old: OldNodes, defaults: OldDefaults): Result<Takeover>
   if (!history || !root) return err("its root group can't be read, and without it none of its apps");
   remarkOnApps(history.present, apps, remarks);
   remarkOnCategories(nodes, remarks);
-  const all = [...root.apps.keys()].flatMap((id) => apps.versionsOf(id));
+  const all = [...root.apps.values()].flatMap((app) => apps.versionsOf(app));
   return ok({
     frameworkId,
     from: from.value,
     root,
     versions: all.filter((app): app is App => typeof app !== "string"),
     rootVersions: changesOf(history),
-    instances: frameworkId === undefined ? [] : takeInstances(nodesOf("instance"), { root, apps, frameworkId, remarks }),
+    ...takeInstances(nodesOf("instance"), { root, apps, frameworkId, defaultRole: defaults.role, remarks }),
     deployments: takeDeployments(nodesOf("deployment"), history.roots, remarks),
     failures: takeFailures(nodesOf("taskFailures"), root, remarks),
     remarks,

@@ -16,9 +16,12 @@ export function withReservation(instance: Instance, { uuid }: TaskStatus): Insta
 
 /**
  * Whether an instance whose task has ended has nowhere to go: its agent is gone for good, or nobody knows whether it ever had a reservation.
- * Another one takes its place; what is there after all is given back when an offer shows it.
+ * Another instance takes its place. If its volumes turn out to exist, they are retained.
  */
-export function hasLostItsPlace({ reservation }: Instance, { state, reason }: TaskStatus): boolean {
-  if (!reservation) return false;
-  return !reservation.isConfirmed || state === "TASK_GONE_BY_OPERATOR" || reason === "REASON_AGENT_REMOVED_BY_OPERATOR";
+export function hasLostItsPlace({ reservation }: Instance, status: TaskStatus): boolean {
+  return reservation !== undefined && (!reservation.isConfirmed || isAgentGone(status));
+}
+
+export function isAgentGone({ state, reason }: TaskStatus): boolean {
+  return state === "TASK_GONE_BY_OPERATOR" || reason === "REASON_AGENT_REMOVED_BY_OPERATOR";
 }

@@ -14,6 +14,22 @@ export interface Reservation {
 export interface KeptVolume {
   readonly containerPath: string;
   readonly uuid: string;
+  /** Absent in records of older releases and of Apache Marathon. */
+  readonly sizeMiB?: number | undefined;
+}
+
+export function hasVolume(volumes: readonly KeptVolume[], volume: KeptVolume | undefined): boolean {
+  return volumes.some(({ uuid }) => uuid === volume?.uuid);
+}
+
+export function volumesExcept(volumes: readonly KeptVolume[], excluded: readonly KeptVolume[] = []): readonly KeptVolume[] {
+  return volumes.filter((volume) => !hasVolume(excluded, volume));
+}
+
+/** The inverse of {@link persistenceIdOf}. Returns undefined for a resource that is not a volume of Marathon. */
+export function volumeOf({ disk, scalar }: Resource): KeptVolume | undefined {
+  const [, containerPath, uuid] = /^[^#]+#(.+)#([^#]+)$/s.exec(disk?.persistence?.id ?? "") ?? [];
+  return containerPath === undefined || uuid === undefined ? undefined : { containerPath, uuid, sizeMiB: scalar?.value };
 }
 
 /** "/db/pg", "data" -> "db_pg#data#<uuid>": the name of the volume's directory on the agent. */
@@ -25,35 +41,31 @@ export function persistenceIdOf(appId: string, { containerPath, uuid }: KeptVolu
 const frameworkLabel = "marathon_framework_id";
 const instanceLabel = "marathon_task_id";
 
-export function reservationLabels(frameworkId: string, instanceId: string): Labels {
+/** Lets a volume go back to the same instance number when the store has lost its instance. */
+const numberLabel = "mesolite_instance_number";
+
+export function reservationLabels({ frameworkId, instanceId, number }: Holder): Labels {
   return {
     labels: [
       { key: frameworkLabel, value: frameworkId },
       { key: instanceLabel, value: instanceId },
+      ...(number === undefined ? [] : [{ key: numberLabel, value: String(number) }]),
     ],
   };
 }
 
-/** Whose a resource is that some Marathon has reserved for one of its instances. */
+/** The Marathon and the instance that a resource is reserved for. */
 export interface Holder {
   readonly frameworkId: string;
   readonly instanceId: string;
+  readonly number?: number | undefined;
 }
 
 export function holderOf({ reservations }: Resource): Holder | undefined {
   const labels = reservations?.at(-1)?.labels?.labels;
   const value = (key: string): string | undefined => labels?.find((label) => label.key === key)?.value;
   const [frameworkId, id] = [value(frameworkLabel), value(instanceLabel)];
-  return frameworkId === undefined || id === undefined ? undefined : { frameworkId, instanceId: instanceIdOfTask(id) ?? id };
-}
-
-/** What an instance that is no more has left on its agent: waited for until it has been given back. */
-export interface Release {
-  readonly instanceId: string;
-  readonly frameworkId: string;
-  readonly role: string;
-  readonly host: string;
-  readonly sinceMs: number;
-  /** When it was given back last. */
-  readonly sentAtMs?: number;
+  if (frameworkId === undefined || id === undefined) return undefined;
+  const number = value(numberLabel) ?? "";
+  return { frameworkId, instanceId: instanceIdOfTask(id) ?? id, number: /^\d{1,9}$/.test(number) ? Number(number) : undefined };
 }

@@ -2,13 +2,11 @@ import type { Offer_Operation, Resource } from "@mesolite/wire";
 import type { App } from "../runspec/app/app.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import type { OfferPool } from "../matching/offer-pool.ts";
-import { holderOf, type KeptVolume, persistenceIdOf, reservationLabels } from "./reservation.ts";
+import { type Holder, holderOf, type KeptVolume, persistenceIdOf, reservationLabels } from "./reservation.ts";
 import type { Match } from "../matching/match-offer.ts";
 
 /** For whom something is reserved, and in whose name. */
-export interface Claim {
-  readonly instanceId: string;
-  readonly frameworkId: string;
+export interface Claim extends Holder {
   readonly principal?: string | undefined;
 }
 
@@ -68,7 +66,7 @@ export function refit(
   };
 }
 
-/** What an instance without data gives back: its volumes' disk, then everything. */
+/** Destroys the volumes among the resources, then unreserves all of the resources. */
 export function releaseOperations(resources: readonly Resource[]): readonly Offer_Operation[] {
   const volumes = resources.filter(({ disk }) => disk?.persistence !== undefined);
   const all = resources.map((resource) => withoutVolume(resource));
@@ -82,8 +80,9 @@ export function newVolumes(app: App, uuid: () => string): readonly KeptVolume[] 
   return localVolumesOf(app).map(({ containerPath }) => ({ containerPath, uuid: uuid() }));
 }
 
-function reservedFor(resource: Resource, role: string, { instanceId, frameworkId, principal }: Claim): Resource {
-  const labels = reservationLabels(frameworkId, instanceId);
+function reservedFor(resource: Resource, role: string, claim: Claim): Resource {
+  const { principal } = claim;
+  const labels = reservationLabels(claim);
   return { ...resource, reservations: [...(resource.reservations ?? []), { type: "DYNAMIC", role, principal, labels }] };
 }
 

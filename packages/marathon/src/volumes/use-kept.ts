@@ -1,5 +1,5 @@
-import type { Offer, Offer_Operation } from "@mesolite/wire";
-import { must } from "@mesolite/base";
+import type { Offer, Offer_Operation, Resource } from "@mesolite/wire";
+import { must, Random } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import { isScheduled, isUnreachable, type Instance } from "../instances/instance.ts";
 import { putInstance } from "../instances/update-instance.ts";
@@ -7,8 +7,10 @@ import type { Match } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
 import type { MarathonState } from "../state.ts";
 import type { Turn } from "../turn.ts";
-import { holderOf, persistenceIdOf, type Reservation } from "./reservation.ts";
+import { hasVolume, holderOf, type Reservation, volumeOf } from "./reservation.ts";
 import { newVolumes, refit, reserveFor } from "./reserve-operations.ts";
+import { matchPorts } from "../matching/port-match.ts";
+import { portsOf } from "../runspec/app/app-ports.ts";
 
 /** An instance that waits for a task, and what the task may use of an offer. */
 export interface Start {
@@ -23,10 +25,16 @@ export function startsOnKept({ instances }: MarathonState, app: App, offer: Offe
     const instance = instances.get(id);
     if (instance?.appId !== app.id || !isScheduled(instance) || !instance.reservation) return [];
     const pool = new OfferPool(offer, id, others);
-    const offered = new Set(pool.volumes.map(({ disk }) => disk?.persistence?.id));
-    const isWhole = instance.reservation.volumes.every((volume) => offered.has(persistenceIdOf(app.id, volume)));
-    return isWhole ? [{ instance, pool }] : [];
+    if (ownVolumes(pool, instance.reservation).length < instance.reservation.volumes.length) return [];
+    // An instance keeps its ports. One that reuses retained volumes has none reserved, or those of an older definition.
+    const hasPorts = matchPorts(portsOf(app), pool.portRanges(new Set([app.role])), new Random(0)).ok;
+    if (!hasPorts) pool.addPortsOf(others);
+    return [{ instance, pool }];
   });
+}
+
+function ownVolumes(pool: OfferPool, { volumes }: Reservation): readonly Resource[] {
+  return pool.volumes.filter((resource) => hasVolume(volumes, volumeOf(resource)));
 }
 
 /**
@@ -50,14 +58,22 @@ export interface Home {
 }
 
 export function homeOf({ config, frameworkId, random }: MarathonState, app: App, { instance, pool }: Start, match: Match): Home {
-  const { reservation, id: instanceId } = instance;
-  const { principal } = config;
+  const { reservation, id: instanceId, number } = instance;
+  // An imported reservation has no framework id if a master had removed the old framework.
+  const claim = {
+    instanceId,
+    number,
+    frameworkId: reservation?.frameworkId || must(frameworkId, "framework id"),
+    principal: config.principal,
+  };
   if (reservation) {
-    const { operations, match: fitted } = refit(app, match, pool, { ...reservation, instanceId, principal });
-    return { operations, match: { ...fitted, resources: [...fitted.resources, ...pool.volumes] }, reservation };
+    const { operations, match: fitted } = refit(app, match, pool, claim);
+    return { operations, match: { ...fitted, resources: [...fitted.resources, ...ownVolumes(pool, reservation)] }, reservation };
   }
-  const volumes = newVolumes(app, () => random.uuid());
-  const claim = { instanceId, frameworkId: must(frameworkId, "framework id"), principal };
+  const volumes = newVolumes(app, () => random.uuid()).map((volume, i) => ({
+    ...volume,
+    sizeMiB: match.disks[i]?.scalar?.value,
+  }));
   const made = reserveFor(app, match, volumes, claim);
   return { ...made, reservation: { frameworkId: claim.frameworkId, volumes, isConfirmed: false } };
 }

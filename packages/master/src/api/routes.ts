@@ -56,7 +56,11 @@ const masterRows: Rows = {
     { GET: clusterView },
     leading,
   ),
-  "/slaves": read("The agents, or with ?slave_id= one of them.", slavesParts, leading),
+  "/slaves": read(
+    "The agents, or with ?slave_id= one of them; ?view=reservations returns only their reservations.",
+    slavesParts,
+    leading,
+  ),
   "/frameworks": read("The frameworks with their tasks, or with ?framework_id= one of them.", frameworksListParts, leading),
   "/tasks": read("Tasks, in pages of ?limit= and ?offset=; ?framework_id=, ?task_id= and ?order= choose.", tasksParts, leading),
   "/roles": read("The roles with their weights, frameworks and resources.", rolesParts, leading),

@@ -1,7 +1,17 @@
 /** What the OpenAPI document says of each route, by `METHOD path` as the table of routes has them. */
 
 /** Schemas that clients send by. */
-export type BodyName = "App" | "Apps" | "Pod" | "InstanceIds" | "Group" | "TaskIds" | "Job" | "Schedule" | "Secret";
+export type BodyName =
+  | "App"
+  | "Apps"
+  | "Pod"
+  | "InstanceIds"
+  | "Group"
+  | "Definitions"
+  | "TaskIds"
+  | "Job"
+  | "Schedule"
+  | "Secret";
 
 export interface DescribedRoute {
   readonly summary: string;
@@ -21,6 +31,8 @@ export const queries = {
   dryRun: "true: nothing is changed, and the answer says what would be",
   partialUpdate: "false: what the body leaves out gets its default. Otherwise it stays as it is",
   embed: "parts that are left out otherwise, such as apps.tasks, group.apps, waitsFor or lastUnusedOffers; may be repeated",
+  app: "only this app or pod",
+  version: "the stored version to return to, instead of the last healthy one",
   cmd: "only apps whose command has this text",
   id: "only apps whose id has this text",
   label: "only apps whose labels fit this selector, such as team==web",
@@ -52,7 +64,8 @@ export const describedRoutes: Readonly<Record<string, DescribedRoute>> = {
   "PUT /v2/apps": { summary: "Create or change several apps", body: "Apps", query: [...changes, "partialUpdate"] },
   "PATCH /v2/apps": { summary: "Change some fields of several apps", body: "Apps", query: changes },
   "POST /v2/apps/*/restart": { summary: "Replace all instances of an app by new ones", query: changes },
-  "GET /v2/apps/*/versions": { summary: "When an app was changed" },
+  "POST /v2/apps/*/rollback": { summary: "Roll back one app to its last healthy version", query: ["version", "dryRun"] },
+  "GET /v2/apps/*/versions": { summary: "List the versions of an app; with embed=history, also their health", query: ["embed"] },
   "GET /v2/apps/*/versions/:": { summary: "An app as it was at a time" },
   "GET /v2/apps/*/tasks": { summary: "The tasks of an app" },
   "DELETE /v2/apps/*/tasks": { summary: "Kill tasks of an app", query: ["host", "scale", "wipe", ...changes] },
@@ -61,25 +74,30 @@ export const describedRoutes: Readonly<Record<string, DescribedRoute>> = {
   "GET /v2/apps/*": { summary: "One app", query: ["embed"] },
   "PUT /v2/apps/*": { summary: "Create or change an app", body: "App", query: [...changes, "partialUpdate"] },
   "PATCH /v2/apps/*": { summary: "Change some fields of an app", body: "App", query: changes },
-  "DELETE /v2/apps/*": { summary: "Remove an app, and end its tasks", query: changes },
+  "DELETE /v2/apps/*": { summary: "Delete an app: kill its tasks and destroy its persistent volumes", query: changes },
   "GET /v2/pods": { summary: "All pods" },
   "POST /v2/pods": { summary: "Create a pod", body: "Pod", query: changes, status: 201 },
   "GET /v2/pods/::status": { summary: "How the instances and containers of all pods are" },
   "GET /v2/pods/*::status": { summary: "How the instances and containers of a pod are" },
-  "GET /v2/pods/*::versions": { summary: "When a pod was changed" },
+  "GET /v2/pods/*::versions": { summary: "List the versions of a pod; with embed=history, also their health", query: ["embed"] },
   "GET /v2/pods/*::versions/:": { summary: "A pod as it was at a time" },
   "DELETE /v2/pods/*::instances": { summary: "Kill instances of a pod by their ids", body: "InstanceIds", query: ["wipe"] },
   "DELETE /v2/pods/*::instances/:": { summary: "Kill one instance of a pod", query: ["wipe"] },
   "POST /v2/pods/*/restart": { summary: "Replace all instances of a pod", query: changes },
+  "POST /v2/pods/*/rollback": { summary: "Roll back one pod to its last healthy version", query: ["version", "dryRun"] },
   "GET /v2/pods/*": { summary: "One pod" },
   "PUT /v2/pods/*": { summary: "Create a pod, or replace its definition", body: "Pod", query: changes },
-  "DELETE /v2/pods/*": { summary: "Remove a pod, and end its instances", query: changes, status: 202 },
+  "DELETE /v2/pods/*": {
+    summary: "Delete a pod: kill its instances and destroy its persistent volumes",
+    query: changes,
+    status: 202,
+  },
   "GET /v2/tasks": { summary: "All tasks", query: ["status"] },
   "POST /v2/tasks/delete": { summary: "Kill tasks by their ids", body: "TaskIds", query: ["scale", "wipe", ...changes] },
   "GET /v2/groups": { summary: "The root group, with all groups and apps", query: ["embed"] },
   "POST /v2/groups": { summary: "Create a group", body: "Group", query: changes, status: 201 },
   "PUT /v2/groups": { summary: "Change the root group: what is not in it is removed", body: "Group", query: changes },
-  "DELETE /v2/groups": { summary: "Remove all groups and apps", query: changes },
+  "DELETE /v2/groups": { summary: "Delete all groups, apps and pods, and destroy their persistent volumes", query: changes },
   "GET /v2/groups/versions": { summary: "When the root group was changed" },
   "GET /v2/groups/versions/:": { summary: "The root group as it was at a time" },
   "GET /v2/groups/*/versions": { summary: "When a group was changed" },
@@ -90,13 +108,23 @@ export const describedRoutes: Readonly<Record<string, DescribedRoute>> = {
   "POST /v2/groups/*": { summary: "Create a group in another", body: "Group", query: changes, status: 201 },
   "PUT /v2/groups/*": { summary: "Create or change a group: what is not in it is removed", body: "Group", query: changes },
   "PATCH /v2/groups/*": { summary: "Change the apps of a group that are named", body: "Group", query: changes },
-  "DELETE /v2/groups/*": { summary: "Remove a group with all that is in it", query: changes },
+  "DELETE /v2/groups/*": {
+    summary: "Delete a group with its apps and pods, and destroy their persistent volumes",
+    query: changes,
+  },
+  "POST /v2/apply": {
+    summary: "Create or replace several apps, pods and groups, all or none",
+    body: "Definitions",
+    query: changes,
+  },
   "GET /v2/deployments": { summary: "Deployments that are under way", query: ["embed"] },
-  "DELETE /v2/deployments/:": { summary: "Take a deployment back; with force it is only given up", query: changes },
-  "POST /v2/deployments/:/promote": { summary: "Have all other instances follow the canaries" },
+  "DELETE /v2/deployments/:": { summary: "Roll back a deployment; with force, cancel it without a rollback", query: changes },
+  "POST /v2/deployments/:/promote": { summary: "Promote the canaries of one app, or of the current step", query: ["app"] },
   "GET /v2/secrets": { summary: "The names of all secrets, and what uses them: no values" },
   "PUT /v2/secrets/*": { summary: "Set a secret, or change it for tasks that start later", body: "Secret" },
   "DELETE /v2/secrets/*": { summary: "Remove a secret; with force also one that apps or jobs use", query: ["force"] },
+  "GET /v2/volumes": { summary: "List persistent volumes with their owner, agent, size and state", query: ["app"] },
+  "DELETE /v2/volumes/:": { summary: "Destroy a persistent volume that is not in use", query: ["dryRun"], status: 202 },
   "GET /v2/queue": { summary: "What is to be launched, and what it waits for", query: ["embed"] },
   "GET /v1/jobs": { summary: "All jobs", query: ["embed"] },
   "POST /v1/jobs": { summary: "Create a job", body: "Job", query: ["dryRun"], status: 201 },

@@ -78,6 +78,7 @@ const segmentNames: Readonly<Record<string, string>> = {
   runs: "runId",
   pods: "podId",
   secrets: "name",
+  volumes: "volumeId",
   "::versions": "version",
   "::instances": "instanceId",
 };
@@ -104,6 +105,7 @@ function schemas(): Readonly<Record<string, Json>> {
     Pod: schemaOf(rawPodSchema),
     InstanceIds: names,
     Group: { ...group, properties: { ...group.properties, ...lists } },
+    Definitions: { type: "array", items: { anyOf: ["App", "Pod", "Group", "Apps"].map(reference) } },
     Job: schemaOf(jobSchema),
     Schedule: schemaOf(scheduleSchema),
     Secret: schemaOf(secretSchema),

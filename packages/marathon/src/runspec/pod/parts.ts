@@ -10,6 +10,7 @@ import {
   oneOf,
   path,
   resourceLimits,
+  upgradeStrategy,
   scheme,
   unreachableStrategy,
 } from "../values.ts";
@@ -91,7 +92,6 @@ export const volume = z.object({
 
 export const scaling = z.object({ kind: oneOf(["fixed"]), instances: natural.default(1) });
 
-const part = z.number().min(0).max(1);
 export const scheduling = z.object({
   backoff: z
     .object({
@@ -100,7 +100,7 @@ export const scheduling = z.object({
       maxLaunchDelay: z.number().min(0).default(300),
     })
     .prefault({}),
-  upgrade: z.object({ minimumHealthCapacity: part.optional(), maximumOverCapacity: part.optional() }).optional(),
+  upgrade: upgradeStrategy.optional(),
   placement: z
     .object({
       constraints: z

@@ -63,13 +63,22 @@ function attributeJson(attribute: Attribute): string {
   return quote(attribute.text?.value ?? "");
 }
 
-/** The members that only `/slaves` has: whole resources instead of sums. */
-export function agentFullMembers(agent: AgentRecord, viewer: Viewer): string {
+/** The members of `/slaves?view=reservations`. */
+export function agentReservationMembers(agent: AgentRecord, viewer: Viewer): string {
+  return `${agentInfoMembers(agent.info, agent.id)},"active":${isActive(agent)},${reservedInFull(agent, viewer)}`;
+}
+
+function reservedInFull(agent: AgentRecord, viewer: Viewer): string {
   const reserved = [...reservationsByRole(seenResources(viewer, agent.total))].map(
     ([role, held]) => `${quote(role)}:${wholeResources(held)}`,
   );
+  return `"reserved_resources_full":{${reserved.join(",")}}`;
+}
+
+/** The members that only `/slaves` has: whole resources instead of sums. */
+export function agentFullMembers(agent: AgentRecord, viewer: Viewer): string {
   return (
-    `"reserved_resources_full":{${reserved.join(",")}}` +
+    reservedInFull(agent, viewer) +
     `,"unreserved_resources_full":${wholeResources(agent.total.filter(isUnreserved))}` +
     `,"used_resources_full":${wholeResources(seenResources(viewer, agent.used))},"offered_resources_full":${wholeResources(seenResources(viewer, agent.offered))}`
   );

@@ -1,22 +1,27 @@
 import { arrayParts } from "@mesolite/http-api";
 import type { ApiContext } from "../context.ts";
-import { agentFullMembers, agentMembers } from "../json/agent-json.ts";
+import { agentFullMembers, agentReservationMembers, agentMembers } from "../json/agent-json.ts";
 import { snapshotFrameworks } from "../snapshot.ts";
 import { frameworksParts, recoveredAgentJson } from "./state-view.ts";
 
 type Query = ReadonlyMap<string, string>;
 
-/** GET /slaves: agents with whole resources besides their sums; `?slave_id=` picks one. */
+/** GET /slaves: agents with whole resources besides their sums; `?slave_id=` picks one. `?view=reservations` leaves out most fields. */
 export function slavesParts(context: ApiContext, query: Query): Generator<string, void, undefined> {
   const wanted = query.get("slave_id");
   const picked = <T extends { readonly id: string }>(records: Iterable<T>): T[] =>
     [...records].filter((record) => wanted === undefined || record.id === wanted);
   const { viewer } = context;
+  const isBrief = query.get("view") === "reservations";
   const agents = picked(context.state.agents.values());
   const recovered = picked(context.state.recoveredAgents.values());
   return (function* () {
     yield '{"slaves":';
-    yield* arrayParts(agents, (agent) => `{${agentMembers(agent, viewer)},${agentFullMembers(agent, viewer)}}`);
+    yield* arrayParts(agents, (agent) =>
+      isBrief
+        ? `{${agentReservationMembers(agent, viewer)}}`
+        : `{${agentMembers(agent, viewer)},${agentFullMembers(agent, viewer)}}`,
+    );
     yield ',"recovered_slaves":';
     yield* arrayParts(recovered, recoveredAgentJson);
     yield "}";

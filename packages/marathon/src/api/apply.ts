@@ -1,0 +1,133 @@
+/**
+ * POST /v2/apply creates or replaces several apps, pods and groups in one update: either all definitions are accepted, or none. Apache
+ * Marathon has no such route.
+ */
+import { err, ok, type Result } from "@mesolite/base";
+import { type Edit, updateRoot } from "../deployments/update-root.ts";
+import type { ApiRequestEvent } from "../messages.ts";
+import { invalid, type Refusal } from "../refusal.ts";
+import { readRawApp } from "../runspec/app/read-app.ts";
+import { linkedApps } from "../runspec/dependency-graph.ts";
+import { definitionKind } from "../runspec/definition-kind.ts";
+import { nested, violation } from "../runspec/failure.ts";
+import { isWithin, segmentsOf } from "../runspec/path-id.ts";
+import { putApp, type RootDraft } from "../runspec/root.ts";
+import type { App } from "../runspec/app/app.ts";
+import type { Sliced } from "../slices.ts";
+import type { Moment, Turn } from "../turn.ts";
+import { flag, json } from "./answers.ts";
+import { announceApp, idIsTaken, resolveApp } from "./apps-write.ts";
+import { answered, refused } from "./change-answers.ts";
+import { groupEdit, type NamedGroup, readNamedGroup } from "./groups-write.ts";
+import { announcePod, podIn } from "./pods-write.ts";
+import type { Change } from "./request.ts";
+import { findUnknownFields } from "./unknown-fields.ts";
+
+/** What the elements of the request define. An index is the position of an element. */
+interface Applied {
+  readonly groups: (NamedGroup & { readonly index: number })[];
+  /** Apps and pods that are not part of a group's definition, by id. */
+  readonly apps: Map<string, { readonly index: number; readonly body: unknown }>;
+}
+
+export const applyDefinitions: Change = function* (now, _params, request) {
+  const { body } = request;
+  if (!Array.isArray(body)) return refused(invalid([violation("/", "must be a list of apps, pods, groups or lists of apps")]));
+  const definitions: readonly unknown[] = body;
+  const applied: Applied = { groups: [], apps: new Map() };
+  const indexOf = (id: string): number | undefined =>
+    applied.apps.get(id)?.index ?? applied.groups.findLast((group) => isWithin(id, group.id))?.index;
+  const update = updateRoot(now, applyEdit(now, definitions, applied), {
+    by: request,
+    force: flag(request.query, "force"),
+    // Unrelated definitions get separate deployments, so that the deadline or the canaries of one do not affect the others.
+    partition: (after, appIds) => linkedApps(after, appIds, indexOf),
+  });
+  return yield* answered(update, (plan, turn) => {
+    const deploymentIds = definitions.map((): string | null => null);
+    for (const id of Object.keys(plan.change.apps)) {
+      const index = indexOf(id);
+      if (index !== undefined) deploymentIds[index] = turn.state.deployments.ofApp(id).at(-1)?.plan.id ?? plan.id;
+    }
+    for (const [id, { index, body: sent }] of applied.apps) {
+      const { before, after } = plan.change.apps[id] ?? {};
+      if (after && !Array.isArray(definitions[index])) announce(turn, request, after, sent, before === null);
+    }
+    return json({ version: plan.version, deploymentIds });
+  });
+};
+
+/** Groups come first, outer ones before inner ones: a group removes the members that it does not list, and other definitions may add them. */
+function applyEdit(now: Moment, definitions: readonly unknown[], applied: Applied): Edit {
+  return function* (draft) {
+    for (const [index, definition] of definitions.entries()) {
+      if (definitionKind(definition) !== "group") continue;
+      const group = yield* readNamedGroup("/", definition);
+      if (!group.ok) return err(at(index, group.error));
+      if (applied.groups.some(({ id }) => id === group.value.id)) return err(at(index, definedTwice(group.value.id)));
+      applied.groups.push({ ...group.value, index });
+    }
+    applied.groups.sort((a, b) => segmentsOf(a.id).length - segmentsOf(b.id).length);
+    for (const { id, group, index } of applied.groups) {
+      const edited = yield* groupEdit(now, id, group)(draft);
+      if (!edited.ok) return err(at(index, edited.error));
+    }
+    for (const [index, definition] of definitions.entries()) {
+      const added =
+        definitionKind(definition) === "group" ? ok(undefined) : yield* addApps(now, draft, definition, index, applied);
+      if (!added.ok) return err(at(index, added.error));
+    }
+    return ok(undefined);
+  };
+}
+
+function* addApps(
+  now: Moment,
+  draft: RootDraft,
+  definition: unknown,
+  index: number,
+  applied: Applied,
+): Sliced<Result<void, Refusal>> {
+  const bodies: readonly unknown[] = Array.isArray(definition) ? definition : [definition];
+  for (const body of bodies) {
+    const app = definitionKind(definition) === "pod" ? podOf(now, draft, body) : appOf(now, draft, body);
+    if (!app.ok) return app;
+    const { id } = app.value;
+    if (draft.apps.whole.get(id)?.version === draft.version) return err(definedTwice(id));
+    putApp(draft, app.value);
+    applied.apps.set(id, { index, body });
+    yield 1;
+  }
+  return ok(undefined);
+}
+
+function appOf(now: Moment, draft: RootDraft, body: unknown): Result<App, Refusal> {
+  const raw = readRawApp(body);
+  if (!raw.ok) return raw;
+  if (raw.value.id === undefined) return err(invalid([violation("/id", "error.path.missing")]));
+  return resolveApp(now, raw.value, { mayCreate: true, partial: false, version: draft.version, groups: draft.groups.whole });
+}
+
+function podOf(now: Moment, draft: RootDraft, body: unknown): Result<App, Refusal> {
+  const pod = podIn(now, body, draft.version, draft.groups.whole);
+  const existing = pod.ok ? now.state.root.apps.get(pod.value.id) : undefined;
+  return existing && !existing.pod ? err(idIsTaken(existing)) : pod;
+}
+
+function definedTwice(id: string): Refusal {
+  return invalid([violation("/id", `${id} is defined more than once`)]);
+}
+
+/** Prefixes the paths of a refusal with the position of its definition. */
+function at(index: number, refusal: Refusal): Refusal {
+  return "violations" in refusal ? { ...refusal, violations: nested(`/(${index})`, refusal.violations) } : refusal;
+}
+
+/** Publishes the events of a PUT of one app or pod. */
+function announce(turn: Turn, request: ApiRequestEvent, app: App, body: unknown, isNew: boolean): void {
+  const path = `/v2/${app.pod ? "pods" : "apps"}${app.id}`;
+  const unknown = findUnknownFields("PUT", path, body);
+  const single = { ...request, path, unknownFields: unknown.length > 0 ? unknown : undefined };
+  if (app.pod) announcePod(turn, single, isNew ? "pod_created_event" : "pod_updated_event", { ...app, pod: app.pod });
+  else announceApp(turn, single, app);
+}

@@ -1,0 +1,56 @@
+/** Persistent volumes over REST. Apache Marathon has no such routes. */
+import { absoluteId, isWithin } from "../runspec/path-id.ts";
+import { forbidden, viewOf } from "../rights/rights.ts";
+import type { Turn } from "../turn.ts";
+import { allVolumes, type VolumeInfo } from "../volumes/list-volumes.ts";
+import { wipeInstance } from "../volumes/remove-volumes.ts";
+import { recordDeletion } from "../volumes/volume-records.ts";
+import { json, refusalAnswer } from "./answers.ts";
+import { arrayPieces, objectPieces } from "./json-pieces.ts";
+import type { Preview, Read, Write } from "./request.ts";
+import { err, ok, type Result } from "@mesolite/base";
+import type { Refusal } from "../refusal.ts";
+import type { KeptVolume } from "../volumes/reservation.ts";
+
+/** `?app=` selects the volumes of one app or pod, or of all in a group. */
+export const listVolumes: Read = (state, _params, request) => {
+  const sees = viewOf(state, request);
+  const scope = absoluteId(request.query["app"]?.[0] ?? "/");
+  const volumes = [...allVolumes(state)].filter(({ appId }) => isWithin(appId, scope) && sees(appId));
+  volumes.sort((a, b) => (a.persistenceId < b.persistenceId ? -1 : 1));
+  const pieces = arrayPieces(volumes, (volume) => JSON.stringify(volume));
+  return { status: 200, body: objectPieces("volumes", pieces) };
+};
+
+function deletableVolume(...[state, [id = ""], request]: Parameters<Preview>): Result<VolumeInfo, Refusal> {
+  const volume = [...allVolumes(state)].find((one) => one.id === id || one.persistenceId === id);
+  if (!volume || !viewOf(state, request)(volume.appId))
+    return err({ kind: "notFound", message: `Volume '${id}' does not exist` });
+  const refusal = forbidden(state, request, "delete_apps", volume.appId);
+  if (refusal) return err(refusal);
+  if (volume.state !== "in-use") return ok(volume);
+  const message = `Volume '${id}' is in use by ${volume.appId}. Scale it down, wipe instance ${volume.instanceId}, or delete ${volume.appId}`;
+  return err({ kind: "conflict", message });
+}
+
+/** A suspended instance is removed with its volume. Its other volumes are retained. */
+function destroy(turn: Turn, { id, instanceId }: VolumeInfo): void {
+  const isNamed = ({ uuid }: KeptVolume): boolean => uuid === id;
+  const instance = turn.state.instances.get(instanceId);
+  const kept = turn.state.volumes.retained.get(instanceId);
+  if (instance?.reservation?.volumes.some(isNamed)) wipeInstance(turn, instance, instance.reservation.volumes.filter(isNamed));
+  else if (kept?.volumes.some(isNamed)) recordDeletion(turn, kept, kept.volumes.filter(isNamed));
+}
+
+export const deleteVolume: { readonly write: Write; readonly preview: Preview } = {
+  write: (turn, params, request) => {
+    const volume = deletableVolume(turn.state, params, request, turn.nowMs);
+    if (!volume.ok) return refusalAnswer(volume.error);
+    destroy(turn, volume.value);
+    return json({ volume: { ...volume.value, state: "deleting" } }, 202);
+  },
+  preview: (state, params, request, nowMs) => {
+    const volume = deletableVolume(state, params, request, nowMs);
+    return volume.ok ? json({ volume: volume.value }) : refusalAnswer(volume.error);
+  },
+};

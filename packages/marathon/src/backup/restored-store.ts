@@ -1,0 +1,48 @@
+import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
+import type { Instance } from "../instances/instance.ts";
+import { storeKeys } from "../store-keys.ts";
+import { volumesExcept } from "../volumes/reservation.ts";
+import { retainedOf, type RetainedVolumes, type VolumeDeletion } from "../volumes/volume-state.ts";
+
+type Contents = ReadonlyMap<string, Uint8Array>;
+
+/**
+ * The store after a backup is restored over it. A restore rolls back definitions, but it cannot roll back the agents' disks: volumes that
+ * the backup does not know are retained. A pending deletion stays pending, unless the backup has an owner for its volumes.
+ */
+export function restoredStore(current: Contents, backup: Contents, nowMs: number): Contents {
+  const result = new Map(backup);
+  const put = (key: string, record: unknown): void => void result.set(key, encodeUtf8(JSON.stringify(record)));
+  const isOwned = (instanceId: string): boolean =>
+    read<Instance>(backup, storeKeys.instance(instanceId))?.reservation !== undefined;
+  for (const deletion of records<VolumeDeletion>(current, storeKeys.volumeDeletion(""))) {
+    if (isOwned(deletion.instanceId)) continue;
+    put(storeKeys.volumeDeletion(deletion.instanceId), deletion);
+    result.delete(storeKeys.retainedVolumes(deletion.instanceId));
+  }
+  const instances = records<Instance>(current, storeKeys.instance("")).filter(({ reservation }) => reservation?.isConfirmed);
+  const known = [
+    ...records<RetainedVolumes>(current, storeKeys.retainedVolumes("")),
+    ...instances.flatMap((instance) => retainedOf(instance, "restored", nowMs) ?? []),
+  ];
+  for (const kept of known) {
+    const deleted = read<VolumeDeletion>(current, storeKeys.volumeDeletion(kept.instanceId))?.volumes;
+    const volumes = volumesExcept(kept.volumes, deleted);
+    if (volumes.length > 0 && !isOwned(kept.instanceId)) put(storeKeys.retainedVolumes(kept.instanceId), { ...kept, volumes });
+  }
+  return result;
+}
+
+/** A restore is also the remedy for a damaged store, so a record that cannot be parsed is skipped. */
+function read<T>(store: Contents, key: string): T | undefined {
+  const value = store.get(key);
+  try {
+    return (value && (JSON.parse(decodeUtf8(value)) as T | null)) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function records<T>(store: Contents, prefix: string): readonly T[] {
+  return [...store.keys()].flatMap((key) => (key.startsWith(prefix) ? (read<T>(store, key) ?? []) : []));
+}

@@ -1,0 +1,126 @@
+import { err, ok, type Result } from "@mesolite/base";
+import type { Refusal } from "../refusal.ts";
+import type { App } from "../runspec/app/app.ts";
+import { putApp, revertChange, type RootChange } from "../runspec/root.ts";
+import type { Sliced } from "../slices.ts";
+import { log, type Moment, type Turn } from "../turn.ts";
+import type { DeploymentPlan } from "./deployment.ts";
+import { deadlineSeconds } from "./deployment-times.ts";
+import { asVersion, lastWorking, previousWorking } from "./rollback-target.ts";
+import { cancelDeployment } from "./run-deployments.ts";
+import { type Edit, editAtOnce, nextVersion, type RootUpdate, type UpdateOptions, updateRoot } from "./update-root.ts";
+import { healthOf } from "./version-health.ts";
+
+type Requester = UpdateOptions["by"];
+
+/** Rolls back all apps of a deployment at a client's request. Apps that it created are removed; their volumes are retained. */
+export function rollBackDeployment(now: Moment, plan: DeploymentPlan, by: Requester): Sliced<RootUpdate> {
+  const target = (id: string, version: string): App | null =>
+    (plan.isReturn ? undefined : lastWorking(now, plan, id, version)) ?? plan.change.apps[id]?.before ?? null;
+  return revert(now, plan, target, by, "taken back by a request");
+}
+
+/**
+ * Ends a deployment that has missed its deadline. An app without a working definition to return to, such as one that the deployment
+ * created, stays as it is so that the operator can inspect it.
+ * @returns a function that applies the prepared change
+ */
+export function* endOverdue(now: Moment, deploymentId: string): Sliced<(turn: Turn) => void> {
+  const deployment = now.state.deployments.get(deploymentId);
+  if (!deployment) return () => {};
+  const { plan } = deployment;
+  const reason = `it was not done within ${deadlineSeconds(plan)} s`;
+  const target = (id: string, version: string): App | undefined => {
+    const { before, after } = plan.change.apps[id] ?? {};
+    return before && !after ? before : lastWorking(now, plan, id, version);
+  };
+  const canReturn = Object.keys(plan.change.apps).some((id) => target(id, plan.version));
+  const update = canReturn ? yield* revert(now, plan, target, "marathon", reason) : undefined;
+  return (turn) => {
+    const result = update?.make(turn);
+    if (result?.ok !== false && update) return;
+    cancelIfActive(turn, deploymentId, reason);
+    if (result?.ok === false) log(turn, "error", `Cannot roll back deployment ${deploymentId}: ${result.error.kind}`);
+  };
+}
+
+/** @param target the definition that an app returns to; null removes the app, and undefined leaves it unchanged */
+function* revert(
+  now: Moment,
+  plan: DeploymentPlan,
+  target: (appId: string, version: string) => App | null | undefined,
+  by: Requester,
+  reason: string,
+): Sliced<RootUpdate> {
+  const edit: Edit = function* (draft) {
+    const apps: Record<string, RootChange["apps"][string]> = {};
+    for (const [id, { after }] of Object.entries(plan.change.apps)) {
+      const before = target(id, draft.version);
+      if (before !== undefined) apps[id] = { before, after };
+      yield 0.2;
+    }
+    revertChange(draft, { ...plan.change, apps });
+    return ok(undefined);
+  };
+  const { prepared, make } = yield* updateRoot(now, edit, { by, force: true, returnsBecause: reason });
+  return {
+    prepared,
+    make: (turn) => {
+      const result = make(turn);
+      // If no definition changes, the rollback does not conflict with the deployment.
+      if (result.ok) cancelIfActive(turn, plan.id, reason);
+      return result;
+    },
+  };
+}
+
+function cancelIfActive(turn: Turn, deploymentId: string, reason: string): void {
+  const deployment = turn.state.deployments.get(deploymentId);
+  if (deployment) cancelDeployment(turn, deployment, reason);
+}
+
+/**
+ * Rolls back one app. A deployment that also changes other apps continues with those.
+ * @param wanted a stored version to return to; by default the last one that worked
+ */
+export function rollBackApp(
+  now: Moment,
+  id: string,
+  wanted: App | undefined,
+  by: Requester,
+): Result<Sliced<RootUpdate>, Refusal> {
+  const { state } = now;
+  const version = nextVersion(now);
+  const plan = state.deployments.ofApp(id).at(-1)?.plan;
+  const target = wanted ? ok(asVersion(wanted, version)) : defaultTarget(now, id, plan, version);
+  if (!target.ok) return err({ kind: "conflict", message: target.error });
+  const { value: app } = target;
+  const created = Object.entries(plan?.change.groups ?? {}).filter(([, { before }]) => before === null);
+  const edit = editAtOnce((draft) => {
+    if (app) putApp(draft, app);
+    else revertChange(draft, { apps: { [id]: { before: null, after: null } }, groups: Object.fromEntries(created) });
+  });
+  // A version that never worked is deployed like any other change, with its canaries and its deadline.
+  const isUnproven = wanted !== undefined && healthOf(state, wanted) === "never";
+  return ok(
+    updateRoot(now, edit, {
+      by,
+      force: true,
+      detaches: true,
+      returnsBecause: isUnproven ? undefined : "taken back by a request",
+    }),
+  );
+}
+
+/** Returns null for an app that its deployment created. */
+function defaultTarget(now: Moment, id: string, plan: DeploymentPlan | undefined, version: string): Result<App | null> {
+  const app = now.state.root.apps.get(id);
+  const choose = `To choose a version, run "mesolite versions ${id}" and "mesolite rollback ${id} --to VERSION"`;
+  if (plan?.isReturn) return err(`A rollback of ${id} is already in progress. ${choose}`);
+  const before = plan?.change.apps[id]?.before;
+  if (before === null || (before && !app)) return ok(before);
+  const duringDeployment = plan && lastWorking(now, plan, id, version);
+  const isChange = duringDeployment && duringDeployment.version !== app?.version;
+  const target = isChange ? duringDeployment : app && previousWorking(now, app, version);
+  return target ? ok(target) : err(`${id} has no earlier version that was healthy. ${choose}`);
+}

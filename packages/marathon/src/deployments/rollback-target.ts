@@ -1,0 +1,58 @@
+/** Chooses the definition that a rollback returns to. */
+import type { App } from "../runspec/app/app.ts";
+import { isSameConfig } from "../runspec/app/same-config.ts";
+import type { Moment } from "../turn.ts";
+import type { DeploymentPlan } from "./deployment.ts";
+import { healthOf, healthyVersionsOf, isRunningWell } from "./version-health.ts";
+
+/**
+ * The last working definition of an app that a deployment updates. Usually this is the one from before the deployment. If that one never
+ * worked, because the deployment replaced another failing one, it is an earlier definition at the current scale.
+ * @param version names the result if it differs from the stored version
+ * @returns undefined if no definition of the app has worked
+ */
+export function lastWorking({ state, nowMs }: Moment, plan: DeploymentPlan, appId: string, version: string): App | undefined {
+  const { before, after } = plan.change.apps[appId] ?? {};
+  if (!before || !after) return undefined;
+  const hasWorked = (app: App): boolean =>
+    healthOf(state, app) === "healthy" ||
+    isRunningWell(state, app, app.onEveryAgent ? 1 : Math.min(app.instances, after.instances), nowMs);
+  const healthy = healthyVersionsOf(state, appId).find(
+    (one) => one.version !== after.version || before.version === after.version,
+  );
+  const isOnlyScaled = (app: App): boolean => app.versionInfo.lastConfigChangeAt === after.versionInfo.lastConfigChangeAt;
+  // If only the scale fails, the previous scale may be that of another failing deployment.
+  if (healthy && isOnlyScaled(before) && isOnlyScaled(healthy)) return healthy;
+  if (hasWorked(before)) return before;
+  const stable = plan.proven?.[appId];
+  const isUntested = stable !== undefined && healthOf(state, stable) === "unknown";
+  if (isUntested && stable.instances === 0) return stable;
+  if (stable && (isUntested || hasWorked(stable))) return atScaleOf(stable, after, version);
+  if (healthOf(state, before) === "unknown") return before;
+  if (healthOf(state, after) === "healthy") return after;
+  return healthy && atScaleOf(healthy, after, version);
+}
+
+/**
+ * The version that an app had before its last change, leaving out versions that never worked and restarts. If the current definition never
+ * worked and was scaled since, the result has the current scale.
+ */
+export function previousWorking({ state }: Moment, app: App, version: string): App | undefined {
+  const stored = [...(state.versions.get(app.id)?.values() ?? [])].sort((a, b) => (a.version < b.version ? 1 : -1));
+  const candidates = [...healthyVersionsOf(state, app.id), ...stored.filter((one) => healthOf(state, one) === "unknown")];
+  const target = candidates.find(
+    (one) => one.version < app.version && (one.instances !== app.instances || !isSameConfig(one, app)),
+  );
+  const { lastScalingAt, lastConfigChangeAt } = app.versionInfo;
+  const keepsScale = healthOf(state, app) === "never" && lastScalingAt > lastConfigChangeAt;
+  return target && asVersion(keepsScale ? atScaleOf(target, app, version) : target, version);
+}
+
+/** A stored definition under a new version. It keeps its configuration version, so instances that still run it are not replaced. */
+export function asVersion(app: App, version: string): App {
+  return { ...app, version, versionInfo: { ...app.versionInfo, lastScalingAt: version } };
+}
+
+function atScaleOf(app: App, { instances, onEveryAgent }: App, version: string): App {
+  return app.instances === instances || app.onEveryAgent || onEveryAgent ? app : asVersion({ ...app, instances }, version);
+}

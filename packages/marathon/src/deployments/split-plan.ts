@@ -1,0 +1,31 @@
+import { ancestorsOf } from "../runspec/path-id.ts";
+import { atStep, beginDeployment, type Deployment, type DeploymentPlan } from "./deployment.ts";
+
+/** The part of a plan that concerns some of its apps, with the changes of the groups that contain them. */
+export function planOfApps(plan: DeploymentPlan, appIds: ReadonlySet<string>, id = plan.id): DeploymentPlan {
+  const pick = <T>(all: Readonly<Record<string, T>>, keys: Iterable<string> = appIds): Record<string, T> =>
+    Object.fromEntries([...keys].flatMap((key) => (all[key] === undefined ? [] : [[key, all[key]]])));
+  const steps = plan.steps.map(({ actions }) => ({ actions: actions.filter(({ app }) => appIds.has(app)) }));
+  return {
+    ...plan,
+    id,
+    steps: steps.filter(({ actions }) => actions.length > 0),
+    change: { apps: pick(plan.change.apps), groups: pick(plan.change.groups, [...appIds].flatMap(ancestorsOf)) },
+    toKill: pick(plan.toKill),
+    proven: plan.proven && pick(plan.proven),
+    promoted: plan.promoted && pick(plan.promoted),
+  };
+}
+
+/** A deployment that continues with only some of its apps, from where it is. */
+export function deploymentOfApps(deployment: Deployment, appIds: ReadonlySet<string>): Deployment {
+  const { plan, stepIndex, open, paused } = deployment;
+  const remains = plan.steps.map(({ actions }) => actions.some(({ app }) => appIds.has(app)));
+  const next = atStep(beginDeployment(planOfApps(plan, appIds)), remains.slice(0, stepIndex).filter(Boolean).length);
+  if (!remains[stepIndex]) return next;
+  return {
+    ...next,
+    open: new Map([...open].filter(([id]) => appIds.has(id))),
+    paused: new Set([...paused].filter((id) => appIds.has(id))),
+  };
+}

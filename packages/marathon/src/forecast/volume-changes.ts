@@ -1,0 +1,40 @@
+import { counts } from "../instances/instance.ts";
+import { dormantOf } from "../instances/scale-app.ts";
+import type { App } from "../runspec/app/app.ts";
+import { isResident } from "../runspec/app/resident.ts";
+import type { Moment } from "../turn.ts";
+import { ownedVolumes, retainedVolumes, type VolumeInfo } from "../volumes/list-volumes.ts";
+import { canReuse, reusableVolumes } from "../volumes/reuse-retained.ts";
+
+/**
+ * What a change does to a persistent volume. `delete`: it is destroyed. `retain`: it loses its owner and stays. `reuse`: an instance
+ * starts on this retained volume. `skip`: this retained volume has the app's id but another role or path, so the app starts without it.
+ */
+export interface VolumeChange extends VolumeInfo {
+  readonly action: "delete" | "retain" | "reuse" | "skip";
+}
+
+/** @param isDeleted the change is an explicit delete */
+export function volumeChanges(now: Moment, before: App | null, after: App | null, isDeleted: boolean): readonly VolumeChange[] {
+  const { state } = now;
+  const as = (action: VolumeChange["action"], volumes: readonly VolumeInfo[]): VolumeChange[] =>
+    volumes.flatMap((volume) => (volume.state === "deleting" ? [] : { ...volume, action }));
+  if (!after) {
+    if (!before || !isResident(before)) return [];
+    const owned = state.instances.ofApp(before.id).flatMap((instance) => ownedVolumes(state, instance));
+    const reusable = reusableVolumes(state, before).flatMap((kept) => retainedVolumes(state, kept));
+    return isDeleted ? as("delete", [...owned, ...reusable]) : as("retain", owned);
+  }
+  const retained = state.volumes.retained.ofApp(after.id);
+  if (retained.length === 0) return [];
+  const lacking = Math.max(0, after.instances - state.instances.countWhere(after.id, counts));
+  const next = new Set(
+    dormantOf(now, after)
+      .slice(0, lacking)
+      .map(({ id }) => id),
+  );
+  return retained.flatMap((kept) => {
+    if (next.has(kept.instanceId)) return as("reuse", retainedVolumes(state, kept));
+    return before || canReuse(after, kept) ? [] : as("skip", retainedVolumes(state, kept));
+  });
+}

@@ -1,0 +1,6 @@
+/** Tells from its fields what a definition is. A list is a list of apps. */
+export function definitionKind(definition: unknown): "app" | "pod" | "group" {
+  if (typeof definition !== "object" || definition === null || Array.isArray(definition)) return "app";
+  if ("containers" in definition && Array.isArray(definition.containers)) return "pod";
+  return "apps" in definition || "groups" in definition || "pods" in definition ? "group" : "app";
+}

@@ -1,0 +1,83 @@
+/**
+ * Marathon receives offers only for the roles of its apps, so offers alone cannot show all of its reservations: after the store was
+ * restored from an older copy, it does not even know their roles. It therefore polls the master for them. The result also shows when
+ * an agent with a pending cleanup is back, so that no role has to ask for offers in the meantime.
+ */
+import { hasLiveTask } from "../instances/instance.ts";
+import type { AgentReservations } from "../messages.ts";
+import type { Turn } from "../turn.ts";
+import { discoverVolumes, ownReservations, unwantedResources } from "./unowned-reservations.ts";
+import { volumeOf } from "./reservation.ts";
+import { minPollIntervalMs, putDeletion, removeDeletion, requestCleanup, schedulePoll } from "./volume-records.ts";
+import { type InstanceVolumes, volumesOfInstance } from "./volume-state.ts";
+
+/** How long a deletion is remembered. If its volumes appear after that, they are retained. */
+const doneDeletionTtlMs = 24 * 3600_000;
+const pendingDeletionTtlMs = 30 * 24 * 3600_000;
+
+/** The interval doubles with each poll, up to `--reconciliation_interval`. */
+export function pollReservations(turn: Turn): void {
+  const { state, nowMs } = turn;
+  const { volumes, config } = state;
+  for (const { instanceId, sinceMs, isDone } of volumes.deletions.values()) {
+    const isExpired = sinceMs + (isDone ? doneDeletionTtlMs : pendingDeletionTtlMs) <= nowMs;
+    if (isExpired && !state.instances.get(instanceId)) removeDeletion(turn, instanceId);
+  }
+  if (!state.isSubscribed) return; // The next subscription starts polling again.
+  volumes.polledAtMs = nowMs;
+  volumes.releasedSincePoll.clear();
+  turn.effects.push({ kind: "listReservations" });
+  const intervalMs = Math.max(minPollIntervalMs, Math.min(nowMs - volumes.pollSinceMs, config.reconciliationIntervalMs));
+  schedulePoll(turn, nowMs + intervalMs);
+}
+
+/** @param agents all agents that are registered with the master; undefined if the request failed */
+export function onReservationsListed(turn: Turn, agents: readonly AgentReservations[] | undefined): void {
+  if (!agents) return requestPendingCleanups(turn);
+  const { cleanups, releasedSincePoll } = turn.state.volumes;
+  const listed = new Set<string>();
+  for (const { agent, isActive, resources } of agents) {
+    for (const held of ownReservations(turn.state, resources)) {
+      discoverVolumes(turn, held, agent);
+      for (const resource of held.resources) listed.add(volumeOf(resource)?.uuid ?? "");
+      const isCurrent = isActive && !releasedSincePoll.has(held.instanceId);
+      if (isCurrent && unwantedResources(turn.state, held).length > 0) requestCleanup(turn, { ...held, agent });
+    }
+  }
+  const activeAgents = new Set(agents.flatMap(({ agent, isActive }) => (isActive ? agent.agentId : [])));
+  for (const [instanceId, { agentId }] of cleanups) if (!activeAgents.has(agentId)) cleanups.delete(instanceId);
+  checkDeletions(turn, listed, activeAgents);
+  findMissing(turn, listed, activeAgents);
+}
+
+/** Without the master's list, only an offer can show whether an agent is back. */
+function requestPendingCleanups(turn: Turn): void {
+  const { retained, deletions } = turn.state.volumes;
+  for (const kept of retained.values()) if (!kept.isTrimmed) requestCleanup(turn, kept);
+  for (const deletion of deletions.values()) if (!deletion.isDone) requestCleanup(turn, deletion);
+}
+
+function checkDeletions(turn: Turn, listed: ReadonlySet<string>, activeAgents: ReadonlySet<string>): void {
+  const { deletions, releasedSincePoll } = turn.state.volumes;
+  for (const deletion of [...deletions.values()]) {
+    if (releasedSincePoll.has(deletion.instanceId)) continue;
+    const isDone = !deletion.volumes.some(({ uuid }) => listed.has(uuid));
+    const isKnown = !isDone || activeAgents.has(deletion.agent.agentId);
+    if (isKnown && isDone !== (deletion.isDone ?? false)) putDeletion(turn, { ...deletion, isDone });
+  }
+}
+
+/** Volumes that were created or in use after the poll was sent may be absent from its result. */
+function findMissing({ state, nowMs }: Turn, listed: ReadonlySet<string>, activeAgents: ReadonlySet<string>): void {
+  const { missing, retained, polledAtMs } = state.volumes;
+  const idle: InstanceVolumes[] = [...retained.values()].filter(({ sinceMs }) => sinceMs < polledAtMs);
+  for (const instance of state.instances.all()) {
+    const isIdle = instance.reservation && !hasLiveTask(instance) && instance.sinceMs < polledAtMs;
+    const volumes = isIdle && volumesOfInstance(instance, nowMs);
+    if (volumes) idle.push(volumes);
+  }
+  missing.clear();
+  for (const { agent, volumes } of idle) {
+    for (const { uuid } of volumes) if (activeAgents.has(agent.agentId) && !listed.has(uuid)) missing.add(uuid);
+  }
+}

@@ -1,0 +1,39 @@
+/** What happens to persistent volumes when their instance or app is removed. */
+import type { Instance } from "../instances/instance.ts";
+import { decommission } from "../instances/update-instance.ts";
+import type { App } from "../runspec/app/app.ts";
+import { isResident } from "../runspec/app/resident.ts";
+import type { RootChange } from "../runspec/root.ts";
+import type { Turn } from "../turn.ts";
+import type { KeptVolume } from "./reservation.ts";
+import { reusableVolumes } from "./reuse-retained.ts";
+import { recordDeletion } from "./volume-records.ts";
+import { volumesOfInstance } from "./volume-state.ts";
+
+/**
+ * Removes an instance at a client's request, and destroys its volumes.
+ * @param only the volumes to destroy, if not all; the others are retained
+ */
+export function wipeInstance(turn: Turn, instance: Instance, only?: readonly KeptVolume[]): void {
+  const owner = volumesOfInstance(instance, turn.nowMs);
+  if (owner) recordDeletion(turn, owner, only);
+  decommission(turn, instance);
+}
+
+/**
+ * Decides the fate of the volumes of removed apps. This happens in the step that stores the change, so that neither a failover nor a
+ * later change of the same app can alter the decision.
+ * @param isDeleted a client deleted these apps; otherwise a group update or a rollback removed them, and their volumes are retained
+ */
+export function releaseRemovedApps(turn: Turn, { apps }: RootChange, isDeleted: boolean): void {
+  for (const { before, after } of Object.values(apps))
+    if (before && !after && isResident(before)) releaseApp(turn, before, isDeleted);
+}
+
+function releaseApp(turn: Turn, app: App, isDeleted: boolean): void {
+  if (isDeleted) for (const kept of reusableVolumes(turn.state, app)) recordDeletion(turn, kept);
+  for (const instance of turn.state.instances.ofApp(app.id)) {
+    if (isDeleted) wipeInstance(turn, instance);
+    else decommission(turn, instance);
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * Reservations of this Marathon that no instance owns. They are recognised by their labels. Volumes that a client has deleted are
+ * destroyed, all other volumes are retained, and everything else is unreserved.
+ */
+import { isPersistentVolume } from "@mesolite/resources";
+import type { Offer, Offer_Operation, Resource } from "@mesolite/wire";
+import type { AgentInfo } from "../instances/instance.ts";
+import { agentOfOffer } from "../instances/provision.ts";
+import { appIdOfTask } from "../instances/task-id.ts";
+import { reservedRole } from "../matching/offer-pool.ts";
+import type { MarathonState } from "../state.ts";
+import { log, type Turn } from "../turn.ts";
+import { hasVolume, type Holder, holderOf, volumeOf, volumesExcept } from "./reservation.ts";
+import { releaseOperations } from "./reserve-operations.ts";
+import { putDeletion, putRetained, retain } from "./volume-records.ts";
+
+/** The resources on one agent that are reserved for one instance. */
+export interface HeldResources extends Holder {
+  readonly role: string;
+  readonly resources: Resource[];
+}
+
+/** Groups reserved resources by instance. Reservations of another Marathon are left out. */
+export function ownReservations(state: MarathonState, resources: readonly Resource[] = []): readonly HeldResources[] {
+  const found = new Map<string, HeldResources>();
+  for (const resource of resources) {
+    const holder = holderOf(resource);
+    if (!holder) continue;
+    const held = found.get(holder.instanceId);
+    if (held) held.resources.push(resource);
+    else found.set(holder.instanceId, { ...holder, role: reservedRole(resource), resources: [resource] });
+  }
+  return [...found.values()].filter((held) => isOwn(state, held));
+}
+
+/** The framework id changes when a master removes the framework, so a known instance id also counts. */
+function isOwn({ frameworkId, instances, volumes }: MarathonState, { instanceId, frameworkId: label }: Holder): boolean {
+  return (
+    label === frameworkId || volumes.retained.has(instanceId) || volumes.deletions.has(instanceId) || !!instances.get(instanceId)
+  );
+}
+
+/** Called when an offer arrives, before any instance is placed: an app must reuse its volumes instead of creating new ones. */
+export function discoverInOffer(turn: Turn, offer: Offer): void {
+  for (const held of ownReservations(turn.state, offer.resources)) discoverVolumes(turn, held, agentOfOffer(offer));
+}
+
+/** Retains volumes that no record names, and updates the agent and the sizes of retained volumes. */
+export function discoverVolumes(turn: Turn, held: HeldResources, agent: AgentInfo): void {
+  const { instances, volumes } = turn.state;
+  const { instanceId, frameworkId, role, number } = held;
+  const seen = held.resources.flatMap((resource) => volumeOf(resource) ?? []);
+  for (const { uuid } of seen) volumes.missing.delete(uuid);
+  const owned = instances.get(instanceId)?.reservation?.volumes;
+  const unowned = volumesExcept(volumesExcept(seen, owned), volumes.deletions.get(instanceId)?.volumes);
+  const known = volumes.retained.get(instanceId);
+  const complete = known?.agent.agentId === agent.agentId ? known.volumes.filter(({ sizeMiB }) => sizeMiB !== undefined) : [];
+  if (volumesExcept(unowned, complete).length === 0) return;
+  const record = { instanceId, appId: appIdOfTask(instanceId), frameworkId, role, agent, volumes: unowned, sinceMs: turn.nowMs };
+  // The last incarnation is unknown. The time in minutes is larger than it, so the next task does not get the id of an earlier one.
+  const incarnation = Math.floor(turn.nowMs / 60_000);
+  retain(turn, { ...record, reason: "discovered", number, incarnation, stoppedAtMs: 0 });
+}
+
+/** The part of a reservation that Marathon must give back. */
+export function unwantedResources(state: MarathonState, { instanceId, resources }: HeldResources): readonly Resource[] {
+  const reservation = state.instances.get(instanceId)?.reservation;
+  const deleted = volumesExcept(state.volumes.deletions.get(instanceId)?.volumes ?? [], reservation?.volumes);
+  return resources.filter((resource) => (isPersistentVolume(resource) ? hasVolume(deleted, volumeOf(resource)) : !reservation));
+}
+
+/** The operations that give back the unwanted reservations of an offer. */
+export function releaseFrom(turn: Turn, offer: Offer): readonly Offer_Operation[] {
+  return ownReservations(turn.state, offer.resources).flatMap((held) => {
+    const unwanted = unwantedResources(turn.state, held);
+    noteCleanup(turn, held, unwanted, offer.hostname);
+    return unwanted.length === 0 ? [] : releaseOperations(unwanted);
+  });
+}
+
+function noteCleanup(turn: Turn, { instanceId }: HeldResources, unwanted: readonly Resource[], host: string): void {
+  const { retained, deletions, cleanups, releasedSincePoll } = turn.state.volumes;
+  const destroyed = unwanted.flatMap((resource) => volumeOf(resource) ?? []);
+  for (const { uuid } of destroyed) log(turn, "info", `Destroying volume ${uuid} of ${appIdOfTask(instanceId)} on ${host}`);
+  const [kept, deletion] = [retained.get(instanceId), deletions.get(instanceId)];
+  if (kept && !kept.isTrimmed) putRetained(turn, { ...kept, isTrimmed: true });
+  if (deletion && !deletion.isDone && destroyed.length > 0) putDeletion(turn, { ...deletion, isDone: true });
+  if (unwanted.length > 0) releasedSincePoll.add(instanceId);
+  if (!deletion || deletion.isDone || destroyed.length > 0) cleanups.delete(instanceId);
+}

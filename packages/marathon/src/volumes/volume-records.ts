@@ -1,0 +1,89 @@
+/** The only functions that change the records of retained and deleted volumes. They keep the store in step. */
+import type { Instance } from "../instances/instance.ts";
+import { wantRevive } from "../queue/revive-state.ts";
+import { storeKeys } from "../store-keys.ts";
+import { log, setTimer, type Turn } from "../turn.ts";
+import { type KeptVolume, volumesExcept } from "./reservation.ts";
+import { type InstanceVolumes, retainedOf, type RetainedVolumes, type VolumeDeletion } from "./volume-state.ts";
+
+/** Long enough for a REVIVE that waits for `--min_revive_offers_interval`, and for some other roles to get their offers first. */
+const cleanupWindowMs = 30_000;
+/** The shortest interval between two polls of the master's reservations. */
+export const minPollIntervalMs = 5_000;
+
+/** Stores a record. A record without volumes is removed. */
+export function putRetained(turn: Turn, retained: RetainedVolumes): void {
+  if (retained.volumes.length === 0) return removeRetained(turn, retained.instanceId);
+  turn.state.volumes.retained.set(retained.instanceId, retained);
+  turn.persist(storeKeys.retainedVolumes(retained.instanceId), retained);
+}
+
+export function removeRetained(turn: Turn, instanceId: string): void {
+  if (turn.state.volumes.retained.delete(instanceId)) turn.persist(storeKeys.retainedVolumes(instanceId), undefined);
+}
+
+/** Adds volumes to those that are already retained for the same instance. */
+export function retain(turn: Turn, found: RetainedVolumes): void {
+  const known = turn.state.volumes.retained.get(found.instanceId);
+  const added = volumesExcept(found.volumes, known?.volumes);
+  const volumes = [...volumesExcept(known?.volumes ?? [], found.volumes), ...found.volumes];
+  putRetained(turn, { ...(known ?? found), agent: found.agent, role: found.role, volumes });
+  turn.touchedApps.add(found.appId);
+  for (const { uuid } of added) log(turn, "info", `Volume ${uuid} of ${found.appId} on ${found.agent.host} is retained`);
+}
+
+export function putDeletion(turn: Turn, deletion: VolumeDeletion): void {
+  turn.state.volumes.deletions.set(deletion.instanceId, deletion);
+  turn.persist(storeKeys.volumeDeletion(deletion.instanceId), deletion);
+}
+
+export function removeDeletion(turn: Turn, instanceId: string): void {
+  if (turn.state.volumes.deletions.delete(instanceId)) turn.persist(storeKeys.volumeDeletion(instanceId), undefined);
+}
+
+/** Records a client's request to destroy volumes. They are destroyed when no instance owns them and an offer contains them. */
+export function recordDeletion(turn: Turn, owner: InstanceVolumes, volumes: readonly KeptVolume[] = owner.volumes): void {
+  const { instanceId, appId, frameworkId, role, agent } = owner;
+  const { retained, deletions } = turn.state.volumes;
+  const all = [...volumesExcept(deletions.get(instanceId)?.volumes ?? [], volumes), ...volumes];
+  putDeletion(turn, { instanceId, appId, frameworkId, role, agent, volumes: all, sinceMs: turn.nowMs });
+  const kept = retained.get(instanceId);
+  if (!kept) return;
+  putRetained(turn, { ...kept, volumes: volumesExcept(kept.volumes, volumes) });
+  requestCleanup(turn, owner);
+  pollSoon(turn);
+}
+
+/**
+ * Called when an instance is removed. Its volumes are retained unless a client has deleted them. A reservation that no agent has
+ * confirmed gets no record: if it exists, the next offer or poll discovers it.
+ */
+export function releaseReservation(turn: Turn, instance: Instance): void {
+  const record = retainedOf(instance, "appRemoved", turn.nowMs);
+  if (!record) return;
+  const volumes = volumesExcept(record.volumes, turn.state.volumes.deletions.get(instance.id)?.volumes);
+  if (instance.reservation?.isConfirmed && volumes.length > 0) retain(turn, { ...record, volumes });
+  requestCleanup(turn, record);
+  pollSoon(turn);
+}
+
+/** Asks for offers in the role of a reservation, until one contains the reservation or the time is up. */
+export function requestCleanup(
+  turn: Turn,
+  { instanceId, role, agent }: Pick<InstanceVolumes, "instanceId" | "role" | "agent">,
+): void {
+  turn.state.volumes.cleanups.set(instanceId, { role, agentId: agent.agentId, untilMs: turn.nowMs + cleanupWindowMs });
+  wantRevive(turn, role);
+}
+
+/** Restarts the backoff between polls. */
+function pollSoon(turn: Turn): void {
+  const { volumes } = turn.state;
+  volumes.pollSinceMs = turn.nowMs;
+  schedulePoll(turn, Math.min(volumes.nextPollAtMs, turn.nowMs + minPollIntervalMs));
+}
+
+export function schedulePoll(turn: Turn, atMs: number): void {
+  turn.state.volumes.nextPollAtMs = atMs;
+  setTimer(turn, "reservations", atMs, { kind: "pollReservations" });
+}
