@@ -12,11 +12,16 @@ Run apps
   apply FILE          start or update the apps of a file or folder (JSON or YAML), and wait until they run
   plan FILE           what apply would do: differences, steps, where it would run, and what would wait
   diff FILE           how the apps that Marathon has differ from their files
-  rollback APP        take back the deployment of an app that is under way, or else its last change
+  rollback APP        return one app to its last healthy version; --to VERSION picks another
+  versions APP        the versions of an app, and whether each was ever healthy
   scale APP COUNT     run another number of instances
   restart APP         replace all instances by new ones
-  remove APP          end an app, a pod or a job, and forget it; -r a whole group
+  remove APP          delete an app, a pod or a job, with its persistent volumes; -r a whole group
   promote APP         replace all instances, once those of a canary deployment have proved themselves
+
+Manage persistent volumes
+  volumes [APP]       list volumes with their owner, agent, size and state
+  volumes delete ID   destroy a volume that is not in use
 
 Keep passwords and keys for apps and jobs
   secret set NAME     set one to what is typed, or comes by a pipe: nobody is shown it again

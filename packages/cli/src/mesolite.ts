@@ -15,6 +15,8 @@ const commands: Readonly<Record<string, () => Promise<(program: Command) => void
   secret: async () => (await import("./secret/secret-command.ts")).addSecretCommand,
   promote: async () => (await import("./rollout/rollout-command.ts")).addRolloutCommands,
   rollback: async () => (await import("./rollout/rollout-command.ts")).addRolloutCommands,
+  versions: async () => (await import("./rollout/rollout-command.ts")).addRolloutCommands,
+  volumes: async () => (await import("./volumes/volumes-command.ts")).addVolumesCommand,
   scale: async () => (await import("./change/change-command.ts")).addChangeCommands,
   restart: async () => (await import("./change/change-command.ts")).addChangeCommands,
   remove: async () => (await import("./change/change-command.ts")).addChangeCommands,
@@ -34,7 +36,7 @@ const commands: Readonly<Record<string, () => Promise<(program: Command) => void
 };
 
 /** For hands that are used to another program. */
-const aliases: Readonly<Record<string, string>> = { rm: "remove", delete: "remove" };
+const aliases: Readonly<Record<string, string>> = { rm: "remove", delete: "remove", volume: "volumes" };
 
 /** In a script that a Windows editor saved, each line ends with a carriage return: at its last word, or as one of its own. */
 const typed = process.argv.slice(2).flatMap((word) => (word === "\r" ? [] : [word.replace(/\r$/, "")]));

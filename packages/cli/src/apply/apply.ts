@@ -6,43 +6,72 @@ import { print } from "../ask/print.ts";
 import { canForecast, forecastOf } from "../plan/forecast.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
-import { jobsInOrder, missingJobs } from "./jobs-in-order.ts";
+import { jobsInOrder } from "./jobs-in-order.ts";
 import { type Definition, readDefinitions } from "./read-definitions.ts";
 import { send } from "./send.ts";
 import { waitForApps } from "./wait-for-apps.ts";
 import type { WaitOptions } from "./wait-options.ts";
+import { forecastAll, type PlannedRequest } from "../plan/forecast-all.ts";
+
+/** A definition that Marathon has accepted. */
+interface Started {
+  readonly definition: Definition;
+  /** Absent if it changed nothing as part of a combined request. */
+  readonly deploymentId: string | undefined;
+}
+
+type Accepted = { readonly deploymentId: string } | { readonly deploymentIds: readonly (string | null)[] } | SavedJob;
 
 /**
- * Shows what all definitions would change, hands them to Marathon, and waits until their apps run. Nothing is changed where one is refused:
- * the plan finds out, with a Marathon that makes plans.
- * @throws CommandError for the first definition that is refused, and for apps that come to nothing
+ * Prints what the definitions change, sends them to Marathon, and waits until their apps run. If one definition is invalid, none is sent.
+ * That needs dry runs, which Apache Marathon does not have.
+ * @throws CommandError if a definition is rejected, or if an app does not run in the end
  */
-export async function apply(
-  files: readonly string[],
-  { wait, timeout, force, marathon }: WaitOptions & Addresses,
-): Promise<void> {
+export async function apply(files: readonly string[], options: WaitOptions & Addresses): Promise<void> {
+  const { wait, force, marathon } = options;
   const definitions = jobsInOrder(await readDefinitions(files));
   const isPlanned = await canForecast(marathon);
-  if (isPlanned) await print(await plannedAll(definitions, marathon, force === true));
-  const begun = [];
-  for (const definition of definitions) {
-    const answer = (await send(definition, marathon, { force, isPlanned })) as { readonly deploymentId: string } | SavedJob;
-    if ("deploymentId" in answer) begun.push({ ...definition, deploymentId: answer.deploymentId });
-    else await print(`${savedText(answer)}\n`);
+  const requests: readonly Omit<PlannedRequest, "forecast">[] = isPlanned
+    ? await printPlans(definitions, marathon, force === true)
+    : definitions.map((definition) => ({ definition }));
+  const started = new Map<Definition, readonly Started[]>();
+  for (const { definition, parts = [definition] } of requests) {
+    const response = (await send(definition, marathon, { force, isPlanned })) as Accepted;
+    const ids =
+      "deploymentIds" in response ? response.deploymentIds : "deploymentId" in response ? [response.deploymentId] : undefined;
+    if (ids)
+      started.set(
+        definition,
+        parts.map((part, i) => ({ definition: part, deploymentId: ids[i] ?? undefined })),
+      );
+    else await print(`${savedText(response as SavedJob)}\n`);
   }
   const missing: string[] = [];
-  for (const definition of begun) {
-    const { file, route, deploymentId } = definition;
-    if (wait && route) missing.push(...(await waitForApps(marathon, deploymentId, route, timeout)));
-    else await print(`${file}: deployment ${deploymentId} has begun\n`);
-    if (wait && isPlanned) await requireLasting(definition, marathon);
+  for (const [request, parts] of started) {
+    missing.push(...(await follow(parts, options)));
+    if (wait && isPlanned) await requireLasting(request, parts, marathon);
   }
   if (missing.length > 0) {
     const apps = missing.length === 1 ? missing[0] : `${missing.length} apps`;
     throw new CommandError(
-      `${apps} ${missing.length === 1 ? "does" : "do"} not run as wanted. "mesolite explain ${missing[0]}" says why; "mesolite rollback ${missing[0]}" takes the change back.`,
+      `${apps} ${missing.length === 1 ? "does" : "do"} not run as wanted. "mesolite explain ${missing[0]}" says why; "mesolite rollback ${missing[0]}" rolls it back.`,
     );
   }
+}
+
+/** Waits for each deployment once, however many definitions share it. @returns the apps that do not run as wanted */
+async function follow(
+  parts: readonly Started[],
+  { wait, timeout, marathon }: WaitOptions & Addresses,
+): Promise<readonly string[]> {
+  const missing: string[] = [];
+  for (const id of new Set(parts.map(({ deploymentId }) => deploymentId))) {
+    const definitions = parts.flatMap(({ definition, deploymentId }) => (deploymentId === id ? definition : []));
+    const isOurs = (appId: string): boolean => definitions.some(({ route }) => route?.isOurs(appId));
+    if (wait && definitions.some(({ route }) => route)) missing.push(...(await waitForApps(marathon, id, { isOurs }, timeout)));
+    else if (id !== undefined) for (const { file } of definitions) await print(`${file}: deployment ${id} has begun\n`);
+  }
+  return missing;
 }
 
 /** A job is saved at once: nothing of it runs until it is due. */
@@ -61,14 +90,17 @@ function savedText({ id, schedules, dependencies = [] }: SavedJob): string {
   return `${id} is saved: ${others === "" ? `"mesolite job run ${id}" runs it` : `it runs after ${others}`}`;
 }
 
-/** A deployment that was not done in time, or that somebody took back, has left everything as it was before. */
-async function requireLasting(definition: Definition & { readonly deploymentId: string }, marathon: string): Promise<void> {
-  const { apps } = await forecastOf(definition, marathon);
-  if (apps.length === 0) return;
+/** Fails if a deployment missed its deadline or was rolled back, so that the definitions are no longer the current ones. */
+async function requireLasting(request: Definition, parts: readonly Started[], marathon: string): Promise<void> {
+  const { apps } = await forecastOf(request, marathon, { isQuiet: true });
+  const reverted = parts.filter(({ definition: { route } }) => apps.some(({ id }) => parts.length === 1 || route?.isOurs(id)));
+  if (reverted.length === 0) return;
   const events = await known<readonly FailedDeployment[]>(`${marathon}/v2/events/recent`, "--marathon");
-  const failed = events?.find(({ eventType, id }) => eventType === "deployment_failed" && id === definition.deploymentId);
-  const why = failed?.reason ?? "somebody has changed the same apps since";
-  throw new CommandError(`${definition.file} is not what runs: ${why}`);
+  const messages = reverted.map(({ definition, deploymentId }) => {
+    const failed = events?.find(({ eventType, id }) => eventType === "deployment_failed" && id === deploymentId);
+    return `${definition.file} is not what runs: ${failed?.reason ?? "another client has changed the same apps since"}`;
+  });
+  throw new CommandError(messages.join("\n"));
 }
 
 interface FailedDeployment {
@@ -77,26 +109,21 @@ interface FailedDeployment {
   readonly reason?: string;
 }
 
-/** @throws CommandError for all that are refused, before anything is printed or changed */
-async function plannedAll(definitions: readonly Definition[], marathon: string, isForced: boolean): Promise<string> {
-  const [plans, refusals]: [string[], string[]] = [[], [...(await missingJobs(definitions, marathon))]];
-  for (const definition of definitions) {
-    try {
-      plans.push(await planned(definition, marathon, isForced));
-    } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
-      refusals.push(error.message);
-    }
-  }
-  if (refusals.length === 0) return plans.join("");
+/** @throws CommandError with all rejected definitions, before anything is printed or changed */
+async function printPlans(
+  definitions: readonly Definition[],
+  marathon: string,
+  isForced: boolean,
+): Promise<readonly PlannedRequest[]> {
+  const { requests, refusals } = await forecastAll(definitions, marathon);
+  const locked = requests.filter(({ forecast }) => forecast.deployments.length > 0 && !isForced);
+  const errors = [...refusals, ...locked.map(({ definition }) => lockedText(definition.file))];
   const rest = definitions.length > 1 ? ["Nothing has been changed, also not by the other files."] : [];
-  throw new CommandError([...refusals, ...rest].join("\n"));
-}
-
-async function planned(definition: Definition, marathon: string, isForced: boolean): Promise<string> {
-  const { deployments, ...forecast } = await forecastOf(definition, marathon);
-  if (deployments.length > 0 && !isForced) throw new CommandError(lockedText(definition.file));
-  return forecast.apps.length === 0
-    ? `${definition.file}: nothing to change\n`
-    : `${planReport({ ...forecast, deployments: [] })}\n`;
+  if (errors.length > 0) throw new CommandError([...errors, ...rest].join("\n"));
+  for (const { definition, parts = [definition], forecast } of requests) {
+    const unchanged = parts.filter(({ route }) => !forecast.apps.some(({ id }) => parts.length === 1 || route?.isOurs(id)));
+    for (const { file } of unchanged) await print(`${file}: nothing to change\n`);
+    if (forecast.apps.length > 0) await print(`${planReport({ ...forecast, deployments: [] })}\n`);
+  }
+  return requests;
 }

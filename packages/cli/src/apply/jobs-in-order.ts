@@ -9,7 +9,7 @@ interface Job {
 
 /** Undefined for what is no job. */
 function jobOf({ route, text }: Definition): Job | undefined {
-  return route?.path.startsWith("/v0/scheduled-jobs/") ? (JSON.parse(text) as Job) : undefined;
+  return route?.isJob ? (JSON.parse(text) as Job) : undefined;
 }
 
 function dependenciesOf({ dependencies }: Job): readonly string[] {
@@ -22,7 +22,7 @@ export function jobsInOrder(definitions: readonly Definition[]): readonly Defini
   const ordered = new Set<Definition>();
   const begun = new Set<Definition>();
   const add = (definition: Definition): void => {
-    if (begun.has(definition)) return; // In a circle, too: Marathon says what is wrong with that.
+    if (begun.has(definition)) return; // Also in a cycle, which `jobProblems` reports.
     begun.add(definition);
     for (const id of dependenciesOf(jobOf(definition) ?? {})) {
       const before = byId.get(id);
@@ -34,19 +34,22 @@ export function jobsInOrder(definitions: readonly Definition[]): readonly Defini
   return [...ordered];
 }
 
-/** Sentences about jobs that others wait for, and that neither these definitions nor Marathon have. */
-export async function missingJobs(definitions: readonly Definition[], marathon: string): Promise<readonly string[]> {
-  const jobs = definitions.flatMap((one) => {
+/** Error messages for dependencies on jobs that exist neither among the definitions nor in Marathon, and for cycles. */
+export async function jobProblems(definitions: readonly Definition[], marathon: string): Promise<readonly string[]> {
+  const defined = definitions.flatMap((one) => {
     const job = jobOf(one);
     return job ? [{ file: one.file, job }] : [];
   });
-  const there = new Set(jobs.map(({ job }) => job.id));
-  const sentences: string[] = [];
-  for (const { file, job } of jobs)
-    for (const id of dependenciesOf(job)) {
-      if (there.has(id)) continue;
-      if (await known(`${marathon}/v1/jobs/${encodeURIComponent(id)}`, "--marathon")) there.add(id);
-      else sentences.push(`${file}: there is no job ${id}, for which it waits`);
+  const jobs = new Map<string | undefined, Job | undefined>(defined.map(({ job }) => [job.id, job]));
+  const messages: string[] = [];
+  for (const { file, job } of defined) {
+    const needed = new Set(dependenciesOf(job));
+    for (const id of needed) {
+      if (!jobs.has(id)) jobs.set(id, await known<Job>(`${marathon}/v1/jobs/${encodeURIComponent(id)}`, "--marathon"));
+      for (const next of dependenciesOf(jobs.get(id) ?? {})) needed.add(next);
     }
-  return sentences;
+    for (const id of dependenciesOf(job)) if (!jobs.get(id)) messages.push(`${file}: there is no job ${id}, for which it waits`);
+    if (needed.has(job.id ?? "")) messages.push(`${file}: the dependencies of job ${job.id} form a cycle`);
+  }
+  return messages;
 }

@@ -14,7 +14,7 @@ export async function send({ file, text: json, route }: Definition, marathon: st
   const url = new URL(`${marathon}${route?.path ?? "/v2/apps"}`);
   if (how.force) url.searchParams.set("force", "true");
   if (how.dryRun) url.searchParams.set("dryRun", "true");
-  const { text, headers } = await askToChange(url, { json, method: route && "PUT", about: file });
+  const { text, headers } = await askToChange(url, { json, method: route && (route.method ?? "PUT"), about: file });
   if (!how.isPlanned) tellWarnings(file, headers["warning"]);
   const answer = JSON.parse(text) as object;
   // Of a pod the answer is its definition.

@@ -6,16 +6,7 @@ import { stderrLines } from "../explain/app-report.ts";
 import type { AppExplanation } from "../explain/explanation.ts";
 import { CommandError } from "../report.ts";
 import type { Route } from "./route-of.ts";
-
-interface Deployment {
-  readonly id: string;
-  readonly affectedApps: readonly string[];
-  readonly affectedPods?: readonly string[];
-  readonly currentActions: readonly { readonly app?: string; readonly pod?: string }[];
-  /** Of Mesolite's Marathon: its canaries run, and nothing more happens by itself. */
-  readonly isPaused?: boolean;
-  readonly promotesItself?: boolean;
-}
+import { affectedBy, type Deployment, listDeployments, unfinishedIn } from "./deployments.ts";
 
 interface App {
   readonly id: string;
@@ -50,26 +41,26 @@ const patienceMs = 10_000;
  */
 export async function waitForApps(
   marathon: string,
-  deploymentId: string,
-  { isOurs }: Route,
+  deploymentId: string | undefined,
+  { isOurs }: Pick<Route, "isOurs">,
   limitMs = Infinity,
 ): Promise<readonly string[]> {
   const untilMs = performance.now() + limitMs;
   const told = new Map<string, string>();
   let askedMs = performance.now();
   for (;;) {
-    const deployments = await known<readonly Deployment[]>(`${marathon}/v2/deployments?embed=waitsFor`, "--marathon");
     // Where nothing was to be changed, another deployment may still be at work on the same apps.
-    const own = deployments?.find(
-      ({ id, affectedApps, affectedPods = [] }) => id === deploymentId || [...affectedApps, ...affectedPods].some(isOurs),
+    const deployments = (await listDeployments(marathon)).filter(
+      (one) => one.id === deploymentId || affectedBy(one).some(isOurs),
     );
-    if (!own) break;
-    if (own.isPaused && !own.promotesItself) {
-      for (const { pod = "", app = pod } of own.currentActions) await print(`${app}: ${canariesRun(app)}\n`);
+    const own = deployments.find((one) => !isManuallyPaused(one));
+    if (!own && deployments.length > 0) {
+      for (const app of deployments.flatMap(unfinishedIn)) await print(`${app}: ${canariesRun(app)}\n`);
       return [];
     }
+    if (!own) break;
     if (performance.now() - askedMs > patienceMs) {
-      for (const { pod = "", app = pod } of own.currentActions) {
+      for (const app of unfinishedIn(own)) {
         const { about, text } = await reasonOf(marathon, app);
         if (told.get(app) !== about) process.stderr.write(`${text}\n`);
         told.set(app, about);
@@ -89,9 +80,16 @@ export async function waitForApps(
   return apps.filter((app) => !isWhole(app) && !(app.onEveryAgent && runningOf(app).length > 0)).map(({ id }) => id);
 }
 
-function lateText({ affectedApps, affectedPods = [] }: Deployment, limitMs: number): string {
-  const [app = ""] = [...affectedApps, ...affectedPods];
-  return `Not done after ${spanText(limitMs)}. The deployment goes on: "mesolite explain ${app}" says what it waits for, "mesolite rollback ${app}" takes it back.`;
+function isManuallyPaused({ isPaused, promotesItself }: Deployment): boolean {
+  return isPaused === true && !promotesItself;
+}
+
+function lateText(deployment: Deployment, limitMs: number): string {
+  const [app = ""] = [
+    ...unfinishedIn(deployment).filter((id) => !deployment.pausedApps?.includes(id)),
+    ...affectedBy(deployment),
+  ];
+  return `Not done after ${spanText(limitMs)}. The deployment continues: "mesolite explain ${app}" shows what it waits for, and "mesolite rollback ${app}" rolls back that app.`;
 }
 
 function isWhole(app: App): boolean {
@@ -99,7 +97,7 @@ function isWhole(app: App): boolean {
 }
 
 function canariesRun(app: string): string {
-  return `its canaries run. "mesolite promote ${app}" replaces the other instances, too, "mesolite rollback ${app}" takes them back`;
+  return `its canaries run. "mesolite promote ${app}" replaces the remaining instances, and "mesolite rollback ${app}" rolls the canaries back`;
 }
 
 /** Why an app is not as it is wanted, in the words of `explain`; `about` stays the same while they only count seconds. */

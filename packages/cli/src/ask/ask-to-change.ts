@@ -11,6 +11,9 @@ interface Change {
   readonly about: string;
 }
 
+/** This Marathon does not have the route: it is Apache Marathon, or an older release of Mesolite. */
+export class MissingRouteError extends CommandError {}
+
 export function lockedText(about: string): string {
   return `${about}: another deployment changes these apps. --force gives that one up for this change`;
 }
@@ -26,8 +29,9 @@ export async function askToChange(
     throw new CommandError(noAnswer(error, where, "--marathon"));
   });
   if (status === 401) throw new CommandError(wantsLogin(where, "--marathon", text));
-  // Else the id is that of a pod, or of an app where a pod was sent.
-  if (status === 409 && !text.includes("already exists")) throw new CommandError(lockedText(about));
+  if (status === 409 && text.includes(" is locked")) throw new CommandError(lockedText(about));
+  if (status === 405 || (status === 404 && !text.includes("does not exist")))
+    throw new MissingRouteError(`${about}: ${problemText(text)}`);
   if (status < 200 || status > 299) throw new CommandError(`${about}: ${problemText(text)}`);
   return { text, headers };
 }

@@ -28,7 +28,8 @@ export async function carryOut(change: Change, options: Options): Promise<void> 
 
 /** @returns the deployment's id */
 export async function begin({ path, id, method, json }: Change, options: Options): Promise<string> {
-  const url = `${options.marathon}/v2/${path}${options.force ? "?force=true" : ""}`;
+  const url = new URL(`${options.marathon}/v2/${path}`);
+  if (options.force) url.searchParams.set("force", "true");
   const { text, headers } = await askToChange(url, { method, about: id, ...(json !== undefined && { json }) });
   const answer = (text === "" ? {} : JSON.parse(text)) as { readonly deploymentId?: string };
   return String(headers["marathon-deployment-id"] ?? answer.deploymentId);

@@ -4,6 +4,7 @@ import { type Addresses, addAddresses } from "../ask/addresses.ts";
 import { endWithReader } from "../ask/print.ts";
 import { CommandError, report } from "../report.ts";
 import { remove, restart, scale } from "./change.ts";
+import { addYesOption } from "../ask/confirm.ts";
 
 type Options = WaitOptions & Addresses;
 
@@ -15,9 +16,9 @@ export function addChangeCommands(program: Command): void {
   add(program, "restart <app>", "Replace all instances of an app or pod by new ones, within its upgrade strategy").action(
     (app: string, options: Options) => act(() => restart(app, options)),
   );
-  add(program, "remove <name>", "End an app or pod and forget it, or a job with its schedules")
+  addYesOption(add(program, "remove <name>", "Delete an app or pod with its persistent volumes, or a job with its schedules"))
     .option("-r, --recursive", "also a group, with all that is in it")
-    .action((name: string, options: Options & { readonly recursive?: true }) => act(() => remove(name, options)));
+    .action((name: string, options: Parameters<typeof remove>[1]) => act(() => remove(name, options)));
 }
 
 function add(program: Command, usage: string, description: string): Command {

@@ -4,7 +4,12 @@ import { print } from "../ask/print.ts";
 import { removeJob } from "../job/jobs-api.ts";
 import { CommandError } from "../report.ts";
 import { carryOut, type Options } from "./carry-out.ts";
-import { find, findApp, type Definition } from "./find-app.ts";
+import { find, findApp, type Definition, type Found } from "./find-app.ts";
+import { askToChange } from "../ask/ask-to-change.ts";
+import { confirmDeletion, type ConfirmOptions } from "../ask/confirm.ts";
+import type { Forecast } from "../plan/plan-report.ts";
+import { volumeText } from "../volumes/volume.ts";
+import { findVolumes } from "../volumes/volumes.ts";
 
 export async function scale(name: string, instances: number, options: Options): Promise<void> {
   const { kind, id, definition } = await findApp(name, options.marathon);
@@ -18,7 +23,7 @@ export async function restart(name: string, options: Options): Promise<void> {
 }
 
 /** An app, a pod, a job, or with `recursive` a group with all that is in it. */
-export async function remove(name: string, options: Options & { readonly recursive?: true }): Promise<void> {
+export async function remove(name: string, options: Options & ConfirmOptions & { readonly recursive?: true }): Promise<void> {
   const found = await find(name, options.marathon);
   if (!found) {
     const job = name.includes("/") ? undefined : await known(`${options.marathon}/v1/jobs/${name}`, "--marathon");
@@ -30,11 +35,22 @@ export async function remove(name: string, options: Options & { readonly recursi
   const count = kind === "groups" ? sizeOf(found.definition) : 0;
   if (count > 0 && !options.recursive)
     throw new CommandError(`${id} is a group of ${count} ${count === 1 ? "app" : "apps"}: --recursive removes it with them`);
+  await confirmDataLoss(found, options);
   await carryOut({ method: "DELETE", path: `${kind}${id}`, id, isGroup: kind === "groups" }, options);
   if (!options.wait) return;
   if (await known(`${options.marathon}/v2/${kind}${id}`, "--marathon"))
     throw new CommandError(`${id} is still there: somebody has taken its removal back`);
   await print(`${id} is removed\n`);
+}
+
+/** Names the persistent volumes that a delete destroys, and asks for confirmation if there are any. */
+async function confirmDataLoss({ kind, id }: Found, options: Options & ConfirmOptions): Promise<void> {
+  // Only a Marathon that lists volumes gets the dry run: Apache Marathon would ignore `dryRun` and delete.
+  if (!(await findVolumes(options.marathon, id))?.length) return;
+  const { text } = await askToChange(`${options.marathon}/v2/${kind}${id}?dryRun=true`, { method: "DELETE", about: id });
+  const volumes = (JSON.parse(text) as Forecast).apps.flatMap((app) => app.volumes ?? []);
+  for (const volume of volumes) await print(`${volume.appId}: deleting ${volumeText(volume)}\n`, process.stderr);
+  if (volumes.length > 0) await confirmDeletion(options);
 }
 
 function sizeOf({ apps = [], pods = [], groups = [] }: Definition): number {

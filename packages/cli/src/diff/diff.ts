@@ -1,7 +1,8 @@
 import { readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../ask/addresses.ts";
 import { print } from "../ask/print.ts";
-import { forecastOf, requireForecasts } from "../plan/forecast.ts";
+import { forecastAll } from "../plan/forecast-all.ts";
+import { requireForecasts } from "../plan/forecast.ts";
 import { CommandError } from "../report.ts";
 import { diffReport } from "./diff-report.ts";
 
@@ -16,8 +17,9 @@ export async function diff(files: readonly string[], { marathon }: Addresses): P
   try {
     const definitions = await readDefinitions(files);
     await requireForecasts(marathon);
-    const reports = [];
-    for (const definition of definitions) reports.push(diffReport(await forecastOf(definition, marathon)));
+    const { requests, refusals } = await forecastAll(definitions, marathon);
+    if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
+    const reports = requests.map(({ forecast }) => diffReport(forecast));
     await print(reports.join(""));
     return reports.some((report) => report !== "") ? differs : 0;
   } catch (error) {

@@ -6,6 +6,7 @@ import { joined } from "../explain/layout.ts";
 const headings: Readonly<Record<Remark["kind"], string>> = {
   ends: "Tasks that would be killed",
   lacks: "Tasks that go on, but would lack something when they are started again",
+  orphans: "Persistent volumes that lose their owner",
   lost: "What is not taken over",
   differs: "What will be different",
 };

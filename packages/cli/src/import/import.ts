@@ -42,7 +42,7 @@ export async function importMarathon(typed: ImportTyped): Promise<void> {
 function refuse({ hindrances, takeover: { remarks } }: takeover.Found, isForced: boolean): void {
   const [hindrance] = hindrances;
   if (hindrance !== undefined) throw new CommandError(`Nothing was written: ${hindrance}`);
-  const harms = remarks.some(({ kind }) => kind === "ends" || kind === "lacks");
+  const harms = remarks.some(({ kind }) => kind === "ends" || kind === "lacks" || kind === "orphans");
   if (harms && !isForced)
     throw new CommandError("Nothing was written, because of what is said above. --force does it all the same");
 }

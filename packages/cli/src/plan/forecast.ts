@@ -4,8 +4,8 @@ import { CommandError } from "../report.ts";
 import type { Forecast } from "./plan-report.ts";
 
 /** What a definition would change by itself. @throws CommandError with what Marathon says against it */
-export async function forecastOf(definition: Definition, marathon: string): Promise<Forecast> {
-  return (await send(definition, marathon, { dryRun: true })) as Forecast;
+export async function forecastOf(definition: Definition, marathon: string, { isQuiet = false } = {}): Promise<Forecast> {
+  return (await send(definition, marathon, { dryRun: true, isPlanned: isQuiet })) as Forecast;
 }
 
 /**

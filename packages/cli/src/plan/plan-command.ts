@@ -17,7 +17,7 @@ export function addPlanCommand(program: Command): void {
     .addHelpText(
       "after",
       `
-Each file is planned by itself. The exit status is 0 when everything fits, 2 when an instance would wait, and 1 when that can't be said.`,
+The files are planned together, as apply sends them. The exit status is 0 when everything fits, 2 when an instance would wait, and 1 when that can't be said.`,
     )
     .action((files: readonly string[], options: PlanOptions & Addresses & { readonly file?: readonly string[] }) => {
       endWithReader();

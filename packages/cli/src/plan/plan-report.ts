@@ -1,4 +1,5 @@
 import { joined } from "../explain/layout.ts";
+import { type Volume, volumeText } from "../volumes/volume.ts";
 
 interface Worded {
   readonly text: string;
@@ -19,6 +20,10 @@ export interface Forecast {
   readonly problem?: string;
 }
 
+interface VolumeChange extends Volume {
+  readonly action: "delete" | "retain" | "reuse" | "skip";
+}
+
 interface AppForecast {
   readonly id: string;
   readonly change: "create" | "update" | "remove";
@@ -26,6 +31,8 @@ interface AppForecast {
   readonly isPod?: boolean;
   readonly differences: readonly { readonly path: string; readonly before?: unknown; readonly after?: unknown }[];
   readonly restarts: boolean;
+  readonly canary?: { readonly instances: number; readonly pauseSeconds?: number };
+  readonly volumes?: readonly VolumeChange[];
   readonly start: number;
   readonly stop: number;
   readonly keep: number;
@@ -55,6 +62,8 @@ function appLines(app: AppForecast): string[] {
   return [
     `${id}: ${whatHappens(app)}`,
     ...differences.map(({ path, before, after }) => `  ${path.slice(1)}: ${valueText(before)} -> ${valueText(after)}`),
+    ...canaryLines(app),
+    ...volumeLines(app.volumes ?? []),
     ...(places.length > 0 ? [`  there is room on ${shortened(places).join(", ")}`] : []),
     ...(waiting > 0 ? [`  ${count(waiting)} would wait`] : []),
     ...causes.map(({ text }) => `  - ${text}`),
@@ -63,6 +72,24 @@ function appLines(app: AppForecast): string[] {
       .map(({ host, mismatches }) => `    ${host}: ${mismatches.map(({ text }) => text).join("; ")}`),
     ...(help.length > 0 ? ["  What would help", ...help.map(({ text }) => `  - ${text}`)] : []),
   ];
+}
+
+function canaryLines({ id, canary }: AppForecast): string[] {
+  if (!canary) return [];
+  const { instances, pauseSeconds } = canary;
+  const until = pauseSeconds === undefined ? `until "mesolite promote ${id}"` : `for ${pauseSeconds} s`;
+  return [`  ${instances} ${instances === 1 ? "canary starts" : "canaries start"} first; the deployment then pauses ${until}`];
+}
+
+const volumeTexts: Readonly<Record<VolumeChange["action"], (volume: string) => string>> = {
+  delete: (volume) => `DELETES ${volume} and its data`,
+  retain: (volume) => `retains ${volume}: its data stays, without an owner`,
+  reuse: (volume) => `reuses the data of retained ${volume}`,
+  skip: (volume) => `does not use retained ${volume}, whose role or path differs`,
+};
+
+function volumeLines(volumes: readonly VolumeChange[]): string[] {
+  return volumes.map((volume) => `  ${volumeTexts[volume.action](volumeText(volume))}`);
 }
 
 /** Of agents that lack something the nearest say enough. */

@@ -1,9 +1,9 @@
-import { missingJobs } from "../apply/jobs-in-order.ts";
-import { readDefinitions } from "../apply/read-definitions.ts";
+import { type Definition, readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../ask/addresses.ts";
 import { print } from "../ask/print.ts";
 import { CommandError } from "../report.ts";
-import { forecastOf, requireForecasts } from "./forecast.ts";
+import { forecastAll, type PlannedRequest } from "./forecast-all.ts";
+import { requireForecasts } from "./forecast.ts";
 import { planReport } from "./plan-report.ts";
 
 /** Exit status when instances would find no place. */
@@ -14,24 +14,29 @@ export interface PlanOptions {
 }
 
 /**
- * Prints what `apply` would do with each definition by itself. @returns the exit status: 0 when everything fits
- * @throws CommandError for those that are refused, and when nobody knows what is free
+ * Prints what `apply` would do with the definitions. @returns the exit status: 0 when everything fits
+ * @throws CommandError if a definition is rejected, or if the free capacity is unknown
  */
 export async function plan(files: readonly string[], { json, marathon }: PlanOptions & Addresses): Promise<number> {
-  let status = 0;
   const definitions = await readDefinitions(files);
   await requireForecasts(marathon);
-  const refusals = [...(await missingJobs(definitions, marathon))];
-  for (const definition of definitions) {
-    const forecast = await forecastOf(definition, marathon).catch((error: unknown) => {
-      if (!(error instanceof CommandError)) throw error;
-      refusals.push(error.message);
-    });
-    if (!forecast) continue;
-    await print(json ? `${JSON.stringify(forecast)}\n` : planReport(forecast));
-    if (forecast.problem !== undefined) throw new CommandError(`Where it would run is not known: ${forecast.problem}`);
-    if (forecast.apps.some(({ waiting = 0 }) => waiting > 0)) status = wouldWait;
-  }
+  const { requests, refusals } = await forecastAll(definitions, marathon);
+  if (json) for (const definition of definitions) await print(jsonLine(definition, requests));
+  else for (const { forecast } of requests) await print(planReport(forecast));
   if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
-  return status;
+  const problem = requests.find(({ forecast }) => forecast.problem !== undefined)?.forecast.problem;
+  if (problem !== undefined) throw new CommandError(`Where it would run is not known: ${problem}`);
+  return requests.some(({ forecast }) => forecast.apps.some(({ waiting = 0 }) => waiting > 0)) ? wouldWait : 0;
+}
+
+/** The part of the plan that concerns one definition. Empty for a rejected definition. */
+function jsonLine(definition: Definition, requests: readonly PlannedRequest[]): string {
+  const request = requests.find((one) => one.definition === definition || one.parts?.includes(definition));
+  if (!request) return "";
+  const { forecast, parts } = request;
+  const isOurs = (id = ""): boolean => !parts || definition.route?.isOurs(id) === true;
+  const steps = forecast.steps
+    .map(({ actions }) => ({ actions: actions.filter(({ app, pod }) => isOurs(app ?? pod)) }))
+    .filter(({ actions }) => actions.length > 0);
+  return `${JSON.stringify({ ...forecast, steps, apps: forecast.apps.filter(({ id }) => isOurs(id)) })}\n`;
 }

@@ -2,19 +2,24 @@ import type { Command } from "commander";
 import { addWaitOptions } from "../apply/wait-options.ts";
 import { addAddresses } from "../ask/addresses.ts";
 import { endWithReader } from "../ask/print.ts";
-import type { Options } from "../change/carry-out.ts";
 import { report } from "../report.ts";
-import { promote, rollBack } from "./rollout.ts";
+import { listVersions, promote, rollBack } from "./rollout.ts";
 
-/** Adds `promote` and `rollback`. */
+/** Adds `promote`, `rollback` and `versions`. */
 export function addRolloutCommands(program: Command): void {
-  const add = (name: string, description: string, run: typeof promote): void => {
-    const command = program.command(name).argument("<app>", "its id, such as /shop/web").description(description);
-    addAddresses(addWaitOptions(command)).action((app: string, options: Options) => {
+  const add = <Options>(name: string, description: string, run: (app: string, options: Options) => Promise<void>): Command =>
+    addAddresses(
+      program.command(name).argument("<app>", "the id of an app or pod, such as /shop/web").description(description),
+    ).action((app: string, options: Options) => {
       endWithReader();
       return report(() => run(app, options));
     });
-  };
-  add("promote", "Replace the instances of an app or pod that wait until its canaries have proved themselves", promote);
-  add("rollback", "Take back the deployment of an app or pod that is under way, or else its last change", rollBack);
+  addWaitOptions(add("promote", "Promote the canaries of an app or pod, so that its remaining instances are replaced", promote));
+  addWaitOptions(
+    add("rollback", "Roll back one app or pod to its last healthy version; other apps are not changed", rollBack),
+  ).option("--to <version>", 'return to this version instead; "mesolite versions APP" lists them');
+  add("versions", "List the stored versions of an app or pod, and whether each was ever healthy", listVersions).option(
+    "--json",
+    "print the list as JSON",
+  );
 }

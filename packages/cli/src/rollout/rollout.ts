@@ -1,73 +1,77 @@
+import { affectedBy, type Deployment, listDeployments } from "../apply/deployments.ts";
+import type { Addresses } from "../ask/addresses.ts";
+import { askToChange, MissingRouteError } from "../ask/ask-to-change.ts";
 import { known } from "../ask/ask.ts";
-import { askToChange } from "../ask/ask-to-change.ts";
+import { columns } from "../ask/columns.ts";
 import { print } from "../ask/print.ts";
-import { begin, carryOut, follow, type Options } from "../change/carry-out.ts";
-import { findApp, type Found, idOf } from "../change/find-app.ts";
+import { begin, follow, type Options } from "../change/carry-out.ts";
+import { findApp, idOf } from "../change/find-app.ts";
+import { type Forecast, planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
+import { legacyRollBack } from "./legacy-rollback.ts";
 
-interface Deployment {
-  readonly id: string;
-  readonly affectedApps: readonly string[];
-  readonly affectedPods?: readonly string[];
-  readonly isPaused?: boolean;
-}
-
-/** The other instances of an app or pod follow its canaries. */
+/** Promotes the canaries of one app or pod. */
 export async function promote(name: string, options: Options): Promise<void> {
   const id = idOf(name);
   const deployment = await deploymentOf(options.marathon, id);
-  if (!deployment?.isPaused) throw new CommandError(`${id} has no deployment that waits to be promoted.`);
-  await promoteAll(deployment.id, id, options);
-  await print(`${id}: its other instances are being replaced, too\n`);
+  if (!deployment || !(deployment.pausedApps?.includes(id) ?? deployment.isPaused))
+    throw new CommandError(`${id} has no canaries that wait for a promotion. "mesolite explain ${id}" shows its state.`);
+  const url = `${options.marathon}/v2/deployments/${deployment.id}/promote?app=${id}`;
+  await askToChange(url, { method: "POST", json: "{}", about: id });
+  await print(`${id}: replacing its remaining instances\n`);
   await follow(deployment.id, { id }, options);
 }
 
-async function promoteAll(deploymentId: string, about: string, { marathon }: Options): Promise<void> {
-  await askToChange(`${marathon}/v2/deployments/${deploymentId}/promote`, { method: "POST", json: "{}", about });
-}
-
-/** An app or pod goes back to what it was before its deployment, or where none is under way before its last change. */
-export async function rollBack(name: string, options: Options): Promise<void> {
+/** Rolls back one app or pod to its last healthy version, or to the version `to`. */
+export async function rollBack(name: string, options: Options & { readonly to?: string }): Promise<void> {
   const id = idOf(name);
-  const { marathon } = options;
+  const { marathon, to } = options;
   const deployment = await deploymentOf(marathon, id);
-  if (!deployment) return undoLastChange(await findApp(name, marathon), options);
-  await print(await takenBackText(marathon, deployment));
-  await carryOut({ method: "DELETE", path: `deployments/${deployment.id}`, id }, options);
-}
-
-async function takenBackText(marathon: string, { id, affectedApps, affectedPods = [] }: Deployment): Promise<string> {
-  // Before a deployment that makes an app there was nothing to go back to.
-  const fresh: string[] = [];
-  for (const app of affectedApps) if ((await versionsOf(marathon, "apps", app)).length === 1) fresh.push(app);
-  for (const pod of affectedPods) if ((await versionsOf(marathon, "pods", pod)).length === 1) fresh.push(pod);
-  const removed =
-    fresh.length === 0 ? "" : `; ${fresh.join(", ")} ${fresh.length === 1 ? "was" : "were"} new, and will be removed`;
-  return `Taking back deployment ${id} of ${[...affectedApps, ...affectedPods].join(", ")}${removed}\n`;
-}
-
-async function undoLastChange({ kind, id, definition }: Found, options: Options): Promise<void> {
-  const versions = (await versionsOf(options.marathon, kind, id)).toSorted();
-  // A deployment that was taken back has left its version behind: what runs is older.
-  const version = versions.findLast((one) => one < (definition.version ?? ""));
-  if (version === undefined) throw new CommandError(`${id} is as it was made: there is nothing to go back to.`);
-  await print(`${id}: back to its definition of ${version}\n`);
-  // Marathon knows what an app was at a version; a pod has to be sent whole.
-  const before =
-    kind === "pods" ? await known(`${options.marathon}/v2/pods${id}::versions/${version}`, "--marathon") : { version };
-  const deploymentId = await begin({ method: "PUT", path: `${kind}${id}`, json: JSON.stringify(before), id }, options);
-  // What ran before has proved itself: it needs no canaries.
-  if (definition.upgradeStrategy?.canary) await promoteAll(deploymentId, id, options);
+  // An app that a deployment removes is known only to that deployment.
+  const kind = deployment ? (deployment.affectedPods?.includes(id) ? "pods" : "apps") : (await findApp(id, marathon)).kind;
+  const path = `${kind}${id}/rollback${to === undefined ? "" : `?version=${encodeURIComponent(to)}`}`;
+  const preview = new URL(`${marathon}/v2/${path}`);
+  preview.searchParams.set("dryRun", "true");
+  const planned = await askToChange(preview, { method: "POST", json: "{}", about: id }).catch((error: unknown) => {
+    if (!(error instanceof MissingRouteError)) throw error;
+  });
+  if (!planned) return legacyRollBack(id, deployment, to, options);
+  await print(planReport({ ...(JSON.parse(planned.text) as Forecast), deployments: [] }));
+  const deploymentId = await begin({ method: "POST", path, json: "{}", id }, options);
+  const others = deployment ? affectedBy(deployment).filter((other) => other !== id) : [];
+  if (others.length > 0) await print(`Not rolled back: ${others.join(", ")}\n`);
   await follow(deploymentId, { id }, options);
 }
 
-async function versionsOf(marathon: string, kind: Found["kind"], id: string): Promise<readonly string[]> {
-  if (kind === "pods") return (await known<readonly string[]>(`${marathon}/v2/pods${id}::versions`, "--marathon")) ?? [];
-  const found = await known<{ readonly versions: readonly string[] }>(`${marathon}/v2/apps${id}/versions`, "--marathon");
-  return found?.versions ?? [];
+interface Version {
+  readonly version: string;
+  readonly isCurrent: boolean;
+  readonly health: "healthy" | "never" | "unknown";
+  readonly instances?: number;
+  readonly lastConfigChangeAt: string;
+}
+
+const healthTexts: Readonly<Record<Version["health"], string>> = { healthy: "yes", never: "never", unknown: "unknown" };
+
+/** Prints the stored versions of an app or pod, newest first. */
+export async function listVersions(name: string, { marathon, json }: Addresses & { readonly json?: true }): Promise<void> {
+  const { kind, id } = await findApp(name, marathon);
+  const url = `${marathon}/v2/${kind}${id}${kind === "pods" ? "::" : "/"}versions?embed=history`;
+  const { history } = (await known<{ readonly history?: readonly Version[] }>(url, "--marathon")) ?? {};
+  if (!history)
+    throw new CommandError("This Marathon does not record the health of versions: it is Apache Marathon, or an older release.");
+  if (json) return print(`${JSON.stringify(history)}\n`);
+  const rows = history.map(({ version, isCurrent, health, instances, lastConfigChangeAt }) => [
+    version,
+    healthTexts[health],
+    String(instances ?? "-"),
+    [isCurrent ? "current" : [], lastConfigChangeAt === version ? [] : `configuration of ${lastConfigChangeAt}`]
+      .flat()
+      .join("; "),
+  ]);
+  await print(columns([["VERSION", "WAS HEALTHY", "INSTANCES", "NOTE"], ...rows]));
 }
 
 async function deploymentOf(marathon: string, id: string): Promise<Deployment | undefined> {
-  const deployments = await known<readonly Deployment[]>(`${marathon}/v2/deployments?embed=waitsFor`, "--marathon");
-  return deployments?.find(({ affectedApps, affectedPods = [] }) => [...affectedApps, ...affectedPods].includes(id));
+  return (await listDeployments(marathon)).find((deployment) => affectedBy(deployment).includes(id));
 }

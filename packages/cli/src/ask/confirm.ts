@@ -1,0 +1,24 @@
+import { createInterface } from "node:readline/promises";
+import type { Command } from "commander";
+import { CommandError } from "../report.ts";
+
+export interface ConfirmOptions {
+  readonly yes?: true;
+}
+
+export function addYesOption(command: Command): Command {
+  return command.option("-y, --yes", "delete data without asking; the question is asked only on a terminal");
+}
+
+/**
+ * Asks before data is deleted. A script has no terminal, and is not asked.
+ * @throws CommandError unless the operator agrees
+ */
+export async function confirmDeletion({ yes }: ConfirmOptions): Promise<void> {
+  if (yes || !process.stdin.isTTY || !process.stderr.isTTY) return;
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
+  const answer = await Promise.race([terminal.question("Delete this data permanently? [y/N] ").catch(() => ""), closed]);
+  terminal.close();
+  if (!/^y(es)?$/i.test(answer.trim())) throw new CommandError("Cancelled. Nothing was deleted.");
+}

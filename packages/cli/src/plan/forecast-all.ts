@@ -1,0 +1,74 @@
+import { jobProblems } from "../apply/jobs-in-order.ts";
+import type { Definition } from "../apply/read-definitions.ts";
+import { MissingRouteError } from "../ask/ask-to-change.ts";
+import { CommandError } from "../report.ts";
+import { forecastOf } from "./forecast.ts";
+import type { Forecast } from "./plan-report.ts";
+
+/** One request to Marathon, and what it would do. */
+export interface PlannedRequest {
+  readonly definition: Definition;
+  /** The definitions that the request consists of, if there are several. */
+  readonly parts?: readonly Definition[];
+  readonly forecast: Forecast;
+}
+
+export interface PlannedRequests {
+  readonly requests: readonly PlannedRequest[];
+  /** Error messages for the definitions that Marathon would reject. */
+  readonly refusals: readonly string[];
+}
+
+/**
+ * Validates all definitions and changes nothing. Several apps, pods and groups become one request, because definitions that are valid
+ * one by one may conflict with or depend on each other. Each job is a request of its own.
+ */
+export async function forecastAll(definitions: readonly Definition[], marathon: string): Promise<PlannedRequests> {
+  const results = new Map<Definition, Forecast | CommandError>();
+  // A dry run of each definition reports its errors and warnings with the name of its file.
+  for (const definition of definitions) results.set(definition, await attempt(forecastOf(definition, marathon)));
+  const parts = definitions.filter(({ route }) => route && !route.isJob);
+  const combined = parts.length > 1 ? combine(parts) : undefined;
+  const together = combined && (await attempt(forecastOf(combined, marathon, { isQuiet: true })));
+  const isRejectedAlone = parts.some((part) => results.get(part) instanceof CommandError);
+  if (
+    combined &&
+    together &&
+    !(together instanceof MissingRouteError) &&
+    !(together instanceof CommandError && isRejectedAlone)
+  ) {
+    for (const part of parts) results.delete(part);
+    results.set(combined, together instanceof CommandError ? withFileNames(together, parts) : together);
+  }
+  const requests: PlannedRequest[] = [];
+  const refusals = [...(await jobProblems(definitions, marathon))];
+  for (const [definition, result] of results) {
+    if (result instanceof CommandError) refusals.push(result.message);
+    // The combined request goes first: it can still be rejected as a whole, and then no job has been saved.
+    else if (definition === combined) requests.unshift({ definition, parts, forecast: result });
+    else requests.push({ definition, forecast: result });
+  }
+  return { requests, refusals };
+}
+
+function attempt(forecast: Promise<Forecast>): Promise<Forecast | CommandError> {
+  return forecast.catch((error: unknown) => {
+    if (error instanceof CommandError) return error;
+    throw error;
+  });
+}
+
+function combine(parts: readonly Definition[]): Definition {
+  return {
+    file: `the ${parts.length} definitions together`,
+    text: `[${parts.map(({ text }) => text).join(",")}]`,
+    route: { path: "/v2/apply", method: "POST", isOurs: (appId) => parts.some(({ route }) => route?.isOurs(appId)) },
+  };
+}
+
+/** Marathon names a definition by its position, as in `/(2)/id`. */
+function withFileNames({ message }: CommandError, parts: readonly Definition[]): CommandError {
+  return new CommandError(
+    message.replace(/^ {2}\/\((\d+)\)/gm, (path, index: string) => `  ${parts[Number(index)]?.file ?? path}: `),
+  );
+}

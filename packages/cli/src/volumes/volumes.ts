@@ -1,0 +1,74 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Addresses } from "../ask/addresses.ts";
+import { askToChange } from "../ask/ask-to-change.ts";
+import { known } from "../ask/ask.ts";
+import { cleanText } from "../ask/clean-text.ts";
+import { columns } from "../ask/columns.ts";
+import { confirmDeletion, type ConfirmOptions } from "../ask/confirm.ts";
+import { print } from "../ask/print.ts";
+import { CommandError } from "../report.ts";
+import { sizeText, type Volume, volumeText } from "./volume.ts";
+
+/** Returns undefined if this Marathon has no such route. @param scope an app, a pod or a group */
+export async function findVolumes(marathon: string, scope = "/"): Promise<readonly Volume[] | undefined> {
+  const url = `${marathon}/v2/volumes?app=${encodeURIComponent(scope)}`;
+  return (await known<{ readonly volumes: readonly Volume[] }>(url, "--marathon"))?.volumes;
+}
+
+async function requireVolumes(marathon: string, scope?: string): Promise<readonly Volume[]> {
+  const volumes = await findVolumes(marathon, scope);
+  if (!volumes)
+    throw new CommandError("This Marathon cannot list volumes: it is Apache Marathon, or an older release of Mesolite.");
+  return volumes;
+}
+
+export async function listVolumes(
+  scope: string | undefined,
+  { marathon, json }: Addresses & { readonly json?: true },
+): Promise<void> {
+  const volumes = await requireVolumes(marathon, scope);
+  if (json) return print(`${JSON.stringify(volumes)}\n`);
+  if (volumes.length === 0)
+    return print(`There are no persistent volumes${scope === undefined ? "" : ` of ${scope}`}.\n`, process.stderr);
+  const rows = volumes.map((one) => [one.id, one.appId, one.containerPath, one.host, sizeText(one), one.state].map(cleanText));
+  await print(columns([["VOLUME", "OWNER", "PATH", "AGENT", "SIZE", "STATE"], ...rows]));
+}
+
+/** How long the command waits for the volumes to be destroyed. An agent that is connected needs a few seconds. */
+const waitMs = 20_000;
+const pollIntervalMs = 500;
+/** A shorter prefix of an id is more likely to be a typing error. */
+const minPrefixLength = 4;
+
+/** Deletes nothing unless all of the volumes can be deleted. */
+export async function deleteVolumes(
+  names: readonly string[],
+  options: Addresses & ConfirmOptions & { readonly wait: boolean },
+): Promise<void> {
+  const { marathon } = options;
+  const all = await requireVolumes(marathon);
+  const volumes = [...new Set(names.map((name) => volumeNamed(name, all)))];
+  const request = ({ id, appId }: Volume, query = ""): Promise<unknown> =>
+    askToChange(`${marathon}/v2/volumes/${encodeURIComponent(id)}${query}`, { method: "DELETE", about: appId });
+  for (const volume of volumes) await request(volume, "?dryRun=true");
+  for (const volume of volumes) await print(`${volume.appId}: deleting ${volumeText(volume)}\n`, process.stderr);
+  await confirmDeletion(options);
+  for (const volume of volumes) await request(volume);
+  const untilMs = performance.now() + (options.wait ? waitMs : 0);
+  let pending = await requireVolumes(marathon);
+  const isPending = ({ id }: Volume): boolean => pending.some((one) => one.id === id);
+  while (volumes.some(isPending) && performance.now() < untilMs) {
+    await sleep(pollIntervalMs);
+    pending = await requireVolumes(marathon);
+  }
+  for (const volume of volumes)
+    await print(`Volume ${volume.id} ${isPending(volume) ? `will be deleted when ${volume.host} offers it` : "is deleted"}\n`);
+}
+
+function volumeNamed(name: string, volumes: readonly Volume[]): Volume {
+  const isPrefix = (id: string): boolean => name.length >= minPrefixLength && id.startsWith(name);
+  const [found, ...others] = volumes.filter(({ id, persistenceId }) => persistenceId === name || id === name || isPrefix(id));
+  if (!found) throw new CommandError(`There is no volume ${name}. "mesolite volumes" lists their ids.`);
+  if (others.length > 0) throw new CommandError(`${others.length + 1} volume ids begin with ${name}. Give the whole id.`);
+  return found;
+}
