@@ -23,6 +23,7 @@ import type { MarathonEvent, MarathonState } from "@mesolite/marathon";
 import type { Master, MasterEvent } from "@mesolite/master";
 import type { Resources } from "@mesolite/resources";
 import type { TaskID } from "@mesolite/wire";
+import { AutomaticRollbacks, PausedCanaries } from "./rollout-invariants.ts";
 
 const nothing: Resources = [];
 
@@ -41,8 +42,12 @@ export class InvariantWatch {
   readonly #removed = new Map<MasterNode, ReadonlySet<string>>();
   readonly #removedFrameworks = new Set<string>();
   readonly #marathonTaskIds = new Map<MarathonNode, ReadonlySet<string>>();
-  readonly #ends = new AcknowledgedEnds();
-  readonly #deployments = new AnnouncedDeployments();
+  #ends = new AcknowledgedEnds();
+  #deployments = new AnnouncedDeployments();
+  readonly #canaries = new PausedCanaries();
+  readonly #rollbacks = new AutomaticRollbacks();
+  #leaderTaskIds: ReadonlySet<string> = new Set();
+  readonly #launchedTaskIds = new Set<string>();
   readonly #overdue = new Map<MarathonNode, OverdueDeployments>();
   readonly #registry = new RegistryWrites();
   readonly #overbooked = new OverbookedAgents();
@@ -115,6 +120,23 @@ export class InvariantWatch {
     overdue.stepped(state, nowMs);
   }
 
+  /** Called after a step of the Marathon that leads. A deposed one may still take steps, which have no effect. */
+  leaderStepped(state: MarathonState, event: MarathonEvent): void {
+    const ids = taskIds(state);
+    this.#canaries.stepped(state, event, event.kind === "started" ? ids : this.#leaderTaskIds);
+    this.#rollbacks.stepped(state, event);
+    this.#leaderTaskIds = ids;
+    for (const id of liveTaskIds(state)) this.#launchedTaskIds.add(id);
+  }
+
+  /** An operator has restored a backup, which forgets acknowledged writes on purpose. Instances may then get the same task id again. */
+  restored(): void {
+    this.#ends = new AcknowledgedEnds();
+    this.#deployments = new AnnouncedDeployments();
+    this.#canaries.restored();
+    this.history.mayBeReused(this.#launchedTaskIds);
+  }
+
   /** Listeners hear that a deployment is under way. */
   deploying({ marathon }: MarathonNode, id: string): void {
     if (marathon) this.#deployments.announced(id, marathon.state);
@@ -123,7 +145,7 @@ export class InvariantWatch {
   /** Marathon acknowledges an update. */
   acknowledged(taskId: TaskID, uuid: Uint8Array): void {
     const state = this.history.endOf(uuid);
-    if (state !== undefined) this.#ends.acknowledged(taskId.value, state);
+    if (state !== undefined && !this.history.isReusable(taskId.value)) this.#ends.acknowledged(taskId.value, state);
   }
 
   /** In calm: see `StoredUpdates`. */

@@ -207,6 +207,16 @@ export class UpdateHistory {
   readonly #gone = new Map<string, TaskState>();
   readonly #agents = new Map<string, string>();
   readonly #shutDown = new Set<string>();
+  readonly #reusable = new Set<string>();
+
+  /** The framework may launch these ids again, so their updates are no longer those of one task. */
+  mayBeReused(taskIds: Iterable<string>): void {
+    for (const id of taskIds) this.#reusable.add(id);
+  }
+
+  isReusable(taskId: string): boolean {
+    return this.#reusable.has(taskId);
+  }
 
   /** An agent sent an update (again). */
   sent(status: TaskStatus, frameworkId = ""): void {
@@ -250,7 +260,8 @@ export class UpdateHistory {
   checkGone(alive: readonly RunningTask[]): void {
     for (const { taskId } of alive) {
       const state = this.#gone.get(taskId);
-      if (state) throw new Violation("gone", `task ${taskId} runs, but its framework was told ${state}`);
+      if (state && !this.#reusable.has(taskId))
+        throw new Violation("gone", `task ${taskId} runs, but its framework was told ${state}`);
     }
   }
 

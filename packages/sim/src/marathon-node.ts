@@ -1,5 +1,6 @@
 import { InvariantError, type Random, unreachable } from "@mesolite/base";
 import {
+  type AgentReservations,
   defaultConfig,
   eventJson,
   handleApi,
@@ -20,6 +21,7 @@ import { openSimSeal, simSeal } from "./sim-seal.ts";
 import type { SchedulerClient, SchedulerService } from "./scheduler-streams.ts";
 import type { Slowness } from "./slowness.ts";
 import { SimulatedProcess, type Term } from "./simulated-process.ts";
+import { backupLocation, type MarathonBackups } from "./marathon-backups.ts";
 
 export interface MarathonNodeParts {
   readonly queue: EventQueue;
@@ -27,6 +29,9 @@ export interface MarathonNodeParts {
   readonly streams: SchedulerService;
   /** Whether something answers at this address now. */
   readonly answers: (host: string, port: number) => boolean;
+  /** What the leading master knows now; undefined if there is none. */
+  readonly listReservations: () => readonly AgentReservations[] | undefined;
+  readonly backups: MarathonBackups;
   readonly note: (text: string) => void;
   /** Called after every step, with the event that it handled. */
   readonly observe: (node: MarathonNode, event: MarathonEvent) => void;
@@ -83,6 +88,7 @@ export class MarathonNode implements SchedulerClient {
   #isStarted = false;
   readonly #requests = new Map<string, (status: number | undefined) => void>();
   #downMs = 0;
+  #isAskedToAbdicate = false;
 
   constructor(parts: MarathonNodeParts) {
     this.#parts = parts;
@@ -113,8 +119,10 @@ export class MarathonNode implements SchedulerClient {
   }
 
   start(): void {
-    if (this.contender) this.contender.boot();
-    else this.process.start();
+    if (this.contender) return this.contender.boot();
+    const { disk, up } = this.process;
+    if (!up) disk.commit(this.#parts.backups.prepare(disk.read(), this.#parts.queue.nowMs));
+    this.process.start();
   }
 
   crash(): void {
@@ -151,6 +159,7 @@ export class MarathonNode implements SchedulerClient {
     checkDryRun(marathon.state, request, this.#parts.queue.nowMs);
     if (this.process.isShortOfSpace) return answered(503);
     this.#requests.set(requestId, finish);
+    this.#isAskedToAbdicate ||= path === "/v2/leader";
     this.process.deliver(result.event);
   }
 
@@ -209,13 +218,22 @@ export class MarathonNode implements SchedulerClient {
       kind: "started",
       seed: this.#parts.random.uint32(),
       recovered,
-      config: { ...defaultConfig, secretKeyId: simSeal.keyId, ...this.#parts.config },
+      config: { ...defaultConfig, secretKeyId: simSeal.keyId, backupLocation, ...this.#parts.config },
     };
   }
 
   #newContender(group: Group): Contender {
     const { queue, random, note, clockRate = 1 } = this.#parts;
-    const begin = (term: Term): void => this.process.start(term);
+    const begin = (term: Term): void => {
+      const puts = this.#parts.backups.prepare(term.recovered, queue.nowMs);
+      if (puts.length === 0) return this.process.start(term);
+      const recovered = new Map(term.recovered);
+      for (const { key, value } of puts) {
+        if (value) recovered.set(key, value);
+        else recovered.delete(key);
+      }
+      term.commit(puts, () => term.mayAct() && this.process.start({ ...term, recovered }));
+    };
     const end = (): void => this.#termEnded();
     return new Contender({ group, queue, random, clockRate, address: this.process.name, note, begin, end });
   }
@@ -223,6 +241,7 @@ export class MarathonNode implements SchedulerClient {
   #termEnded(): void {
     this.process.crash();
     this.#isStarted = false;
+    this.#isAskedToAbdicate = false;
     const unanswered = [...this.#requests.values()];
     this.#requests.clear();
     for (const answer of unanswered) answer(undefined);
@@ -255,7 +274,9 @@ export class MarathonNode implements SchedulerClient {
       case "log":
         return note(`${this.process.name} ${effect.level}: ${effect.message}`);
       case "abdicate":
-        throw new InvariantError("Marathon gave up leadership that nobody asked it to give up");
+        return this.#abdicate();
+      case "listReservations":
+        return this.#listReservations();
       case "exit":
         throw new InvariantError(`Marathon wants to end: ${effect.message}`);
       case "persist":
@@ -265,6 +286,24 @@ export class MarathonNode implements SchedulerClient {
       default:
         return unreachable(effect);
     }
+  }
+
+  #abdicate(): void {
+    if (!this.#isAskedToAbdicate) throw new InvariantError("Marathon gave up leadership that nobody asked it to give up");
+    if (this.contender) return this.contender.broken();
+    this.crash();
+    this.#parts.queue.after(this.#parts.random.int(1000), () => this.start());
+  }
+
+  /** Request and response each take a while, so the result may be stale. Some requests fail. */
+  #listReservations(): void {
+    const { queue, random, listReservations } = this.#parts;
+    const { incarnation } = this.process;
+    queue.after(1 + random.int(50), () => {
+      const agents = random.chance(0.05) ? undefined : listReservations();
+      if (this.incarnation() === incarnation)
+        this.process.deliverAfter(1 + random.int(200), { kind: "reservationsListed", agents });
+    });
   }
 
   #publish(event: BusEvent): void {

@@ -1,10 +1,12 @@
 import type { Random } from "@mesolite/base";
-import type { MarathonState } from "@mesolite/marathon";
+import { allVolumes, type App, type MarathonState } from "@mesolite/marathon";
 import { sickCheck } from "./agent-node.ts";
 import { AcknowledgedWrites, type Contents } from "./acknowledged-writes.ts";
 import { drawBeforeKill } from "./commands-before-kill.ts";
 import type { MarathonNode, MarathonRequest } from "./marathon-node.ts";
 import type { SecretKeeper } from "./secret-keeper.ts";
+import { drawHistoryRequest } from "./history-operator.ts";
+import type { MarathonBackups } from "./marathon-backups.ts";
 
 /** Few and small, so that every app fits into the smallest cluster next to the batch frameworks: a full cluster never comes to rest. */
 const maxApps = 3;
@@ -16,15 +18,16 @@ interface AppScript {
   readonly id: string;
   readonly distinctHosts: boolean;
   readonly keepsData: boolean;
+  /** The body that created it. */
+  readonly definition: unknown;
   /** It is a pod, and was last asked to be this. */
   pod?: PodScript | undefined;
 }
 
-/** Some worlds have apps with persistent volumes. They draw from a generator of their own: where there is none, a seed does what it did before. */
-interface DataScript {
+/** Some worlds have rollbacks, group updates that drop apps, and backups. */
+interface HistoryScript {
   readonly random: Random;
-  /** Somebody asks for the data of an app to be destroyed. */
-  readonly wiped: (appId: string) => void;
+  readonly backups: MarathonBackups | undefined;
 }
 
 interface PodScript {
@@ -34,9 +37,11 @@ interface PodScript {
   readonly commands: readonly string[];
   /** The last one fails its health check. */
   readonly isSickly: boolean;
+  /** A deadline and canaries. */
+  readonly upgrade?: Record<string, unknown>;
 }
 
-function podBody({ id, instances, commands, isSickly }: PodScript): unknown {
+function podBody({ id, instances, commands, isSickly, upgrade }: PodScript): unknown {
   const check = { exec: { command: { shell: sickCheck } }, gracePeriodSeconds: 5, intervalSeconds: 5, maxConsecutiveFailures: 2 };
   const containers = commands.map((shell, i) => ({
     name: `c${i}`,
@@ -46,12 +51,13 @@ function podBody({ id, instances, commands, isSickly }: PodScript): unknown {
     volumeMounts: [{ name: "shared", mountPath: "shared" }],
     ...(isSickly && i === commands.length - 1 && { healthCheck: check }),
   }));
-  const scheduling = { backoff: { maxLaunchDelay: 60 } };
+  const scheduling = { backoff: { maxLaunchDelay: 60 }, upgrade };
   return { id, containers, scheduling, volumes: [{ name: "shared" }], scaling: { kind: "fixed", instances } };
 }
 
 interface OfSomeWorlds {
-  readonly data?: DataScript | undefined;
+  readonly data?: Random | undefined;
+  readonly history?: HistoryScript | undefined;
   readonly releases?: Random | undefined;
   readonly pods?: Random | undefined;
   readonly secrets?: SecretKeeper | undefined;
@@ -65,7 +71,21 @@ const coveringId = "/all";
 /** A person who creates, scales, changes, restarts and deletes apps over REST, seldom waiting for the last deployment to finish. */
 export class MarathonOperator {
   /** Requests that were accepted, by kind. */
-  readonly counts = { create: 0, scale: 0, update: 0, restart: 0, remove: 0, killTasks: 0, cancel: 0 };
+  readonly counts = {
+    create: 0,
+    scale: 0,
+    update: 0,
+    restart: 0,
+    remove: 0,
+    killTasks: 0,
+    cancel: 0,
+    rollBack: 0,
+    dropApps: 0,
+    reapply: 0,
+    deleteVolume: 0,
+    backUp: 0,
+    restore: 0,
+  };
   readonly writes = new AcknowledgedWrites("Marathon");
   readonly #leader: () => MarathonNode;
   readonly #random: Random;
@@ -75,7 +95,11 @@ export class MarathonOperator {
    */
   readonly #bent: { readonly isBrief: boolean; readonly isPatient: boolean; readonly isStubborn: boolean };
   readonly #apps = new Map<string, AppScript>();
-  readonly #data: DataScript | undefined;
+  /** All apps that were ever created: a rollback or a restore may bring one back. */
+  readonly #scripts = new Map<string, AppScript>();
+  readonly #history: HistoryScript | undefined;
+  /** Some worlds have apps with persistent volumes. They draw from a generator of their own, so that other worlds are not affected. */
+  readonly #data: Random | undefined;
   /** In some worlds deployments have deadlines and canaries, drawn by a generator of their own for the same reason. */
   readonly #releases: Random | undefined;
   /** Some worlds have pods, likewise. */
@@ -91,13 +115,14 @@ export class MarathonOperator {
   constructor(
     leader: () => MarathonNode,
     random: Random,
-    { data, releases, pods, secrets, beforeKill, covering }: OfSomeWorlds = {},
+    { data, history, releases, pods, secrets, beforeKill, covering }: OfSomeWorlds = {},
   ) {
     this.#covering = covering;
     this.#secrets = secrets;
     this.#beforeKill = beforeKill;
     this.#releases = releases;
     this.#data = data;
+    this.#history = history;
     this.#pods = pods;
     this.#leader = leader;
     this.#random = random;
@@ -105,6 +130,7 @@ export class MarathonOperator {
   }
 
   act(): void {
+    if (this.#history?.random.chance(0.25)) return this.#actOnHistory(this.#history);
     if (this.#releases?.chance(0.2)) return this.#promote();
     if (this.#secrets?.random.chance(0.15)) return this.#secrets.act();
     if (this.#covering?.chance(0.25)) return this.#actOnCovering(this.#covering);
@@ -150,6 +176,35 @@ export class MarathonOperator {
   /** Called when Marathon has come back from its store. */
   recovered(state: MarathonState): void {
     this.writes.checkRecovered(contentsOf(state));
+  }
+
+  /** An operator has restored a backup, which undoes acknowledged writes on purpose. */
+  restored(): void {
+    this.writes.asked("*");
+  }
+
+  /** After a restore, instances may wait for volumes that were destroyed since. Only an operator can decide to start them empty. */
+  deleteMissingVolumes(): void {
+    const { marathon } = this.#leader();
+    const missing = marathon ? [...allVolumes(marathon.state)].filter(({ state }) => state === "missing") : [];
+    for (const { id } of missing) this.#write("deleteVolume", "*", { method: "DELETE", path: `/v2/volumes/${id}` });
+  }
+
+  #actOnHistory({ random, backups }: HistoryScript): void {
+    const state = this.#leader().marathon?.state;
+    if (!state) return;
+    this.#apps.clear();
+    for (const [id, script] of this.#scripts) if (state.root.apps.has(id)) this.#apps.set(id, script);
+    const absent = [...this.#scripts.values()].filter(({ id }) => !this.#apps.has(id)).reverse();
+    const applied = [...this.#apps.values(), ...absent].slice(0, maxApps);
+    const drawn = drawHistoryRequest(random, state, new Map(applied.map(({ id, definition }) => [id, definition])), backups);
+    if (drawn?.kind === "reapply") for (const script of applied) this.#apps.set(script.id, script);
+    if (drawn) this.#write(drawn.kind, "*", drawn.request);
+  }
+
+  #remember(app: AppScript): void {
+    this.#apps.set(app.id, app);
+    this.#scripts.set(app.id, app);
   }
 
   /**
@@ -214,9 +269,10 @@ export class MarathonOperator {
 
   #createPod(random: Random): void {
     const id = `/pod-${this.#created++}`;
-    const pod = { id, instances: random.int(maxInstances + 1), ...this.#containers(random) };
+    const pod = { id, instances: random.int(maxInstances + 1), ...this.#containers(random), upgrade: this.#caution() };
     this.#write("create", id, { method: "POST", path: "/v2/pods", body: podBody(pod) }, (status) => {
-      if (status === undefined || status < 300) this.#apps.set(id, { id, distinctHosts: false, keepsData: false, pod });
+      if (status === undefined || status < 300)
+        this.#remember({ id, distinctHosts: false, keepsData: false, definition: podBody(pod), pod });
     });
   }
 
@@ -249,7 +305,7 @@ export class MarathonOperator {
 
   #create(): void {
     if (this.#pods?.chance(0.5)) return this.#createPod(this.#pods);
-    const keepsData = this.#data?.random.chance(0.6) ?? false;
+    const keepsData = this.#data?.chance(0.6) ?? false;
     const app = { id: `/app-${this.#created++}`, distinctHosts: this.#random.chance(0.2), keepsData };
     const random = this.#random;
     const body = {
@@ -271,13 +327,13 @@ export class MarathonOperator {
       ...this.#change(),
       ...(keepsData && {
         container: { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 32 } }] },
-        upgradeStrategy: { minimumHealthCapacity: this.#data?.random.pick([0, 0.5, 1]) },
+        upgradeStrategy: { minimumHealthCapacity: this.#data?.pick([0, 0.5, 1]), ...this.#caution() },
         unreachableStrategy: "disabled",
       }),
     };
     this.#write("create", app.id, { method: "POST", path: "/v2/apps", body }, (status) => {
       // A Marathon that crashed over the request may have stored it.
-      if (status === undefined || status < 300) this.#apps.set(app.id, app);
+      if (status === undefined || status < 300) this.#remember({ ...app, definition: body });
     });
   }
 
@@ -294,8 +350,10 @@ export class MarathonOperator {
   /** Has a deployment go on that may be paused, or not. */
   #promote(): void {
     const leader = this.#leader();
-    const [id] = leader.marathon?.state.deployments.keys() ?? [];
-    if (id !== undefined) leader.request({ method: "POST", path: `/v2/deployments/${id}/promote` });
+    const [deployment] = leader.marathon?.state.deployments.values() ?? [];
+    const [app] = deployment?.paused ?? [];
+    const query: MarathonRequest["query"] = app !== undefined && this.#releases?.chance(0.5) ? { app: [app] } : {};
+    if (deployment) leader.request({ method: "POST", path: `/v2/deployments/${deployment.plan.id}/promote`, query });
   }
 
   /** Marathon takes a deployment back by itself: nobody knows when exactly that is stored. */
@@ -321,8 +379,7 @@ export class MarathonOperator {
 
   #killTasks(app: AppScript): void {
     const isScaled = this.#random.chance(0.3);
-    const isWiped = app.keepsData && !isScaled && (this.#data?.random.chance(0.3) ?? false);
-    if (isWiped) this.#data?.wiped(app.id);
+    const isWiped = app.keepsData && !isScaled && (this.#data?.chance(0.3) ?? false);
     const query: MarathonRequest["query"] = isScaled ? { scale: ["true"] } : isWiped ? { wipe: ["true"] } : {};
     this.#write("killTasks", app.id, { method: "DELETE", path: `/v2/apps${app.id}/tasks`, query });
   }
@@ -350,14 +407,14 @@ export class MarathonOperator {
     this.#leader().request({ method: "GET", path });
   }
 
-  #instances(app: AppScript): number {
+  #instances(app: Pick<AppScript, "distinctHosts">): number {
     return this.#random.int((app.distinctHosts ? maxDistinct : maxInstances) + 1);
   }
 
   #change(): Record<string, unknown> {
     const healthChecks = this.#healthChecks();
     const isSickly = JSON.stringify(healthChecks).includes(sickCheck);
-    const mem = 32 * (1 + (this.#data?.random.int(3) ?? 0));
+    const mem = 32 * (1 + (this.#data?.int(3) ?? 0));
     return { cpus: 0.1, mem, cmd: this.#command(isSickly), healthChecks };
   }
 
@@ -415,5 +472,8 @@ export class MarathonOperator {
 
 /** What operators wrote: the definitions as a whole. */
 export function contentsOf({ root }: Pick<MarathonState, "root">): Contents {
-  return new Map([...root.apps.values()].map((app) => [app.id, JSON.stringify(app)]));
+  // The version and the scale of a pod are those of the app that stands for it. Its own copies of them are not read.
+  const text = (app: App): string =>
+    JSON.stringify({ ...app, pod: app.pod && { ...app.pod, version: undefined, scaling: undefined } });
+  return new Map([...root.apps.values()].map((app) => [app.id, text(app)]));
 }

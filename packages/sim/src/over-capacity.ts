@@ -7,7 +7,7 @@ export type CapacityView = Pick<MarathonState, "root" | "instances" | "deploymen
 const withoutTask = new Set(["Scheduled", "Error", "Failed", "Finished", "Killed", "Gone", "Dropped", "Unknown"]);
 type Instance = NonNullable<ReturnType<MarathonState["instances"]["get"]>>;
 
-function isLive({ task, condition }: Instance): boolean {
+export function isLive({ task, condition }: Instance): boolean {
   return task !== undefined && !withoutTask.has(condition);
 }
 

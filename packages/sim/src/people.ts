@@ -11,7 +11,7 @@ import { MarathonOperator } from "./marathon-operator.ts";
 import type { MasterNode } from "./master-node.ts";
 import { MasterOperator } from "./master-operator.ts";
 import { OperatorSubscriber } from "./operator-subscriber.ts";
-import type { ResidentData } from "./resident-data.ts";
+import type { MarathonBackups } from "./marathon-backups.ts";
 import type { ScriptedFramework } from "./scripted-framework.ts";
 import { SecretKeeper } from "./secret-keeper.ts";
 import { Whitelister } from "./whitelister.ts";
@@ -37,7 +37,7 @@ interface Cluster {
   readonly frameworks: readonly ScriptedFramework[];
   readonly marathons: readonly MarathonNode[];
   readonly leadingMarathon: MarathonNode | undefined;
-  readonly data: ResidentData;
+  readonly backups: MarathonBackups;
 }
 
 interface Chances {
@@ -51,7 +51,7 @@ interface Chances {
 
 /** Each is drawn from a sequence of its own: who comes to a world changes nothing for the others. */
 export function drawPeople(seed: number, cluster: Cluster, { ofRules, hasRules, ofPods }: Chances): People {
-  const { queue, random, masters, agents, frameworks, marathons, data } = cluster;
+  const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
   const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);
   const whitelister = ofRules.chance(0.2) ? new Whitelister(queue, ofRules, masters, agents) : undefined;
   const subscribers = drawSubscribers(seed, cluster, hasRules);
@@ -61,11 +61,15 @@ export function drawPeople(seed: number, cluster: Cluster, { ofRules, hasRules, 
   const ofCovering = new Random(seed ^ 0x0e7e1a6);
   const ofSecrets = new Random(seed ^ 0x05ec2e7);
   const secrets = ofSecrets.chance(0.3) ? new SecretKeeper(ofSecrets, leader) : undefined;
+  const ofHistory = new Random(seed ^ 0x0b4c2b05);
+  const ofJobs = new Random(seed ^ 0x109f79);
+  const hasJobs = ofJobs.chance(0.4);
   const roles = frameworks.map(({ name }) => name);
   const operators = {
     master: new MasterOperator(() => cluster.leadingMaster ?? random.pick(masters), new Random(seed ^ 0x0bea7e11), roles),
     marathon: new MarathonOperator(leader, new Random(seed ^ 0x09e7a708), {
-      data: ofData.chance(0.4) ? { random: ofData, wiped: (id) => data.wiped(id) } : undefined,
+      data: ofData.chance(0.4) ? ofData : undefined,
+      history: ofHistory.chance(0.5) ? { random: ofHistory, backups: hasJobs ? undefined : backups } : undefined,
       releases: ofReleases.chance(0.4) ? ofReleases : undefined,
       pods: ofPods,
       secrets,
@@ -73,14 +77,13 @@ export function drawPeople(seed: number, cluster: Cluster, { ofRules, hasRules, 
       covering: ofCovering.chance(0.3) ? ofCovering : undefined,
     }),
   };
-  const ofJobs = new Random(seed ^ 0x109f79);
   return {
     operators,
     secrets,
     whitelister,
     subscribers,
     machines: drawMachineOperator(seed, cluster, operators.master),
-    jobs: ofJobs.chance(0.4) ? new JobOperator(queue, ofJobs, leader) : undefined,
+    jobs: hasJobs ? new JobOperator(queue, ofJobs, leader) : undefined,
   };
 }
 

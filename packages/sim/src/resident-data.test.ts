@@ -2,16 +2,13 @@ import type { ContainerSpec } from "@mesolite/base";
 import type { Resource } from "@mesolite/resources";
 import { expect, it } from "vitest";
 import { checkHomes, ResidentData, type ResidentView } from "./resident-data.ts";
+import type { MarathonEvent } from "@mesolite/marathon";
 
 const path = "/sim/volumes/roles/app-1/app-1#data#u";
 
 function container(taskId: string, hostPath?: string): ContainerSpec {
   const volumes = hostPath === undefined ? [] : [{ hostPath, containerPath: "data", readOnly: false, isPersistent: true }];
   return { taskId, volumes } as unknown as ContainerSpec;
-}
-
-function root(...apps: string[]): ResidentView {
-  return { root: { apps: new Map(apps.map((id) => [id, {}])) } } as unknown as ResidentView;
 }
 
 it("sees an instance that starts without its data, or on other data", () => {
@@ -24,27 +21,21 @@ it("sees an instance that starts without its data, or on other data", () => {
     expect(() => data.launched(container("app-1.instance-a._app.3", other))).toThrow(`its data is in ${path}`);
 });
 
-it("takes a volume for wanted once Marathon knows of a task on it, until its app goes or is wiped", () => {
+it.each<[string, string, object, boolean]>([
+  ["DELETE", "/v2/apps/app-1", {}, true],
+  ["DELETE", "/v2/apps/app-1/tasks", { wipe: ["true"] }, true],
+  ["DELETE", "/v2/volumes/u", {}, true],
+  ["DELETE", "/v2/apps/app-1/tasks", {}, false],
+  ["DELETE", "/v2/apps/app-2", {}, false],
+  ["DELETE", "/v2/deployments/d", {}, false],
+  ["PUT", "/v2/groups", {}, false],
+])("%s %s %j allows the destruction of a volume: %s", (method, url, query, isDeleted) => {
+  const instance = { id: "i", appId: "/app-1", reservation: { volumes: [{ containerPath: "data", uuid: "u" }] } };
+  const volumes = { retained: new Map(), deletions: new Map(), missing: new Set() };
+  const view = { root: { apps: new Map() }, instances: { all: () => [instance], get: () => instance }, volumes };
   const data = new ResidentData();
-  const knows = (isConfirmed: boolean): ResidentView =>
-    ({ instances: { get: () => ({ reservation: { isConfirmed } }) } }) as unknown as ResidentView;
-  data.marathonStepped(root("/app-1", "/app-2"));
-  expect(data.isUnwanted(path)).toBe(true);
-  data.launched(container("app-1.instance-a._app.1", path));
-  data.acknowledged("app-1.instance-a._app.1", [knows(false)]);
-  expect(data.isUnwanted(path)).toBe(true);
-  data.acknowledged("app-1.instance-a._app.1", [knows(true)]);
-  expect(data.isUnwanted(path)).toBe(false);
-  data.marathonStepped(root("/app-1"));
-  expect(data.isUnwanted(path)).toBe(false);
-  data.marathonStepped(root());
-  expect(data.isUnwanted(path)).toBe(true);
-  const other = path.replaceAll("app-1", "app-3");
-  data.launched(container("app-3.instance-a._app.1", other));
-  data.acknowledged("app-3.instance-a._app.1", [knows(true)]);
-  expect(data.isUnwanted(other)).toBe(false);
-  data.wiped("/app-3");
-  expect(data.isUnwanted(other)).toBe(true);
+  data.beforeStep(view as unknown as ResidentView, { kind: "apiRequest", method, path: url, query } as MarathonEvent);
+  expect([data.isDeleted(path), data.isDeleted(`${path}2`)]).toEqual([isDeleted, false]);
 });
 
 it("sees reservations that are lost, doubled or left over", () => {
@@ -55,8 +46,9 @@ it("sees reservations that are lost, doubled or left over", () => {
   const reservations = [{ type: "DYNAMIC" as const, role: "r", labels: { labels } }];
   const volume: Resource = { name: "disk", type: "SCALAR", reservations, disk: { persistence: { id: "v" } } };
   const instance = { id: "i", agent: { agentId: "a" }, reservation: { volumes: [{}] } };
+  const retained = new Map();
   const view = (...all: unknown[]): ResidentView =>
-    ({ instances: { all: () => all.values(), get: () => all[0] } }) as unknown as ResidentView;
+    ({ instances: { all: () => all.values(), get: () => all[0] }, volumes: { retained } }) as unknown as ResidentView;
   const machine = (agentId: string, ...resources: Resource[]) => ({ name: agentId, agentId, resources });
   const isGone = (): boolean => false;
   checkHomes(view(instance), [machine("a", volume), machine("b")], isGone);
@@ -66,4 +58,7 @@ it("sees reservations that are lost, doubled or left over", () => {
   expect(() => checkHomes(view(instance), [machine("a", { ...volume, disk: undefined })], isGone)).toThrow("0 volumes of 1");
   expect(() => checkHomes(view(instance), [machine("a", volume), machine("b", volume)], isGone)).toThrow("both keep something");
   expect(() => checkHomes(view(), [machine("a", volume)], isGone)).toThrow("which is no more");
+  retained.set("i", { volumes: [{ uuid: "v" }] });
+  checkHomes(view(), [machine("a", volume)], isGone);
+  expect(() => checkHomes(view(), [machine("a", volume, { ...volume, disk: undefined })], isGone)).toThrow("which is no more");
 });

@@ -1,10 +1,18 @@
 import type { ContainerSpec } from "@mesolite/base";
 import type { AgentState } from "@mesolite/agent";
-import { holderOf, type MarathonState } from "@mesolite/marathon";
+import type { MasterState } from "@mesolite/master";
+import {
+  agentOfOffer,
+  type AgentReservations,
+  allVolumes,
+  holderOf,
+  type MarathonEvent,
+  type MarathonState,
+} from "@mesolite/marathon";
 import { Violation } from "./violation.ts";
 
 /** What the checks read of Marathon's state. */
-export type ResidentView = Pick<MarathonState, "root" | "instances">;
+export type ResidentView = Pick<MarathonState, "root" | "instances" | "volumes">;
 
 interface KeptBy {
   readonly name: string;
@@ -12,28 +20,22 @@ interface KeptBy {
   readonly resources: AgentState["kept"]["resources"];
 }
 
-/**
- * The volumes of Marathon's apps, as somebody sees them who watches machines and Marathon. Once Marathon has acknowledged a task that was
- * launched on one, it is the instance's data, until the app goes, or somebody wants it wiped. (Before that a master may have told Marathon that
- * it does not know the task: then another instance has taken its place.)
- */
+/** The volumes of Marathon's apps. No volume may be destroyed unless a client has deleted it, deleted its app, or wiped its instance. */
 export class ResidentData {
   /** By instance, the directory that its tasks are launched on. */
   readonly #homes = new Map<string, string>();
-  readonly #known = new Set<string>();
-  /** Apps whose data may go. */
-  readonly #givenUp = new Set<string>();
-  #apps: ResidentView["root"]["apps"] = new Map();
+  /** The persistence ids of the volumes that a request has covered. */
+  readonly #deleted = new Set<string>();
 
-  /** A wipe was asked for, which may have been heard. */
-  wiped(appId: string): void {
-    this.#givenUp.add(appId);
-  }
-
-  marathonStepped({ root }: ResidentView): void {
-    if (root.apps === this.#apps) return;
-    for (const id of this.#apps.keys()) if (!root.apps.has(id)) this.#givenUp.add(id);
-    this.#apps = root.apps;
+  /** A request covers only the volumes that exist when it arrives, not those of a later app with the same id. */
+  beforeStep(view: ResidentView, event: MarathonEvent): void {
+    if (event.kind !== "apiRequest" || event.method !== "DELETE") return;
+    const [, kind, name, rest] = /^\/v2\/(apps|pods|volumes)\/([^/:]+)(.*)$/.exec(event.path) ?? [];
+    const isWipe = event.query["wipe"] !== undefined;
+    for (const { id, persistenceId, appId, instanceId } of allVolumes(view)) {
+      const isOfApp = appId === `/${name}` && (rest === "" || (isWipe && view.instances.get(instanceId) !== undefined));
+      if (kind === "volumes" ? id === name : isOfApp) this.#deleted.add(persistenceId);
+    }
   }
 
   /** An instance has one home as long as it lives, and starts nowhere else. */
@@ -47,17 +49,9 @@ export class ResidentData {
     this.#homes.set(instanceId, path);
   }
 
-  /** @param views the Marathons that are up: one of them has acknowledged an update of the task */
-  acknowledged(taskId: string, views: readonly Pick<ResidentView, "instances">[]): void {
-    const instanceId = instanceOf(taskId);
-    const home = this.#homes.get(instanceId);
-    const isConfirmed = views.some(({ instances }) => instances.get(instanceId)?.reservation?.isConfirmed);
-    if (home !== undefined && isConfirmed) this.#known.add(home);
-  }
-
   /** @param path of a volume that is destroyed */
-  isUnwanted(path: string): boolean {
-    return !this.#known.has(path) || this.#givenUp.has(appIdOf(path));
+  isDeleted(path: string): boolean {
+    return this.#deleted.has(path.slice(path.lastIndexOf("/") + 1));
   }
 }
 
@@ -65,23 +59,35 @@ function instanceOf(taskId: string): string {
   return taskId.replace(/\._app\.\d+$/, "");
 }
 
-/** `/sim/volumes/roles/app-1/app-1#data#UUID` -> `/app-1`: the simulated apps are in no groups. */
-function appIdOf(path: string): string {
-  return `/${path.slice(path.lastIndexOf("/") + 1).split("#")[0] ?? ""}`;
+/** What Marathon's shell reads from the master's GET /slaves. */
+export function reservationsAt(master: Pick<MasterState, "agents"> | undefined): readonly AgentReservations[] | undefined {
+  if (!master) return undefined;
+  return [...master.agents.values()].map(({ id, info, connected, deactivated, total }) => ({
+    agent: agentOfOffer({ ...info, agent_id: { value: id } }),
+    isActive: connected && !deactivated,
+    resources: total.filter(holderOf),
+  }));
 }
 
 /**
  * In calm: each instance of a resident app has its reservation with its volumes on one agent, the one that Marathon believes, and agents keep
- * nothing for instances that are no more.
+ * nothing for other instances but volumes that Marathon lists as retained.
  * @param isGone whether an agent will not come back under this id, with which its reservations went
  */
-export function checkHomes({ instances }: ResidentView, machines: readonly KeptBy[], isGone: (agentId: string) => boolean): void {
+export function checkHomes(
+  { instances, volumes: { retained } }: ResidentView,
+  machines: readonly KeptBy[],
+  isGone: (agentId: string) => boolean,
+): void {
   const homes = new Map<string, KeptBy>();
   for (const machine of machines) {
     for (const instanceId of new Set(machine.resources.flatMap((resource) => holderOf(resource)?.instanceId ?? []))) {
       const other = homes.get(instanceId);
       if (other) throw new Violation("data", `${other.name} and ${machine.name} both keep something for ${instanceId}`);
-      if (!instances.get(instanceId)?.reservation)
+      const isRetained = ({ disk }: KeptBy["resources"][number]): boolean =>
+        retained.get(instanceId)?.volumes.some(({ uuid }) => disk?.persistence?.id.endsWith(uuid)) === true;
+      const held = machine.resources.filter((resource) => holderOf(resource)?.instanceId === instanceId);
+      if (!instances.get(instanceId)?.reservation && !held.every(isRetained))
         throw new Violation("data", `${machine.name} keeps something for ${instanceId}, which is no more`);
       homes.set(instanceId, machine);
     }

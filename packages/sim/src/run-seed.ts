@@ -59,7 +59,10 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     world.run(calmMs - 60_000);
     for (const framework of world.frameworks) framework.stop();
     world.keeper?.stop();
-    world.run(drainMs);
+    for (let leftMs = drainMs; leftMs > 0; leftMs -= 60_000) {
+      if (leftMs > 120_000) world.people.operators.marathon.deleteMissingVolumes();
+      world.run(60_000);
+    }
     checkSettled(world, upToDate);
     restartAll(world, draw);
     checkSettled(world, upToDate);

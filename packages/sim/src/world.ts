@@ -20,7 +20,7 @@ import { KnownLeaders } from "./known-leaders.ts";
 import { KeptVolumes } from "./kept-volumes.ts";
 import { drawPeople, type People } from "./people.ts";
 import { drawClockRate } from "./process-clock.ts";
-import { ResidentData } from "./resident-data.ts";
+import { reservationsAt, ResidentData } from "./resident-data.ts";
 import { SchedulerDriver } from "./scheduler-driver.ts";
 import type { SchedulerClient } from "./scheduler-streams.ts";
 import { drawManners, ScriptedFramework } from "./scripted-framework.ts";
@@ -29,6 +29,7 @@ import { SimulatedNetwork } from "./simulated-network.ts";
 import { parseResources } from "@mesolite/resources";
 import { type MessageBody, subjectOf, Trace } from "./trace.ts";
 import { VolumeKeeper } from "./volume-keeper.ts";
+import { MarathonBackups } from "./marathon-backups.ts";
 
 /** How large a simulated cluster is. */
 export interface Shape {
@@ -72,6 +73,10 @@ export class World {
   readonly watch = new InvariantWatch();
   /** Of Marathon's apps. */
   readonly data = new ResidentData();
+  readonly backups = new MarathonBackups(() => {
+    this.watch.restored();
+    this.people.operators.marathon.restored();
+  });
   readonly coverage = new CoverageRecorder();
   readonly trace: Trace;
   steps = 0;
@@ -247,7 +252,7 @@ export class World {
       volumes: new KeptVolumes(
         (id, path) =>
           path.includes("#")
-            ? this.data.isUnwanted(path) || this.people.machines?.discarded.has(agent.pid) === true
+            ? this.data.isDeleted(path) || this.people.machines?.discarded.has(agent.pid) === true
             : (this.keeper?.unwanted.has(id) ?? false),
         this.data,
       ),
@@ -311,6 +316,8 @@ export class World {
       index,
       group,
       answers: (host, port) => this.#answers(host, port),
+      listReservations: () => reservationsAt(this.leadingMaster?.master?.state),
+      backups: this.backups,
       config: this.#marathonConfig,
       note: (text) => this.trace.note(text),
       clockRate: drawClockRate(this.random),
@@ -318,22 +325,19 @@ export class World {
       observe: (node, event) => {
         if (!node.marathon) return;
         this.watch.marathonStepped(node, node.marathon.state, { event, nowMs: this.queue.nowMs }, this.people.operators);
-        this.data.marathonStepped(node.marathon.state);
+        if (node === this.leadingMarathon) this.watch.leaderStepped(node.marathon.state, event);
         if (event.kind === "started") this.people.jobs?.runs.checkRecovered(node.marathon.state);
       },
       before: (event, { marathon }) => {
         if (event.kind === "timer" && event.timer.kind === "deploymentOverdue") this.people.operators.marathon.overdue();
+        if (marathon) this.data.beforeStep(marathon.state, event);
         this.coverage.marathon(marathon, event);
       },
       takenBack: ({ marathon }) => marathon && this.people.operators.marathon.takenBack(marathon.state),
       acts: ({ contender }) => contender?.checkLeads(),
       deploying: (node, id) => this.watch.deploying(node, id),
       heardOfJob: (event) => this.people.jobs?.runs.heard(event),
-      acknowledged: ({ task_id, uuid }) => {
-        this.watch.acknowledged(task_id, uuid);
-        const views = this.marathons.flatMap(({ marathon }) => marathon?.state ?? []);
-        this.data.acknowledged(task_id.value, views);
-      },
+      acknowledged: ({ task_id, uuid }) => this.watch.acknowledged(task_id, uuid),
     });
   }
 

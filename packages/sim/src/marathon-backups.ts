@@ -1,0 +1,37 @@
+import type { Put } from "@mesolite/base";
+import { errandIn, restoredStore, storeKeys } from "@mesolite/marathon";
+
+type Contents = ReadonlyMap<string, Uint8Array>;
+
+/** The `--backup_location` of simulated Marathons. */
+export const backupLocation = "/backups/default";
+
+/** Restoring a file with this suffix puts its contents back unchanged, as when an operator restores an older copy of ZooKeeper. */
+export const rawCopySuffix = ".raw";
+
+/** Does what a new leader's shell does for `DELETE /v2/leader?backup=` and `?restore=`. All Marathons share the files. */
+export class MarathonBackups {
+  readonly #files = new Map<string, Contents>();
+  readonly #onRestore: () => void;
+
+  constructor(onRestore: () => void) {
+    this.#onRestore = onRestore;
+  }
+
+  get paths(): readonly string[] {
+    return [...this.#files.keys()];
+  }
+
+  /** Returns the writes that a leader must commit before it starts. There are none unless a backup or a restore is pending. */
+  prepare(store: Contents, nowMs: number): readonly Put[] {
+    const errand = errandIn(store);
+    if (!errand) return [];
+    const current = new Map([...store].filter(([key]) => key !== storeKeys.errand));
+    if (errand.backup !== undefined) this.#files.set(errand.backup, current);
+    const backup = this.#files.get(errand.restore ?? "");
+    if (!backup) return [{ key: storeKeys.errand, value: undefined }];
+    this.#onRestore();
+    const next = errand.restore?.endsWith(rawCopySuffix) ? backup : restoredStore(current, backup, nowMs);
+    return [...new Set([...store.keys(), ...next.keys()])].map((key) => ({ key, value: next.get(key) }));
+  }
+}
