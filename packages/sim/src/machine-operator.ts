@@ -26,8 +26,6 @@ const calmDrainMs = 100_000;
  * seed does what it did before.
  */
 export class MachineOperator {
-  /** Agents that were to be gone, by address: what is kept there may go, whether or not it came to that. */
-  readonly discarded = new Set<string>();
   readonly #parts: MachineOperatorParts;
   #isCalm = false;
 
@@ -78,7 +76,6 @@ export class MachineOperator {
     if (random.chance(0.15)) return this.#throwAway(agent);
     const max_grace_period = random.chance(0.5) ? { seconds: random.int(20) } : undefined;
     const mark_gone = random.chance(0.2);
-    if (mark_gone) this.discarded.add(agent.pid);
     operator.drain(agent.id, { max_grace_period, mark_gone });
   }
 
@@ -100,7 +97,6 @@ export class MachineOperator {
     const { queue, random, operator, agents } = this.#parts;
     const node = agents.find((one) => one.pid === pid);
     if (!node) return;
-    this.discarded.add(pid);
     node.reboot();
     queue.after(random.int(5_000), () => operator.markGone(id));
     queue.after(5_000 + random.int(60_000), () => node.start());

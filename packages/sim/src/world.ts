@@ -250,10 +250,7 @@ export class World {
       },
       exited: (node) => this.#supervise(node),
       volumes: new KeptVolumes(
-        (id, path) =>
-          path.includes("#")
-            ? this.data.isDeleted(path) || this.people.machines?.discarded.has(agent.pid) === true
-            : (this.keeper?.unwanted.has(id) ?? false),
+        (id, path) => (path.includes("#") ? this.data.isDeleted(path) : (this.keeper?.unwanted.has(id) ?? false)),
         this.data,
       ),
       observe: (node) => {
