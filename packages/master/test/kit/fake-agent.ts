@@ -66,7 +66,7 @@ export class FakeAgent {
   register(change: Partial<internal.RegisterSlaveMessage> = {}): this {
     const body = {
       agent: this.info,
-      version: "1.12.0",
+      version: "1.11.0",
       agent_capabilities: agentCapabilities.map((type) => ({ type })),
       checkpointed_resources: this.checkpointed,
       ...change,
@@ -79,7 +79,7 @@ export class FakeAgent {
   reregister(change: Partial<internal.ReregisterSlaveMessage> = {}): void {
     const body: internal.ReregisterSlaveMessage = {
       agent: { ...this.info, id: { value: this.id ?? "" } },
-      version: "1.12.0",
+      version: "1.11.0",
       agent_capabilities: agentCapabilities.map((type) => ({ type })),
       checkpointed_resources: this.checkpointed,
       tasks: this.tasksToReport,
