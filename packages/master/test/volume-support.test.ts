@@ -88,7 +88,7 @@ describe("an agent of the first release", () => {
       world.operate({ type: "RESERVE_RESOURCES", reserve_resources: { agent_id, resources: disk } }),
       world.operate({ type: "CREATE_VOLUMES", create_volumes: { agent_id, volumes: [volume] } }),
     ];
-    const rejected = { status: 400, sentence: upgradeAdvice };
+    const rejected = { status: 400, body: upgradeAdvice };
     expect([replies, agent.operations]).toMatchObject([[rejected, rejected], 0]);
   });
 
@@ -142,8 +142,12 @@ describe.each(["the same master", "a new master"])("an agent that is downgraded 
       world.elect();
       framework.subscribe();
     } else agent.disconnect();
-    agent.reregister(firstRelease);
-    framework.acknowledge({ ...framework.lastStatus, uuid: agent.update("db", "TASK_FINISHED") });
+    // The running task holds a volume that the agent no longer reports, so the totals agree again only after the task exits.
+    world.crowd(() => {
+      agent.reregister(firstRelease);
+      agent.update("db", "TASK_FINISHED");
+    });
+    framework.acknowledge(framework.lastStatus);
     world.advance(10_000);
     framework.accept([framework.lastOffer], [launch(framework.lastOffer, "db-2")]);
     expect(framework.lastStatus).toMatchObject({ state: "TASK_ERROR", message: upgradeAdvice });
@@ -159,7 +163,9 @@ describe.each(["the same master", "a new master"])("an agent that is downgraded 
 describe("an agent of Mesos 1.12.0", () => {
   test("is probed with a valid UUID and without a framework id, and gets volumes after it responds", () => {
     const { world, agent, framework } = start();
-    expect(agent.messages("mesos.internal.ReconcileOperationsMessage").map(({ framework_id }) => framework_id)).toEqual([undefined]);
+    expect(agent.messages("mesos.internal.ReconcileOperationsMessage").map(({ framework_id }) => framework_id)).toEqual([
+      undefined,
+    ]);
     expect(probes(agent).map(hexText)).toEqual([expect.stringMatching(/^.{12}4.{3}[89ab].{15}$/)]);
     framework.decline(framework.lastOffer, 3_600);
     respondToProbe(agent);
@@ -175,7 +181,7 @@ describe("an agent of Mesos 1.12.0", () => {
     respondToProbe(agent);
     launchWithNewVolume(framework);
     expect([...agent.tasks.keys()]).toEqual(["db"]);
-    expect(world.state.counters.invalid_operation_status_updates).toBe(0);
+    expect(world.state.counters.byName.invalid_operation_status_updates).toBe(0);
   });
 
   test("is probed again after each registration, because another program may have taken its place", () => {

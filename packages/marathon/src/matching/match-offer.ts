@@ -1,5 +1,5 @@
 import type { Random } from "@mesolite/base";
-import { fromMillis, toMillis } from "@mesolite/resources";
+import { fromMillis, lacksVolumeSupport, toMillis } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { App, PersistentVolume } from "../runspec/app/app.ts";
@@ -70,7 +70,15 @@ export function matchOffer(
 
 /** Why an app cannot run on the agent of an offer, whatever resources are free there. */
 export function agentMismatches(app: App, offer: Offer, placed: readonly PlacedInstance[], context: MatchContext): Mismatch[] {
-  return [...constraintMismatches(app, placeOfOffer(offer), placed, context.homeRegion), ...maintenance(offer, context)];
+  return [
+    ...constraintMismatches(app, placeOfOffer(offer), placed, context.homeRegion),
+    ...volumeSupportMismatches(app, offer),
+    ...maintenance(offer, context),
+  ];
+}
+
+export function volumeSupportMismatches(app: App, offer: Offer): Mismatch[] {
+  return lacksVolumeSupport(offer) && isResident(app) ? [{ reason: "NoCorrespondingReservationFound", needsUpgrade: true }] : [];
 }
 
 export function portShortage({ wanted, available, missing }: Extract<PortMatch, { ok: false }>): Mismatch {

@@ -25,6 +25,7 @@ export type Mismatch =
   /** `found`: the agent's value of the constraint's field; absent = the agent has none. */
   | { readonly reason: "UnfulfilledConstraint"; readonly constraint: readonly string[]; readonly found?: string }
   | ForeignAgent
+  | NoVolumeSupport
   | { readonly reason: "AgentMaintenance"; readonly startMs: number }
   | ResourceShortfall
   /** `missing`: fixed host ports that the offer lacks. */
@@ -39,6 +40,13 @@ export type Mismatch =
 /** All instances that wait have data, and none has it here. */
 export interface ForeignAgent {
   readonly reason: "NoCorrespondingReservationFound";
+  readonly needsUpgrade?: undefined;
+}
+
+/** The app is resident, and the agent cannot store persistent volumes. Clients of `/v2/queue` expect one of Marathon's reasons. */
+interface NoVolumeSupport {
+  readonly reason: "NoCorrespondingReservationFound";
+  readonly needsUpgrade: true;
 }
 
 /** The app lacks something, and whatever the agent has is reserved for roles (`held`; "*": for nobody) that it does not accept. */
@@ -65,7 +73,7 @@ export function isForeignRoles(mismatch: Mismatch): mismatch is ForeignRoles {
 }
 
 export function isForeignAgent(mismatch: Mismatch): mismatch is ForeignAgent {
-  return mismatch.reason === "NoCorrespondingReservationFound";
+  return mismatch.reason === "NoCorrespondingReservationFound" && !mismatch.needsUpgrade;
 }
 
 export function isShortage({ reason }: Mismatch): boolean {

@@ -1,4 +1,4 @@
-import { fromMillis, toMillis } from "@mesolite/resources";
+import { fromMillis, noVolumesAttribute, toMillis } from "@mesolite/resources";
 import { Random, unreachable } from "@mesolite/base";
 import type { Offer, Resource } from "@mesolite/wire";
 import type { App } from "../runspec/app/app.ts";
@@ -27,6 +27,7 @@ export type FitChange =
   | { readonly kind: "constraint"; readonly drop?: readonly string[]; readonly instead?: readonly string[] }
   /** Absent `endMs`: the maintenance has no end. */
   | { readonly kind: "maintenance"; readonly startMs: number; readonly endMs?: number }
+  | { readonly kind: "upgradeAgent" }
   | { readonly kind: "label"; readonly name: string; readonly value: string };
 
 interface Case {
@@ -115,6 +116,8 @@ function changeFor({ app, offer }: Case, mismatch: FitMismatch, placed: readonly
       return { kind: "role", to: mismatch.offered };
     case "UnfulfilledConstraint":
       return loosened(app, offer, mismatch, placed);
+    case "NoCorrespondingReservationFound":
+      return { kind: "upgradeAgent" };
     case "AgentMaintenance":
       return { kind: "maintenance", startMs: mismatch.startMs, endMs: endOf(offer) };
     case "InsufficientCpus":
@@ -198,6 +201,8 @@ export function applyFit({ app, offer }: Case, change: FitChange): Case {
       return { app: withConstraint(app, change), offer };
     case "maintenance":
       return { app, offer: { ...offer, unavailability: undefined } };
+    case "upgradeAgent":
+      return { app, offer: { ...offer, attributes: offer.attributes?.filter(({ name }) => name !== noVolumesAttribute.name) } };
     case "label":
       return { app: { ...app, labels: { ...app.labels, [change.name]: change.value } }, offer };
     default:

@@ -1,6 +1,7 @@
 import type { App } from "../runspec/app/app.ts";
 import { type Instance, isScheduled, isUnreachable } from "../instances/instance.ts";
 import { escalatesAtMs } from "../instances/periodic-checks.ts";
+import { volumeSupportMismatches } from "../matching/match-offer.ts";
 import { isForeignAgent, type Mismatch } from "../matching/mismatch.ts";
 import type { MarathonState } from "../state.ts";
 
@@ -28,7 +29,7 @@ const maxAgents = 10;
 export function dataCauses(state: MarathonState, app: App, isLooking: boolean, nowMs: number): WaitsForData[] {
   const byAgent = new Map<string, WaitsForData>();
   for (const instance of state.instances.ofApp(app.id)) {
-    const why = whyNot(state, instance, isLooking, nowMs);
+    const why = whyNot(state, app, instance, isLooking, nowMs);
     if (!why) continue;
     const { agentId = "", host = "" } = instance.agent ?? {};
     const key = `${agentId} ${why.why}`;
@@ -42,6 +43,7 @@ export function dataCauses(state: MarathonState, app: App, isLooking: boolean, n
 
 function whyNot(
   state: MarathonState,
+  app: App,
   instance: Instance,
   isLooking: boolean,
   nowMs: number,
@@ -54,6 +56,9 @@ function whyNot(
   if (!isLooking || !isScheduled(instance)) return undefined;
   if (instance.reservation.volumes.some(({ uuid }) => state.volumes.missing.has(uuid))) return { why: "missing" };
   const last = state.queue.get(instance.appId)?.stats.lastOffers.get(instance.agent?.agentId ?? "");
-  const mismatches = last?.mismatches.filter((mismatch) => !isForeignAgent(mismatch)) ?? [];
+  // A downgraded agent still has the volume on its disk, but does not offer it.
+  const unsupported = last ? volumeSupportMismatches(app, last.offer) : [];
+  const mismatches =
+    unsupported.length > 0 ? unsupported : (last?.mismatches.filter((mismatch) => !isForeignAgent(mismatch)) ?? []);
   return mismatches.length > 0 ? { why: "doesNotFit", mismatches } : { why: "notOffered" };
 }

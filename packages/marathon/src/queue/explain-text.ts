@@ -163,6 +163,7 @@ export function mismatchText(mismatch: Mismatch): string {
     case "UnfulfilledConstraint":
       return constraintText(mismatch);
     case "NoCorrespondingReservationFound":
+      if (mismatch.needsUpgrade) return "it does not support persistent volumes until you upgrade the agent";
       return "the data of the instances that wait is on other agents";
     case "AgentMaintenance":
       return "it is under maintenance, or about to be";
@@ -216,6 +217,8 @@ export function fitText(change: FitChange): string {
       return change.endMs === undefined
         ? "end the agent's maintenance"
         : `wait until the maintenance ends at ${new Date(change.endMs).toISOString()}`;
+    case "upgradeAgent":
+      return "upgrade the agent to a release that supports persistent volumes";
     case "label":
       return `set its label ${change.name} to ${change.value}`;
     default:

@@ -3,6 +3,7 @@
  * restored from an older copy, it does not even know their roles. It therefore polls the master for them. The result also shows when
  * an agent with a pending cleanup is back, so that no role has to ask for offers in the meantime.
  */
+import { lacksVolumeSupport } from "@mesolite/resources";
 import { hasLiveTask } from "../instances/instance.ts";
 import type { AgentReservations } from "../messages.ts";
 import type { Turn } from "../turn.ts";
@@ -44,7 +45,10 @@ export function onReservationsListed(turn: Turn, agents: readonly AgentReservati
       if (isCurrent && unwantedResources(turn.state, held).length > 0) requestCleanup(turn, { ...held, agent });
     }
   }
-  const activeAgents = new Set(agents.flatMap(({ agent, isActive }) => (isActive ? agent.agentId : [])));
+  // A downgraded agent lists no volumes although it still has their data, so it counts as absent.
+  const activeAgents = new Set(
+    agents.flatMap(({ agent, isActive }) => (isActive && !lacksVolumeSupport(agent) ? agent.agentId : [])),
+  );
   for (const [instanceId, { agentId }] of cleanups) if (!activeAgents.has(agentId)) cleanups.delete(instanceId);
   checkDeletions(turn, listed, activeAgents);
   findMissing(turn, listed, activeAgents);

@@ -8,6 +8,7 @@ import {
   validateResources,
 } from "@mesolite/resources";
 import type { Offer_Operation } from "@mesolite/wire";
+import { volumeSupportProblem } from "../agents/volume-support.ts";
 import type { AgentRecord } from "../state/agent.ts";
 
 /** Who wants resources of an agent converted. */
@@ -29,7 +30,7 @@ export function checked(convert: Convert): Convert {
   return (agent, operation, asker) => {
     const resources = resourcesOfOperation(operation);
     if (resources.length === 0) return err("it names no resources");
-    const problem = validateResources(resources) ?? allocationProblem(resources, asker);
+    const problem = validateResources(resources) ?? allocationProblem(resources, asker) ?? volumeSupportProblem(agent, resources);
     return problem === undefined ? convert(agent, operation, asker) : err(problem);
   };
 }

@@ -10,6 +10,7 @@ import {
 import { ExecutorInfo, type Resource, type TaskInfo, withExecutorSecrets, withoutValue } from "@mesolite/wire";
 import type { AcceptedOffers } from "../accept/accept.ts";
 import { furtherCopies } from "../accept/shared-volumes.ts";
+import { volumeSupportProblem } from "../agents/volume-support.ts";
 import { findExecutor } from "../executors/table.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
@@ -58,6 +59,7 @@ function memberProblem(
     durationsProblem(task) ??
     checksProblem(task) ??
     taskResourcesProblem(accepted, task.resources ?? []) ??
+    volumeSupportProblem(agent, task.resources) ??
     taskLimitsProblem(agent, task)
   );
 }
@@ -75,6 +77,7 @@ export function taskProblem(
     durationsProblem(task) ??
     checksProblem(task) ??
     taskResourcesProblem(accepted, task.resources ?? []) ??
+    volumeSupportProblem(agent, task.resources) ??
     (task.executor && executorProblem(state, accepted, agent, task.executor, "task")) ??
     taskLimitsProblem(agent, task) ??
     fitProblem(state, accepted, task.executor, [task])
@@ -156,7 +159,7 @@ function executorProblem(
   if (known && !sameExecutor(known.info, executor)) {
     return `ExecutorInfo is not compatible with the running executor of ID '${id}'`;
   }
-  return amountsProblem(role, "Executor", executor.resources ?? [], false);
+  return amountsProblem(role, "Executor", executor.resources ?? [], false) ?? volumeSupportProblem(agent, executor.resources);
 }
 
 const leastExecutorCpus = 0.01;

@@ -1,6 +1,7 @@
 import type { Allocation } from "@mesolite/allocator";
 import type { Offer } from "@mesolite/wire";
 import { parsePid } from "../agents/pid.ts";
+import { advertisedInfo } from "../agents/volume-support.ts";
 import { executorsOnAgent } from "../executors/table.ts";
 import { tell } from "../frameworks/tell.ts";
 import { offerFor } from "../older-peers.ts";
@@ -57,7 +58,7 @@ function describe(turn: Turn, id: string, framework: FrameworkRecord, agent: Age
     url: urlOf(agent),
     domain: agent.info.domain,
     resources: allocation.resources,
-    attributes: agent.info.attributes,
+    attributes: advertisedInfo(agent).attributes,
     ...(executors.length > 0 ? { executor_ids: executors.map((executor) => ({ value: executor.id })) } : {}),
     unavailability: agent.unavailability,
     allocation_info: { role: allocation.role },

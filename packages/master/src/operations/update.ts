@@ -1,6 +1,7 @@
 import { hexText, sameBytes } from "@mesolite/base";
 import { type internal, isOperationOver, type Operation, type OperationStatus } from "@mesolite/wire";
 import { askToRegister } from "../agents/observe.ts";
+import { confirmVolumeSupport, isProbeResponse } from "../agents/volume-probe.ts";
 import { tell } from "../frameworks/tell.ts";
 import { count, log, send, type Turn } from "../turn.ts";
 import { countOperationEnd } from "./counters.ts";
@@ -15,6 +16,10 @@ export function operationUpdated(turn: Turn, from: string, body: internal.Update
   const agentId = turn.state.agentsByPid.get(from);
   const { status, operation_uuid } = body;
   if (agentId === undefined) return count(turn, "invalid_operation_status_updates");
+  if (isProbeResponse(operation_uuid)) {
+    count(turn, "valid_operation_status_updates");
+    return confirmVolumeSupport(turn, agentId);
+  }
   if (!operation_uuid) return passOn(turn, body.framework_id?.value, status); // What the framework had asked the agent.
   const key = hexText(operation_uuid.value);
   // It has crossed its acknowledgement. In the books the operation would stay for ever, as nobody speaks of it again.

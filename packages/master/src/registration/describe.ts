@@ -8,6 +8,7 @@ import {
   withCheckpointed,
 } from "@mesolite/resources";
 import type { AgentInfo, AgentInfo_Capability, internal, Resource, UUID } from "@mesolite/wire";
+import { mayBeFirstRelease } from "../agents/volume-support.ts";
 import { reserveRight } from "../rights/operation-rights.ts";
 import { type Right, rightsProblem } from "../rights/right.ts";
 import type { AgentRecord } from "../state/agent.ts";
@@ -25,7 +26,15 @@ export interface AgentClaim {
 
 export type AgentDescription = Pick<
   AgentRecord,
-  "info" | "version" | "capabilities" | "total" | "checkpointed" | "possible" | "resourceVersion" | "listsOperations"
+  | "info"
+  | "version"
+  | "capabilities"
+  | "total"
+  | "checkpointed"
+  | "possible"
+  | "resourceVersion"
+  | "listsOperations"
+  | "mayIgnoreVolumes"
 >;
 
 /** Checks an agent's claim and puts its resources into today's format; an error says why the agent cannot join. */
@@ -44,7 +53,7 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
   const checkpointed = normalize(toPostRefinement(claim.checkpointed_resources ?? []));
   const total = withCheckpointed(resources, checkpointed);
   if (!total.ok) return total;
-  return ok({
+  const description: AgentDescription = {
     info: { ...claim.agent, resources },
     version: claim.version ?? "",
     capabilities: new Set((claim.agent_capabilities ?? []).flatMap(({ type }) => type ?? [])),
@@ -52,7 +61,9 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
     checkpointed,
     listsOperations: claim.operations && true,
     ...(claim.resource_version_uuid ? { resourceVersion: claim.resource_version_uuid.value } : {}),
-  });
+  };
+  const mayIgnoreVolumes = state.flags.revision !== undefined && mayBeFirstRelease(description);
+  return ok({ ...description, mayIgnoreVolumes: mayIgnoreVolumes || undefined });
 }
 
 /** An agent that brings reservations makes them. */

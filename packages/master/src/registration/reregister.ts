@@ -7,6 +7,7 @@ import { parsePid } from "../agents/pid.ts";
 import { cancelRemoval } from "../agents/removal-rate.ts";
 import { isLate } from "../agents/resource-version.ts";
 import { syncAgent } from "../agents/sync.ts";
+import { advertisedInfo } from "../agents/volume-support.ts";
 import { rejectStranger } from "../authentication/admission.ts";
 import { sendFrameworkUpdate, shutDownFramework } from "../frameworks/agent-messages.ts";
 import { rescindOffer } from "../offers/give-back.ts";
@@ -97,8 +98,8 @@ function updateKnown(turn: Turn, from: string, known: AgentRecord, description: 
   clearTimer(turn, { kind: "agentReregisterTimedOut", agentId: known.id });
   cancelRemoval(turn, known.id);
   turn.effects.push({ kind: "link", to: from });
-  const attributes = (given: AgentInfo): string => JSON.stringify(given.attributes ?? []);
-  syncAgent(turn, known.id, attributes(known.info) !== attributes(info));
+  const attributes = (agent: AgentDescription): string => JSON.stringify(advertisedInfo(agent).attributes ?? []);
+  syncAgent(turn, known.id, attributes(known) !== attributes(description));
   count(turn, "slave_reregistrations");
   log(turn, "info", `Agent ${known.id} at ${from} (${info.hostname}) registered again`);
 }

@@ -4,6 +4,7 @@ import { patchAgent } from "../agents/accounting.ts";
 import { hearsOperations } from "../agents/convert.ts";
 import { latestVersion } from "../agents/resource-version.ts";
 import { syncAgent } from "../agents/sync.ts";
+import { probeVolumeSupport } from "../agents/volume-probe.ts";
 import { rescindOffer } from "../offers/give-back.ts";
 import { offersOnAgent } from "../offers/table.ts";
 import { askForMissing } from "../operations/report.ts";
@@ -22,6 +23,7 @@ export function updateAgent(turn: Turn, message: internal.UpdateSlaveMessage): v
   const resourceVersion = latestVersion(agent, message.resource_version_uuid?.value);
   if (resourceVersion) patchAgent(turn, id, { resourceVersion });
   if (hearsOperations(agent)) askForMissing(turn, agent, message);
+  probeVolumeSupport(turn, agent);
   const oversubscribed = revocable(toPostRefinement(message.oversubscribed_resources ?? []));
   const mentions = message.update_oversubscribed_resources ?? message.oversubscribed_resources !== undefined;
   if (!mentions || (oversubscribed.length === 0 && revocable(agent.total).length === 0)) return;

@@ -10,6 +10,7 @@ import {
   unallocate,
 } from "@mesolite/resources";
 import { Offer } from "@mesolite/wire";
+import { advertisedInfo } from "../../agents/volume-support.ts";
 import { offerFor } from "../../older-peers.ts";
 import type { AgentRecord, FrameworkRecord, MasterState } from "../../state/index.ts";
 import type { ApiAnswer } from "../answer.ts";
@@ -70,7 +71,7 @@ function prospectJson({ id, capabilities }: FrameworkRecord, agent: AgentRecord,
     hostname: agent.info.hostname,
     domain: agent.info.domain,
     resources,
-    attributes: agent.info.attributes,
+    attributes: advertisedInfo(agent).attributes,
     unavailability: agent.unavailability,
     allocation_info: { role },
   });

@@ -1,6 +1,7 @@
 import { quote, quoteAll, resourcesJson, seenResources, seesEverything, seesResource, type Viewer } from "@mesolite/http-api";
 import { isUnreserved, reservationsByRole, type Resource, toEndpoint, formatRanges, formatSet } from "@mesolite/resources";
 import { type AgentInfo, type Attribute, DomainInfo, DrainInfo, jsonDouble, Resource as ResourceCodec } from "@mesolite/wire";
+import { advertisedInfo } from "../../agents/volume-support.ts";
 import { drainInfo } from "../../registry/registry.ts";
 import { type AgentDrain, type AgentRecord, isActive } from "../../state/index.ts";
 
@@ -22,7 +23,7 @@ export function agentMembers(agent: AgentRecord, viewer: Viewer): string {
 }
 
 function writeAgentMembers(agent: AgentRecord, viewer: Viewer): string {
-  let json = `${agentInfoMembers(agent.info, agent.id)},"pid":${quote(agent.pid)},"registered_time":${seconds(agent.registeredAtMs)}`;
+  let json = `${agentInfoMembers(advertisedInfo(agent), agent.id)},"pid":${quote(agent.pid)},"registered_time":${seconds(agent.registeredAtMs)}`;
   if (agent.reregisteredAtMs !== undefined) json += `,"reregistered_time":${seconds(agent.reregisteredAtMs)}`;
   json += `,"resources":${resourcesJson(agent.total)},"used_resources":${resourcesJson(agent.used)}`;
   json += `,"offered_resources":${resourcesJson(agent.offered)}`;
@@ -65,7 +66,7 @@ function attributeJson(attribute: Attribute): string {
 
 /** The members of `/slaves?view=reservations`. */
 export function agentReservationMembers(agent: AgentRecord, viewer: Viewer): string {
-  return `${agentInfoMembers(agent.info, agent.id)},"active":${isActive(agent)},${reservedInFull(agent, viewer)}`;
+  return `${agentInfoMembers(advertisedInfo(agent), agent.id)},"active":${isActive(agent)},${reservedInFull(agent, viewer)}`;
 }
 
 function reservedInFull(agent: AgentRecord, viewer: Viewer): string {
