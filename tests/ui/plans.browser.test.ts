@@ -14,7 +14,8 @@ test("what somebody else changes between a plan and its button is not lost unsee
   await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb?tab=configuration`);
   await page.getByLabel("Command").fill("sleep 200");
   await page.getByRole("button", { name: "See the plan" }).click();
-  await page.getByText("sleep 200").waitFor();
+  // The editor stays visible until the plan page has loaded, and two of its fields contain the command.
+  await page.getByText('+ "cmd": "sleep 200"').waitFor();
 
   const app = `${cluster.marathonUrl}/v2/apps//web`;
   const put = (body: object) =>
