@@ -36,6 +36,7 @@ export interface Definition {
   readonly container?: {
     readonly type?: string;
     readonly docker?: { readonly image?: string };
+    readonly volumes?: readonly { readonly containerPath: string; readonly persistent?: { readonly size: number } }[];
     readonly portMappings?: readonly { readonly containerPort?: number; readonly name?: string }[];
   };
   readonly portDefinitions?: readonly { readonly port?: number; readonly name?: string }[];

@@ -1,11 +1,14 @@
 import type { ReactNode } from "react";
 import { mib, trim } from "../shared/format.ts";
+import { PlainLink } from "../shared/plain-link.tsx";
 import type { App, Definition, HealthCheck } from "./app.ts";
 import type { PodContainer, PodDefinition } from "./pod-status.ts";
+import { definedVolumes } from "./volumes/defined-volumes.ts";
 import { words } from "./words.ts";
 
 /** What an app is, in a few lines. @param isWide side by side, where nothing else needs the room */
 export function Facts({ app, isWide = false }: { app: App; isWide?: boolean }): ReactNode {
+  const volumes = definedVolumes(app);
   return (
     <dl className={isWide ? "facts wide" : "facts"}>
       {(app.pod ? podFacts(app, app.pod.spec) : factsOf(app)).map(([name, value]) => (
@@ -14,6 +17,16 @@ export function Facts({ app, isWide = false }: { app: App; isWide?: boolean }): 
           <dd className="mono">{value}</dd>
         </div>
       ))}
+      {volumes.length > 0 && (
+        <div>
+          <dt>{words.volumes}</dt>
+          <dd className="mono">
+            <PlainLink to="/volumes" search={{ app: app.id }}>
+              {volumes.join("\n")}
+            </PlainLink>
+          </dd>
+        </div>
+      )}
     </dl>
   );
 }

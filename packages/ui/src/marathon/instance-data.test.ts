@@ -5,7 +5,7 @@ const instance = { id: "a", host: "node-a", state: "TASK_RUNNING", localVolumes:
 
 test("says where the data of an instance is, most of all when it does not run", () => {
   expect(dataText(instance)).toBe("data");
-  expect(dataText({ ...instance, state: "TASK_KILLED" })).toBe("data, kept on node-a");
+  expect(dataText({ ...instance, state: "TASK_KILLED" })).toBe("data on node-a");
   expect(dataText({ ...instance, localVolumes: [] })).toBe("");
   expect([keepsData({ tasks: [instance] }), keepsData({}), keepsData({ tasks: [{ ...instance, localVolumes: [] }] })]).toEqual([
     true,

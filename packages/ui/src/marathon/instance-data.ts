@@ -1,4 +1,5 @@
 import type { App, Instance } from "./app.ts";
+import { messages } from "./volumes/messages.ts";
 
 /** Whether instances of the app have persistent volumes. */
 export function keepsData({ tasks = [] }: Pick<App, "tasks">): boolean {
@@ -12,8 +13,8 @@ export function isLiveTask({ state }: Pick<Instance, "state">): boolean {
   return live.has(state);
 }
 
-/** Where an instance's data appears in its sandbox, and that it stays where the instance does not run. */
+/** The paths of an instance's volumes, with their agent if the instance is not running. The volumes may be missing there. */
 export function dataText({ localVolumes = [], state, host }: Instance): string {
   const paths = localVolumes.map(({ containerPath }) => containerPath).join(", ");
-  return paths === "" || isLiveTask({ state }) ? paths : `${paths}, kept on ${host}`;
+  return paths === "" || isLiveTask({ state }) ? paths : messages.pathsOnAgent(paths, host);
 }

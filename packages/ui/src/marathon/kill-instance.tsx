@@ -2,9 +2,10 @@ import { type ReactNode, Suspense, lazy, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import type { App, Instance } from "./app.ts";
 import { killInstance } from "./change.ts";
-import { isLiveTask } from "./instance-data.ts";
+import { isLiveTask, keepsData } from "./instance-data.ts";
 import { instanceName } from "./instance-name.ts";
 import { useAction } from "./use-action.ts";
+import { messages } from "./volumes/messages.ts";
 import { words } from "./words.ts";
 
 const PlanDialog = lazy(async () => ({ default: (await import("../shared/plan-dialog.tsx")).PlanDialog }));
@@ -49,7 +50,7 @@ function Ask({ app, instance, name, close }: Props & { readonly name: string; re
       run={() => kill.run(false)}
       close={close}
     >
-      <p>{words.killPlan}</p>
+      <p>{keepsData({ tasks: [instance] }) ? messages.killKeepsData : words.killPlan}</p>
       {instanceId !== undefined && (
         <p>{words.killContainers(containers.map(({ container }) => container?.name ?? "").join(", "))}</p>
       )}

@@ -18,6 +18,7 @@ import { type AppState, appStates } from "./app-state.ts";
 import { AppsPage } from "./apps-page.tsx";
 import { deployments } from "./deployments.ts";
 import { useBrokenSince, useLiveEvents } from "./live.ts";
+import { type VolumeState, volumeStates } from "./volumes/volume.ts";
 import { words } from "./words.ts";
 
 type Search = Record<string, unknown>;
@@ -110,11 +111,20 @@ const secrets = createRoute({
   validateSearch: (search: Search): { set?: string } => text(search, "set"),
   component: lazyRouteComponent(() => import("./secrets/secrets-page.tsx"), "SecretsPage"),
 });
+const volumes = createRoute({
+  getParentRoute: () => root,
+  path: "/volumes",
+  validateSearch: (search: Search): { app?: string; state?: VolumeState } => {
+    const state = volumeStates.find((known) => known === search["state"]);
+    return { ...text(search, "app"), ...(state && { state }) };
+  },
+  component: lazyRouteComponent(() => import("./volumes/volumes-page.tsx"), "VolumesPage"),
+});
 const ofJobs = [jobs, createJob, job, jobTask];
 const router = createRouter({
   routeTree: root.addChildren([
     ...[home, appsToo, group, create, plan, app, oldView, instance],
-    ...[deploymentsRoute, events, ...ofJobs, secrets],
+    ...[deploymentsRoute, events, ...ofJobs, secrets, volumes],
   ]),
   history: createHashHistory(),
   defaultNotFoundComponent: () => <p>{words.noSuchPage}</p>,

@@ -10,6 +10,7 @@ export interface PodDefinition {
   readonly containers: readonly PodContainer[];
   readonly scaling: { readonly instances: number };
   readonly labels?: Readonly<Record<string, string>>;
+  readonly volumes?: readonly { readonly name: string; readonly persistent?: { readonly size: number } }[];
   readonly scheduling?: {
     readonly upgrade?: { readonly minimumHealthCapacity: number; readonly maximumOverCapacity: number };
     readonly placement?: { readonly constraints?: readonly PodConstraint[] };

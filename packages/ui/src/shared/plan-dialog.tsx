@@ -10,6 +10,8 @@ interface Props {
   readonly confirm: string;
   /** Something ends that does not come back. */
   readonly isDanger?: boolean;
+  /** Disables the confirmation, for example until the plan is shown. */
+  readonly isDisabled?: boolean;
   readonly isPending: boolean;
   readonly error?: Error | null;
   readonly run: () => void;
@@ -19,7 +21,7 @@ interface Props {
 }
 
 /** Asks before something that one click can't take back, and says what it will do. */
-export function PlanDialog({ title, confirm, isDanger, isPending, error, run, close, children }: Props): ReactNode {
+export function PlanDialog({ title, confirm, isDanger, isDisabled, isPending, error, run, close, children }: Props): ReactNode {
   return (
     <Dialog title={title} close={close}>
       <form
@@ -32,7 +34,7 @@ export function PlanDialog({ title, confirm, isDanger, isPending, error, run, cl
         <Problem error={error ?? null} />
         <div className="dialog-actions">
           <Button onClick={close}>{words.cancel}</Button>
-          <Button type="submit" look={isDanger ? "danger" : "main"} isPending={isPending}>
+          <Button type="submit" look={isDanger ? "danger" : "main"} disabled={isDisabled} isPending={isPending}>
             {confirm}
           </Button>
         </div>

@@ -29,6 +29,7 @@ export const railEntries: readonly RailEntry[] = [
   },
   { key: "jobs", side: "services", text: words.jobs, path: "/jobs", keys: "g j", isWide: true },
   { key: "secrets", side: "services", text: words.secrets, path: "/secrets", keys: "g s", isWide: true },
+  { key: "volumes", side: "services", text: words.volumes, path: "/volumes", keys: "g p", isWide: true },
   { key: "deployments", side: "services", text: words.deployments, path: "/deployments", keys: "g d" },
   { key: "events", side: "services", text: words.events, path: "/events", keys: "g e", isWide: true },
   { key: "overview", side: "cluster", text: words.overview, path: "/", keys: "g o" },

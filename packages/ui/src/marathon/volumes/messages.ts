@@ -1,0 +1,128 @@
+import { catalogue, numberText, plural } from "../../shared/language.ts";
+import type { RetentionReason, VolumeAction, VolumeState } from "./volume.ts";
+
+const byCount = (n: number, one: string, many: string): string => (n === 1 ? one : many);
+
+/** Texts about persistent volumes. */
+export const messages = catalogue({
+  en: {
+    volume: "Volume",
+    owner: "Owner",
+    path: "Path",
+    agent: "Agent",
+    size: "Size",
+    unknownSize: "unknown",
+    volumesOf: (id: string) => `Volumes of ${id}`,
+    showAllVolumes: "Show all volumes",
+    noVolumes:
+      "There are no persistent volumes. Marathon creates one for each instance of an app or pod that defines a persistent volume.",
+    noVolumesOf: (id: string) => `${id} has no persistent volumes.`,
+    onlyPermitted: "The list only includes apps and pods for which you have the view_apps permission.",
+    notLoaded: "The volumes could not be loaded",
+    unsupported: "The Marathon leader does not provide /v2/volumes. Upgrade it to list and delete volumes here.",
+    states: {
+      "in-use": "In use",
+      suspended: "Suspended",
+      retained: "Retained",
+      deleting: "Deleting",
+      missing: "Missing",
+    } satisfies Record<VolumeState, string>,
+    stateNotes: {
+      suspended: "Its owner was scaled down, and gets the data back when it is scaled up.",
+      deleting: "The data is destroyed when the agent next offers the volume.",
+      missing: "The agent does not have this volume. Delete it to let its instance start on an empty one.",
+    },
+    retentionReasons: {
+      appRemoved: "A rollback or a group update removed its owner.",
+      restored: "The restored backup does not contain its instance.",
+      imported: "The import could not take over its instance.",
+      discovered: "Marathon found it on the agent and had no record of it.",
+    } satisfies Record<RetentionReason, string>,
+    // Deleting a volume
+    delete: "Delete",
+    deleteVolume: "Delete volume",
+    deleteLabel: (id: string) => `Delete volume ${id}`,
+    deleteTitle: (id: string) => `Delete volume ${id}?`,
+    cannotDelete: "This volume cannot be deleted",
+    dataIsDestroyed: (path: string, owner: string) =>
+      `All data that ${owner} stored in "${path}" on this volume is destroyed. This cannot be undone.`,
+    instanceIsRemoved: "The suspended instance is removed too. Any other volumes of that instance are retained.",
+    recordIsRemoved:
+      "The agent does not have this volume, so Marathon removes its record. An instance that waits for it is replaced by one with empty volumes. Any other volumes of the old instance are retained.",
+    // Plans
+    planned: {
+      delete: (n: number) => `${plural(n, "volume")} ${byCount(n, "is deleted with its", "are deleted with their")} data`,
+      retain: (n: number) => `${plural(n, "volume")} ${byCount(n, "is retained with its", "are retained with their")} data`,
+      reuse: (n: number) => `${plural(n, "retained volume")} ${byCount(n, "is", "are")} reused`,
+      skip: (n: number) => `${plural(n, "retained volume")} ${byCount(n, "is", "are")} not used`,
+    } satisfies Record<VolumeAction, (n: number) => string>,
+    plannedNotes: {
+      delete: "This cannot be undone, not even by a rollback.",
+      retain: "The data stays on the agent until its owner is created again or you delete the volume.",
+      reuse: "Instances start with the existing data. To start without it, delete the volume first.",
+      skip: "The role or the volume paths differ from this definition. The data stays retained.",
+    } satisfies Record<VolumeAction, string>,
+    description: (path: string, owner: string, agent: string) => `"${path}" of ${owner} on ${agent}`,
+    showAll: (n: number) => `Show all ${numberText(n)}`,
+    // The page of an app
+    dataIsMissing: (n: number, host: string) =>
+      `The data of ${plural(n, "instance")} no longer exists on agent ${host}. To start on an empty volume, delete the missing one.`,
+    showMissing: (n: number) => byCount(n, "Show the missing volume", "Show the missing volumes"),
+    pathsOnAgent: (paths: string, host: string) => `${paths} on ${host}`,
+    killKeepsData: "The instance restarts on the same agent and keeps its persistent volumes.",
+  },
+  zh: {
+    volume: "卷",
+    owner: "所有者",
+    path: "路径",
+    agent: "代理节点",
+    size: "大小",
+    unknownSize: "未知",
+    volumesOf: (id) => `${id} 的持久卷`,
+    showAllVolumes: "显示所有持久卷",
+    noVolumes: "没有持久卷。应用或容器组定义了持久卷后，Marathon 会为它的每个实例创建一个。",
+    noVolumesOf: (id) => `${id} 没有持久卷。`,
+    onlyPermitted: "列表只包含您拥有 view_apps 权限的应用和容器组。",
+    notLoaded: "无法加载持久卷",
+    unsupported: "当前的 Marathon 主节点不提供 /v2/volumes。升级后即可在此查看和删除持久卷。",
+    states: { "in-use": "使用中", suspended: "已暂停", retained: "已保留", deleting: "删除中", missing: "缺失" },
+    stateNotes: {
+      suspended: "所有者已缩容，扩容时会重新使用这些数据。",
+      deleting: "代理节点下次提供此卷时，数据即被销毁。",
+      missing: "代理节点上没有此卷。删除后，其实例会使用空卷启动。",
+    },
+    retentionReasons: {
+      appRemoved: "回滚或分组更新移除了它的所有者。",
+      restored: "恢复的备份中没有它的实例。",
+      imported: "导入时未能接管它的实例。",
+      discovered: "Marathon 在代理节点上发现了此卷，但没有它的记录。",
+    },
+    delete: "删除",
+    deleteVolume: "删除卷",
+    deleteLabel: (id) => `删除卷 ${id}`,
+    deleteTitle: (id) => `删除卷 ${id}？`,
+    cannotDelete: "无法删除此卷",
+    dataIsDestroyed: (path, owner) => `${owner} 保存在此卷“${path}”中的所有数据都会被销毁。此操作无法撤销。`,
+    instanceIsRemoved: "已暂停的实例也会被移除。该实例的其他卷会被保留。",
+    recordIsRemoved:
+      "代理节点上没有此卷，因此 Marathon 会移除它的记录。等待此卷的实例会被使用空卷的新实例取代。旧实例的其他卷会被保留。",
+    planned: {
+      delete: (n) => `删除 ${n} 个卷及其数据`,
+      retain: (n) => `保留 ${n} 个卷及其数据`,
+      reuse: (n) => `重新使用 ${n} 个已保留的卷`,
+      skip: (n) => `不使用 ${n} 个已保留的卷`,
+    },
+    plannedNotes: {
+      delete: "此操作无法撤销，回滚也不能恢复数据。",
+      retain: "数据会留在代理节点上，直到重新创建其所有者或您删除该卷。",
+      reuse: "实例会使用现有数据启动。如不需要这些数据，请先删除该卷。",
+      skip: "角色或卷路径与此定义不同。数据继续保留。",
+    },
+    description: (path, owner, agent) => `${owner} 的“${path}”，位于 ${agent}`,
+    showAll: (n) => `显示全部 ${numberText(n)} 个`,
+    dataIsMissing: (n, host) => `${n} 个实例的数据在代理节点 ${host} 上已不存在。如需使用空卷启动，请删除缺失的卷。`,
+    showMissing: () => "查看缺失的卷",
+    pathsOnAgent: (paths, host) => `${paths}，位于 ${host}`,
+    killKeepsData: "该实例会在同一代理节点上重启，并保留其持久卷。",
+  },
+});

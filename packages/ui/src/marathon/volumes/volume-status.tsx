@@ -1,0 +1,36 @@
+import type { ReactNode } from "react";
+import { Ago } from "../../shared/ago.tsx";
+import { StateWord, type Tone } from "../../shared/state-word.tsx";
+import { messages } from "./messages.ts";
+import type { Volume, VolumeState } from "./volume.ts";
+
+const tones: Readonly<Record<VolumeState, Tone>> = {
+  "in-use": "ok",
+  suspended: "idle",
+  retained: "wait",
+  deleting: "busy",
+  missing: "bad",
+};
+
+/** The state of a volume, with an explanation unless the volume is in use. */
+export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
+  const { state, retainedAt } = volume;
+  const note = noteOf(volume);
+  return (
+    <>
+      <StateWord tone={tones[state]}>{messages.states[state]}</StateWord>{" "}
+      {state === "retained" && retainedAt !== undefined && (
+        <span className="muted">
+          <Ago atMs={Date.parse(retainedAt)} />
+        </span>
+      )}
+      {note !== undefined && <div className="note">{note}</div>}
+    </>
+  );
+}
+
+function noteOf({ state, retainedBecause }: Volume): string | undefined {
+  if (state === "in-use") return undefined;
+  if (state === "retained") return retainedBecause && messages.retentionReasons[retainedBecause];
+  return messages.stateNotes[state];
+}

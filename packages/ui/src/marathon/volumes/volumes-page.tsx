@@ -1,0 +1,90 @@
+import { useQuery } from "@tanstack/react-query";
+import { Link, getRouteApi, useNavigate } from "@tanstack/react-router";
+import { type ReactNode, Suspense, lazy, useMemo, useState } from "react";
+import { Aged, Banner } from "../../shared/banner.tsx";
+import { type Chip, Chips } from "../../shared/chips.tsx";
+import { DataTable } from "../../shared/data-table.tsx";
+import { Problem } from "../../shared/problem.tsx";
+import { apps, isGone } from "../api.ts";
+import { words } from "../words.ts";
+import { messages } from "./messages.ts";
+import { type Volume, type VolumeState, volumeStates } from "./volume.ts";
+import { volumeColumns } from "./volume-columns.tsx";
+import { volumes } from "./volumes.ts";
+
+const DeleteVolume = lazy(async () => ({ default: (await import("./delete-volume.tsx")).DeleteVolume }));
+const route = getRouteApi("/volumes");
+
+/** Lists persistent volumes. `?app=` and `?state=` filter the list. */
+export function VolumesPage(): ReactNode {
+  const { app } = route.useSearch();
+  const { data, error, dataUpdatedAt } = useQuery(volumes(app));
+  const [selected, select] = useState<Volume>();
+  return (
+    <>
+      <div className="bar">
+        <h1>{app === undefined ? words.volumes : messages.volumesOf(app)}</h1>
+        {app !== undefined && (
+          <Link className="btn push" to="/volumes">
+            {messages.showAllVolumes}
+          </Link>
+        )}
+      </div>
+      {isGone(error) ? <Banner>{messages.unsupported}</Banner> : <Problem error={error} what={messages.notLoaded} />}
+      {data && (
+        <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
+          <VolumeList all={data} onDelete={select} />
+        </Aged>
+      )}
+      <Suspense>{selected && <DeleteVolume volume={selected} close={() => select(undefined)} />}</Suspense>
+    </>
+  );
+}
+
+function VolumeList({ all, onDelete }: { all: readonly Volume[]; onDelete: (volume: Volume) => void }): ReactNode {
+  const { app, state } = route.useSearch();
+  const navigate = useNavigate();
+  const existing = useQuery(apps).data;
+  const columns = useMemo(() => volumeColumns(new Set(existing?.map(({ id }) => id)), onDelete), [existing, onDelete]);
+  const rows = useMemo(() => (state === undefined ? all : all.filter((volume) => volume.state === state)), [all, state]);
+  const filter = (next: VolumeState | "all"): void =>
+    void navigate({
+      to: "/volumes",
+      search: { ...(app !== undefined && { app }), ...(next !== "all" && { state: next }) },
+      replace: true,
+    });
+  if (all.length === 0)
+    return (
+      <div className="card empty">
+        <p>{app === undefined ? messages.noVolumes : messages.noVolumesOf(app)}</p>
+        <p>{messages.onlyPermitted}</p>
+      </div>
+    );
+  return (
+    <div className="volumes">
+      <Chips label={words.state} chips={chipsOf(all, state)} value={state ?? "all"} choose={filter} />
+      <DataTable
+        label={words.volumes}
+        rows={rows}
+        columns={columns}
+        rowKey={({ id }) => id}
+        initialOrder={{ key: "owner", descending: false }}
+        empty={words.nothingFound}
+        isMain
+      />
+    </div>
+  );
+}
+
+/** The selected state keeps its chip when its last volume is gone, so that the filter stays visible. */
+function chipsOf(all: readonly Volume[], selected: VolumeState | undefined): Chip<VolumeState | "all">[] {
+  const chips = volumeStates.map((value) => ({
+    value,
+    text: messages.states[value],
+    count: all.filter(({ state }) => state === value).length,
+  }));
+  return [
+    { value: "all", text: words.all, count: all.length },
+    ...chips.filter(({ value, count }) => count > 0 || value === selected),
+  ];
+}
