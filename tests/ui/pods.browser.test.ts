@@ -119,8 +119,8 @@ test("a pod: a bad release is rolled back by its versions; restart and destroy s
 
   await page.getByRole("link", { name: /^Versions/ }).click();
   await page.getByText("echo it begins").first().waitFor();
-  barriers.push(...(await inEveryLook(page, "pod-versions", page.getByRole("button", { name: "Plan the roll back" }))));
-  await page.getByRole("button", { name: "Plan the roll back" }).click();
+  barriers.push(...(await inEveryLook(page, "pod-versions", page.getByRole("button", { name: "Plan the rollback" }))));
+  await page.getByRole("button", { name: "Plan the rollback" }).click();
   await page.getByRole("button", { name: "Deploy" }).click();
   await run(page, 2);
 

@@ -134,29 +134,9 @@ test("a bad release is rolled back, and an old version brought back", async (con
 
   await page.getByRole("link", { name: /^Versions/ }).click();
   await page.getByText("echo no configuration").waitFor();
-  await page.getByRole("button", { name: "Plan the roll back" }).click();
+  await page.getByRole("button", { name: "Plan the rollback" }).click();
   await page.getByRole("heading", { name: "Plan: /web" }).waitFor();
   await page.getByText("1 new instance starts").waitFor();
-});
-
-test("canaries that have proved themselves are promoted from the app's page", async (context) => {
-  need(context, "chromium");
-  await using cluster = await startCluster();
-  const app = { id: "/web", cmd: "sleep 100", cpus: 0.1, mem: 32, instances: 2, upgradeStrategy: { canary: { instances: 1 } } };
-  await startApps(cluster.marathonUrl, [app]);
-  const headers = { "Content-Type": "application/json" };
-  const changed = JSON.stringify({ env: { GREETING: "hello" } });
-  const change = () => fetch(`${cluster.marathonUrl}/v2/apps//web`, { method: "PUT", headers, body: changed });
-  await eventually("the first deployment is over, and a second begins", async () => (await change()).ok);
-  await using browser = await openBrowser();
-  const { page } = browser;
-  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb`);
-  const panel = page.getByRole("region", { name: "Why it is not as it should be" });
-  await panel.getByRole("button", { name: "Promote" }).click();
-  await panel.waitFor({ state: "hidden" });
-  const instances = page.getByRole("table", { name: "Instances" });
-  await eventually("both are new", async () => (await instances.getByText("Running").count()) === 2);
-  expect(await instances.getByText("old version").count()).toBe(0);
 });
 
 /** What a page must not take for its own. */

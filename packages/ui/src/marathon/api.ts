@@ -87,10 +87,23 @@ export function pathOf({ id, pod }: Named): string {
   return `${pod ? "pods" : "apps"}/${id}`;
 }
 
-/** When it was changed, the newest first. */
-export async function askVersions(app: Named, signal?: AbortSignal): Promise<readonly string[]> {
-  if (app.pod) return getJson<string[]>(`../v2/${pathOf(app)}::versions`, signal);
-  return (await getJson<{ versions: string[] }>(`../v2/${pathOf(app)}/versions`, signal)).versions;
+/** Whether a version has ever been healthy. */
+export type VersionHealth = "healthy" | "never" | "unknown";
+
+export interface StoredVersion {
+  /** The time of the change. */
+  readonly version: string;
+  readonly health: VersionHealth;
+}
+
+/** A leader of an older release returns no history, and a bare list for a pod. */
+type VersionsResponse = string[] | { readonly versions: readonly string[]; readonly history?: readonly StoredVersion[] };
+
+/** The stored versions, newest first. */
+export async function askVersions(app: Named, signal?: AbortSignal): Promise<readonly StoredVersion[]> {
+  const response = await getJson<VersionsResponse>(`../v2/${pathOf(app)}${app.pod ? "::" : "/"}versions?embed=history`, signal);
+  const { versions: all, history } = Array.isArray(response) ? { versions: response, history: undefined } : response;
+  return history ?? all.map((version) => ({ version, health: "unknown" }));
 }
 
 export function askVersion(app: Named, version: string, signal?: AbortSignal): Promise<Draft> {

@@ -5,11 +5,11 @@ import { appQuery, podQuery } from "./api.ts";
 import type { App } from "./app.ts";
 import { destruction, instancesBefore, restart, scaling } from "./change.ts";
 import { ChangeDialog } from "./change-dialog.tsx";
-import { keepsData } from "./instance-data.ts";
+import { AppRollbackDialog } from "./rollouts/rollback-dialogs.tsx";
 import { words } from "./words.ts";
 
 /** What a menu of an app can ask for; each says what it will do before it does it. */
-export type AppDialog = "scale" | "suspend" | "resume" | "restart" | "destroy";
+export type AppDialog = "scale" | "suspend" | "resume" | "restart" | "rollBack" | "destroy";
 
 interface Props {
   readonly app: App;
@@ -38,6 +38,8 @@ export function AppDialogs({
           close={close}
         />
       );
+    case "rollBack":
+      return <AppRollbackDialog {...props} />;
     case "destroy":
       return <Destroy {...props} onDestroyed={onDestroyed} />;
     default:
@@ -98,11 +100,6 @@ function Destroy({ app, close, onDestroyed }: Props & { onDestroyed: (() => void
       done={done}
     >
       <p>{words.destroyPlan}</p>
-      {keepsData(app) && (
-        <p>
-          <b>{words.destroyData}</b>
-        </p>
-      )}
     </ChangeDialog>
   );
 }

@@ -14,6 +14,7 @@ import { AppMenu } from "./app-menu.tsx";
 import { appState, toneOfState } from "./app-state.ts";
 import { Instances, listName } from "./instances.tsx";
 import { Overview } from "./overview.tsx";
+import { RolloutActions } from "./rollouts/rollout-actions.tsx";
 import { useApp } from "./use-app.ts";
 import { Versions } from "./versions.tsx";
 import { words } from "./words.ts";
@@ -53,6 +54,9 @@ interface HeadProps {
 function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
   const [dialog, setDialog] = useState<AppDialog | null>(null);
   const navigate = route.useNavigate();
+  const isDeploying = app !== undefined && app.deployments.length > 0;
+  // On a narrow screen, Promote and Roll back replace Scale and Edit, which are also in the menu.
+  const secondary = isDeploying ? "opt" : "";
   const state = app && appState(app, queued, atMs);
   return (
     <>
@@ -63,8 +67,9 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
         <span className="push" />
         {app && (
           <>
+            {isDeploying && <RolloutActions app={app} onRollBack={() => setDialog("rollBack")} />}
             {!app.onEveryAgent && (
-              <Button onClick={() => setDialog(app.instances === 0 ? "resume" : "scale")}>
+              <Button className={secondary} onClick={() => setDialog(app.instances === 0 ? "resume" : "scale")}>
                 {app.instances === 0 ? words.resume : words.scale}
               </Button>
             )}
@@ -73,7 +78,7 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
                 {words.restart}
               </Button>
             )}
-            <Link className="btn" to="/apps/$appId" params={{ appId }} search={{ tab: "configuration" }}>
+            <Link className={`btn ${secondary}`} to="/apps/$appId" params={{ appId }} search={{ tab: "configuration" }}>
               {words.edit}
             </Link>
             <AppMenu app={app} choose={setDialog} />

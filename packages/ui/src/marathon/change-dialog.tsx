@@ -1,11 +1,12 @@
 import type { ReactNode } from "react";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
-import { type Change, needsForce, send } from "./change.ts";
+import { type Change, type Plan, needsForce, send } from "./change.ts";
 import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
 import { useAction } from "./use-action.ts";
 import { usePlan } from "./use-plan.ts";
+import { PlannedVolumes } from "./volumes/planned-volumes.tsx";
 
 interface Props {
   readonly title: string;
@@ -13,14 +14,18 @@ interface Props {
   readonly isDanger?: boolean;
   /** undefined while what was typed makes none. */
   readonly change: Change | undefined;
+  /** Shown above the steps of the plan. */
+  readonly summary?: (plan: Plan) => ReactNode;
   readonly close: () => void;
   readonly done?: () => void;
   readonly children?: ReactNode;
 }
 
 /** A change in a dialog: Marathon says what it would do, and one button does it. */
-export function ChangeDialog({ title, confirm, isDanger = false, change, close, done, children }: Props): ReactNode {
+export function ChangeDialog({ title, confirm, isDanger = false, change, summary, close, done, children }: Props): ReactNode {
   const { data: plan, error } = usePlan(change);
+  // Only the plan names the data that a deletion destroys and the apps that a rollback changes.
+  const needsPlan = isDanger || summary !== undefined;
   const act = useAction(
     async (force) => change && send(change, force ? "force" : undefined),
     () => {
@@ -33,6 +38,7 @@ export function ChangeDialog({ title, confirm, isDanger = false, change, close, 
       title={title}
       confirm={confirm}
       isDanger={isDanger}
+      isDisabled={needsPlan && !plan}
       isPending={act.isPending}
       error={act.error}
       run={() => change && act.run(needsForce(change, plan))}
@@ -41,7 +47,9 @@ export function ChangeDialog({ title, confirm, isDanger = false, change, close, 
       {children}
       <div className="dialog-plan">
         <Problem error={error} />
-        {plan && <PlanSteps plan={plan} />}
+        {plan && summary?.(plan)}
+        {plan && <PlannedVolumes plan={plan} />}
+        {plan && <PlanSteps plan={plan} change={change} />}
         {plan && <Placement plan={plan} />}
       </div>
     </PlanDialog>

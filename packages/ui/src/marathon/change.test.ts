@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { type Plan, needsForce, rollBack, scaling, send } from "./change.ts";
+import { type Plan, appRollback, needsForce, rollBack, scaling, send } from "./change.ts";
 
 const locked: Plan = { steps: [], deployments: [{ id: "d" }], apps: [] };
 
@@ -7,6 +7,7 @@ test("a change stops the deployment that is in its way; a roll back is never for
   expect(needsForce(scaling({ id: "/web" }, 2), locked)).toBe(true);
   expect(needsForce(scaling({ id: "/web" }, 2), { ...locked, deployments: [] })).toBe(false);
   expect(needsForce(rollBack("d"), locked)).toBe(false);
+  expect(needsForce(appRollback({ id: "/web" }), locked)).toBe(false);
 });
 
 test("a whole definition takes the place of the old one", async () => {

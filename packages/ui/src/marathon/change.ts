@@ -4,17 +4,21 @@ import { askVersion, askVersions, pathOf } from "./api.ts";
 import type { App, Definition, Instance } from "./app.ts";
 import type { Cause, Misfit } from "./explanation.ts";
 import type { PodDefinition } from "./pod-status.ts";
+import type { VolumeChange } from "./volumes/volume.ts";
 
 /** A request that changes something. It can be asked what it would do before it does it. */
 export interface Change {
   readonly method: "POST" | "PUT" | "DELETE";
   /** Below /v2, as in `apps//shop/web`. */
   readonly path: string;
+  readonly query?: Readonly<Record<string, string>>;
   readonly body?: unknown;
   /** The body is all of a definition, and what it leaves out goes; else only what it names changes. */
   readonly isWhole?: boolean;
   /** Forced, it would be another request. */
   readonly isUnforced?: boolean;
+  /** The change takes this app out of its deployment, which continues with its other apps. */
+  readonly rollsBackApp?: string;
 }
 
 /** What a change would do: the answer of `?dryRun=true`. */
@@ -34,6 +38,9 @@ export interface AppPlan {
   readonly isPod?: boolean;
   readonly differences: readonly Difference[];
   readonly restarts: boolean;
+  /** The update pauses after this many instances. Without `pauseSeconds` it waits for a promotion. */
+  readonly canary?: { readonly instances: number; readonly pauseSeconds?: number };
+  readonly volumes?: readonly VolumeChange[];
   readonly start: number;
   readonly stop: number;
   readonly keep: number;
@@ -74,9 +81,18 @@ export const rollBack = (deploymentId: string): Change => ({
 });
 export const stopping = (deploymentId: string): Change => ({ ...rollBack(deploymentId), isUnforced: false });
 
-/** All other instances follow the canaries. */
-export const promote = (deploymentId: string): Promise<unknown> =>
-  sendJson("POST", `../v2/deployments/${encodeURIComponent(deploymentId)}/promote`);
+/** @param version a stored version; by default Marathon chooses the last one that worked */
+export const appRollback = (app: Pick<App, "id" | "pod">, version?: string): Change => ({
+  method: "POST",
+  path: `${pathOf(app)}/rollback`,
+  ...(version !== undefined && { query: { version } }),
+  isUnforced: true,
+  rollsBackApp: app.id,
+});
+
+/** Lets the remaining instances of one app follow its canaries. */
+export const promote = (deploymentId: string, appId: string): Promise<unknown> =>
+  sendJson("POST", `../v2/deployments/${encodeURIComponent(deploymentId)}/promote?app=${encodeURIComponent(appId)}`);
 
 /** Asked anew whenever something happens in the cluster. */
 export const planOf = (change: Change) =>
@@ -99,8 +115,12 @@ export function isSameChange(a: Plan, b: Plan): boolean {
 }
 
 /** @param how `force` stops deployments that hold the same apps; without it they are a reason to refuse */
-export function send({ method, path, body, isWhole }: Change, how?: "dryRun" | "force"): Promise<unknown> {
-  const query = [...(how === undefined ? [] : [`${how}=true`]), ...(isWhole ? ["partialUpdate=false"] : [])].join("&");
+export function send({ method, path, query: own, body, isWhole }: Change, how?: "dryRun" | "force"): Promise<unknown> {
+  const query = new URLSearchParams({
+    ...own,
+    ...(how && { [how]: "true" }),
+    ...(isWhole && { partialUpdate: "false" }),
+  }).toString();
   return sendJson(method, `../v2/${path}${query === "" ? "" : `?${query}`}`, body);
 }
 
@@ -113,7 +133,7 @@ const mostVersions = 10;
 
 /** How many instances a suspended app had when it last had any; 1 where its versions don't tell. */
 export async function instancesBefore(app: App): Promise<number> {
-  for (const version of (await askVersions(app)).slice(0, mostVersions)) {
+  for (const { version } of (await askVersions(app)).slice(0, mostVersions)) {
     const { instances, scaling: scale } = (await askVersion(app, version)) as Partial<Definition & PodDefinition>;
     const count = scale?.instances ?? instances ?? 0;
     if (count > 0) return count;

@@ -8,19 +8,22 @@ import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { StateWord } from "../shared/state-word.tsx";
 import { instanceRuns } from "./app-state.ts";
-import { promote, rollBack, send, stopping } from "./change.ts";
-import { ChangeDialog } from "./change-dialog.tsx";
-import { type Deployment, deployments } from "./deployments.ts";
+import { send, stopping } from "./change.ts";
+import { type Deployment, polledDeployments } from "./deployments.ts";
 import { causeText } from "./cause-text.ts";
 import { explanation } from "./explanation.ts";
 import { Needles } from "../shared/needles.tsx";
+import { messages } from "./rollouts/messages.ts";
+import { PromoteButton } from "./rollouts/promote-button.tsx";
+import { DeploymentRollbackDialog } from "./rollouts/rollback-dialogs.tsx";
 import { useAction } from "./use-action.ts";
 import { useApp } from "./use-app.ts";
+import { MissingVolumeLink } from "./volumes/missing-volume-link.tsx";
 import { words } from "./words.ts";
 
 /** What is changing now? Each deployment with its steps, and the way back. */
 export function DeploymentsPage(): ReactNode {
-  const { data, error, dataUpdatedAt } = useQuery(deployments);
+  const { data, error, dataUpdatedAt } = useQuery(polledDeployments);
   return (
     <>
       <div className="bar">
@@ -47,8 +50,10 @@ export function DeploymentsPage(): ReactNode {
 const mostActions = 8;
 
 function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
-  const { id, version, affectedApps, steps, currentStep, totalSteps, currentActions, isPaused = false } = deployment;
-  const promoted = useAction(() => promote(id));
+  const { id, version, affectedApps, steps, currentStep, totalSteps, currentActions, pausedApps = [] } = deployment;
+  const paused = new Set(pausedApps);
+  // Paused apps come first, so that their buttons are not cut off in a long step.
+  const current = currentActions.toSorted((a, b) => Number(paused.has(b.app)) - Number(paused.has(a.app)));
   const [dialog, setDialog] = useState<"rollBack" | "stop" | null>(null);
   const title = affectedApps.length === 1 ? (affectedApps[0] ?? "") : words.appsChange(affectedApps.length);
   const close = (): void => setDialog(null);
@@ -72,14 +77,9 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
             {words.stopDeployment}
           </Button>
           <Button onClick={() => setDialog("rollBack")}>{words.rollBack}</Button>
-          {isPaused && (
-            <Button look="main" isPending={promoted.isPending} onClick={() => promoted.run(false)}>
-              {words.promote}
-            </Button>
-          )}
+          {pausedApps.length > 1 && <PromoteButton deploymentId={id} appIds={pausedApps} />}
         </div>
       </div>
-      <Problem error={promoted.error} what={words.notPromoted} />
       <ol className="steps">
         {steps.slice(0, currentStep - 1).map(({ actions }, i) => (
           <li key={i}>
@@ -87,10 +87,16 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
             <span className="muted">{actionsText(actions)}</span>
           </li>
         ))}
-        {currentActions.slice(0, mostActions).map((action) => (
+        {current.slice(0, mostActions).map((action) => (
           <li key={`${action.action} ${action.app}`}>
-            <StateWord tone="busy">{words.atPresent}</StateWord>
-            <CurrentAction {...action} />
+            {paused.has(action.app) ? (
+              <StateWord tone="wait">{messages.paused}</StateWord>
+            ) : (
+              <StateWord tone="busy">{words.atPresent}</StateWord>
+            )}
+            <CurrentAction {...action}>
+              {paused.has(action.app) && <PromoteButton deploymentId={id} appIds={[action.app]} isSmall />}
+            </CurrentAction>
           </li>
         ))}
         {currentActions.length > mostActions && <li className="muted">{words.moreApps(currentActions.length - mostActions)}</li>}
@@ -101,9 +107,7 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
           </li>
         ))}
       </ol>
-      {dialog === "rollBack" && (
-        <ChangeDialog title={words.rollBackTitle(title)} confirm={words.rollBack} change={rollBack(id)} close={close} />
-      )}
+      {dialog === "rollBack" && <DeploymentRollbackDialog id={id} title={title} close={close} />}
       {dialog === "stop" && <StopDialog deployment={deployment} title={title} close={close} />}
     </section>
   );
@@ -115,7 +119,11 @@ function actionsText(actions: Deployment["currentActions"]): string {
 }
 
 /** What it waits for, in the words of the app's own page. */
-function CurrentAction({ action, app: appId }: Deployment["currentActions"][number]): ReactNode {
+function CurrentAction({
+  action,
+  app: appId,
+  children,
+}: Deployment["currentActions"][number] & { children: ReactNode }): ReactNode {
   const { data: app } = useApp(appId);
   const { data: why } = useQuery(explanation(appId, true));
   const causes = (why?.causes ?? []).filter(({ kind }) => kind !== "nothingToLaunch" && kind !== "waitsForDeployment");
@@ -136,10 +144,12 @@ function CurrentAction({ action, app: appId }: Deployment["currentActions"][numb
         )}
       </div>
       {causes.map((cause) => (
-        <div key={cause.kind} className="muted">
+        <div key={cause.kind + cause.text} className="muted">
           {causeText(cause)}
+          <MissingVolumeLink appId={appId} cause={cause} />
         </div>
       ))}
+      {children}
     </div>
   );
 }

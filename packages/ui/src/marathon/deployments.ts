@@ -17,8 +17,8 @@ export interface Deployment {
   /** Counted from one. */
   readonly currentStep: number;
   readonly totalSteps: number;
-  /** It has its canaries, and waits for somebody to promote it. */
-  readonly isPaused?: boolean;
+  /** The apps whose canaries wait for a promotion. */
+  readonly pausedApps?: readonly string[];
 }
 
 const pollMs = 5000;
@@ -47,4 +47,12 @@ export const deployments = queryOptions({
   queryKey: ["deployments"],
   queryFn: ({ signal }) => askDeployments(signal),
   refetchInterval: () => (isLive() ? false : pollMs),
+});
+
+/** No event reports that an app has paused, so views that offer a promotion poll at this interval while a deployment is in progress. */
+const pausePollMs = 3000;
+
+export const polledDeployments = queryOptions({
+  ...deployments,
+  refetchInterval: ({ state }) => (isLive() && state.data?.length === 0 ? false : pausePollMs),
 });

@@ -9,13 +9,20 @@ interface Worded {
 
 export interface Cause extends Worded {
   readonly kind: string;
-  /** Of the one that waits for somebody to promote it. */
-  readonly deploymentId?: string;
+  /** For `waitsForData`: why the data is unavailable, on which agent, and for how many instances. */
+  readonly why?: string;
+  readonly host?: string;
+  readonly instances?: number;
   /** Secrets that it waits for: those that nobody has set, and those that Marathon's key does not open. */
   readonly missing?: readonly string[];
   readonly closed?: readonly string[];
   /** How the stderr of the task that it is about ends. */
   readonly stderr?: { readonly lines?: readonly string[] };
+}
+
+/** Whether instances wait for a volume that their agent does not have. */
+export function isMissingData({ kind, why }: Cause): boolean {
+  return kind === "waitsForData" && why === "missing";
 }
 
 /** An agent that offered, and why that did not do. */

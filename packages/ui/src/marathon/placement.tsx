@@ -1,7 +1,8 @@
-import type { ReactNode } from "react";
+import { Fragment, type ReactNode } from "react";
 import { Needles } from "../shared/needles.tsx";
 import { causeText } from "./cause-text.ts";
 import type { AppPlan, Plan } from "./change.ts";
+import { MissingVolumeLink } from "./volumes/missing-volume-link.tsx";
 import { words } from "./words.ts";
 
 /** Machines beyond these say nothing new. */
@@ -32,7 +33,13 @@ function AppPlacement({ app, isNamed }: { app: AppPlan; isNamed: boolean }): Rea
         ))}
       </div>
       {placement.length > mostAgents && <p className="muted">{words.moreAgents(placement.length - mostAgents)}</p>}
-      {waiting > 0 && causes.map((cause) => <p key={cause.kind}>{causeText(cause)}</p>)}
+      {waiting > 0 &&
+        causes.map((cause) => (
+          <Fragment key={cause.kind + cause.text}>
+            <p>{causeText(cause)}</p>
+            <MissingVolumeLink appId={id} cause={cause} />
+          </Fragment>
+        ))}
     </>
   );
 }

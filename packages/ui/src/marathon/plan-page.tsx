@@ -11,6 +11,7 @@ import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
 import { useAction } from "./use-action.ts";
 import { usePlan } from "./use-plan.ts";
+import { PlannedVolumes } from "./volumes/planned-volumes.tsx";
 import { words } from "./words.ts";
 
 /** What will happen? A prepared change, before the one button that makes it. */
@@ -72,6 +73,7 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
       </div>
       <Problem error={error} what={words.refused} />
       <Problem error={deploy.error} what={words.notDeployed} />
+      {plan && <PlannedVolumes plan={plan} />}
       {plan && <Forecast plan={plan} draft={draft} />}
     </>
   );
@@ -89,7 +91,7 @@ function Forecast({ plan, draft }: { plan: Plan; draft: Draft }): ReactNode {
     <>
       <h2>{words.steps}</h2>
       <div className="card pad">
-        <PlanSteps plan={plan} />
+        <PlanSteps plan={plan} change={draft.change} />
       </div>
     </>
   );

@@ -51,6 +51,14 @@ test.each<[string, string, Draft, Draft]>([
   expect(fieldAt(changed, path).read(changed)).toBe(typed);
 });
 
+test("editing or clearing the constraints of a pod keeps its deadline and canaries", () => {
+  const upgrade = { deadlineSeconds: 600, canary: { instances: 1, pauseSeconds: 60 } };
+  const path = "/scheduling/placement/constraints";
+  const constrained = write(containers({}, { scheduling: { upgrade } }), path, "hostname UNIQUE");
+  expect(constrained["scheduling"]).toMatchObject({ upgrade, placement: {} });
+  expect(write(constrained, path, "")["scheduling"]).toEqual({ upgrade });
+});
+
 test("containers come and go, each with a name of its own; one stays", () => {
   const two = podForm.add!.to(emptyPod);
   const three = podForm.add!.to(two);

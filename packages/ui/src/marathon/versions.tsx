@@ -3,52 +3,63 @@ import { useNavigate } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
 import { Ago } from "../shared/ago.tsx";
 import { Button } from "../shared/button.tsx";
-import { pathOf, versionOf, versions } from "./api.ts";
+import { StateWord, type Tone } from "../shared/state-word.tsx";
+import { type StoredVersion, type VersionHealth, versionOf, versions } from "./api.ts";
 import type { App } from "./app.ts";
-import { replacement } from "./change.ts";
+import { appRollback } from "./change.ts";
 import { Diff } from "./diff.tsx";
 import { differencesOf } from "./differences.ts";
 import { keepDraft } from "./draft.ts";
+import { defaultVersion } from "./rollouts/default-version.ts";
+import { messages } from "./rollouts/messages.ts";
 import { words } from "./words.ts";
+
+/** No event reports that the current version has become healthy. */
+const pollMs = 5000;
+
+const tones: Readonly<Record<VersionHealth, Tone>> = { healthy: "ok", never: "bad", unknown: "idle" };
 
 /** Everything that the app was, what has changed since, and the way back. */
 export function Versions({ app }: { app: App }): ReactNode {
-  const { data: all = [] } = useQuery(versions(app));
+  const { data: all = [] } = useQuery({ ...versions(app), refetchInterval: pollMs });
   const [chosen, choose] = useState<string>();
   const current = app.version ?? "";
-  // What was rolled back is newer than what runs: nobody wants that back at once.
-  const shown = chosen ?? all.find((version) => version < current) ?? all.find((version) => version !== current);
+  const shown = all.find(({ version }) => version === chosen && version !== current) ?? defaultVersion(all, current);
   return (
     <div className="split versions">
       <div className="card">
         <ul className="version-list">
-          {all.map((version) => (
+          {all.map(({ version, health }) => (
             <li key={version}>
               <button
                 type="button"
-                aria-pressed={version === shown}
+                aria-pressed={version === shown?.version}
                 disabled={version === current}
                 onClick={() => choose(version)}
               >
                 <Ago atMs={Date.parse(version)} />
+                {version === current && health === "never" ? (
+                  <StateWord tone="wait">{messages.notHealthyYet}</StateWord>
+                ) : (
+                  <StateWord tone={tones[health]}>{messages.health[health]}</StateWord>
+                )}
                 <span className="muted">{version === current ? words.current : new Date(version).toLocaleString()}</span>
               </button>
             </li>
           ))}
         </ul>
       </div>
-      <div>{shown === undefined ? <p className="muted">{words.oneVersion}</p> : <Comparison app={app} version={shown} />}</div>
+      <div>{shown === undefined ? <p className="muted">{words.oneVersion}</p> : <Comparison app={app} target={shown} />}</div>
     </div>
   );
 }
 
-function Comparison({ app, version }: { app: App; version: string }): ReactNode {
+function Comparison({ app, target: { version, health } }: { app: App; target: StoredVersion }): ReactNode {
   const { data: now } = useQuery({ ...versionOf(app, app.version ?? ""), enabled: app.version !== undefined });
   const { data: then } = useQuery(versionOf(app, version));
   const navigate = useNavigate();
   const rollBack = (): void => {
-    const change = app.pod ? replacement(app, then) : ({ method: "PUT", path: pathOf(app), body: { version } } as const);
-    keepDraft({ title: app.id, change });
+    keepDraft({ title: app.id, change: appRollback(app, version) });
     void navigate({ to: "/plan" });
   };
   return (
@@ -60,6 +71,7 @@ function Comparison({ app, version }: { app: App; version: string }): ReactNode 
           {words.planRollBack}
         </Button>
       </div>
+      {health !== "healthy" && <p className={tones[health]}>{messages.healthNotes[health]}</p>}
       {now && then && <Diff differences={differencesOf(now, then)} />}
     </>
   );

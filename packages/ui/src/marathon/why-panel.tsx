@@ -1,13 +1,11 @@
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
-import { type ReactNode, useState } from "react";
+import type { ReactNode } from "react";
 import { Button } from "../shared/button.tsx";
-import { Problem } from "../shared/problem.tsx";
 import type { QueueItem } from "./api.ts";
 import type { App } from "./app.ts";
 import { causeText, sentence } from "./cause-text.ts";
-import { promote, resetDelay, rollBack, scaling } from "./change.ts";
-import { ChangeDialog } from "./change-dialog.tsx";
+import { resetDelay, scaling } from "./change.ts";
 import { keepDraft } from "./draft.ts";
 import {
   type Advice,
@@ -23,6 +21,7 @@ import { Funnel } from "./funnel-bars.tsx";
 import { changesOf, type MendChange } from "./mend.ts";
 import { SetLinks } from "./secrets/set-links.tsx";
 import { useAction } from "./use-action.ts";
+import { MissingVolumeLink } from "./volumes/missing-volume-link.tsx";
 import { words } from "./words.ts";
 import { mib, trim } from "../shared/format.ts";
 
@@ -77,34 +76,7 @@ function CauseText({ app, cause }: { app: App; cause: Cause }): ReactNode {
       <p>{causeText(cause)}</p>
       {lines.length > 0 && <pre className="last-words">{lines.join("\n")}</pre>}
       {cause.kind === "waitsForSecrets" && <SetLinks {...cause} />}
-      {cause.kind === "waitsForPromotion" && cause.deploymentId !== undefined && (
-        <Decide app={app} deploymentId={cause.deploymentId} />
-      )}
-    </div>
-  );
-}
-
-/** Its canaries run: what follows is somebody's choice. */
-function Decide({ app, deploymentId }: { app: App; deploymentId: string }): ReactNode {
-  const promoted = useAction(() => promote(deploymentId));
-  const [isAsking, setAsking] = useState(false);
-  return (
-    <div className="buttons">
-      <Button isSmall isPending={promoted.isPending} onClick={() => promoted.run(false)}>
-        {words.promote}
-      </Button>
-      <Button isSmall onClick={() => setAsking(true)}>
-        {words.rollBack}
-      </Button>
-      <Problem error={promoted.error} what={words.notPromoted} />
-      {isAsking && (
-        <ChangeDialog
-          title={words.rollBackTitle(app.id)}
-          confirm={words.rollBack}
-          change={rollBack(deploymentId)}
-          close={() => setAsking(false)}
-        />
-      )}
+      <MissingVolumeLink appId={app.id} cause={cause} />
     </div>
   );
 }

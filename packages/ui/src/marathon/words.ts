@@ -51,7 +51,6 @@ const own = catalogue({
     scaleTo: (n: number) => `Scale to ${n}`,
     restartAll: (n: number) => `Restart ${plural(n, "instance")}`,
     destroyPlan: "Its definition and all its versions are removed.",
-    destroyData: "The data in its persistent volumes is destroyed, too, also that of suspended instances.",
     // Plans
     plan: "Plan",
     planOf: (title: string) => `Plan: ${title}`,
@@ -66,7 +65,7 @@ const own = catalogue({
     changes: { create: "is created", update: "changes", remove: "is removed" },
     noDifference: "The definition stays as it is.",
     nothingHappens: "No instance starts or stops.",
-    stopsDeployment: "The deployment of it that is under way is stopped first.",
+    stopsDeployment: "The deployment in progress is cancelled first.",
     planStartsNew: (n: number) => `${plural(n, "new instance")} ${n === 1 ? "starts" : "start"} beside the old`,
     planStopsOld: (n: number) => `${plural(n, "old instance")} ${n === 1 ? "stops" : "stop"}, each when a new one is ready`,
     bounds: (fewest: number, most: number) => `At no time fewer than ${fewest} ready; at most ${most} at once`,
@@ -141,7 +140,7 @@ const own = catalogue({
     causes: {
       // The command that Marathon's own sentence names is a button here.
       waitsForPromotion:
-        "Its canaries run. The other instances are replaced when somebody promotes them, or their pause is over.",
+        "The canaries are running. The other instances are replaced after you promote the update, or when its timed pause ends.",
     } as Texts,
     smallestChange: "Smallest change that helps:",
     and: " and ",
@@ -263,14 +262,13 @@ const own = catalogue({
     current: "current",
     oneVersion: "There is no other version yet.",
     backTo: (when: string) => `Back to the version of ${when}`,
-    planRollBack: "Plan the roll back",
+    planRollBack: "Plan the rollback",
     // Deployments
     noDeployment: "Nothing is changing now. What has happened stands under",
     appsChange: (n: number) => plural(n, "application"),
     stepOf: (step: number, all: number) => `step ${step} of ${all}`,
     rollBack: "Roll back",
     promote: "Promote",
-    notPromoted: "The deployment does not go on.",
     rollBackTitle: (what: string) => `Roll back ${what}?`,
     stopDeployment: "Stop",
     stopTitle: (what: string) => `Stop the deployment of ${what}?`,
@@ -370,7 +368,6 @@ const own = catalogue({
     scaleTo: (n) => `伸缩到 ${n}`,
     restartAll: (n) => `重启 ${n} 个实例`,
     destroyPlan: "它的定义和所有版本都会被移除。",
-    destroyData: "其持久卷中的数据也会被销毁，包括已暂停实例的数据。",
     plan: "计划",
     planOf: (title) => `计划：${title}`,
     noDraft: "没有计划中的更改。",
@@ -586,7 +583,6 @@ const own = catalogue({
     stepOf: (step, all) => `第 ${step} 步，共 ${all} 步`,
     rollBack: "回滚",
     promote: "全部替换",
-    notPromoted: "部署未能继续。",
     rollBackTitle: (what) => `回滚 ${what}？`,
     stopDeployment: "停止",
     stopTitle: (what) => `停止 ${what} 的部署？`,

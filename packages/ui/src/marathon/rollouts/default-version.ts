@@ -1,0 +1,15 @@
+import type { StoredVersion } from "../api.ts";
+
+/**
+ * The version that the versions tab preselects: the newest earlier one that was healthy, or else any other one.
+ * @param versions newest first; after a rollback, the versions that were rolled back are newer than `current`
+ */
+export function defaultVersion(versions: readonly StoredVersion[], current: string): StoredVersion | undefined {
+  const earlier = versions.filter(({ version }) => version < current);
+  return (
+    earlier.find(({ health }) => health === "healthy") ??
+    earlier.find(({ health }) => health === "unknown") ??
+    earlier[0] ??
+    versions.find(({ version }) => version !== current)
+  );
+}

@@ -1,0 +1,36 @@
+import type { ReactNode } from "react";
+import { Button } from "../../shared/button.tsx";
+import { Problem } from "../../shared/problem.tsx";
+import { promote } from "../change.ts";
+import { useAction } from "../use-action.ts";
+import { words } from "../words.ts";
+import { messages } from "./messages.ts";
+
+interface Props {
+  readonly deploymentId: string;
+  /** Paused apps of the deployment, at least one. */
+  readonly appIds: readonly string[];
+  readonly isSmall?: boolean;
+}
+
+/** Each request names its app. A request without one could promote the next step if the page is out of date. */
+export function PromoteButton({ deploymentId, appIds, isSmall = false }: Props): ReactNode {
+  const promotion = useAction(async () => {
+    for (const appId of appIds) await promote(deploymentId, appId);
+  });
+  const only = appIds.length === 1 ? appIds[0] : undefined;
+  return (
+    <>
+      <Button
+        look="main"
+        isSmall={isSmall}
+        aria-label={only && messages.promoteApp(only)}
+        isPending={promotion.isPending}
+        onClick={() => promotion.run(false)}
+      >
+        {only === undefined ? messages.promoteAll(appIds.length) : words.promote}
+      </Button>
+      <Problem error={promotion.error} what={messages.notPromoted} />
+    </>
+  );
+}

@@ -1,0 +1,52 @@
+import type { ReactNode } from "react";
+import type { App } from "../app.ts";
+import { type Plan, appRollback, rollBack } from "../change.ts";
+import { ChangeDialog } from "../change-dialog.tsx";
+import { Diff } from "../diff.tsx";
+import { words } from "../words.ts";
+import { messages } from "./messages.ts";
+
+/** Rolls back one app or pod to the last version that worked. */
+export function AppRollbackDialog({ app, close }: { app: App; close: () => void }): ReactNode {
+  return (
+    <ChangeDialog
+      title={words.rollBackTitle(app.id)}
+      confirm={words.rollBack}
+      change={appRollback(app)}
+      summary={({ apps: [planned] }) =>
+        planned?.change === "update" ? <Diff differences={planned.differences} /> : planned && <AffectedApps apps={[planned]} />
+      }
+      close={close}
+    />
+  );
+}
+
+/** Rolls back all apps of a deployment. */
+export function DeploymentRollbackDialog({ id, title, close }: { id: string; title: string; close: () => void }): ReactNode {
+  return (
+    <ChangeDialog
+      title={words.rollBackTitle(title)}
+      confirm={words.rollBack}
+      change={rollBack(id)}
+      summary={({ apps }) => (
+        <>
+          <p>{messages.deploymentScope(apps.length)}</p>
+          <AffectedApps apps={apps} />
+        </>
+      )}
+      close={close}
+    />
+  );
+}
+
+function AffectedApps({ apps }: Pick<Plan, "apps">): ReactNode {
+  return (
+    <ul className="affected-apps">
+      {apps.map(({ id, change }) => (
+        <li key={id}>
+          <b>{id}</b> {messages.effects[change]}
+        </li>
+      ))}
+    </ul>
+  );
+}

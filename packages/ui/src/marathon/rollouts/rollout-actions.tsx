@@ -1,0 +1,18 @@
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { Button } from "../../shared/button.tsx";
+import type { App } from "../app.ts";
+import { polledDeployments } from "../deployments.ts";
+import { words } from "../words.ts";
+import { PromoteButton } from "./promote-button.tsx";
+
+/** The buttons of an app or pod that has a deployment in progress. They affect no other app of that deployment. */
+export function RolloutActions({ app, onRollBack }: { app: App; onRollBack: () => void }): ReactNode {
+  const paused = useQuery(polledDeployments).data?.find(({ pausedApps }) => pausedApps?.includes(app.id));
+  return (
+    <>
+      {paused && <PromoteButton deploymentId={paused.id} appIds={[app.id]} />}
+      <Button onClick={onRollBack}>{words.rollBack}</Button>
+    </>
+  );
+}

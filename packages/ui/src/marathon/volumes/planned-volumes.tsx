@@ -1,0 +1,42 @@
+import { type ReactNode, useState } from "react";
+import { Button } from "../../shared/button.tsx";
+import type { Plan } from "../change.ts";
+import { messages } from "./messages.ts";
+import { type Volume, type VolumeAction, volumeActions } from "./volume.ts";
+import { VolumeName } from "./volume-name.tsx";
+
+/** Names the persistent volumes that a change deletes, retains, reuses or skips. */
+export function PlannedVolumes({ plan }: { plan: Plan }): ReactNode {
+  const changes = plan.apps.flatMap(({ volumes = [] }) => volumes);
+  return volumeActions.map((action) => {
+    const volumes = changes.filter((change) => change.action === action);
+    return volumes.length > 0 && <VolumeGroup key={action} action={action} volumes={volumes} />;
+  });
+}
+
+/** A longer list would push the buttons of a dialog off the screen. The rest is shown on request. */
+const maxCollapsed = 5;
+
+function VolumeGroup({ action, volumes }: { action: VolumeAction; volumes: readonly Volume[] }): ReactNode {
+  const [isExpanded, setExpanded] = useState(false);
+  const shown = isExpanded ? volumes : volumes.slice(0, maxCollapsed);
+  const title = messages.planned[action](volumes.length);
+  return (
+    <section className={`planned-volumes ${action}`} aria-label={title}>
+      <b>{title}</b>
+      <p>{messages.plannedNotes[action]}</p>
+      <ul>
+        {shown.map((volume) => (
+          <li key={volume.id}>
+            <VolumeName volume={volume} />
+          </li>
+        ))}
+      </ul>
+      {shown.length < volumes.length && (
+        <Button isSmall onClick={() => setExpanded(true)}>
+          {messages.showAll(volumes.length)}
+        </Button>
+      )}
+    </section>
+  );
+}
