@@ -1,0 +1,135 @@
+/** Persistent volumes in the web UI, in a real browser against a real cluster. */
+import type { Locator, Page } from "playwright-core";
+import { expect, test } from "vitest";
+import { eventually } from "../support/eventually.ts";
+import { json } from "../support/http.ts";
+import { need } from "../support/needs.ts";
+import { type Cluster, startApps, startCluster } from "./cluster.ts";
+import { inEveryLook } from "./looks.ts";
+import { openBrowser } from "./pages.ts";
+import { type Volume, residentApp, volumeIn, volumesOf } from "./resident-app.ts";
+
+const rowOf = (page: Page, text: string): Locator =>
+  page.getByRole("table", { name: "Volumes" }).getByRole("row").filter({ hasText: text });
+const shortId = ({ id }: Volume): string => id.slice(0, 8);
+
+const put = ({ marathonUrl }: Cluster, path: string, body: object): Promise<unknown> =>
+  json(`${marathonUrl}/v2/${path}?force=true`, { method: "PUT", body });
+
+test("a retained volume is listed, named in a plan and deleted; destroying an app names its volume", async (context) => {
+  need(context, "chromium");
+  await using cluster = await startCluster();
+  await using browser = await openBrowser();
+  const { page, troubles } = browser;
+  const dialog = page.getByRole("dialog");
+  await page.goto(`${cluster.marathonUrl}/ui/#/volumes`);
+  await page.getByText("There are no persistent volumes").waitFor();
+  await startApps(cluster.marathonUrl, [residentApp("/shop/db"), residentApp("/old/orders")]);
+  const db = await volumeIn(cluster, "/shop/db", "in-use");
+  const orders = await volumeIn(cluster, "/old/orders", "in-use");
+  await put(cluster, "groups/old", { apps: [] });
+
+  const retained = rowOf(page, shortId(orders));
+  await retained.getByText("A rollback or a group update removed its owner").waitFor();
+  expect(await retained.innerText()).toMatch(/\/old\/orders.*data.*10 MiB.*Retained.*ago/s);
+  expect(await rowOf(page, shortId(db)).getByRole("button").count(), "a volume in use has no delete button").toBe(0);
+  const barriers = [...(await inEveryLook(page, "volumes", retained))];
+
+  await page.goto(`${cluster.marathonUrl}/ui/#/create`);
+  await page.getByLabel("JSON of the application").fill(JSON.stringify(residentApp("/old/orders")));
+  await page.getByRole("button", { name: "See the plan" }).click();
+  await page.getByRole("region", { name: "1 retained volume is reused" }).getByText(shortId(orders)).waitFor();
+
+  await page.getByRole("link", { name: "Volumes" }).click();
+  await retained.getByRole("button", { name: "Delete" }).click();
+  await dialog.getByText('All data that /old/orders stored in "data" on this volume is destroyed').waitFor();
+  await dialog.getByRole("button", { name: "Cancel" }).click();
+  expect(await volumesOf(cluster, "/old/orders")).toMatchObject([{ state: "retained" }]);
+  await retained.getByRole("button", { name: "Delete" }).click();
+  await dialog.getByRole("button", { name: "Delete volume" }).click();
+  await retained.waitFor({ state: "hidden" });
+  expect(await volumesOf(cluster, "/")).toMatchObject([{ id: db.id, state: "in-use" }]);
+
+  await rowOf(page, shortId(db)).getByRole("link", { name: "/shop/db" }).click();
+  await page.getByRole("link", { name: "data (10 MiB)" }).click();
+  await page.getByRole("heading", { name: "Volumes of /shop/db" }).waitFor();
+  await page.goBack();
+  const releaseDryRun = await holdRequests(page, /dryRun/);
+  await page.getByRole("button", { name: "Actions for /shop/db" }).click();
+  await page.getByRole("menuitem", { name: "Destroy" }).click();
+  const destroy = dialog.getByRole("button", { name: "Destroy" });
+  expect(await destroy.isDisabled(), "the plan must name the data first").toBe(true);
+  releaseDryRun();
+  await dialog.getByRole("region", { name: "1 volume is deleted with its data" }).getByText(shortId(db)).waitFor();
+  await destroy.click();
+  await page.getByText("There is no application yet").waitFor();
+  expect(barriers).toEqual([]);
+  expect(troubles).toEqual([]);
+});
+
+/** Delays matching requests until the returned function is called. */
+async function holdRequests(page: Page, url: RegExp): Promise<() => void> {
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route(url, (route) => released.then(() => route.continue()));
+  return release;
+}
+
+interface Reserved {
+  readonly disk?: { readonly persistence?: { readonly id: string } };
+}
+
+/** Destroys a volume through the operator API of the master, so that Marathon still has its record. */
+async function destroyOnAgent({ masterUrl }: Cluster, { agentId, persistenceId }: Volume): Promise<void> {
+  const { slaves } = await json<{ slaves: { reserved_resources_full: Record<string, Reserved[]> }[] }>(`${masterUrl}/slaves`);
+  const reserved = slaves.flatMap((agent) => Object.values(agent.reserved_resources_full).flat());
+  const volumes = reserved.filter(({ disk }) => disk?.persistence?.id === persistenceId);
+  const body = { type: "DESTROY_VOLUMES", destroy_volumes: { agent_id: { value: agentId }, volumes } };
+  await json(`${masterUrl}/api/v1`, { method: "POST", body });
+}
+
+test("a missing volume is reached from its app and deleted; the page handles a missing permission, a missing route and 5,000 volumes", async (context) => {
+  need(context, "chromium");
+  const acls = { delete_apps: [{ principals: { type: "NONE" }, apps: { values: ["/protected"] } }] };
+  await using cluster = await startCluster(["--", `--acls=${JSON.stringify(acls)}`, "--reconciliation_interval=5000"]);
+  await startApps(cluster.marathonUrl, [residentApp("/db"), residentApp("/protected")]);
+  for (const id of ["/db", "/protected"]) {
+    await volumeIn(cluster, id, "in-use");
+    await put(cluster, `apps${id}`, { instances: 0 });
+  }
+  const lost = await volumeIn(cluster, "/db", "suspended");
+  await eventually("the master accepts the operation", () => destroyOnAgent(cluster, lost).then(() => true));
+  await put(cluster, "apps/db", { instances: 1 });
+  await using browser = await openBrowser();
+  const { page, troubles } = browser;
+  const dialog = page.getByRole("dialog");
+
+  await page.goto(`${cluster.marathonUrl}/ui/#/volumes`);
+  await rowOf(page, "/protected").getByRole("button", { name: "Delete" }).click();
+  await dialog.getByRole("alert").getByText("delete_apps").waitFor();
+  expect(await dialog.getByRole("button", { name: "Delete volume" }).isDisabled()).toBe(true);
+  await dialog.getByRole("button", { name: "Cancel" }).click();
+
+  await rowOf(page, "/db").getByRole("link").click();
+  await page.getByText("The data of 1 instance no longer exists on agent").waitFor();
+  await page.getByRole("link", { name: "Show the missing volume" }).click();
+  await rowOf(page, "The agent does not have this volume")
+    .getByRole("button", { name: `Delete volume ${shortId(lost)}` })
+    .click();
+  await dialog.getByText("is replaced by one with empty volumes").waitFor();
+  await dialog.getByRole("button", { name: "Delete volume" }).click();
+  expect((await volumeIn(cluster, "/db", "in-use")).id).not.toBe(lost.id);
+
+  // A test cluster cannot produce the last two responses.
+  await page.route("**/v2/volumes", (route) => route.fulfill({ status: 404, json: { message: "Not found" } }));
+  await page.getByRole("link", { name: "Show all volumes" }).click();
+  await page.getByText("does not provide /v2/volumes").waitFor();
+  const volumes = Array.from({ length: 5000 }, (_, i) => ({ ...lost, id: String(i).padStart(8, "0"), appId: `/db-${i}` }));
+  await page.route("**/v2/volumes", (route) => route.fulfill({ json: { volumes } }));
+  await page.reload();
+  await page.getByText("5,000 of 5,000").waitFor();
+  expect(await rowOf(page, "/db-").count(), "only the visible rows are rendered").toBeLessThan(100);
+  await page.getByRole("searchbox").fill("00004321");
+  await rowOf(page, "/db-4321").waitFor();
+  expect(troubles.filter((trouble) => !/\b40[34]\b/.test(trouble))).toEqual([]);
+});
