@@ -124,6 +124,30 @@ describe("a group update that removes a resident app", () => {
     expect([onAgents(c), states(c)]).toEqual([before, ["/shop/db retained"]]);
   });
 
+  it.each(["TASK_RUNNING", "TASK_DROPPED"] as const)(
+    "gives the data back to an app with other volumes beside it, after %s",
+    (state) => {
+      const { c } = dropped(withVolumes("data", "old"));
+      const [data, old] = volumes(c);
+      c.outcome = () => [state];
+      const kept = c.reservations.of(data.agentId);
+      putGroup(c, resident("/shop/db", 1, withVolumes("data", "new")));
+      while (c.tasks.size < 2) c.advance(100);
+      if (state === "TASK_DROPPED") c.reservations.missed(data.agentId, kept);
+      c.outcome = () => ["TASK_RUNNING"];
+      c.advance(60_000);
+      expect(volumes(c)).toMatchObject([
+        { id: data.id, state: "in-use" },
+        { containerPath: "new", state: "in-use" },
+        { id: old.id, state: "retained" },
+      ]);
+      expect([places(c, "/shop/db")[0]?.split(",").length, onAgents(c).length]).toEqual([2, 3]);
+      c.http("DELETE", "/v2/apps/shop/db");
+      c.advance(30_000);
+      expect([onAgents(c), reserved(c)]).toEqual([[old.persistenceId], []]);
+    },
+  );
+
   it("gives a pod its data back", () => {
     const c = cluster(3);
     const containers = [
@@ -260,6 +284,20 @@ describe("DELETE /v2/volumes/ID", () => {
     c.advance(120_000);
     expect([onAgents(c), reserved(c), volumes(c)]).toEqual([[log.persistenceId], [], [log]]);
     expect(c.http("DELETE", `/v2/volumes/${data.id}`).status).toBe(404);
+  });
+
+  it("leaves the other volume of a suspended instance to its successor", () => {
+    const c = cluster(3);
+    c.http("POST", "/v2/apps", resident("/db", 1, withVolumes("data", "log")));
+    c.advance(30_000);
+    c.http("PUT", "/v2/apps/db", { instances: 0 });
+    c.advance(30_000);
+    const [data, log] = volumes(c);
+    c.http("DELETE", `/v2/volumes/${log.id}`);
+    c.http("PUT", "/v2/apps/db", { instances: 1 });
+    c.advance(60_000);
+    expect([states(c), volumes(c)[0].id, onAgents(c).length]).toEqual([["/db in-use", "/db in-use"], data.id, 2]);
+    expect(onAgents(c)).not.toContain(log.persistenceId);
   });
 
   it("rejects a volume that is in use, and accepts a suspended one", () => {
