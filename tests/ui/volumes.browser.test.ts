@@ -116,7 +116,7 @@ test("a missing volume is reached from its app and deleted; the page handles a m
   await rowOf(page, "The agent does not have this volume")
     .getByRole("button", { name: `Delete volume ${shortId(lost)}` })
     .click();
-  await dialog.getByText("is replaced by one with empty volumes").waitFor();
+  await dialog.getByText("starts with an empty volume").waitFor();
   await dialog.getByRole("button", { name: "Delete volume" }).click();
   expect((await volumeIn(cluster, "/db", "in-use")).id).not.toBe(lost.id);
 

@@ -18,7 +18,7 @@ export function addVolumesCommand(program: Command): void {
 States:
   in-use      its instance is running or about to start
   suspended   its app was scaled down; it is reused when the app scales up
-  retained    it has no owner; it is reused if an app with the same id, role and paths needs it
+  retained    it has no owner; it is reused if an app with the same id, role and path needs it
   deleting    it is destroyed as soon as its agent offers it
   missing     Marathon has a record of it, but its agent does not have it`,
     );

@@ -24,6 +24,7 @@ export const listDeployments: Read = (state, _params, request) => {
       ...(tellsWhy && {
         isPaused: isPaused(deployment),
         promotesItself: isPaused(deployment) && [...deployment.paused].every((id) => pauseSeconds(state, id) !== undefined),
+        isRollback: deployment.plan.isReturn === true,
         pausedApps: [...deployment.paused].filter(sees),
         waitsFor: waitsFor(state, deployment, sees),
       }),

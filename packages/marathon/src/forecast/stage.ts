@@ -23,6 +23,7 @@ import type { Outcome } from "./outcome.ts";
 import { giveBack, offerOf, type Prospects, type Site, sitesOf, take } from "./prospects.ts";
 import { matchPorts } from "../matching/port-match.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
+import { localVolumesOf } from "../runspec/app/resident.ts";
 
 /** Attempts to fit a task into an agent: half a second of work, in slices. What has not been looked at then is not foretold. */
 const maxAttempts = 100_000;
@@ -84,7 +85,11 @@ export class Stage {
     const offer = offerOf(site, app.role);
     const pool = new OfferPool(offer);
     const free = new Set([unreserved]);
-    const more = growth(former, app);
+    const paths = instance.reservation?.volumes.map(({ containerPath }) => containerPath) ?? [];
+    const added = localVolumesOf(app).filter(
+      ({ containerPath, persistent }) => persistent.type === "root" && !paths.includes(containerPath),
+    );
+    const more = growth(former, { ...app, disk: added.reduce((sum, { persistent }) => sum + persistent.size, app.disk) });
     const ports = former ? undefined : matchPorts(portsOf(app), pool.portRanges(free), this.context.random);
     const others = state.instances.ofApp(app.id).filter(({ id, reservation }) => reservation && id !== instance.id);
     const mismatches: Mismatch[] = [

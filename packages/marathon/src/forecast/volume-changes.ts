@@ -4,7 +4,8 @@ import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import type { Moment } from "../turn.ts";
 import { ownedVolumes, retainedVolumes, type VolumeInfo } from "../volumes/list-volumes.ts";
-import { canReuse, reusableVolumes } from "../volumes/reuse-retained.ts";
+import { reusableVolumes, usableBy } from "../volumes/reuse-retained.ts";
+import { volumesExcept } from "../volumes/reservation.ts";
 
 /**
  * What a change does to a persistent volume. `delete`: it is destroyed. `retain`: it loses its owner and stays. `reuse`: an instance
@@ -34,7 +35,12 @@ export function volumeChanges(now: Moment, before: App | null, after: App | null
       .map(({ id }) => id),
   );
   return retained.flatMap((kept) => {
-    if (next.has(kept.instanceId)) return as("reuse", retainedVolumes(state, kept));
-    return before || canReuse(after, kept) ? [] : as("skip", retainedVolumes(state, kept));
+    const usable = usableBy(after, kept);
+    const reused = next.has(kept.instanceId) ? usable : [];
+    const skipped = before ? [] : volumesExcept(kept.volumes, usable);
+    return [
+      ...as("reuse", retainedVolumes(state, { ...kept, volumes: reused })),
+      ...as("skip", retainedVolumes(state, { ...kept, volumes: skipped })),
+    ];
   });
 }

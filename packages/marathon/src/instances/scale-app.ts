@@ -11,7 +11,8 @@ import { escalatesAtMs } from "./periodic-checks.ts";
 import { instanceIdOf } from "./task-id.ts";
 import { decommission, putInstance, retire } from "./update-instance.ts";
 import { instanceOfRetained, reusableVolumes } from "../volumes/reuse-retained.ts";
-import { removeRetained } from "../volumes/volume-records.ts";
+import { adoptRetained } from "../volumes/volume-records.ts";
+import { volumesExcept } from "../volumes/reservation.ts";
 
 /** Brings the number of an app's wanted instances to `wanted`: schedules what lacks, gives up the surplus. */
 export function scaleTo(turn: Turn, app: App, wanted: number, preferred?: ReadonlySet<string>): void {
@@ -58,7 +59,8 @@ export function dormantOf({ state, nowMs }: Moment, app: App): readonly Instance
 
 /** Instances that are still stopping and whose data will be reused, also those of an app that was removed and created again. */
 function returningOf({ state: { instances, volumes } }: Turn, app: App): number {
-  const isReturning = (one: Instance): boolean => isLeaving(one) && !!one.reservation && !volumes.deletions.has(one.id);
+  const isReturning = (one: Instance): boolean =>
+    isLeaving(one) && volumesExcept(one.reservation?.volumes ?? [], volumes.deletions.get(one.id)?.volumes).length > 0;
   return isResident(app) ? instances.countWhere(app.id, isReturning) : 0;
 }
 
@@ -116,7 +118,7 @@ function resume(turn: Turn, app: App, instance: Instance): void {
   const isRetained = !turn.state.instances.get(instance.id);
   const number =
     isRetained && app.instanceNumbers ? numberFor(turn.state.instances.ofApp(app.id), instance.number) : instance.number;
-  if (isRetained) removeRetained(turn, instance.id);
+  if (isRetained) adoptRetained(turn, instance);
   const configVersion = versionInfo.lastConfigChangeAt;
   putInstance(turn, { ...instance, goal: "Running", number, runSpecVersion, configVersion, unreachableStrategy });
 }

@@ -4,7 +4,7 @@ import type { Offer, Resource } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { App, PersistentVolume } from "../runspec/app/app.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
-import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
+import { isResident } from "../runspec/app/resident.ts";
 import { constraintValue, constraintValueOfInstance, placeOfOffer, type Place } from "./constraint-value.ts";
 import { meetsConstraint } from "./constraints.ts";
 import { type DiskPlace, matchDisks } from "./disk-match.ts";
@@ -18,7 +18,7 @@ export interface Match {
   readonly resources: readonly Resource[];
   /** What its executor takes, where the app says so. */
   readonly executorResources: readonly Resource[];
-  /** For each persistent volume of the app the disk that it is to be made of. None where they are there already. */
+  /** The disk for each persistent volume that must be created. */
   readonly disks: readonly Resource[];
   readonly hostPorts: readonly (number | undefined)[];
 }
@@ -51,7 +51,7 @@ export function matchOffer(
   const offered = offer.allocation_info?.role ?? app.role;
   if (offered !== app.role) return refuse([{ reason: "UnfulfilledRole", wanted: app.role, offered }]);
   const roles = usableRoles(app, pool);
-  const volumes = pool.instanceId === undefined ? localVolumesOf(app).map(({ persistent }) => persistent) : [];
+  const volumes = pool.lackingVolumes(app).map(({ persistent }) => persistent);
   const found: Mismatch[] = [...agentMismatches(app, offer, placed, context), ...shortfalls(app, pool, roles, volumes)];
   const disks = matchDisks(volumes.filter(isOnOwnDisk), pool.disks());
   if (!disks.ok) found.push({ reason: "InsufficientDisk", wanted: disks.wanted, available: disks.available });
@@ -181,7 +181,10 @@ function shortfalls(app: App, pool: OfferPool, roles: ReadonlySet<string>, volum
   return scalars.flatMap(([name, reason]) => {
     const wanted = wantedAmount(app, name) + (name === "disk" ? forVolumes : 0);
     const available = pool.available(name, roles);
-    return wanted > available ? [{ reason, wanted, available }] : [];
+    if (wanted > available) return [{ reason, wanted, available }];
+    // A new volume is made of unreserved disk, even if its instance has more reserved than its task needs.
+    const free = name === "disk" && forVolumes > 0 ? pool.available(name, new Set([unreserved])) : Infinity;
+    return forVolumes > free ? [{ reason, wanted: forVolumes, available: free }] : [];
   });
 }
 

@@ -10,8 +10,10 @@ import {
   toMillis,
 } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
-import { holderOf } from "../volumes/reservation.ts";
+import { hasVolume, holderOf, type KeptVolume, volumeOf } from "../volumes/reservation.ts";
 import type { Disk } from "./disk-match.ts";
+import type { App } from "../runspec/app/app.ts";
+import { type LocalVolume, localVolumesOf } from "../runspec/app/resident.ts";
 
 /** One resource of an offer and what is left of it. Scalars in thousandths, as Mesos counts them. */
 interface Entry {
@@ -47,17 +49,27 @@ export class OfferPool {
   /** Disks beside the agent's own, which only volumes use. */
   readonly #disks: readonly Entry[];
 
-  /** @param others what is left for everybody, where the pool is that of an instance */
-  constructor(offer: Offer, instanceId?: string, others?: OfferPool) {
+  /** @param owner the instance that the pool is for, with what is left of the offer for all others */
+  constructor(
+    offer: Offer,
+    owner?: { readonly instanceId: string; readonly volumes: readonly KeptVolume[]; readonly others: OfferPool },
+  ) {
+    const { instanceId, volumes = [], others } = owner ?? {};
     this.instanceId = instanceId;
     const mine = (offer.resources ?? []).filter((resource) => holderOf(resource)?.instanceId === instanceId);
-    this.volumes = instanceId === undefined ? [] : mine.filter(isPersistentVolume);
+    this.volumes = owner ? mine.filter((resource) => hasVolume(volumes, volumeOf(resource))) : [];
     const usable = mine.filter((r) => !isRevocable(r) && !isShared(r) && !isPersistentVolume(r));
     const isUnreserved = ({ resource }: Entry): number => (reservedRole(resource) === unreserved ? 1 : 0);
     const entries = usable.filter((r) => !r.disk?.source).map(entryOf);
     const shared = others ? others.#entries.filter((e) => isUnreserved(e) && e.resource.name !== "ports") : [];
     this.#entries = [...entries.sort((a, b) => isUnreserved(a) - isUnreserved(b)), ...shared];
-    this.#disks = usable.filter((r) => r.disk?.source && reservedRole(r) === unreserved).map(entryOf);
+    this.#disks = others ? others.#disks : usable.filter((r) => r.disk?.source && reservedRole(r) === unreserved).map(entryOf);
+  }
+
+  /** The persistent volumes of an app that must be created: all of them, unless the pool is that of an instance with data. */
+  lackingVolumes(app: App): readonly LocalVolume[] {
+    const paths = this.volumes.map((resource) => volumeOf(resource)?.containerPath);
+    return localVolumesOf(app).filter(({ containerPath }) => !paths.includes(containerPath));
   }
 
   /** Lets an instance choose among the unreserved ports too. */

@@ -8,10 +8,12 @@ const seenByAgent: ReadonlySet<Condition> = new Set<Condition>(["Starting", "Run
 /** The instance, which knows from the first answer of its agent on that what is to be kept for it is there. */
 export function withReservation(instance: Instance, { uuid }: TaskStatus): Instance {
   const { reservation, condition } = instance;
-  if (!reservation || reservation.isConfirmed) return instance;
+  if (!reservation || (reservation.isConfirmed && !reservation.volumes.some(({ isPending }) => isPending))) return instance;
   // A task that never left the master may be killed there: such an answer has no uuid.
   const isSeen = seenByAgent.has(condition) || (condition === "Killed" && !!uuid?.length);
-  return isSeen ? { ...instance, reservation: { ...reservation, isConfirmed: true } } : instance;
+  if (!isSeen) return instance;
+  const volumes = reservation.volumes.map(({ isPending: _, ...volume }) => volume);
+  return { ...instance, reservation: { ...reservation, volumes, isConfirmed: true } };
 }
 
 /**

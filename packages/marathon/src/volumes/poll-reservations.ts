@@ -8,7 +8,7 @@ import { hasLiveTask } from "../instances/instance.ts";
 import type { AgentReservations } from "../messages.ts";
 import type { Turn } from "../turn.ts";
 import { discoverVolumes, ownReservations, unwantedResources } from "./unowned-reservations.ts";
-import { volumeOf } from "./reservation.ts";
+import { confirmedVolumes, hasVolume, volumeOf } from "./reservation.ts";
 import { minPollIntervalMs, putDeletion, removeDeletion, requestCleanup, schedulePoll } from "./volume-records.ts";
 import { type InstanceVolumes, volumesOfInstance } from "./volume-state.ts";
 
@@ -20,9 +20,10 @@ const pendingDeletionTtlMs = 30 * 24 * 3600_000;
 export function pollReservations(turn: Turn): void {
   const { state, nowMs } = turn;
   const { volumes, config } = state;
-  for (const { instanceId, sinceMs, isDone } of volumes.deletions.values()) {
+  for (const { instanceId, sinceMs, isDone, volumes: deleted } of volumes.deletions.values()) {
     const isExpired = sinceMs + (isDone ? doneDeletionTtlMs : pendingDeletionTtlMs) <= nowMs;
-    if (isExpired && !state.instances.get(instanceId)) removeDeletion(turn, instanceId);
+    const isOwned = state.instances.get(instanceId)?.reservation?.volumes.some((volume) => hasVolume(deleted, volume));
+    if (isExpired && !isOwned) removeDeletion(turn, instanceId);
   }
   if (!state.isSubscribed) return; // The next subscription starts polling again.
   volumes.polledAtMs = nowMs;
@@ -82,6 +83,6 @@ function findMissing({ state, nowMs }: Turn, listed: ReadonlySet<string>, active
   }
   missing.clear();
   for (const { agent, volumes } of idle) {
-    for (const { uuid } of volumes) if (activeAgents.has(agent.agentId) && !listed.has(uuid)) missing.add(uuid);
+    for (const { uuid } of confirmedVolumes(volumes)) if (activeAgents.has(agent.agentId) && !listed.has(uuid)) missing.add(uuid);
   }
 }

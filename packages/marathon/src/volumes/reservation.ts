@@ -16,6 +16,12 @@ export interface KeptVolume {
   readonly uuid: string;
   /** Absent in records of older releases and of Apache Marathon. */
   readonly sizeMiB?: number | undefined;
+  /** The volume was added to a confirmed reservation, and its agent has not reported a task with it yet. It may not exist. */
+  readonly isPending?: true | undefined;
+}
+
+export function confirmedVolumes(volumes: readonly KeptVolume[]): readonly KeptVolume[] {
+  return volumes.filter(({ isPending }) => !isPending);
 }
 
 export function hasVolume(volumes: readonly KeptVolume[], volume: KeptVolume | undefined): boolean {

@@ -1,6 +1,6 @@
 import type { Offer_Operation, Resource } from "@mesolite/wire";
 import type { App } from "../runspec/app/app.ts";
-import { localVolumesOf } from "../runspec/app/resident.ts";
+import type { LocalVolume } from "../runspec/app/resident.ts";
 import type { OfferPool } from "../matching/offer-pool.ts";
 import { type Holder, holderOf, type KeptVolume, persistenceIdOf, reservationLabels } from "./reservation.ts";
 import type { Match } from "../matching/match-offer.ts";
@@ -13,7 +13,7 @@ export interface Claim extends Holder {
 /**
  * What turns the resources of a match into those of an instance with data: all of them are reserved for it, ports too, and its volumes are
  * made. The match then has what the task takes of that.
- * @param volumes one for each persistent volume of the app, in its order
+ * @param volumes one for each disk of the match, in its order
  */
 export function reserveFor(
   app: App,
@@ -76,8 +76,23 @@ export function releaseOperations(resources: readonly Resource[]): readonly Offe
   ];
 }
 
-export function newVolumes(app: App, uuid: () => string): readonly KeptVolume[] {
-  return localVolumesOf(app).map(({ containerPath }) => ({ containerPath, uuid: uuid() }));
+/** Reserves and creates volumes for an instance that already has a reservation. */
+export function addVolumes(
+  app: App,
+  disks: readonly Resource[],
+  volumes: readonly KeptVolume[],
+  claim: Claim,
+): ReturnType<typeof reserveFor> {
+  const made = reserveFor(app, { resources: [], executorResources: [], disks, hostPorts: [] }, volumes, claim);
+  return volumes.length > 0 ? made : { ...made, operations: [] };
+}
+
+export function newVolumes(
+  wanted: readonly LocalVolume[],
+  disks: readonly Resource[],
+  uuid: () => string,
+): readonly KeptVolume[] {
+  return wanted.map(({ containerPath }, i) => ({ containerPath, uuid: uuid(), sizeMiB: disks[i]?.scalar?.value }));
 }
 
 function reservedFor(resource: Resource, role: string, claim: Claim): Resource {

@@ -6,21 +6,22 @@ import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import type { MarathonState } from "../state.ts";
 import type { Turn } from "../turn.ts";
 import type { RetainedVolumes } from "./volume-state.ts";
+import type { KeptVolume } from "./reservation.ts";
 
 type Owners = Pick<MarathonState, "volumes" | "instances">;
 
-/** Whether an app with the same id can use retained volumes. Their size and type do not matter: the data does. */
-export function canReuse(app: App, { role, volumes }: Pick<RetainedVolumes, "role" | "volumes">): boolean {
+/** The retained volumes that an app with the same id can use: those at its paths. Their size and type do not matter. */
+export function usableBy(app: App, { role, volumes }: RetainedVolumes): readonly KeptVolume[] {
   const paths = localVolumesOf(app).map(({ containerPath }) => containerPath);
-  const isSameLayout =
-    paths.length === volumes.length && paths.every((path) => volumes.some((one) => one.containerPath === path));
-  return role === app.role && isSameLayout;
+  // Of two volumes at one path, the later one was used last.
+  return role === app.role ? paths.flatMap((path) => volumes.findLast(({ containerPath }) => containerPath === path) ?? []) : [];
 }
 
 /** The retained volumes that the next instances of an app get. */
 export function reusableVolumes({ volumes, instances }: Owners, app: App): readonly RetainedVolumes[] {
   if (volumes.retained.size === 0 || !isResident(app)) return [];
-  return volumes.retained.ofApp(app.id).filter((kept) => canReuse(app, kept) && !instances.get(kept.instanceId));
+  const usable = volumes.retained.ofApp(app.id).map((kept) => ({ ...kept, volumes: usableBy(app, kept) }));
+  return usable.filter((kept) => kept.volumes.length > 0 && !instances.get(kept.instanceId));
 }
 
 /** The suspended instance that retained volumes become. It has the id that the labels of the reservation name. */

@@ -36,7 +36,7 @@ it("reserves a disk of its own as a whole, and gives it back as what it was", ()
   const made = reserveFor(
     app.value,
     matched.match,
-    newVolumes(app.value, () => `u${id++}`),
+    newVolumes(pool.lackingVolumes(app.value), matched.match.disks, () => `u${id++}`),
     claim,
   );
   const created = made.operations[1]?.create?.volumes ?? [];

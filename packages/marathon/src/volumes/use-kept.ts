@@ -1,4 +1,4 @@
-import type { Offer, Offer_Operation, Resource } from "@mesolite/wire";
+import type { Offer, Offer_Operation } from "@mesolite/wire";
 import { must, Random } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import { isScheduled, isUnreachable, type Instance } from "../instances/instance.ts";
@@ -7,8 +7,16 @@ import type { Match } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
 import type { MarathonState } from "../state.ts";
 import type { Turn } from "../turn.ts";
-import { hasVolume, holderOf, type Reservation, volumeOf } from "./reservation.ts";
-import { newVolumes, refit, reserveFor } from "./reserve-operations.ts";
+import {
+  confirmedVolumes,
+  hasVolume,
+  holderOf,
+  type KeptVolume,
+  type Reservation,
+  volumeOf,
+  volumesExcept,
+} from "./reservation.ts";
+import { addVolumes, newVolumes, refit, reserveFor } from "./reserve-operations.ts";
 import { matchPorts } from "../matching/port-match.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 
@@ -24,8 +32,9 @@ export function startsOnKept({ instances }: MarathonState, app: App, offer: Offe
   return [...ids].flatMap((id): Start[] => {
     const instance = instances.get(id);
     if (instance?.appId !== app.id || !isScheduled(instance) || !instance.reservation) return [];
-    const pool = new OfferPool(offer, id, others);
-    if (ownVolumes(pool, instance.reservation).length < instance.reservation.volumes.length) return [];
+    const { volumes } = instance.reservation;
+    const pool = new OfferPool(offer, { instanceId: id, volumes, others });
+    if (volumesExcept(confirmedVolumes(volumes), volumesIn(pool)).length > 0) return [];
     // An instance keeps its ports. One that reuses retained volumes has none reserved, or those of an older definition.
     const hasPorts = matchPorts(portsOf(app), pool.portRanges(new Set([app.role])), new Random(0)).ok;
     if (!hasPorts) pool.addPortsOf(others);
@@ -33,8 +42,8 @@ export function startsOnKept({ instances }: MarathonState, app: App, offer: Offe
   });
 }
 
-function ownVolumes(pool: OfferPool, { volumes }: Reservation): readonly Resource[] {
-  return pool.volumes.filter((resource) => hasVolume(volumes, volumeOf(resource)));
+function volumesIn({ volumes }: OfferPool): readonly KeptVolume[] {
+  return volumes.flatMap((resource) => volumeOf(resource) ?? []);
 }
 
 /**
@@ -66,14 +75,18 @@ export function homeOf({ config, frameworkId, random }: MarathonState, app: App,
     frameworkId: reservation?.frameworkId || must(frameworkId, "framework id"),
     principal: config.principal,
   };
-  if (reservation) {
-    const { operations, match: fitted } = refit(app, match, pool, claim);
-    return { operations, match: { ...fitted, resources: [...fitted.resources, ...ownVolumes(pool, reservation)] }, reservation };
+  const created = newVolumes(pool.lackingVolumes(app), match.disks, () => random.uuid());
+  if (!reservation) {
+    const made = reserveFor(app, match, created, claim);
+    return { ...made, reservation: { frameworkId: claim.frameworkId, volumes: created, isConfirmed: false } };
   }
-  const volumes = newVolumes(app, () => random.uuid()).map((volume, i) => ({
-    ...volume,
-    sizeMiB: match.disks[i]?.scalar?.value,
-  }));
-  const made = reserveFor(app, match, volumes, claim);
-  return { ...made, reservation: { frameworkId: claim.frameworkId, volumes, isConfirmed: false } };
+  const fitted = refit(app, match, pool, claim);
+  const added = addVolumes(app, match.disks, created, claim);
+  const existing = reservation.volumes.filter((volume) => hasVolume(volumesIn(pool), volume));
+  const volumes = [...existing, ...created.map((volume) => ({ ...volume, isPending: true as const }))];
+  return {
+    operations: [...fitted.operations, ...added.operations],
+    match: { ...fitted.match, resources: [...fitted.match.resources, ...pool.volumes, ...added.match.resources] },
+    reservation: { ...reservation, volumes },
+  };
 }

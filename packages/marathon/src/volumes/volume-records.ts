@@ -12,14 +12,18 @@ const cleanupWindowMs = 30_000;
 export const minPollIntervalMs = 5_000;
 
 /** Stores a record. A record without volumes is removed. */
-export function putRetained(turn: Turn, retained: RetainedVolumes): void {
-  if (retained.volumes.length === 0) return removeRetained(turn, retained.instanceId);
-  turn.state.volumes.retained.set(retained.instanceId, retained);
-  turn.persist(storeKeys.retainedVolumes(retained.instanceId), retained);
+export function putRetained(turn: Turn, record: RetainedVolumes): void {
+  const { retained } = turn.state.volumes;
+  const isEmpty = record.volumes.length === 0;
+  if (isEmpty) retained.delete(record.instanceId);
+  else retained.set(record.instanceId, record);
+  turn.persist(storeKeys.retainedVolumes(record.instanceId), isEmpty ? undefined : record);
 }
 
-export function removeRetained(turn: Turn, instanceId: string): void {
-  if (turn.state.volumes.retained.delete(instanceId)) turn.persist(storeKeys.retainedVolumes(instanceId), undefined);
+/** Called when retained volumes get an owner again. */
+export function adoptRetained(turn: Turn, { id, reservation }: Instance): void {
+  const kept = turn.state.volumes.retained.get(id);
+  if (kept) putRetained(turn, { ...kept, volumes: volumesExcept(kept.volumes, reservation?.volumes) });
 }
 
 /** Adds volumes to those that are already retained for the same instance. */
@@ -27,7 +31,9 @@ export function retain(turn: Turn, found: RetainedVolumes): void {
   const known = turn.state.volumes.retained.get(found.instanceId);
   const added = volumesExcept(found.volumes, known?.volumes);
   const volumes = [...volumesExcept(known?.volumes ?? [], found.volumes), ...found.volumes];
-  putRetained(turn, { ...(known ?? found), agent: found.agent, role: found.role, volumes });
+  // The record of an instance is newer than one that lists volumes which the instance did not use.
+  const base = known && found.reason === "discovered" ? known : found;
+  putRetained(turn, { ...base, agent: found.agent, role: found.role, volumes });
   turn.touchedApps.add(found.appId);
   for (const { uuid } of added) log(turn, "info", `Volume ${uuid} of ${found.appId} on ${found.agent.host} is retained`);
 }

@@ -1,5 +1,5 @@
 import type { AgentInfo, Instance } from "../instances/instance.ts";
-import type { KeptVolume } from "./reservation.ts";
+import { confirmedVolumes, type KeptVolume } from "./reservation.ts";
 
 /** Persistent volumes that were created for one instance. The labels of their reservation name that instance. */
 export interface InstanceVolumes {
@@ -107,8 +107,9 @@ export function volumesOfInstance(instance: Instance, nowMs: number): InstanceVo
 
 /** The record that retains the volumes of an instance. Returns undefined for an instance without a reservation. */
 export function retainedOf(instance: Instance, reason: RetentionReason, nowMs: number): RetainedVolumes | undefined {
-  const volumes = volumesOfInstance(instance, nowMs);
+  const owned = volumesOfInstance(instance, nowMs);
   const { number, task, goal, stoppedAtMs = instance.sinceMs } = instance;
   const lastUseMs = goal === "Running" ? nowMs : stoppedAtMs;
-  return volumes && { ...volumes, reason, number, incarnation: task?.incarnation ?? 0, stoppedAtMs: lastUseMs };
+  const incarnation = task?.incarnation ?? 0;
+  return owned && { ...owned, volumes: confirmedVolumes(owned.volumes), reason, number, incarnation, stoppedAtMs: lastUseMs };
 }

@@ -19,6 +19,7 @@ export interface Deployment {
   readonly totalSteps: number;
   /** The apps whose canaries wait for a promotion. */
   readonly pausedApps?: readonly string[];
+  readonly isRollback?: boolean;
 }
 
 const pollMs = 5000;

@@ -8,7 +8,9 @@ import { PromoteButton } from "./promote-button.tsx";
 
 /** The buttons of an app or pod that has a deployment in progress. They affect no other app of that deployment. */
 export function RolloutActions({ app, onRollBack }: { app: App; onRollBack: () => void }): ReactNode {
-  const paused = useQuery(polledDeployments).data?.find(({ pausedApps }) => pausedApps?.includes(app.id));
+  const deployments = useQuery(polledDeployments).data ?? [];
+  const paused = deployments.find(({ pausedApps }) => pausedApps?.includes(app.id));
+  if (deployments.some(({ isRollback, affectedApps }) => isRollback && affectedApps.includes(app.id))) return null;
   return (
     <>
       {paused && <PromoteButton deploymentId={paused.id} appIds={[app.id]} />}

@@ -48,7 +48,7 @@ export const messages = catalogue({
       `All data that ${owner} stored in "${path}" on this volume is destroyed. This cannot be undone.`,
     instanceIsRemoved: "The suspended instance is removed too. Any other volumes of that instance are retained.",
     recordIsRemoved:
-      "The agent does not have this volume, so Marathon removes its record. An instance that waits for it is replaced by one with empty volumes. Any other volumes of the old instance are retained.",
+      "The agent does not have this volume, so Marathon removes its record. An instance that waits for it starts with an empty volume in its place, and keeps its other volumes.",
     // Plans
     planned: {
       delete: (n: number) => `${plural(n, "volume")} ${byCount(n, "is deleted with its", "are deleted with their")} data`,
@@ -60,7 +60,7 @@ export const messages = catalogue({
       delete: "This cannot be undone, not even by a rollback.",
       retain: "The data stays on the agent until its owner is created again or you delete the volume.",
       reuse: "Instances start with the existing data. To start without it, delete the volume first.",
-      skip: "The role or the volume paths differ from this definition. The data stays retained.",
+      skip: "This definition has another role, or no volume at that path. The data stays retained.",
     } satisfies Record<VolumeAction, string>,
     description: (path: string, owner: string, agent: string) => `"${path}" of ${owner} on ${agent}`,
     showAll: (n: number) => `Show all ${numberText(n)}`,
@@ -104,8 +104,7 @@ export const messages = catalogue({
     cannotDelete: "无法删除此卷",
     dataIsDestroyed: (path, owner) => `${owner} 保存在此卷“${path}”中的所有数据都会被销毁。此操作无法撤销。`,
     instanceIsRemoved: "已暂停的实例也会被移除。该实例的其他卷会被保留。",
-    recordIsRemoved:
-      "代理节点上没有此卷，因此 Marathon 会移除它的记录。等待此卷的实例会被使用空卷的新实例取代。旧实例的其他卷会被保留。",
+    recordIsRemoved: "代理节点上没有此卷，因此 Marathon 会移除它的记录。等待此卷的实例会改用一个空卷启动，并继续使用它的其他卷。",
     planned: {
       delete: (n) => `删除 ${n} 个卷及其数据`,
       retain: (n) => `保留 ${n} 个卷及其数据`,
@@ -116,7 +115,7 @@ export const messages = catalogue({
       delete: "此操作无法撤销，回滚也不能恢复数据。",
       retain: "数据会留在代理节点上，直到重新创建其所有者或您删除该卷。",
       reuse: "实例会使用现有数据启动。如不需要这些数据，请先删除该卷。",
-      skip: "角色或卷路径与此定义不同。数据继续保留。",
+      skip: "此定义的角色不同，或在该路径上没有卷。数据继续保留。",
     },
     description: (path, owner, agent) => `${owner} 的“${path}”，位于 ${agent}`,
     showAll: (n) => `显示全部 ${numberText(n)} 个`,
