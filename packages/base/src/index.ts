@@ -11,6 +11,7 @@ export * from "./hex-text.ts";
 export * from "./id-problem.ts";
 export * from "./json-text.ts";
 export * from "./kept-bytes.ts";
+export * from "./log-index.ts";
 export * from "./nearest-names.ts";
 export * from "./one-line.ts";
 export * from "./program-beside.ts";

@@ -1,5 +1,7 @@
 // mesos-cat: prints a file of a task's sandbox. `mesolite logs` needs no ids.
+import { deletedText } from "@mesolite/base";
 import { endWithReader, print } from "./ask/print.ts";
+import { note } from "./logs/note.ts";
 import { sandboxFile, sandboxFileOptions, type SandboxFileOptions } from "./tools/sandbox-file.ts";
 import { runTool } from "./tools/tool-options.ts";
 
@@ -8,6 +10,8 @@ await runTool<SandboxFileOptions>(
   { name: "mesos-cat", about: "Prints a file of a task's sandbox.", required: sandboxFileOptions },
   async (options) => {
     const file = await sandboxFile("mesos-cat", options);
-    for await (const chunk of await file.download()) await print(chunk);
+    const { start, chunks } = await file.download();
+    if (start > 0) note(deletedText(start, file.name));
+    for await (const chunk of chunks) await print(chunk);
   },
 );

@@ -1,6 +1,8 @@
 // mesos-tail: prints a file of a task's sandbox from its beginning, and then what is added, until it is stopped.
 import { setTimeout as delay } from "node:timers/promises";
+import { deletedText } from "@mesolite/base";
 import { endWithReader, print } from "./ask/print.ts";
+import { note } from "./logs/note.ts";
 import { sandboxFile, sandboxFileOptions, type SandboxFileOptions } from "./tools/sandbox-file.ts";
 import { runTool } from "./tools/tool-options.ts";
 
@@ -17,7 +19,8 @@ await runTool<SandboxFileOptions>(
     const file = await sandboxFile("mesos-tail", options);
     let offset = 0;
     for (;;) {
-      const { text, next } = await file.read(offset);
+      const { text, next, deletedBytes } = await file.read(offset);
+      if (deletedBytes !== undefined) note(deletedText(deletedBytes, file.name));
       await print(text);
       if (next === offset) await delay(pollMs);
       offset = next;

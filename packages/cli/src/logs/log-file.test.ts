@@ -3,13 +3,23 @@ import { serve } from "../../test/serve.ts";
 import type { Task } from "../ask/task.ts";
 import { type LogFile, logFile, startOfLines } from "./log-file.ts";
 
+interface ServedFile {
+  bytes?: Buffer | undefined;
+  /** Log rotation has deleted the bytes before this offset. */
+  readonly first?: number;
+}
+
 /** An agent with one file, which answers as agents do: 64 KiB at most, bytes that are no UTF-8 as U+FFFD. */
-function agentWith(file: { bytes?: Buffer }, prefix = ""): Promise<string> {
+function agentWith(file: ServedFile, prefix = ""): Promise<string> {
   return serve(({ url = "" }, response) => {
     const { pathname, searchParams: query } = new URL(url, "http://agent");
     if (!pathname.startsWith(`${prefix}/files/`) || file.bytes === undefined) return response.writeHead(404).end();
     if (pathname.endsWith("/download")) return response.end(file.bytes);
-    const [offset, length] = [Number(query.get("offset")), Math.min(65_536, Number(query.get("length")))];
+    const asked = Number(query.get("offset"));
+    const [offset, length] = [
+      asked < 0 ? asked : Math.max(asked, file.first ?? 0),
+      Math.min(65_536, Number(query.get("length"))),
+    ];
     const size = file.bytes.length;
     const isBeyond = offset < 0 || offset >= size;
     const data = isBeyond ? "" : file.bytes.subarray(offset, offset + length).toString();
@@ -32,7 +42,7 @@ const task: Task = {
 };
 const nobody = "http://127.0.0.1:1";
 
-async function openFile(file: { bytes?: Buffer }): Promise<LogFile> {
+async function openFile(file: ServedFile): Promise<LogFile> {
   return logFile(task, "stdout", { master: await agentWith(file, "/agents/S0"), marathon: nobody });
 }
 
@@ -89,6 +99,21 @@ test("a file that was cut off is read again from its beginning; one that is not 
   expect(await file.read(0)).toEqual({ text: "a longer text", next: 13 });
   served.bytes = Buffer.from("new");
   expect(await file.read(13)).toEqual({ text: "", next: 0 });
+});
+
+test("a file that is missing while its agent restarts is not read again from its beginning", async () => {
+  expect(await (await openFile({})).read(13)).toEqual({ text: "", next: 13 });
+});
+
+test.each(["text\n", "caf\xe9\n"])("a read of %j that starts in deleted output reports what it skipped", async (line) => {
+  const file = await openFile({ bytes: Buffer.from(line.repeat(100), "latin1"), first: 400 });
+  expect(await file.read(15)).toMatchObject({ next: 500, deletedBytes: 385 });
+});
+
+test("the last lines of a rotated log reach back to the first byte that is kept", async () => {
+  const file = await openFile({ bytes: Buffer.from("line\n".repeat(40_000)), first: 100_000 });
+  expect(await startOfLines(file, 19_999, 200_000)).toBe(100_005);
+  expect(await startOfLines(file, 30_000, 200_000)).toBe(0);
 });
 
 test("where the master has no such path the agent is asked; where nobody answers that is told", async () => {

@@ -15,11 +15,20 @@ export interface LogFile {
   /** Its path in the sandbox. */
   readonly name: string;
   exists(): Promise<boolean>;
+  /** For a task log, sizes and offsets count all bytes since the task started, including those in rotated files. */
   size(): Promise<number>;
-  /** Up to `length` bytes (at most, and usually, 64 KiB) from `offset` on, and where to read next: at 0 for a file that was cut off. */
-  read(offset: number, length?: number): Promise<{ readonly text: string; readonly next: number }>;
-  /** All bytes that it has now. */
-  download(): Promise<AsyncIterable<Buffer>>;
+  /** Up to `length` bytes (at most, and usually, 64 KiB) from `offset` on. */
+  read(offset: number, length?: number): Promise<LogPage>;
+  /** All bytes that it has now, and the offset of the first. */
+  download(): Promise<{ readonly start: number; readonly chunks: AsyncIterable<Buffer> }>;
+}
+
+export interface LogPage {
+  readonly text: string;
+  /** Where to read next: 0 for a file that was truncated. */
+  readonly next: number;
+  /** Bytes between the requested offset and `text` that log rotation has deleted. */
+  readonly deletedBytes?: number;
 }
 
 export class LogProblem extends Error {
@@ -70,43 +79,57 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
     size,
     read: async (offset, most = pageBytes) => {
       const found = await page(offset, most);
-      if (found === undefined) return { text: "", next: 0 };
-      if (found.data === "") return { text: "", next: found.offset < offset ? 0 : offset };
-      if (!found.data.includes("\uFFFD")) return { text: found.data, next: offset + Buffer.byteLength(found.data) };
+      // The file is also missing while its agent restarts, so the offset stays.
+      if (found === undefined) return { text: "", next: offset };
+      if (found.offset < offset) return { text: "", next: 0 };
+      if (!found.data.includes("\uFFFD")) return pageOf(offset, found, Buffer.byteLength(found.data));
       // Bytes that are no text, or a character that was cut in two: how many bytes came is only known when so many were asked for.
-      const length = Math.min(most, (await size()) - offset);
-      const exact = length > 0 ? await page(offset, length) : undefined;
-      return exact === undefined ? { text: "", next: 0 } : wholeCharacters(exact.data, offset, length);
+      const end = Math.min(found.offset + most, await size());
+      const exact = end > found.offset ? await page(found.offset, end - found.offset) : undefined;
+      if (exact === undefined) return { text: "", next: offset };
+      if (exact.offset !== found.offset) return pageOf(offset, { offset: exact.offset, data: "" }, 0);
+      return wholeCharacters(pageOf(offset, exact, end - exact.offset), end - exact.offset);
     },
     download: async () => {
       const body = await first(async (door) => {
-        const response = await openUrl(`${door}/files/download?path=${path}`).catch((error: Error) => error.message);
+        const response = await openUrl(`${door}/files/download?path=${path}&offset=0`).catch((error: Error) => error.message);
         if (typeof response === "string" || response.statusCode === 200) return response;
         response.resume();
         return response.statusCode === 404 ? undefined : `${shownUrl(door)} answered ${response.statusCode}`;
       });
-      return (body ?? []) as IncomingMessage;
+      return { start: Number(body?.headers["x-start-offset"] ?? 0), chunks: (body ?? []) as IncomingMessage };
     },
   };
 }
 
-/** Leaves a character that was cut at the end for the next page. */
-function wholeCharacters(data: string, offset: number, length: number): { text: string; next: number } {
-  const text = data.replace(/\uFFFD$/, "");
-  const cut = length - Buffer.byteLength(text);
-  return text !== "" && cut > 0 && cut < 4 ? { text, next: offset + length - cut } : { text: data, next: offset + length };
+/** @param length of the page's data in the file, in bytes */
+function pageOf(requested: number, { offset, data }: Page, length: number): LogPage {
+  return { text: data, next: offset + length, ...(offset > requested && { deletedBytes: offset - requested }) };
 }
 
-/** Where the last `lines` lines of a file's first `size` bytes begin. Looks at them from their end, a page at a time. */
+/** Leaves a character that was cut at the end for the next page. */
+function wholeCharacters(page: LogPage, length: number): LogPage {
+  const text = page.text.replace(/\uFFFD$/, "");
+  const cut = length - Buffer.byteLength(text);
+  return text !== "" && cut > 0 && cut < 4 ? { ...page, text, next: page.next - cut } : page;
+}
+
+/** Where the last `lines` lines of a file's first `size` bytes begin. Looks at them from their end, a page at a time. Returns 0 if fewer lines remain. */
 export async function startOfLines(file: LogFile, lines: number, size: number): Promise<number> {
   if (lines === 0) return size;
   let end = size;
   let left = lines;
   // A line break at the end ends the last line and begins no other.
   let isCounted = true;
-  while (end > 0) {
-    const begin = Math.max(0, end - pageBytes);
-    const { text }: { readonly text: string } = await file.read(begin, end - begin);
+  // The first byte that log rotation has not deleted.
+  let first = 0;
+  while (end > first) {
+    const begin = Math.max(first, end - pageBytes);
+    const { text, deletedBytes }: LogPage = await file.read(begin, end - begin);
+    if (deletedBytes !== undefined) {
+      first = begin + deletedBytes;
+      continue;
+    }
     let at: number = isCounted && text.endsWith("\n") ? text.length - 1 : text.length;
     const last: number = at;
     while (at > 0) {
@@ -117,7 +140,7 @@ export async function startOfLines(file: LogFile, lines: number, size: number): 
     const firstBreak = text.indexOf("\n");
     isCounted = firstBreak >= 0 && firstBreak < last;
     end = isCounted ? end - Buffer.byteLength(text.slice(firstBreak + 1)) : begin + cutAtStart(text);
-    if (begin === 0) return 0;
+    if (begin === first) break;
   }
   return 0;
 }

@@ -17,7 +17,7 @@ test("the last lines of a file that grows on are those that it had when it was l
       content += "and more\n".repeat(10);
       return { text: part, next: offset + part.length };
     },
-    download: async () => (async function* () {})(),
+    download: async () => ({ start: 0, chunks: (async function* () {})() }),
   };
   const to = new PassThrough();
   const reading = { file, output: logOutput({ to, isTerminal: false, isRed: false }), next: 0 };

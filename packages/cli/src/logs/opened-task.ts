@@ -1,3 +1,4 @@
+import { deletedText } from "@mesolite/base";
 import type { Addresses } from "../ask/addresses.ts";
 import { shortId, type Task } from "../ask/task.ts";
 import { type LogFile, logFile, type LogName, pageBytes, startOfLines } from "./log-file.ts";
@@ -61,7 +62,9 @@ export async function printEnd({ task, readings }: OpenedTask, tail: number, lab
 
 /** At once, and byte for byte. Who reads slowly, as in a pager, loses the connection in the end: then page by page from there on. */
 async function printWhole(reading: Reading, label: string | undefined): Promise<void> {
-  const chunks = await reading.file.download();
+  const { start, chunks } = await reading.file.download();
+  reading.next = start;
+  noteDeleted(reading, start, label);
   try {
     for await (const chunk of chunks) {
       await reading.output.write(chunk, label);
@@ -80,15 +83,21 @@ export async function closeTask({ readings }: OpenedTask, label: string | undefi
 /** Prints what has come since, up to the end that the file has now: one that grows faster than it is read must not keep others waiting. */
 export async function readOn(reading: Reading, label: string | undefined): Promise<void> {
   const size = await reading.file.size();
-  if (size < reading.next) reading.next = 0;
+  // The size is also 0 while a restarting agent cannot find the file. Only a read can tell that from truncation.
+  if (size < reading.next && (await reading.file.read(reading.next, 1)).next === 0) reading.next = 0;
   await readUntil(size, reading, label);
 }
 
 async function readUntil(size: number, reading: Reading, label: string | undefined): Promise<void> {
   while (reading.next < size) {
-    const { text, next } = await reading.file.read(reading.next, Math.min(pageBytes, size - reading.next));
+    const { text, next, deletedBytes = 0 } = await reading.file.read(reading.next, Math.min(pageBytes, size - reading.next));
     if (next === reading.next) return;
     reading.next = next;
+    noteDeleted(reading, deletedBytes, label);
     await reading.output.write(Buffer.from(text), label);
   }
+}
+
+function noteDeleted({ file }: Reading, bytes: number, label: string | undefined): void {
+  if (bytes > 0) note(deletedText(bytes, label === undefined ? file.name : `${file.name} of ${label}`));
 }

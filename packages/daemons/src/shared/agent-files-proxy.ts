@@ -9,6 +9,7 @@ const passedOn = [
   "content-length",
   "content-encoding",
   "content-disposition",
+  "x-start-offset",
   "x-total-count",
   "www-authenticate",
   "retry-after",

@@ -1,5 +1,5 @@
 import { arrayParts, chunked, type ContentFormat, mediaTypes } from "@mesolite/http-api";
-import { type Answer, type AttachedFiles, entryPath, type FolderEntry, maxReadBytes, readBytes } from "@mesolite/net";
+import { type Answer, type AttachedFiles, entryPath, type FolderEntry, HttpError, maxReadBytes } from "@mesolite/net";
 import { agent, FileInfo, type master } from "@mesolite/wire";
 
 /** As many entries are encoded between two pauses as take about a millisecond. */
@@ -63,19 +63,27 @@ function varint(value: number): Uint8Array {
   return Uint8Array.from([...bytes, left]);
 }
 
-/** What READ_FILE answers: the file's size and up to 64 KiB of it; undefined when there is no such file. */
+/**
+ * What READ_FILE answers: the file's size and up to 64 KiB of it; undefined when there is no such file.
+ * @throws HttpError 416 for bytes that log rotation has deleted, because the response has no field for another offset
+ */
 export async function readFile(
   files: AttachedFiles,
   path: string,
   offset: number,
   length: number | undefined,
 ): Promise<{ size: number; data: Uint8Array } | undefined> {
-  const file = await files.open(path);
+  const file = await files.openContinuous(path);
   if (!file) return undefined;
   try {
     if (file.isDirectory) return undefined;
-    return { size: file.size, data: new Uint8Array(await readBytes(file, offset, length ?? maxReadBytes)) };
+    const chunk = await file.read(offset, Math.min(length ?? maxReadBytes, maxReadBytes));
+    if (chunk.offset > offset && length !== 0)
+      throw new HttpError(416, `Log rotation has deleted the data at offset ${offset}. Continue at offset ${chunk.offset}`, {
+        "X-Start-Offset": String(chunk.offset),
+      });
+    return { size: file.size, data: new Uint8Array(chunk.bytes) };
   } finally {
-    await file.handle.close();
+    await file.close();
   }
 }

@@ -1,5 +1,6 @@
 import { posix } from "node:path";
 import { bytesOfText } from "./byte-names.ts";
+import { ContinuousFile } from "./continuous-file.ts";
 import { FolderListings, type FolderListing, type ListingLimits, type Page } from "./folder-listings.ts";
 import { openInside, type OpenedFile, truePath } from "./open-inside.ts";
 
@@ -16,6 +17,8 @@ export interface AttachedFiles {
   entries(): ReadonlyMap<string, string>;
   /** @returns undefined when nothing is attached there, it does not exist or lies outside */
   open(virtualPath: string): Promise<OpenedFile | undefined>;
+  /** Like `open`, but a task log includes its rotated files. */
+  openContinuous(virtualPath: string): Promise<ContinuousFile | undefined>;
   /**
    * What is in a directory, or on a page of it; a page of a file is the file itself.
    * @param signal aborted once the answer is sent or its reader has left: the work ends with the last reader
@@ -58,6 +61,7 @@ export function attachedFiles(
     detach: (virtualPath) => void attached.delete(normal(virtualPath)),
     entries: () => new Map([...lookedUp(), ...attached]),
     open,
+    openContinuous: (virtualPath) => ContinuousFile.open(open, virtualPath),
     list: async (virtualPath, page, signal) => {
       const file = await open(virtualPath);
       try {

@@ -1,15 +1,17 @@
 import { posix } from "node:path";
+import { pipeline } from "node:stream/promises";
 import { arrayParts, chunked, type HttpBody, jsonOrJsonp } from "@mesolite/http-api";
-import type { Answer, taken } from "../http/answer.ts";
+import { type Answer, taken } from "../http/answer.ts";
 import { attachment } from "../http/attachment.ts";
 import { HttpError, type HttpApp, type HttpRequest } from "../http/http-app.ts";
 import { untilAnswered } from "../http/incoming-request.ts";
 import { sendFile } from "../http/send-file.ts";
+import { giveUpWhenStalled } from "../http/stalled-client.ts";
 import type { AttachedFiles } from "./attached-files.ts";
 import { withoutStandIns } from "./byte-names.ts";
+import type { ContinuousFile } from "./continuous-file.ts";
 import { modeText } from "./file-mode.ts";
 import type { FolderEntry, Page } from "./folder-listings.ts";
-import type { OpenedFile } from "./open-inside.ts";
 
 /** Why somebody must not see what is at a path, or undefined. */
 export type FilesRule = (path: string, principal: string | undefined) => string | undefined;
@@ -21,7 +23,8 @@ const usualPage = 1_000;
 
 /**
  * `/files/browse`, `/files/read`, `/files/download` and `/files/debug` of Mesos, each also with `.json` behind it. Not of the original:
- * `browse` with `limit`, `offset` or `contains` answers a page, `{"total", "offset", "entries"}`.
+ * `browse` with `limit`, `offset` or `contains` answers a page, `{"total", "offset", "entries"}`. `read`, and `download` with
+ * `offset`, continue across the rotations of a task log.
  */
 export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles, refusal: FilesRule = () => undefined): void {
   const pathOf = (request: HttpRequest): string => {
@@ -50,23 +53,24 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
     const path = pathOf(request);
     const offset = numberOf(request, "offset", -1);
     const length = numberOf(request, "length", -1);
-    return withFile(files, path, async (file) => {
-      if (file.isDirectory) throw new HttpError(400, "This is a directory: /files/browse lists it\n");
-      return answerJson(request, JSON.stringify(await readText(file, offset, length)));
-    });
+    return withFile(files, path, async (file) => answerJson(request, JSON.stringify(await readText(file, offset, length))));
   });
   add("download", async (request) => {
     const path = pathOf(request);
-    const file = await files.open(path);
-    if (!file) throw notFound();
-    if (file.isDirectory) {
-      await file.handle.close();
-      throw new HttpError(400, "This is a directory: /files/browse lists it\n");
-    }
     const headers = {
       "Content-Type": "application/octet-stream",
       "Content-Disposition": attachment(withoutStandIns(posix.basename(path))),
     };
+    if (request.query.has("offset")) {
+      const offset = numberOf(request, "offset", 0, 0);
+      return withFile(files, path, (file) => sendFrom(request, file, offset, headers));
+    }
+    const file = await files.open(path);
+    if (!file) throw notFound();
+    if (file.isDirectory) {
+      await file.handle.close();
+      throw isDirectory();
+    }
     return sendFile(request, file.handle, file.size, headers);
   });
   add("debug", async (request) => answerJson(request, JSON.stringify(Object.fromEntries(files.entries()))));
@@ -96,27 +100,49 @@ export function entryPath(folder: string, name: string): string {
  * Up to 64 KiB of a file as text. Offset -1 asks for the size only, as pailers do at first; one beyond the end is answered likewise, so
  * that who follows a log that was cut off comes back to it. Bytes that are no UTF-8 come as U+FFFD.
  */
-async function readText(file: OpenedFile, offset: number, length: number): Promise<{ offset: number; data: string }> {
+async function readText(file: ContinuousFile, offset: number, length: number): Promise<{ offset: number; data: string }> {
   if (offset === -1 || offset >= file.size) return { offset: file.size, data: "" };
-  const bytes = await readBytes(file, offset, length === -1 ? maxReadBytes : length);
-  return { offset, data: bytes.toString("utf8") };
+  const chunk = await file.read(offset, length === -1 ? maxReadBytes : Math.min(length, maxReadBytes));
+  return { offset: chunk.offset, data: chunk.bytes.toString("utf8") };
 }
 
-/** Up to 64 KiB of a file from a place in it, and up to `length`. Nothing beyond its end. */
-export async function readBytes(file: OpenedFile, offset: number, length: number): Promise<Buffer> {
-  const buffer = Buffer.alloc(Math.max(0, Math.min(length, file.size - offset, maxReadBytes)));
-  if (buffer.length === 0) return buffer;
-  const { bytesRead } = await file.handle.read(buffer, 0, buffer.length, offset);
-  return buffer.subarray(0, bytesRead);
+/** Streams everything from `offset` on. The connection is cut if rotation deletes bytes before they are sent. */
+async function sendFrom(
+  { method, response }: HttpRequest,
+  file: ContinuousFile,
+  offset: number,
+  headers: Readonly<Record<string, string>>,
+): Promise<typeof taken> {
+  const chunks = file.chunks(offset);
+  try {
+    const first = await chunks.next();
+    const start = first.done ? file.size : first.value.offset;
+    response.writeHead(200, { ...headers, "Content-Length": String(file.size - start), "X-Start-Offset": String(start) });
+    giveUpWhenStalled(response);
+    const body = async function* (): AsyncGenerator<Buffer> {
+      if (method === "HEAD") return;
+      let at = start;
+      for (let next = first; !next.done; next = await chunks.next()) {
+        at += next.value.bytes.length;
+        yield next.value.bytes;
+      }
+      if (at < file.size) throw new Error("the rest of the file was deleted");
+    };
+    await pipeline(body, response).catch(() => response.destroy());
+    return taken;
+  } finally {
+    await chunks.return(undefined);
+  }
 }
 
-async function withFile(files: AttachedFiles, path: string, use: (file: OpenedFile) => Promise<Answer>): Promise<Answer> {
-  const file = await files.open(path);
+async function withFile<T>(files: AttachedFiles, path: string, use: (file: ContinuousFile) => Promise<T>): Promise<T> {
+  const file = await files.openContinuous(path);
   if (!file) throw notFound();
   try {
+    if (file.isDirectory) throw isDirectory();
     return await use(file);
   } finally {
-    await file.handle.close();
+    await file.close();
   }
 }
 
@@ -144,6 +170,10 @@ function numberOf(request: HttpRequest, name: string, absent: number, least = -1
     throw new HttpError(400, `${name}: expected a whole number, got "${text.slice(0, 40)}"\n`);
   if (value < least) throw new HttpError(400, `${name}: expected ${least} or more, got ${value}\n`);
   return value;
+}
+
+function isDirectory(): HttpError {
+  return new HttpError(400, "This is a directory: /files/browse lists it\n");
 }
 
 function notFound(): HttpError {

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { chmod, type FileHandle, mkdir, mkdtemp, open, rm, symlink, writeFile } from "node:fs/promises";
+import { chmod, type FileHandle, mkdir, mkdtemp, open, readFile, rename, rm, stat, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
@@ -211,3 +211,63 @@ test("a link into a tree that belongs to the folder is shown as what is there; o
     ["other", 0o120000],
   ]);
 });
+
+/** Replaces the sandbox's stdout with a rotated log whose first 100 bytes have been deleted. */
+async function rotateStdout(): Promise<(name: string) => string> {
+  const pathOf = (name: string): string => join(dir, "sandbox", name);
+  const files = [
+    ["stdout", 110, "new\n"],
+    ["stdout.1", 105, "\x82\xacid\n"],
+    ["stdout.2", 100, "old\n\xe2"],
+  ] as const;
+  const index = [];
+  for (const [name, offset, text] of files) {
+    await writeFile(pathOf(name), text, "latin1");
+    index.push({ inode: (await stat(pathOf(name))).ino, offset });
+  }
+  await writeFile(pathOf(".stdout.index"), JSON.stringify(index));
+  return pathOf;
+}
+
+const readStdout = async (query: string): Promise<unknown> =>
+  (await fetch(`${url}/files/read?path=/run/latest/stdout&${query}`)).json();
+
+test.each([
+  ["the size counts all bytes since the start", "offset=-1", { offset: 114, data: "" }],
+  ["a read continues through the rotated files", "offset=101", { offset: 101, data: "ld\n€id\nnew\n" }],
+  ["a read of deleted bytes starts at the first byte that is kept", "offset=7&length=3", { offset: 100, data: "old" }],
+])("in a rotated log, %s", async (_name, query, expected) => {
+  await rotateStdout();
+  expect(await readStdout(query)).toEqual(expected);
+});
+
+test("a download with an offset includes the rotated files, and one without is the file itself", async () => {
+  await rotateStdout();
+  const whole = await fetch(`${url}/files/download?path=/run/latest/stdout&offset=0`);
+  expect([whole.headers.get("x-start-offset"), await whole.text()]).toEqual(["100", "old\n€id\nnew\n"]);
+  expect(await (await fetch(`${url}/files/download?path=/run/latest/stdout`)).text()).toBe("new\n");
+});
+
+test("a log is read correctly in the middle of a rotation", async () => {
+  const pathOf = await rotateStdout();
+  const index = JSON.parse(await readFile(pathOf(".stdout.index"), "utf8")) as unknown[];
+  await writeFile(pathOf(".stdout.index"), JSON.stringify([{ inode: 1, offset: 114 }, ...index]));
+  await rename(pathOf("stdout.2"), pathOf("stdout.3"));
+  expect(await readStdout("offset=100")).toEqual({ offset: 100, data: "old\n€id\nnew\n" });
+});
+
+test("a read stops before a rotated file that was removed, the next one skips it, and a download is cut off", async () => {
+  await rm((await rotateStdout())("stdout.1"));
+  expect(await readStdout("offset=100")).toEqual({ offset: 100, data: "old\n\uFFFD" });
+  expect(await readStdout("offset=105")).toEqual({ offset: 110, data: "new\n" });
+  const download = fetch(`${url}/files/download?path=/run/latest/stdout&offset=0`).then((response) => response.text());
+  await expect(download).rejects.toThrow(TypeError);
+});
+
+test.each(["", "{", "[null]", '[{"inode":1,"offset":-5}]', '[{"inode":1,"offset":7}]', "[".repeat(100_000)])(
+  "a log whose index the task has overwritten is read as an ordinary file (%#)",
+  async (text) => {
+    await writeFile((await rotateStdout())(".stdout.index"), text);
+    expect(await readStdout("offset=0")).toEqual({ offset: 0, data: "new\n" });
+  },
+);

@@ -10,6 +10,7 @@ export interface OpenedFile {
   /** Other trees into which links in it may lead, likewise. */
   readonly linked?: readonly string[];
   readonly isDirectory: boolean;
+  readonly inode: number;
   readonly size: number;
   readonly mtimeMs: number;
   readonly handle: FileHandle;
@@ -33,8 +34,8 @@ export async function openInside(root: string, rest: string): Promise<OpenedFile
     const opened = await openedPath(handle, path);
     const now = await handle.stat();
     if (!isInside(trueRoot, opened) || (!now.isFile() && !now.isDirectory())) throw new Error("outside");
-    const { size, mtimeMs } = now;
-    return { realPath: opened, root: trueRoot, isDirectory: now.isDirectory(), size, mtimeMs, handle };
+    const { ino: inode, size, mtimeMs } = now;
+    return { realPath: opened, root: trueRoot, isDirectory: now.isDirectory(), inode, size, mtimeMs, handle };
   } catch {
     await handle?.close();
     return undefined;

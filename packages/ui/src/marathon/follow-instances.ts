@@ -1,3 +1,4 @@
+import { deletedLine, readPage } from "../shared/read-page.ts";
 import { type SandboxFiles, sandboxFiles, sandboxPath } from "../shared/sandbox.ts";
 import type { Instance } from "./app.ts";
 import { executorOf, instanceName } from "./instance-name.ts";
@@ -16,7 +17,6 @@ export interface Source {
 
 /** Of each file so much from before the page was opened. */
 const firstBytes = 8192;
-const pageBytes = 65_536;
 /** Each instance has two files, each a question a second: of more instances the newest speak. */
 export const mostInstances = 12;
 
@@ -70,8 +70,13 @@ async function readOn({ files, path, at }: Source, signal: AbortSignal): Promise
   const size = (await files.read(path, -1, 0, signal)).offset;
   const from = at < 0 || size < at ? Math.max(0, size - firstBytes) : at;
   if (size === from) return { text: "", at: size };
-  const { data } = await files.read(path, from, pageBytes, signal);
+  let page = await readPage(files, path, from, size, signal);
+  if (page.offset > from) {
+    // The page fell behind. It continues near the end, because the oldest file is the next to be deleted.
+    const resumeAt = Math.max(page.offset, size - firstBytes);
+    page = resumeAt < size ? await readPage(files, path, resumeAt, size, signal) : page;
+    return { text: (from === at ? deletedLine(page.offset - from) : "") + page.text, at: page.next };
+  }
   // The first line from the middle of a file is only the end of one.
-  const text = from > 0 && from !== at ? data.slice(data.indexOf("\n") + 1) : data;
-  return { text, at: Math.min(size, from + pageBytes) };
+  return { text: from > 0 && from !== at ? page.text.slice(page.text.indexOf("\n") + 1) : page.text, at: page.next };
 }

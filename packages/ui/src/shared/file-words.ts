@@ -33,6 +33,7 @@ export const words = catalogue({
     goOn: "Go on",
     wrap: "Wrap",
     earlier: (size: string) => `Show earlier lines (${size} more)`,
+    deletedByRotation: (size: string) => `${size} not shown: the log was rotated`,
     // Problems
     shownBelow: "What is shown below was true",
     openRoot: "Open the sandbox itself",
@@ -78,6 +79,7 @@ export const words = catalogue({
     goOn: "继续",
     wrap: "换行",
     earlier: (size: string) => `显示更早的内容（还有 ${size}）`,
+    deletedByRotation: (size: string) => `${size} 未显示：日志已轮转`,
     shownBelow: "下面内容的时间：",
     openRoot: "打开沙箱根目录",
     agentAway: "无法访问代理节点",

@@ -71,7 +71,7 @@ export function LogView({ files, path }: { files: SandboxFiles; path: string }):
         <Button aria-pressed={isWrapped} onClick={() => setIsWrapped(!isWrapped)}>
           {words.wrap}
         </Button>
-        <a className="btn" href={files.downloadUrl(path)}>
+        <a className="btn" href={files.logDownloadUrl(path)}>
           {words.download}
         </a>
       </div>

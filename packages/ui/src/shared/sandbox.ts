@@ -48,6 +48,7 @@ export function sandboxFiles(base: string, agentId: string): SandboxFiles {
     read: (path, offset, length, signal) =>
       getJson<{ offset: number; data: string }>(url("read", { path, offset: String(offset), length: String(length) }), signal),
     downloadUrl: (path) => url("download", { path }),
+    logDownloadUrl: (path) => url("download", { path, offset: "0" }),
   };
 }
 
@@ -56,6 +57,8 @@ export interface SandboxFiles {
   /** Offset -1 answers the file's size as `offset` and no data. */
   read(path: string, offset: number, length: number, signal?: AbortSignal): Promise<{ offset: number; data: string }>;
   downloadUrl(path: string): string;
+  /** Like `downloadUrl`, but a task log includes its rotated files. */
+  logDownloadUrl(path: string): string;
 }
 
 /** Agents of the original know no pages, and answer everything. */

@@ -1,9 +1,8 @@
 import { useEffect, useState } from "react";
 import { appendText, type LogText, noText } from "./log-text.ts";
+import { deletedLine, pageBytes, readPage } from "./read-page.ts";
 import type { SandboxFiles } from "./sandbox.ts";
 
-/** The most that the agent answers at once. */
-const pageBytes = 65_536;
 const pollMs = 1000;
 
 export interface Tail {
@@ -69,20 +68,23 @@ interface Cursor {
 
 type SetTail = (next: (shown: Tail) => Tail) => void;
 
-/** Reads on from the cursor to the file's end, moving it with every page that came. */
+/** Reads on from the cursor to the file's end. The cursor moves only when the text is shown, so a failed request loses nothing. */
 async function readOn(files: SandboxFiles, path: string, cursor: Cursor, setTail: SetTail, signal: AbortSignal): Promise<void> {
   const size = (await files.read(path, -1, 0, signal)).offset;
   const isNew = cursor.at < 0 || size < cursor.at;
-  if (isNew) cursor.at = Math.max(0, size - cursor.pages * pageBytes);
-  const skippedBytes = cursor.at;
+  let at = isNew ? Math.max(0, size - cursor.pages * pageBytes) : cursor.at;
+  // Log rotation may have deleted the start of the file.
+  const first = isNew && at > 0 ? (await files.read(path, 0, 1, signal)).offset : 0;
+  const skippedBytes = Math.max(0, at - first);
+  if (isNew && skippedBytes === 0) at = 0;
   let text = "";
-  while (cursor.at < size) {
-    const { data } = await files.read(path, cursor.at, pageBytes, signal);
-    if (data === "") break;
-    // Counted in bytes as asked: the text may be longer than its bytes where a character was cut in two.
-    cursor.at += Math.min(pageBytes, size - cursor.at);
-    text += data;
+  while (at < size) {
+    const page = await readPage(files, path, at, size, signal);
+    if (page.next === at) break;
+    text += page.offset > at ? deletedLine(page.offset - at) : page.text;
+    at = page.next;
   }
+  cursor.at = at;
   // The first line of a page in the middle of a file is only the end of one.
   if (isNew && skippedBytes > 0) text = text.slice(text.indexOf("\n") + 1);
   if (isNew) setTail((shown) => ({ ...shown, skippedBytes, log: appendText(noText, text) }));

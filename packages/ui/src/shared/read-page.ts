@@ -1,0 +1,40 @@
+import { words } from "./file-words.ts";
+import { bytes } from "./format.ts";
+import type { SandboxFiles } from "./sandbox.ts";
+
+/** The most that the agent returns in one response. */
+export const pageBytes = 65_536;
+
+export interface Page {
+  readonly text: string;
+  /** The offset of the text. It is greater than the requested one if log rotation has deleted the bytes in between. */
+  readonly offset: number;
+  readonly next: number;
+}
+
+/**
+ * Reads one page from `offset`. The response is text and does not say how many bytes it stands for, so the request never reaches beyond
+ * `size`, the known size of the file: then the agent returns exactly the requested number of bytes.
+ */
+export async function readPage(
+  files: SandboxFiles,
+  path: string,
+  offset: number,
+  size: number,
+  signal: AbortSignal,
+): Promise<Page> {
+  const length = Math.min(pageBytes, size - offset);
+  const page = await files.read(path, offset, length, signal);
+  if (page.offset > offset) return { text: "", offset: page.offset, next: page.offset };
+  if (page.data === "") return { text: "", offset, next: offset };
+  // A character that the end of the page has cut in two is left for the next page.
+  const whole = page.data.replace(/\uFFFD$/, "");
+  const cutBytes = length - new TextEncoder().encode(whole).length;
+  const isCut = whole !== "" && whole !== page.data && cutBytes > 0 && cutBytes < 4;
+  return isCut ? { text: whole, offset, next: offset + length - cutBytes } : { text: page.data, offset, next: offset + length };
+}
+
+/** Returns the line that a log view shows in place of deleted output. */
+export function deletedLine(deletedBytes: number): string {
+  return `\n[${words.deletedByRotation(bytes(deletedBytes))}]\n`;
+}
