@@ -1,5 +1,6 @@
 // mesolite ps and logs, as an operator types them, on a cluster with apps that crash, start late and have several instances.
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { logWriterPids, numberedLines } from "../../packages/containers/test/task-output.ts";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { type Program, runProgram, start } from "../support/program.ts";
@@ -23,6 +24,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await up.stop();
   await runProgram("mesolite", ["down", "--dir", dir]);
+  await eventually("the log writer has exited", async () => Object.values(await logWriterPids(dir)).flat().length === 0);
   scratch.remove();
 });
 
@@ -81,6 +83,16 @@ test("a log that is longer than its reader wants ends with its reader", async ()
     env,
   });
   expect({ status, output }).toEqual({ status: 0, output: "1\n2\n" });
+});
+
+test("the variables of a pod set the rotation of its containers", async () => {
+  const environment = { CONTAINER_LOGGER_MAX_STDOUT_SIZE: "4KB", CONTAINER_LOGGER_LOGROTATE_STDOUT_OPTIONS: "rotate 3" };
+  const container = { name: "main", resources: { cpus: 0.01, mem: 16 }, exec: { command: { shell: "seq 9999; sleep 1000" } } };
+  await json(`${marathon}/v2/pods`, { method: "POST", body: { id: "/pod", environment, containers: [container] } });
+  const text = await says(["logs", "/pod"], /^9999$/m);
+  const deletedBytes = Number(/^mesolite: (\d+) bytes of stdout are not shown/m.exec(text)?.[1]);
+  expect(deletedBytes).toBeGreaterThan(30_000);
+  expect(text.replace(/^mesolite: .*\n/m, "")).toBe(numberedLines(9999).slice(deletedBytes));
 });
 
 test("where there is nothing to print that is said, with what helps", async () => {

@@ -1,8 +1,10 @@
 /** The sandbox view in a real browser: long folders, names of any characters, agents that can't be asked. */
+import { writeFileSync } from "node:fs";
 import type { Page } from "playwright-core";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
+import { scratchFolder } from "../support/scratch.ts";
 import { startCluster } from "./cluster.ts";
 import { openBrowser } from "./pages.ts";
 
@@ -17,11 +19,11 @@ const command = [
   "exec sleep 1000",
 ].join("; ");
 
-async function startTask(marathonUrl: string, cmd = command): Promise<void> {
+async function startTask(marathonUrl: string, cmd = command, env = {}): Promise<void> {
   const answer = await fetch(`${marathonUrl}/v2/apps`, {
     method: "POST",
     headers: { "Content-Type": "application/json" },
-    body: JSON.stringify({ id: "/files", cmd, cpus: 0.1, mem: 32 }),
+    body: JSON.stringify({ id: "/files", cmd, env, cpus: 0.1, mem: 32 }),
   });
   expect(answer.status).toBe(201);
 }
@@ -162,6 +164,31 @@ test("what is in view stays in view when files before it come and go", async (co
     await page.getByText(said).waitFor();
     await eventually("the same file is at the same place", async () => (await topOf("file-2050")) === top);
   }
+});
+
+test("the log view follows rotations without losing or repeating lines, and marks output that was deleted", async (context) => {
+  need(context, "chromium");
+  await using cluster = await startCluster();
+  const scratch = scratchFolder("log-view");
+  onTestFinished(() => scratch.remove());
+  const waitFor = (name: string): string => `until [ -e ${scratch.path}/${name} ]; do sleep 0.05; done`;
+  const print = (first: number, last: number): string => `seq -f '%0200g' ${first} ${last}`;
+  const cmd = [print(1, 30), waitFor("more"), print(31, 150), waitFor("flood"), print(151, 1000), "sleep 1000"].join("; ");
+  await startTask(cluster.marathonUrl, cmd, { CONTAINER_LOGGER_MAX_STDOUT_SIZE: "4KB" });
+  await using browser = await openBrowser();
+  const { page } = browser;
+  await page.goto(`${cluster.marathonUrl}/ui/`);
+  await page.getByRole("link", { name: "/files" }).click();
+  await page.getByRole("link", { name: /^Log and files of / }).click();
+  const log = page.getByRole("region", { name: "file contents" });
+  const shown = async (): Promise<number[]> => ((await log.textContent())?.match(/\d{200}/g) ?? []).map(Number);
+  const range = (first: number, last: number): number[] => Array.from({ length: last - first + 1 }, (_, index) => first + index);
+  await expect.poll(shown).toEqual(range(1, 30));
+  writeFileSync(`${scratch.path}/more`, "");
+  await expect.poll(shown).toEqual(range(1, 150));
+  writeFileSync(`${scratch.path}/flood`, "");
+  await expect.poll(async () => (await shown()).slice(-100)).toEqual(range(901, 1000));
+  await log.getByText("not shown: the log was rotated").first().waitFor();
 });
 
 /** As a browser tells a page that its tab is shown or hidden. */

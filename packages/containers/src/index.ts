@@ -1,6 +1,5 @@
 export type * from "./port.ts";
 export type * from "./sessions/session.ts";
-export { followOutput } from "./sessions/follow-output.ts";
 export { type CgroupRoots } from "./cgroup/cgroup-v1.ts";
 export { type Cgroups } from "./cgroup/cgroups.ts";
 export { executorsSlice } from "./cgroup/executors-slice.ts";
@@ -22,6 +21,7 @@ export { type LinkFlags } from "./isolators/network/interfaces.ts";
 export { shareLink } from "./isolators/network/share-link.ts";
 export { giveBackLink, takeLink } from "./isolators/network/take-link.ts";
 export { chooseIsolators, idleIsolators, measuresDisk, sharesLink, wantedControllers } from "./isolators/table.ts";
+export { defaultLoggerSettings, type LoggerSettings, loggerSettingsOf } from "./logs/log-rotation.ts";
 export { httpGet } from "./probe/http-get.ts";
 export { getErrorText, probeTcp } from "./probe/network-probes.ts";
 export { NestedContainers, type NestingRefusal, type Typing } from "./nested/nested-containers.ts";

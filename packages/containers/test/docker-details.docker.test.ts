@@ -209,17 +209,15 @@ test("the sandbox has the output of a container whose log driver keeps none, and
     { parameters: [{ key: "log-driver", value: "none" }] },
   );
   expect(await run(spec)).toMatchObject({ exit: { code: 0 }, stdout: "out\nlast\n", stderr: "err\n" });
-  // After a restart of the agent what was written before is not to be had any more.
+  // The log writer stays attached while the agent restarts.
   const long = world.command("echo first; until [ -e /mnt/mesos/sandbox/go ]; do sleep 0.1; done; echo second", {}, spec.docker);
   await maker.launch(long, 1);
   await vi.waitFor(() => expect(output(long)).toBe("first\n"));
   await restart();
   await maker.recover([long]);
-  await vi.waitFor(() => expect(output(long, "stderr")).toMatch(/log driver keeps nothing/), 10_000);
-  await sleep(500); // The engine takes the new reader.
   writeFileSync(join(long.sandboxDir, "go"), "");
   await vi.waitFor(() => expect(exits.get(long.containerId)).toBeDefined(), 10_000);
-  expect(output(long)).toBe("first\nsecond\n");
+  expect([output(long), output(long, "stderr")]).toEqual(["first\nsecond\n", ""]);
   await maker.destroy(long.containerId);
 });
 

@@ -33,6 +33,9 @@ test("containers go on, their output is complete and their exits are told", asyn
     expect(readFileSync(`${counter.sandboxDir}/stdout`, "utf8").trim().split("\n")).toEqual(
       Array.from({ length: 300 }, (_, index) => String(index)),
     );
+    expect(readFileSync(`${counter.sandboxDir}/stderr`, "utf8")).toMatch(
+      /^mesolite: output from .* was recovered from the Docker/,
+    );
     for (const spec of [counter, brief]) await maker.destroy(spec.containerId);
     await maker.close();
   } finally {

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { type ContainerSpec, dockerContainerName, type DockerSpec } from "@mesolite/base";
 import { nginx, nginxContainer } from "../../test/nginx.ts";
 import { parseContainerName } from "./container-name.ts";
-import { createBody, updateBody } from "./create-body.ts";
+import { createBody, updateBody, limitEngineLog } from "./create-body.ts";
 import { parseImageName } from "./image-name.ts";
 import { registryAuth } from "./registry-auth.ts";
 import { applyRunOptions, type ContainerBody } from "./run-options.ts";
@@ -383,4 +383,16 @@ test("a change of limits keeps the amount of swap, and takes back a limit of CPU
     CpuShares: 1024,
     MemoryReservation: 96 * MiB,
   });
+});
+
+const limited = { "max-size": "5m", "max-file": "2", mode: "non-blocking" };
+test.each([
+  ["json-file", undefined, { Type: "json-file", Config: limited }],
+  ["json-file", { Type: "", Config: { "max-size": "1g" } }, { Type: "json-file", Config: { ...limited, "max-size": "1g" } }],
+  ["json-file", { Type: "fluentd", Config: {} }, { Type: "fluentd", Config: {} }],
+  ["journald", undefined, undefined],
+])("with the default log driver %s and the task's settings %j, the engine gets %j", (driver, LogConfig, expected) => {
+  const body = { HostConfig: { LogConfig } } as unknown as Parameters<typeof limitEngineLog>[0];
+  limitEngineLog(body, driver);
+  expect(body.HostConfig["LogConfig"]).toEqual(expected);
 });

@@ -65,6 +65,17 @@ export function createBody(spec: ContainerSpec, docker: DockerSpec, settings: Do
   return applied.ok ? ok(body) : applied;
 }
 
+/**
+ * Limits the engine's own copy of the output, which the `json-file` driver lets grow without limit. That driver is also slow, so it must
+ * not hold up the attached stream: the engine discards output that is still unread 2 s after the exit. The task's `log-opt` values win.
+ */
+export function limitEngineLog({ HostConfig }: ContainerBody, defaultDriver: string | undefined): void {
+  const given = HostConfig["LogConfig"] as { readonly Type: string; readonly Config: object } | undefined;
+  const Type = given?.Type || defaultDriver;
+  if (Type !== "json-file") return;
+  HostConfig["LogConfig"] = { Type, Config: { "max-size": "5m", "max-file": "2", mode: "non-blocking", ...given?.Config } };
+}
+
 /** A nested container has the network of the one around it. */
 function networkMode({ network, userNetwork }: DockerSpec, parent: string | undefined): string {
   if (parent !== undefined && network !== "HOST") return `container:${dockerContainerName(parent)}`;

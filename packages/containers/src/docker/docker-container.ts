@@ -2,7 +2,6 @@
 import { type ContainerSpec, dockerContainerName } from "@mesolite/base";
 import type { ContainerSignal } from "../port.ts";
 import type { InspectAnswer } from "./engine.ts";
-import type { AttachedOutput, LogFollower } from "./log-follower.ts";
 
 export interface DockerContainer {
   readonly containerId: string;
@@ -33,9 +32,6 @@ export interface DockerContainer {
   readonly cancel: AbortController;
   /** Its output goes to a terminal. */
   isTerminal: boolean;
-  /** Set by a launch whose log driver keeps nothing that could be read. */
-  attached?: AttachedOutput;
-  follower?: LogFollower;
   readonly exited: Promise<void>;
   readonly reportExit: () => void;
 }

@@ -1,7 +1,8 @@
 /**
- * Runs tasks as containers of a Docker Engine. The engine keeps them over an agent's death, with their exit codes and output; what the
- * agent adds on disk is small (docker-files.ts). A signal death reads as exit code 128 + its number, as the engine tells it.
+ * Runs tasks as containers of a Docker Engine. The engine keeps them over an agent's death, with their exit codes, and the log writer copies
+ * their output. What the agent adds on disk is small (docker-files.ts). A signal death reads as exit code 128 + its number, as the engine tells it.
  */
+import { resolve } from "node:path";
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import {
   err,
@@ -27,11 +28,13 @@ import { ContainerNews } from "../container-news.ts";
 import { hardCpuLimit } from "../isolators/cpu/cpu-isolator.ts";
 import type { DiskWatch } from "../isolators/disk/disk-watch.ts";
 import { within } from "../deadline.ts";
+import type { TaskLogs } from "../logs/task-logs.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import { OpenSessions } from "../sessions/open-sessions.ts";
 import type { Session, SessionOutput, TerminalInput } from "../sessions/session.ts";
 import type { Launching } from "../process/launching.ts";
 import { ownerTag } from "../process/script-runner.ts";
+import { taskUser } from "../process/system-user.ts";
 import { updateBody } from "./create-body.ts";
 import { type DockerContainer, learnFrom, newDockerContainer } from "./docker-container.ts";
 import { DockerFiles } from "./docker-files.ts";
@@ -43,7 +46,6 @@ import { openDockerSession, openDockerTerminal } from "./docker-session.ts";
 import { type StatsAnswer, usageFrom, withNested } from "./docker-usage.ts";
 import { DockerWalls } from "./docker-walls.ts";
 import { Engine } from "./engine.ts";
-import { LogFollower } from "./log-follower.ts";
 import { probeNetwork } from "./network-probe.ts";
 import { ImagePuller } from "./pull.ts";
 import type { DockerConfig } from "./registry-auth.ts";
@@ -76,13 +78,12 @@ export interface DockerContainerizerOptions {
 
 /** How long a failed launch waits for the removal of what it may have left. */
 const removalTimeoutMs = 2000;
-/** How long an exit waits for the last of the container's output. */
-const outputTimeoutMs = 5000;
 
 export class DockerContainerizer implements Containerizer {
   readonly #options: DockerContainerizerOptions;
   readonly #engine: Engine;
   readonly #files: DockerFiles;
+  readonly #logs: TaskLogs;
   readonly #removeLater: RemoveLater;
   readonly #parts: DockerLaunchDependencies;
   readonly #walls: DockerWalls;
@@ -90,6 +91,7 @@ export class DockerContainerizer implements Containerizer {
   readonly #sessions = new OpenSessions();
   readonly #news = new ContainerNews();
   readonly #closing = new AbortController();
+  #defaultLogDriver: string | undefined;
 
   /** @param launching shared with other makers; whoever started it closes it, after this */
   constructor(options: DockerContainerizerOptions, launching: Launching) {
@@ -98,6 +100,7 @@ export class DockerContainerizer implements Containerizer {
     this.#options = options;
     this.#engine = new Engine(options.socketPath);
     this.#files = new DockerFiles(options.runtimeDir, tag);
+    this.#logs = launching.logs;
     this.#removeLater = new RemoveLater(this.#engine, options.removeDelayMs, options.log);
     const { disk, pidsLimit, cgroupsHierarchy: hierarchy } = options;
     this.#walls = new DockerWalls({
@@ -110,6 +113,11 @@ export class DockerContainerizer implements Containerizer {
     });
     this.#parts = {
       engine: this.#engine,
+      socketPath: resolve(options.socketPath),
+      defaultLogDriver: async () =>
+        (this.#defaultLogDriver ??= (
+          await this.#engine.call<{ LoggingDriver?: string }>({ method: "GET", path: "/info" })
+        ).LoggingDriver),
       puller: new ImagePuller(this.#engine, () => (dockerConfig ? { config: dockerConfig } : readHomeConfig())),
       files: this.#files,
       launching,
@@ -161,7 +169,7 @@ export class DockerContainerizer implements Containerizer {
       error: error.message,
     }));
     if (!launched.ok) {
-      container.attached?.abort.abort();
+      await this.#logs.remove(spec.containerId);
       // The engine may have started it and failed to say so. One that hangs does not hold up the news.
       await Promise.race([this.#removeLater.addNow(container.name), sleep(removalTimeoutMs, undefined, { ref: false })]);
       this.#containers.delete(spec.containerId);
@@ -242,7 +250,7 @@ export class DockerContainerizer implements Containerizer {
     for (const spec of specs.toSorted((a, b) => Number(a.parent !== undefined) - Number(b.parent !== undefined)))
       recovered.set(spec.containerId, await this.#recoverOne(spec, known.get(spec.containerId)));
     for (const one of known.values()) if (!wanted.has(one.containerId)) await this.#endOrphan(one);
-    for (const id of this.#files.list()) if (!wanted.has(id)) this.#files.remove(id);
+    for (const id of this.#files.list()) if (!wanted.has(id)) await this.#removeFiles(id);
     return recovered;
   }
 
@@ -254,9 +262,8 @@ export class DockerContainerizer implements Containerizer {
       await this.kill(containerId, "SIGKILL");
       if (container.phase !== "launching") await Promise.race([container.exited, sleep(10_000, undefined, { ref: false })]);
     }
-    await container?.follower?.stop();
+    await this.#removeFiles(containerId);
     this.#containers.delete(containerId);
-    this.#files.remove(containerId);
     if (container && container.phase !== "launching") await this.#removeLater.add(container.engineId, Date.now());
   }
 
@@ -286,7 +293,7 @@ export class DockerContainerizer implements Containerizer {
     const { runner } = this.#parts.launching;
     const run = async (): Promise<CheckResult> => {
       if (probe.kind === "command") {
-        const keep = ({ stream, bytes }: SessionOutput): void => container.follower?.add(stream, bytes);
+        const keep = ({ stream, bytes }: SessionOutput): Promise<void> => this.#logs.append(containerId, stream, bytes);
         return probeByExec(this.#engine, container.engineId, probe, timeoutMs, probe.keepsOutput ? keep : undefined);
       }
       // The description after the start may have failed.
@@ -316,10 +323,8 @@ export class DockerContainerizer implements Containerizer {
     return openDockerTerminal(this.#engine, container.engineId);
   }
 
-  note(containerId: string, sandboxDir: string, line: string): void {
-    const follower = this.#containers.get(containerId)?.follower;
-    if (follower) follower.note(line);
-    else addLine(sandboxDir, line);
+  note(_containerId: string, sandboxDir: string, line: string): void {
+    addLine(sandboxDir, line);
   }
 
   async close(): Promise<void> {
@@ -328,34 +333,37 @@ export class DockerContainerizer implements Containerizer {
     await this.#sessions.close();
     this.#removeLater.close();
     this.#walls.close();
-    for (const container of this.#containers.values()) {
-      if (container.phase === "launching") container.cancel.abort();
-      await container.follower?.stop();
-    }
+    for (const container of this.#containers.values()) if (container.phase === "launching") container.cancel.abort();
   }
 
   #watch(spec: ContainerSpec, container: DockerContainer): void {
     container.phase = "running";
-    this.#follow(container);
     this.#walls.watch(spec, container);
     void this.#awaitEnd(container).catch((error: Error) =>
       this.#options.log(`Docker container ${container.name}: ${error.message}`),
     );
   }
 
-  /** Copies its output. */
-  #follow(container: DockerContainer): void {
-    const { containerId, engineId, sandboxDir } = container;
-    const positionFile = this.#files.positionFile(containerId);
-    container.follower = new LogFollower({
-      engine: this.#engine,
-      container: engineId,
-      sandboxDir,
-      positionFile,
-      isTerminal: container.isTerminal,
-      ...(container.attached && { attached: container.attached }),
-      log: this.#options.log,
-    });
+  /** Hands a container to the log writer that an earlier release or Apache Mesos has started. */
+  async #adoptOutput(spec: ContainerSpec, { engineId, isTerminal, isHolder }: DockerContainer): Promise<void> {
+    const { containerId, sandboxDir } = spec;
+    if (isHolder || this.#logs.has(containerId)) return;
+    try {
+      const user = await taskUser(spec.user, this.#parts.switchUser);
+      // The earlier agent did not validate the task's variables. If they are invalid, the agent's settings apply.
+      const rotation = [spec, { ...spec, environment: {} }].map((one) => this.#logs.rotationOf(one)).find((one) => one.ok);
+      const copied = this.#files.copiedByEarlierRelease(containerId, sandboxDir);
+      const source = { socketPath: this.#parts.socketPath, container: engineId, isTerminal, isAdopted: true, copied };
+      await this.#logs.add(spec, user.ok ? user.value : undefined, rotation?.value.value ?? null, source);
+      void this.#logs.open(containerId);
+    } catch (error) {
+      this.#options.log(`cannot copy the output of container ${containerId} into its sandbox: ${(error as Error).message}`);
+    }
+  }
+
+  async #removeFiles(containerId: string): Promise<void> {
+    await this.#logs.remove(containerId);
+    this.#files.remove(containerId);
   }
 
   async #awaitEnd(container: DockerContainer): Promise<void> {
@@ -370,8 +378,8 @@ export class DockerContainerizer implements Containerizer {
         if (this.#containers.get(nested.containerId) === nested) await nested.exited;
       }),
     );
-    await container.follower?.finish(outputTimeoutMs);
     const { containerId } = container;
+    await this.#logs.flush(containerId);
     await this.#sessions.close(containerId);
     const exit = answer ? ({ kind: "exited", code: answer.State.ExitCode } as const) : ({ kind: "unknown" } as const);
     const limitation = this.#walls.leave(containerId) ?? (answer && memoryLimitationOf(answer));
@@ -388,6 +396,7 @@ export class DockerContainerizer implements Containerizer {
     learnFrom(container, answer);
     this.#files.create(spec.containerId);
     if (answer.State.Running || answer.State.Status === "restarting") {
+      await this.#adoptOutput(spec, container);
       this.#containers.set(spec.containerId, container);
       this.#watch(spec, container);
       return { kind: "running", ...(answer.State.Pid > 0 && { pid: answer.State.Pid }) };
@@ -399,14 +408,14 @@ export class DockerContainerizer implements Containerizer {
   async #recoverEnded(spec: ContainerSpec, container: DockerContainer): Promise<RecoveredContainer> {
     const answer = await inspect(this.#engine, container.name);
     if (!answer) return { kind: "gone" };
+    await this.#adoptOutput(spec, container);
     this.#containers.set(spec.containerId, container);
     if (answer.State.Running) {
       this.#watch(spec, container);
       return { kind: "running", pid: answer.State.Pid };
     }
     container.phase = "ended";
-    this.#follow(container);
-    await container.follower?.finish(outputTimeoutMs);
+    await this.#logs.flush(spec.containerId);
     const limitation = memoryLimitationOf(answer);
     return { kind: "exited", exit: { kind: "exited", code: answer.State.ExitCode }, ...(limitation && { limitation }) };
   }
@@ -417,7 +426,7 @@ export class DockerContainerizer implements Containerizer {
       this.#options.log(`Docker container ${name} is unknown to this agent; killing it (--docker_kill_orphans)`);
       await signalContainer(this.#engine, name, "SIGKILL").catch(() => undefined);
     }
-    this.#files.remove(containerId);
+    await this.#removeFiles(containerId);
     const endedMs = answer.State.Running ? Date.now() : Date.parse(answer.State.FinishedAt);
     await this.#removeLater.add(name, Number.isFinite(endedMs) && endedMs > 0 ? endedMs : Date.now());
   }

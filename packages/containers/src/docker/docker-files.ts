@@ -1,5 +1,7 @@
 /** The runtime directory of Docker containers: `<runtime dir>/docker-<owner>/<container id>/`. */
-import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import type { LogStream } from "@mesolite/base";
+import type { LogGap } from "../logs/writer-protocol.ts";
 
 export class DockerFiles {
   readonly #root: string;
@@ -21,8 +23,19 @@ export class DockerFiles {
     return existsSync(`${this.#root}/${containerId}`);
   }
 
-  positionFile(containerId: string): string {
-    return `${this.#root}/${containerId}/log-position`;
+  /**
+   * Returns how far an earlier release, which copied the engine's log itself, has come. Its position file records the sizes that the
+   * sandbox's files had when all log entries before a given second were copied.
+   */
+  copiedByEarlierRelease(containerId: string, sandboxDir: string): LogGap | undefined {
+    try {
+      const text = readFileSync(`${this.#root}/${containerId}/log-position`, "utf8");
+      const position = JSON.parse(text) as Readonly<Record<"sinceSecond" | LogStream, number>>;
+      const beyond = (stream: LogStream): number => Math.max(0, statSync(`${sandboxDir}/${stream}`).size - position[stream]);
+      return { sinceMs: position.sinceSecond * 1000, skipBytes: { stdout: beyond("stdout"), stderr: beyond("stderr") } };
+    } catch {
+      return undefined;
+    }
   }
 
   /** The engine may have started it. */

@@ -1,6 +1,6 @@
 /** The steps from a spec to a running Docker container. */
 import { execFile } from "node:child_process";
-import { existsSync, statSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { chown, lstat, mkdir } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { promisify } from "node:util";
@@ -8,23 +8,26 @@ import { type ContainerSpec, defaultPath, err, ok, oneLine, type Result } from "
 import type { LaunchOutcome, LaunchProgress } from "../port.ts";
 import type { Launching } from "../process/launching.ts";
 import { type SystemUser, taskUser } from "../process/system-user.ts";
+import { addLine } from "../sandbox/add-line.ts";
 import { createSandbox, openLogs } from "../sandbox/create-sandbox.ts";
 import { openVolumes } from "../sandbox/open-volumes.ts";
 import { linkTask } from "../sandbox/task-link.ts";
-import { createBody, type DockerSettings } from "./create-body.ts";
+import { createBody, limitEngineLog, type DockerSettings } from "./create-body.ts";
 import { type DockerContainer, learnFrom } from "./docker-container.ts";
 import type { DockerFiles } from "./docker-files.ts";
 import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError, type InspectAnswer } from "./engine.ts";
 import { parseDockerConfig } from "./registry-auth.ts";
 import { parseImageName } from "./image-name.ts";
-import { attachOutput, savePosition } from "./log-follower.ts";
-import type { ContainerBody } from "./run-options.ts";
 import type { ImagePuller } from "./pull.ts";
 import { readSandboxConfig, type SandboxConfig } from "./sandbox-config.ts";
 
 export interface DockerLaunchDependencies {
   readonly engine: Engine;
+  /** `--docker_socket` */
+  readonly socketPath: string;
+  /** Returns the log driver of containers that name none. */
+  readonly defaultLogDriver: () => Promise<string | undefined>;
   readonly puller: ImagePuller;
   readonly files: DockerFiles;
   readonly launching: Launching;
@@ -45,6 +48,9 @@ export async function launchDocker(
   if (!spec.docker) return err("it names no Docker image");
   const body = createBody(spec, spec.docker, parts.settings);
   if (!body.ok) return body;
+  const { logs } = parts.launching;
+  const rotation = logs.rotationOf(spec);
+  if (!rotation.ok) return rotation;
   parts.files.create(spec.containerId);
   const { signal } = container.cancel;
   const user = await taskUser(spec.user, parts.switchUser);
@@ -54,6 +60,7 @@ export async function launchDocker(
   const sandbox = await createSandbox(spec.sandboxDir, user.value);
   if (spec.parent !== undefined) await linkTask(spec.sandboxDir, spec.taskId);
   await openLogs(sandbox, user.value);
+  for (const warning of rotation.value.warnings) addLine(spec.sandboxDir, warning);
   const shared = await makeShared(spec, user.value);
   if (!shared.ok) return shared;
   const onUri = (uri: string) => progress({ kind: "fetching", uri });
@@ -78,11 +85,14 @@ export async function launchDocker(
   progress({ kind: "starting" });
   for (const { Type, Source } of body.value.HostConfig.Mounts ?? [])
     if (Type === "bind" && !existsSync(Source)) await makeSource(Source);
-  await parts.engine.call({ method: "POST", path: "/containers/create", query: { name: container.name }, body: body.value });
-  const sizes = { stdout: statSync(sandbox.stdout).size, stderr: statSync(sandbox.stderr).size };
-  savePosition(parts.files.positionFile(spec.containerId), { sinceSecond: 0, ...sizes });
+  limitEngineLog(body.value, await parts.defaultLogDriver());
+  const create = { method: "POST", path: "/containers/create", query: { name: container.name }, body: body.value } as const;
+  const { Id = container.name } = await parts.engine.call<{ Id?: string }>(create);
+  const source = { socketPath: parts.socketPath, container: Id, isTerminal: container.isTerminal };
+  if (!container.isHolder) await logs.add(spec, user.value, rotation.value.value, source);
+  const attached = await logs.open(spec.containerId);
+  if (!attached.ok) return err(`cannot attach to the container's output: ${attached.error}`);
   if (signal.aborted) return err("it was killed before it started");
-  if (isUnread(body.value)) container.attached = await attachOutput(parts.engine, container.name);
   parts.files.markStarting(spec.containerId); // From here on a restarted agent must not assume that it never ran.
   await parts.engine.call({ method: "POST", path: `/containers/${container.name}/start` });
   return ok(await describeStarted(container, parts.engine, spec.secretVariables));
@@ -121,11 +131,6 @@ async function makeSource(path: string): Promise<void> {
     const { stderr, message } = error as Error & { readonly stderr?: string };
     throw new Error(`${path} can't be made: ${oneLine(stderr || message, 300)}`, { cause: error });
   }
-}
-
-/** Of the drivers this one alone leaves nothing for `docker logs`. */
-function isUnread({ HostConfig }: ContainerBody): boolean {
-  return (HostConfig["LogConfig"] as { Type?: string } | undefined)?.Type === "none";
 }
 
 async function ensureImage(

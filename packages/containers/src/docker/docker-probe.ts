@@ -18,7 +18,7 @@ export async function probeByExec(
   container: string,
   probe: Extract<CheckProbe, { kind: "command" }>,
   timeoutMs: number,
-  keep?: (output: SessionOutput) => void,
+  keep?: (output: SessionOutput) => Promise<void>,
 ): Promise<CheckResult> {
   const { command, environment } = probe;
   if (!isRunnable(command)) return { kind: "failed", message: "a check needs a command of its own" };
@@ -53,7 +53,7 @@ async function runExec(
   engine: Engine,
   id: string,
   signal: AbortSignal,
-  keep?: (output: SessionOutput) => void,
+  keep?: (output: SessionOutput) => Promise<void>,
 ): Promise<CheckResult> {
   const output = await engine.stream({
     method: "POST",
@@ -65,7 +65,7 @@ async function runExec(
   let last: Buffer = Buffer.alloc(0);
   for await (const chunk of output) {
     const pieces = frames.push(chunk);
-    if (keep) pieces.forEach(keep);
+    if (keep) for (const piece of pieces) await keep(piece);
     const said = Buffer.concat([last, ...pieces.map(({ bytes }) => bytes)]);
     last = said.subarray(-keptOutputBytes);
   }

@@ -3,13 +3,13 @@ import { LogFrames } from "./log-frames.ts";
 import { OutputFrames } from "./output-frames.ts";
 
 const time = "2026-01-02T03:04:05.123456789Z";
-const second = Date.parse("2026-01-02T03:04:05Z") / 1000;
+const timeMs = Date.parse("2026-01-02T03:04:05.123Z");
 
 test("the log of a container with a terminal has lines, not frames", () => {
   const frames = new LogFrames(true);
   const said = [`${time} one\r\n${time} tw`, `o\r\n${time} `, "\r\n"].flatMap((text) => frames.push(Buffer.from(text)));
   expect(said.map(({ bytes }) => bytes.toString())).toEqual(["one\r\n", "two\r\n", "\r\n"]);
-  expect(said.every((entry) => entry.stream === "stdout" && entry.second === second)).toBe(true);
+  expect(said.every((entry) => entry.stream === "stdout" && entry.timeMs === timeMs)).toBe(true);
 });
 
 test("a line without end does not stay in memory", () => {

@@ -5,8 +5,8 @@
 import { type OutputFrame, OutputFrames } from "./output-frames.ts";
 
 export interface LogEntry extends OutputFrame {
-  /** Seconds since the epoch, rounded down. */
-  readonly second: number;
+  /** Milliseconds since the epoch. */
+  readonly timeMs: number;
 }
 
 /** The engine splits longer lines itself. */
@@ -17,7 +17,7 @@ export class LogFrames {
   readonly #isTerminal: boolean;
   /** Of a terminal's line. */
   #rest: Buffer = Buffer.alloc(0);
-  #second = 0;
+  #timeMs = 0;
 
   constructor(isTerminal = false) {
     this.#isTerminal = isTerminal;
@@ -44,22 +44,22 @@ export class LogFrames {
   /** The rest of a line that was too long to wait for has no time of its own. */
   #lineEntry(bytes: Buffer): LogEntry {
     const space = bytes.indexOf(0x20);
-    const second = secondOf(bytes, space);
-    if (second === undefined) return { stream: "stdout", second: this.#second, bytes };
-    this.#second = second;
-    return { stream: "stdout", second, bytes: bytes.subarray(space + 1) };
+    const timeMs = timeOf(bytes, space);
+    if (timeMs === undefined) return { stream: "stdout", timeMs: this.#timeMs, bytes };
+    this.#timeMs = timeMs;
+    return { stream: "stdout", timeMs, bytes: bytes.subarray(space + 1) };
   }
 }
 
 function parseEntry({ stream, bytes }: OutputFrame): LogEntry {
   const space = bytes.indexOf(0x20);
-  const second = secondOf(bytes, space);
-  if (second === undefined) throw new Error("the Docker Engine sent a log entry without a time");
-  return { stream, second, bytes: bytes.subarray(space + 1) };
+  const timeMs = timeOf(bytes, space);
+  if (timeMs === undefined) throw new Error("the Docker Engine sent a log entry without a time");
+  return { stream, timeMs, bytes: bytes.subarray(space + 1) };
 }
 
 /** @param space where the time ends */
-function secondOf(bytes: Buffer, space: number): number | undefined {
+function timeOf(bytes: Buffer, space: number): number | undefined {
   const time = Date.parse(bytes.subarray(0, Math.max(0, Math.min(space, 64))).toString("latin1"));
-  return Number.isNaN(time) ? undefined : Math.floor(time / 1000);
+  return Number.isNaN(time) ? undefined : time;
 }

@@ -1,13 +1,14 @@
 /** What reads the engine's streams, before an engine that misbehaves: pulls, commands that are checks, logs. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { badAnswers, type Behaviour, floods, says, stallsAfter, uglyServer } from "../../../../tests/support/ugly-server.ts";
+import { RotatingFile } from "../logs/rotating-file.ts";
+import { DockerOutput } from "./docker-output.ts";
 import { probeByExec } from "./docker-probe.ts";
 import { Engine } from "./engine.ts";
 import { parseImageName } from "./image-name.ts";
-import { LogFollower } from "./log-follower.ts";
 import { ImagePuller } from "./pull.ts";
 
 let place = "";
@@ -21,6 +22,17 @@ async function engineThat(path: string, behaviour: Behaviour): Promise<Engine> {
   const socket = join(place, "docker.sock");
   await uglyServer((request) => (request.includes(path) ? behaviour : says(`${head}{"Id":"e","Pid":0}`)), socket);
   return new Engine(socket, 300);
+}
+
+/** Copies the output of a container into the test's directory. */
+async function flushOutput(timeoutMs?: number): Promise<void> {
+  const target = { sandboxDir: place, sandboxInode: statSync(place).ino };
+  const limits = { maxBytes: 2 ** 30, rotatedFiles: 1 };
+  const fileOf = (stream: "stdout" | "stderr") => new RotatingFile(target, stream, limits, () => {});
+  const files = { stdout: fileOf("stdout"), stderr: fileOf("stderr") };
+  const source = { socketPath: join(place, "docker.sock"), container: "c", isTerminal: false };
+  await new DockerOutput(source, files, undefined, timeoutMs).flush();
+  for (const file of Object.values(files)) file.close();
 }
 
 test.each<readonly [string, Behaviour, string]>([
@@ -54,18 +66,19 @@ test.each([
   ...Object.entries(badAnswers),
   ["sends no frames", floods(head, "x".repeat(65_536))] as const,
   ["stops in the middle of an entry", stallsAfter(`${head}\x01\0\0\0\0\0\0\x20half`)] as const,
-])("a log of which the engine %s is given up in time, and leaves nothing wrong in the sandbox", async (_name, behaviour) => {
-  const engine = await engineThat("/logs", behaviour);
-  mkdirSync(join(place, "sandbox"));
-  const said: string[] = [];
-  const follower = new LogFollower({
-    engine,
-    container: "c",
-    sandboxDir: join(place, "sandbox"),
-    positionFile: join(place, "position"),
-    log: (message) => void said.push(message),
-  });
-  await follower.finish(100);
-  const stdout = join(place, "sandbox/stdout");
-  if (statSync(stdout, { throwIfNoEntry: false })) expect(readFileSync(stdout, "utf8")).toBe("");
+])("when the engine %s, a flush of the output times out and stderr reports the possible loss", async (_name, behaviour) => {
+  await engineThat("/attach", behaviour);
+  await flushOutput(100);
+  expect(existsSync(join(place, "stdout"))).toBe(false);
+  expect(readFileSync(join(place, "stderr"), "utf8")).toMatch(/^mesolite: .* may be missing\n$/);
+});
+
+test("when a backed-up stream ends long after the container's exit, stderr reports the possible loss", async () => {
+  const frame = `\x01\0\0\0\0\x10\0\0${"x".repeat(2 ** 20)}`;
+  const State = { Running: false, FinishedAt: new Date(Date.now() - 5000).toISOString() };
+  const inspected = JSON.stringify({ State, Config: {}, HostConfig: {}, NetworkSettings: {} });
+  await uglyServer((request) => says(head + (request.includes("/attach") ? frame : inspected)), join(place, "docker.sock"));
+  await flushOutput();
+  expect(statSync(join(place, "stdout")).size).toBe(2 ** 20);
+  expect(readFileSync(join(place, "stderr"), "utf8")).toContain("the Docker Engine may have discarded the end");
 });

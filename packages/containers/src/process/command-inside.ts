@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type CheckProbe, type CheckResult, isRunnable } from "@mesolite/base";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import { within } from "../deadline.ts";
+import type { LogPipes } from "../logs/writer-protocol.ts";
 import { commandResult, lateCommand } from "../probe/command-result.ts";
 import type { ProcessPlace } from "../sessions/process-session.ts";
 import { unrunnable } from "./launch-script.ts";
@@ -16,16 +17,19 @@ export function placeIn(container: ProcessContainer, runner: ScriptRunner, cgrou
   return { runner, user, joins, readOnly, linux, beside: pid };
 }
 
+/** @param pipes the FIFOs of a container whose output goes through the log writer */
 export async function probeByCommand(
   { runner, ...place }: ProcessPlace,
   probe: Extract<CheckProbe, { kind: "command" }>,
   timeoutMs: number,
+  pipes?: LogPipes,
 ): Promise<CheckResult> {
   const { command, environment, secretVariables, sandboxDir, keepsOutput } = probe;
   if (!isRunnable(command)) return { kind: "failed", message: "a check needs a command of its own" };
   const refused = unrunnable({ command, environment, secretVariables });
   if (refused) return { kind: "failed", message: refused };
-  const logs = keepsOutput ? { stdout: join(sandboxDir, "stdout"), stderr: join(sandboxDir, "stderr") } : {};
+  const files = { stdout: join(sandboxDir, "stdout"), stderr: join(sandboxDir, "stderr") };
+  const logs = keepsOutput && (pipes ? { streams: { stdin: "/dev/null", ...pipes } } : files);
   const tool = { command, environment, secretVariables, cwd: sandboxDir, ...place, ...logs };
   const outcome = await within(timeoutMs, (signal) => runner.runTool(tool, signal));
   if (outcome.kind === "aborted") return lateCommand(timeoutMs);

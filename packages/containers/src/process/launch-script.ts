@@ -6,6 +6,7 @@
  * an exit status. After the record it tells the agent through a FIFO opened read-write, which never blocks or fails without a reader.
  */
 import { defaultPath, type Environment, type LinuxSettings, type RunnableCommand, type WithSecrets } from "@mesolite/base";
+import type { LogPipes } from "../logs/writer-protocol.ts";
 import type { SystemUser } from "./system-user.ts";
 import { linuxWords } from "./linux-words.ts";
 import { inOwnPlace } from "./own-place.ts";
@@ -41,6 +42,8 @@ export interface LaunchScript extends CommandText {
   readonly typedFile?: string | undefined;
   /** `cgroup.procs` files of what only keeps it from ending with the agent's unit: see `executorsSlice`. */
   readonly outlivingCgroups: readonly string[];
+  /** FIFOs through which the command's output goes to the log writer. Replaces `stdout` and `stderr`. */
+  readonly logPipes?: LogPipes | undefined;
 }
 
 /** Absolute: the task's own PATH must not choose it. */
@@ -53,6 +56,7 @@ export function launchScript(script: LaunchScript): string {
   const typed = script.typedFile === undefined ? undefined : shellQuote(script.typedFile);
   const joins = script.joins.map((file) => `echo $$ > ${shellQuote(file)}`);
   const fail = (what: string): string => `echo failed ${what} >> ${record}; echo "failed ${id}" 1<> ${pipe}; exit 1`;
+  const pipes = script.logPipes && pipeLines(script.logPipes);
   const claim = [
     // With noclobber the redirection is O_EXCL: whoever creates the record owns the launch, this shell or a recovering agent.
     "set -C",
@@ -64,12 +68,14 @@ export function launchScript(script: LaunchScript): string {
     ...inOwnPlace({ readOnly: script.readOnly, ipc: script.linux?.ipc }, claim, fail("mount")),
     // Caught, not ignored: an ignored signal would stay ignored in the task. The supervisor must outlive a SIGTERM to its session.
     "trap : HUP INT QUIT TERM USR1 USR2 ALRM PIPE",
+    ...(pipes?.open ?? []),
     ...(joins.length === 0 ? [] : [`${joins.join(" && ")} || { ${fail("cgroup")}; }`]),
     ...script.outlivingCgroups.map((file) => `(echo $$ > ${shellQuote(file)}) 2> /dev/null`),
     // Once for nothing, so that what the machine does not permit can be told.
     ...(hasWords(script.linux) ? [`${linuxWords(script.linux, script.user).join(" ")} true || { ${fail("settings")}; }`] : []),
     ...(typed === undefined ? [] : [`[ -p ${typed} ] || mkfifo -m 600 ${typed}`, `exec 0<> ${typed}`]),
     "(",
+    ...(pipes?.redirect ?? []),
     // Told by the child: from here on a signal to it counts. Before, it might still have had the supervisor's handlers.
     commandText({ ...script, keepsInput: typed !== undefined }, `echo "started ${id} $$" 1<> ${pipe}`),
     ")",
@@ -77,8 +83,20 @@ export function launchScript(script: LaunchScript): string {
     "read -r uptime idle < /proc/uptime",
     `echo "ended $status at $uptime" >> ${record}`,
     `echo "ended ${id}" 1<> ${pipe}`,
+    ...(pipes?.awaitReader ?? []),
     "",
   ].join("\n");
+}
+
+/** The supervisor holds both FIFOs open for reading. While the log writer restarts, the command therefore waits and gets no SIGPIPE. */
+function pipeLines(pipes: LogPipes): Readonly<Record<"open" | "redirect" | "awaitReader", readonly string[]>> {
+  const [stdout, stderr] = [pipes.stdout, pipes.stderr].map(shellQuote);
+  return {
+    open: [`exec 6<> ${stdout} 7<> ${stderr} 8> ${stderr}`],
+    redirect: [`exec > ${stdout} 2>&8 6>&- 7>&- 8>&-`],
+    // A FIFO loses its content when the last process closes it. Opening it for writing blocks until the log writer has it open.
+    awaitReader: ["exec 7>&-", `[ -p ${stderr} ] && : > ${stderr}`],
+  };
 }
 
 function hasWords(linux: LinuxSettings | undefined): linux is LinuxSettings {

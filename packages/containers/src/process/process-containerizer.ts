@@ -91,13 +91,14 @@ export class ProcessContainerizer implements Containerizer {
       files: this.#files,
       runner: this.#runner,
       fetcher: launching.fetcher,
+      logs: launching.logs,
       cgroups,
       isolators,
       switchUser,
       outlivingCgroups: options.outlivingCgroups ?? [],
       inTurn: pLimit(launchesAtOnce),
     };
-    this.#traces = { files: this.#files, cgroups, isolators, log: options.log };
+    this.#traces = { files: this.#files, logs: launching.logs, cgroups, isolators, log: options.log };
     this.#rounds = new Rounds(this.#containers, isolators, {
       onGone: (container) => this.#settle(container),
       onLimit: (container) => this.#killForLimit(container),
@@ -238,7 +239,11 @@ export class ProcessContainerizer implements Containerizer {
   ): Promise<CheckResult> {
     const container = this.#containers.get(containerId);
     if (container?.phase !== "running") return { kind: "failed", message: "the container is not running" };
-    return probeByCommand(placeIn(container, this.#runner, this.#options.cgroups), probe, timeoutMs);
+    const { logs } = this.#parts;
+    const pipes = probe.keepsOutput ? logs.pipesOf(containerId) : undefined;
+    const result = await probeByCommand(placeIn(container, this.#runner, this.#options.cgroups), probe, timeoutMs, pipes);
+    if (pipes) await logs.flush(containerId);
+    return result;
   }
 
   async openSession(containerId: string, spec: SessionSpec): Promise<Result<Session>> {
@@ -278,6 +283,7 @@ export class ProcessContainerizer implements Containerizer {
     if (kind === "started" && container.phase === "launching") {
       container.pid = Number(pid);
       container.phase = "running";
+      void this.#parts.logs.open(container.containerId);
       container.heard?.("started");
       container.heard = undefined;
       container.cancel = undefined;
@@ -302,6 +308,7 @@ export class ProcessContainerizer implements Containerizer {
     const record = this.#files.readRecord(containerId, launch);
     const exit: Exit = record?.kind === "ended" ? record.exit : { kind: "unknown" };
     await killMembers(container, this.#options.cgroups);
+    await this.#parts.logs.flush(containerId);
     await this.#sessions.close(containerId);
     const limitation = container.limitation ?? this.#rounds.limitationOf(container);
     if (!limitation) this.#rounds.tellNews(container); // It may be what the command could not live with.
@@ -333,6 +340,7 @@ export class ProcessContainerizer implements Containerizer {
     container.phase = "ended";
     container.isExitTold = true;
     await killMembers(container, this.#options.cgroups);
+    await this.#parts.logs.flush(spec.containerId);
     if (recovered.kind !== "exited") return recovered;
     const limitation = this.#rounds.limitationOf(container);
     return limitation ? { ...recovered, limitation } : recovered;

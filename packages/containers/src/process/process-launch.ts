@@ -4,6 +4,8 @@ import { err, isRunnable, ok, type ContainerSpec, type Result } from "@mesolite/
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import type { Fetcher } from "../fetcher/fetcher.ts";
 import type { Isolator } from "../isolators/isolator.ts";
+import type { LogRotation } from "../logs/log-rotation.ts";
+import type { TaskLogs } from "../logs/task-logs.ts";
 import type { LaunchProgress } from "../port.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import { createSandbox, openLogs, type Sandbox } from "../sandbox/create-sandbox.ts";
@@ -20,6 +22,7 @@ export interface LaunchDependencies {
   readonly files: ContainerFiles;
   readonly runner: ScriptRunner;
   readonly fetcher: Fetcher;
+  readonly logs: TaskLogs;
   readonly cgroups: Cgroups | undefined;
   readonly isolators: readonly Isolator[];
   /** `--switch_user`, and this process may. */
@@ -62,13 +65,14 @@ export async function launchProcess(
     onUri: (uri) => progress({ kind: "fetching", uri }),
   });
   if (!fetched.ok) return fetched;
-  await openLogs(sandbox, user); // What was fetched may have put links in their place.
   return inTurn(() => start(spec, place.value, container, cancel, parts, progress));
 }
 
 interface Place {
   readonly sandbox: Sandbox;
   readonly user: SystemUser | undefined;
+  /** Null: the command writes directly to its files. */
+  readonly rotation: LogRotation | null;
 }
 
 /** All that the command finds when it starts, but for what is fetched. */
@@ -76,7 +80,7 @@ async function makePlace(
   spec: ContainerSpec,
   container: ProcessContainer,
   cancel: AbortSignal,
-  { files, cgroups, isolators, switchUser }: LaunchDependencies,
+  { files, logs, cgroups, isolators, switchUser }: LaunchDependencies,
 ): Promise<Result<Place>> {
   const { command, containerId, parent } = spec;
   if (cancel.aborted) return err(killedBefore);
@@ -86,6 +90,8 @@ async function makePlace(
     return err("settings of Linux are of containers that run a command, and this one only holds others");
   const refused = isRunnable(command) && unrunnable({ command, environment, secretVariables });
   if (refused) return err(refused);
+  const rotation = logs.rotationOf(spec);
+  if (!rotation.ok) return rotation;
   const found = await taskUser(spec.user, switchUser);
   if (!found.ok) return found;
   const user = found.value;
@@ -96,9 +102,9 @@ async function makePlace(
   // What an operator's call has nested has its own id there, and nobody looks for it.
   if (parent !== undefined && spec.taskId !== containerId) await linkTask(spec.sandboxDir, spec.taskId);
   const note = await staysNote(spec.user);
-  if (note !== undefined) {
+  for (const line of [...(note === undefined ? [] : [note]), ...rotation.value.warnings]) {
     await openLogs(sandbox, user);
-    addLine(spec.sandboxDir, note);
+    addLine(spec.sandboxDir, line);
   }
   if (parent !== undefined) cgroups?.nest(containerId, parent);
   cgroups?.create(containerId);
@@ -106,19 +112,19 @@ async function makePlace(
     const prepared = await isolator.prepare?.({ spec, sandbox, user, signal: cancel });
     if (prepared?.ok === false) return prepared;
   }
-  return ok({ sandbox, user });
+  return ok({ sandbox, user, rotation: rotation.value.value });
 }
 
 async function start(
   spec: ContainerSpec,
-  { sandbox, user }: Place,
+  { sandbox, user, rotation }: Place,
   container: ProcessContainer,
   cancel: AbortSignal,
   parts: LaunchDependencies,
   progress: (step: LaunchProgress) => void,
 ): Promise<Result<void>> {
   if (cancel.aborted) return err(killedBefore);
-  const { files, cgroups } = parts;
+  const { files, logs, cgroups } = parts;
   const { command, containerId, environment, terminal } = spec;
   progress({ kind: "starting" });
   if (!isRunnable(command)) {
@@ -127,13 +133,14 @@ async function start(
     container.cancel = undefined;
     return ok(undefined);
   }
+  await openLogs(sandbox, user); // Also after a fetch, which may have put links in their place.
+  if (rotation) await logs.add(spec, user, rotation);
   const script: LaunchScript = {
     containerId,
     launch: container.launch,
     recordFile: files.recordFile(containerId, container.launch),
     eventPipe: parts.runner.eventPipe,
-    stdout: sandbox.stdout,
-    stderr: sandbox.stderr,
+    ...(rotation ? { logPipes: logs.pipesOf(containerId) } : { stdout: sandbox.stdout, stderr: sandbox.stderr }),
     joins: cgroups?.joins(containerId) ?? [],
     readOnly: container.readOnly,
     linux: container.linux,

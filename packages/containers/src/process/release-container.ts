@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import type { Isolator } from "../isolators/isolator.ts";
+import type { TaskLogs } from "../logs/task-logs.ts";
 import type { ContainerFiles } from "./container-files.ts";
 import { type ContainerIdentity, isSupervisor, killMembers } from "./container-processes.ts";
 import { signalProcess } from "./script-runner.ts";
@@ -9,6 +10,7 @@ import { signalProcess } from "./script-runner.ts";
 /** Where a container leaves traces. */
 export interface Traces {
   readonly files: ContainerFiles;
+  readonly logs: TaskLogs;
   readonly cgroups: Cgroups | undefined;
   readonly isolators: readonly Isolator[];
   readonly log: (message: string) => void;
@@ -34,7 +36,8 @@ export async function endProcesses(container: ContainerIdentity, cgroups: Cgroup
 }
 
 /** The files stay as long as the cgroup: by them the next start finds it and tries again. */
-export async function removeTraces(containerId: string, { files, cgroups, isolators, log }: Traces): Promise<void> {
+export async function removeTraces(containerId: string, { files, logs, cgroups, isolators, log }: Traces): Promise<void> {
+  await logs.remove(containerId);
   for (const isolator of isolators) await isolator.release?.(containerId);
   const removed = (await cgroups?.remove(containerId)) ?? true;
   if (removed) await files.remove(containerId);

@@ -1,5 +1,5 @@
 /** The directory a task runs in, and its two log files. */
-import { chmodSync, chownSync, constants, mkdirSync } from "node:fs";
+import { chmodSync, chownSync, closeSync, constants, fchownSync, mkdirSync, openSync } from "node:fs";
 import { mkdir, open } from "node:fs/promises";
 import { dirname, isAbsolute, join, normalize } from "node:path";
 import type { SystemUser } from "../process/system-user.ts";
@@ -15,7 +15,7 @@ export interface Sandbox {
 /** Others may enter but not list, as in Mesos: a sandbox may hold credentials. */
 const sandboxMode = 0o750;
 
-/** Creates the directory, owned by `user`, and its parents. An existing sandbox is kept. Its log files come with the first that writes. */
+/** Creates the directory, owned by `user`, and its parents. An existing sandbox is kept. */
 export async function createSandbox(directory: string, user: SystemUser | undefined): Promise<Sandbox> {
   await makeDirectories(directory);
   // Microseconds of the kernel's, where a promise takes as long as the other directories together.
@@ -43,12 +43,16 @@ async function makeDirectories(sandbox: string): Promise<void> {
 export async function openLogs(sandbox: Sandbox, user: SystemUser | undefined): Promise<void> {
   const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NOFOLLOW | constants.O_NONBLOCK;
   for (const path of [sandbox.stdout, sandbox.stderr]) {
-    const file = await open(path, flags, 0o644);
-    try {
-      if (user) await file.chown(user.uid, user.gid);
-    } finally {
-      await file.close();
-    }
+    const create = (): void => {
+      const fd = openSync(path, flags, 0o644);
+      try {
+        if (user) fchownSync(fd, user.uid, user.gid);
+      } finally {
+        closeSync(fd);
+      }
+    };
+    // When creating is slow, another thread does it, and only the quick second open happens here.
+    await makeEntry(create, async () => (await open(path, flags, 0o644)).close().then(create));
   }
 }
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { agentFlags, createLogger, parseStoutFlags } from "@mesolite/runtime";
@@ -110,4 +110,28 @@ test("the rates of containers are bytes a second, or follow the link's speed", a
   expect([name, rules.egress.perCpu, rules.egress.ceiling, rules.ingress.perCpu]).toEqual(["eth1", "auto", 2 ** 21, 2 ** 20]);
   expect(rules.holdsExisting).toBe(false);
   await expect(optionsOf("--ingress_rate_per_cpu=much")).rejects.toThrow("--ingress_rate_per_cpu=much: expected bytes a second");
+});
+
+function loggerModule(parameters: Readonly<Record<string, string>>): string {
+  const name = "org_apache_mesos_LogrotateContainerLogger";
+  const modules = [{ name: "other" }, { name, parameters: Object.entries(parameters).map(([key, value]) => ({ key, value })) }];
+  return JSON.stringify({ libraries: [{ file: "/usr/lib/logger.so", modules }] });
+}
+
+test("the logrotate module's parameters come from --modules or --modules_dir, and the sandbox logger turns rotation off", async () => {
+  const text = loggerModule({ max_stderr_size: "1MB", logrotate_stdout_options: "rotate 2", environment_variable_prefix: "L_" });
+  mkdirSync(`${place}/modules`);
+  writeFileSync(`${place}/modules/logger.json`, text);
+  const rotation = { stdout: { maxBytes: 10 * 2 ** 20, rotatedFiles: 2 }, stderr: { maxBytes: 2 ** 20, rotatedFiles: 9 } };
+  for (const flag of [`--modules=${text}`, `--modules_dir=${place}/modules`])
+    expect((await optionsOf(flag)).containerLogger).toEqual({ rotation, variablePrefix: "L_" });
+  expect((await optionsOf("--container_logger=sandbox")).containerLogger).toBe("sandbox");
+});
+
+test.each([
+  [loggerModule({ max_stdout_size: "1KB" }), "agent: --modules: max_stdout_size: expected a size of at least 4KB"],
+  ['{"libraries": 3}', "agent: --modules: expected JSON such as"],
+])("--modules=%s keeps the agent from starting", async (text, message) => {
+  const logger = "--container_logger=org_apache_mesos_LogrotateContainerLogger";
+  await expect(optionsOf(logger, `--modules=${text}`)).rejects.toThrow(message);
 });

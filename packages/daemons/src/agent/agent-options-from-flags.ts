@@ -23,6 +23,7 @@ import { oneOf } from "../shared/one-of.ts";
 import { locksFromFlags } from "../shared/locks-from-flags.ts";
 import { makeDir } from "../shared/make-dirs.ts";
 import type { AgentOptions, IsolationOptions } from "./agent-options.ts";
+import { containerLoggerFlag } from "./container-logger-flag.ts";
 import { executorTokens, lockExecutors } from "./executor-tokens.ts";
 import { detectMachine } from "./machine.ts";
 import { runtimeDirectory } from "./runtime-directory.ts";
@@ -108,6 +109,7 @@ export async function agentOptionsFromFlags(flags: Flags, log: Logger): Promise<
       stallTimeoutMs: flags.mustNumber("fetcher_stall_timeout"),
       hadoopHome: flags.string("hadoop_home"),
     },
+    containerLogger: containerLoggerFlag(flags, log),
     flagTexts: new Map([...flagTexts(flags), ["runtime_dir", runtimeDir]]),
     log,
   };

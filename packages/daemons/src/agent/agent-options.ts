@@ -32,6 +32,8 @@ export interface AgentOptions {
   /** Between two signs of life on a stream of a container's output. */
   readonly streamHeartbeatMs: number;
   readonly fetcher: LaunchingOptions["fetcher"];
+  /** How task output is stored. Absent: rotated with the default limits. */
+  readonly containerLogger?: LaunchingOptions["logger"];
   /** A file for who changed what, and who was refused. */
   readonly auditLog?: string | undefined;
   readonly flagTexts: ReadonlyMap<string, string>;

@@ -2,7 +2,6 @@ import { execFileSync } from "node:child_process";
 import {
   chooseIsolators,
   composeContainerizers,
-  type Cgroups,
   type Containerizer,
   DiskWatch,
   DockerContainerizer,
@@ -48,7 +47,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     ? await orGiveBack(shares, () => chooseIsolation(options.isolation, log))
     : undefined;
   const names = chosen?.names ?? options.isolation.isolation ?? options.isolation.usual;
-  const launching = startLaunching({ ...shared, fetcher: options.fetcher });
+  const writerCgroups = outlivingCgroups(options);
+  const launching = startLaunching({ ...shared, fetcher: options.fetcher, logger: options.containerLogger, writerCgroups });
   const disk = measuresDisk(names) ? new DiskWatch({ ...options.isolation.disk, log: note }) : undefined;
   if (!disk && options.isolation.disk.enforce)
     log.warn(`--enforce_container_disk_quota does nothing without disk/du in --isolation`);
@@ -60,8 +60,10 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       const { cgroups } = chosen;
       const parts = { cgroups, enableCfs, pidsLimit, ioLimit, disk, shares, runner: launching.runner };
       const isolators = chooseIsolators(names, parts);
+      // With cgroup v2 a container's own cgroup lies outside the agent's unit already, and a process is in one only.
+      const outliving = cgroups?.version === 2 ? [] : writerCgroups;
       makers.mesos = new ProcessContainerizer(
-        { ...shared, cgroups, isolators, switchUser, outlivingCgroups: outlivingCgroups(options, cgroups) },
+        { ...shared, cgroups, isolators, switchUser, outlivingCgroups: outliving },
         launching,
       );
     }
@@ -124,9 +126,9 @@ function dockerConfigOf(text: string): DockerConfig {
   }
 }
 
-/** With cgroup v2 a container's own cgroup lies outside the agent's unit already, and a process is in one only. */
-function outlivingCgroups({ systemdRuntimeDir, isolation, log }: AgentOptions, cgroups: Cgroups | undefined): readonly string[] {
-  if (systemdRuntimeDir === undefined || cgroups?.version === 2) return [];
+/** Returns the cgroups that tasks and the log writer join, so that they survive a restart of the agent's systemd unit. */
+function outlivingCgroups({ systemdRuntimeDir, isolation, log }: AgentOptions): readonly string[] {
+  if (systemdRuntimeDir === undefined) return [];
   const systemctl = (args: readonly string[]): void =>
     void execFileSync("systemctl", args, { stdio: ["ignore", "ignore", "pipe"], timeout: 30_000 });
   const joined = executorsSlice({ runtimeDirectory: systemdRuntimeDir, hierarchy: isolation.hierarchy, systemctl });

@@ -1,8 +1,9 @@
 import type { ContainerAnswer } from "@mesolite/agent";
-import { followOutput, type NestedContainers, type NestingRefusal, type SessionOutput } from "@mesolite/containers";
+import type { NestedContainers, NestingRefusal, SessionOutput } from "@mesolite/containers";
 import { type Answer, type HttpRequest, taken, textAnswer } from "@mesolite/net";
 import { toAnswer } from "../shared/table-answers.ts";
 import { sendOutput } from "./container-streams.ts";
+import { followOutput } from "./follow-output.ts";
 
 export interface ContainerCallParts {
   readonly nested: NestedContainers;

@@ -33,7 +33,12 @@ export const agentContainerFlags: readonly FlagSpec[] = [
   flag("fetcher_cache_size", "bytes", "2GB", "Size of the cache of fetched files"),
   flag("fetcher_cache_dir", "path", "/tmp/mesos/fetch", "Directory of the cache of fetched files"),
   flag("fetcher_stall_timeout", "duration", "1mins", "A download that stands still for this long has failed"),
-  laterFlag("container_logger", "string", undefined, "Native module that takes the containers' output"),
+  flag(
+    "container_logger",
+    "string",
+    undefined,
+    "How task output is stored: org_apache_mesos_LogrotateContainerLogger (built in, the default) rotates it, sandbox does not",
+  ),
   laterFlag("cgroups_destroy_timeout", "duration", "1mins", "Time for a cgroup to become empty"),
   flag("cgroups_hierarchy", "path", "/sys/fs/cgroup", "Where cgroups are mounted"),
   flag("cgroups_root", "string", "mesos", "Cgroup below which containers get theirs"),

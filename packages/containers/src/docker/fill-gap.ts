@@ -1,0 +1,98 @@
+/** Recovers output that a Docker container wrote while the log writer was not attached, from the engine's own log. Best effort. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { type LogStream, logStreams, oneLine } from "@mesolite/base";
+import type { DockerSource, LogGap } from "../logs/writer-protocol.ts";
+import type { Engine } from "./engine.ts";
+import { type LogEntry, LogFrames } from "./log-frames.ts";
+import type { OutputFrame } from "./output-frames.ts";
+
+/** The stream that continues after the gap. */
+export interface LiveOutput {
+  /** When the attach request was sent. Older log entries are not in the stream, and newer ones may be. */
+  readonly requestedMs: number;
+  /** The first frames of the stream. The caller adds to them as they arrive. */
+  readonly frames: readonly OutputFrame[];
+}
+
+interface GapToFill {
+  readonly engine: Engine;
+  readonly source: DockerSource;
+  readonly gap: LogGap;
+  /** Undefined: the container has exited, and the gap reaches to the end of the log. */
+  readonly live: LiveOutput | undefined;
+  readonly write: (frame: OutputFrame) => void;
+  readonly signal: AbortSignal;
+}
+
+/** Time for the engine to log what it read just before the stream was attached. */
+const settleMs = 100;
+/** Limit on the log entries that are compared with the live stream. Entries beyond it are assumed to be in that stream. */
+const maxOverlapBytes = 256 * 1024;
+/** How much of the live stream is searched for in those entries. */
+const probeBytes = 4096;
+
+/** Writes the missing output. Never rejects. Returns a message about the gap for the task's stderr. */
+export async function fillGap(task: GapToFill): Promise<string> {
+  const { sinceMs } = task.gap;
+  const since = sinceMs > 0 ? new Date(sinceMs).toISOString() : "the container's start";
+  const period = `output from ${since} to ${new Date().toISOString()}`;
+  try {
+    await copyLog(task);
+    return `${period} was recovered from the Docker Engine's log; parts of it may be missing, repeated or altered`;
+  } catch (error) {
+    return `${period} may be missing: the Docker Engine's log cannot be read (${oneLine((error as Error).message, 200)})`;
+  }
+}
+
+async function copyLog({ engine, source, gap, live, write, signal }: GapToFill): Promise<void> {
+  const untilMs = live ? Date.now() + settleMs : Number.POSITIVE_INFINITY;
+  // Twice as long, so that whatever the log and the live stream both have has arrived on the stream.
+  if (live) await sleep(2 * settleMs, undefined, { signal });
+  const query = {
+    stdout: "1",
+    stderr: "1",
+    timestamps: "1",
+    since: secondsOf(gap.sinceMs),
+    ...(live && { until: secondsOf(untilMs) }),
+  };
+  const log = await engine.stream({ method: "GET", path: `/containers/${source.container}/logs`, query, signal });
+  const parser = new LogFrames(source.isTerminal);
+  const skipBytes = { stdout: 0, stderr: 0, ...gap.skipBytes };
+  const recent: LogEntry[] = [];
+  let recentBytes = 0;
+  for await (const chunk of log) {
+    const older: LogEntry[] = [];
+    for (const entry of parser.push(chunk)) {
+      const bytes = entry.bytes.subarray(skipBytes[entry.stream]);
+      skipBytes[entry.stream] -= entry.bytes.length - bytes.length;
+      if (!live || entry.timeMs < live.requestedMs) older.push({ ...entry, bytes });
+      else {
+        recent.push({ ...entry, bytes });
+        recentBytes += bytes.length;
+      }
+    }
+    for (const stream of logStreams) write({ stream, bytes: joined(older, stream) });
+    if (recentBytes > maxOverlapBytes) break;
+  }
+  if (!live) return;
+  for (const stream of logStreams) write({ stream, bytes: withoutOverlap(joined(recent, stream), joined(live.frames, stream)) });
+}
+
+function secondsOf(timeMs: number): string {
+  return (timeMs / 1000).toFixed(3);
+}
+
+function joined(frames: readonly OutputFrame[], stream: LogStream): Buffer {
+  return Buffer.concat(frames.filter((frame) => frame.stream === stream).map(({ bytes }) => bytes));
+}
+
+/** Returns the part of `logged` that precedes the start of `live`. */
+export function withoutOverlap(logged: Buffer, live: Buffer): Buffer {
+  if (live.length === 0) return logged;
+  const probe = live.subarray(0, probeBytes);
+  const found = logged.indexOf(probe);
+  if (found >= 0) return logged.subarray(0, found);
+  for (let length = Math.min(logged.length, probe.length); length > 0; length--)
+    if (logged.subarray(-length).equals(probe.subarray(0, length))) return logged.subarray(0, -length);
+  return logged;
+}

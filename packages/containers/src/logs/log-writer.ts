@@ -1,0 +1,167 @@
+/**
+ * The jobs of the log writer process. The job files are the source of truth: requests from the agent only make the writer act sooner than
+ * its next scan. Files are written synchronously, so the writer holds no backlog, and a slow disk slows tasks down as it would without it.
+ */
+import { existsSync, lstatSync, readdirSync, readFileSync, renameSync, unlinkSync } from "node:fs";
+import { type LogStream, logStreams, unreachable } from "@mesolite/base";
+import { DockerOutput } from "../docker/docker-output.ts";
+import type { LogFiles, OutputSource } from "./output-source.ts";
+import { openPipeOutput } from "./pipe-output.ts";
+import { RotatingFile } from "./rotating-file.ts";
+import { jobPath, type JobState, jobStates, type LogJob, parseJobName, type WriterRequest } from "./writer-protocol.ts";
+
+interface OpenJob {
+  readonly source: OutputSource;
+  readonly files: LogFiles;
+  readonly isDocker: boolean;
+}
+
+/** Beyond this many files of finished jobs that still have to mention dropped output, only the agent's log mentions it. */
+const maxUnreportedFiles = 1000;
+const unlimited = { maxBytes: Number.POSITIVE_INFINITY, rotatedFiles: 0 };
+
+export class LogWriter {
+  readonly #directory: string;
+  readonly #warn: (message: string) => void;
+  readonly #open = new Map<string, OpenJob>();
+  /** Files of finished jobs that dropped output and have had no room to say so, with their sandbox. */
+  readonly #unreported = new Map<RotatingFile, string>();
+  /** Containers whose job could not be opened. The warning is sent once, although every scan retries. */
+  readonly #failing = new Set<string>();
+
+  constructor(directory: string, warn: (message: string) => void) {
+    this.#directory = directory;
+    this.#warn = warn;
+  }
+
+  get openJobs(): number {
+    return this.#open.size;
+  }
+
+  /** Opens the jobs that are not open yet, and retries messages about dropped output. Returns the number of jobs that are still waiting. */
+  scan(): number {
+    const names = existsSync(this.#directory) ? readdirSync(this.#directory) : [];
+    const active = new Set(names.map(parseJobName).flatMap((job) => (job && job.state !== "closed" ? [job.containerId] : [])));
+    for (const [containerId, { source, files, isDocker }] of this.#open) {
+      // The runtime directory was deleted. The next agent adopts the container with a new writer.
+      if (isDocker && !active.has(containerId)) source.close();
+      for (const stream of logStreams) files[stream].reportDropped();
+    }
+    for (const [file, sandboxDir] of this.#unreported) {
+      if (!existsSync(sandboxDir) || file.reportDropped()) this.#unreported.delete(file);
+      file.close();
+    }
+    return [...active].filter((containerId) => !this.#tryOpen(containerId)).length;
+  }
+
+  async perform(request: WriterRequest): Promise<void> {
+    const { containerId } = request;
+    switch (request.kind) {
+      case "open":
+        return this.#openJob(containerId)?.source.ready;
+      case "flush":
+        return this.#openJob(containerId)?.source.flush();
+      case "append":
+        return this.#openJob(containerId)?.files[request.stream].write(Buffer.from(request.base64, "base64"));
+      case "remove":
+        return this.#remove(containerId);
+      default:
+        return unreachable(request);
+    }
+  }
+
+  async #remove(containerId: string): Promise<void> {
+    // Opening the FIFOs releases a supervisor that waits for a reader.
+    const job = this.#tryOpen(containerId);
+    // The job file goes last, so that the agent finds the job again if the writer dies here.
+    const paths = [...logStreams, ...jobStates].map((suffix) => jobPath(this.#directory, containerId, suffix));
+    for (const path of paths) if (existsSync(path)) unlinkSync(path);
+    this.#failing.delete(containerId);
+    job?.source.close();
+    await job?.source.ended;
+  }
+
+  #tryOpen(containerId: string): OpenJob | undefined {
+    try {
+      return this.#openJob(containerId);
+    } catch (error) {
+      // A syntax error means that the agent is still writing the job file.
+      if (error instanceof SyntaxError || this.#failing.has(containerId)) return undefined;
+      this.#failing.add(containerId);
+      this.#warn(`cannot copy the output of container ${containerId} yet: ${(error as Error).message}`);
+      return undefined;
+    }
+  }
+
+  /** Returns undefined if the job is closed or unknown, or if its process has not started yet. */
+  #openJob(containerId: string): OpenJob | undefined {
+    const known = this.#open.get(containerId);
+    if (known) return known;
+    const pathOf = (suffix: JobState | LogStream): string => jobPath(this.#directory, containerId, suffix);
+    const state = (["new", "open"] as const).find((one) => existsSync(pathOf(one)));
+    if (state === undefined) return undefined;
+    const job = JSON.parse(readFileSync(pathOf(state), "utf8")) as LogJob;
+    const files = this.#filesOf(containerId, job);
+    const wasInterrupted = state === "open";
+    const source = job.docker ? dockerOutputOf(job, job.docker, files, wasInterrupted) : openPipeOutput(pathOf, files);
+    if (wasInterrupted && !job.docker)
+      files.stderr.note("the log writer was restarted; up to 64 KB of stdout or stderr from just before may be missing");
+    if (!source) {
+      if (wasInterrupted) this.#finish(containerId, job, files);
+      return undefined;
+    }
+    const opened = { source, files, isDocker: job.docker !== undefined };
+    this.#open.set(containerId, opened);
+    if (!wasInterrupted) this.#changeState(containerId, "new", "open");
+    void source.ended.then(() => this.#finish(containerId, job, files));
+    return opened;
+  }
+
+  #filesOf(containerId: string, job: LogJob): LogFiles {
+    const fileOf = (stream: LogStream): RotatingFile => {
+      let hasWarned = false;
+      return new RotatingFile(job, stream, job.rotation?.[stream] ?? unlimited, (reason) => {
+        if (!hasWarned) this.#warn(`dropping ${stream} of container ${containerId}: ${reason}`);
+        hasWarned = true;
+      });
+    };
+    return { stdout: fileOf("stdout"), stderr: fileOf("stderr") };
+  }
+
+  #finish(containerId: string, { sandboxDir }: LogJob, files: LogFiles): void {
+    this.#open.delete(containerId);
+    for (const file of Object.values(files)) {
+      if (!file.reportDropped() && this.#unreported.size < maxUnreportedFiles) this.#unreported.set(file, sandboxDir);
+      file.close();
+    }
+    this.#changeState(containerId, "open", "closed");
+  }
+
+  #changeState(containerId: string, from: JobState, to: JobState): void {
+    try {
+      renameSync(jobPath(this.#directory, containerId, from), jobPath(this.#directory, containerId, to));
+    } catch (error) {
+      const { code, message } = error as NodeJS.ErrnoException;
+      if (code !== "ENOENT") this.#warn(`cannot record the state of the logs of container ${containerId}: ${message}`);
+    }
+  }
+}
+
+function dockerOutputOf(
+  { sandboxDir }: LogJob,
+  docker: NonNullable<LogJob["docker"]>,
+  files: LogFiles,
+  wasInterrupted: boolean,
+): DockerOutput {
+  if (!wasInterrupted && !docker.isAdopted) return new DockerOutput(docker, files);
+  return new DockerOutput(docker, files, (wasInterrupted ? undefined : docker.copied) ?? { sinceMs: lastWriteMs(sandboxDir) });
+}
+
+/** File times come from a clock that lags by up to one kernel tick. */
+const fileClockLagMs = 10;
+
+/** Returns when output last reached the sandbox, or 0. */
+function lastWriteMs(sandboxDir: string): number {
+  const stats = logStreams.map((stream) => lstatSync(`${sandboxDir}/${stream}`, { throwIfNoEntry: false }));
+  return Math.max(...stats.map((one) => (one && one.size > 0 ? one.mtimeMs + fileClockLagMs : 0)));
+}

@@ -1,0 +1,70 @@
+/** Copies the output of a process container from its two FIFOs. The supervisor keeps them open (launch-script.ts). */
+import { closeSync, constants, existsSync, openSync, readSync } from "node:fs";
+import { type OnReadOpts, Socket, type SocketConstructorOpts } from "node:net";
+import { type LogStream, logStreams } from "@mesolite/base";
+import type { LogFiles, OutputSource } from "./output-source.ts";
+import type { RotatingFile } from "./rotating-file.ts";
+
+/** Shared by all pipes: every read is written before the next one starts. */
+const buffer = Buffer.allocUnsafe(64 * 1024);
+/** A pipe holds at most 1 MiB by default. The limit ends a flush while a process keeps writing. */
+const maxFlushReads = 32;
+/** A pipe whose write took longer, because of a rotation or a slow disk, lets the other pipes go first. */
+const maxTurnMs = 1;
+
+/** Returns undefined if no process has the FIFOs open: the container has not started yet, or it has exited. */
+export function openPipeOutput(pathOf: (stream: LogStream) => string, files: LogFiles): OutputSource | undefined {
+  if (!logStreams.every((stream) => existsSync(pathOf(stream)))) return undefined;
+  const open = (stream: LogStream): number => openSync(pathOf(stream), constants.O_RDONLY | constants.O_NONBLOCK);
+  const stdout = open("stdout");
+  let stderr: number | undefined;
+  try {
+    // The supervisor waits for a reader on stderr before it exits, so stderr is opened last.
+    if (copyOnce(stdout, files.stdout) !== "closed") stderr = open("stderr");
+  } finally {
+    if (stderr === undefined) closeSync(stdout);
+  }
+  return stderr === undefined ? undefined : copyPipes({ stdout, stderr }, files);
+}
+
+function copyPipes(fds: Readonly<Record<LogStream, number>>, files: LogFiles): OutputSource {
+  const sockets = { stdout: follow(fds.stdout, files.stdout), stderr: follow(fds.stderr, files.stderr) };
+  const drain = (): void => {
+    for (const stream of logStreams) {
+      if (sockets[stream].destroyed) continue;
+      for (let reads = 0; reads < maxFlushReads; reads++) if (copyOnce(fds[stream], files[stream]) !== "copied") break;
+    }
+  };
+  const close = (): void => {
+    drain();
+    for (const stream of logStreams) sockets[stream].destroy();
+  };
+  // Only stdout is sure to report its end: the kernel reports none for a FIFO that had no writer when it was opened.
+  const ended = new Promise<void>((resolve) => sockets.stdout.once("close", () => resolve())).then(close);
+  return { ready: Promise.resolve(), ended, flush: async () => drain(), close };
+}
+
+function follow(fd: number, file: RotatingFile): Socket {
+  const callback = (length: number): boolean => {
+    const startMs = performance.now();
+    file.write(buffer.subarray(0, length));
+    if (performance.now() - startMs <= maxTurnMs) return true;
+    setImmediate(() => socket.resume());
+    return false;
+  };
+  const options: SocketConstructorOpts & { onread: OnReadOpts } = { fd, writable: false, onread: { buffer, callback } };
+  const socket = new Socket(options);
+  return socket.on("error", () => undefined); // "close" follows.
+}
+
+function copyOnce(fd: number, file: RotatingFile): "copied" | "empty" | "closed" {
+  let length: number;
+  try {
+    length = readSync(fd, buffer);
+  } catch {
+    return "empty"; // EAGAIN.
+  }
+  if (length === 0) return "closed";
+  file.write(buffer.subarray(0, length));
+  return "copied";
+}

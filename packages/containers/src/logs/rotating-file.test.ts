@@ -1,0 +1,100 @@
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import fc from "fast-check";
+import { expect, onTestFinished, test } from "vitest";
+import { parseLogIndex } from "@mesolite/base";
+import { keptOutput } from "../../test/task-output.ts";
+import { RotatingFile } from "./rotating-file.ts";
+
+function newSandbox(rotatedFiles = 2) {
+  const root = fs.mkdtempSync(`${tmpdir()}/mesolite-rotation-`);
+  const sandboxDir = `${root}/sandbox`;
+  fs.mkdirSync(sandboxDir);
+  const target = { sandboxDir, sandboxInode: fs.statSync(sandboxDir).ino };
+  const drops: string[] = [];
+  const file = new RotatingFile(target, "stdout", { maxBytes: 10, rotatedFiles }, (reason) => drops.push(reason));
+  onTestFinished(() => {
+    file.close();
+    fs.rmSync(root, { recursive: true });
+  });
+  const path = (name: string): string => `${sandboxDir}/${name}`;
+  const read = (name: string): string => fs.readFileSync(path(name), "latin1");
+  const write = (text: string): void => file.write(Buffer.from(text, "latin1"));
+  const offsets = (): number[] => parseLogIndex(read(".stdout.index")).map(({ offset }) => offset);
+  return { root, sandboxDir, file, drops, path, read, write, offsets };
+}
+
+test("for any writes, the files hold the end of the stream, none exceeds the limit, and the index gives their offsets", () => {
+  const chunk = fc.string({ unit: fc.constantFrom("a", "\xe9", "\n"), maxLength: 25 });
+  const property = fc.property(fc.array(fc.tuple(chunk, fc.boolean())), fc.nat(3), (writes, rotatedFiles) => {
+    const { sandboxDir, file, path, read, write, offsets } = newSandbox(rotatedFiles);
+    const first = "0123456789-";
+    write(first);
+    for (const [text, isReopened] of writes) {
+      write(text);
+      if (isReopened) file.close();
+    }
+    const all = first + writes.map(([text]) => text).join("");
+    const starts = offsets().slice(0, rotatedFiles + 1);
+    expect(keptOutput(sandboxDir)).toBe(all.slice(starts.at(-1)));
+    for (const [position, start] of starts.entries()) {
+      const name = position === 0 ? "stdout" : `stdout.${position}`;
+      expect(read(name)).toBe(all.slice(start, starts[position - 1]));
+      expect(fs.statSync(path(name)).size).toBeLessThanOrEqual(10);
+    }
+  });
+  fc.assert(property, { numRuns: 40 });
+});
+
+test("a file ends after a whole line, unless the line is too long for that", () => {
+  const { read, write } = newSandbox(3);
+  for (const text of ["one\ntwo\n", "three\n", "a long long line\n"]) write(text);
+  expect(["stdout.3", "stdout.2", "stdout.1", "stdout"].map(read)).toEqual(["one\ntwo\n", "three\n", "a long lon", "g line\n"]);
+});
+
+test("a rotation that was interrupted is completed", () => {
+  const { sandboxDir, file, path, read, write, offsets } = newSandbox();
+  write("aaaaaaaaaabbbbbbbbbb");
+  file.close();
+  // The state after the index was written and the older file was moved.
+  fs.writeFileSync(path(".stdout.next"), "");
+  const next = { inode: fs.statSync(path(".stdout.next")).ino, offset: 20 };
+  fs.writeFileSync(path(".stdout.index"), JSON.stringify([next, ...parseLogIndex(read(".stdout.index"))]));
+  fs.renameSync(path("stdout.1"), path("stdout.2"));
+  write("c");
+  expect([keptOutput(sandboxDir), offsets()]).toEqual(["aaaaaaaaaabbbbbbbbbbc", [20, 10, 0]]);
+});
+
+test("a file that the task has removed is created again, and its offsets continue", () => {
+  const { path, read, write, offsets } = newSandbox();
+  write("old\n");
+  fs.rmSync(path("stdout"));
+  write("new\n");
+  expect([read("stdout"), offsets()]).toEqual(["new\n", [4, 0]]);
+});
+
+test.each([
+  ["symbolic", fs.symlinkSync],
+  ["hard", fs.linkSync],
+])("%s links in the sandbox are replaced, and their target is not written", (_name, link) => {
+  const { root, sandboxDir, path, write } = newSandbox();
+  fs.writeFileSync(`${root}/outside`, "untouched");
+  for (const name of ["stdout", "stdout.1", "stdout.2", ".stdout.next", ".stdout.index", ".stdout.index.next"])
+    link(`${root}/outside`, path(name));
+  write("a".repeat(25));
+  expect([fs.readFileSync(`${root}/outside`, "utf8"), keptOutput(sandboxDir)]).toEqual(["untouched", "a".repeat(25)]);
+});
+
+test("nothing is written through a link that has replaced the sandbox, and the loss is reported afterwards", () => {
+  const { root, sandboxDir, drops, write } = newSandbox(20);
+  fs.mkdirSync(`${root}/outside`);
+  fs.renameSync(sandboxDir, `${root}/moved`);
+  fs.symlinkSync(`${root}/outside`, sandboxDir);
+  write("lost");
+  write("too");
+  expect([fs.readdirSync(`${root}/outside`), drops]).toEqual([[], ["the sandbox directory was replaced"]]);
+  fs.rmSync(sandboxDir);
+  fs.renameSync(`${root}/moved`, sandboxDir);
+  write("kept");
+  expect(keptOutput(sandboxDir)).toBe("mesolite: 7 bytes of output were dropped here (the sandbox directory was replaced)\nkept");
+});

@@ -1,0 +1,238 @@
+/**
+ * One stream of a task's output on disk: `stdout`, `stdout.1` and so on, and their index (log-index.ts in base).
+ *
+ * The writer may run as root while the sandbox belongs to the task. It therefore works relative to an open descriptor of the sandbox,
+ * follows no links, and appends only to regular files that have a single name.
+ */
+import {
+  closeSync,
+  constants,
+  fchownSync,
+  fstatSync,
+  linkSync,
+  lstatSync,
+  openSync,
+  readSync,
+  renameSync,
+  type Stats,
+  unlinkSync,
+  writeFileSync,
+  writeSync,
+} from "node:fs";
+import { logFileName, type LogIndexEntry, logIndexName, type LogStream, maxLogIndexBytes, parseLogIndex } from "@mesolite/base";
+import type { RotationLimits } from "./log-rotation.ts";
+import type { LogTarget } from "./writer-protocol.ts";
+
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_RDWR } = constants;
+const newline = 0x0a;
+
+export class RotatingFile {
+  readonly #target: LogTarget;
+  readonly #stream: LogStream;
+  readonly #limits: RotationLimits;
+  readonly #onDrop: (reason: string) => void;
+  /** Undefined until the first write, and after an error. */
+  #fd: number | undefined;
+  /** Newest first. While `#fd` is open, the first entry describes it. */
+  #index: readonly LogIndexEntry[] = [];
+  /** Bytes that could not be written and that the file does not mention yet. */
+  #droppedBytes = 0;
+  #lastError = "";
+
+  /** @param onDrop called when the file starts to drop output */
+  constructor(target: LogTarget, stream: LogStream, limits: RotationLimits, onDrop: (reason: string) => void) {
+    this.#target = target;
+    this.#stream = stream;
+    this.#limits = limits;
+    this.#onDrop = onDrop;
+  }
+
+  /** Never throws: bytes that cannot be written are dropped and counted. */
+  write(bytes: Buffer): void {
+    const written = this.reportDropped() ? this.#append(bytes) : 0;
+    if (written === bytes.length) return;
+    if (this.#droppedBytes === 0) this.#onDrop(this.#lastError);
+    this.#droppedBytes += bytes.length - written;
+  }
+
+  /** Writes a message from Mesolite on a line of its own. */
+  note(message: string): void {
+    this.write(this.#noteOf(message));
+  }
+
+  /** Writes a line about dropped bytes, if there are any. Returns false if that line cannot be written yet. */
+  reportDropped(): boolean {
+    if (this.#droppedBytes === 0) return true;
+    const note = this.#noteOf(`${this.#droppedBytes} bytes of output were dropped here (${this.#lastError})`);
+    if (this.#append(note) < note.length) return false;
+    this.#droppedBytes = 0;
+    return true;
+  }
+
+  /** A later write opens the file again. */
+  close(): void {
+    const fd = this.#fd;
+    this.#fd = undefined;
+    if (fd !== undefined) closeSync(fd);
+  }
+
+  #noteOf(message: string): Buffer {
+    let isAtLineStart = false;
+    try {
+      const { fd, size } = this.#current();
+      isAtLineStart = size === 0 ? this.#index.length === 1 : endsWithNewline(fd, size);
+    } catch {
+      // The write that follows fails in the same way, and handles the error.
+    }
+    return Buffer.from(`${isAtLineStart ? "" : "\n"}mesolite: ${message}\n`);
+  }
+
+  /** Returns the number of bytes that were written. */
+  #append(bytes: Buffer): number {
+    let written = 0;
+    try {
+      while (written < bytes.length) {
+        const { fd, size } = this.#current();
+        const end = written + this.#fittingBytes(bytes.subarray(written), fd, size);
+        while (written < end) written += writeSync(fd, bytes, written, end - written);
+        if (written < bytes.length) this.#inSandbox((directory) => this.#rotate(directory, fstatSync(fd).size));
+      }
+    } catch (error) {
+      // Without the system call and the path, which Node appends after a comma.
+      this.#lastError = (error as Error).message.split(",", 1).join();
+      this.close();
+    }
+    return written;
+  }
+
+  /** Returns how much of `bytes` goes into the current file. A file ends after a whole line unless that leaves it less than half full. */
+  #fittingBytes(bytes: Buffer, fd: number, size: number): number {
+    const { maxBytes } = this.#limits;
+    const room = maxBytes - size;
+    if (bytes.length <= room) return bytes.length;
+    if (room <= 0) return 0;
+    const lineEnd = bytes.lastIndexOf(newline, room - 1) + 1;
+    return size + lineEnd >= maxBytes / 2 && (lineEnd > 0 || endsWithNewline(fd, size)) ? lineEnd : room;
+  }
+
+  /** The size is read every time, because the agent and the task may also append to the file or truncate it. */
+  #current(): { readonly fd: number; readonly size: number } {
+    const fd = this.#fd ?? this.#inSandbox((directory) => this.#open(directory));
+    const { size, nlink } = fstatSync(fd);
+    return nlink > 0 ? { fd, size } : { fd: this.#inSandbox((directory) => this.#rotate(directory, size)), size: 0 };
+  }
+
+  #open(directory: string): number {
+    const path = `${directory}/${this.#stream}`;
+    const index = readIndex(`${directory}/${logIndexName(this.#stream)}`);
+    const found = lstatSync(path, { throwIfNoEntry: false });
+    const position = found?.isFile() ? index.findIndex(({ inode }) => inode === found.ino) : -1;
+    if (found && position === 1) {
+      // The last rotation was interrupted after it wrote the index. Repeating it moves only the files that have not moved yet.
+      this.#index = index.slice(1);
+      return this.#rotate(directory, found.size);
+    }
+    const fd = openRegular(path, O_RDWR | O_APPEND);
+    if (fd !== undefined) {
+      this.#index = position === 0 ? index : [{ inode: fstatSync(fd).ino, offset: 0 }];
+      return (this.#fd = fd);
+    }
+    // The file is missing or unsafe. If its size is unknown, the limit keeps the offsets of readers from going backwards.
+    this.#index = index;
+    return this.#rotate(directory, found && position === 0 ? found.size : this.#limits.maxBytes);
+  }
+
+  /** Starts a new current file, whose offset is `size` bytes after that of the previous one. Returns its descriptor. */
+  #rotate(directory: string, size: number): number {
+    const { rotatedFiles } = this.#limits;
+    const pathAt = (position: number): string => `${directory}/${logFileName(this.#stream, position)}`;
+    const nextPath = `${directory}/.${this.#stream}.next`;
+    const previous = this.#index[0];
+    this.close();
+    const fd = (this.#fd = this.#create(nextPath));
+    const next = { inode: fstatSync(fd).ino, offset: previous ? previous.offset + size : 0 };
+    this.#index = [next, ...this.#index.slice(0, rotatedFiles + 1)];
+    if (previous) this.#writeIndex(`${directory}/${logIndexName(this.#stream)}`);
+    for (let position = Math.min(rotatedFiles, this.#index.length - 1); position > 0; position--) {
+      const [from, to] = [pathAt(position - 1), pathAt(position)];
+      if (lstatSync(from, { throwIfNoEntry: false })?.ino !== this.#index[position]?.inode) continue;
+      removeIfPresent(to);
+      if (position > 1) renameSync(from, to);
+      else linkOrRename(from, to);
+    }
+    renameSync(nextPath, pathAt(0));
+    return fd;
+  }
+
+  #writeIndex(path: string): void {
+    const fd = this.#create(`${path}.next`);
+    try {
+      writeFileSync(fd, JSON.stringify(this.#index));
+    } finally {
+      closeSync(fd);
+    }
+    renameSync(`${path}.next`, path);
+  }
+
+  #create(path: string): number {
+    removeIfPresent(path);
+    const fd = openSync(path, O_RDWR | O_APPEND | O_CREAT | O_EXCL, 0o644);
+    const { owner } = this.#target;
+    try {
+      if (owner) fchownSync(fd, owner.uid, owner.gid);
+      return fd;
+    } catch (error) {
+      closeSync(fd);
+      throw error;
+    }
+  }
+
+  #inSandbox<T>(work: (directory: string) => T): T {
+    const fd = openSync(this.#target.sandboxDir, O_RDONLY | O_DIRECTORY);
+    try {
+      if (fstatSync(fd).ino !== this.#target.sandboxInode) throw new Error("the sandbox directory was replaced");
+      return work(`/proc/self/fd/${fd}`);
+    } finally {
+      closeSync(fd);
+    }
+  }
+}
+
+/** Returns undefined unless the path names a regular file with a single name. Opening a device could have side effects. */
+function openRegular(path: string, flags: number): number | undefined {
+  const isRegular = (stats: Stats | undefined): boolean => stats?.isFile() === true && stats.nlink === 1;
+  if (!isRegular(lstatSync(path, { throwIfNoEntry: false }))) return undefined;
+  const fd = openSync(path, flags | O_NOFOLLOW | O_NONBLOCK);
+  if (isRegular(fstatSync(fd))) return fd;
+  closeSync(fd);
+  return undefined;
+}
+
+function readIndex(path: string): readonly LogIndexEntry[] {
+  const fd = openRegular(path, O_RDONLY);
+  if (fd === undefined) return [];
+  try {
+    const buffer = Buffer.alloc(maxLogIndexBytes);
+    return parseLogIndex(buffer.toString("utf8", 0, readSync(fd, buffer)));
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function endsWithNewline(fd: number, size: number): boolean {
+  const last = Buffer.alloc(1);
+  return readSync(fd, last, 0, 1, size - 1) === 1 && last[0] === newline;
+}
+
+/** A hard link keeps the old name valid until the new file replaces it, so readers never find `stdout` missing. */
+function linkOrRename(from: string, to: string): void {
+  try {
+    linkSync(from, to);
+  } catch {
+    renameSync(from, to);
+  }
+}
+
+function removeIfPresent(path: string): void {
+  if (lstatSync(path, { throwIfNoEntry: false })) unlinkSync(path);
+}

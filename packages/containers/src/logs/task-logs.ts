@@ -1,0 +1,117 @@
+/** The agent's side of task logs: creates a job for each container, and sends requests about it to the log writer. */
+import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { type ContainerSpec, type LogStream, logStreams, ok, type Result } from "@mesolite/base";
+import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
+import type { SystemUser } from "../process/system-user.ts";
+import {
+  defaultLoggerSettings,
+  type LoggerSettings,
+  type LogRotation,
+  taskRotationOf,
+  type WithWarnings,
+} from "./log-rotation.ts";
+import { SpareFifos } from "./spare-fifos.ts";
+import { WriterConnection } from "./writer-connection.ts";
+import { type DockerSource, jobPath, type LogJob, type LogPipes, parseJobName, type WriterCommand } from "./writer-protocol.ts";
+
+export interface TaskLogsOptions {
+  readonly runtimeDir: string;
+  readonly owner: string;
+  /** "sandbox": no rotation, and processes write directly to their files. Absent: the defaults. */
+  readonly logger?: LoggerSettings | "sandbox" | undefined;
+  /** What `executorsSlice` returns. */
+  readonly writerCgroups?: readonly string[];
+  readonly log: (message: string) => void;
+}
+
+export class TaskLogs {
+  readonly #directory: string;
+  readonly #logger: LoggerSettings | "sandbox";
+  readonly #log: (message: string) => void;
+  readonly #writer: WriterConnection;
+  readonly #spares: SpareFifos;
+  /** Containers that have a job file. Requests about other containers do nothing, and do not start a writer. */
+  readonly #jobs: Set<string>;
+
+  constructor(
+    { runtimeDir, owner, logger = defaultLoggerSettings, writerCgroups = [], log }: TaskLogsOptions,
+    runner: ScriptRunner,
+  ) {
+    const directory = `${runtimeDir}/logs-${ownerTag(owner)}`;
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    this.#directory = directory;
+    this.#logger = logger;
+    this.#log = log;
+    this.#spares = new SpareFifos(directory, runner);
+    this.#jobs = new Set(readdirSync(directory).flatMap((name) => parseJobName(name)?.containerId ?? []));
+    const isNeeded = (): boolean => this.#jobs.size > 0;
+    this.#writer = new WriterConnection({ directory, outlivingCgroups: writerCgroups, isNeeded, log });
+    if (isNeeded()) this.#writer.start();
+  }
+
+  /** Returns the limits for a container (null: no rotation), or an error message about an invalid variable. */
+  rotationOf(spec: ContainerSpec): Result<WithWarnings<LogRotation | null>> {
+    return this.#logger === "sandbox" ? ok({ value: null, warnings: [] }) : taskRotationOf(this.#logger, spec);
+  }
+
+  has(containerId: string): boolean {
+    return this.#jobs.has(containerId);
+  }
+
+  /** Creates the job of a container whose sandbox exists. @throws when the job cannot be stored or the writer does not respond */
+  async add(
+    spec: ContainerSpec,
+    user: SystemUser | undefined,
+    rotation: LogRotation | null,
+    docker?: DockerSource,
+  ): Promise<void> {
+    const { containerId, sandboxDir } = spec;
+    await this.remove(containerId); // An earlier attempt that never started.
+    const { problem } = this.#writer;
+    if (problem !== undefined) throw new Error(problem);
+    const owner = user && { uid: user.uid, gid: user.gid };
+    const job: LogJob = { sandboxDir, sandboxInode: statSync(sandboxDir).ino, owner, rotation, ...(docker && { docker }) };
+    this.#jobs.add(containerId);
+    writeFileSync(jobPath(this.#directory, containerId, "new"), JSON.stringify(job), { mode: 0o600 });
+    this.#writer.start();
+    if (!docker) for (const stream of logStreams) await this.#spares.take(jobPath(this.#directory, containerId, stream));
+  }
+
+  /** Returns undefined for a container that writes directly to its files. */
+  pipesOf(containerId: string): LogPipes | undefined {
+    const pathOf = (stream: LogStream): string => jobPath(this.#directory, containerId, stream);
+    return existsSync(pathOf("stdout")) ? { stdout: pathOf("stdout"), stderr: pathOf("stderr") } : undefined;
+  }
+
+  /** Makes the writer start copying now instead of at its next scan. */
+  open(containerId: string): Promise<Result<void>> {
+    return this.#request(containerId, { kind: "open" });
+  }
+
+  /** Resolves when all output so far is in the sandbox, or when the writer has failed. A Docker container must have exited. */
+  async flush(containerId: string): Promise<void> {
+    const flushed = await this.#request(containerId, { kind: "flush" });
+    if (!flushed.ok) this.#log(`the output of container ${containerId} may be incomplete: ${flushed.error}`);
+  }
+
+  /** Adds output that does not come from the container's own command. Best effort. */
+  async append(containerId: string, stream: LogStream, bytes: Uint8Array): Promise<void> {
+    await this.#request(containerId, { kind: "append", stream, base64: Buffer.from(bytes).toString("base64") });
+  }
+
+  async remove(containerId: string): Promise<void> {
+    const removed = await this.#request(containerId, { kind: "remove" });
+    if (!removed.ok) this.#log(`cannot remove the log job of container ${containerId} from ${this.#directory}: ${removed.error}`);
+    this.#jobs.delete(containerId);
+  }
+
+  /** The writer keeps running as long as containers do. */
+  close(): Promise<void> {
+    this.#spares.close();
+    return this.#writer.close();
+  }
+
+  #request(containerId: string, command: WriterCommand): Promise<Result<void>> {
+    return this.#jobs.has(containerId) ? this.#writer.request(containerId, command) : Promise.resolve(ok(undefined));
+  }
+}

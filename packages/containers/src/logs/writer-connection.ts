@@ -1,0 +1,183 @@
+/** The agent's connection to its log writer. Starts the writer when needed, and repeats requests that a dead writer left unanswered. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, openSync } from "node:fs";
+import { connect, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { defaultPath, err, ok, oneLine, programBeside, type Result } from "@mesolite/base";
+import { onLines } from "../download/fetch-talk.ts";
+import {
+  heartbeatIntervalMs,
+  maxMessageLength,
+  socketName,
+  type WriterCommand,
+  type WriterMessage,
+  type WriterRequest,
+} from "./writer-protocol.ts";
+
+export interface WriterConnectionOptions {
+  readonly directory: string;
+  /** `cgroup.procs` files that the writer joins in order to outlive the agent's systemd unit: see `executorsSlice`. */
+  readonly outlivingCgroups: readonly string[];
+  /** Whether a writer has work to do, and must be started again when it dies. */
+  readonly isNeeded: () => boolean;
+  readonly log: (message: string) => void;
+}
+
+const program = fileURLToPath(programBeside(import.meta.url, "log-writer-program"));
+
+/**
+ * Restarts the writer after a crash, also while the agent is down. The lock allows one writer per directory, and Node inherits it.
+ * SIGPIPE is ignored because stderr leads to an agent that may be gone.
+ */
+const restartLoop = `directory=$1 node=$2 program=$3
+shift 3
+trap '' PIPE
+exec 9< "$directory"
+flock -n 9 || exit 0
+for cgroup; do echo $$ > "$cgroup"; done
+while [ -d "$directory" ] && [ -x "$node" ] && [ -e "$program" ]; do
+  "$node" --max-old-space-size=256 --max-semi-space-size=1 "$program" "$directory" && break
+  sleep 1
+done`;
+
+const connectRetryMs = 20;
+/** A start does nothing while an exiting writer still holds the lock, so it is repeated after this many connection attempts. */
+const attemptsPerStart = 50;
+/** After this many heartbeat intervals of silence, requests fail: a writer that hangs must not hold back status updates for ever. */
+const maxMissedHeartbeats = 30;
+const closeTimeoutMs = 2000;
+
+export class WriterConnection {
+  readonly #options: WriterConnectionOptions;
+  readonly #pending = new Map<number, { readonly line: string; readonly resolve: (result: Result<void>) => void }>();
+  #nextRequestId = 0;
+  #socket: Socket | undefined;
+  #connecting: Promise<void> | undefined;
+  #watchdog: NodeJS.Timeout | undefined;
+  #missedHeartbeats = 0;
+  #lastDiagnostic = "";
+  #isClosing = false;
+  #isClosed = false;
+
+  constructor(options: WriterConnectionOptions) {
+    this.#options = options;
+  }
+
+  /** Why requests fail at the moment, or undefined. */
+  get problem(): string | undefined {
+    if (this.#isClosing) return "the agent is shutting down";
+    if (this.#missedHeartbeats < maxMissedHeartbeats) return undefined;
+    return `the log writer for ${this.#options.directory} does not respond; see the agent's log`;
+  }
+
+  /** Connects in the background, and starts a writer if none runs. */
+  start(): void {
+    if (this.#socket || this.#isClosing) return;
+    this.#watchdog ??= setInterval(() => this.#onMissedHeartbeat(), heartbeatIntervalMs).unref();
+    this.#connecting ??= this.#connect();
+  }
+
+  /** Never rejects. */
+  request(containerId: string, command: WriterCommand): Promise<Result<void>> {
+    const { problem } = this;
+    if (problem !== undefined) return Promise.resolve(err(problem));
+    const request: WriterRequest = { ...command, containerId, requestId: this.#nextRequestId++ };
+    const line = `${JSON.stringify(request)}\n`;
+    this.start();
+    this.#socket?.write(line);
+    return new Promise((resolve) => this.#pending.set(request.requestId, { line, resolve }));
+  }
+
+  /** Disconnects. A writer without running containers has exited when this resolves. */
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    clearInterval(this.#watchdog);
+    const disconnect = async (): Promise<void> => {
+      await this.#connecting;
+      if (this.#socket) await once(this.#socket.end(), "close").catch(() => undefined);
+    };
+    await Promise.race([disconnect(), sleep(closeTimeoutMs, undefined, { ref: false })]);
+    this.#isClosed = true;
+    this.#socket?.destroy();
+    this.#failPending();
+  }
+
+  async #connect(): Promise<void> {
+    for (let attempt = 0; !this.#isClosed; attempt++) {
+      const socket = await connectIn(this.#options.directory).catch(() => undefined);
+      if (socket) return this.#use(socket);
+      if (attempt % attemptsPerStart === 0 && !this.#isClosing) this.#spawn();
+      await sleep(connectRetryMs);
+    }
+  }
+
+  #use(socket: Socket): void {
+    this.#connecting = undefined;
+    if (this.#isClosed) return void socket.destroy();
+    this.#socket = socket;
+    socket.on("error", () => undefined); // "close" follows.
+    socket.on("close", () => {
+      this.#socket = undefined;
+      if (this.#isClosing) return;
+      this.#options.log("lost the connection to the log writer; restarting it when needed");
+      if (this.#pending.size > 0 || this.#options.isNeeded()) this.start();
+    });
+    onLines(socket, maxMessageLength, (line) => this.#onMessage(JSON.parse(line) as WriterMessage));
+    for (const { line } of this.#pending.values()) socket.write(line);
+  }
+
+  #onMessage(message: WriterMessage): void {
+    this.#missedHeartbeats = 0;
+    if (message.kind === "warning") this.#options.log(`log writer: ${message.message}`);
+    if (message.kind !== "response") return;
+    this.#pending.get(message.requestId)?.resolve(message.error === undefined ? ok(undefined) : err(message.error));
+    this.#pending.delete(message.requestId);
+  }
+
+  /** Counts intervals and not time, because an agent that was suspended has missed nothing. */
+  #onMissedHeartbeat(): void {
+    if (!this.#socket && !this.#connecting) return;
+    if (++this.#missedHeartbeats !== maxMissedHeartbeats) return;
+    this.#options.log(`the log writer has not responded for ${maxMissedHeartbeats} s; tasks block when they write output`);
+    this.#failPending();
+  }
+
+  #failPending(): void {
+    for (const { resolve } of this.#pending.values()) resolve(err(this.problem ?? ""));
+    this.#pending.clear();
+  }
+
+  #spawn(): void {
+    const { directory, outlivingCgroups, log } = this.#options;
+    const report = (text: string): void => {
+      if (text !== this.#lastDiagnostic) log(`log writer: ${oneLine(text, 1000)}`);
+      this.#lastDiagnostic = text;
+    };
+    const words = ["-f", "/bin/sh", "-c", restartLoop, "mesolite-log-writer", directory, process.execPath, program];
+    try {
+      const child = spawn("setsid", [...words, ...outlivingCgroups], {
+        stdio: ["ignore", "ignore", "pipe"],
+        env: { PATH: defaultPath },
+        cwd: "/",
+      });
+      child.on("error", (error) => report(error.message));
+      (child.stderr as Socket | undefined)?.setEncoding("utf8").on("data", report).unref();
+    } catch (error) {
+      report((error as Error).message);
+    }
+  }
+}
+
+/** Connects through a descriptor of the directory, because a socket address has at most 107 bytes. */
+async function connectIn(directory: string): Promise<Socket> {
+  const fd = openSync(directory, "r");
+  try {
+    const socket = connect(`/proc/self/fd/${fd}/${socketName}`);
+    await once(socket, "connect");
+    return socket;
+  } finally {
+    closeSync(fd);
+  }
+}

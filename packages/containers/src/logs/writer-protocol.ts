@@ -1,0 +1,84 @@
+/**
+ * What the agent and the log writer share: a directory with one job file per container, and lines of JSON on a socket in that directory.
+ * A writer outlives an upgrade of its agent, so changes here must be backward compatible.
+ */
+import type { LogStream } from "@mesolite/base";
+import type { LogRotation } from "./log-rotation.ts";
+
+/** The content of a job file. The agent writes it once, and only the writer renames and removes it. */
+export interface LogJob extends LogTarget {
+  /** Null: the files are not rotated. */
+  readonly rotation: LogRotation | null;
+  /** Absent: the output comes through the container's two FIFOs. */
+  readonly docker?: DockerSource;
+}
+
+export interface LogTarget {
+  readonly sandboxDir: string;
+  /** A task can replace the sandbox of a nested container with a link, so the path alone does not identify it. */
+  readonly sandboxInode: number;
+  /** Owner of new files. Absent: the writer's user. */
+  readonly owner?: { readonly uid: number; readonly gid: number } | undefined;
+}
+
+export interface DockerSource {
+  readonly socketPath: string;
+  /** ID or name of the container. */
+  readonly container: string;
+  readonly isTerminal: boolean;
+  /** The container was started before the job was created, for example by an earlier release. */
+  readonly isAdopted?: boolean;
+  /** How far an earlier release has copied the engine's log. */
+  readonly copied?: LogGap | undefined;
+}
+
+/** The start of output that is missing from the sandbox. */
+export interface LogGap {
+  /** Milliseconds since the epoch. */
+  readonly sinceMs: number;
+  /** Bytes after `sinceMs` that are in the sandbox already. */
+  readonly skipBytes?: Readonly<Record<LogStream, number>>;
+}
+
+/**
+ * The suffix of a job file. A writer that finds an `open` job knows that its predecessor died. A state change is a rename, which also works
+ * on a full disk.
+ */
+export const jobStates = ["new", "open", "closed"] as const;
+export type JobState = (typeof jobStates)[number];
+
+/** The paths of the FIFOs of a process container. */
+export type LogPipes = Readonly<Record<LogStream, string>>;
+
+export const socketName = "socket";
+
+/** Returns the path of a container's job file or of one of its FIFOs. */
+export function jobPath(directory: string, containerId: string, suffix: JobState | LogStream): string {
+  return `${directory}/${containerId}.${suffix}`;
+}
+
+/** Returns undefined for files that are not job files. */
+export function parseJobName(name: string): { readonly containerId: string; readonly state: JobState } | undefined {
+  const state = jobStates.find((one) => name.endsWith(`.${one}`));
+  return state && { containerId: name.slice(0, -state.length - 1), state };
+}
+
+export type WriterCommand =
+  /** Starts copying. For a new Docker container, the response means that the writer is attached. */
+  | { readonly kind: "open" }
+  /** Writes all output so far. For a Docker container, which must have exited, this waits for the end of the stream. */
+  | { readonly kind: "flush" }
+  | { readonly kind: "append"; readonly stream: LogStream; readonly base64: string }
+  /** Stops copying, and removes the job file and the FIFOs. */
+  | { readonly kind: "remove" };
+
+export type WriterRequest = WriterCommand & { readonly requestId: number; readonly containerId: string };
+
+export type WriterMessage =
+  | { readonly kind: "response"; readonly requestId: number; readonly error?: string }
+  | { readonly kind: "warning"; readonly message: string }
+  | { readonly kind: "heartbeat" };
+
+export const heartbeatIntervalMs = 1000;
+/** The longest message is an `append` with one frame of Docker output, at most 1 MiB, in base64. */
+export const maxMessageLength = 2 * 2 ** 20;
