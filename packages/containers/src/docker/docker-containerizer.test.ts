@@ -116,6 +116,17 @@ test("a launch that failed is told although the engine does not answer the remov
   await maker.close();
 });
 
+test("a launch whose attach request hangs can be killed, and does not start the container", async () => {
+  const maker = make();
+  engine.hangAt = /\/attach/;
+  const launched = maker.launch(spec, 1);
+  await vi.waitFor(() => expect(engine.containers.size).toBe(1), 10_000);
+  await maker.kill(spec.containerId, "SIGKILL");
+  expect(await launched).toMatchObject({ kind: "failed", message: "it was killed before it started" });
+  expect(ended.hasStarted).toBe(false);
+  await maker.close();
+});
+
 test("a removal that failed is tried again", async () => {
   const maker = make();
   const exited = new Promise<void>((resolve) => maker.onExit(() => resolve()));

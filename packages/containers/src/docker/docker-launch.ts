@@ -5,6 +5,7 @@ import { chown, lstat, mkdir } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { promisify } from "node:util";
 import { type ContainerSpec, defaultPath, err, ok, oneLine, type Result } from "@mesolite/base";
+import { unlessAborted, within } from "../deadline.ts";
 import type { LaunchOutcome, LaunchProgress } from "../port.ts";
 import type { Launching } from "../process/launching.ts";
 import { type SystemUser, taskUser } from "../process/system-user.ts";
@@ -35,6 +36,9 @@ export interface DockerLaunchDependencies {
   /** `--switch_user`, and this process may: for the sandbox and the fetches. */
   readonly switchUser: boolean;
 }
+
+/** The same as for other calls to the engine. */
+const attachTimeoutMs = 60_000;
 
 type Started = Extract<LaunchOutcome, { kind: "started" }>;
 
@@ -90,9 +94,11 @@ export async function launchDocker(
   const { Id = container.name } = await parts.engine.call<{ Id?: string }>(create);
   const source = { socketPath: parts.socketPath, container: Id, isTerminal: container.isTerminal };
   if (!container.isHolder) await logs.add(spec, user.value, rotation.value.value, source);
-  const attached = await logs.open(spec.containerId);
-  if (!attached.ok) return err(`cannot attach to the container's output: ${attached.error}`);
+  const attached = await within(attachTimeoutMs, (late) => unlessAborted(logs.open(spec.containerId), late), signal).catch(() =>
+    err(`the Docker Engine did not respond within ${attachTimeoutMs / 1000} s`),
+  );
   if (signal.aborted) return err("it was killed before it started");
+  if (!attached.ok) return err(`cannot attach to the container's output: ${attached.error}`);
   parts.files.markStarting(spec.containerId); // From here on a restarted agent must not assume that it never ran.
   await parts.engine.call({ method: "POST", path: `/containers/${container.name}/start` });
   return ok(await describeStarted(container, parts.engine, spec.secretVariables));
