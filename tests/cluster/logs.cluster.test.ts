@@ -24,8 +24,8 @@ beforeAll(async () => {
 afterAll(async () => {
   await up.stop();
   await runProgram("mesolite", ["down", "--dir", dir]);
-  await eventually("the log writer has exited", async () => Object.values(await logWriterPids(dir)).flat().length === 0);
   scratch.remove();
+  expect(await logWriterPids(dir)).toEqual({ writer: [], shell: [] });
 });
 
 function deploy(app: Record<string, unknown>): Promise<unknown> {

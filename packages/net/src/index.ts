@@ -3,6 +3,7 @@ export * from "./containers/remote-session.ts";
 export * from "./executor/executor-client.ts";
 export * from "./executor/executor-settings.ts";
 export * from "./files/attached-files.ts";
+export type { ContinuousFile } from "./files/continuous-file.ts";
 export * from "./files/files-routes.ts";
 export { type FolderEntry, type FolderListing, listingLimits, type ListingLimits, type Page } from "./files/folder-listings.ts";
 export type { OpenedFile } from "./files/open-inside.ts";

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { defaultPath, err, ok, oneLine, programBeside, type Result } from "@mesolite/base";
 import { onLines } from "../download/fetch-talk.ts";
+import { findRunningWith } from "../process/process-table.ts";
 import {
   heartbeatIntervalMs,
   maxMessageLength,
@@ -96,7 +97,11 @@ export class WriterConnection {
     clearInterval(this.#watchdog);
     const disconnect = async (): Promise<void> => {
       await this.#connecting;
-      if (this.#socket) await once(this.#socket.end(), "close").catch(() => undefined);
+      if (!this.#socket) return;
+      await once(this.#socket.end(), "close").catch(() => undefined);
+      // The socket closes a moment before the writer and its shell are gone.
+      const isRunning = async (): Promise<boolean> => (await findRunningWith(`${this.#options.directory}\0`)).length > 0;
+      while (!this.#isClosed && !this.#options.isNeeded() && (await isRunning().catch(() => false))) await sleep(connectRetryMs);
     };
     await Promise.race([disconnect(), sleep(closeTimeoutMs, undefined, { ref: false })]);
     this.#isClosed = true;

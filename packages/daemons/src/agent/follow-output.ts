@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { deletedText, type LogStream, logStreams } from "@mesolite/base";
 import type { SessionOutput } from "@mesolite/containers";
-import { attachedFiles, maxReadBytes } from "@mesolite/net";
+import { attachedFiles, type ContinuousFile, maxReadBytes } from "@mesolite/net";
 
 const pollIntervalMs = 100;
 /** After this many bytes of one stream, the other stream gets its turn. */
@@ -19,19 +19,21 @@ export async function* followOutput(sandboxDir: string, ended: AbortSignal): Asy
   for (let isLast = false; !isLast;) {
     isLast = ended.aborted;
     let hasMore = false;
-    for (const stream of logStreams) {
-      const file = await files.openContinuous(`/${stream}`);
-      try {
-        let at = (offsets[stream] ??= file?.size ?? 0);
-        for await (const { offset, bytes } of file?.chunks(at, maxTurnBytes) ?? []) {
+    const opened: Partial<Record<LogStream, ContinuousFile | undefined>> = {};
+    try {
+      // Opening fixes a file's size. In this order, stderr never overtakes stdout that was written before it.
+      for (const stream of logStreams.toReversed()) opened[stream] = await files.openContinuous(`/${stream}`);
+      for (const stream of logStreams) {
+        let at = (offsets[stream] ??= opened[stream]?.size ?? 0);
+        for await (const { offset, bytes } of opened[stream]?.chunks(at, maxTurnBytes) ?? []) {
           if (offset > at) yield { stream: "stderr", bytes: Buffer.from(`mesolite: ${deletedText(offset - at, stream)}\n`) };
           yield { stream, bytes };
           at = offsets[stream] = offset + bytes.length;
           hasMore = true;
         }
-      } finally {
-        await file?.close();
       }
+    } finally {
+      for (const file of Object.values(opened)) await file?.close();
     }
     if (hasMore) isLast = false;
     else if (!isLast) await sleep(pollIntervalMs, undefined, { signal: ended, ref: false }).catch(() => undefined);
