@@ -195,7 +195,7 @@ test("a read-only persistent volume can be read, and not written to: by its task
     };
     expect(await check("cat data/table")).toMatchObject({ exitCode: 0 });
     expect(await check("echo x > data/table")).not.toMatchObject({ exitCode: 0 });
-    expect(readFileSync(`${sandboxDir}/stdout`, "utf8")).toBe("rows");
+    await expect.poll(() => readFileSync(`${sandboxDir}/stdout`, "utf8")).toBe("rows");
     await expect.poll(() => readFileSync(`${sandboxDir}/stderr`, "utf8")).toContain("Read-only file system");
     writeFileSync(join(hostPath, "table"), "the machine itself goes on writing");
     await maker.kill(containerId, "SIGKILL");

@@ -138,11 +138,11 @@ export class LogWriter {
   }
 
   #changeState(containerId: string, from: JobState, to: JobState): void {
+    const path = jobPath(this.#directory, containerId, from);
     try {
-      renameSync(jobPath(this.#directory, containerId, from), jobPath(this.#directory, containerId, to));
+      if (existsSync(path)) renameSync(path, jobPath(this.#directory, containerId, to));
     } catch (error) {
-      const { code, message } = error as NodeJS.ErrnoException;
-      if (code !== "ENOENT") this.#warn(`cannot record the state of the logs of container ${containerId}: ${message}`);
+      this.#warn(`cannot record the state of the logs of container ${containerId}: ${(error as Error).message}`);
     }
   }
 }

@@ -99,10 +99,11 @@ export class TaskLogs {
     await this.#request(containerId, { kind: "append", stream, base64: Buffer.from(bytes).toString("base64") });
   }
 
+  /** Ends a job. All output of a process container that has exited is in the sandbox when this resolves. */
   async remove(containerId: string): Promise<void> {
     const removed = await this.#request(containerId, { kind: "remove" });
-    if (!removed.ok) this.#log(`cannot remove the log job of container ${containerId} from ${this.#directory}: ${removed.error}`);
-    this.#jobs.delete(containerId);
+    if (removed.ok) this.#jobs.delete(containerId);
+    else this.#log(`the output of container ${containerId} may be incomplete: ${removed.error}`);
   }
 
   /** The writer keeps running as long as containers do. */

@@ -69,7 +69,7 @@ export type WriterCommand =
   /** Writes all output so far. For a Docker container, which must have exited, this waits for the end of the stream. */
   | { readonly kind: "flush" }
   | { readonly kind: "append"; readonly stream: LogStream; readonly base64: string }
-  /** Stops copying, and removes the job file and the FIFOs. */
+  /** Writes what the FIFOs still hold, stops copying, and removes the job file and the FIFOs. */
   | { readonly kind: "remove" };
 
 export type WriterRequest = WriterCommand & { readonly requestId: number; readonly containerId: string };

@@ -95,7 +95,7 @@ function pipeLines(pipes: LogPipes): Readonly<Record<"open" | "redirect" | "awai
     open: [`exec 6<> ${stdout} 7<> ${stderr} 8> ${stderr}`],
     redirect: [`exec > ${stdout} 2>&8 6>&- 7>&- 8>&-`],
     // A FIFO loses its content when the last process closes it. Opening it for writing blocks until the log writer has it open.
-    awaitReader: ["exec 7>&-", `[ -p ${stderr} ] && : > ${stderr}`],
+    awaitReader: ["exec 7>&-", `[ -p ${stderr} ] && : > /proc/self/fd/8`],
   };
 }
 

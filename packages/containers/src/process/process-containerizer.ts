@@ -308,7 +308,7 @@ export class ProcessContainerizer implements Containerizer {
     const record = this.#files.readRecord(containerId, launch);
     const exit: Exit = record?.kind === "ended" ? record.exit : { kind: "unknown" };
     await killMembers(container, this.#options.cgroups);
-    await this.#parts.logs.flush(containerId);
+    await this.#parts.logs.remove(containerId);
     await this.#sessions.close(containerId);
     const limitation = container.limitation ?? this.#rounds.limitationOf(container);
     if (!limitation) this.#rounds.tellNews(container); // It may be what the command could not live with.
@@ -340,7 +340,7 @@ export class ProcessContainerizer implements Containerizer {
     container.phase = "ended";
     container.isExitTold = true;
     await killMembers(container, this.#options.cgroups);
-    await this.#parts.logs.flush(spec.containerId);
+    await this.#parts.logs.remove(spec.containerId);
     if (recovered.kind !== "exited") return recovered;
     const limitation = this.#rounds.limitationOf(container);
     return limitation ? { ...recovered, limitation } : recovered;
