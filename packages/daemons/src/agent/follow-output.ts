@@ -1,0 +1,41 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { deletedText, type LogStream, logStreams } from "@mesolite/base";
+import type { SessionOutput } from "@mesolite/containers";
+import { attachedFiles, type ContinuousFile, maxReadBytes } from "@mesolite/net";
+
+const pollIntervalMs = 100;
+/** After this many bytes of one stream, the other stream gets its turn. */
+const maxTurnBytes = 16 * maxReadBytes;
+
+/**
+ * Yields what a container writes to its log files from now on, across rotations. A slow reader does not slow the container down. If it
+ * falls behind by more than the files keep, it gets a line on stderr about the bytes it missed.
+ * @param ended aborted when the container has exited: its output until then is still yielded
+ */
+export async function* followOutput(sandboxDir: string, ended: AbortSignal): AsyncGenerator<SessionOutput> {
+  const files = attachedFiles();
+  files.attach("/", sandboxDir);
+  const offsets: Partial<Record<LogStream, number>> = {};
+  for (let isLast = false; !isLast;) {
+    isLast = ended.aborted;
+    let hasMore = false;
+    const opened: Partial<Record<LogStream, ContinuousFile | undefined>> = {};
+    try {
+      // Opening fixes a file's size. In this order, stderr never overtakes stdout that was written before it.
+      for (const stream of logStreams.toReversed()) opened[stream] = await files.openContinuous(`/${stream}`);
+      for (const stream of logStreams) {
+        let at = (offsets[stream] ??= opened[stream]?.size ?? 0);
+        for await (const { offset, bytes } of opened[stream]?.chunks(at, maxTurnBytes) ?? []) {
+          if (offset > at) yield { stream: "stderr", bytes: Buffer.from(`mesolite: ${deletedText(offset - at, stream)}\n`) };
+          yield { stream, bytes };
+          at = offsets[stream] = offset + bytes.length;
+          hasMore = true;
+        }
+      }
+    } finally {
+      for (const file of Object.values(opened)) await file?.close();
+    }
+    if (hasMore) isLast = false;
+    else if (!isLast) await sleep(pollIntervalMs, undefined, { signal: ended, ref: false }).catch(() => undefined);
+  }
+}
