@@ -12,7 +12,7 @@ export function withReservation(instance: Instance, { uuid }: TaskStatus): Insta
   // A task that never left the master may be killed there: such an answer has no uuid.
   const isSeen = seenByAgent.has(condition) || (condition === "Killed" && !!uuid?.length);
   if (!isSeen) return instance;
-  const volumes = reservation.volumes.map(({ isPending: _, ...volume }) => volume);
+  const volumes = reservation.volumes.map((volume) => ({ ...volume, isPending: undefined }));
   return { ...instance, reservation: { ...reservation, volumes, isConfirmed: true } };
 }
 
