@@ -122,6 +122,18 @@ test("the last output of a task that exits without a log writer is kept until th
   expect(read(spec, "stdout")).toBe("first\nlast\n");
 });
 
+test("a supervisor that is still waiting for the log writer when its job ends is killed", async () => {
+  const { world, launch } = await startAgent();
+  const spec = world.command("sleep 100");
+  const { pid, exit } = await launch(spec);
+  // The supervisor has announced the exit, and gets no CPU time until the writer has closed its FIFOs.
+  process.kill(pid, "SIGSTOP");
+  const eventPipe = readdirSync(world.options.runtimeDir).find((name) => name.startsWith("events-"));
+  writeFileSync(`${world.options.runtimeDir}/${eventPipe}`, `ended ${spec.containerId} 1\n`);
+  await exit;
+  await expect.poll(() => readProcess(pid)?.state ?? "Z").toBe("Z");
+});
+
 test("the agent restarts a log writer whose shell was killed too", async () => {
   const { world, launch } = await startAgent();
   const spec = world.command(`echo first; ${waitFor("go")}; seq 100000`);
