@@ -39,7 +39,7 @@ import type { Session, TerminalInput } from "../sessions/session.ts";
 import { placeIn, probeByCommand } from "./command-inside.ts";
 import { ContainerFiles } from "./container-files.ts";
 import { ContainerTree, outerFirst } from "./container-tree.ts";
-import { killMembers, mayHaveSession, membersOf, signalCommand, signalMembers } from "./container-processes.ts";
+import { isSupervisor, killMembers, mayHaveSession, membersOf, signalCommand, signalMembers } from "./container-processes.ts";
 import { unrunnable } from "./launch-script.ts";
 import { setprivPath } from "./linux-words.ts";
 import type { Launching, LaunchingOptions } from "./launching.ts";
@@ -48,7 +48,7 @@ import { type LaunchDependencies, launchProcess } from "./process-launch.ts";
 import { type Found, findContainer } from "./process-recovery.ts";
 import { endProcesses, release, removeTraces, type Traces } from "./release-container.ts";
 import { Rounds } from "./rounds.ts";
-import type { ScriptRunner } from "./script-runner.ts";
+import { type ScriptRunner, signalProcess } from "./script-runner.ts";
 import { taskUser } from "./system-user.ts";
 
 export interface ProcessContainerizerOptions extends Pick<LaunchingOptions, "runtimeDir" | "owner" | "log"> {
@@ -309,6 +309,8 @@ export class ProcessContainerizer implements Containerizer {
     const exit: Exit = record?.kind === "ended" ? record.exit : { kind: "unknown" };
     await killMembers(container, this.#options.cgroups);
     await this.#parts.logs.remove(containerId);
+    // A supervisor that only now opens its FIFO would wait for the log writer for ever.
+    if (isSupervisor(container)) signalProcess(container.pid, "SIGKILL");
     await this.#sessions.close(containerId);
     const limitation = container.limitation ?? this.#rounds.limitationOf(container);
     if (!limitation) this.#rounds.tellNews(container); // It may be what the command could not live with.
