@@ -152,11 +152,14 @@ export const machines: Readonly<Record<string, Machine>> = {
     never: [
       rule("TASK_UNREACHABLE", "TASK_GONE", "agents say it when they have come back from a reboot, and register before"),
       rule("TASK_STAGING", "TASK_KILLING TASK_FINISHED", "TASK_STARTING comes first, and carries the latest state"),
-      rule("TASK_STARTING", "TASK_DROPPED TASK_GONE", "agents tell TASK_RUNNING in the same step, and the latest state with it"),
+      rule("TASK_STARTING", "TASK_GONE", "agents tell TASK_RUNNING in the same step, and the latest state with it"),
       rule("TASK_KILLING", "TASK_FINISHED", "what was killed is told to be killed, however it ended"),
       rule("TASK_KILLING", "TASK_DROPPED", "the agent has the task"),
     ],
-    seldom: [rule("TASK_KILLING", "TASK_GONE", "mostly the agent has the kill on record, and tells TASK_KILLED")],
+    seldom: [
+      rule("TASK_KILLING", "TASK_GONE", "mostly the agent has the kill on record, and tells TASK_KILLED"),
+      rule("TASK_STARTING", "TASK_DROPPED", "a restored Marathon can reuse the id of a task whose updates are still in transit"),
+    ],
   },
   instance: {
     states: words("forgotten Provisioned Staging Starting Running Killing Unreachable UnreachableInactive ended"),
@@ -168,8 +171,8 @@ export const machines: Readonly<Record<string, Machine>> = {
         "the agent has the task: it is not on its way any more, and was not lost there",
       ),
       rule("Killing", "TASK_FINISHED", "what is being killed is told to be killed"),
-      rule("Killing", "TASK_GONE", "the agent has the kill on record, and tells after a reboot that the task was killed"),
     ],
+    seldom: [rule("Killing", "TASK_GONE", "a restored backup can contain a task that the master no longer knows")],
   },
   deployment: {
     states: words("ScaleApplication RestartApplication StopApplication"),
