@@ -30,6 +30,7 @@ import {
   onLinkBroken,
   onMasterDetected,
   onPing,
+  sendPong,
   onPingTimedOut,
   onRegistered,
   onRegistrationDue,
@@ -118,8 +119,7 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
           : onCheckFinished(turn, run, event.checkId, event.result),
       );
     case "diskUsage":
-      if ((turn.state.diskShortage ?? event.shortage) !== undefined) retryVolumeSteps(turn);
-      turn.state.diskShortage = event.shortage;
+      recordDiskShortage(turn, event.shortage);
       return onDiskUsage(turn, event.fraction);
     case "volumesArranged":
       return onVolumesArranged(turn, event.done, event.problems);
@@ -262,4 +262,14 @@ function onAcknowledged(turn: Turn, frameworkId: string, taskId: string, uuid: U
   const run = runOfTask(turn.state, frameworkId, taskId);
   const waits = turn.state.streams.has(streamKey(frameworkId, taskId));
   if (run?.phase === "ended" && !waits) completeRun(turn, frameworkId, taskId);
+}
+
+function recordDiskShortage(turn: Turn, shortage: string | undefined): void {
+  const { state } = turn;
+  const wasFull = state.diskShortage !== undefined;
+  const isFull = shortage !== undefined;
+  if (wasFull || isFull) retryVolumeSteps(turn);
+  state.diskShortage = shortage;
+  // Without this pong the master would learn of the change only after its next ping.
+  if (wasFull !== isFull && state.phase === "running" && state.masterPid !== undefined) sendPong(turn, state.masterPid);
 }

@@ -60,3 +60,12 @@ test("volume steps that failed on a full disk are retried, but never the removal
     "make recreated",
   ]);
 });
+
+test("the master is told immediately when the disk becomes full and when it has space again", () => {
+  const world = new World().up();
+  for (const event of [hasSpace, full, full, hasSpace]) world.feed(event);
+  const pongs = world
+    .of("send")
+    .flatMap(({ message }) => (message.name === "mesos.internal.PongSlaveMessage" ? [message.body] : []));
+  expect(pongs).toEqual([{ disk_full: true }, {}]);
+});

@@ -172,7 +172,7 @@ function receive(turn: Turn, event: MessageReceived): void {
     case "mesos.internal.ExecutorToFrameworkMessage":
       return messageFromExecutor(turn, message.body);
     case "mesos.internal.PongSlaveMessage":
-      return pongReceived(turn, from);
+      return pongReceived(turn, from, message.body);
     default:
       return receiveFromDriver(turn, from, message);
   }

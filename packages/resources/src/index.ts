@@ -63,4 +63,4 @@ export { formatSet } from "./sets.ts";
 export type { Range, Resource, Resources } from "./types.ts";
 export { validateResources } from "./validate.ts";
 export { firstResourceVersion, isEarlierVersion, isOfSameRun, nextResourceVersion } from "./resource-version.ts";
-export { lacksVolumeSupport, noVolumesAttribute } from "./volume-support.ts";
+export { fullDiskAttribute, hasMarker, noVolumesAttribute } from "./agent-markers.ts";

@@ -58,6 +58,8 @@ export class AgentNode {
   readonly executors: ExecutorHost;
   /** Brings an attempt to register that it made before it had an id, however late. */
   lateAttempt: () => void = () => {};
+  /** Set while the disk is full and the store commits to its reserve. */
+  diskShortage: string | undefined;
   readonly #parts: AgentNodeParts;
   readonly #beforeKill = new CommandsBeforeKill();
   /** Of one life of the process. */
@@ -283,7 +285,7 @@ export class AgentNode {
       case "removePath":
         return process.deliverAfter(5, { kind: "pathRemoved", path: effect.path });
       case "measureDisk":
-        return process.deliverAfter(5, { kind: "diskUsage", fraction: 0.1 });
+        return process.deliverAfter(5, { kind: "diskUsage", fraction: 0.1, shortage: this.diskShortage });
       case "exit":
         if (!this.#parts.exited) throw new InvariantError(`${process.name} wants to end: ${effect.message} (at ${queue.nowMs})`);
         this.#parts.note(`${process.name} ends: ${effect.message}`);

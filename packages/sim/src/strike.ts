@@ -255,4 +255,15 @@ function fillDisk(world: World, draw: Random, agent: AgentNode): void {
   queue.after(draw.chance(0.7) ? draw.int(60_000) : 60_000 + draw.int(60_000), () => {
     process.isDiskFull = false;
   });
+  if (draw.chance(0.5)) fillDiskWithReserve(world, draw, draw.pick(world.agents));
+}
+
+/** The agent keeps committing. It rejects launches and reports the full disk to its master. */
+function fillDiskWithReserve({ queue }: World, draw: Random, agent: AgentNode): void {
+  const report = (shortage: string | undefined): void => {
+    agent.diskShortage = shortage;
+    agent.process.deliver({ kind: "diskUsage", fraction: 0.1, shortage });
+  };
+  report("no free space");
+  queue.after(draw.int(60_000), () => report(undefined));
 }

@@ -279,11 +279,17 @@ export function onPing(turn: Turn, from: string, connected: boolean): void {
   if (state.phase !== "running" && state.phase !== "registering") return;
   if (!isAtMaster(state, from))
     return log(turn, "warn", `Ignoring a ping from ${from}: it is not at the leading master's address`);
-  send(turn, from, { name: "mesos.internal.PongSlaveMessage", body: {} });
+  sendPong(turn, from);
   if (state.phase !== "running") return;
   if (connected) return armPingTimeout(turn);
   log(turn, "warn", `Master ${state.masterPid} has lost the connection to this agent: registering again`);
   beginRegistration(turn);
+}
+
+/** A pong also reports whether the disk is full. */
+export function sendPong(turn: Turn, to: string): void {
+  const body = turn.state.diskShortage === undefined ? {} : { disk_full: true };
+  send(turn, to, { name: "mesos.internal.PongSlaveMessage", body });
 }
 
 /** Whether a pid has the address of the leading master. */

@@ -45,7 +45,7 @@ import { withRoomFromSandboxes } from "./room-for-store.ts";
 
 const messageNames: ReadonlySet<string> = new Set(agentInboundNames);
 const processId = "slave(1)";
-const pong = { name: "mesos.internal.PongSlaveMessage", body: {} } as const;
+const pong = { name: "mesos.internal.PongSlaveMessage", body: { disk_full: true } } as const;
 
 type MessageReceived = Extract<AgentEvent, { kind: "messageReceived" }>;
 

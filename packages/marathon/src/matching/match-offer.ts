@@ -1,5 +1,5 @@
 import type { Random } from "@mesolite/base";
-import { fromMillis, lacksVolumeSupport, toMillis } from "@mesolite/resources";
+import { fromMillis, fullDiskAttribute, hasMarker, noVolumesAttribute, toMillis } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { App, PersistentVolume } from "../runspec/app/app.ts";
@@ -74,11 +74,14 @@ export function agentMismatches(app: App, offer: Offer, placed: readonly PlacedI
     ...constraintMismatches(app, placeOfOffer(offer), placed, context.homeRegion),
     ...volumeSupportMismatches(app, offer),
     ...maintenance(offer, context),
+    ...(hasMarker(offer, fullDiskAttribute) ? [{ reason: "AgentMaintenance", isDiskFull: true } as const] : []),
   ];
 }
 
 export function volumeSupportMismatches(app: App, offer: Offer): Mismatch[] {
-  return lacksVolumeSupport(offer) && isResident(app) ? [{ reason: "NoCorrespondingReservationFound", needsUpgrade: true }] : [];
+  return hasMarker(offer, noVolumesAttribute) && isResident(app)
+    ? [{ reason: "NoCorrespondingReservationFound", needsUpgrade: true }]
+    : [];
 }
 
 export function portShortage({ wanted, available, missing }: Extract<PortMatch, { ok: false }>): Mismatch {

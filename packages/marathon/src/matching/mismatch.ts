@@ -26,7 +26,9 @@ export type Mismatch =
   | { readonly reason: "UnfulfilledConstraint"; readonly constraint: readonly string[]; readonly found?: string }
   | ForeignAgent
   | NoVolumeSupport
-  | { readonly reason: "AgentMaintenance"; readonly startMs: number }
+  | { readonly reason: "AgentMaintenance"; readonly startMs: number; readonly isDiskFull?: undefined }
+  /** Of Marathon's reasons, this one means that an agent temporarily accepts no task of any size. */
+  | { readonly reason: "AgentMaintenance"; readonly isDiskFull: true }
   | ResourceShortfall
   /** `missing`: fixed host ports that the offer lacks. */
   | {

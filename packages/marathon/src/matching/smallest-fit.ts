@@ -1,6 +1,6 @@
-import { fromMillis, noVolumesAttribute, toMillis } from "@mesolite/resources";
+import { fromMillis, fullDiskAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
 import { Random, unreachable } from "@mesolite/base";
-import type { Offer, Resource } from "@mesolite/wire";
+import type { Attribute, Offer, Resource } from "@mesolite/wire";
 import type { App } from "../runspec/app/app.ts";
 import { constraintValue, constraintValueOfInstance, placeOfOffer } from "./constraint-value.ts";
 import { matchOffer, type MatchContext, type ScalarName } from "./match-offer.ts";
@@ -28,6 +28,7 @@ export type FitChange =
   /** Absent `endMs`: the maintenance has no end. */
   | { readonly kind: "maintenance"; readonly startMs: number; readonly endMs?: number }
   | { readonly kind: "upgradeAgent" }
+  | { readonly kind: "freeDisk" }
   | { readonly kind: "label"; readonly name: string; readonly value: string };
 
 interface Case {
@@ -119,6 +120,7 @@ function changeFor({ app, offer }: Case, mismatch: FitMismatch, placed: readonly
     case "NoCorrespondingReservationFound":
       return { kind: "upgradeAgent" };
     case "AgentMaintenance":
+      if (mismatch.isDiskFull) return { kind: "freeDisk" };
       return { kind: "maintenance", startMs: mismatch.startMs, endMs: endOf(offer) };
     case "InsufficientCpus":
     case "InsufficientMemory":
@@ -202,12 +204,18 @@ export function applyFit({ app, offer }: Case, change: FitChange): Case {
     case "maintenance":
       return { app, offer: { ...offer, unavailability: undefined } };
     case "upgradeAgent":
-      return { app, offer: { ...offer, attributes: offer.attributes?.filter(({ name }) => name !== noVolumesAttribute.name) } };
+      return { app, offer: withoutAttribute(offer, noVolumesAttribute) };
+    case "freeDisk":
+      return { app, offer: withoutAttribute(offer, fullDiskAttribute) };
     case "label":
       return { app: { ...app, labels: { ...app.labels, [change.name]: change.value } }, offer };
     default:
       return unreachable(change);
   }
+}
+
+function withoutAttribute(offer: Offer, attribute: Attribute): Offer {
+  return { ...offer, attributes: offer.attributes?.filter(({ name }) => name !== attribute.name) };
 }
 
 /** Of a kind that the app accepts. */

@@ -166,7 +166,7 @@ export function mismatchText(mismatch: Mismatch): string {
       if (mismatch.needsUpgrade) return "it does not support persistent volumes until you upgrade the agent";
       return "the data of the instances that wait is on other agents";
     case "AgentMaintenance":
-      return "it is under maintenance, or about to be";
+      return mismatch.isDiskFull ? "the agent's disk is full" : "it is under maintenance, or about to be";
     case "InsufficientCpus":
     case "InsufficientMemory":
     case "InsufficientDisk":
@@ -219,6 +219,8 @@ export function fitText(change: FitChange): string {
         : `wait until the maintenance ends at ${new Date(change.endMs).toISOString()}`;
     case "upgradeAgent":
       return "upgrade the agent to a release that supports persistent volumes";
+    case "freeDisk":
+      return "free disk space in the agent's work directory";
     case "label":
       return `set its label ${change.name} to ${change.value}`;
     default:

@@ -1,5 +1,6 @@
 /** What is done about tasks that end again and again, as far as their last end tells. */
 const remedies: readonly (readonly [RegExp, string])[] = [
+  [/disk is full/, "free disk space on the agent"],
   [/^Memory limit exceeded/, "raise its mem: its tasks take all that they may have"],
   [/exited with status 127\b/, "correct its command: there is no such program on the agent, or in the image"],
   [/exited with status 126\b/, "correct its command: the program can't be executed"],

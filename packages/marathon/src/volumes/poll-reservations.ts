@@ -3,7 +3,7 @@
  * restored from an older copy, it does not even know their roles. It therefore polls the master for them. The result also shows when
  * an agent with a pending cleanup is back, so that no role has to ask for offers in the meantime.
  */
-import { lacksVolumeSupport } from "@mesolite/resources";
+import { hasMarker, noVolumesAttribute } from "@mesolite/resources";
 import { hasLiveTask } from "../instances/instance.ts";
 import type { AgentReservations } from "../messages.ts";
 import type { Turn } from "../turn.ts";
@@ -48,7 +48,7 @@ export function onReservationsListed(turn: Turn, agents: readonly AgentReservati
   }
   // A downgraded agent lists no volumes although it still has their data, so it counts as absent.
   const activeAgents = new Set(
-    agents.flatMap(({ agent, isActive }) => (isActive && !lacksVolumeSupport(agent) ? agent.agentId : [])),
+    agents.flatMap(({ agent, isActive }) => (isActive && !hasMarker(agent, noVolumesAttribute) ? agent.agentId : [])),
   );
   for (const [instanceId, { agentId }] of cleanups) if (!activeAgents.has(agentId)) cleanups.delete(instanceId);
   checkDeletions(turn, listed, activeAgents);

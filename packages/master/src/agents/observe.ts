@@ -1,5 +1,8 @@
 import { log, setTimer, type Turn } from "../turn.ts";
 import { cancelRemoval, declareUnreachable } from "./removal-rate.ts";
+import type { internal } from "@mesolite/wire";
+import { patchAgent } from "./accounting.ts";
+import { syncAgent } from "./sync.ts";
 
 // Each agent is pinged from an actor of its own, `slave-observer(N)`: agents answer to the sender.
 
@@ -23,13 +26,24 @@ export function pingDue(turn: Turn, agentId: string, number: number): void {
   ping(turn, agentId, number); // Also one that waits to be declared unreachable: its answer would prevent that.
 }
 
-export function pongReceived(turn: Turn, from: string): void {
+export function pongReceived(turn: Turn, from: string, { disk_full = false }: internal.PongSlaveMessage): void {
   const agentId = turn.state.agentsByPid.get(from) ?? "";
   const observer = turn.state.observers.get(agentId);
   if (!observer) return;
   observer.waiting = false;
   observer.missed = 0;
   cancelRemoval(turn, agentId, "silent");
+  recordDiskState(turn, agentId, disk_full);
+}
+
+/** Decline filters are cleared when there is space again, because frameworks may have declined the agent for its marker. */
+function recordDiskState(turn: Turn, agentId: string, isFull: boolean): void {
+  const agent = turn.state.agents.get(agentId);
+  if (!agent || (agent.isDiskFull === true) === isFull) return;
+  patchAgent(turn, agentId, { isDiskFull: isFull || undefined });
+  if (isFull) return log(turn, "warn", `Agent ${agentId} (${agent.info.hostname}) has a full disk and rejects launches`);
+  syncAgent(turn, agentId, true);
+  log(turn, "info", `Agent ${agentId} (${agent.info.hostname}) has free disk space again`);
 }
 
 /** What the agent has may not be what the master believes. */

@@ -3,8 +3,8 @@
  * registration is the same as that of a Mesos 1.12.0 agent without reservations. The master therefore rejects reservations and volumes
  * on both until the agent responds to a probe, which only Mesos does: see `volume-probe.ts`.
  */
-import { checkpointedOf, noVolumesAttribute } from "@mesolite/resources";
-import type { AgentInfo, Resource } from "@mesolite/wire";
+import { checkpointedOf } from "@mesolite/resources";
+import type { Resource } from "@mesolite/wire";
 import type { AgentRecord } from "../state/agent.ts";
 
 const firstReleaseVersion = "1.12.0";
@@ -26,9 +26,4 @@ export function volumeSupportProblem(
 ): string | undefined {
   if (!mayIgnoreVolumes || checkpointedOf(resources).length === 0) return undefined;
   return `Agent ${id} (${info.hostname}) does not support reservations or persistent volumes: upgrade the agent`;
-}
-
-/** Returns the agent's info as offers and the agent listings show it. The added attribute is never written to the registry. */
-export function advertisedInfo({ info, mayIgnoreVolumes }: Pick<AgentRecord, "info" | "mayIgnoreVolumes">): AgentInfo {
-  return mayIgnoreVolumes ? { ...info, attributes: [...(info.attributes ?? []), noVolumesAttribute] } : info;
 }

@@ -1,7 +1,7 @@
 import type { Allocation } from "@mesolite/allocator";
 import type { Offer } from "@mesolite/wire";
 import { parsePid } from "../agents/pid.ts";
-import { advertisedInfo } from "../agents/volume-support.ts";
+import { advertisedInfo } from "../agents/markers.ts";
 import { executorsOnAgent } from "../executors/table.ts";
 import { tell } from "../frameworks/tell.ts";
 import { offerFor } from "../older-peers.ts";

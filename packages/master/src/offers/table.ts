@@ -1,8 +1,8 @@
 import type { Recovery } from "@mesolite/allocator";
-import { addResources, lacksVolumeSupport, subtractResources } from "@mesolite/resources";
+import { addResources, subtractResources } from "@mesolite/resources";
 import type { Filters, OfferID } from "@mesolite/wire";
 import { patchAgent } from "../agents/accounting.ts";
-import { advertisedInfo } from "../agents/volume-support.ts";
+import { hasStaleMarker } from "../agents/markers.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { OfferRecord } from "../state/offer.ts";
@@ -37,14 +37,10 @@ export function takeOffer(turn: Turn, offer: OfferRecord): void {
 export function discardOffer(turn: Turn, offer: OfferRecord, filter?: DeclineFilter): void {
   takeOffer(turn, offer);
   const { frameworkId, agentId, resources } = offer;
-  const filters = hasGainedVolumeSupport(turn.state, offer) ? undefined : filter;
+  const agent = turn.state.agents.get(agentId);
+  // The framework may have declined the offer for that marker, so its filter does not apply.
+  const filters = agent && hasStaleMarker(offer.offer, agent) ? undefined : filter;
   turn.allocator.recover({ frameworkId, agentId, resources, filters }, turn.nowMs);
-}
-
-/** The framework may have declined such an offer for an attribute that the agent no longer has, so its filter does not apply. */
-function hasGainedVolumeSupport({ agents }: MasterState, { agentId, offer }: OfferRecord): boolean {
-  const agent = agents.get(agentId);
-  return agent !== undefined && lacksVolumeSupport(offer) && !lacksVolumeSupport(advertisedInfo(agent));
 }
 
 /** What a declined offer leaves behind, in the allocator's form: its framework does not get the resources again for so long. */

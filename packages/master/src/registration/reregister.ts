@@ -7,7 +7,7 @@ import { parsePid } from "../agents/pid.ts";
 import { cancelRemoval } from "../agents/removal-rate.ts";
 import { isLate } from "../agents/resource-version.ts";
 import { syncAgent } from "../agents/sync.ts";
-import { advertisedInfo } from "../agents/volume-support.ts";
+import { advertisedInfo } from "../agents/markers.ts";
 import { rejectStranger } from "../authentication/admission.ts";
 import { sendFrameworkUpdate, shutDownFramework } from "../frameworks/agent-messages.ts";
 import { rescindOffer } from "../offers/give-back.ts";

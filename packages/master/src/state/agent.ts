@@ -59,6 +59,8 @@ export interface AgentRecord extends AgentActivity, AgentOrders {
   readonly listsOperations?: true | undefined;
   /** The agent may be of the first release, so it gets no reservations or volumes. Set again by each registration. */
   readonly mayIgnoreVolumes?: true | undefined;
+  /** As reported by the agent's last pong. */
+  readonly isDiskFull?: true | undefined;
   /** The id that a new agent at its address was given while this one was disconnected. Whoever goes by it has taken this one's place. */
   readonly successorId?: string;
 }

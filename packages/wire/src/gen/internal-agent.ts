@@ -786,9 +786,11 @@ export const PingSlaveMessage: MessageCodec<PingSlaveMessage> = /* @__PURE__ */ 
 
 /** mesos.internal.PongSlaveMessage */
 export interface PongSlaveMessage {
+  readonly disk_full?: boolean | undefined;
 }
 
-export function writePongSlaveMessage(_w: Writer, _m: PongSlaveMessage): void {
+export function writePongSlaveMessage(w: Writer, m: PongSlaveMessage): void {
+  if (m.disk_full !== undefined) w.bool(8000, m.disk_full);
 }
 
 const ShapePongSlaveMessage = /* @__PURE__ */ shape();
@@ -797,6 +799,9 @@ export function readPongSlaveMessage(r: Reader, into?: PongSlaveMessage): PongSl
   while (r.pos < r.end) {
     const tag = r.tag();
     switch (tag) {
+      case 8000:
+        m.disk_full = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -804,11 +809,16 @@ export function readPongSlaveMessage(r: Reader, into?: PongSlaveMessage): PongSl
   return m;
 }
 
-export function textPongSlaveMessage(_m: PongSlaveMessage): string {
-  return "{}";
+export function textPongSlaveMessage(m: PongSlaveMessage): string {
+  let text = "";
+  if (m.disk_full !== undefined) {
+    text += '{"disk_full":' + jsonPlain(m.disk_full);
+  }
+  return text === "" ? "{}" : `${text}}`;
 }
 
 export const PongSlaveMessage: MessageCodec<PongSlaveMessage> = /* @__PURE__ */ messageCodec<PongSlaveMessage>("mesos.internal.PongSlaveMessage", writePongSlaveMessage, readPongSlaveMessage, textPongSlaveMessage, [
+  ["disk_full", 1000, "optional", "bool"],
 ]);
 
 /** mesos.internal.DrainSlaveMessage */

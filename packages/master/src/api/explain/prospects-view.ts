@@ -10,7 +10,7 @@ import {
   unallocate,
 } from "@mesolite/resources";
 import { Offer } from "@mesolite/wire";
-import { advertisedInfo } from "../../agents/volume-support.ts";
+import { advertisedInfo } from "../../agents/markers.ts";
 import { offerFor } from "../../older-peers.ts";
 import type { AgentRecord, FrameworkRecord, MasterState } from "../../state/index.ts";
 import type { ApiAnswer } from "../answer.ts";

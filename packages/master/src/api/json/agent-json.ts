@@ -1,7 +1,7 @@
 import { quote, quoteAll, resourcesJson, seenResources, seesEverything, seesResource, type Viewer } from "@mesolite/http-api";
 import { isUnreserved, reservationsByRole, type Resource, toEndpoint, formatRanges, formatSet } from "@mesolite/resources";
 import { type AgentInfo, type Attribute, DomainInfo, DrainInfo, jsonDouble, Resource as ResourceCodec } from "@mesolite/wire";
-import { advertisedInfo } from "../../agents/volume-support.ts";
+import { advertisedInfo } from "../../agents/markers.ts";
 import { drainInfo } from "../../registry/registry.ts";
 import { type AgentDrain, type AgentRecord, isActive } from "../../state/index.ts";
 
