@@ -397,3 +397,53 @@ describe("a secret of the old version", () => {
     expect(c.http("DELETE", "/v2/secrets/old").status).toBe(204);
   });
 });
+
+it("explain reports instances that a cancelled deployment left on the old version", () => {
+  const c = newCluster();
+  const causes = (): Json[] => c.http("GET", "/v2/apps/a/explain").json.causes.filter(({ kind }: Json) => kind === "outdated");
+  deploy(c, "v1", canary());
+  deploy(c, "v2", canary());
+  expect(causes()).toEqual([]);
+  c.http("DELETE", `/v2/deployments/${deployments(c)[0].id}?force=true`);
+  c.advance(30_000);
+  expect(causes()).toMatchObject([{ instances: 1, text: expect.stringContaining("mesolite restart /a") }]);
+  rollBack(c);
+  c.advance(60_000);
+  expect([commands(c), causes()]).toEqual([["v1", "v1"], []]);
+});
+
+describe("a dry run warns", () => {
+  const warnings = (c: FakeCluster, change: object, id = "/a"): string[] | undefined =>
+    c.http("PUT", `/v2/apps${id}?dryRun=true`, change).json.apps[0].warnings;
+
+  it.each<[string, object, RegExp]>([
+    ["a deadline that no update can meet", { upgradeStrategy: { deadlineSeconds: 10 } }, /deadline of 10 s/],
+    ["canaries that are all instances", canary({ instances: 2 }), /without a pause/],
+    ["a dependency that does not exist", { dependencies: ["/typo"] }, /\/typo does not exist/],
+  ])("about %s", (_, change, expected) => {
+    const c = newCluster();
+    deploy(c, "v1");
+    expect(warnings(c, { cmd: "v2", ...change })).toEqual([expect.stringMatching(expected)]);
+  });
+
+  it("about nothing in an ordinary update", () => {
+    const c = newCluster();
+    deploy(c, "v1");
+    deploy(c, "v1", {}, 30_000, "/group/b");
+    const upgradeStrategy = { deadlineSeconds: 60, canary: { instances: 1 } };
+    expect(warnings(c, { cmd: "v2", upgradeStrategy, dependencies: ["/group", "/group/b"] })).toBeUndefined();
+  });
+
+  it("about a retained volume that is smaller than the definition says", () => {
+    const c = cluster(1, { mesosRole: "apps" });
+    c.http("PUT", "/v2/groups/g", { apps: [resident("/g/db", 1)] });
+    c.advance(30_000);
+    c.http("PUT", "/v2/groups/g", { apps: [] });
+    c.advance(30_000);
+    const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 500 } }];
+    expect(warnings(c, resident("/g/db", 1), "/g/db")).toBeUndefined();
+    expect(warnings(c, resident("/g/db", 1, { container: { type: "MESOS", volumes } }), "/g/db")).toEqual([
+      expect.stringMatching(/keeps its size of \d+ MiB.*500 MiB/),
+    ]);
+  });
+});

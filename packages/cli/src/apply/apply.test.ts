@@ -106,8 +106,25 @@ test("a deployment that somebody gave up is no success", async () => {
   });
   output("stdout");
   await expect(apply([file(web)], { ...options, marathon: url })).rejects.toThrow(
-    '/web does not run as wanted. "mesolite explain /web" says why; "mesolite rollback /web" rolls it back.',
+    '/web does not run as wanted. "mesolite explain /web" says why.',
   );
+});
+
+test("instances that still run an earlier definition are no success", async () => {
+  const tasks = [
+    { ...task, version: "v1" },
+    { ...task, version: "v2" },
+  ];
+  const causes = [{ kind: "outdated", text: "1 instance runs another version" }];
+  const { url } = await marathon({
+    [put]: () => [200, { deploymentId: "d" }],
+    "GET /v2/deployments?embed=waitsFor": () => [200, []],
+    "GET /v2/apps?embed=apps.tasks": () => [200, { apps: [{ id: "/web", version: "v2", instances: 2, tasks }] }],
+    "GET /v2/apps/web/explain": () => [200, { running: 2, wanted: 2, causes }],
+  });
+  const printed = output("stdout");
+  await expect(apply([file(web)], { ...options, marathon: url })).rejects.toThrow("/web does not run as wanted");
+  expect(printed()).toContain("/web: 1 instance runs another version");
 });
 
 test("of several files all mistakes are told, and nothing is sent", async () => {

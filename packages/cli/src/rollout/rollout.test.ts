@@ -5,6 +5,7 @@ import { promote, rollBack } from "./rollout.ts";
 /** A Marathon without the rollback route, whose deployments are those of `lists`, one list for each time that it is asked. @returns what it was sent */
 async function marathon(lists: unknown[][], versions: readonly string[] = [], version = versions[0], upgradeStrategy = {}) {
   const asked: string[] = [];
+  const events: object[] = [];
   const url = await serve((request, response) => {
     const question = `${request.method} ${request.url?.replace("?embed=waitsFor", "")}`;
     let body = "";
@@ -21,6 +22,7 @@ async function marathon(lists: unknown[][], versions: readonly string[] = [], ve
         "GET /v2/pods/pod::versions/v1": { id: "/pod", containers: [] },
         "GET /v2/apps?embed=apps.tasks": { apps: [] },
         "GET /v2/pods/::status": [],
+        "GET /v2/events/recent": events,
       };
       if (question === "GET /v2/apps/pod") response.statusCode = 404;
       response.end(JSON.stringify(answers[question] ?? { deploymentId: "e" }));
@@ -28,7 +30,7 @@ async function marathon(lists: unknown[][], versions: readonly string[] = [], ve
   });
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  return { asked, write, options: { marathon: url, master: "", wait: true } };
+  return { asked, events, write, options: { marathon: url, master: "", wait: true } };
 }
 
 const deployment = { id: "d", affectedApps: ["/web"], currentActions: [] };
@@ -38,6 +40,12 @@ test("promote has the deployment go on that is paused, and refuses where none is
   await promote("web", options);
   expect(asked).toEqual(["POST /v2/deployments/d/promote?app=/web {}"]);
   await expect(promote("/web", options)).rejects.toThrow("/web has no canaries that wait for a promotion.");
+});
+
+test("a command fails if its deployment misses the deadline, although the previous version runs again", async () => {
+  const { events, options } = await marathon([[{ ...deployment, isPaused: true }], []]);
+  events.push({ eventType: "deployment_failed", id: "d", reason: "it was not done within 60 s" });
+  await expect(promote("web", options)).rejects.toThrow(/deployment of \/web failed: it was not done within 60 s/);
 });
 
 test("rollback takes back what is under way, else the last change", async () => {
