@@ -36,7 +36,7 @@ describe("a deployment with a deadline", () => {
     c.advance(4_000);
     const { causes } = c.http("GET", "/v2/apps//a/explain").json;
     expect(causes).toContainEqual(
-      expect.objectContaining({ kind: "notSteady", text: expect.stringMatching(/when they go on for another \d+ s$/) }),
+      expect.objectContaining({ kind: "notSteady", text: expect.stringMatching(/must keep running for another \d+ s /) }),
     );
   });
 

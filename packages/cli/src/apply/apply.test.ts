@@ -182,7 +182,7 @@ test.each<[string, string, string, Answer, RegExp]>([
     [400, { message: "Invalid JSON", details: "line 1, column 7: it ends too early" }],
     /app\.json: Invalid JSON: line 1, column 7/,
   ],
-  ["another deployment is in the way", web, put, [409, { message: "App is locked" }], /--force gives that one up/],
+  ["another deployment is in the way", web, put, [409, { message: "App is locked" }], /--force replaces it/],
   ["Marathon wants credentials", web, put, [401, {}], /--marathon http:\/\/NAME:PASSWORD@HOST:PORT/],
 ])("%s", async (_what, text, question, answer, sentence) => {
   const { url } = await marathon({ [question]: () => answer });

@@ -1,7 +1,6 @@
 import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../ask/addresses.ts";
 import { lockedText } from "../ask/ask-to-change.ts";
-import { known } from "../ask/ask.ts";
 import { print } from "../ask/print.ts";
 import { canForecast, forecastOf } from "../plan/forecast.ts";
 import { planReport } from "../plan/plan-report.ts";
@@ -12,6 +11,7 @@ import { send } from "./send.ts";
 import { waitForApps } from "./wait-for-apps.ts";
 import type { WaitOptions } from "./wait-options.ts";
 import { forecastAll, type PlannedRequest } from "../plan/forecast-all.ts";
+import { failureOf } from "./deployments.ts";
 
 /** A definition that Marathon has accepted. */
 interface Started {
@@ -54,7 +54,7 @@ export async function apply(files: readonly string[], options: WaitOptions & Add
   if (missing.length > 0) {
     const apps = missing.length === 1 ? missing[0] : `${missing.length} apps`;
     throw new CommandError(
-      `${apps} ${missing.length === 1 ? "does" : "do"} not run as wanted. "mesolite explain ${missing[0]}" says why; "mesolite rollback ${missing[0]}" rolls it back.`,
+      `${apps} ${missing.length === 1 ? "does" : "do"} not run as wanted. "mesolite explain ${missing[0]}" says why.`,
     );
   }
 }
@@ -95,18 +95,12 @@ async function requireLasting(request: Definition, parts: readonly Started[], ma
   const { apps } = await forecastOf(request, marathon, { isQuiet: true });
   const reverted = parts.filter(({ definition: { route } }) => apps.some(({ id }) => parts.length === 1 || route?.isOurs(id)));
   if (reverted.length === 0) return;
-  const events = await known<readonly FailedDeployment[]>(`${marathon}/v2/events/recent`, "--marathon");
-  const messages = reverted.map(({ definition, deploymentId }) => {
-    const failed = events?.find(({ eventType, id }) => eventType === "deployment_failed" && id === deploymentId);
-    return `${definition.file} is not what runs: ${failed?.reason ?? "another client has changed the same apps since"}`;
-  });
+  const messages: string[] = [];
+  for (const { definition, deploymentId } of reverted) {
+    const reason = (await failureOf(marathon, deploymentId)) ?? "another client has changed the same apps since";
+    messages.push(`${definition.file} is not what runs: ${reason}`);
+  }
   throw new CommandError(messages.join("\n"));
-}
-
-interface FailedDeployment {
-  readonly eventType: string;
-  readonly id?: string;
-  readonly reason?: string;
 }
 
 /** @throws CommandError with all rejected definitions, before anything is printed or changed */

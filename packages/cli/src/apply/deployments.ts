@@ -1,4 +1,4 @@
-import { known } from "../ask/ask.ts";
+import { ask, known } from "../ask/ask.ts";
 
 /** A deployment in progress. Apache Marathon returns only the fields up to `currentActions`. */
 export interface Deployment {
@@ -26,4 +26,17 @@ export function affectedBy({ affectedApps, affectedPods = [] }: Deployment): rea
 /** The apps that a deployment is waiting for. */
 export function unfinishedIn({ waitsFor, currentActions }: Deployment): readonly string[] {
   return waitsFor?.map(({ app }) => app) ?? currentActions.map(({ pod = "", app = pod }) => app);
+}
+
+interface RecentEvent {
+  readonly eventType: string;
+  readonly id?: string;
+  readonly reason?: string;
+}
+
+/** Returns why a recent deployment failed. Returns undefined if it did not, or if Marathon does not show its recent events. */
+export async function failureOf(marathon: string, deploymentId: string | undefined): Promise<string | undefined> {
+  const events = await ask<readonly RecentEvent[]>(`${marathon}/v2/events/recent`, "--marathon");
+  if (events.kind !== "found") return undefined;
+  return events.answer.find(({ eventType, id }) => eventType === "deployment_failed" && id === deploymentId)?.reason;
 }

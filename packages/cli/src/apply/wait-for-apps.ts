@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { spanText } from "@mesolite/base";
-import { known } from "../ask/ask.ts";
+import { ask, known } from "../ask/ask.ts";
 import { print } from "../ask/print.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import type { AppExplanation } from "../explain/explanation.ts";
@@ -13,7 +13,10 @@ interface App {
   readonly instances: number;
   /** Then `instances` is how many agents match, and some of them may have no room. */
   readonly onEveryAgent?: boolean;
+  readonly isPod?: true;
+  readonly version?: string;
   readonly tasks: readonly {
+    readonly version?: string;
     readonly state: string;
     readonly host: string;
     readonly ports?: readonly number[];
@@ -73,11 +76,23 @@ export async function waitForApps(
   const found = await known<{ readonly apps: readonly App[] }>(`${marathon}/v2/apps?embed=apps.tasks`, "--marathon");
   const pods = await known<readonly Pod[]>(`${marathon}/v2/pods/::status`, "--marathon");
   const apps = [...(found?.apps ?? []), ...(pods ?? []).map(asApp)].filter(({ id }) => isOurs(id));
+  const failed: string[] = [];
   for (const app of apps) {
     await print(`${placesOf(app)}\n`);
+    const outdated = isWhole(app) ? await outdatedText(marathon, app) : undefined;
+    if (outdated !== undefined) await print(`${app.id}: ${outdated}\n`);
     if (!isWhole(app)) await print(`${(await reasonOf(marathon, app.id)).text}\n`);
+    if (outdated !== undefined || (!isWhole(app) && !(app.onEveryAgent && runningOf(app).length > 0))) failed.push(app.id);
   }
-  return apps.filter((app) => !isWhole(app) && !(app.onEveryAgent && runningOf(app).length > 0)).map(({ id }) => id);
+  return failed;
+}
+
+/** Returns Marathon's description of instances that do not run the current definition, if there are any. */
+async function outdatedText(marathon: string, app: App): Promise<string | undefined> {
+  // Scaling also changes the version, so only Marathon can tell whether an older one has another definition.
+  if (!app.isPod && runningOf(app).every(({ version }) => version === app.version)) return undefined;
+  const explained = await ask<Partial<AppExplanation>>(`${marathon}/v2/apps${app.id}/explain`, "--marathon");
+  return explained.kind === "found" ? explained.answer.causes?.find(({ kind }) => kind === "outdated")?.text : undefined;
 }
 
 function isManuallyPaused({ isPaused, promotesItself }: Deployment): boolean {
@@ -120,7 +135,7 @@ function asApp({ id, spec, instances }: Pod): App {
     host: agentHostname,
     ports: containers.flatMap(({ endpoints }) => endpoints.flatMap(({ allocatedHostPort }) => allocatedHostPort ?? [])),
   }));
-  return { id, instances: spec.scaling.instances, tasks };
+  return { id, isPod: true, instances: spec.scaling.instances, tasks };
 }
 
 function runningOf({ tasks }: App): App["tasks"] {

@@ -15,7 +15,7 @@ interface Change {
 export class MissingRouteError extends CommandError {}
 
 export function lockedText(about: string): string {
-  return `${about}: another deployment changes these apps. --force gives that one up for this change`;
+  return `${about}: another deployment changes these apps. --force replaces it with this change; canaries that are not promoted stay paused`;
 }
 
 /** Asks Marathon for a change of apps. @throws CommandError with what it says against it */

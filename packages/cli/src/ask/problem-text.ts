@@ -8,7 +8,7 @@ const words: Readonly<Record<string, string>> = {
   "error.path.missing": "is missing",
   "error.expected.jsnumber": "must be a number",
   "error.expected.int": "must be a whole number",
-  "error.expected.jsstring": "must be a text",
+  "error.expected.jsstring": "must be a string",
   "error.expected.jsboolean": "must be true or false",
   "error.expected.jsarray": "must be a list",
   "error.expected.jsobject": "must be an object",

@@ -5,6 +5,7 @@ import type { Addresses } from "../ask/addresses.ts";
 import { askToChange } from "../ask/ask-to-change.ts";
 import { print } from "../ask/print.ts";
 import { CommandError } from "../report.ts";
+import { failureOf } from "../apply/deployments.ts";
 
 export type Options = WaitOptions & Addresses;
 
@@ -44,6 +45,8 @@ export async function follow(
   if (!wait) return print(`${id}: deployment ${deploymentId} has begun\n`);
   const route = routeOf(isGroup ? { id, apps: [] } : { id });
   const missing = route ? await waitForApps(marathon, deploymentId, route, timeout) : [];
+  const failure = await failureOf(marathon, deploymentId);
+  if (failure !== undefined) throw new CommandError(`The deployment of ${id} failed: ${failure}.`);
   if (missing.length > 0)
     throw new CommandError(`${missing[0]} does not run as wanted. "mesolite explain ${missing[0]}" says why.`);
 }

@@ -33,6 +33,7 @@ interface AppForecast {
   readonly restarts: boolean;
   readonly canary?: { readonly instances: number; readonly pauseSeconds?: number };
   readonly volumes?: readonly VolumeChange[];
+  readonly warnings?: readonly string[];
   readonly start: number;
   readonly stop: number;
   readonly keep: number;
@@ -64,6 +65,7 @@ function appLines(app: AppForecast): string[] {
     ...differences.map(({ path, before, after }) => `  ${path.slice(1)}: ${valueText(before)} -> ${valueText(after)}`),
     ...canaryLines(app),
     ...volumeLines(app.volumes ?? []),
+    ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),
     ...(places.length > 0 ? [`  there is room on ${shortened(places).join(", ")}`] : []),
     ...(waiting > 0 ? [`  ${count(waiting)} would wait`] : []),
     ...causes.map(({ text }) => `  - ${text}`),

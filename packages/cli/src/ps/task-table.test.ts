@@ -126,7 +126,7 @@ test("an instance that keeps data is shown while it does not run, also by a mast
   const marathon = { frameworkId: "F", apps: new Set(["/shop/web"]), tasks: [idle] };
   const rows = rowsOf(withMarathon([web!], marathon), {}, nowMs);
   expect(taskTable(rows, nowMs).split("\n")[2]).toBe(
-    "marathon   /shop/web  dddddddd.2  suspended  60 s  -          node-a:31000,31001  its data is there; killed 60 s ago",
+    "marathon   /shop/web  dddddddd.2  suspended  60 s  -          node-a:31000,31001  keeps its volume; killed 60 s ago",
   );
 });
 

@@ -94,7 +94,7 @@ function cellsOf({ task, before }: Row, nowMs: number): string[] {
     health.join(", ") || "-",
     ports.length === 0 ? host : `${host}:${ports.join(",")}`,
     task.idle
-      ? `its data is there; ${endText(task, nowMs)}`
+      ? `${task.idle === "waiting" ? "waits for its volume" : "keeps its volume"}; ${endText(task, nowMs)}`
       : task.hasEnded
         ? (firstPart(task.message) ?? "-")
         : endText(before, nowMs),

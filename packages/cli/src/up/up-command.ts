@@ -14,7 +14,7 @@ type Typed = Pick<UpOptions, "dir" | "masterPort" | "agentPort" | "marathonPort"
 
 const moreHelp = `
 Any flag of mesos-master, mesos-agent and marathon may follow, as --name=value. It goes to every daemon that has it; --master.NAME,
---agent.NAME and --marathon.NAME go to one. Their own --help lists them.
+--agent.NAME and --marathon.NAME go to one. Their own --help lists them. "up" sets the directories and ports itself.
 
   mesolite up --resources="cpus:4;mem:4096" --attributes=rack:a
   mesolite up -- --offer_timeout=5secs --max_instances_per_offer=20

@@ -8,6 +8,7 @@ import { canariesOf } from "../deployments/canaries.ts";
 import { sized } from "../every-agent/coverage.ts";
 import type { Moment } from "../turn.ts";
 import { type VolumeChange, volumeChanges } from "./volume-changes.ts";
+import { warningsOf } from "./warnings.ts";
 
 /** What a change would do, as far as Marathon knows it by itself. */
 export interface Forecast {
@@ -29,6 +30,7 @@ export interface AppForecast extends Moves {
   readonly canary?: { readonly instances: number; readonly pauseSeconds?: number | undefined } | undefined;
   /** The persistent volumes that the change deletes, retains or reuses. */
   readonly volumes?: readonly VolumeChange[] | undefined;
+  readonly warnings?: readonly string[] | undefined;
 }
 
 /** Instances that are launched, ended and left alone. */
@@ -38,7 +40,10 @@ interface Moves {
   readonly keep: number;
 }
 
-export function* forecastOf(now: Moment, { deployment: { plan }, deletesVolumes }: PreparedUpdate): Sliced<Forecast> {
+export function* forecastOf(
+  now: Moment,
+  { deployment: { plan }, after: root, deletesVolumes }: PreparedUpdate,
+): Sliced<Forecast> {
   const { state } = now;
   const restarting = new Set(
     plan.steps.flatMap(({ actions }) => actions.filter(({ action }) => action === "RestartApplication").map(({ app }) => app)),
@@ -48,6 +53,8 @@ export function* forecastOf(now: Moment, { deployment: { plan }, deletesVolumes 
     const restarts = restarting.has(id);
     const canaries = restarts && after ? canariesOf(plan, sized(state, after)) : undefined;
     const volumes = volumeChanges(now, before, after, deletesVolumes);
+    const replacesAll = restarts && canaries === undefined && !plan.isReturn && state.instances.countWhere(id, counts) > 0;
+    const warnings = after ? warningsOf(sized(state, after), root, { replacesAll, volumes }) : [];
     apps.push({
       id,
       isPod: (after ?? before)?.pod && true,
@@ -56,6 +63,7 @@ export function* forecastOf(now: Moment, { deployment: { plan }, deletesVolumes 
       restarts,
       canary: canaries === undefined ? undefined : { ...after?.upgradeStrategy.canary, instances: canaries },
       volumes: volumes.length > 0 ? volumes : undefined,
+      warnings: warnings.length > 0 ? warnings : undefined,
       ...movesOf(
         state.instances.ofApp(id).filter((instance) => counts(instance) && hasLiveTask(instance)),
         after,

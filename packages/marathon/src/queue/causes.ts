@@ -10,7 +10,7 @@ import { coverageCauses, type CoverageCause } from "../every-agent/coverage-caus
 import { failureCause } from "../health/check-result.ts";
 import { isAwaited } from "../health/readiness-checks.ts";
 import { overdueAtMs } from "../instances/periodic-checks.ts";
-import { counts, isHealthy, isLeaving, isScheduled, isUnreachable, type Instance } from "../instances/instance.ts";
+import { counts, isHealthy, isLeaving, isNew, isScheduled, isUnreachable, type Instance } from "../instances/instance.ts";
 import { type LackingSecrets, lackingSecrets } from "../secrets/stored-secret.ts";
 import type { MarathonState } from "../state.ts";
 import { delayLeftMs, validBackoff } from "./backoff.ts";
@@ -34,6 +34,8 @@ export type Cause =
       readonly appId: string;
       readonly promotesItself: boolean;
     }
+  /** No deployment is in progress, and these instances do not run the current definition. */
+  | { readonly kind: "outdated"; readonly instances: number; readonly appId: string }
   | TasksFail
   | { readonly kind: "unhealthy"; readonly instances: number; readonly failure?: string }
   /**
@@ -139,7 +141,14 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): Cause[]
   const data = dataCauses(state, app, isLooking, nowMs);
   // Where all that wait have data, other agents have nothing to do with it.
   const others = isLooking && !hasHomeless(state, app) ? queued.filter((cause) => !isSearch(cause)) : queued;
-  return [...waiting, ...sickness(state, app, nowMs), ...data, ...others];
+  return [...waiting, ...sickness(state, app, nowMs), ...data, ...others, ...outdated(state, app)];
+}
+
+/** A deployment that is cancelled without a rollback leaves such instances. */
+function outdated(state: MarathonState, app: App): Cause[] {
+  if (state.deployments.hasApp(app.id)) return [];
+  const instances = state.instances.countWhere(app.id, (one) => counts(one) && one.condition === "Running" && !isNew(app, one));
+  return instances > 0 ? [{ kind: "outdated", instances, appId: app.id }] : [];
 }
 
 /** The definition that waits for an offer. While an update is held, that may be the stable one. */

@@ -40,7 +40,9 @@ export function causeText(cause: Cause, nowMs: number): string {
     case "waitsForDeployment":
       return deploymentText(cause);
     case "waitsForPromotion":
-      return `its canaries run, and its other instances are replaced when ${cause.promotesItself ? "their pause is over, or " : ""}somebody promotes the deployment: mesolite promote ${cause.appId}`;
+      return `its canaries run, and the update continues when ${cause.promotesItself ? "the pause ends or " : ""}you promote them: mesolite promote ${cause.appId}`;
+    case "outdated":
+      return `${cause.instances} ${cause.instances === 1 ? "instance runs" : "instances run"} another version, because a deployment was cancelled. "mesolite restart ${cause.appId}" deploys the current definition, and "mesolite rollback ${cause.appId}" returns to the previous one`;
     case "tasksFail":
       return `its last task ended ${spanText(nowMs - cause.atMs)} ago on ${cause.host} with ${cause.state}${cause.message === "" ? "" : `: ${withoutDetails(cause.message)}`}`;
     case "unhealthy":
@@ -56,7 +58,7 @@ export function causeText(cause: Cause, nowMs: number): string {
     case "notReady":
       return `${cause.instances} running ${plural(cause.instances, "instance")} not ready yet by ${cause.instances === 1 ? "its" : "their"} readiness check${cause.failure === undefined ? "" : `: ${cause.failure}`}`;
     case "notSteady":
-      return `${cause.instances} running ${plural(cause.instances, "instance")} ${cause.instances === 1 ? "counts" : "count"} when ${cause.instances === 1 ? "it goes" : "they go"} on for another ${spanText(cause.leftMs)}`;
+      return `${cause.instances} new ${plural(cause.instances, "instance")} must keep running for another ${spanText(cause.leftMs)} before the deployment continues`;
     case "starting":
       return `${cause.instances} launched ${plural(cause.instances, "instance")} not running yet, for ${spanText(nowMs - cause.sinceMs)}: images and files are being fetched, or the agent is slow. What does not run in another ${spanText(cause.leftMs)} is launched anew`;
     case "unreachable":
@@ -91,7 +93,7 @@ export function dataText(
 ): string {
   const whose = instances === 1 ? "the data of 1 instance" : `the data of ${instances} instances`;
   if (why === "missing")
-    return `${whose} no longer exists on agent ${host}. To start with an empty volume, delete the missing one: see "mesolite volumes"`;
+    return `${whose} no longer exists on agent ${host}. To start without that data, delete the missing volume: see "mesolite volumes"`;
   const state = {
     unreachable: "cannot be reached",
     notOffered: "has not offered it yet",

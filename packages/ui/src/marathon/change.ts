@@ -41,6 +41,8 @@ export interface AppPlan {
   /** The update pauses after this many instances. Without `pauseSeconds` it waits for a promotion. */
   readonly canary?: { readonly instances: number; readonly pauseSeconds?: number };
   readonly volumes?: readonly VolumeChange[];
+  /** In English. */
+  readonly warnings?: readonly string[];
   readonly start: number;
   readonly stop: number;
   readonly keep: number;

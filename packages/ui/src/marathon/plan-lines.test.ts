@@ -33,3 +33,7 @@ test("scaling during the pause starts no further canary", () => {
 test("a plan that scales down to no canary does not announce one", () => {
   expect(textsOf({ canary: { instances: 0 }, start: 0, stop: 3, keep: 1 })).toEqual([pause]);
 });
+
+test("Marathon's warnings come last", () => {
+  expect(textsOf({ warnings: ["it is ignored"] }).at(-1)).toBe("Warning: it is ignored");
+});

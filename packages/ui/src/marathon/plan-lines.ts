@@ -11,8 +11,12 @@ export interface PlanLine {
 
 const line = (tone: Tone, text: string): PlanLine => ({ tone, text });
 
-/** What a change does to the instances of one app, in order. */
-export function planLines({ change, restarts, canary, start, stop, keep }: AppPlan): PlanLine[] {
+/** What a change does to the instances of one app, in order, followed by Marathon's warnings. */
+export function planLines(plan: AppPlan): PlanLine[] {
+  return [...instanceLines(plan), ...(plan.warnings ?? []).map((warning) => line("wait", messages.warning(warning)))];
+}
+
+function instanceLines({ change, restarts, canary, start, stop, keep }: AppPlan): PlanLine[] {
   if (change === "remove") return [line("bad", stop > 0 ? words.planStops(stop) : words.planRemoves)];
   if (canary) return canaryLines(canary, start, keep);
   const kept = keep > 0 ? [line("idle", words.planKeeps(keep))] : [];

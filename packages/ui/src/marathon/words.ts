@@ -140,7 +140,7 @@ const own = catalogue({
     causes: {
       // The command that Marathon's own sentence names is a button here.
       waitsForPromotion:
-        "The canaries are running. The other instances are replaced after you promote the update, or when its timed pause ends.",
+        "The canaries are running. The other instances are replaced after you promote the update, or after pauseSeconds if that is set.",
     } as Texts,
     smallestChange: "Smallest change that helps:",
     and: " and ",
@@ -255,7 +255,7 @@ const own = catalogue({
       "error.maxLength": "is too long",
       "error.path.missing": "is missing",
       "error.expected.jsnumber": "must be a number",
-      "error.expected.jsstring": "must be a text",
+      "error.expected.jsstring": "must be a string",
       "error.pattern": "has a form that is not allowed",
     } as Texts,
     // Versions
@@ -582,7 +582,7 @@ const own = catalogue({
     appsChange: (n) => `${n} 个应用`,
     stepOf: (step, all) => `第 ${step} 步，共 ${all} 步`,
     rollBack: "回滚",
-    promote: "全部替换",
+    promote: "继续更新",
     rollBackTitle: (what) => `回滚 ${what}？`,
     stopDeployment: "停止",
     stopTitle: (what) => `停止 ${what} 的部署？`,

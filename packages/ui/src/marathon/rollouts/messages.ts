@@ -12,6 +12,7 @@ export const messages = catalogue({
       `The update pauses for ${duration}, unless you promote it earlier; the other instances keep the old version`,
     afterPromotion: (n: number) =>
       `After the promotion, ${plural(n, "new instance")} ${n === 1 ? "starts" : "start"} and the remaining old ones stop`,
+    warning: (text: string) => `Warning: ${text}`,
     // Promotions
     promoteApp: (id: string) => `Promote ${id}`,
     promoteAll: (n: number) => `Promote all ${n}`,
@@ -41,11 +42,12 @@ export const messages = catalogue({
   zh: {
     canariesStart: (n) => `先启动 ${n} 个新版本的金丝雀实例`,
     canariesContinue: (n) => `${n} 个金丝雀实例继续运行`,
-    pausesUntilPromoted: "更新随后暂停，直到您确认全部替换；其余实例保持旧版本",
-    pausesFor: (duration) => `更新随后暂停 ${duration}，除非您提前确认全部替换；其余实例保持旧版本`,
+    pausesUntilPromoted: "更新随后暂停，直到您确认继续更新；其余实例保持旧版本",
+    pausesFor: (duration) => `更新随后暂停 ${duration}，除非您提前确认继续更新；其余实例保持旧版本`,
     afterPromotion: (n) => `暂停结束后，${n} 个新实例启动，其余旧实例停止`,
-    promoteApp: (id) => `全部替换 ${id} 的实例`,
-    promoteAll: (n) => `全部替换（${n} 个应用）`,
+    warning: (text) => `警告：${text}`,
+    promoteApp: (id) => `继续更新 ${id}`,
+    promoteAll: (n) => `继续更新全部 ${n} 个应用`,
     paused: "已暂停",
     notPromoted: "未能继续替换实例",
     appScope: (id) => `只回滚 ${id}。同一部署中的其他应用继续部署。`,
