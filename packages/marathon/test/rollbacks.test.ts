@@ -292,6 +292,19 @@ describe("canaries", () => {
     expect([commands(c), deployments(c)]).toEqual([Array(4).fill("v2"), []]);
   });
 
+  it.each<[string, string, object]>([
+    ["a scale, if no version was healthy", "bad", { instances: 2 }],
+    ["an update to one instance", "v1", { cmd: "bad3", instances: 1 }],
+  ])("are not promoted by the rollback of %s", (_, first, change) => {
+    const c = newCluster();
+    deploy(c, first, { instances: 3 });
+    deploy(c, "v2", { instances: 3, ...canary() }, 60_000);
+    c.http("PUT", "/v2/apps/a?force=true", change);
+    expect(c.http("DELETE", `/v2/deployments/${deployments(c)[0].id}`).status).toBe(200);
+    c.advance(60_000);
+    expect(defined(c)).toBe(first);
+  });
+
   it("are shown by a dry run", () => {
     const c = newCluster();
     deploy(c, "v1", canary({ pauseSeconds: 90 }));
