@@ -294,7 +294,11 @@ describe("canaries", () => {
 
   it.each<[string, string, object]>([
     ["a scale, if no version was healthy", "bad", { instances: 2 }],
-    ["an update to one instance", "v1", { cmd: "bad3", instances: 1 }],
+    [
+      "an update to one instance",
+      "v1",
+      { cmd: "v3", instances: 1, cpus: 100, killSelection: "OLDEST_FIRST", upgradeStrategy: { minimumHealthCapacity: 1 } },
+    ],
   ])("are not promoted by the rollback of %s", (_, first, change) => {
     const c = newCluster();
     deploy(c, first, { instances: 3 });

@@ -6,7 +6,7 @@ import type { Sliced } from "../slices.ts";
 import { log, type Moment, type Turn } from "../turn.ts";
 import type { DeploymentPlan } from "./deployment.ts";
 import { deadlineSeconds } from "./deployment-times.ts";
-import { asVersion, lastWorking, previousWorking } from "./rollback-target.ts";
+import { asVersion, lastPromoted, lastWorking, previousWorking } from "./rollback-target.ts";
 import { cancelDeployment } from "./run-deployments.ts";
 import { type Edit, editAtOnce, nextVersion, type RootUpdate, type UpdateOptions, updateRoot } from "./update-root.ts";
 import { healthOf } from "./version-health.ts";
@@ -16,7 +16,7 @@ type Requester = UpdateOptions["by"];
 /** Rolls back all apps of a deployment at a client's request. Apps that it created are removed; their volumes are retained. */
 export function rollBackDeployment(now: Moment, plan: DeploymentPlan, by: Requester): Sliced<RootUpdate> {
   const target = (id: string, version: string): App | null =>
-    (plan.isReturn ? undefined : lastWorking(now, plan, id, version)) ?? plan.change.apps[id]?.before ?? null;
+    (plan.isReturn ? undefined : lastWorking(now, plan, id, version)) ?? lastPromoted(plan, id);
   return revert(now, plan, target, by, "taken back by a request");
 }
 

@@ -23,14 +23,22 @@ export function lastWorking({ state, nowMs }: Moment, plan: DeploymentPlan, appI
   const isOnlyScaled = (app: App): boolean => app.versionInfo.lastConfigChangeAt === after.versionInfo.lastConfigChangeAt;
   // If only the scale fails, the previous scale may be that of another failing deployment.
   if (healthy && isOnlyScaled(before) && isOnlyScaled(healthy)) return healthy;
-  if (hasWorked(before)) return before;
   const stable = plan.proven?.[appId];
+  // Healthy canaries do not prove a definition: only a promotion does.
+  const isCanary = stable !== undefined && before.upgradeStrategy.canary !== undefined;
+  if (isCanary ? healthOf(state, before) === "healthy" : hasWorked(before)) return before;
   const isUntested = stable !== undefined && healthOf(state, stable) === "unknown";
   if (isUntested && stable.instances === 0) return stable;
   if (stable && (isUntested || hasWorked(stable))) return atScaleOf(stable, after, version);
   if (healthOf(state, before) === "unknown") return before;
   if (healthOf(state, after) === "healthy") return after;
   return healthy && atScaleOf(healthy, after, version);
+}
+
+/** The definition from before a deployment, or from before the unpromoted canaries that the deployment replaced. */
+export function lastPromoted({ change, proven }: DeploymentPlan, appId: string): App | null {
+  const before = change.apps[appId]?.before ?? null;
+  return (before?.upgradeStrategy.canary && proven?.[appId]) ?? before;
 }
 
 /**
