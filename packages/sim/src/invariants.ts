@@ -244,7 +244,7 @@ export class UpdateHistory {
     if (!addOnce(this.#delivered, status)) return;
     const place = sent.indexOf(textOf(status.uuid));
     const mayMiss = this.#removed.has(this.#owners.get(taskId) ?? "");
-    if (place < next || (place > next && !mayMiss))
+    if ((place < next || (place > next && !mayMiss)) && !this.#reusable.has(taskId))
       throw new Violation(
         "updates",
         `${status.state} of task ${taskId} arrived out of order: it is not update ${next + 1} of the task`,

@@ -190,6 +190,16 @@ export class MarathonOperator {
     for (const { id } of missing) this.#write("deleteVolume", "*", { method: "DELETE", path: `/v2/volumes/${id}` });
   }
 
+  /** An instance waits indefinitely for a volume that no machine has, if its agent has left for good. The manual says to wipe it. */
+  wipeLostInstances(isLost: (instanceId: string, agentId: string) => boolean): void {
+    for (const { id, appId, goal, condition, task, agent, reservation } of this.#leader().marathon?.state.instances.all() ?? []) {
+      const isWaiting = reservation && task && goal === "Running" && !condition.startsWith("Unreachable");
+      if (!isWaiting || !isLost(id, agent?.agentId ?? "")) continue;
+      const query = { wipe: ["true"], force: ["true"] };
+      this.#write("killTasks", appId, { method: "DELETE", path: `/v2/apps${appId}/tasks/${task.id}`, query });
+    }
+  }
+
   #actOnHistory({ random, backups }: HistoryScript): void {
     const state = this.#leader().marathon?.state;
     if (!state) return;

@@ -4,7 +4,7 @@ import { checkExecutorsKept } from "./executors/executor-invariants.ts";
 import { beRough, type Fault, faultKinds } from "./faults.ts";
 import type { MarathonOperator } from "./marathon-operator.ts";
 import type { MasterOperator } from "./master-operator.ts";
-import { checkSettled, countInVain } from "./settled.ts";
+import { checkSettled, resolveLostData, countInVain } from "./settled.ts";
 import { checkKept, heldUpApps } from "./wanted-apps.ts";
 import { type Shape, World } from "./world.ts";
 
@@ -60,7 +60,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     for (const framework of world.frameworks) framework.stop();
     world.keeper?.stop();
     for (let leftMs = drainMs; leftMs > 0; leftMs -= 60_000) {
-      if (leftMs > 120_000) world.people.operators.marathon.deleteMissingVolumes();
+      if (leftMs > 120_000) resolveLostData(world);
       world.run(60_000);
     }
     checkSettled(world, upToDate);

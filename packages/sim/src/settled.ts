@@ -1,3 +1,4 @@
+import { holderOf } from "@mesolite/marathon";
 import { checkAnswered, checkMachinesSettled } from "./calm.ts";
 import { checkCovered } from "./covered-agents.ts";
 import { checkExecutorsSettled } from "./executors/executor-invariants.ts";
@@ -41,6 +42,18 @@ export function checkSettled(world: World, upToDate: ReadonlySet<string>): void 
 
 function agentIdsOf({ agents }: World): ReadonlySet<string> {
   return new Set(agents.map(({ agent }) => agent?.state.info.id?.value ?? ""));
+}
+
+/** The operator gives up data that no longer exists. */
+export function resolveLostData(world: World): void {
+  const { marathon } = world.people.operators;
+  const agentIds = agentIdsOf(world);
+  const kept = new Set(
+    world.agents.flatMap(({ agent }) => agent?.state.kept.resources.map((one) => holderOf(one)?.instanceId) ?? []),
+  );
+  marathon.deleteMissingVolumes();
+  if (world.agents.every(({ agent }) => agent))
+    marathon.wipeLostInstances((instanceId, agentId) => !agentIds.has(agentId) && !kept.has(instanceId));
 }
 
 /** Instances of Marathon that wait for agents which will not come back. */

@@ -36,7 +36,7 @@ export const machines: Readonly<Record<string, Machine>> = {
     never: [
       rule(
         "recovering",
-        "checkDue checkFinished containerLaunchFailed containerStarted diskUsage diskWatchDue executorSilent operationRetryDue pingTimedOut registrationDue updateRetryDue",
+        "checkDue checkFinished containerLaunchFailed containerStarted diskWatchDue executorSilent operationRetryDue pingTimedOut registrationDue updateRetryDue",
         "timers, checks and launches begin after recovery",
       ),
       rule("recovering", "executorSpoke executorUpdated", "what executors say is refused until the agent has recovered"),
@@ -59,6 +59,7 @@ export const machines: Readonly<Record<string, Machine>> = {
     ],
     seldom: [
       rule("recovering", "killGraceExpired linkBroken", "only executors that come back during recovery have a link, and kills"),
+      rule("recovering", "diskUsage", "the disk becomes full, or has space again, during recovery"),
     ],
   },
   container: {
