@@ -11,8 +11,8 @@ const env = { MESOS_DEPLOY_DIR: folder, PATH: `${folder}:${process.env["PATH"]}`
 
 writeFileSync(join(folder, "ssh"), `#!/bin/sh\necho "$*" >>${folder}/asked\n`);
 chmodSync(join(folder, "ssh"), 0o755);
-writeFileSync(join(folder, "masters"), "m1\n#m2\n");
-writeFileSync(join(folder, "slaves"), "a1\n\na2\n");
+writeFileSync(join(folder, "masters"), "m1\r\n#m2\r\n");
+writeFileSync(join(folder, "slaves"), "a1\r\ra2\n");
 writeFileSync(join(folder, "mesos-deploy-env.sh"), 'SSH_OPTS="-o ConnectTimeout=2"\n');
 
 /** Calls it by one of its names, as npm links them. @returns what ssh was asked, in the order of the alphabet */

@@ -100,3 +100,18 @@ test("every line of the file is one that parsers of glog's format know", async (
   const known = /^([IWEF])\d{4} \d\d:\d\d:\d\d\.\d{6} +\d+ [^:\s]+:\d+\] said$/;
   expect(lines.map((line) => known.exec(line)?.[1])).toEqual(["I", "I", "W", "E"]);
 });
+
+test("control characters in messages, fields and stacks are escaped on the terminal and in the file", async () => {
+  const logDir = await mkdtemp(join(tmpdir(), "mesolite-log-"));
+  dirs.push(logDir);
+  const screen = terminal();
+  const logger = createLogger({ program: "p", terminal: screen, logDir, nowMs });
+  const name = "\u001b]0;a\u0007\u009b2J\r\u202e";
+  const escaped = String.raw`\u001b]0;a\u0007\u009b2J\u000d\u202e`;
+  logger.info(`framework ${name}`, { bare: "\u001bc", nested: { name }, error: new Error(name) });
+  await expect.poll(() => readFile(join(logDir, "p.INFO"), "utf8")).toContain(`framework ${escaped}`);
+  for (const text of [screen.lines.join(""), await readFile(join(logDir, "p.INFO"), "utf8")]) {
+    expect(text).toContain(`Error: ${escaped}\n`);
+    expect(text.replaceAll("\n", "")).not.toMatch(/[\p{Cc}\p{Cf}]/u);
+  }
+});

@@ -37,6 +37,19 @@ test.each([
   [{ http_proxy: "p:1", no_proxy: "h:80" }, "http://h/x", undefined],
   [{ http_proxy: "p:1", no_proxy: "::1" }, "http://[::1]/x", undefined],
   [{ http_proxy: "p:1", no_proxy: "[::1]:80" }, "http://[::1]/x", undefined],
+  [{ http_proxy: "p:1", no_proxy: "h, 10.0.0.0/8" }, "http://10.200.3.4/x", undefined],
+  [{ http_proxy: "p:1", no_proxy: "10.1.2.3/23" }, "http://10.1.3.255:81/x", undefined],
+  [{ http_proxy: "p:1", no_proxy: "10.1.2.3/23" }, "http://10.1.4.0/x", "http://p:1/"],
+  [{ http_proxy: "p:1", no_proxy: "10.0.0.0/8" }, "http://10.example/x", "http://p:1/"],
+  [{ http_proxy: "p:1", no_proxy: "10.0.0.0/33 10.0.0.0/x 10.0.0.0/ /8" }, "http://10.0.0.1/x", "http://p:1/"],
+  [{ http_proxy: "p:1", no_proxy: "fd00::/8" }, "http://[fd12::1]/x", undefined],
+  [{ http_proxy: "p:1", no_proxy: "fd00::/8" }, "http://[fe80::1]/x", "http://p:1/"],
+  [{ http_proxy: "p:1", no_proxy: "::/0" }, "http://10.0.0.1/x", "http://p:1/"],
+  [{ http_proxy: "p:1", no_proxy: "0:0:0:0:0:0:0:1" }, "http://[::1]/x", undefined],
+  [{ http_proxy: "p:1", no_proxy: "10.0.0.1:81" }, "http://10.0.0.1:81/x", undefined],
+  [{ http_proxy: "p:1", no_proxy: "0.1" }, "http://10.0.0.1/x", "http://p:1/"],
+  [{ http_proxy: "p:1", no_proxy: "h.org." }, "http://www.h.org/x", undefined],
+  [{ http_proxy: "p:1", no_proxy: "h.org" }, "http://www.h.org./x", undefined],
 ] as const)("%j for %s", (variables, url, proxy) => {
   expect(chosen(variables, url)).toBe(proxy);
 });

@@ -75,7 +75,15 @@ test("of checks that the agent makes it tells in stderr: a failure that does not
   expect((await explained([unknown], await agentWith("own words\n"))).causes[0].stderr).toBeUndefined();
 });
 
-test("the master is asked only for an app that looks for offers, and says which agent comes nearest", async () => {
+test("an app in back-off has the master's reasons, which do not change its causes", async () => {
+  const master = await serve(() => ({ frameworks: [{ roles: [{ role: "*" }] }], room: { largeEnough: 0, agents: [] } }));
+  const causes = [{ kind: "backingOff", text: "later" }];
+  const body = JSON.stringify({ role: "*", frameworkId: "F", needs, causes, agents: [], scheduled: 1 });
+  const answer = await explainWithCluster({ status: 200, body }, { masterUrl: master, agentAddress: async () => undefined });
+  expect(JSON.parse(String(answer.body))).toEqual({ ...JSON.parse(body), master: { role: "*" }, waitsForOffers: false });
+});
+
+test("the master is asked only for an app with instances to launch, and says which agent comes nearest", async () => {
   const asked: URL[] = [];
   const nearest = { agentId: "S0", hostname: "node-a", total: { cpus: 2, mem: 64 } };
   const master = await serve((url) => {

@@ -28,6 +28,9 @@ test("the hosts are told at the start and whenever the file has changed; one tha
   await look();
   await look();
   expect([told.length, errors.length]).toEqual([1, 2]);
+  writeFileSync(path, "c\rd\r");
+  await look();
+  expect(told.at(-1)).toEqual(["c", "d"]);
   writeFileSync(path, "");
   await look();
   expect(told.at(-1)).toEqual([]);

@@ -244,3 +244,21 @@ describe("no rule", () => {
     for (const json of fine) expect(violations(json)).toEqual([]);
   });
 });
+
+describe("the length of an id", () => {
+  const idOf = (length: number) => `/group/${"a".repeat(length - "/group/".length)}`;
+
+  it("is limited by the ids of the tasks, also after many restarts", () => {
+    expect(violations({ ...ok, id: idOf(196) })).toEqual([]);
+    expect(violations({ ...ok, id: idOf(197) })).toEqual([
+      { path: "/id", errors: ["must not be longer than 196 characters, because it is a part of each task id; it has 197"] },
+    ]);
+  });
+
+  it("is limited by the ids of the persistent volumes", () => {
+    const withVolume = (containerPath: string) =>
+      violations({ ...ok, id: idOf(190), container: { volumes: [{ containerPath, mode: "RW", persistent: { size: 1 } }] } });
+    expect(withVolume("d".repeat(28))).toEqual([]);
+    for (const name of ["d".repeat(29), "é".repeat(15)]) expect(withVolume(name)).toMatchObject([{ path: "/container/volumes" }]);
+  });
+});

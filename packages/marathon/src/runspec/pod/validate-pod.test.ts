@@ -54,3 +54,9 @@ it("a pod of images has a network of its own, and mounts what it likes", () => {
   const given = { ...container({ image, exec: undefined, volumeMounts }), volumes: [{ name: "d", host: "/srv" }] };
   expect(problems({ ...given, networks: [{ mode: "container/bridge" }] })).toEqual([]);
 });
+
+it("a pod's id leaves space for the longest container name in a task id", () => {
+  const named = container({ name: "c".repeat(63) });
+  expect(problems({ ...named, id: `/${"a".repeat(136)}` })).toEqual([]);
+  expect(problems({ ...named, id: `/${"a".repeat(137)}` })).toEqual(["/id"]);
+});
