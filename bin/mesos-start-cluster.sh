@@ -33,7 +33,7 @@ on_machines() {
     echo "There is no list of machines $dir/$1: write one name or address on each line" >&2
     exit 1
   fi
-  for machine in $(grep -v '^#' "$dir/$1"); do
+  for machine in $(tr '\r' '\n' <"$dir/$1" | grep -v '^#'); do
     case $name in
     mesos-start-*)
       echo "Starting $2 on $machine"

@@ -13,3 +13,6 @@ export function toVersion4Uuid(bytes: Uint8Array): Uint8Array {
 export function toValidUuid(bytes: Uint8Array): Uint8Array {
   return isValidUuid(bytes) ? bytes : toVersion4Uuid(bytes);
 }
+
+/** The number of characters in the text form of a UUID. */
+export const uuidLength = 36;

@@ -4,6 +4,7 @@ import { marathon } from "./daemon/marathon.ts";
 import { runDaemon } from "./daemon/run-daemon.ts";
 import { marathonSettings } from "./settings/marathon-settings.ts";
 import { readSettings } from "./settings/read-settings.ts";
+import { writeErr } from "./ask/print.ts";
 
 // Asked not to write to syslog, as the package's program could be: this one never does.
 const args = process.argv.slice(2).filter((argument) => !/^--no[-_]logger$/.test(argument));
@@ -13,7 +14,7 @@ if (
   basename(process.argv[1] ?? "") === "start" &&
   /^(mesos-(master|slave|agent)|marathon|zookeeper|docker)$/.test(args[0] ?? "")
 ) {
-  process.stderr.write(`start is Marathon's program here. To start the service: systemctl start ${args[0]}\n`);
+  writeErr(`start is Marathon's program here. To start the service: systemctl start ${args[0]}\n`);
   process.exit(112);
 }
 await runDaemon(marathon, args.length === 0 ? readSettings(marathonSettings) : undefined);

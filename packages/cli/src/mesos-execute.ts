@@ -3,6 +3,7 @@ import { ownUser } from "@mesolite/net";
 import { readTextFile } from "@mesolite/runtime";
 import { watchMasters } from "./ask/watch-masters.ts";
 import { mesosExecute } from "./execute/mesos-execute.ts";
+import { writeErr, writeOut } from "./ask/print.ts";
 
 const exitCodes = { SIGINT: 130, SIGTERM: 143 } as const;
 
@@ -21,10 +22,10 @@ const exitCode = await mesosExecute({
   env: process.env,
   readFile: readTextFile,
   user: ownUser(),
-  watchMasters: (url) => watchMasters("mesos-execute", "master", url, (line) => void process.stderr.write(`${line}\n`)),
+  watchMasters: (url) => watchMasters("mesos-execute", "master", url, (line) => writeErr(`${line}\n`)),
   io: {
-    out: (line) => void process.stdout.write(`${line}\n`),
-    err: (line) => void process.stderr.write(`${line}\n`),
+    out: (line) => writeOut(`${line}\n`),
+    err: (line) => writeErr(`${line}\n`),
     onInterrupt,
   },
 });

@@ -2,6 +2,7 @@
 import { mesosVersionText, runDaemon } from "./daemon/run-daemon.ts";
 import { mesosSettings } from "./settings/mesos-settings.ts";
 import { readSettings } from "./settings/read-settings.ts";
+import { writeErr, writeOut } from "./ask/print.ts";
 
 const usage = `Usage: mesos-init-wrapper master|slave|agent [flags]
 
@@ -31,13 +32,13 @@ switch (daemon) {
     break;
   }
   case "--version":
-    process.stdout.write(`${mesosVersionText}\n`);
+    writeOut(`${mesosVersionText}\n`);
     break;
   case "--help":
   case "-h":
-    process.stdout.write(usage);
+    writeOut(usage);
     break;
   default:
-    process.stderr.write(usage);
+    writeErr(usage);
     process.exitCode = 1;
 }

@@ -1,5 +1,5 @@
 // mesos-ps: the running tasks of all frameworks with what they use, in the original's columns. `mesolite ps` says more.
-import { endWithReader, print } from "./ask/print.ts";
+import { endWithReader, print, writeErr } from "./ask/print.ts";
 import { taskUsages } from "./tools/task-usages.ts";
 import { runTool } from "./tools/tool-options.ts";
 import { usageTable } from "./tools/usage-table.ts";
@@ -25,7 +25,7 @@ await runTool<Options>(
   async ({ master, timeout, verbose }) => {
     const timeoutMs = Number(timeout) * 1_000;
     if (!(timeoutMs > 0)) throw new CommandError(`--timeout: expected a number of seconds, got "${timeout}"`);
-    const tell = (line: string): void => void (verbose !== undefined && process.stderr.write(`${line}\n`));
+    const tell = (line: string): void => void (verbose !== undefined && writeErr(`${line}\n`));
     await print(usageTable(await taskUsages(master, { program: "mesos-ps", timeoutMs, tell })));
   },
 );

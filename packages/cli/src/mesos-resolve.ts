@@ -3,6 +3,7 @@ import { flag, parseStoutFlags } from "@mesolite/runtime";
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { CommandError, report } from "./report.ts";
 import { leadingMaster } from "./tools/leading-master.ts";
+import { writeErr, writeOut } from "./ask/print.ts";
 
 const program = "mesos-resolve";
 
@@ -21,12 +22,12 @@ await report(async () => {
   const argv = process.argv.slice(2);
   const parsed = parseStoutFlags({ program, specs, argv, env: {}, readFile: () => "", version: `mesos ${mesosVersion}` });
   if (parsed.kind === "refused") throw new CommandError(parsed.message, parsed.exitCode);
-  if (parsed.kind === "print") return void process.stdout.write(parsed.text.replace(/^Usage: .*/, usage));
+  if (parsed.kind === "print") return writeOut(parsed.text.replace(/^Usage: .*/, usage));
   const { flags } = parsed;
   const [master, ...more] = argv.filter((word) => !word.startsWith("--"));
   if (master === undefined || more.length > 0)
     throw new CommandError(`${program} takes one master, not ${more.length + (master === undefined ? 0 : 1)}\n\n${usage}`);
-  const tell = flags.bool("verbose") ? (line: string) => void process.stderr.write(`${line}\n`) : undefined;
+  const tell = flags.bool("verbose") ? (line: string) => writeErr(`${line}\n`) : undefined;
   const found = await leadingMaster(master, { program, timeoutMs: flags.mustNumber("timeout"), ...(tell && { tell }) });
-  process.stdout.write(`${found}\n`, () => process.exit(0)); // A session with ZooKeeper would go on.
+  writeOut(`${found}\n`, () => process.exit(0)); // A session with ZooKeeper would go on.
 });

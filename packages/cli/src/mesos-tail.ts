@@ -21,7 +21,7 @@ await runTool<SandboxFileOptions>(
     for (;;) {
       const { text, next, deletedBytes } = await file.read(offset);
       if (deletedBytes !== undefined) note(deletedText(deletedBytes, file.name));
-      await print(text);
+      await print(Buffer.from(text));
       if (next === offset) await delay(pollMs);
       offset = next;
     }

@@ -1,3 +1,5 @@
+import { writeErr } from "./ask/print.ts";
+
 /** A sentence for who typed the command, instead of a stack. Errors of daemons that carry an exit status are shown the same way. */
 export class CommandError extends Error {
   override readonly name = "CommandError";
@@ -15,7 +17,7 @@ export async function report(run: () => Promise<void>): Promise<void> {
     await run();
   } catch (error) {
     if (!(error instanceof Error && "exitStatus" in error && typeof error.exitStatus === "number")) throw error;
-    process.stderr.write(`${error.message}\n`);
+    writeErr(`${error.message}\n`);
     process.exit(error.exitStatus);
   }
 }

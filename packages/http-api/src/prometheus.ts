@@ -3,14 +3,31 @@ import type { HttpBody, HttpReply } from "./answer.ts";
 
 export const prometheusType = "text/plain; version=0.0.4; charset=utf-8";
 
-/** A line for each metric. Names become Prometheus's: every other character than letters, digits and underscores an underscore. */
-export function prometheusText(metrics: Iterable<readonly [name: string, value: number]>, type?: "gauge" | "counter"): string {
+type Metric = readonly [name: string, value: number];
+
+/**
+ * Returns one line for each metric. In a name, every character other than a letter or digit becomes an underscore. Metrics that then have
+ * the same name, such as those of the roles `a-b` and `a_b`, carry their original name in the label `metric`.
+ */
+export function prometheusText(metrics: Iterable<Metric>, type?: "gauge" | "counter"): string {
+  const families = new Map<string, Metric[]>();
+  for (const metric of metrics) {
+    const family = metric[0].replace(/\W/g, "_");
+    const series = families.get(family);
+    if (series) series.push(metric);
+    else families.set(family, [metric]);
+  }
   let text = "";
-  for (const [name, value] of metrics) {
-    const plain = name.replace(/\W/g, "_");
-    text += `${type === undefined ? "" : `# TYPE ${plain} ${type}\n`}${plain} ${value}\n`;
+  for (const [family, series] of families) {
+    if (type !== undefined) text += `# TYPE ${family} ${type}\n`;
+    for (const [name, value] of series)
+      text += `${family}${series.length > 1 ? `{metric="${labelValue(name)}"}` : ""} ${value}\n`;
   }
   return text;
+}
+
+function labelValue(text: string): string {
+  return text.replace(/["\\]/g, "\\$&").replaceAll("\n", "\\n");
 }
 
 export function prometheusReply(body: HttpBody): HttpReply {

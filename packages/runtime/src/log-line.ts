@@ -1,5 +1,6 @@
 import { inspect } from "node:util";
 import type { LogLevel } from "./log.ts";
+import { escapeControls } from "@mesolite/base";
 
 export interface LogRecord {
   readonly level: LogLevel;
@@ -35,7 +36,7 @@ function textOf({ message, fields: { stack, ...fields } }: LogRecord): string {
   const shown = Object.entries(fields).map(([key, value]) => (value === undefined ? "" : ` ${key}=${fieldText(value)}`));
   // One line a record: whoever tails or greps sees it whole. Only the stack of a bug may take more.
   const line = `${message}${shown.join("")}`.replaceAll("\n", "\\n");
-  return typeof stack === "string" ? `${line}\n${stack}` : line;
+  return escapeControls(typeof stack === "string" ? `${line}\n${stack}` : line);
 }
 
 function fieldText(value: unknown): string {

@@ -1,5 +1,6 @@
 import { askToChange } from "../ask/ask-to-change.ts";
 import type { Definition } from "./read-definitions.ts";
+import { writeErr } from "../ask/print.ts";
 
 interface Sending {
   readonly force?: boolean | undefined;
@@ -25,5 +26,5 @@ export async function send({ file, text: json, route }: Definition, marathon: st
 /** Fields that nobody knows, for example. */
 function tellWarnings(file: string, header: unknown): void {
   for (const [, warning] of String(header ?? "").matchAll(/299 - "((?:[^"\\]|\\.)*)"/g))
-    process.stderr.write(`${file}: ${warning?.replace(/\\(.)/g, "$1")}\n`);
+    writeErr(`${file}: ${warning?.replace(/\\(.)/g, "$1")}\n`);
 }

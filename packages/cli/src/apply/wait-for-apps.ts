@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { spanText } from "@mesolite/base";
 import { ask, known } from "../ask/ask.ts";
-import { print } from "../ask/print.ts";
+import { print, writeErr } from "../ask/print.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import type { AppExplanation } from "../explain/explanation.ts";
 import { CommandError } from "../report.ts";
@@ -65,7 +65,7 @@ export async function waitForApps(
     if (performance.now() - askedMs > patienceMs) {
       for (const app of unfinishedIn(own)) {
         const { about, text } = await reasonOf(marathon, app);
-        if (told.get(app) !== about) process.stderr.write(`${text}\n`);
+        if (told.get(app) !== about) writeErr(`${text}\n`);
         told.set(app, about);
       }
       askedMs = performance.now();

@@ -1,9 +1,24 @@
+/**
+ * All output of the commands goes through this file. Text may contain names and messages from any user of the cluster, so its control
+ * characters are escaped. Bytes, which are the content of a file or the output of a process, are written unchanged.
+ */
 import { once } from "node:events";
 import type { Writable } from "node:stream";
+import { escapeControls } from "@mesolite/base/escape-controls";
 
-/** Writes, and waits while the reader takes nothing: a log may be larger than the memory. */
-export async function print(text: string | Uint8Array, to: Writable = process.stdout): Promise<void> {
-  if (!to.write(text)) await once(to, "drain");
+/** Writes, and waits while the reader's buffer is full: a log may be larger than the memory. */
+export async function print(content: string | Uint8Array, to: Writable = process.stdout): Promise<void> {
+  if (!to.write(typeof content === "string" ? escapeControls(content) : content)) await once(to, "drain");
+}
+
+/** Writes a short text to stdout. */
+export function writeOut(text: string, written?: () => void): void {
+  process.stdout.write(escapeControls(text), written);
+}
+
+/** Writes a short text to stderr. */
+export function writeErr(text: string): void {
+  process.stderr.write(escapeControls(text));
 }
 
 /** Ends the program quietly when nobody reads on, as `mesolite logs /web | head` does. Another fault of the output is told. */

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { report } from "../report.ts";
 import { actionList, can, mistakeStatus } from "./can.ts";
+import { writeOut } from "../ask/print.ts";
 
 /** Adds `can`. */
 export function addCanCommand(program: Command): void {
@@ -16,7 +17,7 @@ export function addCanCommand(program: Command): void {
     .action((principal: string, action: string, object: string, { acls }: { readonly acls: string }) =>
       report(async () => {
         const { text, exitStatus } = can({ principal, action, object, acls });
-        process.stdout.write(text);
+        writeOut(text);
         process.exitCode = exitStatus;
       }),
     );

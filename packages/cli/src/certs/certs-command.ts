@@ -1,5 +1,6 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { report } from "../report.ts";
+import { writeOut } from "../ask/print.ts";
 
 interface Typed {
   readonly host?: readonly string[];
@@ -26,7 +27,7 @@ Example
     .action((dir: string, { host = [], days }: Typed) =>
       report(async () => {
         const { writeCertificates } = await import("./certs.ts");
-        process.stdout.write(writeCertificates({ dir, hosts: host, days }, Date.now()));
+        writeOut(writeCertificates({ dir, hosts: host, days }, Date.now()));
       }),
     );
 }

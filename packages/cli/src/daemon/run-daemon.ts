@@ -1,6 +1,7 @@
 import { type FlagsOutcome, mesosVersion, parseMarathonFlags, parseStoutFlags, readTextFile } from "@mesolite/runtime";
 import type { DaemonProgram, ReadBefore } from "./daemon-program.ts";
 import { nameStartedBy, showProcessName } from "./program-name.ts";
+import { writeErr, writeOut } from "../ask/print.ts";
 
 /** The version line of the programs that stand for Mesos's own. */
 export const mesosVersionText = `mesos ${mesosVersion}`;
@@ -10,9 +11,9 @@ export async function runDaemon(program: DaemonProgram, before?: ReadBefore): Pr
   const name = nameStartedBy(program.names);
   showProcessName(name);
   const outcome = parse(name, program);
-  if (outcome.kind === "print") return void process.stdout.write(outcome.text);
+  if (outcome.kind === "print") return writeOut(outcome.text);
   if (outcome.kind === "refused") {
-    process.stderr.write(`${[outcome.message.trimEnd(), ...linesOf(before)].join("\n")}\n`);
+    writeErr(`${[outcome.message.trimEnd(), ...linesOf(before)].join("\n")}\n`);
     process.exit(outcome.exitCode);
   }
   const { serveDaemon } = await import("./serve-daemon.ts");

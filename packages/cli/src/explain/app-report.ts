@@ -6,7 +6,8 @@ import { roleLines, toDo } from "./role-report.ts";
 
 /** Why an app of Marathon is not as it is wanted, in plain words. */
 export function appReport(explanation: AppExplanation, nowMs: number): string {
-  const { appId, wanted, running, causes, agents, master, help = [] } = explanation;
+  const { appId, wanted, running, causes, agents, help = [] } = explanation;
+  const master = explanation.waitsForOffers === false ? undefined : explanation.master;
   const head = explanation.headline ?? `${appId}: ${countText(explanation)}${waiting(explanation, nowMs)}`;
   const reasons = causes.filter(({ kind }) => kind !== "nothingToLaunch");
   if (reasons.length === 0) return joined([head, ...(running === wanted ? [] : bullet("nothing is in the way"))]);

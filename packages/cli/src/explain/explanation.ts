@@ -16,6 +16,8 @@ export interface AppExplanation {
   readonly causes: readonly Cause[];
   /** What comes nearest to fitting first. */
   readonly agents: readonly AgentMisfit[];
+  /** If false, `master` is not a reason why the app does not run. */
+  readonly waitsForOffers?: boolean;
   readonly master?: RoleExplanation | { readonly problem: string };
   /** Each by itself is enough. Absent from a Marathon of before. */
   readonly help?: readonly { readonly text: string }[];

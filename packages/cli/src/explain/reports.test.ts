@@ -141,3 +141,8 @@ Role *
     );
   });
 });
+
+it("leaves out the master's reasons for an app that does not wait for offers", () => {
+  expect(appReport({ ...app, master: role, waitsForOffers: true }, nowMs)).toContain("hoarder");
+  expect(appReport({ ...app, master: role, waitsForOffers: false }, nowMs)).not.toContain("hoarder");
+});

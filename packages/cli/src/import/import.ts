@@ -1,5 +1,5 @@
 import * as takeover from "@mesolite/daemons/takeover";
-import { print } from "../ask/print.ts";
+import { print, writeErr } from "../ask/print.ts";
 import { CommandError } from "../report.ts";
 import { importReport } from "./import-report.ts";
 
@@ -13,7 +13,7 @@ export interface ImportTyped {
   readonly force?: true;
 }
 
-const say = (message: string): void => void process.stderr.write(`${message}\n`);
+const say = (message: string): void => writeErr(`${message}\n`);
 
 /** What is found is printed before anything is written. @throws what carries an exit status */
 export async function importMarathon(typed: ImportTyped): Promise<void> {

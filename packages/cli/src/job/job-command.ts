@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../ask/addresses.ts";
-import { endWithReader, print } from "../ask/print.ts";
+import { endWithReader, print, writeErr } from "../ask/print.ts";
 import { CommandError, report } from "../report.ts";
 import { jobReport, jobTable, scheduleText } from "./job-table.ts";
 import { type ActiveRun, askJobs, findJob, type Job, type Schedule } from "./jobs-api.ts";
@@ -59,7 +59,7 @@ async function show(id: string | undefined, { json, ...addresses }: Addresses & 
   const width = process.stdout.isTTY ? process.stdout.columns : undefined;
   if (!Array.isArray(found)) return print(jobReport(found as Job, Date.now(), width));
   if (found.length > 0) return print(jobTable(found as Job[], Date.now(), width));
-  process.stderr.write("There are no jobs. mesolite apply FILE makes one of a JSON file\n");
+  writeErr("There are no jobs. mesolite apply FILE makes one of a JSON file\n");
 }
 
 async function stop(id: string, run: string | undefined, addresses: Addresses): Promise<void> {
@@ -69,7 +69,7 @@ async function stop(id: string, run: string | undefined, addresses: Addresses): 
     await askJobs(addresses, `${path}/${encodeURIComponent(runId)}/actions/stop`, { method: "POST" });
     await print(`Run ${runId} of ${id} is being stopped\n`);
   }
-  if (runs.length === 0) process.stderr.write(`No run of ${id} is under way\n`);
+  if (runs.length === 0) writeErr(`No run of ${id} is under way\n`);
 }
 
 async function schedule(id: string, cron: string | undefined, options: Addresses & ScheduleOptions): Promise<void> {
@@ -90,8 +90,7 @@ async function schedule(id: string, cron: string | undefined, options: Addresses
   };
   if (Object.keys(changes).length === 0) {
     for (const one of schedules) await print(`${scheduleText(one, Date.now())}\n`);
-    if (schedules.length === 0)
-      process.stderr.write(`${id} has no schedule. mesolite job schedule ${id} "30 2 * * *" gives it one\n`);
+    if (schedules.length === 0) writeErr(`${id} has no schedule. mesolite job schedule ${id} "30 2 * * *" gives it one\n`);
     return;
   }
   if (!before && cron === undefined)

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../ask/addresses.ts";
 import { ask } from "../ask/ask.ts";
-import { print } from "../ask/print.ts";
+import { print, writeErr } from "../ask/print.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import type { AppExplanation } from "../explain/explanation.ts";
 import { CommandError } from "../report.ts";
@@ -34,7 +34,7 @@ export async function runJob(id: string, { wait, ...addresses }: Addresses & { r
     if (failed) throw new CommandError(await failureText(id, failed, addresses));
     if (performance.now() < askAtMs) continue;
     const cause = (await explained(id, addresses))?.causes.find(({ kind }) => kind !== "nothingToLaunch");
-    if (cause && cause.kind !== told) process.stderr.write(`${[cause.text, ...stderrLines(cause, id)].join("\n")}\n`);
+    if (cause && cause.kind !== told) writeErr(`${[cause.text, ...stderrLines(cause, id)].join("\n")}\n`);
     told = cause?.kind ?? "";
     askAtMs = performance.now() + laterMs;
   }

@@ -26,7 +26,7 @@ export function logOutput({ to, isTerminal, isRed }: Options): LogOutput {
   let rest = "";
   const show = (text: string): Promise<void> => {
     const shown = isTerminal ? terminalText(text) : text;
-    return print(isRed ? `\x1b[31m${shown}\x1b[39m` : shown, to);
+    return print(Buffer.from(isRed ? `\x1b[31m${shown}\x1b[39m` : shown), to);
   };
   return {
     write: async (bytes, label) => {

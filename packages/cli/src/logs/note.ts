@@ -1,10 +1,11 @@
 import { spanText } from "@mesolite/base/span-text";
 import { cleanText } from "../ask/clean-text.ts";
 import { shortId, type Task } from "../ask/task.ts";
+import { writeErr } from "../ask/print.ts";
 
 /** Beside the log, so that what is piped on is the log alone. */
 export function note(text: string): void {
-  process.stderr.write(`mesolite: ${text}\n`);
+  writeErr(`mesolite: ${text}\n`);
 }
 
 export function endText(task: Task, nowMs: number): string {

@@ -3,7 +3,7 @@ import { type Addresses, addAddresses } from "../ask/addresses.ts";
 import { aloneContainers } from "../ask/alone-containers.ts";
 import { clusterTasks } from "../ask/cluster-tasks.ts";
 import { marathonTasks, ofPresentApps, withMarathon } from "../ask/marathon-tasks.ts";
-import { endWithReader, print } from "../ask/print.ts";
+import { endWithReader, print, writeErr } from "../ask/print.ts";
 import { report } from "../report.ts";
 import { rowsOf, taskTable } from "./task-table.ts";
 
@@ -40,9 +40,9 @@ async function ps(name: string | undefined, { json, all, standalone, ...addresse
     marathonTasks(addresses, 2_000),
     standalone && aloneContainers(addresses),
   ]);
-  if (alone && alone.silent.length > 0) process.stderr.write(`These agents do not answer: ${alone.silent.join(", ")}\n`);
-  if (problem !== undefined) process.stderr.write(`${problem}\nThese are only Marathon's tasks.\n`);
-  if (hidden !== undefined) process.stderr.write(`${hidden}\n`);
+  if (alone && alone.silent.length > 0) writeErr(`These agents do not answer: ${alone.silent.join(", ")}\n`);
+  if (problem !== undefined) writeErr(`${problem}\nThese are only Marathon's tasks.\n`);
+  if (hidden !== undefined) writeErr(`${hidden}\n`);
   const isChosen = name !== undefined || all === true;
   const told = marathon === undefined ? known : withMarathon(known, marathon);
   const tasks = marathon === undefined || isChosen ? told : ofPresentApps(told, marathon);
@@ -57,7 +57,7 @@ async function ps(name: string | undefined, { json, all, standalone, ...addresse
       )}\n`,
     );
   if (rows.length > 0) return print(taskTable(rows, nowMs, process.stdout.isTTY ? process.stdout.columns : undefined));
-  if (hidden === undefined) process.stderr.write(`${nothing(name, all, tasks.length)}\n`);
+  if (hidden === undefined) writeErr(`${nothing(name, all, tasks.length)}\n`);
 }
 
 function nothing(name: string | undefined, all: boolean | undefined, known: number): string {

@@ -1,6 +1,7 @@
 import { type Command, Option } from "commander";
 import { report } from "../report.ts";
 import { replay, type ReplayOptions } from "./replay.ts";
+import { writeOut } from "../ask/print.ts";
 
 /** Adds `replay`. */
 export function addReplayCommand(program: Command): void {
@@ -13,7 +14,7 @@ export function addReplayCommand(program: Command): void {
     .action((dir: string, options: ReplayOptions) =>
       report(async () => {
         const { text, exitStatus } = replay(dir, options);
-        process.stdout.write(text);
+        writeOut(text);
         process.exitCode = exitStatus;
       }),
     );

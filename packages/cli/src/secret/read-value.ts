@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import type { Readable } from "node:stream";
 import type { ReadStream } from "node:tty";
 import { CommandError } from "../report.ts";
+import { writeErr } from "../ask/print.ts";
 
 /** More than Marathon takes: it says how much that is. */
 const mostBytes = 2 ** 20;
@@ -36,7 +37,7 @@ export function withoutBreak(value: Buffer): Buffer {
 const [enter, newLine, erase, backspace, interrupt, endOfInput] = ["\r", "\n", "\x7f", "\b", "\x03", "\x04"];
 
 async function readHidden(question: string, terminal: ReadStream): Promise<Buffer> {
-  process.stderr.write(question);
+  writeErr(question);
   terminal.setRawMode(true);
   terminal.setEncoding("utf8");
   let typed: string[] = [];
@@ -52,6 +53,6 @@ async function readHidden(question: string, terminal: ReadStream): Promise<Buffe
     return Buffer.from(typed.join(""));
   } finally {
     terminal.setRawMode(false);
-    process.stderr.write("\n");
+    writeErr("\n");
   }
 }

@@ -3,7 +3,7 @@ import { problemText } from "../ask/problem-text.ts";
 import type { Addresses } from "../ask/addresses.ts";
 import { noAnswer, wantsLogin } from "../ask/ask.ts";
 import { columns } from "../ask/columns.ts";
-import { print } from "../ask/print.ts";
+import { print, writeErr } from "../ask/print.ts";
 import { CommandError } from "../report.ts";
 import { readValue } from "./read-value.ts";
 
@@ -19,7 +19,7 @@ interface Secret {
 export async function listSecrets(addresses: Addresses): Promise<void> {
   const { secrets } = JSON.parse((await askSecrets(addresses, "")).text) as { readonly secrets: readonly Secret[] };
   if (secrets.length === 0) {
-    process.stderr.write("There are no secrets. mesolite secret set NAME sets one\n");
+    writeErr("There are no secrets. mesolite secret set NAME sets one\n");
     return;
   }
   const rows = secrets.map(({ name, changedAt, apps, jobs, problem }) => {

@@ -1,6 +1,7 @@
 import type { ReadBefore } from "../daemon/daemon-program.ts";
 import { setLimits } from "./set-limits.ts";
 import { type Settings, settingsLine, settingsRoot } from "./settings.ts";
+import { writeErr } from "../ask/print.ts";
 
 /**
  * Makes settings from files those of this process: its arguments, variables and limits are then as if a shell had started it with them.
@@ -15,7 +16,7 @@ export function readSettings(read: (root: string, env: NodeJS.ProcessEnv) => Set
     const warnings = [...settings.warnings, ...setLimits(settings.limits, process.env)];
     return { line: settingsLine(settings, root), warnings };
   } catch (error) {
-    process.stderr.write(`Can't read the settings in ${root}: ${error instanceof Error ? error.message : String(error)}\n`);
+    writeErr(`Can't read the settings in ${root}: ${error instanceof Error ? error.message : String(error)}\n`);
     process.exit(1);
   }
 }

@@ -1,6 +1,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { readTextFile } from "@mesolite/runtime";
+import { splitLines } from "@mesolite/base";
 
 /** One file of a folder of settings: its name is a flag's, its content the value. */
 export interface SettingFile {
@@ -36,7 +37,7 @@ export function settingFiles(
 export function readSetting(path: string): string | undefined {
   if (!isFile(path)) return undefined;
   try {
-    return readTextFile(path).replaceAll("\r\n", "\n").trim();
+    return splitLines(readTextFile(path)).join("\n").trim();
   } catch (error) {
     throw new Error(`${path}: ${(error as Error).message}`, { cause: error });
   }

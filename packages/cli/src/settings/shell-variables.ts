@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { decodeText } from "@mesolite/base";
+import { decodeText, splitLines } from "@mesolite/base";
 import { isFile } from "./setting-files.ts";
 
 export interface ShellVariables {
@@ -22,7 +22,9 @@ export function shellVariables(path: string, env: NodeJS.ProcessEnv): ShellVaria
   const bytes = readFileSync(path);
   const decoded = decodeText(bytes);
   // Letters of an older encoding do no harm in a comment: they become U+FFFD, which no value may have.
-  const text = (decoded.ok ? decoded.value : bytes.toString("utf8")).replaceAll("\r\n", "\n").trim();
+  const text = splitLines(decoded.ok ? decoded.value : bytes.toString("utf8"))
+    .join("\n")
+    .trim();
   const shell = existsSync("/bin/bash") ? "/bin/bash" : "/bin/sh";
   const run = (args: readonly string[]) => {
     const done = spawnSync(shell, args, { env, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], timeout: 60_000 });

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { releasedFile } from "@mesolite/daemons/released-file";
 import type { Command } from "commander";
 import { CommandError, report } from "../report.ts";
+import { writeErr, writeOut } from "../ask/print.ts";
 
 const more = `
 Only the path goes to standard output, so that a command line can ask for it:
@@ -22,10 +23,10 @@ export function addSparkDriverCommand(program: Command): void {
 
 export function sayWhereDriverIs(jar: string): void {
   if (!existsSync(jar)) throw new CommandError(missing(jar));
-  process.stdout.write(`${jar}\n`);
+  writeOut(`${jar}\n`);
   // In `$(mesolite spark-driver)`, typed at a terminal, the rest would be in the way.
   if (process.stderr.isTTY && !process.stdout.isTTY) return;
-  process.stderr.write(`spark-submit --master mesos://127.0.0.1:5050 --driver-class-path ${jar} app.py\n`);
+  writeErr(`spark-submit --master mesos://127.0.0.1:5050 --driver-class-path ${jar} app.py\n`);
 }
 
 function missing(jar: string): string {

@@ -1,6 +1,7 @@
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { Command } from "commander";
 import { report } from "../report.ts";
+import { writeErr, writeOut } from "../ask/print.ts";
 
 /** What the tools of the original end with: a missing option, and one that there is not. */
 const missingStatus = 255;
@@ -21,6 +22,7 @@ export async function runTool<Options extends Readonly<Record<string, unknown>>>
 ): Promise<void> {
   const command = new Command(name)
     .description(about)
+    .configureOutput({ writeOut, writeErr })
     .version(`mesos ${mesosVersion}`, "--version")
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : unknownStatus));
   for (const [option, help] of Object.entries(required)) command.option(`--${option} <${option}>`, help);
@@ -28,10 +30,10 @@ export async function runTool<Options extends Readonly<Record<string, unknown>>>
   const options = command.parse().opts<Options>();
   const missing = Object.keys(required).find((option) => !options[option]);
   if (missing !== undefined) {
-    process.stderr.write(`Missing --${missing}\n\n${command.helpInformation()}`);
+    writeErr(`Missing --${missing}\n\n${command.helpInformation()}`);
     process.exit(missingStatus);
   }
-  process.once("SIGINT", () => process.stdout.write("\n", () => process.exit(130)));
+  process.once("SIGINT", () => writeOut("\n", () => process.exit(130)));
   await report(() => run(options));
   process.exit(0); // A session with ZooKeeper would go on.
 }

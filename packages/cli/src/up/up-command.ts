@@ -5,6 +5,7 @@ import { outliveHangup, outliveOutput } from "../daemon/outlive-output.ts";
 import { showProcessName } from "../daemon/program-name.ts";
 import { report } from "../report.ts";
 import { farewell, welcome } from "./up-texts.ts";
+import { writeErr, writeOut } from "../ask/print.ts";
 
 type Typed = Pick<UpOptions, "dir" | "masterPort" | "agentPort" | "marathonPort" | "agents"> & {
   readonly resources?: string;
@@ -80,26 +81,26 @@ const lastMomentMs = 1_000;
 
 async function runUp(options: UpOptions): Promise<void> {
   outliveOutput();
-  outliveHangup((line) => void process.stderr.write(`  ${line}\n`));
+  outliveHangup((line) => writeErr(`  ${line}\n`));
   showProcessName("mesolite");
   process.on("SIGUSR1", () => {}); // Unless somebody listens, Node opens its debugger to every user of the machine.
   const signal = new Promise<"SIGINT" | "SIGTERM">((resolve) => {
     for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, resolve);
   });
   const startedMs = performance.now();
-  const starting = startAllInOne(options, (line) => void process.stderr.write(`  ${line}\n`));
+  const starting = startAllInOne(options, (line) => writeErr(`  ${line}\n`));
   // Who is stopped a moment before everything runs ends in good order; a start that hangs is left, and the next one finds what there is.
   const cluster = await Promise.race([starting, signal.then((name) => sleep(lastMomentMs, name))]);
   if (typeof cluster === "string") return process.exit(cluster === "SIGINT" ? 130 : 143);
-  process.stdout.write(welcome(cluster, options, performance.now() - startedMs));
+  writeOut(welcome(cluster, options, performance.now() - startedMs));
   await signal;
-  process.stdout.write(farewell(await cluster.stop(), options.dir));
+  writeOut(farewell(await cluster.stop(), options.dir));
   process.exit(0);
 }
 
 async function runDown(options: UpOptions): Promise<void> {
   const { endTasks } = await import("@mesolite/daemons/end-tasks");
   const ended = await endTasks(options);
-  process.stdout.write(ended === 1 ? "1 task was ended.\n" : `${ended} tasks were ended.\n`);
+  writeOut(ended === 1 ? "1 task was ended.\n" : `${ended} tasks were ended.\n`);
   process.exit(0);
 }

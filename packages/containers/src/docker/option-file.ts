@@ -1,7 +1,7 @@
 /** Files on the agent that options of `docker run` name: the command line tool reads them, not the engine. */
 import { readFileSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
-import { decodeText, err, ok, type Result } from "@mesolite/base";
+import { decodeText, err, ok, type Result, splitLines } from "@mesolite/base";
 
 /** Profiles and lists of variables are far smaller. */
 const maxBytes = 1024 * 1024;
@@ -34,7 +34,7 @@ export function readProfile(path: string): Result<string> {
 export function readPairsFile(path: string): Result<readonly string[]> {
   const text = readOptionFile(path);
   if (!text.ok) return text;
-  const lines = text.value.split(/\r?\n/).map((line) => line.trimStart());
+  const lines = splitLines(text.value).map((line) => line.trimStart());
   const bad = lines.findIndex((line) => !line.startsWith("#") && /^(=|[^=]*\s[^=]*(=|$))/.test(line));
   if (bad >= 0) return err(`line ${bad + 1} of the file has no name before "=", or one with a space`);
   return ok(lines.filter((line) => line !== "" && !line.startsWith("#")));

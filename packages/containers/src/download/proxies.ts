@@ -1,4 +1,5 @@
 /** The proxies that the agent's environment names, as libcurl reads it: `http_proxy`, `https_proxy`, `all_proxy`, `no_proxy`. */
+import { BlockList, isIP } from "node:net";
 
 export interface FetchProxies {
   /** For plain http. */
@@ -25,22 +26,37 @@ export function proxyOf(url: URL, proxies: FetchProxies): URL | undefined {
   return proxy === undefined || isExcepted(url, proxies.except) ? undefined : new URL(proxy);
 }
 
-/** `example.com`, `.example.com` and `*.example.com` mean the domain and all below it; a port may follow. */
+/**
+ * `example.com`, `.example.com` and `*.example.com` match the domain and its subdomains. An address or a range such as `10.0.0.0/8` matches
+ * URLs that contain an address; host names are not resolved for it. A port may follow a domain or an address.
+ */
 function isExcepted(url: URL, except: string): boolean {
   const port = url.port || (url.protocol === "https:" ? "443" : "80");
+  const host = bare(url.hostname);
   return except.split(/[\s,]+/).some((entry) => {
     if (entry === "*") return true;
+    if (isIP(host) !== 0 && isInRange(host, entry)) return true;
     const [, name = "", onlyPort] = /^(\[[^\]]*\]|[^:]*|.*:.*:.*?)(?::(\d+))?$/.exec(entry.toLowerCase()) ?? [];
     const domain = bare(name.replace(/^\*?\./, ""));
     if (domain === "" || (onlyPort !== undefined && onlyPort !== port)) return false;
-    const host = bare(url.hostname);
-    return host === domain || host.endsWith(`.${domain}`);
+    return isIP(host) === 0 ? host === domain || host.endsWith(`.${domain}`) : isInRange(host, domain);
   });
 }
 
-/** IPv6 addresses have brackets in a URL, and often none in `no_proxy`. */
+/** @param range an address, with or without a prefix length; anything else matches nothing */
+function isInRange(address: string, range: string): boolean {
+  const [, network = "", prefix] = /^([^/]+)(?:\/(\d+))?$/.exec(range) ?? [];
+  const [family, bits] = isIP(address) === 4 ? (["ipv4", 32] as const) : (["ipv6", 128] as const);
+  const prefixBits = Number(prefix ?? bits);
+  if (isIP(network) !== isIP(address) || prefixBits > bits) return false;
+  const ranges = new BlockList();
+  ranges.addSubnet(network, prefixBits, family);
+  return ranges.check(address, family);
+}
+
+/** Removes the brackets of an IPv6 address and the final dot of a host name. */
 function bare(host: string): string {
-  return host.replace(/^\[|\]$/g, "");
+  return host.replace(/^\[|[\].]$/g, "");
 }
 
 function either(variables: Variables, name: string): string | undefined {

@@ -9,6 +9,7 @@ import {
   oneLine,
   parseBytes,
   type Result,
+  splitLines,
 } from "@mesolite/base";
 
 export interface RotationLimits {
@@ -97,7 +98,7 @@ function parseSize(text: string): Result<number> {
 
 /** Parses logrotate directives, one per line. */
 function parseDirectives(text: string): Result<{ readonly rotatedFiles?: number; readonly ignored: readonly string[] }> {
-  const lines = text.split("\n").map((line) => line.trim());
+  const lines = splitLines(text).map((line) => line.trim());
   const rotate = lines.findLast(isRotate);
   const ignored = lines.filter((line) => line !== "" && !line.startsWith("#") && !isRotate(line));
   if (rotate === undefined) return ok({ ignored });

@@ -18,6 +18,7 @@ import { type Stderr, stderrEnd } from "./stderr-end.ts";
 /** What is read of the core's explanation of an app, and of the master's of its framework. */
 interface AppExplanation extends Explained {
   readonly role: string;
+  readonly scheduled: number;
   readonly frameworkId?: string;
   readonly causes: readonly Cause[];
   readonly help?: readonly Help[];
@@ -52,24 +53,25 @@ export function isExplainPath(method: string, path: string): boolean {
 }
 
 /**
- * Adds to the explanation of an app what only others know. Of a task that failed: how its stderr ends. Of an app that looks for offers: as
- * `master`, what the master says of Marathon's role, and which agents would be large enough. A master that cannot be asked, or that
- * has no /explain (Apache Mesos), becomes `master.problem`.
+ * Adds what only the master and the agents know to the explanation of an app: the end of a failed task's stderr, and, in `master`, the
+ * master's explanation for Marathon's role while the app has instances to launch. If the master is unreachable or has no /explain
+ * (Apache Mesos), `master.problem` says so. `waitsForOffers` is false if the app waits for something else, such as a launch delay.
  */
 export async function explainWithCluster(answer: CoreAnswer, cluster: Cluster): Promise<CoreAnswer> {
   if (answer.status !== 200 || typeof answer.body !== "string") return answer;
   const explanation = JSON.parse(answer.body) as Partial<AppExplanation>;
   if (!isExplanation(explanation)) return answer; // An app that is called "explain".
+  const waitsForOffers = isLooking(explanation);
   const [causes, master] = await Promise.all([
     Promise.all(explanation.causes.map((cause) => withMore(cause, explanation, cluster))),
-    isLooking(explanation) ? askMaster(cluster, explanation) : undefined,
+    waitsForOffers || explanation.scheduled > 0 ? askMaster(cluster, explanation) : undefined,
   ]);
   const whole = { ...explanation, causes };
-  const exact = master?.room === undefined ? whole : withRoom(whole, master.room);
+  const exact = !waitsForOffers || master?.room === undefined ? whole : withRoom(whole, master.room);
   const hasNoOffers = master !== undefined && exact.causes.some(({ kind }) => kind === "noOffers");
   const more = hasNoOffers && !exact.help?.length ? { help: helpToGetOffers(whole, master.master, master.atMs) } : {};
   const reasons = isAllKnown(explanation) ? undefined : master?.master;
-  return { ...answer, body: JSON.stringify({ ...exact, ...more, master: reasons }) };
+  return { ...answer, body: JSON.stringify({ ...exact, ...more, master: reasons, waitsForOffers }) };
 }
 
 function isExplanation(body: Partial<AppExplanation>): body is AppExplanation {

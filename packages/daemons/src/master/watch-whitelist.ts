@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { decodeText } from "@mesolite/base";
+import { decodeText, splitLines } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 
 /** Mesos's WHITELIST_WATCH_INTERVAL. */
@@ -39,6 +39,6 @@ export async function watchWhitelist(path: string, tell: (hosts: readonly string
 }
 
 function hostsIn(text: string): readonly string[] {
-  const lines = text.split("\n").map((line) => line.trim());
+  const lines = splitLines(text).map((line) => line.trim());
   return [...new Set(lines.filter((line) => line !== ""))];
 }

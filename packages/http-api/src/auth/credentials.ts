@@ -1,5 +1,5 @@
 /** Files with principals and their secrets, as the flags `--credentials`, `--credential` and `--http_credentials` name them. */
-import { err, ok, parseJsonText, type Result, withoutWords } from "@mesolite/base";
+import { err, ok, parseJsonText, type Result, withoutWords, splitLines } from "@mesolite/base";
 
 export interface Credential {
   readonly principal: string;
@@ -59,7 +59,7 @@ function memberOf(value: unknown, name: string): unknown {
 
 function credentialsOfLines(text: string): Result<readonly Credential[]> {
   const found: Credential[] = [];
-  for (const [index, line] of text.split(/\r\n|\r|\n/).entries()) {
+  for (const [index, line] of splitLines(text).entries()) {
     const words = line.split(/[ \t]+/).filter((word) => word !== "");
     if (words.length === 0) continue;
     const [principal, secret, ...rest] = words;

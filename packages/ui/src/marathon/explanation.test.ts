@@ -49,5 +49,6 @@ test("says what is true of all agents, or why the master's reasons are missing",
   const master = { text: "no agent is registered with the master", agents: [] };
   expect(masterNote({ ...nothing, master })).toBe("no agent is registered with the master");
   expect(masterNote({ ...nothing, master: { problem: "it answered 404" } })).toBe("it answered 404");
+  expect(masterNote({ ...nothing, master, waitsForOffers: false })).toBeUndefined();
   expect(masterNote(nothing)).toBeUndefined();
 });

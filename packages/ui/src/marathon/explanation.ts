@@ -66,6 +66,8 @@ export interface Explanation {
     | { readonly kind: "wait" | "free" | "quota" | "addAgent" }
   )[];
   /** Why agents were not offered at all, or why that is not known. */
+  /** If false, `master` is not a reason why the app does not run. */
+  readonly waitsForOffers?: boolean;
   readonly master?: MasterReasons | { readonly problem: string };
 }
 
@@ -112,7 +114,7 @@ export function mainCauses({ causes, agents }: Explanation): readonly Cause[] {
 }
 
 /** Offers that did not fit, then agents that were not offered for another reason than that they were declined. */
-export function obstacles({ agents, master }: Explanation): Obstacle[] {
+export function obstacles({ agents, master, waitsForOffers }: Explanation): Obstacle[] {
   const misfits = agents.map(({ agentId, host, mismatches, changes }) => ({
     agentId,
     host,
@@ -120,15 +122,15 @@ export function obstacles({ agents, master }: Explanation): Obstacle[] {
     remedies: changes.map(({ text }) => text),
   }));
   const offered = new Set(misfits.map(({ agentId }) => agentId));
-  const withheld = (master !== undefined && "agents" in master ? master.agents : [])
+  const withheld = (waitsForOffers !== false && master !== undefined && "agents" in master ? master.agents : [])
     .filter(({ agentId, reason }) => !offered.has(agentId) && reason.kind !== "wouldBeOffered")
     .map(({ agentId, hostname, text, changeTexts }) => ({ agentId, host: hostname, problems: [text], remedies: changeTexts }));
   return [...misfits, ...withheld];
 }
 
 /** What is true of all agents, or keeps the page from knowing. */
-export function masterNote({ master, agents }: Explanation): string | undefined {
-  if (master === undefined) return undefined;
+export function masterNote({ master, agents, waitsForOffers }: Explanation): string | undefined {
+  if (master === undefined || waitsForOffers === false) return undefined;
   if ("problem" in master) return master.problem;
   return master.agents.length === 0 && agents.length === 0 ? master.text : undefined;
 }

@@ -10,6 +10,7 @@ import { validatePorts } from "./validate-ports.ts";
 import { isResident, residentRole } from "./resident.ts";
 import { validateEveryAgent } from "./validate-every-agent.ts";
 import { validateResident } from "./validate-resident.ts";
+import { maxIdLength, uuidLength } from "@mesolite/base";
 
 export interface ValidationRules {
   readonly enableFeatures: readonly string[];
@@ -43,11 +44,22 @@ export function validateIds(app: App): Violation[] {
   const found: Violation[] = [];
   const id = checkAppId(app.id);
   if (!id.ok) found.push(violation("/id", id.error));
+  const maxLength = maxIdLengthOf(app);
+  if (app.id.length > maxLength) {
+    const message = `must not be longer than ${maxLength} characters, because it is a part of each task id; it has ${app.id.length}`;
+    found.push(violation("/id", message));
+  }
   app.dependencies.forEach((dependency, i) => {
     const checked = checkId(dependency);
     if (!checked.ok) found.push(violation(`/dependencies(${i})`, checked.error));
   });
   return found;
+}
+
+/** A task id is the app id without its first slash, `.instance-UUID`, a container name, and a launch count of up to 8 digits. */
+function maxIdLengthOf({ pod }: App): number {
+  const nameLength = pod ? Math.max(...pod.containers.map(({ name }) => name.length), 0) : "_app".length;
+  return maxIdLength + "/".length - ".instance-".length - uuidLength - (1 + nameLength) - (1 + 8);
 }
 
 function validateCommand(app: App): Violation[] {

@@ -4,6 +4,9 @@ import { portsOf } from "./app-ports.ts";
 import { violation, type Violation } from "../failure.ts";
 import { isResident, type LocalVolume, localVolumesOf } from "./resident.ts";
 import { hasRepeats } from "./validate-raw.ts";
+import { maxIdLength, uuidLength } from "@mesolite/base";
+import { encodeUtf8 } from "@mesolite/wire";
+import { underscoredId } from "../path-id.ts";
 
 /** Rules for the whole of an app with persistent volumes; none for other apps. */
 export function validateResident(app: App): readonly Violation[] {
@@ -23,6 +26,12 @@ export function validateResident(app: App): readonly Violation[] {
   }
   if (hasRepeats(localVolumesOf(app).map(({ containerPath }) => containerPath)))
     found.push(violation("/container/volumes", "two persistent volumes have the same containerPath"));
+  // The id of a volume, `APP#PATH#UUID`, names its directory on the agent.
+  const maxPathBytes = maxIdLength - underscoredId(app.id).length - "##".length - uuidLength;
+  if (localVolumesOf(app).some(({ containerPath }) => encodeUtf8(containerPath).length > maxPathBytes)) {
+    const message = `the name of a persistent volume must not be longer than ${Math.max(maxPathBytes, 0)} bytes with this id: shorten the name or the id`;
+    found.push(violation("/container/volumes", message));
+  }
   return found;
 }
 

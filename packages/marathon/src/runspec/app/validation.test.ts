@@ -257,7 +257,11 @@ describe("the length of an id", () => {
 
   it("is limited by the ids of the persistent volumes", () => {
     const withVolume = (containerPath: string) =>
-      violations({ ...ok, id: idOf(190), container: { volumes: [{ containerPath, mode: "RW", persistent: { size: 1 } }] } });
+      violations({
+        ...ok,
+        id: idOf(190),
+        container: { type: "MESOS", volumes: [{ containerPath, mode: "RW", persistent: { size: 1 } }] },
+      });
     expect(withVolume("d".repeat(28))).toEqual([]);
     for (const name of ["d".repeat(29), "é".repeat(15)]) expect(withVolume(name)).toMatchObject([{ path: "/container/volumes" }]);
   });
