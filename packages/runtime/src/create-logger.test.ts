@@ -28,6 +28,14 @@ test("terminal lines are readable, one a record, with fields at the end", () => 
   ]);
 });
 
+test("credentials in URLs are masked in messages, fields and stacks", () => {
+  const screen = terminal();
+  const url = "http://ann:sesame@host/a?token=sesame";
+  createLogger({ program: "p", terminal: screen, nowMs }).warn(`Task failed: ${url}`, { url, error: new Error(url) });
+  expect(screen.lines[0]).toContain("Task failed: http://***@host/a?token=***");
+  expect(screen.lines[0]).not.toContain("sesame");
+});
+
 test("who watches knows the date", () => {
   const screen = { ...terminal(), isTTY: true };
   createLogger({ program: "p", terminal: screen, nowMs }).info("said");

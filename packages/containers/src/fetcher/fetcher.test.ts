@@ -47,6 +47,7 @@ beforeAll(async () => {
       const known = request.headers.authorization === `Basic ${Buffer.from("us er:p:w").toString("base64")}`;
       return void response.writeHead(known ? 302 : 401, { location: "/asked" }).end();
     }
+    if (request.url === "/misdirected") return void response.writeHead(302, { location: "http://ann:ses/ame@[/" }).end();
     if (request.url === "/elsewhere") return void response.writeHead(302, { location: `${other}/asked` }).end();
     if (request.url === "/asked") return void response.end(request.headers.authorization ?? "nobody");
     if (request.url === "/a.tgz?x=1") return void response.end(readFileSync(join(place, "a.tgz")));
@@ -87,9 +88,12 @@ async function fetchAll(
   const sandbox = await createSandbox(directory, undefined);
   await openLogs(sandbox, undefined);
   const uris = wanted.map((uri) => ({ executable: false, extract: true, cache: false, ...uri }));
-  const result = await launching.fetcher.fetch({ containerId: "c1", uris, sandbox, user: undefined, signal });
+  const reported: string[] = [];
+  const onUri = (uri: string): void => void reported.push(uri);
+  const result = await launching.fetcher.fetch({ containerId: "c1", uris, sandbox, user: undefined, signal, onUri });
   return {
     directory,
+    reported,
     result,
     error: result.ok ? "" : result.error,
     read: (name: string) => readFileSync(join(directory, name), "utf8"),
@@ -101,6 +105,26 @@ test("what only Hadoop can fetch is fetched by the one of --hadoop_home", async 
   writeFileSync(join(place, "hadoop/bin/hadoop"), '#!/bin/sh\necho "$1 $2 $3" > "$4"\n', { mode: 0o755 });
   const { read } = await fetchInto("hdfs://h/file");
   expect(read("file")).toBe("fs -copyToLocal hdfs://h/file\n");
+});
+
+test("credentials of a URI are not in errors, progress reports or the sandbox's stderr", async () => {
+  mkdirSync(join(place, "hadoop/bin"), { recursive: true });
+  writeFileSync(join(place, "hadoop/bin/hadoop"), '#!/bin/sh\necho "cannot copy $3" >&2; exit 1\n', { mode: 0o755 });
+  const login = origin.replace("//", "//ann:sesame@");
+  const uris = [
+    { value: `${login}/file?token=sesame` },
+    { value: login },
+    { value: `${login}/none`, cache: true },
+    { value: `${origin}/misdirected` },
+    { value: "s3n://ann:ses/ame@bucket/file" },
+    { value: "ftp://ann:sesame@host/file" },
+  ];
+  for (const uri of uris) {
+    const { error, reported, read } = await fetchAll([uri]);
+    const shown = [error, ...reported, read("stderr")].join("\n");
+    expect(shown).toContain("***@");
+    expect(shown).not.toMatch(/ann:|sesame|ses\/ame/);
+  }
 });
 
 test("the sandbox's stderr names what came and what did not", async () => {
