@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { redactUrls } from "@mesolite/base";
 import type { Log, LogLevel } from "./log.ts";
 import { openLogFile } from "./log-file.ts";
 import { glogLine, type LogRecord, severity, terminalLine } from "./log-line.ts";
@@ -42,9 +43,9 @@ export function createLogger(options: LoggerOptions): Logger {
   const destination = file === undefined ? undefined : open(file);
   const warnings = logDir === undefined ? undefined : open(join(logDir, `${program}.WARNING`));
   const write = (record: LogRecord): void => {
-    if (!quiet) terminal.write(terminalLine(record, terminal.isTTY === true));
+    if (!quiet) terminal.write(redactUrls(terminalLine(record, terminal.isTTY === true)));
     if (!destination) return;
-    const line = glogLine(record, program);
+    const line = redactUrls(glogLine(record, program));
     destination.write(line);
     if (severity[record.level] >= severity.warn) warnings?.write(line);
   };

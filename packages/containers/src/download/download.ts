@@ -1,6 +1,7 @@
 /** Gets one http(s) resource into a file. */
 import type { IncomingMessage } from "node:http";
 import { type FileHandle, rm } from "node:fs/promises";
+import { redactUrlIn } from "@mesolite/base";
 import { type AskOptions, credentialsIn, httpAnswer } from "./http-answer.ts";
 import { openTarget } from "./open-target.ts";
 
@@ -49,7 +50,7 @@ async function follow(url: string, options: DownloadOptions): Promise<IncomingMe
     const { location } = answer.headers;
     if (![301, 302, 303, 307, 308].includes(answer.statusCode ?? 0) || location === undefined)
       throw new Error(`the server answered with status ${answer.statusCode} where 200 was expected`);
-    if (!URL.canParse(location, current.href)) throw new Error(`the server redirects to "${location}", which is not a URL`);
+    if (!URL.canParse(location, current.href)) throw new Error(`the server redirects to "${redactUrlIn(location, location)}", which is not a URL`);
     const next = new URL(location, current);
     if (next.protocol !== "http:" && next.protocol !== "https:")
       throw new Error(`the server redirects to ${next.protocol} which is not followed`);

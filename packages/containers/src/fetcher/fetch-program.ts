@@ -6,6 +6,7 @@
  */
 import { constants, openSync, writeSync } from "node:fs";
 import { connect, setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
+import { redactUrlIn } from "@mesolite/base";
 import { NoRoom } from "../download/download.ts";
 import { fetchItem } from "../download/fetch-item.ts";
 import {
@@ -55,7 +56,10 @@ async function perform(work: FetchWork): Promise<FetchWord> {
     process.chdir(work.directory); // The user may be kept from the directories above.
     if (work.user) giveUpRights(work.user);
     process.umask(0o022);
-    if (work.into === "sandbox") log = openLog();
+    if (work.into === "sandbox") {
+      const write = openLog();
+      log = (text) => write(redactUrlIn(text, current));
+    }
     let bytes = 0;
     for (const [index, item] of work.items.entries()) {
       say({ kind: "fetching", item: index });
@@ -66,7 +70,7 @@ async function perform(work: FetchWork): Promise<FetchWord> {
     return { kind: "done", bytes };
   } catch (error) {
     if (error instanceof NoRoom) return { kind: "noRoom" };
-    const sentence = sentenceOf(error).slice(0, maxErrorLength);
+    const sentence = redactUrlIn(sentenceOf(error), current).slice(0, maxErrorLength);
     log(`Could not fetch ${current}: ${sentence}\n`);
     return { kind: "failed", error: sentence };
   }

@@ -6,7 +6,7 @@
 import { randomUUID } from "node:crypto";
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { err, isOutOfSpace, ok, type FetchUri, type Result } from "@mesolite/base";
+import { err, isOutOfSpace, ok, redactUrlIn, type FetchUri, type Result } from "@mesolite/base";
 import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
@@ -37,6 +37,7 @@ export interface FetchOrder {
   readonly sandbox: Sandbox;
   readonly user: SystemUser | undefined;
   readonly signal: AbortSignal;
+  /** Receives each URI, without its credentials, when its fetch starts. */
   readonly onUri?: (uri: string) => void;
 }
 
@@ -85,16 +86,17 @@ export class Fetcher {
     return { ...this.#counts, cacheBytes: this.#options.cacheBytes, cachedBytes: this.#cache.bytes };
   }
 
-  /** @returns an error sentence that names the URI. */
+  /** @returns an error sentence that names the URI without its credentials. */
   async fetch(order: FetchOrder): Promise<Result<void>> {
     if (order.uris.length === 0) return ok(undefined);
-    const failure = await this.#fetchAll(order);
+    const failure = await this.#fetchAll({ ...order, onUri: (uri) => order.onUri?.(redactUrlIn(uri, uri)) });
     if (failure === undefined) {
       this.#counts.succeeded++;
       return ok(undefined);
     }
     this.#counts.failed++;
-    return err(`could not fetch ${failure.uri ?? "its URIs"} for container ${order.containerId}: ${failure.error}`);
+    const { uri = "its URIs", error } = failure;
+    return err(redactUrlIn(`could not fetch ${uri} for container ${order.containerId}: ${error}`, uri));
   }
 
   async close(): Promise<void> {
