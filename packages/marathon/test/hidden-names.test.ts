@@ -1,0 +1,121 @@
+/** Responses and events do not name apps, pods or jobs that the caller may not view. */
+import { expect, it } from "vitest";
+import { viewOf } from "../src/rights/rights.ts";
+import { sleepApp } from "./fake-cluster.ts";
+import { allow, teamRules, teams, type Teams } from "./teams.ts";
+
+const hidden = "/ops/takeover";
+const job = (id: string, ...parents: string[]) => ({
+  id,
+  dependencies: parents.map((parent) => ({ id: parent })),
+  run: { cmd: "true", cpus: 0.1, mem: 32 },
+});
+const external = { name: "data", provider: "dvdi", options: { "dvdi/driver": "local" } };
+const withVolume = { container: { docker: { image: "db" }, volumes: [{ containerPath: "/data", mode: "RW", external }] } };
+
+function withHiddenApp(members?: object): Teams {
+  const t = teams(members);
+  expect(t.olga("PUT", "/v2/apps", [sleepApp("/eng/web"), sleepApp(hidden, 1, withVolume)]).status).toBe(200);
+  t.c.advance(20_000);
+  return t;
+}
+
+it("refusals of changes to groups and deployments do not name them", () => {
+  const { ann, olga } = withHiddenApp();
+  const { version } = olga("GET", "/v2/groups").json;
+  const apps = ["/eng/web", hidden].map((id) => ({ id, cpus: 100 }));
+  const { deploymentId } = olga("PATCH", "/v2/apps", apps).json;
+  const requests: [string, string, unknown?][] = [
+    ["DELETE", "/v2/groups/ops?dryRun=true"],
+    ["DELETE", "/v2/groups?force=true"],
+    ["PUT", "/v2/groups/ops", { scaleBy: 1 }],
+    ["PUT", "/v2/groups/ops", { scaleBy: 3 }],
+    ["PUT", "/v2/groups/ops", { apps: [] }],
+    ["PUT", "/v2/groups/ops", { version }],
+    ["POST", "/v2/apply", [{ id: "/ops", apps: [] }]],
+    ["PATCH", "/v2/apps/eng/web?force=true", { cpus: 0.1 }],
+    ["DELETE", `/v2/deployments/${deploymentId}`],
+    ["DELETE", `/v2/deployments/${deploymentId}?force=true`],
+    ["POST", `/v2/deployments/${deploymentId}/promote`],
+  ];
+  for (const [method, path, body] of requests) {
+    const { status, text } = ann(method, path, body);
+    expect([path, status, text]).toEqual([path, 403, expect.not.stringContaining("takeover")]);
+  }
+});
+
+it("a client without permission gets 403 before any other error that depends on the stored definition", () => {
+  const { ann, olga } = withHiddenApp();
+  olga("POST", "/v1/jobs", job("ops.payroll"));
+  const requests: [string, string, unknown][] = [
+    ["PATCH", "/v2/apps", [{ id: hidden, instances: 2 }]],
+    ["PATCH", "/v2/apps", [{ id: "/ops/none", instances: 2 }]],
+    ["POST", "/v2/apply", [{ id: hidden, containers: [{ name: "a", resources: {} }] }]],
+    ["POST", "/v1/jobs", job("ops.payroll")],
+    ["PUT", "/v1/jobs/ops.none", job("ops.none")],
+  ];
+  for (const [method, path, body] of requests) expect(ann(method, path, body).status, JSON.stringify(body)).toBe(403);
+});
+
+it("dry runs and validation errors leave them out, even if the client may change them", () => {
+  const { ann } = withHiddenApp({ update_apps: [allow("ann", "/", "/%"), ...teamRules] });
+  const plan = ann("PUT", "/v2/groups?dryRun=true", { scaleBy: 0 });
+  expect(plan.json.apps).toMatchObject([{ id: "/eng/web" }]);
+  expect(plan.text).not.toContain("takeover");
+  for (const { status, text } of [
+    ann("PUT", "/v2/groups", { scaleBy: 2 }),
+    ann("POST", "/v2/apps", sleepApp("/eng/db", 1, withVolume)),
+  ])
+    expect([status, text]).toEqual([422, expect.not.stringContaining("takeover")]);
+});
+
+it("an explanation does not name the app that a deployment waits for", () => {
+  const { c, ann, olga } = withHiddenApp();
+  olga("PATCH", "/v2/apps", [
+    { id: hidden, cpus: 100 },
+    { id: "/eng/web", cmd: "sleep 1", dependencies: ["/ops"] },
+  ]);
+  c.advance(5_000);
+  expect(olga("GET", "/v2/apps/eng/web/explain").text).toContain(hidden);
+  const { text } = ann("GET", "/v2/apps/eng/web/explain");
+  expect(text).toContain("waits for apps that you may not view");
+  expect(text).not.toContain("takeover");
+});
+
+it("the event of a refused change does not name them", () => {
+  const { c, otto } = withHiddenApp({ delete_apps: [] });
+  expect(otto("DELETE", "/v2/groups/ops").json.message).toContain(hidden);
+  const sees = viewOf(c.marathon.state, { principal: "ann" });
+  const received = c.published.filter(({ about }) => about.every(sees));
+  expect(received.map(({ type }) => type)).toContain("group_change_failed");
+  expect(JSON.stringify(received)).not.toContain("takeover");
+});
+
+it("a callback receives all events, so adding one needs the permission to view all apps", () => {
+  const { ann, olga } = teams({ update_marathon: [{ principals: { type: "ANY" }, parts: { values: ["events"] } }] });
+  const path = "/v2/eventSubscriptions?callbackUrl=http://127.0.0.1:1/";
+  expect([ann("POST", path).status, olga("POST", path).status]).toEqual([403, 200]);
+});
+
+it("a new dependency needs the permission to view its target, whether that exists or not", () => {
+  const { ann, olga } = withHiddenApp();
+  olga("POST", "/v1/jobs", job("ops.payroll"));
+  for (const parent of ["ops.payroll", "ops.none"])
+    for (const query of ["", "?dryRun=true"]) expect(ann("POST", `/v1/jobs${query}`, job("eng.after", parent)).status).toBe(403);
+  for (const dependencies of [[hidden], ["/ops"], ["/ops/none"]]) {
+    expect(ann("PATCH", "/v2/apps/eng/web", { dependencies }).status).toBe(403);
+    expect(ann("POST", "/v2/groups", { id: "/eng/sub", dependencies }).status).toBe(403);
+  }
+  expect(ann("POST", "/v2/apps", sleepApp("/eng/last", 1, { dependencies: ["/eng"] })).status).toBe(201);
+  olga("POST", "/v1/jobs", job("eng.after", "ops.payroll"));
+  expect(ann("PUT", "/v1/jobs/eng.after", { ...job("eng.after", "ops.payroll"), description: "kept" }).status).toBe(200);
+});
+
+it("a dependent job blocks a deletion only for a client that can view it and remove the dependency", () => {
+  const { ann, otto, olga } = teams({ view_apps: [allow("ann", "/ops/%"), ...teamRules] });
+  otto("POST", "/v1/jobs", job("ops.payroll"));
+  expect(ann("POST", "/v1/jobs", job("eng.after", "ops.payroll")).status).toBe(201);
+  expect(olga("DELETE", "/v1/jobs/ops.payroll").status).toBe(409);
+  expect(otto("DELETE", "/v1/jobs/ops.payroll").status).toBe(200);
+  expect(ann("GET", "/v1/jobs/eng.after/explain").text).toContain("ops.payroll, which does not exist");
+});
