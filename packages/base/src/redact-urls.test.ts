@@ -5,7 +5,10 @@ test.each([
   ["from http://ann:sesame@host/a and zk://u:p@zk:2181/m", "from http://***@host/a and zk://***@zk:2181/m"],
   ["https://TOKEN@host/a", "https://***@host/a"],
   ["http://ann:p@ss@host/a", "http://***@host/a"],
-  ["https://host/a?v=1&X-Amz-Signature=abc&private_token=d failed", "https://host/a?v=1&X-Amz-Signature=***&private_token=*** failed"],
+  [
+    "https://host/a?v=1&X-Amz-Signature=abc&private_token=d failed",
+    "https://host/a?v=1&X-Amz-Signature=***&private_token=*** failed",
+  ],
   ["master@10.0.0.1:5050 at http://host/tool@1.tgz?v=2", "master@10.0.0.1:5050 at http://host/tool@1.tgz?v=2"],
 ])("redactUrls: %s", (text, expected) => {
   expect(redactUrls(text)).toBe(expected);

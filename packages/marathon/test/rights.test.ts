@@ -46,6 +46,7 @@ function as(c: FakeCluster, principal: string | undefined, method: string, path:
 }
 
 const message = (right: string) => ({ message: `Principal 'ann' is not authorized for ${right}` });
+const ofHidden = (action: string): string => `${action} of an app, pod or group that it may not view`;
 
 describe("who may see some apps", () => {
   it("finds them alone in every list", () => {
@@ -128,8 +129,8 @@ describe("who may change some apps", () => {
         "update_apps of '/ops/db'",
       ],
       ["DELETE", "/v2/queue//ops/db/delay", undefined, "update_apps of '/ops/db'"],
-      ["DELETE", "/v2/groups//ops", undefined, "delete_apps of '/ops/db'"],
-      ["PUT", "/v2/groups//ops", { scaleBy: 3 }, "update_apps of '/ops/db'"],
+      ["DELETE", "/v2/groups//ops", undefined, ofHidden("delete_apps")],
+      ["PUT", "/v2/groups//ops", { scaleBy: 3 }, ofHidden("update_apps")],
       ["POST", "/v2/groups", { id: "/mine" }, "create_apps of '/mine'"],
       ["PUT", "/v2/groups//eng", { dependencies: ["/ops"], apps: [sleepApp("web")] }, "update_apps of '/eng'"],
       ["DELETE", "/v2/leader", undefined, "update_marathon of 'leader'"],
@@ -145,7 +146,7 @@ describe("who may change some apps", () => {
   it("sends back the tree that was shown, without what was hidden: that would delete it, and is refused", () => {
     const c = ruled();
     const shown = { apps: [], groups: [{ id: "/eng", apps: [sleepApp("web")] }] };
-    expect(as(c, "ann", "PUT", "/v2/groups", shown).json).toEqual(message("delete_apps of '/ops/db'"));
+    expect(as(c, "ann", "PUT", "/v2/groups", shown).json).toEqual(message(ofHidden("delete_apps")));
   });
 
   it("ends no deployment that also changes others: not by force, nor by going back", () => {
@@ -153,7 +154,7 @@ describe("who may change some apps", () => {
     const { version } = as(c, "olga", "GET", "/v2/groups").json;
     const apps = ["/eng/web", "/ops/db"].map((id) => ({ id, cpus: 100 }));
     const { deploymentId } = as(c, "olga", "PUT", "/v2/apps", apps).json;
-    const right = message("update_apps of '/ops/db'");
+    const right = message(ofHidden("update_apps"));
     expect(as(c, "ann", "PUT", "/v2/apps//eng/web?force=true", { cpus: 0.1 })).toMatchObject({ status: 403, json: right });
     expect(as(c, "ann", "DELETE", `/v2/deployments/${deploymentId}?force=true`)).toMatchObject({ status: 403, json: right });
     expect(as(c, "ann", "DELETE", `/v2/deployments/${deploymentId}`)).toMatchObject({ status: 403, json: right });

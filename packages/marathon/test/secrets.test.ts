@@ -129,7 +129,8 @@ it("obey the rules for apps", () => {
   c.http("PUT", "/v2/secrets/shop/db", { value });
   c.principal = "ann";
   expect(c.http("PUT", "/v2/secrets/eng/db", { value }).status).toBe(201);
-  expect(c.http("GET", "/v2/secrets").json.secrets).toMatchObject([{ name: "eng/db" }]);
+  expect(c.http("PUT", "/v2/secrets/eng/TOKEN", { value }).status).toBe(201);
+  expect(c.http("GET", "/v2/secrets").json.secrets).toMatchObject([{ name: "eng/TOKEN" }, { name: "eng/db" }]);
   for (const method of ["PUT", "DELETE"]) expect(c.http(method, "/v2/secrets/shop/db", { value }).status).toBe(403);
   const steal = { ...sleepApp("/eng/web"), ...web };
   expect(c.http("POST", "/v2/apps", steal).status).toBe(403);

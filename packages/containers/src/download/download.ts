@@ -50,7 +50,8 @@ async function follow(url: string, options: DownloadOptions): Promise<IncomingMe
     const { location } = answer.headers;
     if (![301, 302, 303, 307, 308].includes(answer.statusCode ?? 0) || location === undefined)
       throw new Error(`the server answered with status ${answer.statusCode} where 200 was expected`);
-    if (!URL.canParse(location, current.href)) throw new Error(`the server redirects to "${redactUrlIn(location, location)}", which is not a URL`);
+    if (!URL.canParse(location, current.href))
+      throw new Error(`the server redirects to "${redactUrlIn(location, location)}", which is not a URL`);
     const next = new URL(location, current);
     if (next.protocol !== "http:" && next.protocol !== "https:")
       throw new Error(`the server redirects to ${next.protocol} which is not followed`);

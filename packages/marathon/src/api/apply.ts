@@ -6,11 +6,12 @@ import { err, ok, type Result } from "@mesolite/base";
 import { type Edit, updateRoot } from "../deployments/update-root.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import { invalid, type Refusal } from "../refusal.ts";
+import { forbiddenIfHidden } from "../rights/conceal.ts";
 import { readRawApp } from "../runspec/app/read-app.ts";
 import { linkedApps } from "../runspec/dependency-graph.ts";
 import { definitionKind } from "../runspec/definition-kind.ts";
 import { nested, violation } from "../runspec/failure.ts";
-import { isWithin, segmentsOf } from "../runspec/path-id.ts";
+import { absoluteId, isWithin, segmentsOf } from "../runspec/path-id.ts";
 import { putApp, type RootDraft } from "../runspec/root.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { Sliced } from "../slices.ts";
@@ -34,6 +35,12 @@ export const applyDefinitions: Change = function* (now, _params, request) {
   const { body } = request;
   if (!Array.isArray(body)) return refused(invalid([violation("/", "must be a list of apps, pods, groups or lists of apps")]));
   const definitions: readonly unknown[] = body;
+  for (const definition of definitions.flat()) {
+    const id = definitionKind(definition) === "group" ? undefined : idOf(definition);
+    const refusal = id === undefined ? undefined : forbiddenIfHidden(now.state, request, id, !now.state.root.apps.has(id));
+    if (refusal) return refused(refusal);
+    yield 0.01;
+  }
   const applied: Applied = { groups: [], apps: new Map() };
   const indexOf = (id: string): number | undefined =>
     applied.apps.get(id)?.index ?? applied.groups.findLast((group) => isWithin(id, group.id))?.index;
@@ -56,6 +63,11 @@ export const applyDefinitions: Change = function* (now, _params, request) {
     return json({ version: plan.version, deploymentIds });
   });
 };
+
+function idOf(definition: unknown): string | undefined {
+  const id = (definition as { readonly id?: unknown } | null)?.id;
+  return typeof id === "string" ? absoluteId(id) : undefined;
+}
 
 /** Groups come first, outer ones before inner ones: a group removes the members that it does not list, and other definitions may add them. */
 function applyEdit(now: Moment, definitions: readonly unknown[], applied: Applied): Edit {

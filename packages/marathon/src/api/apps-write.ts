@@ -25,6 +25,7 @@ import { withoutInstances } from "../every-agent/sent-instances.ts";
 import { resetDelay } from "../queue/delay-launches.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
+import { forbiddenIfHidden } from "../rights/conceal.ts";
 import { forbidden } from "../rights/rights.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Moment, Turn } from "../turn.ts";
@@ -118,6 +119,9 @@ function changeApps(mayCreate: boolean): Change {
     const apps: App[] = [];
     for (const raw of raws.value) {
       if (raw.id === undefined) return refused({ kind: "unprocessable", message: "App Update must have app id set" });
+      const id = absoluteId(raw.id);
+      const refusal = forbiddenIfHidden(now.state, request, id, mayCreate && !now.state.root.apps.has(id));
+      if (refusal) return refused(refusal);
       const checked = checkRawApp(raw);
       const app = checked.ok ? resolveApp(now, checked.value, { mayCreate, partial }) : checked;
       if (!app.ok) return refused(app.error);

@@ -3,7 +3,8 @@ import { pauseSeconds } from "../deployments/deployment-times.ts";
 import { cancelDeployment } from "../deployments/run-deployments.ts";
 import { nextToPromote, promote } from "../deployments/promote.ts";
 import { rollBackDeployment } from "../deployments/roll-back.ts";
-import { forbidden, type Sees, viewOf, type Visitor } from "../rights/rights.ts";
+import { forbiddenMember, type Requester } from "../rights/conceal.ts";
+import { forbidden, type Sees, viewOf } from "../rights/rights.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state.ts";
 import { deploymentStarted, flag, json, refusalAnswer } from "./answers.ts";
@@ -88,9 +89,9 @@ export const promoteDeployment: Write = (turn, [id = ""], request) => {
 };
 
 /** Whoever has a deployment end or go on needs the right to change each of its apps. */
-function forbiddenToSteer(state: MarathonState, visitor: Visitor, { plan }: Deployment): Forbidden | undefined {
+function forbiddenToSteer(state: MarathonState, requester: Requester, { plan }: Deployment): Forbidden | undefined {
   for (const app of affectedApps(plan)) {
-    const refusal = forbidden(state, visitor, "update_apps", app);
+    const refusal = forbiddenMember(state, requester, "update_apps", app);
     if (refusal) return refusal;
   }
   return undefined;

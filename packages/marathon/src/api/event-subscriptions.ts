@@ -1,5 +1,5 @@
 /** Addresses that events are posted to, as clients of Marathon's first years ask for it. The shell does it. */
-import { forbidden } from "../rights/rights.ts";
+import { forbidden, forbiddenToViewAll } from "../rights/rights.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import type { Turn } from "../turn.ts";
@@ -33,7 +33,10 @@ export const removeCallback: Write = (turn, _params, request) =>
 /** @param change says what is wrong with an address, or does it */
 function changeCallbacks(turn: Turn, request: ApiRequestEvent, change: (urls: Set<string>, url: string) => string | undefined) {
   const { config, callbackUrls } = turn.state;
-  const refusal = forbidden(turn.state, request, "update_marathon", "events");
+  // A callback receives the events of all apps.
+  const refusal =
+    forbidden(turn.state, request, "update_marathon", "events") ??
+    (request.method === "DELETE" ? undefined : forbiddenToViewAll(turn.state, request));
   if (refusal) return refusalAnswer(refusal);
   if (!config.takesCallbacks) return json({ message: notRunning }, 400);
   const callbackUrl = request.query["callbackUrl"]?.[0] ?? "";

@@ -4,7 +4,7 @@ import type { Cause } from "../queue/causes.ts";
 import { type AgentMisfit, explain } from "../queue/explain.ts";
 import { helpFor } from "../queue/help.ts";
 import { causeText, fitText, mismatchText } from "../queue/explain-text.ts";
-import { forbidden } from "../rights/rights.ts";
+import { forbidden, type Sees, viewOf } from "../rights/rights.ts";
 import type { MarathonState } from "../state.ts";
 import { getApp } from "./apps-read.ts";
 import { json, refusalAnswer } from "./answers.ts";
@@ -18,20 +18,30 @@ export const explainApp: Read = (state, [path = ""], request, nowMs) => {
   if (refusal) return refusalAnswer(refusal);
   if (isApp) return getApp(state, [`${id}/explain`], request, nowMs);
   const app = state.root.apps.get(id);
-  return app ? json(explainedJson(state, app, nowMs)) : refusalAnswer({ kind: "appNotFound", id });
+  return app ? json(explainedJson(state, app, nowMs, viewOf(state, request))) : refusalAnswer({ kind: "appNotFound", id });
 };
 
 /** The explanation, each of its parts with its sentence as `text`. */
-export function explainedJson(state: MarathonState, app: App, nowMs: number): Record<string, unknown> {
+export function explainedJson(state: MarathonState, app: App, nowMs: number, sees: Sees): Record<string, unknown> {
   const { causes, agents, ...rest } = explain(state, app, nowMs);
   const explained = {
     ...rest,
     frameworkId: state.frameworkId,
-    causes: [...unknownFields(state, app), ...missingDependencies(state, app), ...causes.map((cause) => causeJson(cause, nowMs))],
+    causes: [
+      ...unknownFields(state, app),
+      ...missingDependencies(state, app),
+      ...causes.map((cause) => causeJson(visiblePart(cause, sees), nowMs)),
+    ],
     lastTaskFailure: state.failures.get(app.id),
     agents: agents.map(misfitJson),
   };
   return { ...explained, help: helpFor(explained) };
+}
+
+function visiblePart(cause: Cause, sees: Sees): Cause {
+  if (cause.kind !== "waitsForDeployment") return cause;
+  const blockers = cause.blockers.filter(({ appId }) => sees(appId));
+  return blockers.length === cause.blockers.length ? cause : { ...cause, blockers, hasHiddenBlockers: true };
 }
 
 /** One instance instead of three may be a misspelt `instances`. */

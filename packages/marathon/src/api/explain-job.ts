@@ -5,6 +5,7 @@ import { type ActiveRun, mostRunsAtOnce } from "../jobs/job-run.ts";
 import { historyOf, marksOf, type SkipReason, wallMs } from "../jobs/job-state.ts";
 import type { Job } from "../jobs/job.ts";
 import { nextAfter } from "../jobs/timetable.ts";
+import { viewOf } from "../rights/rights.ts";
 import type { MarathonState } from "../state.ts";
 import { json, refusalAnswer } from "./answers.ts";
 import { explainedJson } from "./explain-app.ts";
@@ -17,14 +18,16 @@ interface Reason {
 }
 
 /** Not of Metronome: what a job's run waits for, in the form that apps have; and where none is under way, why, and how the last one ended. */
-export const explainJob: Read = (state, [id = ""], _request, nowMs) => {
+export const explainJob: Read = (state, [id = ""], request, nowMs) => {
   const job = state.jobs.jobs.get(id);
   if (!job) return refusalAnswer(jobNotFound(id));
   const active = state.jobs.runs.ofJob(id);
   const shown = active.find((one) => isWaiting(state, one)) ?? active[0];
   const reasons = [
     ...skipped(state, job, wallMs(state, nowMs)),
-    ...(shown ? [] : [...lastFailure(state, job, nowMs), ...idleReasons(job, wallMs(state, nowMs))]),
+    ...(shown
+      ? []
+      : [...lastFailure(state, job, nowMs), ...missingDependencies(state, job), ...idleReasons(job, wallMs(state, nowMs))]),
   ];
   if (!shown) {
     const nothing = { wanted: 0, running: 0, scheduled: 0, needs: {}, role: state.config.mesosRole, agents: [], help: [] };
@@ -37,7 +40,7 @@ export const explainJob: Read = (state, [id = ""], _request, nowMs) => {
       causes: reasons,
     });
   }
-  const { causes, ...explained } = explainedJson(state, shown.spec, nowMs);
+  const { causes, ...explained } = explainedJson(state, shown.spec, nowMs, viewOf(state, request));
   const more = active.length > 1 ? `, one of ${active.length}` : "";
   return json({
     ...explained,
@@ -82,6 +85,12 @@ function skipped({ jobs }: MarathonState, { id }: Job, nowMs: number): Reason[] 
       text: `the run that was due ${spanText(nowMs - last.dueAtMs)} ago was not started: ${skipTexts[last.why]}`,
     },
   ];
+}
+
+function missingDependencies({ jobs }: MarathonState, { dependencies }: Job): Reason[] {
+  return dependencies
+    .filter(({ id }) => !jobs.jobs.has(id))
+    .map(({ id }) => ({ kind: "missingDependency", text: `it depends on ${id}, which does not exist: remove the dependency` }));
 }
 
 /** What will start the next run. */

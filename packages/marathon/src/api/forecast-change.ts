@@ -10,6 +10,7 @@ import type { Stage } from "../forecast/stage.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import { needsOf } from "../queue/explain.ts";
 import { withRoom } from "../queue/with-room.ts";
+import { type Sees, viewOf } from "../rights/rights.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state.ts";
 import type { Moment } from "../turn.ts";
@@ -49,7 +50,7 @@ export function* forecastChange(
   if (!update.ok) return known(refusalAnswer(update.error));
   const { plan } = update.value.deployment;
   const launched = Object.values(plan.change.apps).flatMap(({ after }) => (after && after.instances > 0 ? after.role : []));
-  return { roles: [...new Set(launched)], answer: (prospects) => answerOf(now, update.value, prospects) };
+  return { roles: [...new Set(launched)], answer: (prospects) => answerOf(now, update.value, prospects, viewOf(state, request)) };
 }
 
 const nothingToShow = "dryRun shows changes of apps and groups; this request would end tasks or a deployment and change none";
@@ -62,7 +63,12 @@ function known(answer: Answer): DryRun {
   return { roles: [], answer: finished };
 }
 
-function* answerOf(now: Moment, update: PreparedUpdate, prospects: readonly Prospects[] | string): Sliced<DryRunAnswer> {
+function* answerOf(
+  now: Moment,
+  update: PreparedUpdate,
+  prospects: readonly Prospects[] | string,
+  sees: Sees,
+): Sliced<DryRunAnswer> {
   const { steps, lockedBy, apps } = yield* forecastOf(now, update);
   const isKnown = typeof prospects !== "string";
   const rehearsal = isKnown ? yield* rehearse(now, update.deployment.plan, prospects) : undefined;
@@ -71,6 +77,7 @@ function* answerOf(now: Moment, update: PreparedUpdate, prospects: readonly Pros
   const texts: string[] = [];
   let [waiting, explained] = [0, 0];
   for (const app of apps) {
+    if (!sees(app.id)) continue;
     const outcome = rehearsal?.outcomes.get(app.id);
     waiting += outcome?.waiting ?? 0;
     const isExplained = outcome !== undefined && lacksSomething(outcome) && ++explained <= maxExplained;
@@ -80,7 +87,7 @@ function* answerOf(now: Moment, update: PreparedUpdate, prospects: readonly Pros
     yield 0.1;
   }
   const head = JSON.stringify({
-    steps: steps.map(stepJson),
+    steps: steps.map(({ actions }) => stepJson({ actions: actions.filter(({ app }) => sees(app)) })),
     deployments: lockedBy.map((id) => ({ id })),
     excluded,
     problem,

@@ -14,8 +14,10 @@ import { endEarly, startRun } from "../jobs/start-run.ts";
 import { differencesBetween } from "../forecast/differences.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import { invalid, type Refusal } from "../refusal.ts";
+import { forbiddenIfHidden } from "../rights/conceal.ts";
+import { forbiddenDependency } from "../rights/forbidden-dependency.ts";
 import { forbiddenSecret } from "../rights/forbidden-secrets.ts";
-import { forbidden } from "../rights/rights.ts";
+import { forbidden, type Visitor } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "../state.ts";
 import type { Turn } from "../turn.ts";
@@ -33,10 +35,16 @@ interface JobChange {
 
 type Resolve = (state: MarathonState, params: Params, request: ApiRequestEvent, nowMs: number) => Result<JobChange, Refusal>;
 
-const resolveNew: Resolve = (state, _params, { body }, nowMs) => {
-  const change = changeTo(state, undefined, body, nowMs);
+const resolveNew: Resolve = (state, _params, request, nowMs) => {
+  const change = changeTo(state, undefined, request.body, nowMs);
   if (!change.ok || !state.jobs.jobs.has(change.value.after.id)) return change;
-  return err({ kind: "conflict", message: `A job with id '${change.value.after.id}' already exists` });
+  const { id } = change.value.after;
+  return err(
+    forbidden(state, request, "create_apps", jobPath(id)) ?? {
+      kind: "conflict",
+      message: `A job with id '${id}' already exists`,
+    },
+  );
 };
 
 /** The schedules stay as they are: they have routes of their own. */
@@ -63,6 +71,10 @@ function asObject(body: unknown): object {
 /** A route that changes a definition, and shows with `dryRun` what it would do. */
 function definitionRoute(wanted: Resolve): { readonly write: Write; readonly preview: Preview } {
   const resolve: Resolve = (state, params, request, nowMs) => {
+    const [id] = params;
+    const isNew = id !== undefined && !state.jobs.jobs.has(id) && flag(request.query, "mayCreate");
+    const hidden = id === undefined ? undefined : forbiddenIfHidden(state, request, jobPath(id), isNew);
+    if (hidden) return err(hidden);
     const change = wanted(state, params, request, nowMs);
     if (!change.ok) return change;
     const { before, after } = change.value;
@@ -70,7 +82,8 @@ function definitionRoute(wanted: Resolve): { readonly write: Write; readonly pre
     const appOf = (job: Job): App => runSpecOf(job, path, state.config, state.root.version);
     const refusal =
       forbidden(state, request, before ? "update_apps" : "create_apps", path) ??
-      forbiddenSecret(state, request, before && appOf(before), appOf(after));
+      forbiddenSecret(state, request, before && appOf(before), appOf(after)) ??
+      forbiddenDependency(state, request, before && parentPaths(before), parentPaths(after));
     return refusal ? err(refusal) : change;
   };
   return {
@@ -87,6 +100,10 @@ function definitionRoute(wanted: Resolve): { readonly write: Write; readonly pre
       return json(forecastJob(change.value, lacking ? [{ ...lacking, text: causeText(lacking, nowMs) }] : []));
     },
   };
+}
+
+function parentPaths({ dependencies }: Job): readonly string[] {
+  return dependencies.map(({ id }) => jobPath(id));
 }
 
 export const createJob = definitionRoute(resolveNew);
@@ -133,16 +150,23 @@ function checkDependencies(jobs: ReadonlyMap<string, Job>, job: Job): Result<Job
   return ok(job);
 }
 
-export const deleteJob: Write = (turn, [id = ""], { query }) =>
+/** A dependent job that the caller cannot view or change must not block a deletion: the caller could not resolve the conflict. */
+function canDetach(state: MarathonState, visitor: Visitor, { id }: Job): boolean {
+  return (["view_apps", "update_apps"] as const).every((action) => !forbidden(state, visitor, action, jobPath(id)));
+}
+
+export const deleteJob: Write = (turn, [id = ""], request) =>
   withJob(turn, id, (job) => {
     const { jobs, runs } = turn.state.jobs;
-    const children = [...jobs.values()].filter(({ dependencies }) => dependencies.some((one) => one.id === id));
+    const children = [...jobs.values()].filter(
+      (child) => child.dependencies.some((one) => one.id === id) && canDetach(turn.state, request, child),
+    );
     if (children.length > 0) {
       const names = children.slice(0, 10).map((child) => child.id);
       return conflict(`Jobs depend on '${id}': ${names.join(", ")}${children.length > names.length ? ", and more" : ""}`);
     }
     const active = runs.ofJob(id);
-    if (active.length > 0 && !flag(query, "stopCurrentJobRuns"))
+    if (active.length > 0 && !flag(request.query, "stopCurrentJobRuns"))
       return conflict(`${active.length} of its runs are active. Stop them with '?stopCurrentJobRuns=true'`);
     const answer = json(jobJson(turn.state, job, new Set(), turn.nowMs));
     for (const run of active) forgetRun(turn, run);

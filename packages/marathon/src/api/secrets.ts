@@ -59,8 +59,7 @@ function readValue(body: unknown): Result<Uint8Array, Refusal> {
 }
 
 export const listSecrets: Read = (state, _params, request) => {
-  const sees = viewOf(state, request);
-  const names = [...state.secrets.keys()].filter((name) => sees(secretPath(name))).sort();
+  const names = [...state.secrets.keys()].filter((name) => !forbidden(state, request, "view_apps", secretPath(name))).sort();
   const users = usersBySecret(state, request);
   return json({ secrets: names.map((name) => secretJson(state, state.secrets.get(name)!, users.get(name))) });
 };

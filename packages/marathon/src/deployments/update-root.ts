@@ -12,7 +12,8 @@ import { validateRoot } from "../runspec/validate-root.ts";
 import { invalid, type Refusal, wordsOf } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import { forbiddenChange } from "../rights/forbidden-change.ts";
-import type { Visitor } from "../rights/rights.ts";
+import type { Requester } from "../rights/conceal.ts";
+import { viewOf } from "../rights/rights.ts";
 import type { MarathonState } from "../state.ts";
 import type { Moment, Turn } from "../turn.ts";
 import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan } from "./deployment.ts";
@@ -29,7 +30,7 @@ import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
 
 export interface UpdateOptions {
   /** Who wants it, and needs the rights for it. Marathon itself needs none. */
-  readonly by: Visitor | "marathon";
+  readonly by: Requester | "marathon";
   /** Cancels deployments that hold the same apps instead of refusing. */
   readonly force: boolean;
   readonly toKill?: DeploymentPlan["toKill"];
@@ -70,8 +71,10 @@ export function* updateRoot(now: Moment, edit: Edit, options: UpdateOptions): Sl
   const make = (turn: Turn): Result<DeploymentPlan, Refusal> => {
     const result = prepared.ok ? apply(turn, prepared.value, options) : prepared;
     if (!result.ok) {
-      const { message } = wordsOf(result.error);
-      turn.publish("group_change_failed", { groupId: "/", version: nextVersion(turn), reason: message });
+      const { status, message } = wordsOf(result.error);
+      // All subscribers receive this event, and the message may name an app that some of them may not view.
+      const reason = turn.state.config.acls ? `The change was refused with status ${status}` : message;
+      turn.publish("group_change_failed", { groupId: "/", version: nextVersion(turn), reason });
     }
     return result;
   };
@@ -113,8 +116,6 @@ function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Resul
   yield changed;
   const after = rootOf(draft);
   yield changed;
-  const violations = groupByPath([...ports, ...(yield* validateRoot(before, after, diff, newApps(draft), state.config))]);
-  if (violations.length > 0) return err(invalid(violations));
   // By the time of the change some may be finished: then the new deployment finds nothing left to do for them.
   const conflicting = conflictsOf(state, diff);
   const refusal =
@@ -123,6 +124,9 @@ function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Resul
       : forbiddenChange(state, options.by, { ...diff, named, cancelled: options.force && !options.detaches ? conflicting : [] });
   if (refusal) return err(refusal);
   yield changed;
+  const sees = options.by === "marathon" ? () => true : viewOf(state, options.by);
+  const violations = groupByPath([...ports, ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, sees))]);
+  if (violations.length > 0) return err(invalid(violations));
   const restarting = unfinishedRestarts(conflicting, after);
   // A rollback has no canaries, so it must not take over the update of an app that it leaves unchanged.
   const unfinished =

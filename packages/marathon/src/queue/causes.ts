@@ -113,6 +113,8 @@ interface WaitsForDeployment {
   readonly totalSteps: number;
   /** What the present step still works at. */
   readonly blockers: readonly Blocker[];
+  /** Blockers that the caller may not view are left out. */
+  readonly hasHiddenBlockers?: true;
 }
 
 interface Blocker {

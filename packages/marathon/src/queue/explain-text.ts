@@ -125,7 +125,12 @@ function withoutInstanceText({ matching, without, agents }: Extract<Cause, { kin
   return `${without} of ${matching} ${plural(matching, "agent")} that ${matching === 1 ? "matches" : "match"} ${without === 1 ? "has" : "have"} no instance (${named.join(", ")}${more})`;
 }
 
-function deploymentText({ blockers, step, totalSteps }: Extract<Cause, { kind: "waitsForDeployment" }>): string {
+function deploymentText({
+  blockers,
+  hasHiddenBlockers,
+  step,
+  totalSteps,
+}: Extract<Cause, { kind: "waitsForDeployment" }>): string {
   const named = blockers.map(({ appId, isDependency, wanted, good, running, notReady }) => {
     const what = isDependency ? `${appId}, which it depends on` : appId;
     const state = [
@@ -135,6 +140,7 @@ function deploymentText({ blockers, step, totalSteps }: Extract<Cause, { kind: "
     ].join(", ");
     return `${what} (${state})`;
   });
+  if (hasHiddenBlockers) named.push("apps that you may not view");
   return `its deployment is at step ${step} of ${totalSteps} and waits for ${named.join(", ") || "nothing"}`;
 }
 

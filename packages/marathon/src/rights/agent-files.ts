@@ -1,10 +1,8 @@
 /** Agents show Marathon what is in all sandboxes, and who asks by way of it sees that of his apps. */
 import { appIdOfTask } from "../instances/task-id.ts";
-import { isRunSpecId } from "../jobs/run-spec.ts";
 import type { Forbidden } from "../refusal.ts";
-import { parentId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state.ts";
-import { forbidden, viewOf, type Visitor } from "./rights.ts";
+import { forbidden, ruledId, viewOf, type Visitor } from "./rights.ts";
 
 type Ruled = Pick<MarathonState, "config" | "frameworkId">;
 
@@ -15,19 +13,13 @@ export function forbiddenFile(state: Ruled, visitor: Visitor, paths: readonly st
   const [, frameworkId, executorId = ""] = /^.*?\/frameworks\/([^/]+)\/executors\/([^/]+)(?:\/|$)/.exec(path) ?? [];
   const isOwn = others.length === 0 && frameworkId === state.frameworkId && !path.split("/").includes("..");
   return isOwn
-    ? forbidden(state, visitor, "view_apps", ruledId(executorId))
+    ? forbidden(state, visitor, "view_apps", ruledId(appIdOfTask(executorId)))
     : { kind: "forbidden", message: "By way of a Marathon with --acls only sandboxes of its tasks are seen" };
-}
-
-/** A run of a job is below it. */
-function ruledId(taskId: string): string {
-  const id = appIdOfTask(taskId);
-  return isRunSpecId(id) ? parentId(id) : id;
 }
 
 /** Whether what a container of an agent uses is shown. */
 export function seesStatistics(state: Ruled, visitor: Visitor): (frameworkId: string, executorId: string) => boolean {
   if (!state.config.acls) return () => true;
   const sees = viewOf(state, visitor);
-  return (frameworkId, executorId) => frameworkId === state.frameworkId && sees(ruledId(executorId));
+  return (frameworkId, executorId) => frameworkId === state.frameworkId && sees(appIdOfTask(executorId));
 }

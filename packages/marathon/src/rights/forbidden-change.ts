@@ -1,10 +1,13 @@
+import type { App } from "../runspec/app/app.ts";
 import type { GroupNode, RootChange } from "../runspec/root.ts";
 import { ancestorsOf, parentId } from "../runspec/path-id.ts";
 import { affectedApps, type Deployment } from "../deployments/deployment.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state.ts";
+import { concealed, forbiddenMember, type Requester } from "./conceal.ts";
+import { forbiddenDependency } from "./forbidden-dependency.ts";
 import { forbiddenSecret } from "./forbidden-secrets.ts";
-import { forbidden, type MarathonAction, type Visitor } from "./rights.ts";
+import type { MarathonAction } from "./rights.ts";
 
 export interface WantedChange extends RootChange {
   /** Apps of which the request says what they are to be, also where they are that already. */
@@ -19,11 +22,11 @@ export interface WantedChange extends RootChange {
  */
 export function forbiddenChange(
   state: MarathonState,
-  visitor: Visitor,
+  visitor: Requester,
   { apps, groups, named, cancelled }: WantedChange,
 ): Forbidden | undefined {
   if (!state.config.acls) return undefined;
-  const refused = (action: MarathonAction, id: string): Forbidden | undefined => forbidden(state, visitor, action, id);
+  const refused = (action: MarathonAction, id: string): Forbidden | undefined => forbiddenMember(state, visitor, action, id);
   const changedApps = Object.keys(apps);
   const changedGroups = Object.keys(groups).filter((id) => !isAlike(groups[id]));
   if (changedApps.length + changedGroups.length === 0) {
@@ -34,11 +37,19 @@ export function forbiddenChange(
   const around = new Set([...changedApps, ...changedGroups].flatMap(ancestorsOf));
   const ownGroups = changedGroups.filter((id) => !(around.has(id) && isPlain(state, groups[id])));
   const others = cancelled.flatMap(({ plan }) => affectedApps(plan)).filter((id) => apps[id] === undefined);
+  const isGroup = (id: string): boolean => state.root.groups.has(id) || groups[id] !== undefined;
+  const ofDependencies = (change: ChangeOf<App | GroupNode>): Forbidden | undefined =>
+    forbiddenDependency(state, visitor, change?.before?.dependencies, change?.after?.dependencies, isGroup);
+  const ofContent = (id: string): Forbidden | undefined => {
+    const { before, after } = apps[id] ?? {};
+    const refusal = forbiddenSecret(state, visitor, before, after) ?? ofDependencies(apps[id]) ?? ofDependencies(groups[id]);
+    return refusal && concealed(state, visitor, "this change", id, refusal);
+  };
   return (
     firstOf(changedApps, (id) => refused(actionOf(apps[id]), id)) ??
-    firstOf(changedApps, (id) => forbiddenSecret(state, visitor, apps[id]?.before, apps[id]?.after ?? null)) ??
     firstOf(ownGroups, (id) => refused(actionOf(groups[id]), id)) ??
-    firstOf(others, (id) => refused("update_apps", id))
+    firstOf(others, (id) => refused("update_apps", id)) ??
+    firstOf([...changedApps, ...changedGroups], ofContent)
   );
 }
 

@@ -3,16 +3,22 @@ import type { App } from "../runspec/app/app.ts";
 import { namedSecrets } from "../runspec/secret-uses.ts";
 import type { MarathonState } from "../state.ts";
 import { forbidden, secretPath, type Visitor } from "./rights.ts";
+import { runsSameCode } from "./runs-same-code.ts";
 
-/** Why somebody may not give a secret to the tasks of an app: they could tell it to him. What the app has had already, it keeps. */
+/** A caller who decides what runs in a task can read its secrets, and therefore needs the permission for each of them. */
 export function forbiddenSecret(
   state: Pick<MarathonState, "config">,
   visitor: Visitor,
   before: App | null | undefined,
-  after: App | null,
+  after: App | null | undefined,
 ): Forbidden | undefined {
   if (!state.config.acls || !after) return undefined;
-  const had = new Set(before ? namedSecrets(before) : []);
-  const added = namedSecrets(after).filter((name) => !had.has(name));
-  return added.map((name) => forbidden(state, visitor, "update_apps", secretPath(name))).find((refusal) => refusal);
+  const refusal = namedSecrets(after)
+    .map((name) => forbidden(state, visitor, "update_apps", secretPath(name)))
+    .find((found) => found);
+  if (!refusal || (before && runsSameCode(before, after))) return undefined;
+  return {
+    ...refusal,
+    message: `${refusal.message}. The definition uses that secret, so changing what it runs needs this permission`,
+  };
 }

@@ -1,6 +1,7 @@
 /** Who may see and change which apps and groups, by their ids: the rules of `--acls`. */
-import { type AclAction, refusalText, Viewer } from "@mesolite/http-api";
-import { ancestorsOf } from "../runspec/path-id.ts";
+import { type AclAction, refusalSentence, refusalText, Viewer } from "@mesolite/http-api";
+import { isRunSpecId } from "../jobs/run-spec.ts";
+import { ancestorsOf, parentId } from "../runspec/path-id.ts";
 import { newRoot, type Root } from "../runspec/root.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state.ts";
@@ -19,7 +20,20 @@ export type Sees = (id: string) => boolean;
 export function viewOf({ config: { acls } }: Ruled, { principal }: Visitor): Sees {
   if (!acls) return () => true;
   const viewer = new Viewer(acls, principal);
-  return (id) => viewer.may("view_apps", id);
+  return (id) => viewer.may("view_apps", ruledId(id));
+}
+
+/** The id that rules are checked against: a run of a job has that of the job. */
+export function ruledId(id: string): string {
+  return isRunSpecId(id) ? parentId(id) : id;
+}
+
+/** Refuses a caller from whom any app could be hidden. */
+export function forbiddenToViewAll(state: Ruled, visitor: Visitor): Forbidden | undefined {
+  const named = (state.config.acls?.rules.view_apps ?? []).flatMap(({ objects }) => (typeof objects === "string" ? [] : objects));
+  const sees = viewOf(state, visitor);
+  if (["/%", ...named].every((id) => id === "/" || sees(id))) return undefined;
+  return { kind: "forbidden", message: refusalSentence({ principal: visitor.principal, action: "view_apps", object: "/%" }) };
 }
 
 /** A root with what somebody may see. A group around that is there, too. */

@@ -14,6 +14,7 @@ import { validateResidentUpdate } from "./app/validate-resident.ts";
 /**
  * Rules over the whole tree, and those of each app that has changed. What an app was accepted with it may keep.
  * Paths of a single changed app are given as for that app alone, as Marathon's clients expect them.
+ * @param isVisible whether an error may name an app
  */
 export function* validateRoot(
   before: Root,
@@ -21,6 +22,7 @@ export function* validateRoot(
   change: RootChange,
   changed: readonly App[],
   config: MarathonConfig,
+  isVisible: (appId: string) => boolean,
 ): Sliced<readonly Violation[]> {
   const found: Violation[] = [];
   let holders: Holders | undefined;
@@ -34,9 +36,9 @@ export function* validateRoot(
     };
     const all = validate(app, rules);
     const accepted = new Set(all.length > 0 && former ? validate(former, rules).map(textOf) : []);
-    const own = all.filter((one) => !accepted.has(textOf(one)));
+    const own = all.filter((one) => !accepted.has(textOf(one))).map((one) => (isVisible(app.id) ? one : withoutId(one, app.id)));
     if (former) own.push(...updateProblems(former, app));
-    if (ownNames(app).length > 0) own.push(...heldByOthers(app, former, (holders ??= holdersOf(after.apps.values()))));
+    if (ownNames(app).length > 0) own.push(...heldByOthers(app, former, (holders ??= holdersOf(after.apps.values())), isVisible));
     for (const one of changed.length === 1 ? own : nested(`/${app.pod ? "pods" : "apps"}(${i})`, own)) found.push(one);
     yield 1;
   }
@@ -51,6 +53,10 @@ function validate(app: App, rules: ValidationRules): readonly Violation[] {
 function updateProblems(before: App, after: App): readonly Violation[] {
   const found = validateResidentUpdate(before, after);
   return after.pod ? inPodsWords(found) : found;
+}
+
+function withoutId({ path, errors }: Violation, id: string): Violation {
+  return { path, errors: errors.map((error) => error.replaceAll(id, "hidden")) };
 }
 
 function textOf({ path, errors }: Violation): string {

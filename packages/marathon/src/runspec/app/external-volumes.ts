@@ -83,13 +83,18 @@ export function ownNames({ container }: Pick<App, "container">): readonly string
 const none: readonly never[] = [];
 
 /** What an app wants for itself and others have. @param before what it had already, which it may keep */
-export function heldByOthers(app: App, before: App | undefined, holders: Holders): Violation[] {
+export function heldByOthers(
+  app: App,
+  before: App | undefined,
+  holders: Holders,
+  isVisible: (appId: string) => boolean,
+): Violation[] {
   const kept = new Set(before ? ownNames(before) : none);
   return (app.container?.volumes ?? []).flatMap(({ external }, i) => {
     const { name = "", shared = false } = external ?? {};
     const others = shared || kept.has(name) ? [] : (holders.get(name) ?? []).filter((id) => id !== app.id);
     if (others.length === 0) return [];
-    const who = others.slice(0, 3).join(", ");
+    const who = others.filter(isVisible).slice(0, 3).join(", ") || "another app";
     return [
       violation(
         `/container/volumes(${i})/external/name`,

@@ -1,0 +1,23 @@
+import type { Forbidden } from "../refusal.ts";
+import type { MarathonState } from "../state.ts";
+import { forbidden, type Visitor } from "./rights.ts";
+
+/**
+ * A new dependency needs the permission to view its target.
+ * @param isGroup for a group, the permission to view everything below it is enough
+ */
+export function forbiddenDependency(
+  state: Pick<MarathonState, "config">,
+  visitor: Visitor,
+  before: readonly string[] | undefined,
+  after: readonly string[] | undefined,
+  isGroup: (id: string) => boolean = () => false,
+): Forbidden | undefined {
+  const kept = new Set(before);
+  for (const id of after ?? []) {
+    const refusal = kept.has(id) ? undefined : forbidden(state, visitor, "view_apps", id);
+    if (!refusal || (isGroup(id) && !forbidden(state, visitor, "view_apps", `${id === "/" ? "" : id}/%`))) continue;
+    return { ...refusal, message: `${refusal.message}, which is named in dependencies` };
+  }
+  return undefined;
+}

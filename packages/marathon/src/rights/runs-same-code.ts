@@ -1,0 +1,47 @@
+import type { App } from "../runspec/app/app.ts";
+import { inTodaysForm } from "../runspec/app/read-app.ts";
+import { isSameConfig } from "../runspec/app/same-config.ts";
+import type { Pod } from "../runspec/pod/pod.ts";
+
+/**
+ * Whether two definitions differ only in their number of instances, their size and how they are rolled out. Every other field counts as a
+ * change of what runs, so a field that is added later is covered by default.
+ */
+export function runsSameCode(before: App, after: App): boolean {
+  const resized = after.pod && before.pod ? { ...after, pod: podSizedAs(after.pod, before.pod) } : appSizedAs(after, before);
+  return isSameConfig(before, resized) || isSameConfig(inTodaysForm(before), inTodaysForm(resized));
+}
+
+const sizeAndRolloutFields = [
+  "cpus",
+  "mem",
+  "disk",
+  "gpus",
+  "networkBandwidth",
+  "resourceLimits",
+  "executorResources",
+  "backoffSeconds",
+  "backoffFactor",
+  "maxLaunchDelaySeconds",
+  "upgradeStrategy",
+  "unreachableStrategy",
+  "killSelection",
+  "taskKillGracePeriodSeconds",
+  "dependencies",
+] as const satisfies readonly (keyof App)[];
+
+function appSizedAs(app: App, model: App): App {
+  return { ...app, ...Object.fromEntries(sizeAndRolloutFields.map((name) => [name, model[name]])) };
+}
+
+function podSizedAs(pod: Pod, model: Pod): Pod {
+  return {
+    ...pod,
+    executorResources: model.executorResources,
+    scheduling: { ...model.scheduling, placement: pod.scheduling.placement },
+    containers: pod.containers.map((container, i) => {
+      const { resources, resourceLimits, lifecycle } = model.containers[i] ?? container;
+      return { ...container, resources, resourceLimits, lifecycle };
+    }),
+  };
+}
