@@ -1,3 +1,4 @@
+import { noNewPrivilegesLabel } from "@mesolite/base";
 import type { ContainerInfo, TaskInfo } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { commandTask, config, framework, scalar } from "../../test/world.ts";
@@ -35,6 +36,15 @@ function docker(fields = {}, info = {}): TaskInfo {
     resources: [scalar("cpus", 0.1), { name: "ports", type: "RANGES", ranges: { range: [{ begin: 31_000, end: 31_001 }] } }],
   });
 }
+
+it("a label turns on no-new-privileges for images of both container types", () => {
+  const labels = { labels: [{ key: noNewPrivilegesLabel, value: "true" }] };
+  const ofMesos = commandTask("t", { container: { type: "MESOS", mesos: { image: { type: "DOCKER", docker: { name: "a" } } } } });
+  for (const task of [docker(), ofMesos]) {
+    expect(specOf(task).docker?.parameters).toEqual([]);
+    expect(specOf({ ...task, labels }).docker?.parameters).toEqual([{ key: "security-opt", value: "no-new-privileges" }]);
+  }
+});
 
 describe("the container of a command task", () => {
   it("gets the variables of an executor and of a task; the task's own win", () => {

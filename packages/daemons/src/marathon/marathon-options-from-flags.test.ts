@@ -108,6 +108,14 @@ test("who may log in is on the command line, in a file, or in both", () => {
   );
 });
 
+test("--acls with rules for a group warns until the group has a policy", () => {
+  const acls = { permissive: false, create_apps: [{ principals: { values: ["ann"] }, apps: { values: ["/eng/%"] } }] };
+  optionsOf("--acls", JSON.stringify({ ...acls, app_policies: [{ apps: ["/eng/%"], users: ["eng"] }] }));
+  expect(lines).not.toContain("app_policies");
+  optionsOf("--acls", JSON.stringify(acls));
+  expect(lines).toContain('"app_policies" does not cover /eng/%');
+});
+
 test("--acls is checked as the master's, and says when nobody can be named", () => {
   const rules = '{"view_apps":[{"principals":{"values":["ann"]},"apps":{"type":"ANY"}}]}';
   const read = { permissive: true, rules: { view_apps: [{ principals: ["ann"], objects: "ANY" }] } };

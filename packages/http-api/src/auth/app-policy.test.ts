@@ -1,0 +1,43 @@
+import { expect, test } from "vitest";
+import { groupsWithoutPolicy } from "./app-policy.ts";
+import type { Acls } from "./decide.ts";
+import { parseAcls } from "./parse-acls.ts";
+
+function aclsOf(file: object): Acls {
+  const acls = parseAcls(JSON.stringify(file));
+  if (!acls.ok) throw new Error(acls.error);
+  return acls.value;
+}
+
+const valid = { apps: ["/eng/%"], users: ["eng"] };
+
+test.each<[unknown, string]>([
+  [{}, '"app_policies" must be a list'],
+  [[null], 'policy 1 of "app_policies": expected an object'],
+  [
+    [valid, { ...valid, host_path: [] }],
+    'policy 2 of "app_policies": there is no member "host_path": did you mean host_paths or',
+  ],
+  [[{ users: ["eng"] }], '"apps" must list at least one'],
+  [[{ ...valid, apps: ["eng"] }], 'no app or group has the id "eng"'],
+  [[{ apps: ["/eng/%"] }], '"users" must list at least one'],
+  [[{ ...valid, users: "eng" }], '"users" must be a list of strings'],
+  [[{ ...valid, users: ["eng-%"] }], '"users" has "eng-%"'],
+  [[{ ...valid, host_paths: ["srv"] }], '"host_paths" has "srv"'],
+  [[{ ...valid, host_paths: ["/srv/eng%"] }], '"host_paths" has "/srv/eng%"'],
+  [[{ ...valid, local_fetches: ["/srv/../etc"] }], '"local_fetches" has "/srv/../etc"'],
+  [[{ ...valid, external_volumes: ["eng-*"] }], '"external_volumes" has "eng-*"'],
+  [[{ ...valid, privileged: "no" }], '"privileged" must be true or false'],
+  [[{ ...valid, unrestricted: true }], '"unrestricted" cannot be combined with "users"'],
+])("app_policies %j is rejected", (app_policies, error) => {
+  expect(() => aclsOf({ app_policies })).toThrow(error);
+});
+
+test("only principals that are limited to some ids need a policy", () => {
+  const rule = (principals: object, apps: object) => ({ principals, apps });
+  const admin = rule({ values: ["olga"] }, { type: "ANY" });
+  expect(groupsWithoutPolicy(aclsOf({}))).toEqual([]);
+  expect(groupsWithoutPolicy(aclsOf({ permissive: false, create_apps: [admin], update_apps: [admin] }))).toEqual([]);
+  const exceptOps = [admin, rule({ type: "NONE" }, { values: ["/ops/%"] })];
+  expect(groupsWithoutPolicy(aclsOf({ create_apps: exceptOps, update_apps: exceptOps }))).toEqual(["/%"]);
+});
