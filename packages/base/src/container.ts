@@ -302,3 +302,6 @@ export interface NetworkQueue {
   readonly qlen: number;
   readonly requeues: number;
 }
+
+/** A task label. With the value `true`, setuid programs and file capabilities in the task's image have no effect. */
+export const noNewPrivilegesLabel = "MESOLITE_NO_NEW_PRIVILEGES";

@@ -1,6 +1,7 @@
 export * from "./answer.ts";
 export * from "./auth/acl-actions.ts";
 export * from "./auth/admission.ts";
+export * from "./auth/app-policy.ts";
 export * from "./auth/basic-login.ts";
 export { AuthenticationClient, isAuthenticationClient } from "./auth/cram-md5/authentication-client.ts";
 export { AuthenticationServer, isAuthenticationSession } from "./auth/cram-md5/authentication-server.ts";

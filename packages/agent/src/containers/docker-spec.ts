@@ -4,11 +4,12 @@ import {
   type DockerPortMapping,
   type DockerSpec,
   err,
+  noNewPrivilegesLabel,
   ok,
   type Result,
 } from "@mesolite/base";
 import { rangesTotal } from "@mesolite/resources";
-import type { ContainerInfo, ContainerInfo_DockerInfo, Volume } from "@mesolite/wire";
+import type { ContainerInfo, ContainerInfo_DockerInfo, TaskInfo, Volume } from "@mesolite/wire";
 import type { Launchable } from "./launchable.ts";
 import { linuxParameters } from "./linux-settings.ts";
 import { closedSecret } from "./secrets.ts";
@@ -21,7 +22,11 @@ interface Outer {
 }
 
 /** The Docker part of a container; an error is a sentence for the task's status. Rules as in the original's `docker run` builder. */
-export function dockerSpec(task: Launchable, container: ContainerInfo, outer: Outer): Result<DockerSpec> {
+export function dockerSpec(
+  task: Launchable & Pick<TaskInfo, "labels">,
+  container: ContainerInfo,
+  outer: Outer,
+): Result<DockerSpec> {
   const docker = container.docker;
   if (!docker) return err("The container is of type DOCKER but has no docker section");
   const shared = outer.around?.docker;
@@ -46,11 +51,16 @@ export function dockerSpec(task: Launchable, container: ContainerInfo, outer: Ou
     privileged: docker.privileged ?? false,
     forcePullImage: docker.force_pull_image ?? false,
     // The task's own come last, and count.
-    parameters: [...linux.value, ...(docker.parameters ?? [])],
+    parameters: [...linux.value, ...(docker.parameters ?? []), ...securityParameters(task)],
     hostname: container.hostname,
     volumes: volumes.value,
     pullConfig: config && closedSecret(config),
   });
+}
+
+function securityParameters({ labels }: Pick<TaskInfo, "labels">): DockerSpec["parameters"] {
+  const isLimited = labels?.labels?.some(({ key, value }) => key === noNewPrivilegesLabel && value === "true");
+  return isLimited ? [{ key: "security-opt", value: "no-new-privileges" }] : [];
 }
 
 function portMappings(task: Launchable, docker: ContainerInfo_DockerInfo, network: string): Result<readonly DockerPortMapping[]> {

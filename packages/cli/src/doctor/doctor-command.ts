@@ -6,6 +6,7 @@ import { ask, known } from "../ask/ask.ts";
 import { agentUrl } from "../ask/login.ts";
 import { print } from "../ask/print.ts";
 import { report } from "../report.ts";
+import { appPolicyWarning } from "./app-policies.ts";
 import { type Checked, diagnose } from "./open-doors.ts";
 
 interface FlagsAnswer {
@@ -22,7 +23,7 @@ export function addDoctorCommand(program: Command): void {
     .action((addresses: Addresses) =>
       report(async () => {
         const { text, hasOpenDoors } = diagnose(await examine(addresses));
-        await print(text);
+        await print(text + (await appPolicyWarning(addresses.marathon)));
         if (hasOpenDoors) process.exitCode = 1;
       }),
     );

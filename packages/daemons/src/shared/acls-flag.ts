@@ -1,4 +1,4 @@
-import { type Acls, parseAcls } from "@mesolite/http-api";
+import { type Acls, groupsWithoutPolicy, missingPolicyText, parseAcls } from "@mesolite/http-api";
 import type { Flags, Log } from "@mesolite/runtime";
 import { StartError } from "./daemon.ts";
 
@@ -13,6 +13,8 @@ export function aclsFlag(program: Program, flags: Flags, log: Log, exitStatus?: 
   const acls = parseAcls(text);
   if (!acls.ok) throw wrong(`: ${acls.error}`);
   if (namesPrincipals(acls.value)) for (const line of unproven(program, flags)) log.warn(line);
+  const groups = program === "marathon" ? groupsWithoutPolicy(acls.value) : [];
+  if (groups.length > 0) log.warn(`--acls: ${missingPolicyText(groups)}`);
   return acls.value;
 }
 

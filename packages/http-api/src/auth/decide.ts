@@ -14,6 +14,23 @@ export interface Acls {
   readonly permissive: boolean;
   /** In the order of the file. */
   readonly rules: { readonly [A in AclAction]?: readonly AclRule[] };
+  /** In the order of the file. */
+  readonly appPolicies?: readonly AppPolicy[];
+}
+
+/** What the definitions with certain ids may use, with the member names of the file. docs/security.md describes each member. */
+export interface AppPolicy {
+  readonly apps: readonly string[];
+  readonly unrestricted?: boolean;
+  readonly users?: readonly string[];
+  readonly host_paths?: readonly string[];
+  readonly read_only_host_paths?: readonly string[];
+  readonly local_fetches?: readonly string[];
+  readonly external_volumes?: readonly string[];
+  readonly docker_parameters?: readonly string[];
+  readonly networks?: readonly string[];
+  readonly privileged?: boolean;
+  readonly custom_executors?: boolean;
 }
 
 /** Somebody wants to do something. */
@@ -73,6 +90,11 @@ export function refusalText(acls: Acls, question: AclQuestion): string | undefin
 export function refusalSentence({ principal, action, object }: AclQuestion): string {
   const who = principal === undefined ? "Whoever is not authenticated" : `Principal '${principal}'`;
   return `${who} is not authorized for ${object === undefined ? action : `${action} of '${object}'`}`;
+}
+
+/** Whether ids and patterns such as `/eng/%` include an id. */
+export function coversApp(apps: readonly string[], id: string): boolean {
+  return speaksOf(apps, id, "app");
 }
 
 function speaksOf(entity: AclEntity, name: string | undefined, kind: AclObjects["kind"]): boolean {

@@ -1,7 +1,9 @@
 /** The file that `--acls` names: `{"permissive": false, "run_tasks": [{"principals": …, "users": …}, …], …}`. */
-import { err, nearestNames, ok, parseJsonText, repeatedName, type Result } from "@mesolite/base";
+import { err, ok, parseJsonText, repeatedName, type Result } from "@mesolite/base";
 import { type AclAction, aclActionNames, aclActions, aclPaths, isAclAction, marathonParts } from "./acl-actions.ts";
+import { appProblem, isRecord, isTexts, orRather, unknownMemberIn } from "./acl-syntax.ts";
 import type { AclEntity, AclRule, Acls } from "./decide.ts";
+import { parseAppPolicies } from "./parse-app-policies.ts";
 
 /** @returns else one sentence. Nothing is passed over: a rule with a typo would leave a door open, or shut */
 export function parseAcls(text: string): Result<Acls> {
@@ -11,16 +13,19 @@ export function parseAcls(text: string): Result<Acls> {
   if (!isRecord(value)) return err('expected an object, such as {"permissive":true,"run_tasks":[]}');
   const twice = repeatedName(text); // The parser keeps the last one only.
   if (twice !== undefined) return err(twice);
-  const { permissive = true, ...actions } = value;
+  const { permissive = true, app_policies, ...actions } = value;
   if (typeof permissive !== "boolean") return err('"permissive" is neither true nor false');
   const rules: { [A in AclAction]?: readonly AclRule[] } = {};
   for (const [action, listed] of Object.entries(actions)) {
-    if (!isAclAction(action)) return err(`there is no action "${action}"${orRather(action, [...aclActionNames, "permissive"])}`);
+    if (!isAclAction(action))
+      return err(`there is no action "${action}"${orRather(action, [...aclActionNames, "permissive", "app_policies"])}`);
     const read = rulesOf(action, listed);
     if (!read.ok) return read;
     rules[action] = read.value;
   }
-  return ok({ permissive, rules });
+  if (app_policies === undefined) return ok({ permissive, rules });
+  const policies = parseAppPolicies(app_policies);
+  return policies.ok ? ok({ permissive, rules, appPolicies: policies.value }) : policies;
 }
 
 /** A rule as it stands in the file. */
@@ -46,7 +51,7 @@ function rulesOf(action: AclAction, listed: unknown): Result<readonly AclRule[]>
 function ruleOf(action: AclAction, rule: unknown): Result<AclRule> {
   const { member, kind } = aclActions[action];
   if (!isRecord(rule)) return err(`expected an object with "principals" and "${member}"`);
-  const stranger = strangerIn(rule, ["principals", member]);
+  const stranger = unknownMemberIn(rule, ["principals", member]);
   if (stranger !== undefined) return err(stranger);
   const principals = entityOf("principals", rule["principals"]);
   if (!principals.ok) return principals;
@@ -72,17 +77,11 @@ function partProblem(part: string, known: readonly string[]): string | undefined
   return known.includes(part) ? undefined : `no rule can be about the part "${part}"${orRather(part, known)}`;
 }
 
-/** `/`, `/eng/web`, `/eng/%` and `/%` */
-function appProblem(path: string): string | undefined {
-  if (path === "/" || /^(\/[a-z0-9.-]+)*(\/%|\/[a-z0-9.-]+)$/.test(path)) return undefined;
-  return `no app or group has the id "${path}": expected one such as /eng/web, or /eng/% for all below /eng`;
-}
-
 function entityOf(member: string, entity: unknown): Result<AclEntity> {
   const expected = `expected {"type":"ANY"}, {"type":"NONE"} or {"values":["…"]}`;
   if (entity === undefined) return err(`"${member}" is missing: ${expected}`);
   if (!isRecord(entity)) return err(`"${member}": ${expected}`);
-  const stranger = strangerIn(entity, ["type", "values"]);
+  const stranger = unknownMemberIn(entity, ["type", "values"]);
   if (stranger !== undefined) return err(`"${member}": ${stranger}`);
   const { type = "SOME", values } = entity;
   if (type === "SOME") return isTexts(values) ? ok(values) : err(`"${member}": ${expected}`);
@@ -91,24 +90,4 @@ function entityOf(member: string, entity: unknown): Result<AclEntity> {
   if (values !== undefined && !(isTexts(values) && values.length === 0))
     return err(`"${member}" has both the type ${type} and values: ${expected}`);
   return ok(type);
-}
-
-function isTexts(values: unknown): values is readonly string[] {
-  return Array.isArray(values) && values.every((value) => typeof value === "string");
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
-}
-
-function strangerIn(value: Readonly<Record<string, unknown>>, known: readonly string[]): string | undefined {
-  const stranger = Object.keys(value).find((name) => !known.includes(name));
-  return stranger === undefined ? undefined : `there is no member "${stranger}"${orRather(stranger, known)}`;
-}
-
-/** `: did you mean x or y?`, or what there is. */
-function orRather(name: string, known: readonly string[]): string {
-  const near = nearestNames(name, known);
-  if (near.length > 0) return `: did you mean ${near.join(" or ")}?`;
-  return known.length > 10 ? "" : `, only ${known.join(", ")}`;
 }

@@ -1,8 +1,8 @@
-import { accepts } from "@mesolite/http-api";
+import { accepts, groupsWithoutPolicy } from "@mesolite/http-api";
 import { readErrand } from "../backup/errand.ts";
 import type { MarathonState } from "../state.ts";
 import { storeKeys } from "../store-keys.ts";
-import { forbidden } from "../rights/rights.ts";
+import { forbidden, viewOf } from "../rights/rights.ts";
 import { json, refusalAnswer } from "./answers.ts";
 import type { Read, Write } from "./request.ts";
 
@@ -39,6 +39,8 @@ export const listPlugins: Read = () => json({ plugins: [] });
 export const getInfo: Read = (state, _params, request) => {
   const { config } = state;
   const isShown = forbidden(state, request, "view_marathon", "config") === undefined;
+  const sees = viewOf(state, request);
+  const unlimited = config.acls ? groupsWithoutPolicy(config.acls).filter((id) => isShown || sees(id)) : [];
   return json({
     name: config.frameworkName,
     version: config.version,
@@ -49,6 +51,7 @@ export const getInfo: Read = (state, _params, request) => {
     marathon_config: isShown ? marathonConfig(state) : {},
     zookeeper_config: isShown ? zookeeperConfig(state) : {},
     http_config: isShown ? config.info.http : {},
+    groupsWithoutPolicy: unlimited.length > 0 ? unlimited : undefined,
   });
 };
 

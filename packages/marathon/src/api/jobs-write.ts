@@ -8,12 +8,13 @@ import { publishJob } from "../jobs/job-events.ts";
 import { type ActiveRun, mostRunsAtOnce } from "../jobs/job-run.ts";
 import type { Job, Schedule } from "../jobs/job.ts";
 import { jobPath, runSpecOf } from "../jobs/run-spec.ts";
-import { readJob, readSchedule } from "../jobs/read-job.ts";
+import { pathInJob, readJob, readSchedule } from "../jobs/read-job.ts";
 import { forgetJob, forgetRun, saveJob } from "../jobs/save-jobs.ts";
 import { endEarly, startRun } from "../jobs/start-run.ts";
 import { differencesBetween } from "../forecast/differences.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import { invalid, type Refusal } from "../refusal.ts";
+import { forbiddenByPolicy } from "../rights/app-policies.ts";
 import { forbiddenIfHidden } from "../rights/conceal.ts";
 import { forbiddenDependency } from "../rights/forbidden-dependency.ts";
 import { forbiddenSecret } from "../rights/forbidden-secrets.ts";
@@ -83,6 +84,9 @@ function definitionRoute(wanted: Resolve): { readonly write: Write; readonly pre
     const refusal =
       forbidden(state, request, before ? "update_apps" : "create_apps", path) ??
       forbiddenSecret(state, request, before && appOf(before), appOf(after)) ??
+      forbiddenByPolicy(state.config, before && appOf(before), appOf(after), (field) =>
+        pathInJob(field, after.run.ucr !== undefined),
+      ) ??
       forbiddenDependency(state, request, before && parentPaths(before), parentPaths(after));
     return refusal ? err(refusal) : change;
   };

@@ -66,7 +66,8 @@ const moved = [
   ["/container/volumes", "/run/volumes"],
 ] as const;
 
-function pathInJob(path: string, isUcr: boolean): string {
+/** Translates the path of a field in the app of a run to its path in the job. */
+export function pathInJob(path: string, isUcr: boolean): string {
   if (path === "/") return "/run";
   const [from, to] = moved.find(([prefix]) => path.startsWith(prefix)) ?? [
     "/container/docker",

@@ -13,6 +13,7 @@ import type {
 } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { Task } from "../instances/instance.ts";
+import { policyLabels } from "../rights/app-policies.ts";
 import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
 import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";
@@ -112,7 +113,7 @@ function containerTask(
     },
     check: container.check && generalCheck(container.check, portOf),
     kill_policy: graceSeconds === undefined ? undefined : { grace_period: { nanoseconds: graceSeconds * 1e9 } },
-    labels: wireLabels(container.labels),
+    labels: wireLabels({ ...container.labels, ...policyLabels(config, pod.id) }),
     limits:
       limits.length === 0
         ? undefined

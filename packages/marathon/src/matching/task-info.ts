@@ -1,6 +1,7 @@
 import { beforeKillLabel, beforeKillText, type Random } from "@mesolite/base";
 import type { CommandInfo, DiscoveryInfo, Labels, Offer, TaskInfo } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
+import { policyLabels } from "../rights/app-policies.ts";
 import type { App, Labels as LabelMap } from "../runspec/app/app.ts";
 import { portsOf, type AppPort } from "../runspec/app/app-ports.ts";
 import { isHostNetworking } from "../runspec/app/normalise-networks.ts";
@@ -42,7 +43,7 @@ export function taskInfo(
     health_check: mesosHealthCheck(app, place),
     check: generalCheckInfo(app, place),
     kill_policy,
-    labels: wireLabels({ ...app.labels, ...beforeKillLabels(app) }),
+    labels: wireLabels({ ...app.labels, ...beforeKillLabels(app), ...policyLabels(config, app.id) }),
     discovery: discoveryInfo(app, place),
     limits: limits(app),
     ...(executor ? { executor } : { command, container }),

@@ -4,6 +4,7 @@ import { ancestorsOf, parentId } from "../runspec/path-id.ts";
 import { affectedApps, type Deployment } from "../deployments/deployment.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state.ts";
+import { forbiddenByPolicy } from "./app-policies.ts";
 import { concealed, forbiddenMember, type Requester } from "./conceal.ts";
 import { forbiddenDependency } from "./forbidden-dependency.ts";
 import { forbiddenSecret } from "./forbidden-secrets.ts";
@@ -42,7 +43,11 @@ export function forbiddenChange(
     forbiddenDependency(state, visitor, change?.before?.dependencies, change?.after?.dependencies, isGroup);
   const ofContent = (id: string): Forbidden | undefined => {
     const { before, after } = apps[id] ?? {};
-    const refusal = forbiddenSecret(state, visitor, before, after) ?? ofDependencies(apps[id]) ?? ofDependencies(groups[id]);
+    const refusal =
+      forbiddenSecret(state, visitor, before, after) ??
+      forbiddenByPolicy(state.config, before, after) ??
+      ofDependencies(apps[id]) ??
+      ofDependencies(groups[id]);
     return refusal && concealed(state, visitor, "this change", id, refusal);
   };
   return (

@@ -105,19 +105,19 @@ export function heldByOthers(
 }
 
 export function wireExternal({ external = {}, containerPath, mode = "RW" }: Volume): WireVolume {
+  const parameter = externalOptionsOf(external);
   const docker_volume = {
     driver: external.options?.[driverOption],
     name: external.name ?? "",
-    driver_options: optionsOf(external),
+    driver_options: parameter.length === 0 ? undefined : { parameter },
   };
   return { mode, container_path: containerPath, source: { type: "DOCKER_VOLUME", docker_volume } };
 }
 
 /** For the driver, in its own words. */
-function optionsOf({ options = {}, size }: External) {
+export function externalOptionsOf({ options = {}, size }: External): { key: string; value: string }[] {
   const given = { ...options, ...(size !== undefined && { [`${prefix}size`]: String(size) }) };
-  const parameter = Object.entries(given).flatMap(([key, value]) =>
+  return Object.entries(given).flatMap(([key, value]) =>
     key.startsWith(prefix) && key !== driverOption ? [{ key: key.slice(prefix.length), value: value.trim() }] : [],
   );
-  return parameter.length === 0 ? undefined : { parameter };
 }

@@ -1,0 +1,28 @@
+/** Checks that the rules and the policies of an ACL file share. */
+import { nearestNames } from "@mesolite/base";
+
+/** `/`, `/eng/web`, `/eng/%` and `/%` */
+export function appProblem(path: string): string | undefined {
+  if (path === "/" || /^(\/[a-z0-9.-]+)*(\/%|\/[a-z0-9.-]+)$/.test(path)) return undefined;
+  return `no app or group has the id "${path}": expected one such as /eng/web, or /eng/% for all below /eng`;
+}
+
+export function isTexts(values: unknown): values is readonly string[] {
+  return Array.isArray(values) && values.every((value) => typeof value === "string");
+}
+
+export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+export function unknownMemberIn(value: Readonly<Record<string, unknown>>, known: readonly string[]): string | undefined {
+  const unknown = Object.keys(value).find((name) => !known.includes(name));
+  return unknown === undefined ? undefined : `there is no member "${unknown}"${orRather(unknown, known)}`;
+}
+
+/** `: did you mean x or y?`, or what there is. */
+export function orRather(name: string, known: readonly string[]): string {
+  const near = nearestNames(name, known);
+  if (near.length > 0) return `: did you mean ${near.join(" or ")}?`;
+  return known.length > 10 ? "" : `, only ${known.join(", ")}`;
+}

@@ -1,0 +1,53 @@
+/** `app_policies` of the ACL file: what the apps, pods and jobs of a group may use on an agent. */
+import { type AclRule, type Acls, type AppPolicy, coversApp, decide } from "./decide.ts";
+
+/** The first policy that covers an id, and its position in the file, from 1. Without one the id is unrestricted. */
+export function appPolicyOf(
+  acls: Acls | undefined,
+  id: string,
+): { readonly policy: AppPolicy; readonly number: number } | undefined {
+  const policies = acls?.appPolicies ?? [];
+  const index = policies.findIndex(({ apps }) => coversApp(apps, id));
+  const policy = policies[index];
+  return policy && { policy, number: index + 1 };
+}
+
+/**
+ * The ids and patterns that no policy covers, although a principal that is limited to some ids may deploy there. Such a principal can reach
+ * the data of other groups through the agents.
+ */
+export function groupsWithoutPolicy(acls: Acls): readonly string[] {
+  const found = cache.get(acls) ?? findGroupsWithoutPolicy(acls);
+  cache.set(acls, found);
+  return found;
+}
+
+/** The search is quadratic in the number of teams, and clients poll `/v2/info`. Marathon fills the cache when it starts. */
+const cache = new WeakMap<Acls, readonly string[]>();
+
+function findGroupsWithoutPolicy(acls: Acls): readonly string[] {
+  const { create_apps = [], update_apps = [] } = acls.rules;
+  const rules = [...create_apps, ...update_apps];
+  const namesIn = (member: "principals" | "objects"): string[] =>
+    rules.flatMap(({ [member]: entity }) => (typeof entity === "string" ? [] : entity));
+  // "/%" stands for the ids, and undefined for the principals, that no rule names. The root group holds no definition of its own.
+  const patterns = [...new Set([...namesIn("objects"), "/%"])].filter((pattern) => pattern !== "/");
+  const found = new Set<string>();
+  for (const principal of new Set([...namesIn("principals"), undefined])) {
+    const own = ({ principals }: AclRule): boolean => typeof principals === "string" || principals.includes(principal ?? "");
+    const ownAcls = { ...acls, rules: { create_apps: create_apps.filter(own), update_apps: update_apps.filter(own) } };
+    const allowed = patterns.filter((object) =>
+      (["create_apps", "update_apps"] as const).some((action) => decide(ownAcls, { principal, action, object }).isAllowed),
+    );
+    if (allowed.length < patterns.length) for (const pattern of allowed) found.add(pattern);
+  }
+  return [...found].filter((pattern) => !appPolicyOf(acls, pattern)).sort();
+}
+
+/** The warning about the result of `groupsWithoutPolicy`. */
+export function missingPolicyText(groups: readonly string[]): string {
+  return (
+    `the ACLs limit principals to groups, but "app_policies" does not cover ${groups.join(", ")}. ` +
+    "An app there can choose any user, host path or Docker option, and so read the secrets and data of other groups. See docs/security.md"
+  );
+}

@@ -1,0 +1,78 @@
+/** Enforces `app_policies`. A policy belongs to the id of a definition, so it applies to every caller. */
+import { noNewPrivilegesLabel, oneLine } from "@mesolite/base";
+import { type AppPolicy, appPolicyOf } from "@mesolite/http-api";
+import type { MarathonConfig } from "../config.ts";
+import type { Forbidden } from "../refusal.ts";
+import type { App, Labels } from "../runspec/app/app.ts";
+import { type HostAccess, hostAccessOf } from "./host-access.ts";
+import { ruledId } from "./rights.ts";
+import { runsSameCode } from "./runs-same-code.ts";
+
+/**
+ * Refuses a definition that violates its policy. One that was stored before the policy may still be scaled and restarted.
+ * @param fieldName translates the path of a field for the message
+ */
+export function forbiddenByPolicy(
+  { acls }: MarathonConfig,
+  before: App | null | undefined,
+  after: App | null | undefined,
+  fieldName: (path: string) => string = (path) => path,
+): Forbidden | undefined {
+  const found = after && appPolicyOf(acls, after.id);
+  if (!found || found.policy.unrestricted) return undefined;
+  const { policy, number } = found;
+  const denied = hostAccessOf(after).find((access) => !isAllowed(policy, access));
+  if (!denied || (before && runsSameCode(before, after))) return undefined;
+  const { rule, field, value } = denied;
+  const allowed = entriesOf(policy, rule);
+  const is = value === "" ? "is not set" : `is ${JSON.stringify(oneLine(value, 200))}`;
+  const limit = allowed.length > 0 ? `allows only: ${allowed.join(", ")}` : "does not allow it";
+  const message = `'${after.id}' is not allowed: ${fieldName(field)} ${is}, but "${rule}" of policy ${number} in app_policies ${limit}`;
+  return { kind: "forbidden", message };
+}
+
+/** Labels for the tasks of an app or pod. Without them, a setuid program in an image would bypass the rule for users. */
+export function policyLabels({ acls }: MarathonConfig, id: string): Labels {
+  const policy = appPolicyOf(acls, ruledId(id))?.policy;
+  return !policy || policy.unrestricted || policy.privileged ? {} : { [noNewPrivilegesLabel]: "true" };
+}
+
+/** A switch that is on has the entry `%`. */
+function entriesOf(policy: AppPolicy, rule: HostAccess["rule"]): readonly string[] {
+  if (rule === "privileged" || rule === "custom_executors") return policy[rule] ? ["%"] : [];
+  if (rule === "read_only_host_paths") return [...(policy[rule] ?? []), ...(policy.host_paths ?? [])];
+  return policy[rule] ?? (rule === "networks" ? ["host", "container/bridge"] : []);
+}
+
+function isAllowed(policy: AppPolicy, { rule, value }: HostAccess): boolean {
+  return entriesOf(policy, rule).some((entry) => entry === "%" || allows(rule, entry, value));
+}
+
+function allows(rule: HostAccess["rule"], entry: string, value: string): boolean {
+  switch (rule) {
+    case "host_paths":
+    case "read_only_host_paths":
+      return matches(plainPath(entry), plainPath(value));
+    case "local_fetches":
+      return matches(plainPath(entry), plainPath(value.replace(/^file:\/\/(localhost)?(?=\/)/i, "")));
+    case "external_volumes":
+      // Some drivers read options from a name with other characters.
+      return entry === value || (/^[\w.-]+$/.test(value) && matches(entry, value));
+    case "docker_parameters":
+      return matches(entry, entry.includes("=") ? value : value.slice(0, value.indexOf("=")));
+    default:
+      return matches(entry, value);
+  }
+}
+
+/** A `%` at the end of an entry matches any rest that does not leave a directory with `..`. */
+function matches(entry: string, value: string): boolean {
+  if (!entry.endsWith("%")) return entry === value;
+  return value.startsWith(entry.slice(0, -1)) && !/(^|[/=])\.\.($|[/:,])/.test(value);
+}
+
+/** Removes `.` segments and repeated or trailing slashes from an absolute path. */
+function plainPath(path: string): string {
+  const segments = path.split("/").filter((segment) => segment !== "" && segment !== ".");
+  return path.startsWith("/") ? `/${segments.join("/")}` : path;
+}

@@ -1,0 +1,110 @@
+/** Lists what a definition asks of an agent beyond its own sandbox. Policies are checked against this list. */
+import type { App, Network, Volume } from "../runspec/app/app.ts";
+import { externalOptionsOf } from "../runspec/app/external-volumes.ts";
+import type { LinuxInfo } from "../runspec/linux-info.ts";
+import type { Pod } from "../runspec/pod/pod.ts";
+
+export interface HostAccess {
+  /** The member of a policy that can allow it. */
+  readonly rule:
+    | "users"
+    | "host_paths"
+    | "read_only_host_paths"
+    | "local_fetches"
+    | "external_volumes"
+    | "docker_parameters"
+    | "networks"
+    | "privileged"
+    | "custom_executors";
+  /** The path of the field, as in validation errors. */
+  readonly field: string;
+  /** Empty if the field is not set. */
+  readonly value: string;
+}
+
+export function hostAccessOf(app: App): readonly HostAccess[] {
+  return app.pod ? accessOfPod(app.pod) : accessOfApp(app);
+}
+
+function accessOfApp({ user = "", executor, fetch, networks, container }: App): HostAccess[] {
+  const { volumes = [], docker, linuxInfo } = container ?? {};
+  const persistent = new Set(volumes.flatMap((volume) => (volume.persistent ? volume.containerPath : [])));
+  return [
+    { rule: "users", field: "/user", value: user },
+    ...when(executor !== "" && executor !== "//cmd", "custom_executors", "/executor", executor),
+    ...accessOfFetches(fetch, "/fetch"),
+    ...accessOfNetworks(networks),
+    ...volumes.flatMap((volume, i) => accessOfVolume(volume, `/container/volumes(${i})`, persistent)),
+    ...when(docker?.privileged === true, "privileged", "/container/docker/privileged", "true"),
+    ...(docker?.parameters ?? []).map(({ key, value }, i): HostAccess => ({
+      rule: "docker_parameters",
+      field: `/container/docker/parameters(${i})`,
+      value: `${key}=${value}`,
+    })),
+    ...accessOfLinuxInfo(linuxInfo, "/container/linuxInfo"),
+  ];
+}
+
+function accessOfPod({ user, containers, volumes, networks, linuxInfo }: Pod): HostAccess[] {
+  const written = new Set(
+    containers.flatMap(({ volumeMounts }) => volumeMounts.flatMap(({ name, readOnly }) => (readOnly ? [] : name))),
+  );
+  return [
+    ...containers.flatMap((container, i): HostAccess[] => [
+      container.user === undefined && user !== undefined
+        ? { rule: "users", field: "/user", value: user }
+        : { rule: "users", field: `/containers(${i})/user`, value: container.user ?? "" },
+      ...accessOfFetches(container.artifacts, `/containers(${i})/artifacts`),
+      ...accessOfLinuxInfo(container.linuxInfo, `/containers(${i})/linuxInfo`),
+    ]),
+    ...volumes.flatMap(({ name, host }, i) => accessOfHostPath(host, !written.has(name), `/volumes(${i})/host`)),
+    ...accessOfNetworks(networks),
+    ...accessOfLinuxInfo(linuxInfo, "/linuxInfo"),
+  ];
+}
+
+/** Options that size and format a volume. Others, such as `device` of Docker's local driver, can mount any path of the agent. */
+const harmlessVolumeOptions: ReadonlySet<string> = new Set(["size", "volumetype", "iops", "newfstype", "overwritefs"]);
+
+/** @param persistent the paths of the app's persistent volumes, which a relative host path may repeat */
+function accessOfVolume({ hostPath, mode, external }: Volume, field: string, persistent: ReadonlySet<string>): HostAccess[] {
+  const isOwn = hostPath !== undefined && !hostPath.startsWith("/") && persistent.has(hostPath);
+  const options = external ? externalOptionsOf(external) : [];
+  return [
+    ...(isOwn ? [] : accessOfHostPath(hostPath, mode === "RO", `${field}/hostPath`)),
+    ...when(external !== undefined, "external_volumes", `${field}/external/name`, external?.name ?? ""),
+    ...options.flatMap(({ key }) => when(!harmlessVolumeOptions.has(key), "privileged", `${field}/external/options`, key)),
+  ];
+}
+
+function accessOfHostPath(path: string | undefined, isReadOnly: boolean, field: string): HostAccess[] {
+  return path === undefined ? [] : [{ rule: isReadOnly ? "read_only_host_paths" : "host_paths", field, value: path }];
+}
+
+/** The agent trims a URI, and reads it from its own disk unless it has a scheme other than `file`. */
+function accessOfFetches(artifacts: readonly { readonly uri: string }[], field: string): HostAccess[] {
+  return artifacts.flatMap(({ uri }, i) =>
+    when(!/^(?!file:)[a-z][a-z0-9+.-]*:\/\//i.test(uri.trim()), "local_fetches", `${field}(${i})/uri`, uri.trim()),
+  );
+}
+
+/** A network is known by its name, or by its mode if it has none. */
+function accessOfNetworks(networks: readonly Network[]): HostAccess[] {
+  return networks.map(({ mode, name }, i) => ({
+    rule: "networks",
+    field: `/networks(${i})`,
+    value: mode === "container" ? (name ?? "") : mode,
+  }));
+}
+
+/** Agents give a container with `SHARE_PARENT` the IPC namespace of the host. */
+function accessOfLinuxInfo({ seccomp, ipcInfo }: LinuxInfo = {}, field: string): HostAccess[] {
+  return [
+    ...when(seccomp !== undefined, "privileged", `${field}/seccomp`, seccomp?.profileName ?? "unconfined"),
+    ...when(ipcInfo?.mode === "SHARE_PARENT", "privileged", `${field}/ipcInfo/mode`, "SHARE_PARENT"),
+  ];
+}
+
+function when(isUsed: boolean, rule: HostAccess["rule"], field: string, value: string): HostAccess[] {
+  return isUsed ? [{ rule, field, value }] : [];
+}
