@@ -45,8 +45,8 @@ test("apps that have had the same volume since before may change otherwise", () 
   post(c, holding("/a"));
   const app = c.marathon.state.root.apps.get("/a")!;
   const holders = holdersOf([app, { ...app, id: "/b" }]);
-  expect(heldByOthers(app, app, holders)).toEqual([]);
-  expect(heldByOthers(app, undefined, holders)).toHaveLength(1);
+  expect(heldByOthers(app, app, holders, () => true)).toEqual([]);
+  expect(heldByOthers(app, undefined, holders, () => true)).toHaveLength(1);
 });
 
 test("the old instance ends before the new one has its volume", () => {
