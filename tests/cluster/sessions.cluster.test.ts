@@ -80,7 +80,6 @@ test("a shell on a terminal, whose window changes", async () => {
   await session.write(Buffer.from("PS1=; stty size\n"));
   await sleep(500);
   session.resize({ rows: 21, columns: 91 });
-  await sleep(500);
   await session.write(Buffer.from("stty size; exit 5\n"));
   const { stdout, status } = await output;
   expect(stdout).toContain("20 90\r\n");

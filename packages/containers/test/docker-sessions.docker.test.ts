@@ -68,13 +68,13 @@ test("one that is closed leaves nothing running in the container", async () => {
 });
 
 test("a container's own command has a terminal to type on", async () => {
-  const typed = world.command("read -r x; echo got $x; exec sleep 100", { terminal: { rows: 0, columns: 0 } });
+  const typed = world.command("read -r x; echo got $x $(stty size); exec sleep 100", { terminal: { rows: 0, columns: 0 } });
   expect(await maker.launch(typed, 1)).toMatchObject({ kind: "started" });
   const opened = await maker.openTerminal(typed.containerId);
   if (!opened.ok) throw new Error(opened.error);
   opened.value.resize({ rows: 5, columns: 50 });
   await opened.value.write(Buffer.from("it\n"));
-  await expect.poll(() => readFileSync(`${typed.sandboxDir}/stdout`, "utf8"), { timeout: 5000 }).toBe("it\r\ngot it\r\n");
+  await expect.poll(() => readFileSync(`${typed.sandboxDir}/stdout`, "utf8"), { timeout: 5000 }).toBe("it\r\ngot it 5 50\r\n");
   opened.value.close();
   expect(await maker.openTerminal(task.containerId)).toMatchObject({ ok: false });
   await maker.destroy(typed.containerId);

@@ -94,7 +94,6 @@ test("a terminal has its size, echoes once, and passes on the status and what is
   await sleep(300);
   session.resize({ rows: 1, columns: 1 });
   for (let rows = 2; rows <= 50; rows++) session.resize({ rows, columns: 80 });
-  await sleep(1000);
   await session.write(bytes("hello\n"));
   expect(await output).toEqual({ stdout: "33 120\r\n/bin/dash vt100\r\nhello\r\n50 80\r\n", stderr: "", status: "3" });
 });

@@ -420,3 +420,44 @@ describe("operators", () => {
     expect(reply).toMatchObject({ status: 400, body: "Invalid DESTROY operation: a task uses volume 'data'" });
   });
 });
+
+describe("the filter of an ACCEPT", () => {
+  const disk = reserved("disk:100");
+
+  test.each([
+    ["RESERVE", [], [reserve(...disk)]],
+    ["CREATE", [reserve(...disk)], [create(volume("v"))]],
+    ["DESTROY", [reserve(...disk), create(volume("v"))], [destroy(volume("v"))]],
+    ["UNRESERVE", [reserve(...disk)], [unreserve(...disk)]],
+    ["SHRINK_VOLUME", [reserve(...disk), create(volume("v"))], [shrink(volume("v"), 10)]],
+  ])("does not hide the result of %s", (_, before, operations) => {
+    const { world, framework } = start();
+    framework.accept([framework.lastOffer], before);
+    const offer = nextOffer(world, framework);
+    framework.accept([offer], operations, 3_600);
+    world.advance(2_000);
+    expect(refusals(world)).toEqual([]);
+    expect(framework.lastOffer.id).not.toEqual(offer.id);
+  });
+
+  test("does not hide a reservation that was made in an earlier slice", () => {
+    const world = new World({ mostPerSlice: 1 });
+    world.newAgent("cpus:4;mem:1024;disk:2048").register(plain);
+    const framework = world.newScheduler({ info: { principal: ops } }).subscribe();
+    world.settle();
+    const offer = framework.lastOffer;
+    framework.accept([offer], [reserve(...disk), { type: "LAUNCH", launch: { task_infos: [taskOn(offer, "t")] } }], 3_600);
+    world.advance(2_000);
+    expect(framework.lastOffer.resources?.map((one) => reservationRole(one))).toContain("web");
+  });
+
+  test("hides the unused rest when a task has used the new reservation", () => {
+    const { world, framework } = start();
+    const offer = framework.lastOffer;
+    const own = reserved("cpus:1;mem:128");
+    const task = taskOn(offer, "t", undefined, { resources: own });
+    framework.accept([offer], [reserve(...own), { type: "LAUNCH", launch: { task_infos: [task] } }], 3_600);
+    world.advance(60_000);
+    expect([refusals(world), framework.statuses, framework.offers]).toEqual([[], [], [offer]]);
+  });
+});

@@ -24,7 +24,7 @@ export function openLab(): Lab {
   const folder = mkdtempSync(join(tmpdir(), "mesolite-tls-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [from, until] = [new Date(Date.now() - 10 * dayMs), new Date(Date.now() + 10 * dayMs)];
-  const authority = makeAuthority({ name: "the lab's", from, until });
+  const authority = makeAuthority({ name: "the lab's", from, until, keyType: "ec" });
   let made = 0;
   const write = (name: string, text: string | Uint8Array): string => {
     writeFileSync(join(folder, name), text, { mode: 0o600 });
@@ -41,6 +41,7 @@ export function openLab(): Lab {
         hosts,
         from: new Date(end.getTime() - 7 * dayMs),
         until: end,
+        keyType: "ec",
       });
       const name = `${++made}`;
       return {

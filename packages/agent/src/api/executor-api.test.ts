@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { contextOf, replyOf, requestOf } from "../../test/ask.ts";
+import { ask, contextOf, requestOf } from "../../test/ask.ts";
 import { commandTask, World } from "../../test/world.ts";
 
 it("an executor's heartbeat is taken, and that is all", () => {
@@ -12,6 +12,6 @@ it("an executor's heartbeat is taken, and that is all", () => {
   world.feed({ kind: "executorSubscribed", ...ids, connection, unacknowledgedTasks: [], unacknowledgedUpdates: [] });
   const call = { type: "HEARTBEAT", framework_id: { value: "f-1" }, executor_id: { value: "e" } };
   const headers = { "Content-Type": "application/json" };
-  const reply = replyOf(requestOf("POST /api/v1/executor", headers, JSON.stringify(call)), contextOf(world));
-  expect([reply.status, reply.body]).toEqual([202, ""]);
+  const answer = ask(requestOf("POST /api/v1/executor", headers, JSON.stringify(call)), contextOf(world));
+  expect(answer).toEqual({ kind: "executorCall", streamId: "s" });
 });

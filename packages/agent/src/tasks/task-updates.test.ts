@@ -31,6 +31,20 @@ describe("an update that nobody acknowledges", () => {
     expect(world.states("t")).toEqual(["TASK_STARTING"]);
   });
 
+  it("is resent immediately when its scheduler fails over, and its backoff starts again", () => {
+    const world = silent();
+    wait(world, 30_000);
+    const sent = world.updates("t").length;
+    const failOver = (value: string): unknown =>
+      world.master({ name: "mesos.internal.UpdateFrameworkMessage", body: { framework_id: { value }, pid: "" } });
+    failOver("another");
+    expect(world.updates("t")).toHaveLength(sent);
+    failOver("f-1");
+    expect(world.updates("t")).toHaveLength(sent + 1);
+    wait(world, 10_000);
+    expect(world.updates("t")).toHaveLength(sent + 2);
+  });
+
   it("begins anew with the next one", () => {
     const world = silent();
     wait(world, 30_000);

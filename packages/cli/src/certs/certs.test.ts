@@ -1,7 +1,11 @@
 import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { connect, createServer } from "node:tls";
+import { makeAuthority } from "@mesolite/net/make-certificates";
 import { expect, onTestFinished, test } from "vitest";
 import { writeCertificates } from "./certs.ts";
 
@@ -52,3 +56,24 @@ test("other people's files stay, and a host has no port", () => {
   expect(() => writeCertificates({ dir: "/proc/nowhere", hosts: [], days: 1 }, now)).toThrow(/^Certificates can't be written to/);
   expect(readdirSync(dir)).toEqual(["master.pem"]);
 });
+
+test.each(["a new CA", "the EC CA of an earlier release"])(
+  "certificates work with the default ciphers of libmesos: %s",
+  async (kind) => {
+    const dir = emptyFolder();
+    if (kind !== "a new CA") {
+      const old = makeAuthority({ name: "old", from: new Date(0), until: new Date(Date.now() + 86_400_000), keyType: "ec" });
+      writeFileSync(join(dir, "ca.pem"), old.certificate);
+      writeFileSync(join(dir, "ca.key"), old.key);
+    }
+    writeCertificates({ dir, hosts: [], days: 1 }, Date.now());
+    const [cert, key, ca] = ["master.pem", "master.key", "ca.pem"].map((name) => readFileSync(join(dir, name)));
+    const server = createServer({ cert, key }, (socket) => socket.end());
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void server.close());
+    const { port } = server.address() as AddressInfo;
+    const client = connect({ host: "127.0.0.1", port, ca, maxVersion: "TLSv1.2", ciphers: "AES128-SHA:AES256-SHA" }).resume();
+    await once(client, "secureConnect");
+    expect(client.getCipher().name).toMatch(/^AES\d+-SHA$/);
+  },
+);

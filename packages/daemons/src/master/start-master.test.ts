@@ -119,3 +119,19 @@ test("the pages' stream begins with the cluster and goes on with what changes, a
     await server.stop();
   }
 });
+
+test("the master's ZooKeeper node lists the capabilities of Mesos 1.11", async () => {
+  const server = await FakeZooKeeper.start();
+  const client = new ZooKeeper(`zk://${server.connectString}`);
+  const master = await startMaster(await optionsOf(`--zk=zk://${server.connectString}/mesos`));
+  try {
+    const { data } = await client.getData("/mesos/json.info_0000000000");
+    expect(JSON.parse(new TextDecoder().decode(data))).toMatchObject({
+      capabilities: [{ type: "AGENT_UPDATE" }, { type: "AGENT_DRAINING" }, { type: "QUOTA_V2" }],
+    });
+  } finally {
+    await master.stop();
+    await client.close();
+    await server.stop();
+  }
+});

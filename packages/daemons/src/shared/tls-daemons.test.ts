@@ -2,13 +2,15 @@
 import { execFile, execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
-import { askUrl } from "@mesolite/net";
+import { askUrl, listenHttp } from "@mesolite/net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { freePorts } from "../../../../tests/support/scratch.ts";
 import { useClusterTls } from "../../../net/src/tls/tls.ts";
-import { type Lab, openLab } from "../../../net/test/lab.ts";
+import { type Lab, openLab, tlsOf } from "../../../net/test/lab.ts";
+import { serve } from "../../test/servers.ts";
 import * as start from "../../test/start.ts";
 import type { Daemon } from "./daemon.ts";
+import { LeaderProxy } from "./leader-proxy.ts";
 
 /** Gives this process, and so all that a test starts in it, variables of its own. */
 function beWith(variables: Record<string, string>): void {
@@ -46,14 +48,15 @@ async function get(url: string, headers: Record<string, string>): Promise<string
   return new Promise((resolve) => void execFile("curl", ["-sSk", ...args, url], (_, out) => resolve(out)));
 }
 
-/** A Marathon that speaks nothing but HTTPS; each has an address of its own, and the same port. */
+/** A Marathon with HTTPS. Its HTTP port is closed unless `more` has `--http_port`. */
 async function marathonAt(address: string, port: number, lab: Lab, zk: string, ...more: string[]): Promise<Daemon> {
   const { LIBPROCESS_SSL_CERT_FILE: certificate = "", LIBPROCESS_SSL_KEY_FILE: key = "" } = lab.env(
     more.includes("--wrong") ? ["elsewhere"] : [address],
   );
   const store = join(lab.folder, `${address}.p12`);
   execFileSync("openssl", ["pkcs12", "-export", "-in", certificate, "-inkey", key, "-out", store, "-passout", "pass:s"]);
-  const flags = ["--ssl_keystore_path", store, "--ssl_keystore_password", "s", "--disable_http", "--https_address", address];
+  const flags = ["--ssl_keystore_path", store, "--ssl_keystore_password", "s", "--https_address", address];
+  flags.push(...(more.includes("--http_port") ? ["--http_address", address] : ["--disable_http"]));
   const own = more.filter((flag) => flag !== "--wrong");
   const argv = [...flags, "--https_port", `${port}`, "--hostname", address, "--zk", zk, ...own];
   const marathon = await start.marathon(join(lab.folder, address), { url: "http://127.0.0.1:1" } as Daemon, ...argv);
@@ -89,4 +92,53 @@ test.each([
     const answer = await askUrl(`${standby.url}/v2/info`);
     expect({ status: answer.status, text: answer.text }).toEqual({ status, text: expect.stringMatching(text) });
   });
+});
+
+test("a standby of Marathon sends HTTPS requests to the leader's HTTPS port, although the leader publishes its HTTP port", async () => {
+  const lab = openLab();
+  beWith({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) });
+  const zk = `${await zookeeper()}/marathon`;
+  const [leaderPort = 0, standbyPort = 0] = await freePorts(2);
+  const leader = await marathonAt("127.0.0.2", leaderPort, lab, zk, "--http_port", "0");
+  const standby = await marathonAt("127.0.0.3", standbyPort, lab, zk, "--http_port", "0");
+  const secure = `https://127.0.0.3:${standbyPort}`;
+  await vi.waitFor(async () => expect((await askUrl(`${secure}/v2/info`)).text).toContain('"elected":true'));
+  const redirectOf = async (url: string): Promise<unknown> =>
+    (await askUrl(`${url}/v2/events`, { maxRedirects: 0 })).headers.location;
+  expect(await redirectOf(secure)).toBe(`https://127.0.0.2:${leaderPort}/v2/events`);
+  expect(await redirectOf(standby.url)).toBe(`${leader.url}/v2/events`);
+});
+
+test("a standby of Marathon rejects HTTPS requests if the leader has no HTTPS port", async () => {
+  const lab = openLab();
+  beWith({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) });
+  const zk = `${await zookeeper()}/marathon`;
+  const leader = await start.marathon(join(lab.folder, "leader"), { url: "http://127.0.0.1:1" } as Daemon, "--zk", zk);
+  onTestFinished(() => leader.stop());
+  const [port = 0] = await freePorts(1);
+  const standby = await marathonAt("127.0.0.3", port, lab, zk, "--http_port", "0");
+  await vi.waitFor(async () => expect((await askUrl(`${standby.url}/v2/info`)).status).toBe(200));
+  expect(await askUrl(`https://127.0.0.3:${port}/v2/info`)).toMatchObject({
+    status: 502,
+    text: expect.stringContaining("has no HTTPS port"),
+  });
+});
+
+test("with SUPPORT_DOWNGRADE, a standby master forwards only plain requests to a leader without TLS", async () => {
+  const tls = tlsOf(openLab().env(["127.0.0.1"]), { LIBPROCESS_SSL_SUPPORT_DOWNGRADE: "true" });
+  const leader = await serve((_, response) => void response.end("from the leader"));
+  const timeouts = { connectTimeoutMs: 5_000, readTimeoutMs: 5_000 };
+  const proxy = new LeaderProxy({
+    self: "m2:5050",
+    leader: () => leader,
+    urlOf: (to) => `https://${to}`,
+    own: () => undefined,
+    tls,
+    ...timeouts,
+  });
+  onTestFinished(() => proxy.close());
+  const standby = await listenHttp({ host: "127.0.0.1", port: 0, tls, listener: proxy.listener });
+  onTestFinished(() => standby.close());
+  expect(await get(`http://127.0.0.1:${standby.port}/state`, {})).toBe("from the leader");
+  expect(await get(`https://127.0.0.1:${standby.port}/state`, {})).toContain("does not speak TLS");
 });

@@ -49,6 +49,10 @@ test("executors and people are never taken for each other, though one key signs 
   );
 });
 
+test.each(["cid", "eid", "fid"])("an operator's token may have the claim %s", (claim) => {
+  expect(read(signed({ ...ann, [claim]: "0oa-client" }))).toEqual({ ok: true, value: "ann" });
+});
+
 test("whatever comes, there is an answer that quotes nothing of it", () => {
   fc.assert(fc.property(fc.string(), (text) => void expect(read(text).ok).toBe(false)));
   fc.assert(

@@ -34,9 +34,9 @@ test.each<[string, Record<string, string>, object]>([
     { verifiesServers: true, requiresCertificates: true },
   ],
   [
-    "REQUIRE_CLIENT_CERT for one",
-    { ...on, LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "true" },
-    { verifiesServers: false, requiresCertificates: true },
+    "REQUIRE_CLIENT_CERT also verifies servers, whatever VERIFY_SERVER_CERT says",
+    { ...on, LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "true", LIBPROCESS_SSL_VERIFY_SERVER_CERT: "false" },
+    { verifiesServers: true, requiresCertificates: true },
   ],
   [
     "SSL_… counts where it says ENABLED",

@@ -421,6 +421,25 @@ describe("an old driver", () => {
     expect(world.states("a")).toEqual(["TASK_RUNNING"]);
   });
 
+  it("is shut down when it sends TASK_STAGING, which is not forwarded", () => {
+    const world = registered();
+    const staging = { ...register, timestamp: 1, uuid: new Uint8Array(16), status: status("a", "TASK_STAGING") };
+    world.master({ name: "mesos.internal.StatusUpdateMessage", body: { update: staging, pid: driverPid } }, driverPid);
+    expect(sent(world)).toEqual(["ExecutorRegisteredMessage", "RunTaskMessage", "ShutdownExecutorMessage"]);
+    world.containerExited("e", { kind: "exited", code: 0 });
+    expect(world.states("a")).toEqual(["TASK_FAILED"]);
+  });
+
+  it("is shut down and gets no further task when it reregisters with a TASK_STAGING update", () => {
+    const world = registered();
+    world.crash().up();
+    world.run(hosted("b"));
+    const updates = [{ ...register, timestamp: 1, uuid: new Uint8Array(16), status: status("a", "TASK_STAGING") }];
+    const body = { ...register, tasks: [hosted("a")], updates };
+    world.master({ name: "mesos.internal.ReregisterExecutorMessage", body }, driverPid);
+    expect(sent(world)).toEqual(["ReconnectExecutorMessage", "ExecutorReregisteredMessage", "ShutdownExecutorMessage"]);
+  });
+
   it("is asked to come back when its connection breaks: by itself it would wait for ever", () => {
     const world = registered();
     world.feed({ kind: "linkBroken", pid: driverPid });
@@ -475,6 +494,7 @@ describe("a call of an executor", () => {
     [{ ...call, type: "UPDATE" }, 400],
     [{ ...call, type: "UPDATE", update: { status: { task_id: { value: "a" }, state: "TASK_RUNNING" } } }, 400],
     [{ ...call, type: "UPDATE", update: { status: status("a", "TASK_RUNNING") } }, undefined],
+    [{ ...call, type: "UPDATE", update: { status: status("a", "TASK_STAGING") } }, 400],
     [{ ...call, type: "MESSAGE" }, 400],
     [{ ...call, type: "UNKNOWN" }, 501],
   ] as const)("%j is answered with %s", (body, expected) => {
