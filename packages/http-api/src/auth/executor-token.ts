@@ -36,7 +36,10 @@ export function readExecutorToken(token: string, sign: Sign, nowSec: number): Re
   return ok({ frameworkId, executorId, containerId });
 }
 
-/** Whether claims are about an executor: then they are about nobody else, whoever has signed them. */
+/**
+ * Whether the claims identify an executor. Such a token is never accepted as an operator's, whichever key signed it. All three claims are
+ * required, because identity providers use single ones for other purposes: Okta's `cid` is the client ID.
+ */
 export function areOfExecutor(claims: Claims | undefined): boolean {
-  return claims !== undefined && ["fid", "eid", "cid"].some((name) => Object.hasOwn(claims, name));
+  return claims !== undefined && ["fid", "eid", "cid"].every((name) => Object.hasOwn(claims, name));
 }
