@@ -85,7 +85,8 @@ export function tlsSettings(env: Environment): Result<TlsSettings> {
     keyFile,
     caFile: file("CA_FILE") ?? named("MESOLITE_CA_FILE", env["MESOLITE_CA_FILE"]),
     caDir: file("CA_DIR"),
-    verifiesServers: verifiesServers || flag("REQUIRE_CERT", false), // As in the original, for that older name only.
+    // As in Mesos, requiring client certificates implies verifying servers, even if VERIFY_SERVER_CERT is false.
+    verifiesServers: verifiesServers || requiresCertificates || flag("REQUIRE_CERT", false),
     requiresCertificates,
     verifyDepth: Number(depth),
     verifiesAddresses: flag("VERIFY_IPADD", !isEnabled),

@@ -55,7 +55,9 @@ final class Tls {
 
   /** @param socket connected to the host, and closed with what is returned */
   SSLSocket over(Socket socket, String host, int port) throws IOException {
-    boolean verifies = isOn("VERIFY_SERVER_CERT", isOn("VERIFY_CERT", !isEnabled()));
+    // As in libmesos, requiring client certificates implies verifying servers.
+    boolean requiresCertificates = isOn("REQUIRE_CLIENT_CERT", false) || isOn("REQUIRE_CERT", false);
+    boolean verifies = requiresCertificates || isOn("VERIFY_SERVER_CERT", isOn("VERIFY_CERT", !isEnabled()));
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(ownKeys(), verifies ? trusted() : new TrustManager[] {new Anybody()}, null);
