@@ -2,7 +2,15 @@
  * Makes certificates for a lab and for tests: an authority, and whatever it signs. Only who asks for it loads this file: Node can't write
  * certificates, and the library that can is nobody else's business.
  */
-import { createPrivateKey, createPublicKey, generateKeyPairSync, randomBytes, sign, X509Certificate } from "node:crypto";
+import {
+  createPrivateKey,
+  createPublicKey,
+  generateKeyPairSync,
+  type KeyObject,
+  randomBytes,
+  sign,
+  X509Certificate,
+} from "node:crypto";
 import { isIP } from "node:net";
 import { AsnConvert, OctetString } from "@peculiar/asn1-schema";
 import {
@@ -47,10 +55,13 @@ export interface CertificateOptions {
   readonly name: string;
   readonly from: Date;
   readonly until: Date;
+  /** Default: RSA, which the default ciphers of libmesos require. EC keys are much faster to generate. */
+  readonly keyType?: "rsa" | "ec";
 }
 
 const commonName = "2.5.4.3";
 const ecdsaWithSha256 = "1.2.840.10045.4.3.2";
+const sha256WithRsa = "1.2.840.113549.1.1.11";
 
 /** An authority that signs certificates, but makes no further authorities. */
 export function makeAuthority(options: CertificateOptions): KeyPair {
@@ -70,22 +81,29 @@ export function makeCertificate(
   options: CertificateOptions & { readonly hosts: readonly string[] },
 ): KeyPair {
   const names = options.hosts.map((host) => new GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host }));
+  // The first default ciphers of libmesos use RSA key exchange, which needs keyEncipherment.
+  const usage = KeyUsageFlags.digitalSignature | (options.keyType === "ec" ? 0 : KeyUsageFlags.keyEncipherment);
   return make(options, authority, [
     extension(id_ce_basicConstraints, new BasicConstraints({ cA: false }), true),
-    extension(id_ce_keyUsage, new KeyUsage(KeyUsageFlags.digitalSignature), true),
+    extension(id_ce_keyUsage, new KeyUsage(usage), true),
     extension(id_ce_extKeyUsage, new ExtendedKeyUsage([id_kp_serverAuth, id_kp_clientAuth])),
     ...(names.length === 0 ? [] : [extension(id_ce_subjectAltName, new SubjectAlternativeName(names))]),
   ]);
 }
 
 /** @param signer absent: it signs itself */
-function make({ name, from, until }: CertificateOptions, signer: KeyPair | undefined, extensions: readonly Extension[]): KeyPair {
-  const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
+function make(
+  { name, from, until, keyType }: CertificateOptions,
+  signer: KeyPair | undefined,
+  extensions: readonly Extension[],
+): KeyPair {
+  const { privateKey, publicKey } =
+    keyType === "ec" ? generateKeyPairSync("ec", { namedCurve: "P-256" }) : generateKeyPairSync("rsa", { modulusLength: 2048 });
   const signingKey = signer ? createPrivateKey(signer.key) : privateKey;
   const subjectPublicKeyInfo = AsnConvert.parse(publicKey.export({ type: "spki", format: "der" }), SubjectPublicKeyInfo);
   const ownId = idOf(subjectPublicKeyInfo);
   const signerId = signer ? idOf(publicInfoOf(signer)) : ownId;
-  const signature = new AlgorithmIdentifier({ algorithm: ecdsaWithSha256 });
+  const signature = signatureAlgorithmOf(signingKey);
   const tbsCertificate = new TBSCertificate({
     version: 2, // The third.
     serialNumber: serialNumber(),
@@ -106,6 +124,13 @@ function make({ name, from, until }: CertificateOptions, signer: KeyPair | undef
     certificate: pem("CERTIFICATE", AsnConvert.serialize(certificate)),
     key: privateKey.export({ type: "pkcs8", format: "pem" }) as string,
   };
+}
+
+/** A CA made by an earlier release has an EC key, and signs RSA certificates with it. */
+function signatureAlgorithmOf({ asymmetricKeyType }: KeyObject): AlgorithmIdentifier {
+  return new AlgorithmIdentifier(
+    asymmetricKeyType === "rsa" ? { algorithm: sha256WithRsa, parameters: null } : { algorithm: ecdsaWithSha256 },
+  );
 }
 
 function extension(extnID: string, value: object, critical = false): Extension {
