@@ -248,7 +248,7 @@ function infoOf({ advertiseIp, advertisePort, hostname, domain }: MasterOptions,
     hostname,
     version: mesosVersion,
     address: { hostname, ip: advertiseIp, port },
-    capabilities: [{ type: "AGENT_UPDATE" }, { type: "QUOTA_V2" }],
+    capabilities: [{ type: "AGENT_UPDATE" }, { type: "AGENT_DRAINING" }, { type: "QUOTA_V2" }],
     ...(domain === undefined ? {} : { domain }),
   };
 }
