@@ -3,6 +3,7 @@ import { constants } from "node:os";
 import type { Duplex } from "node:stream";
 import { err, ok, type Result, type SessionSpec, type TerminalSize } from "@mesolite/base";
 import { within } from "../deadline.ts";
+import { ResizeQueue } from "../sessions/resize-queue.ts";
 import type { Session, SessionOutput, TerminalInput } from "../sessions/session.ts";
 import { writeTo } from "../sessions/write-to.ts";
 import { killExec } from "./docker-probe.ts";
@@ -41,9 +42,10 @@ export async function openDockerTerminal(engine: Engine, container: string): Pro
     const query = { stream: "1", stdin: "1" };
     const connection = await engine.upgrade({ method: "POST", path: `/containers/${container}/attach`, query });
     connection.on("error", () => undefined).resume(); // Its output is in the sandbox.
+    const window = dockerWindow(engine, `/containers/${container}/resize`);
     return ok({
-      write: (bytes) => writeTo(connection, bytes),
-      resize: (size) => setSize(engine, `/containers/${container}/resize`, size),
+      write: (bytes) => window.settled.then(() => writeTo(connection, bytes)),
+      resize: (size) => window.resize(size),
       close: () => void connection.destroy(),
     });
   } catch (error) {
@@ -51,9 +53,10 @@ export async function openDockerTerminal(engine: Engine, container: string): Pro
   }
 }
 
-function setSize(engine: Engine, path: string, { rows, columns }: TerminalSize): void {
-  const query = { h: String(rows), w: String(columns) };
-  engine.call({ method: "POST", path, query }).catch(() => undefined); // It has ended meanwhile, say.
+function dockerWindow(engine: Engine, path: string): ResizeQueue {
+  return new ResizeQueue(({ rows, columns }, signal) =>
+    engine.call({ method: "POST", path, query: { h: String(rows), w: String(columns) }, signal }),
+  );
 }
 
 class DockerSession implements Session {
@@ -63,12 +66,14 @@ class DockerSession implements Session {
   readonly #id: string;
   readonly #connection: Duplex;
   readonly #hasTerminal: boolean;
+  readonly #window: ResizeQueue;
 
   constructor(engine: Engine, id: string, connection: Duplex, hasTerminal: boolean) {
     this.#engine = engine;
     this.#id = id;
     this.#connection = connection;
     this.#hasTerminal = hasTerminal;
+    this.#window = dockerWindow(engine, `/exec/${id}/resize`);
     connection.on("error", () => undefined); // "close" follows.
     const closed = new Promise<void>((resolve) => connection.once("close", resolve));
     this.output = framesOf(connection, hasTerminal);
@@ -76,15 +81,15 @@ class DockerSession implements Session {
   }
 
   write(bytes: Uint8Array): Promise<void> {
-    return writeTo(this.#connection, bytes);
+    return this.#window.settled.then(() => writeTo(this.#connection, bytes));
   }
 
   endInput(): void {
-    this.#connection.end();
+    void this.#window.settled.then(() => this.#connection.end());
   }
 
   resize(size: TerminalSize): void {
-    if (this.#hasTerminal) setSize(this.#engine, `/exec/${this.#id}/resize`, size);
+    if (this.#hasTerminal) this.#window.resize(size);
   }
 
   async signal(signal: number): Promise<Result<undefined>> {

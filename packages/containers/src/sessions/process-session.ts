@@ -18,9 +18,10 @@ import { killSession, type ScriptRunner, type Tool } from "../process/script-run
 import type { SystemUser } from "../process/system-user.ts";
 import { mergedOutput } from "./merged-output.ts";
 import { onTerminal } from "./on-terminal.ts";
+import type { ResizeQueue } from "./resize-queue.ts";
 import { runOwn } from "./run-own.ts";
 import type { Session } from "./session.ts";
-import { TerminalWindow } from "./terminal-window.ts";
+import { terminalWindow } from "./terminal-window.ts";
 import { writeTo } from "./write-to.ts";
 
 /** How long the end of the output is waited for: something that left the session may hold it open for ever. */
@@ -72,7 +73,7 @@ class ProcessSession implements Session {
   readonly #closing = new AbortController();
   /** Its shell runs and has opened its streams: before, the end of the input would be lost. */
   readonly #started: Promise<number>;
-  readonly #window: TerminalWindow | undefined;
+  readonly #window: ResizeQueue | undefined;
 
   /** @throws when its streams can't be opened */
   constructor(runner: ScriptRunner, tool: Tool & Required<Pick<Tool, "streams">>, hasTerminal: boolean, remove: () => void) {
@@ -83,7 +84,7 @@ class ProcessSession implements Session {
     this.output = mergedOutput({ stdout, stderr });
     let onStarted: (pid: number) => void = () => {};
     this.#started = new Promise((resolve) => (onStarted = resolve));
-    this.#window = hasTerminal ? new TerminalWindow(runner, this.#started) : undefined;
+    this.#window = hasTerminal ? terminalWindow(runner, this.#started) : undefined;
     this.ended = runner.runTool({ ...tool, onStarted }, this.#closing.signal).then(async (outcome) => {
       stdin.destroy();
       remove();
@@ -95,11 +96,11 @@ class ProcessSession implements Session {
   }
 
   write(bytes: Uint8Array): Promise<void> {
-    return writeTo(this.#stdin, bytes);
+    return this.#window ? this.#window.settled.then(() => writeTo(this.#stdin, bytes)) : writeTo(this.#stdin, bytes);
   }
 
   endInput(): void {
-    void this.#started.then(() => this.#stdin.end(() => this.#stdin.destroy()));
+    void Promise.all([this.#started, this.#window?.settled]).then(() => this.#stdin.end(() => this.#stdin.destroy()));
   }
 
   resize(size: TerminalSize): void {

@@ -4,7 +4,7 @@ import { Socket } from "node:net";
 import { err, ok, type Result } from "@mesolite/base";
 import type { ScriptRunner } from "../process/script-runner.ts";
 import type { TerminalInput } from "./session.ts";
-import { TerminalWindow } from "./terminal-window.ts";
+import { terminalWindow } from "./terminal-window.ts";
 import { writeTo } from "./write-to.ts";
 
 /** @param typedFile the FIFO. @param pid the container's supervisor */
@@ -17,9 +17,9 @@ export function openProcessTerminal(typedFile: string, pid: number, runner: Scri
   }
   const typed = new Socket({ fd, readable: false, writable: true });
   typed.on("error", () => undefined); // Its reader has ended.
-  const window = new TerminalWindow(runner, Promise.resolve(pid));
+  const window = terminalWindow(runner, Promise.resolve(pid));
   return ok({
-    write: (bytes) => writeTo(typed, bytes),
+    write: (bytes) => window.settled.then(() => writeTo(typed, bytes)),
     resize: (size) => window.resize(size),
     close: () => void typed.destroy(),
   });

@@ -9,6 +9,7 @@ export interface SessionOutput {
 export interface TerminalInput {
   /** Resolves when there is room for more; also when nobody reads any more. */
   write(bytes: Uint8Array): Promise<void>;
+  /** The size is set before any later input is delivered. */
   resize(size: TerminalSize): void;
   /** Lets go of it; the command goes on. */
   close(): void;
@@ -22,7 +23,7 @@ export interface Session {
   endInput(): void;
   /** Ends with the session. Nothing is kept for a reader who is slow: the command waits for it. */
   readonly output: AsyncIterable<SessionOutput>;
-  /** Without a terminal: nothing happens. */
+  /** The size is set before any later input is delivered. Ignored without a terminal. */
   resize(size: TerminalSize): void;
   /** The command's exit status as a shell tells it: 128 + the signal that ended it. All of its output can be read then. */
   readonly ended: Promise<number>;

@@ -1,39 +1,19 @@
 import { readlinkSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { TerminalSize } from "@mesolite/base";
 import { processTree, readProcessTable } from "../process/process-table.ts";
 import type { ScriptRunner } from "../process/script-runner.ts";
+import { ResizeQueue } from "./resize-queue.ts";
 import { runOwn } from "./run-own.ts";
 
-/** The size of a terminal that `script` holds, somewhere below a process. */
-export class TerminalWindow {
-  readonly #runner: ScriptRunner;
-  readonly #pid: Promise<number>;
-  #wanted: TerminalSize | undefined;
-
-  /** @param pid the leader of the session in which `script` runs */
-  constructor(runner: ScriptRunner, pid: Promise<number>) {
-    this.#runner = runner;
-    this.#pid = pid;
-  }
-
-  /** Somebody who drags a window's edge sends dozens: while one is being set, only the last one waits. */
-  resize(size: TerminalSize): void {
-    const isSetting = this.#wanted !== undefined;
-    this.#wanted = size;
-    if (!isSetting) void this.#setSize().finally(() => (this.#wanted = undefined));
-  }
-
-  async #setSize(): Promise<void> {
-    const pid = await this.#pid;
-    for (let set: TerminalSize | undefined; set !== this.#wanted;) {
-      set = this.#wanted;
-      const terminal = await terminalOf(pid);
-      if (terminal === undefined || !set) return;
-      const argv = ["stty", "-F", terminal, "rows", String(set.rows), "columns", String(set.columns)] as const;
-      await runOwn(this.#runner, argv).catch(() => undefined); // It has ended meanwhile, say.
-    }
-  }
+/**
+ * Sets the size of the terminal that `script` holds, somewhere below a process.
+ * @param pid the leader of the session in which `script` runs
+ */
+export function terminalWindow(runner: ScriptRunner, pid: Promise<number>): ResizeQueue {
+  return new ResizeQueue(async ({ rows, columns }) => {
+    const terminal = await terminalOf(await pid);
+    if (terminal !== undefined) await runOwn(runner, ["stty", "-F", terminal, "rows", String(rows), "columns", String(columns)]);
+  });
 }
 
 /** The device on which a command runs; undefined: it has not come so far, or has ended. */

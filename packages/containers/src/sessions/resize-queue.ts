@@ -1,0 +1,37 @@
+import type { TerminalSize } from "@mesolite/base";
+import { unlessAborted, within } from "../deadline.ts";
+
+/** After this time, input no longer waits for a resize. */
+const defaultTimeoutMs = 5_000;
+
+/** Applies terminal sizes in order. Setting a size is asynchronous, so input must wait for {@link settled} or it would overtake the size. */
+export class ResizeQueue {
+  readonly #apply: (size: TerminalSize, signal: AbortSignal) => Promise<unknown>;
+  readonly #timeoutMs: number;
+  #next: TerminalSize | undefined;
+  #settled: Promise<void> = Promise.resolve();
+
+  /** @param apply sets the size. Failures are ignored: the usual cause is that the command has exited. */
+  constructor(apply: (size: TerminalSize, signal: AbortSignal) => Promise<unknown>, timeoutMs = defaultTimeoutMs) {
+    this.#apply = apply;
+    this.#timeoutMs = timeoutMs;
+  }
+
+  /** Dragging a window's edge sends dozens of sizes. While one is being set, only the newest one waits. */
+  resize(size: TerminalSize): void {
+    const isQueued = this.#next !== undefined;
+    this.#next = size;
+    if (!isQueued) this.#settled = this.#settled.then(() => this.#applyNext());
+  }
+
+  /** Resolves when the sizes requested so far have been set, have failed or have timed out. */
+  get settled(): Promise<void> {
+    return this.#settled;
+  }
+
+  async #applyNext(): Promise<void> {
+    const size = this.#next;
+    this.#next = undefined;
+    if (size) await within(this.#timeoutMs, (signal) => unlessAborted(this.#apply(size, signal), signal)).catch(() => undefined);
+  }
+}
