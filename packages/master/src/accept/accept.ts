@@ -15,6 +15,8 @@ export interface Accept {
   readonly first?: OfferRecord;
   /** See {@link AcceptedOffers}; absent before the first slice. */
   readonly shared?: readonly Resource[];
+  /** The sum of its offers before any operation. Absent if the offers are invalid, and in recordings of the first two releases. */
+  readonly offered?: readonly Resource[];
   /** Something was left at the end of the last slice. */
   readonly isHeld: boolean;
   readonly filters?: Filters | undefined;

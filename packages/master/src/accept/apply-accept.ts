@@ -1,12 +1,12 @@
-import { isShared } from "@mesolite/resources";
+import { isShared, subtractResources } from "@mesolite/resources";
 import type { Offer_Operation, Resource } from "@mesolite/wire";
 import { applyOperation } from "../offer-operations/table.ts";
-import { declineFilterOf, discardOffer, enterOffer, takeOffer } from "../offers/table.ts";
+import { type DeclineFilter, declineFilterOf, discardOffer, enterOffer, takeOffer } from "../offers/table.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { Turn } from "../turn.ts";
 import type { AcceptedOffers, Accept } from "./accept.ts";
-import { dropOperation, tasksOf } from "./reject.ts";
+import { dropOperation, isLaunch, tasksOf } from "./reject.ts";
 
 /** How many tasks one step launches or rejects: 2 ms, ten times that in a process that does it for the first time. */
 const sliceSize = 200;
@@ -37,10 +37,22 @@ export function applyAccept(
     enterOffer(turn, { ...first, resources: accepted.remaining, accepted: true });
     return { ...rest, isHeld: true };
   }
-  const { agentId, remaining: resources } = accepted;
-  const filter = isWantedBack(accept, resources !== remaining) ? undefined : declineFilterOf(accept.filters);
-  turn.allocator.recover({ frameworkId: framework.id, agentId, resources, filters: filter }, turn.nowMs);
+  recoverRemaining(turn, accept, accepted, accepted.remaining !== remaining);
   return undefined;
+}
+
+/**
+ * Returns the remaining resources to the allocator. The filter applies only to the unused part of the offers: the framework has not declined
+ * the reservations and volumes that its operations made. Those are offered with the next batch.
+ */
+function recoverRemaining(turn: Turn, accept: Accept, { framework, agentId, remaining }: AcceptedOffers, hasUsed: boolean): void {
+  const recover = (resources: readonly Resource[], filters: DeclineFilter | undefined): void =>
+    turn.allocator.recover({ frameworkId: framework.id, agentId, resources, filters }, turn.nowMs);
+  if (isWantedBack(accept, hasUsed)) return recover(remaining, undefined);
+  const { offered, operations } = accept;
+  const converted = offered && !operations.every(isLaunch) ? subtractResources(remaining, offered) : [];
+  recover(converted, { refuseSeconds: 0 });
+  recover(converted.length === 0 ? remaining : subtractResources(remaining, converted), declineFilterOf(accept.filters));
 }
 
 /**

@@ -59,7 +59,7 @@ export function dropOperation(
 }
 
 /** Launches are answered by statuses of their tasks, never by one of the operation. */
-function isLaunch({ type }: Offer_Operation): boolean {
+export function isLaunch({ type }: Offer_Operation): boolean {
   return type === "LAUNCH" || type === "LAUNCH_GROUP";
 }
 
