@@ -193,6 +193,7 @@ const goneStates: ReadonlySet<TaskState> = new Set<TaskState>([
  */
 function isPromise({ state, reason, source }: TaskStatus): boolean {
   if (state === "TASK_GONE_BY_OPERATOR" && source === "SOURCE_MASTER") return false; // The machine may not know it yet.
+  if (reason === "REASON_AGENT_DISCONNECTED") return false; // The task runs until its agent is back and kills it.
   if (state === "TASK_LOST" && (reason === "REASON_AGENT_REMOVED" || reason === "REASON_RECONCILIATION")) return false;
   return goneStates.has(state);
 }

@@ -8,8 +8,9 @@ import { count, log, persist, setTimer, type Turn } from "../turn.ts";
 import { patchAgent } from "./accounting.ts";
 import { removeAgent, tellAgentLost } from "./remove.ts";
 import { syncAgent } from "./sync.ts";
+import { loseUncheckpointedTasks } from "./uncheckpointed-tasks.ts";
 
-/** The link to an agent broke. Its tasks go on; it gets no offers until it registers again, which it has to do in time. */
+/** The link to an agent broke. Checkpointed tasks keep running. The agent is not offered until it reregisters, which it must do in time. */
 export function agentDisconnected(turn: Turn, pid: string): void {
   const agent = turn.state.agents.get(turn.state.agentsByPid.get(pid) ?? "");
   if (!agent?.connected) return;
@@ -18,6 +19,7 @@ export function agentDisconnected(turn: Turn, pid: string): void {
   syncAgent(turn, agent.id);
   for (const offer of offersOnAgent(turn, agent.id)) rescindOffer(turn, offer);
   withdrawFrom(turn, agent.id);
+  loseUncheckpointedTasks(turn, agent);
   setTimer(turn, turn.state.flags.agentReregisterTimeoutMs, { kind: "agentReregisterTimedOut", agentId: agent.id });
 }
 

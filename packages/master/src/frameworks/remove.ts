@@ -114,7 +114,7 @@ function removedStatus(turn: Turn, task: TaskRecord): TaskStatus {
 }
 
 /** The agent's books without the framework. */
-function clearBooks(turn: Turn, frameworkId: string, agentId: string): void {
+export function clearBooks(turn: Turn, frameworkId: string, agentId: string): void {
   const { tasksByAgent, executors } = turn.state;
   for (const index of [tasksByAgent, executors]) {
     const byFramework = index.get(agentId);

@@ -2,6 +2,7 @@ import { must } from "@mesolite/base";
 import { type internal, isTerminal } from "@mesolite/wire";
 import { offerBan } from "../agents/offer-ban.ts";
 import { traitsOf } from "../agents/sync.ts";
+import { reclaimLostTasks } from "../agents/uncheckpointed-tasks.ts";
 import { addExecutor, executorsOnAgent, findExecutor, removeExecutor } from "../executors/table.ts";
 import { rescindOffer } from "../offers/give-back.ts";
 import { offersOnAgent } from "../offers/table.ts";
@@ -59,16 +60,15 @@ function missingTasks(turn: Turn, agentId: string, reported: readonly TaskRecord
 }
 
 /**
- * Work that this master does not know: of a framework that was forgotten while the agent was away. The states of known tasks come
+ * Work that this master does not know: of a framework that was forgotten while the agent was away, or reported lost. The states of known tasks come
  * with the updates that the agent now sends again. The allocator learns of held resources only with a new agent: it gets one.
  */
 function takeInUnknown(turn: Turn, agentId: string, tasks: readonly TaskRecord[], executors: readonly ExecutorRecord[]): void {
   const { state, allocator, nowMs } = turn;
   // A terminal one that is unknown here has been acknowledged while the report was under way; so has one that ended here, if later messages
   // overtook the report on a new connection. What it holds may be another's by now.
-  const newTasks = tasks.filter(
-    (task) => !isTerminal(task.state) && !findTask(state, task.frameworkId, task.id) && !hasEnded(turn, task),
-  );
+  const unknown = tasks.filter((task) => !isTerminal(task.state) && !findTask(state, task.frameworkId, task.id));
+  const newTasks = reclaimLostTasks(turn, unknown).filter((task) => !hasEnded(turn, task));
   const newExecutors = executors.filter((executor) => !findExecutor(state, agentId, executor.frameworkId, executor.id));
   if (newTasks.length === 0 && newExecutors.length === 0) return;
   for (const offer of offersOnAgent(turn, agentId)) rescindOffer(turn, offer);

@@ -1,0 +1,70 @@
+/**
+ * Tasks of frameworks without checkpointing do not outlive their agent's connection. The master reports them lost when the agent disconnects,
+ * and has them killed if the agent comes back with them, because the framework may have replaced them by then.
+ */
+import { isTerminal } from "@mesolite/wire";
+import { clearBooks } from "../frameworks/remove.ts";
+import { tellStatus } from "../frameworks/tell.ts";
+import { publishTaskUpdated } from "../operator-events/publish.ts";
+import type { AgentRecord } from "../state/agent.ts";
+import { completedKey } from "../state/framework-tasks.ts";
+import type { FrameworkRecord } from "../state/framework.ts";
+import type { MasterState } from "../state/master-state.ts";
+import type { TaskRecord } from "../state/task.ts";
+import { stepTask } from "../tasks/machine.ts";
+import { statusOf } from "../tasks/status.ts";
+import { frameworkTasks, tasksOnAgent } from "../tasks/table.ts";
+import { countTaskEnd } from "../tasks/terminal-counters.ts";
+import { log, type Turn } from "../turn.ts";
+
+/** Removes those tasks and their executors from a disconnected agent. The caller must have rescinded the agent's offers. */
+export function loseUncheckpointedTasks(turn: Turn, agent: AgentRecord): void {
+  const { state } = turn;
+  const ids = new Set([...(state.tasksByAgent.get(agent.id)?.keys() ?? []), ...(state.executors.get(agent.id)?.keys() ?? [])]);
+  for (const id of ids) {
+    const framework = state.frameworks.get(id);
+    if (!framework || !isUncheckpointed(state, id)) continue;
+    log(turn, "warn", `Framework ${id} does not use checkpointing: its tasks on the disconnected agent ${agent.id} are lost`);
+    const { active, completed } = frameworkTasks(state, id);
+    for (const task of tasksOnAgent(state, agent.id, id)) {
+      active.delete(task.id);
+      completed.push(loseTask(turn, framework, task, `Agent ${agent.info.hostname} disconnected`));
+    }
+    clearBooks(turn, id, agent.id);
+    turn.allocator.releaseHoldings(id, agent.id);
+  }
+}
+
+/** As in Mesos, the state is TASK_LOST for partition-aware frameworks too. @returns the task's final record */
+function loseTask(turn: Turn, framework: FrameworkRecord, task: TaskRecord, message: string): TaskRecord {
+  const status = statusOf(turn, task, "TASK_LOST", "REASON_AGENT_DISCONNECTED", message);
+  const hasSentTerminalUpdate = task.forwardedState !== undefined && isTerminal(task.forwardedState);
+  if (!hasSentTerminalUpdate) tellStatus(turn, framework, status);
+  if (isTerminal(task.state)) return task;
+  publishTaskUpdated(turn, task, status, "TASK_LOST");
+  countTaskEnd(turn, framework.id, "TASK_LOST", status);
+  return stepTask(task, { kind: "statusUpdated", status });
+}
+
+/**
+ * Prepares running tasks that a reregistering agent reports and the master does not have. Those that were reported lost leave the completed
+ * tasks, because they hold their resources until they are killed.
+ * @returns the tasks, with a pending kill on those of frameworks without checkpointing
+ */
+export function reclaimLostTasks({ state }: Turn, tasks: readonly TaskRecord[]): readonly TaskRecord[] {
+  const lost = tasks.filter((task) => isUncheckpointed(state, task.frameworkId));
+  for (const frameworkId of new Set(lost.map((task) => task.frameworkId))) {
+    const keys = new Set(
+      lost.filter((task) => task.frameworkId === frameworkId).map((task) => completedKey(task.agentId, task.id)),
+    );
+    frameworkTasks(state, frameworkId).completed.remove(
+      (old) => old.statuses.at(-1)?.reason === "REASON_AGENT_DISCONNECTED" && keys.has(completedKey(old.agentId, old.id)),
+    );
+  }
+  return tasks.map((task) => (isUncheckpointed(state, task.frameworkId) ? stepTask(task, { kind: "killRequested" }) : task));
+}
+
+/** The first two releases treated every framework as checkpointing, and their recordings must replay that way. */
+function isUncheckpointed({ flags, frameworks }: MasterState, frameworkId: string): boolean {
+  return flags.revision !== undefined && frameworks.get(frameworkId)?.info.checkpoint !== true;
+}
