@@ -9,11 +9,12 @@ import { isOpen } from "../tasks/open-runs.ts";
 import { completeRun } from "../tasks/completion.ts";
 import { executorsOf, schedulerPid } from "./framework-record.ts";
 import { saveFramework } from "./save-framework.ts";
-import { dropStream, runOfTask } from "../tasks/task-updates.ts";
+import { dropStream, resumeStreams, runOfTask } from "../tasks/task-updates.ts";
 import { log, type Turn } from "../turn.ts";
 
-/** The framework's scheduler moved, or its description changed. */
+/** The scheduler failed over or changed its FrameworkInfo. A new scheduler has not seen the pending updates, so they are resent. */
 export function onUpdateFramework(turn: Turn, body: internal.UpdateFrameworkMessage): void {
+  resumeStreams(turn, body.framework_id.value);
   const framework = turn.state.frameworks.get(body.framework_id.value);
   if (!framework || framework.terminating) return;
   framework.pid = schedulerPid(body.pid);

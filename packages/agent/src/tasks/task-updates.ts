@@ -136,9 +136,10 @@ export function onUpdateRetryDue(turn: Turn, frameworkId: string, taskId: string
   sendHead(turn, slower);
 }
 
-/** After a registration: everything that waits is sent again. */
-export function resumeStreams(turn: Turn): void {
+/** Resends the oldest unacknowledged update of each task and resets its backoff. @param frameworkId absent: all frameworks */
+export function resumeStreams(turn: Turn, frameworkId?: string): void {
   for (const [key, stream] of turn.state.streams) {
+    if (frameworkId !== undefined && stream.frameworkId !== frameworkId) continue;
     const fresh = { ...stream, retryMs: firstRetryMs };
     turn.state.streams.set(key, fresh);
     sendHead(turn, fresh);
