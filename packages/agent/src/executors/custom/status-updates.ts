@@ -9,7 +9,7 @@ import { enqueueUpdate, streamKey, withStatus } from "../../tasks/task-updates.t
 import { log, send, type Turn } from "../../turn.ts";
 import type { ExecutorRecord } from "../executor-record.ts";
 import { resizeExecutor } from "../resize-executor.ts";
-import { endIdle } from "./shutdown.ts";
+import { endIdle, shutDownCustom } from "./shutdown.ts";
 import { tellExecutor } from "./tell-executor.ts";
 
 /** More of them wait for a framework that is away only when an executor floods: what comes then is not kept. */
@@ -22,6 +22,11 @@ const mostWaiting = 500;
 export function onExecutorUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus): void {
   const { uuid } = status;
   if (uuid?.length !== 16) return reject(turn, executor, status, "it has no uuid of 16 bytes");
+  if (status.state === "TASK_STAGING") {
+    // The v1 API rejects this call with 400. A v0 driver gets no response, so Mesos shuts the executor down.
+    reject(turn, executor, status, "executors must not send this state. Shutting down the executor");
+    return shutDownCustom(turn, executor, "requested");
+  }
   // Any 16 bytes are accepted from an executor, but a master of Mesos needs a valid UUID.
   const problem = takeUpdate(turn, executor, status, toValidUuid(uuid));
   if (problem !== undefined) reject(turn, executor, status, problem);

@@ -30,6 +30,7 @@ export function onExecutorSubscribed(turn: Turn, event: ExecutorSubscribed): voi
   for (const status of event.unacknowledgedUpdates) onExecutorUpdate(turn, subscribed, status);
   if (executor.hasSubscribed) dropUnknown(turn, subscribed, new Set(event.unacknowledgedTasks));
   if (subscribed.kill) return void tellExecutor(turn, subscribed, { type: "SHUTDOWN" });
+  if (findExecutor(turn.state, frameworkId, executorId)?.kill) return; // One of its updates was TASK_STAGING.
   repeatKills(turn, subscribed);
   // Until its agent has recovered, what it says of them would be refused.
   if (turn.state.phase !== "recovering") deliverTasks(turn, subscribed);
