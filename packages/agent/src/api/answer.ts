@@ -10,10 +10,13 @@ export interface UsageAnswer {
   readonly finish: (usages: ReadonlyMap<string, ContainerUsage>) => HttpReply;
 }
 
-/** An executor's call for the core: 202 when it is taken, 503 when too much waits. */
-export interface EventAnswer {
-  readonly kind: "event";
-  readonly event: Extract<AgentEvent, { kind: "executorUpdated" | "executorSpoke" }>;
+/** A valid call of a subscribed executor. The response is 202, or 503 if the core's queue is full. */
+export interface ExecutorCallAnswer {
+  readonly kind: "executorCall";
+  /** The executor's event stream. */
+  readonly streamId: string;
+  /** Absent for a heartbeat. */
+  readonly event?: Extract<AgentEvent, { kind: "executorUpdated" | "executorSpoke" }>;
 }
 
 /** The answer is a stream of events, whose id the shell draws and feeds with `executorSubscribed`. */
@@ -28,5 +31,5 @@ export type ApiAnswer =
   | UsageAnswer
   | FilesAnswer
   | SetLoggingLevelAnswer
-  | EventAnswer
+  | ExecutorCallAnswer
   | SubscribeExecutorAnswer;

@@ -23,6 +23,8 @@ export function executorApi(request: ApiRequest, { state }: ApiContext): ApiAnsw
   const problem = executorCallProblem(state, call, request.executor);
   if (problem) return textReply(problem.status, problem.message);
   const ids = { frameworkId: call.framework_id.value, executorId: call.executor_id.value };
+  const connection = findExecutor(state, ids.frameworkId, ids.executorId)?.connection;
+  const accepted = { kind: "executorCall", streamId: connection?.kind === "stream" ? connection.streamId : "" } as const;
   switch (call.type) {
     case "SUBSCRIBE": {
       const format = acceptedFormat(request);
@@ -39,14 +41,14 @@ export function executorApi(request: ApiRequest, { state }: ApiContext): ApiAnsw
     }
     case "UPDATE":
       return call.update
-        ? { kind: "event", event: { kind: "executorUpdated", ...ids, status: call.update.status } }
+        ? { ...accepted, event: { kind: "executorUpdated", ...ids, status: call.update.status } }
         : textReply(400, "");
     case "MESSAGE":
       return call.message
-        ? { kind: "event", event: { kind: "executorSpoke", ...ids, data: call.message.data } }
+        ? { ...accepted, event: { kind: "executorSpoke", ...ids, data: call.message.data } }
         : textReply(400, "");
     default:
-      return { kind: "reply", status: 202, headers: {}, body: "" }; // HEARTBEAT: that it came is all.
+      return accepted; // HEARTBEAT needs no action.
   }
 }
 
@@ -94,12 +96,14 @@ function foreignToken({ executor_id, framework_id }: executor.Call): ExecutorCal
 }
 
 /** SUBSCRIBE without its member is a subscription of nothing unacknowledged: clients leave out what is empty. */
-function formalProblem({ type, update, message }: executor.Call): string | undefined {
+function formalProblem({ type, update, message, executor_id, framework_id }: executor.Call): string | undefined {
   if (type === "UPDATE") {
     if (!update) return "Expecting 'update' to be present";
     const { uuid } = update.status;
     if (uuid === undefined) return "Expecting 'uuid' to be present";
     if (uuid.length !== uuidLength) return `Not a valid UUID: ${uuid.length} bytes instead of ${uuidLength}`;
+    if (update.status.state === "TASK_STAGING")
+      return `Received TASK_STAGING from executor ${executor_id.value} of framework ${framework_id.value} which is not allowed`;
   }
   return type === "MESSAGE" && !message ? "Expecting 'message' to be present" : undefined;
 }

@@ -193,8 +193,9 @@ async function perform(
   switch (result.kind) {
     case "reply":
       return toAnswer(result);
-    case "event":
-      return parts.executors.dispatch(result.event)
+    case "executorCall":
+      parts.executors.streams.keepOpen(result.streamId, request.raw.socket);
+      return result.event === undefined || parts.executors.dispatch(result.event)
         ? { status: 202 }
         : textAnswer(503, "The agent has too much to do: say it again in a moment");
     case "subscribeExecutor":

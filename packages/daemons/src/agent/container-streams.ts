@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { ContainerInput, type InputStep, type StreamFormat } from "@mesolite/agent";
 import type { NestedContainers, SessionOutput, Typing } from "@mesolite/containers";
 import type { ContentFormat, HttpReply } from "@mesolite/http-api";
-import { type Answer, type HttpRequest, textAnswer, writeChunks } from "@mesolite/net";
+import { allowEndlessBody, type Answer, type HttpRequest, textAnswer, writeChunks } from "@mesolite/net";
 import { agent, encodeRecord, encodeUtf8 } from "@mesolite/wire";
 import { toAnswer } from "../shared/table-answers.ts";
 
@@ -87,6 +87,7 @@ export async function takeInput(
         if (!found) return lastAnswer(textAnswer(404, `Container ${step.containerId} cannot be found, or takes no input`));
         if (found === "taken") return lastAnswer(textAnswer(409, "Somebody else is attached to the input of this container"));
         typing = found;
+        allowEndlessBody(request.raw);
         void found.ended.then(() => pieces.end());
       }
       if (problem) return lastAnswer(toAnswer(problem));

@@ -28,7 +28,7 @@ export async function openExecutorSocket(
       .end(`Only /api/v1/executor${hasOperatorApi ? " and /api/v1 are" : " is"} served here\n`);
   };
   try {
-    const listening = await listenHttp({ port: 0, socketPath: path, listener: ofExecutors });
+    const listening = await listenHttp({ port: 0, socketPath: path, listener: ofExecutors, allowsSilentConnections: true });
     chmodSync(path, isForAll ? 0o666 : 0o600);
     return listening;
   } catch (error) {

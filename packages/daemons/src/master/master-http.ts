@@ -142,6 +142,8 @@ function answerWith(parts: MasterHttpParts): RowHandler<NonNullable<ReturnType<t
   return async (request, path, found, who) => {
     const passedOn = passOn(parts, request);
     if (passedOn) return passedOn;
+    const streamId = request.headers["mesos-stream-id"];
+    if (typeof streamId === "string") parts.term()?.streams.keepOpen(streamId, request.raw.socket);
     const asked = await readApiRequest(request, path, parts.newId(), who);
     return perform(parts, request, answerRoute(found, asked, parts.context(who.principal)), who.principal);
   };

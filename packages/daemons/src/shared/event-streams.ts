@@ -1,20 +1,33 @@
-import type { EventStream } from "@mesolite/net";
+import type { Socket } from "node:net";
+import { type EventStream, KeptConnections } from "@mesolite/net";
 import { encodeRecord, type MessageCodec } from "@mesolite/wire";
+
+interface Subscription {
+  readonly stream: EventStream;
+  readonly format: "json" | "protobuf";
+  readonly callConnections: KeptConnections;
+}
 
 /** The open SUBSCRIBE streams of a v1 API, by stream id. */
 export class EventStreams<Event> {
   readonly #codec: MessageCodec<Event>;
-  readonly #streams = new Map<string, { readonly stream: EventStream; readonly format: "json" | "protobuf" }>();
+  readonly #streams = new Map<string, Subscription>();
 
   constructor(codec: MessageCodec<Event>) {
     this.#codec = codec;
   }
 
   add(streamId: string, format: "json" | "protobuf", stream: EventStream): void {
-    this.#streams.set(streamId, { stream, format });
+    this.#streams.set(streamId, { stream, format, callConnections: new KeptConnections() });
+  }
+
+  /** Keeps the connection of a call open for as long as the caller's stream is open. An unknown stream ID is ignored. */
+  keepOpen(streamId: string, socket: Socket): void {
+    this.#streams.get(streamId)?.callConnections.add(socket);
   }
 
   remove(streamId: string): void {
+    this.#streams.get(streamId)?.callConnections.clear();
     this.#streams.delete(streamId);
   }
 

@@ -8,6 +8,7 @@ import {
   type HttpAppOptions,
   type HttpRequest,
   type taken,
+  useLastHeaderLines,
 } from "@mesolite/net";
 import { decodePath } from "./decode-path.ts";
 import type { Doorkeeper, Entry, Visitor } from "./doorkeeper.ts";
@@ -65,6 +66,9 @@ export function guardedApp(options: HttpAppOptions, doorkeeper: Doorkeeper, rule
         const { refusal, ...who } = enter(request, found.route.realm);
         return refusal ?? handler(request, path, found, who);
       }),
-    listener: app.listener,
+    listener: (request, response) => {
+      useLastHeaderLines(request);
+      app.listener(request, response);
+    },
   };
 }

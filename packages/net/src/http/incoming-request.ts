@@ -14,6 +14,25 @@ export function toOriginForm(request: IncomingMessage): void {
   request.headers.host = host;
 }
 
+/** Headers that the Mesos APIs interpret. Node.js would join their repeated lines, or keep the first one. */
+const singleValueHeaders: ReadonlySet<string> = new Set([
+  "accept",
+  "accept-encoding",
+  "authorization",
+  "content-type",
+  "message-accept",
+  "message-content-type",
+  "mesos-stream-id",
+]);
+
+/** Uses the last line of a repeated header, as libprocess does. Go clients of Mesos rely on this: they append a second `Accept` line. */
+export function useLastHeaderLines({ headers, rawHeaders }: IncomingMessage): void {
+  for (let i = 0; i < rawHeaders.length; i += 2) {
+    const name = rawHeaders[i]?.toLowerCase() ?? "";
+    if (singleValueHeaders.has(name)) headers[name] = rawHeaders[i + 1];
+  }
+}
+
 /** Aborted once the answer is sent, or its reader has left before: whoever works for it can stop. */
 export function untilAnswered(response: ServerResponse): AbortSignal {
   const over = new AbortController();

@@ -1,8 +1,10 @@
-import { createServer, type RequestListener, type Server } from "node:http";
-import { createServer as createPort } from "node:net";
+import type { RequestListener, Server } from "node:http";
+import { createServer as createPort, type Socket } from "node:net";
 import { openDoor } from "../tls/open-door.ts";
 import type { Tls } from "../tls/tls.ts";
 import { toOriginForm } from "./incoming-request.ts";
+import { createKeepAliveServer } from "./keep-alive.ts";
+import { SilentConnections } from "./silent-connections.ts";
 
 export interface HttpListening {
   readonly port: number;
@@ -18,6 +20,8 @@ export interface ListenHttpOptions {
   readonly listener: RequestListener;
   /** Whether the process may end while nothing but this listens. */
   readonly mayEnd?: boolean;
+  /** Whether a client may wait indefinitely before its first request. Otherwise Node.js closes the connection after about a minute. */
+  readonly allowsSilentConnections?: boolean;
   /** Absent: plain HTTP, whatever this process does elsewhere. */
   readonly tls?: Tls | undefined;
   /** What an operator should know of peers, each of which may cause as many lines as it likes. */
@@ -26,11 +30,17 @@ export interface ListenHttpOptions {
 
 /** An HTTP server (Marathon's; the master and agent share their port with libprocess). @throws the listen error as it is, or TlsProblem */
 export async function listenHttp({ tls, note = () => {}, ...options }: ListenHttpOptions): Promise<HttpListening> {
-  const server = createServer({ keepAliveTimeout: 30_000, noDelay: true }, (request, response) => {
+  const server = createKeepAliveServer((request, response) => {
     toOriginForm(request);
     options.listener(request, response);
   });
-  const door = await openDoor({ tls, enter: (socket) => server.emit("connection", socket), note });
+  const silent = new SilentConnections((line) => note(line, "idle connections"));
+  const enter = (socket: Socket): void => {
+    if (!options.allowsSilentConnections) return void server.emit("connection", socket);
+    silent.add(socket);
+    serveFromFirstByte(server, socket);
+  };
+  const door = await openDoor({ tls, enter, note });
   const port = createPort({ allowHalfOpen: true, noDelay: true }, (socket) => door.accept(socket));
   await new Promise<void>((resolve, reject) => {
     port.once("error", reject);
@@ -49,9 +59,21 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
     close: async (graceMs = 2_000) => {
       const closed = new Promise<void>((resolve) => port.close(() => resolve()));
       door.close();
+      silent.closeAll();
       await closeConnections(server, graceMs, closed);
     },
   };
+}
+
+/** The server's timeout for request headers starts when it gets the connection, so it gets the connection with the first byte. */
+function serveFromFirstByte(server: Server, socket: Socket): void {
+  const close = (): void => void socket.destroy();
+  socket.on("error", close).on("end", close);
+  socket.once("data", (head: Buffer) => {
+    socket.off("error", close).off("end", close).pause().unshift(head);
+    server.emit("connection", socket);
+    process.nextTick(() => socket.resume());
+  });
 }
 
 /** Connections become idle one after the other; to wait for the port alone would be to wait for their keep-alive. */

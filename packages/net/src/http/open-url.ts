@@ -8,7 +8,7 @@ const usualMaxRedirects = 5;
 export interface QuestionOptions {
   /** What to send; without a `method` it is POSTed, and its absence is a GET. */
   readonly json?: string | undefined;
-  readonly method?: "GET" | "POST" | "PUT" | "DELETE" | undefined;
+  readonly method?: "GET" | "POST" | "PUT" | "DELETE" | "OPTIONS" | undefined;
   readonly silenceMs?: number | undefined;
   /** The `Authorization` header, in place of a name and password in the URL. */
   readonly authorization?: string | undefined;

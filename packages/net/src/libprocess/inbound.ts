@@ -1,13 +1,10 @@
-import {
-  createServer as createHttpServer,
-  type IncomingMessage as HttpMessage,
-  type Server as HttpServer,
-  type ServerResponse,
-} from "node:http";
+import type { IncomingMessage as HttpMessage, Server as HttpServer, ServerResponse } from "node:http";
 import { createServer, type Server, type Socket } from "node:net";
 import { type IncomingMessage, MessageParser, defaultParserLimits, formatUpid, parseUpid, sniffConnection } from "@mesolite/wire";
 import { collectBody } from "../http/collect-body.ts";
 import { toOriginForm } from "../http/incoming-request.ts";
+import { createKeepAliveServer } from "../http/keep-alive.ts";
+import { SilentConnections } from "../http/silent-connections.ts";
 import { writeAnswer } from "../http/write-answer.ts";
 import { type Door, openDoor } from "../tls/open-door.ts";
 import { clusterTls } from "../tls/tls.ts";
@@ -24,12 +21,13 @@ export class Inbound {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   readonly #httpSockets = new Set<Socket>();
+  readonly #silent = new SilentConnections((line) => this.#options.onNote?.(line, "idle connections"));
   #door: Door | undefined;
 
   constructor(options: LibprocessNodeOptions) {
     this.#options = options;
     // A third party's HTTP library may mix messages with requests on one connection, so messages are looked for here too.
-    this.#http = createHttpServer({ keepAliveTimeout: 30_000 }, (request, response) => {
+    this.#http = createKeepAliveServer((request, response) => {
       toOriginForm(request);
       if (isMessage(request)) void this.#answerMessage(request, response);
       else options.listener(request, response);
@@ -85,6 +83,7 @@ export class Inbound {
 
   #accept(socket: Socket): void {
     this.#sockets.add(socket);
+    this.#silent.add(socket);
     socket.on("close", () => {
       this.#sockets.delete(socket);
       this.#httpSockets.delete(socket);

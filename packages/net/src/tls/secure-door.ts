@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { createServer, type Server, type TLSSocket } from "node:tls";
+import { SilentConnections } from "../http/silent-connections.ts";
 import type { FromFiles } from "./from-files.ts";
 import { inWords } from "./handshake-fault.ts";
 import { peerProblem } from "./peer-problem.ts";
@@ -39,7 +40,7 @@ export class SecureDoor {
   /** By address and port of the peer, which the two sockets of a handshake have in common; oldest first. */
   readonly #waiting = new Map<string, { readonly socket: Socket; readonly late: NodeJS.Timeout }>();
   /** Links of libprocess, which may never say anything. */
-  readonly #silent = new Set<Socket>();
+  readonly #silent = new SilentConnections((line) => this.#options.note(line, "idle connections"));
 
   private constructor(options: SecureDoorOptions, material: FromFiles<TlsMaterial>) {
     this.#options = options;
@@ -75,7 +76,6 @@ export class SecureDoor {
       socket.off("end", leave);
       socket.pause();
       socket.unshift(head);
-      this.#silent.delete(socket);
       if (head[0] === handshakeRecord) this.#greet(socket);
       else this.#enterPlain(socket, peer);
     });
@@ -85,7 +85,7 @@ export class SecureDoor {
   /** Ends all that have not got through. */
   close(): void {
     for (const { socket } of this.#waiting.values()) socket.destroy();
-    for (const socket of this.#silent) socket.destroy();
+    this.#silent.closeAll();
   }
 
   /** The oldest are those that stopped in the middle: others take milliseconds. */
@@ -101,11 +101,7 @@ export class SecureDoor {
   #tooLate(socket: Socket, peer: string): void {
     this.#forget(peer);
     const isSilent = socket.bytesRead === 0;
-    if (isSilent && this.#options.tls.settings.supportsDowngrade) {
-      this.#silent.add(socket);
-      socket.once("close", () => this.#silent.delete(socket));
-      return;
-    }
+    if (isSilent && this.#options.tls.settings.supportsDowngrade) return this.#silent.add(socket);
     if (!isSilent) this.#tell(socket, `its TLS handshake did not end within ${this.#limits.handshakeMs / 1000} s`);
     socket.destroy();
   }

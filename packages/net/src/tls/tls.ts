@@ -25,6 +25,13 @@ export class Tls {
     return this.#identity !== undefined;
   }
 
+  /** The same settings for connections that must never fall back to plain text. */
+  withoutDowngrade(): Tls {
+    return this.settings.supportsDowngrade
+      ? new Tls({ ...this.settings, supportsDowngrade: false }, this.#log, this.#identity)
+      : this;
+  }
+
   /** The first call reads the files, and Node's TLS, which most commands do without. @throws TlsProblem */
   async material(): Promise<FromFiles<TlsMaterial>> {
     this.#material ??= import("./tls-material.ts").then(({ openMaterial }) =>

@@ -1,0 +1,40 @@
+import type { Socket } from "node:net";
+
+/** Twice the links of a cluster of 10,000 agents, which all connect to a new master before they register. */
+const defaultLimit = 20_000;
+
+/**
+ * Connections that have not sent a byte yet. They have no timeout: a libprocess link may stay silent forever, and so may the connection that
+ * libmesos opens for its calls. At the limit, the oldest one is closed.
+ */
+export class SilentConnections {
+  /** Oldest first. */
+  readonly #sockets = new Set<Socket>();
+  readonly #onLimit: (line: string) => void;
+  readonly #limit: number;
+
+  /** @param onLimit receives a log line for each connection that is closed at the limit */
+  constructor(onLimit: (line: string) => void, limit = defaultLimit) {
+    this.#onLimit = onLimit;
+    this.#limit = limit;
+  }
+
+  /** Tracks the socket until it receives data or closes. This starts the flow of data, so the caller must listen for it in the same tick. */
+  add(socket: Socket): void {
+    const forget = (): void => {
+      this.#sockets.delete(socket);
+      socket.off("data", forget).off("close", forget);
+    };
+    socket.on("data", forget).on("close", forget);
+    this.#sockets.add(socket);
+    const [oldest] = this.#sockets.size > this.#limit ? this.#sockets : [];
+    if (!oldest) return;
+    this.#sockets.delete(oldest);
+    oldest.destroy();
+    this.#onLimit(`more than ${this.#limit} connections are open without having sent anything: closing the oldest`);
+  }
+
+  closeAll(): void {
+    for (const socket of this.#sockets) socket.destroy();
+  }
+}
