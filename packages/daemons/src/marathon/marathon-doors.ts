@@ -7,6 +7,7 @@ import { orStartError } from "../shared/daemon-tls.ts";
 import { listenError } from "../shared/listen-error.ts";
 import { ThrottledLog } from "../shared/throttled-log.ts";
 import { exitStatus } from "./exit-status.ts";
+import { leaderUrls, withHttpsPortQuery } from "./leader-url.ts";
 import type { HttpsOptions, MarathonOptions } from "./marathon-options.ts";
 
 /** Where a Marathon listens: HTTP, HTTPS, or both. */
@@ -16,7 +17,7 @@ export interface MarathonDoors {
   /** How a standby speaks to the leader over HTTPS. */
   readonly toLeader: Tls | undefined;
   /** Where a standby asks it. */
-  readonly urlOfLeader: (leader: string) => string;
+  readonly urlOfLeader: (leader: string, isEncrypted: boolean) => Promise<string>;
 }
 
 /** @throws StartError */
@@ -27,26 +28,23 @@ export async function openMarathonDoors(
   cleanup: Cleanup,
 ): Promise<MarathonDoors> {
   const { httpAddress, httpPort, https, log } = options;
+  let httpsPort = https?.port;
   const open = async (host: string | undefined, port: number, names: { address: string; port: string }, tls?: Tls) => {
-    const listening = await listen({ host, port, listener, tls, log }, names);
+    const listening = await listen({ host, port, listener: withHttpsPortQuery(listener, () => httpsPort), tls, log }, names);
     cleanup.add(() => listening.close());
     return listening.port;
   };
   const tls = https && serverTls(cluster, https, log);
   if (tls) await orStartError("marathon", exitStatus.invalidFlag, () => tls.material());
   const isPlain = !https?.isOnly;
+  const plainPort = isPlain ? await open(httpAddress, httpPort, { address: "--http_address", port: "--http_port" }) : undefined;
+  httpsPort = https && (await open(https.address, https.port, { address: "--https_address", port: "--https_port" }, tls));
   return {
-    httpPort: isPlain ? await open(httpAddress, httpPort, { address: "--http_address", port: "--http_port" }) : undefined,
-    httpsPort: https && (await open(https.address, https.port, { address: "--https_address", port: "--https_port" }, tls)),
+    httpPort: plainPort,
+    httpsPort,
     toLeader: https && leaderTls(cluster, https),
-    urlOfLeader: (leader) => `${isSecure(leader, options) ? "https" : "http"}://${leader}`,
+    urlOfLeader: leaderUrls(options),
   };
-}
-
-/** A leader tells its `host:port` without a scheme, as in the original. Most have the same ports; one may not have been moved to HTTPS yet. */
-function isSecure(leader: string, { httpPort, https }: MarathonOptions): boolean {
-  if (https === undefined || leader.endsWith(`:${httpPort}`)) return false;
-  return https.isOnly || leader.endsWith(`:${https.port}`);
 }
 
 interface Door {

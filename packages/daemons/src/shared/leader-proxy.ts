@@ -1,7 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { clientAddress, isTlsProblem, type Tls, undiciConnection } from "@mesolite/net";
+import { clientAddress, clusterTls, isTlsProblem, type Tls, undiciConnection } from "@mesolite/net";
 import type { Agent } from "undici";
 
 export interface LeaderProxyParts {
@@ -9,8 +9,8 @@ export interface LeaderProxyParts {
   readonly self: string;
   /** `host:port` of the leader; undefined while nobody leads. */
   readonly leader: () => string | undefined;
-  /** Where to ask `host:port`. */
-  readonly urlOf: (leader: string) => string;
+  /** Returns the base URL of the leader at `host:port`. For a request that arrived over TLS it must be an HTTPS URL. */
+  readonly urlOf: (leader: string, isEncrypted: boolean) => string | Promise<string>;
   /** What is shown to the leader, and wanted of it; default: as for all of this process. */
   readonly tls?: Tls | undefined;
   /** What answers requests since this daemon leads; undefined while it does not. */
@@ -48,8 +48,8 @@ export function isFromOwnPage({ headers }: IncomingMessage): boolean {
 /** A standby passes every request on to the leader, so that any of them may be asked. Event streams of programs are redirected instead. */
 export class LeaderProxy {
   readonly #parts: LeaderProxyParts;
-  /** Made for the first request: a daemon that always leads, or stands alone, does without. */
-  #agent: Promise<Agent> | undefined;
+  /** One for requests that arrived over TLS (`true`) and one for the others. Created on first use: most daemons never forward a request. */
+  readonly #agents = new Map<boolean, Promise<Agent>>();
   /** This daemon's place on the way of a request. */
   readonly #hop: string;
 
@@ -68,14 +68,20 @@ export class LeaderProxy {
   };
 
   async close(): Promise<void> {
-    await (await this.#agent)?.destroy();
+    for (const agent of this.#agents.values()) await (await agent).destroy();
   }
 
-  async #openAgent(): Promise<Agent> {
-    const { connectTimeoutMs, readTimeoutMs, tls } = this.#parts;
+  #agentFor(isEncrypted: boolean): Promise<Agent> {
+    const agent = this.#agents.get(isEncrypted) ?? this.#openAgent(isEncrypted);
+    this.#agents.set(isEncrypted, agent);
+    return agent;
+  }
+
+  async #openAgent(isEncrypted: boolean): Promise<Agent> {
+    const { connectTimeoutMs, readTimeoutMs, tls = clusterTls() } = this.#parts;
     const { Agent } = await import("undici");
     return new Agent({
-      connect: undiciConnection(connectTimeoutMs, { tls }),
+      connect: undiciConnection(connectTimeoutMs, { tls: isEncrypted ? tls.withoutDowngrade() : tls }),
       headersTimeout: readTimeoutMs,
       bodyTimeout: readTimeoutMs,
     });
@@ -88,16 +94,18 @@ export class LeaderProxy {
     const leader = await this.#findLeader();
     if (typeof leader === "function") return leader(incoming, response);
     if (leader === undefined) return refuse(response, 502, "Could not determine the current leader");
+    const isEncrypted = "encrypted" in incoming.socket;
+    const origin = await urlOf(leader, isEncrypted);
     const url = incoming.url ?? "/";
     const isEvents = url === "/v2/events" || url.startsWith("/v2/events?");
     const isStream = isEvents || url.startsWith("/terminals?"); // Either may be silent for as long as it likes.
     if (isEvents && !isFromOwnPage(incoming)) {
-      return void response.writeHead(302, { Location: `${urlOf(leader)}${url}` }).end();
+      return void response.writeHead(302, { Location: `${origin}${url}` }).end();
     }
     const hasBody = incoming.method !== "GET" && incoming.method !== "HEAD";
-    const dispatcher = await (this.#agent ??= this.#openAgent());
+    const dispatcher = await this.#agentFor(isEncrypted);
     const answer = await dispatcher.request({
-      origin: urlOf(leader),
+      origin,
       path: url,
       method: (incoming.method ?? "GET") as "GET",
       headers: this.#headersFor(incoming, leader, via),

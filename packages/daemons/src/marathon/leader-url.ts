@@ -1,0 +1,58 @@
+/**
+ * Finds the URL to which a standby forwards a request. As in Marathon, the leader publishes a single `host:port` without a scheme, and that
+ * is its HTTP port if it has one. A request that arrived over HTTPS must not go there, so the standby asks the leader for its HTTPS port.
+ */
+import type { RequestListener } from "node:http";
+import { askUrl, TlsProblem } from "@mesolite/net";
+
+const queryPath = "/ping?https_port";
+const portHeader = "mesolite-https-port";
+const queryTimeoutMs = 5_000;
+/** A leader that restarts with another HTTPS port is found again after this time. */
+const cacheMs = 5_000;
+
+/** Responds to a standby's query for the HTTPS port, and passes all other requests on. The query needs no credentials. */
+export function withHttpsPortQuery(listener: RequestListener, httpsPort: () => number | undefined): RequestListener {
+  return (request, response) => {
+    if (request.method !== "OPTIONS" || request.url !== queryPath) return listener(request, response);
+    response.writeHead(204, { [portHeader]: httpsPort() ?? "none" }).end();
+  };
+}
+
+/** The standby's own flags. */
+export interface OwnPorts {
+  readonly httpPort: number;
+  readonly https?: { readonly port: number; readonly isOnly: boolean } | undefined;
+}
+
+/** @returns the function for `LeaderProxyParts.urlOf` */
+export function leaderUrls({ httpPort, https }: OwnPorts): (leader: string, isEncrypted: boolean) => Promise<string> {
+  let cached: { readonly leader: string; readonly url: Promise<string>; readonly untilMs: number } | undefined;
+  return async (leader, isEncrypted) => {
+    if (https === undefined) return `http://${leader}`;
+    const hasOwnHttpPort = leader.endsWith(`:${httpPort}`);
+    if (!hasOwnHttpPort && (https.isOnly || leader.endsWith(`:${https.port}`))) return `https://${leader}`;
+    if (!isEncrypted) return `http://${leader}`;
+    if (cached?.leader !== leader || performance.now() >= cached.untilMs) {
+      const url = queryHttpsUrl(leader, hasOwnHttpPort ? https.port : undefined);
+      cached = { leader, url, untilMs: performance.now() + cacheMs };
+      url.catch(() => (cached = undefined));
+    }
+    return cached.url;
+  };
+}
+
+/**
+ * The response is not authenticated, so only a port is taken from it. The leader's certificate is still verified.
+ * @param assumedPort for a leader that does not know the query: an earlier release, or Marathon itself. Absent: the published port
+ */
+async function queryHttpsUrl(leader: string, assumedPort: number | undefined): Promise<string> {
+  const options = { method: "OPTIONS", maxRedirects: 0, maxBytes: 65_536, deadlineMs: queryTimeoutMs } as const;
+  const reported = (await askUrl(`http://${leader}${queryPath}`, options)).headers[portHeader];
+  if (reported === "none")
+    throw new TlsProblem(
+      `${leader} has no HTTPS port, and HTTPS requests are not forwarded in plain text. Start it with --ssl_keystore_path`,
+    );
+  const port = typeof reported === "string" && /^\d{1,5}$/.test(reported) ? reported : assumedPort;
+  return `https://${port === undefined ? leader : leader.replace(/\d+$/, `${port}`)}`;
+}
