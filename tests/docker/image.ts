@@ -88,7 +88,7 @@ function libraries(program: string): readonly string[] {
 
 /** `sh` and a few coreutils. */
 export function importShellImage(socket: string, tag: string): void {
-  const names = ["dash", "sleep", "cat", "env", "id", "tail", "grep", "ls", "mkdir", "head"];
+  const names = ["dash", "sleep", "cat", "env", "id", "tail", "grep", "ls", "mkdir", "head", "stty"];
   const programs = names.map((name) => execFileSync("sh", ["-c", `command -v ${name}`], { encoding: "utf8" }).trim());
   importImage(socket, tag, {
     programs,
