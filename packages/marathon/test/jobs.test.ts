@@ -273,6 +273,19 @@ describe("a job that depends on others", () => {
     expect(runs()).toBe(2);
     expect(c.http("DELETE", "/v1/jobs/a").status).toBe(409);
   });
+
+  it("runs after each success of overlapping parent runs, also within one millisecond", () => {
+    const c = cluster();
+    c.http("POST", "/v1/jobs", job("parent"));
+    c.http("POST", "/v1/jobs", job("child", { dependencies: [{ id: "parent" }] }));
+    for (let i = 0; i < 3; i++) c.http("POST", "/v1/jobs/parent/runs");
+    c.advance(10_000);
+    const childRuns = [...c.tasks.keys()].map((taskId, i) => {
+      c.update(taskId, i < 2 ? "TASK_FINISHED" : "TASK_FAILED");
+      return c.http("GET", "/v1/jobs/child/runs").json.length;
+    });
+    expect(childRuns).toEqual([1, 2, 2]);
+  });
 });
 
 describe("a job that is deleted", () => {
@@ -501,4 +514,99 @@ it("clients of Marathon see nothing of jobs that they did not ask for", () => {
   expect(c.http("GET", "/v2/tasks").json).toEqual({ tasks: [] });
   expect(c.types().filter((type) => !/^(job|scheduler)_/.test(type))).toEqual([]);
   expect(c.types()).toEqual(expect.arrayContaining(["job_created", "job_run_started"]));
+});
+
+describe("activeDeadlineSeconds", () => {
+  function started(c: FakeCluster, activeDeadlineSeconds: number): FakeCluster {
+    c.http("POST", "/v1/jobs", job("j", {}, { restart: { policy: "ON_FAILURE", activeDeadlineSeconds } }));
+    c.http("POST", "/v1/jobs/j/runs");
+    return c;
+  }
+
+  it("fails a run whose retry is still in backoff", () => {
+    const c = started(withOutcomes("TASK_FAILED"), 200);
+    c.advance(199_000);
+    const launched = c.tasks.size;
+    expect(historyOf(c, "j").failureCount).toBe(0);
+    c.advance(1_000);
+    expect(historyOf(c, "j").failedFinishedRuns).toMatchObject([{ taskCount: launched, lastTask: { status: "TASK_FAILED" } }]);
+    c.advance(hour);
+    expect(c.tasks.size).toBe(launched);
+  });
+
+  it("fails a run whose retry waits for an offer, also after a failover", () => {
+    const c = started(cluster(1), 60);
+    c.advance(10_000);
+    for (const { id } of c.agents) c.away.add(id);
+    c.update([...c.tasks.keys()][0] ?? "", "TASK_FAILED");
+    c.restart();
+    c.advance(50_000);
+    expect([historyOf(c, "j").failureCount, c.tasks.size]).toEqual([1, 1]);
+  });
+
+  it("does not stop a retry that is already running", () => {
+    const c = started(withOutcomes("TASK_FAILED", "TASK_RUNNING"), 30);
+    c.advance(60_000);
+    c.update([...c.tasks.keys()][1] ?? "", "TASK_FINISHED");
+    expect(historyOf(c, "j").successCount).toBe(1);
+  });
+
+  it("does not prevent the first task", () => {
+    const c = started(withOutcomes("TASK_FINISHED"), 0);
+    c.advance(10_000);
+    expect(historyOf(c, "j").successCount).toBe(1);
+  });
+});
+
+describe("a job with both cmd and args", () => {
+  it.each([
+    ["without an image runs args", {}, "report"],
+    ["with a volume and no image runs args", { volumes: [{ containerPath: "a", hostPath: "/a", mode: "RW" }] }, "report"],
+    ["with an image has cmd as its entry point", { docker: { image: "a" } }, "/bin/report"],
+  ])("%s", (_, more, value) => {
+    const c = cluster();
+    const run = { cmd: "/bin/report", args: ["report", "--all"], ...more };
+    expect(c.http("POST", "/v1/jobs", job("j", {}, run))).toMatchObject({ status: 201, json: { run } });
+    c.http("POST", "/v1/jobs/j/runs");
+    c.advance(10_000);
+    expect(c.running()[0]?.info.command).toMatchObject({ shell: false, value, arguments: run.args });
+  });
+});
+
+describe("the role of a run", () => {
+  function roleOfRun(c: FakeCluster, id: string): string | undefined {
+    c.http("POST", "/v1/jobs", job(id));
+    c.http("POST", `/v1/jobs/${id}/runs`);
+    c.advance(10_000);
+    return c.running().at(-1)?.info.resources?.[0]?.allocation_info?.role;
+  }
+
+  it("is that of its top-level group if the group has enforceRole", () => {
+    const c = cluster();
+    c.http("POST", "/v2/groups", { id: "/eng", enforceRole: true });
+    c.http("POST", "/v2/groups", { id: "/ops" });
+    expect(["eng.daily.report", "ops.report", "eng"].map((id) => roleOfRun(c, id))).toEqual(["eng", "*", "*"]);
+    c.http("POST", "/v1/jobs", job("eng.idle"));
+    expect(["eng.daily.report", "eng.idle"].map((id) => c.http("GET", `/v1/jobs/${id}/explain`).json.role)).toEqual([
+      "eng",
+      "eng",
+    ]);
+  });
+
+  it("follows --new_group_enforce_role while the group does not exist", () => {
+    const c = cluster(3, { newGroupEnforceRole: "top", acceptedResourceRolesDefaultBehavior: "unreserved" });
+    expect(["eng.report", "report"].map((id) => roleOfRun(c, id))).toEqual(["eng", "*"]);
+  });
+
+  it("stays the same after a failover, and Marathon subscribes to it until the last run ends", () => {
+    const c = cluster();
+    c.http("POST", "/v2/groups", { id: "/eng", enforceRole: true });
+    roleOfRun(c, "eng.report");
+    c.http("PATCH", "/v2/groups/eng", { enforceRole: false });
+    c.restart();
+    c.advance(10_000);
+    expect(c.marathon.state.subscribedRoles).toEqual(["*", "eng"]);
+    c.update([...c.tasks.keys()][0] ?? "", "TASK_FINISHED");
+    expect(c.marathon.state.subscribedRoles).toEqual(["*"]);
+  });
 });

@@ -1,5 +1,6 @@
-import type { Resource } from "@mesolite/wire";
+import { encodeUtf8, type Resource } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
+import { readOldPod } from "../src/takeover/old-pod.ts";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 
 const resources = { cpus: 0.1, mem: 32 };
@@ -68,6 +69,7 @@ describe("a pod", () => {
 
   it("says how each instance and container is", () => {
     const c = withPod({ containers: [{ ...web, healthCheck: { http: { endpoint: "http" } } }, writer] });
+    c.update(c.running()[0]?.info.task_id.value ?? "", "TASK_RUNNING", { healthy: true });
     expect(status(c)).toMatchObject({ id: "/pod", status: "STABLE", spec: { id: "/pod" } });
     const [port] = lastGroup(c)?.task_group.tasks?.[0]?.resources?.find(({ name }) => name === "ports")?.ranges?.range ?? [];
     expect(status(c).instances).toMatchObject([
@@ -259,5 +261,89 @@ describe("beside apps", () => {
       steps: [{ actions: [{ action: "ScalePod", pod: "/pod" }] }],
       apps: [{ id: "/pod", differences: [{ path: "/scaling/instances", before: 1, after: 3 }], start: 2, keep: 1, waiting: 0 }],
     });
+  });
+});
+
+describe("the health of a pod", () => {
+  const healthCheck = { exec: { command: { shell: "true" } } };
+  const taskId = (c: FakeCluster, name: string): string =>
+    c.running().find(({ info }) => info.name === name)?.info.task_id.value ?? "";
+  const deployments = (c: FakeCluster): number => c.http("GET", "/v2/deployments").json.length;
+
+  it("is DEGRADED until every health check has passed", () => {
+    const c = withPod({
+      containers: [
+        { ...web, healthCheck: { tcp: { endpoint: "http" } } },
+        { ...writer, healthCheck },
+      ],
+    });
+    c.update(taskId(c, "web"), "TASK_RUNNING", { healthy: true });
+    const containers = [
+      { conditions: [{ name: "healthy", value: "true", reason: "health-reported-by-mesos" }] },
+      { conditions: [{ name: "healthy", value: "false", reason: "health-unreported-by-mesos" }] },
+    ];
+    const instance = { status: "DEGRADED", message: "at least one container is not healthy", containers };
+    expect(status(c)).toMatchObject({ status: "DEGRADED", instances: [instance] });
+    c.update(taskId(c, "writer"), "TASK_RUNNING", { healthy: true });
+    expect([status(c).status, deployments(c)]).toEqual(["STABLE", 0]);
+  });
+
+  it("has no condition for a container that has not started", () => {
+    const c = new FakeCluster(agents(1)).start();
+    c.outcome = () => ["TASK_STARTING"];
+    c.http("POST", "/v2/pods", pod({ containers: [{ ...writer, healthCheck }] }));
+    c.advance(10_000);
+    expect(status(c).instances).toMatchObject([{ status: "STAGING", containers: [{ conditions: [] }] }]);
+  });
+
+  it.each([undefined, false])(
+    "ignores a container that exited 0 after the health result %s, also after a failover",
+    (healthy) => {
+      const c = withPod({ containers: [web, { ...writer, healthCheck }] });
+      c.update(taskId(c, "writer"), "TASK_RUNNING", { healthy });
+      expect(deployments(c)).toBe(1);
+      c.update(taskId(c, "writer"), "TASK_FINISHED");
+      c.advance(1_000);
+      expect([status(c).status, deployments(c)]).toEqual(["STABLE", 0]);
+      c.restart();
+      expect(c.marathon.state.instances.ofApp("/pod")[0]?.healthy).toBe(true);
+    },
+  );
+
+  it("still waits for the checks of the other containers when one has exited 0", () => {
+    const c = withPod({ containers: [web, writer].map((container) => ({ ...container, healthCheck })) });
+    c.update(taskId(c, "writer"), "TASK_FINISHED");
+    c.advance(10_000);
+    expect([status(c).status, deployments(c)]).toEqual(["DEGRADED", 1]);
+  });
+});
+
+describe("the protocol of an endpoint", () => {
+  it.each([
+    [["http"], ["http"], ["tcp"]],
+    [["http", "tcp", "grpc-web"], ["http", "tcp", "grpc-web"], ["tcp"]],
+    [
+      ["UDP", "http"],
+      ["udp", "http"],
+      ["udp", "tcp"],
+    ],
+  ])("%j is advertised by name and mapped by transport", (protocol, advertised, mapped) => {
+    const endpoints = [{ name: "http", containerPort: 80, hostPort: 0, protocol }];
+    const containers = [{ ...web, image: { kind: "DOCKER", id: "nginx" }, endpoints }];
+    const { executor, task_group } = lastGroup(withPod({ networks: [{ mode: "container/bridge" }], containers })) ?? {};
+    expect(task_group?.tasks?.[0]?.discovery?.ports?.ports?.map((port) => port.protocol)).toEqual(advertised);
+    expect(executor?.container?.network_infos?.[0]?.port_mappings?.map((port) => port.protocol)).toEqual(mapped);
+  });
+
+  it("is imported from Marathon", () => {
+    const stored = pod({ containers: [{ ...web, endpoints: [{ name: "http", hostPort: 0, protocol: ["http"] }] }] });
+    const app = readOldPod(encodeUtf8(JSON.stringify(stored)), "2026-01-31T08:00:00.000Z", { role: "*" }, undefined);
+    expect(app.pod?.containers[0]?.endpoints[0]?.protocol).toEqual(["http"]);
+  });
+
+  it("does not let two endpoints share a TCP host port", () => {
+    const endpoints = ["http", "grpc"].map((name) => ({ name, hostPort: 31_000, protocol: [name] }));
+    const { json } = new FakeCluster(agents(1)).start().http("POST", "/v2/pods", pod({ containers: [{ ...web, endpoints }] }));
+    expect(json.details).toEqual([{ path: "/containers", errors: ["two endpoints have the same hostPort"] }]);
   });
 });

@@ -229,3 +229,25 @@ it("of agents, files and use of tasks are shown to who may see their apps", () =
     sees("other", "eng_web.instance-1"),
   ]).toEqual([true, false, false]);
 });
+
+it("the sandbox of an imported pod instance is authorized as that pod", () => {
+  const c = ruled();
+  const containers = [{ name: "a", exec: { command: { shell: "true" } }, resources: { cpus: 0.1, mem: 32 } }];
+  c.http("POST", "/v2/pods", { id: "/eng/pod", containers });
+  c.advance(10_000);
+  const { state } = c.marathon;
+  const uuid = state.instances.ofApp("/eng/pod")[0]?.id.split(".instance-")[1];
+  const path = `/frameworks/${state.frameworkId}/executors/instance-eng_pod.${uuid}/runs/latest`;
+  expect(forbiddenFile(state, { principal: "ann" }, [path])).toBeUndefined();
+  expect(forbiddenFile(state, { principal: "bob" }, [path])).toMatchObject(message("view_apps of '/eng/pod'"));
+});
+
+it("Metronome's /info, /leader and /v1/metrics need the same permissions as Marathon's routes", () => {
+  const c = ruled();
+  expect(as(c, "ann", "GET", "/leader")).toMatchObject({ status: 403, json: message("view_marathon of 'leader'") });
+  expect(as(c, "ann", "GET", "/v1/metrics")).toMatchObject({ status: 403, json: message("view_marathon of 'metrics'") });
+  expect(as(c, "ann", "GET", "/info").json).toEqual({ version: "0.6.48", libVersion: "1.11.24", config: {} });
+  expect(as(c, "olga", "GET", "/info").json.config).toMatchObject({ "metronome.framework.name": "marathon" });
+  expect(as(c, "olga", "GET", "/leader").json).toEqual({ leader: "localhost:8080" });
+  expect(as(c, "olga", "GET", "/v1/metrics").json).toEqual(as(c, "olga", "GET", "/metrics").json);
+});

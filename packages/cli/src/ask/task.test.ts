@@ -41,3 +41,15 @@ test("of containers that ended together the one that took the others along is to
   expect(lastEnded([before, killed])).toBe(killed);
   expect(lastEnded([])).toBeUndefined();
 });
+
+test.each([
+  ["instance-UUID.web", "4e7e0a1c.web.1"],
+  ["marathon-UUID.web", "4e7e0a1c.web.1"],
+  ["instance-UUID.2", "4e7e0a1c.2.1"],
+  ["instance-UUID.2.3", "4e7e0a1c.2.3"],
+  ["marathon-UUID._app", "4e7e0a1c.1"],
+  ["UUID.2", "4e7e0a1c.2"],
+])("the id shop_cart.%s of an imported task names its app and container", (suffix, short) => {
+  const id = `shop_cart.${suffix.replace("UUID", "4e7e0a1c-4e7e-11e5-a804-1f1b1887f774")}`;
+  expect([marathonId(id)?.appId, shortId({ id })]).toEqual(["/shop/cart", short]);
+});

@@ -74,8 +74,72 @@ it.each([
   ["2026-05-01T00:00:00", "UTC", { cron: expect.stringMatching("five fields") }],
   [`${"1,".repeat(200)}1 * * * *`, "UTC", { cron: expect.stringMatching("five fields") }],
   ["0 0 * * *", "Europe/Berlin", {}],
-  ["0 0 2 * * *", "UTC", { cron: expect.stringContaining("there are no seconds") }],
+  ["0 0 2 * * MON", "UTC", { cron: expect.stringContaining("there are no seconds") }],
+  ["0 0 2 * * 1-5", "UTC", { cron: expect.stringContaining("there are no seconds") }],
+  ["70/5 * * * *", "UTC", { cron: "Invalid value for minute: 70" }],
+  ["0 25-2 * * *", "UTC", { cron: "Invalid value for hour: 25" }],
+  ["0 0 5-0 * *", "UTC", { cron: "Invalid value for day: 0" }],
+  ["0 22-2/0 * * *", "UTC", { cron: expect.stringContaining("stepping: 0") }],
+  ["0 0 L-31 * *", "UTC", { cron: expect.stringContaining("never due") }],
+  ["0 0 L-29 2 *", "UTC", { cron: expect.stringContaining("never due") }],
+  ["0 0 L-28 2 * 2027/2", "UTC", { cron: expect.stringContaining("never due") }],
+  ["0 0 L-2 13 *", "UTC", { cron: "Invalid value for month: 13" }],
+  ["0 0 L-2, * *", "UTC", { cron: expect.any(String) }],
   ["0 0 2 * * 2027", "UTC", {}],
 ])("%s in %s is refused with a sentence, or is none", (cron, timezone, problem) => {
   expect(timetableProblem({ cron, timezone }, Date.parse("2026-04-22T19:00Z"))).toEqual(problem);
+});
+
+describe("Metronome's cron syntax, from Wednesday 2026-04-22 19:00", () => {
+  it.each([
+    ["0/25 * * * *", "04-22T19:25 04-22T19:50 04-22T20:00"],
+    ["50/4 * * * *", "04-22T19:50 04-22T19:54 04-22T19:58 04-22T20:50"],
+    ["/25 * * * *", "04-22T19:25 04-22T19:50 04-22T20:00"],
+    ["58-1 * * * *", "04-22T19:01 04-22T19:58 04-22T19:59 04-22T20:00"],
+    ["0 22-1 * * *", "04-22T22:00 04-22T23:00 04-23T00:00 04-23T01:00 04-23T22:00"],
+    ["0 21-4/2 * * *", "04-22T21:00 04-22T23:00 04-23T01:00 04-23T03:00 04-23T21:00"],
+    ["0 22-1/5 * * *", "04-22T22:00 04-23T22:00"],
+    ["0 5,23-0 * * *", "04-22T23:00 04-23T00:00 04-23T05:00"],
+  ])("%s", (cron, times) => {
+    expect(due(cron, "UTC", "2026-04-22T19:00Z", times.split(" ").length).join(" ")).toBe(times);
+  });
+
+  it.each([
+    ["2/10 * *", "05-02 05-12 05-22 06-02"],
+    ["30-2 * *", "04-30 05-01 05-02 05-30 05-31"],
+    ["1 NOV-FEB *", "11-01 12-01 01-01 02-01 11-01"],
+    ["1 2/5 *", "07-01 12-01 02-01"],
+    ["* * fri-mon", "04-24 04-25 04-26 04-27 05-01"],
+    ["* * 6-0", "04-25 04-26 05-02"],
+    ["* * 7-1", "04-26 04-27 05-03"],
+    ["* * FRI-TUE/2", "04-24 04-26 04-28 05-01"],
+    ["* * 1/2", "04-24 04-27 04-29 05-01"],
+    ["* * L", "04-26 05-03"],
+    ["L-2 * *", "04-28 05-29 06-28"],
+    ["L-30 * *", "05-01 07-01 08-01 10-01"],
+    ["1,L-1,L-3 * *", "04-27 04-29 05-01 05-28 05-30"],
+    ["L-2 2 *", "02-26 02-27 02-26"],
+    ["L-28 FEB *", "02-01 02-01"],
+    ["L-2 * MON", "09-28 03-29 06-28"],
+    ["2 * * *", "05-02 06-02"],
+  ])("0 0 %s", (fields, days) => {
+    const found = due(`0 0 ${fields}`, "UTC", "2026-04-22T19:00Z", days.split(" ").length);
+    expect(found.map((time) => time.replace("T00:00", "")).join(" ")).toBe(days);
+  });
+
+  it.each([
+    ["*/4", 2030],
+    ["2021/5", 2031],
+  ])("the year %s is next due in %i", (years, year) => {
+    expect(nextAfter({ cron: `0 0 1 1 * ${years}`, timezone: "UTC" }, Date.UTC(2026, 3, 22))).toBe(Date.UTC(year, 0, 1));
+  });
+
+  it("L-n counts local days, and follows daylight saving time", () => {
+    expect(due("30 2 L-2 * *", "Europe/Berlin", "2026-02-01T00:00Z", 2)).toEqual(["02-26T01:30", "03-29T01:00"]);
+    expect(due("0 0 L-1 2 *", "Pacific/Auckland", "2027-01-01T00:00Z", 2)).toEqual(["02-26T11:00", "02-27T11:00"]);
+  });
+
+  it("a wrapping range without a step is a fixed time, due once in a repeated hour", () => {
+    expect(due("30 23-2 * * *", "Europe/Berlin", "2026-10-25T00:00Z", 2)).toEqual(["10-25T00:30", "10-25T22:30"]);
+  });
 });

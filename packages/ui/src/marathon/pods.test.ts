@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { podAsApp } from "./pods.ts";
 import type { PodInstance, PodStatus } from "./pod-status.ts";
 
-function instance(status: PodInstance["status"], healthy?: string): PodInstance {
-  const conditions = healthy === undefined ? [] : [{ name: "healthy", value: healthy }];
+function instance(status: PodInstance["status"], healthy?: string, reason = "health-reported-by-mesos"): PodInstance {
+  const conditions = healthy === undefined ? [] : [{ name: "healthy", value: healthy, reason }];
   const container = { name: "c", status: "TASK_RUNNING", statusSince: "", containerId: "", endpoints: [], conditions };
   return { id: status, status, containers: [container] };
 }
@@ -37,5 +37,15 @@ test("a pod counts its instances as an app does its tasks", () => {
       {},
     ],
     deployments: [{ id: "d" }],
+  });
+});
+
+test("an instance without a health result yet is running and not unhealthy", () => {
+  const spec = { version: "", containers: [], scaling: { instances: 1 } };
+  const instances = [instance("DEGRADED", "false", "health-unreported-by-mesos")];
+  expect(podAsApp({ id: "/pod", spec, instances }, [])).toMatchObject({
+    tasksRunning: 1,
+    tasksUnhealthy: 0,
+    tasks: [{ healthCheckResults: [] }],
   });
 });
