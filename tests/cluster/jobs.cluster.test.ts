@@ -56,6 +56,34 @@ test("one that succeeds: its output and its history are one command away", async
   expect((await typed("ps", "-a")).output).toMatch(/marathon +prod\.report .* finished/);
 });
 
+test("Metronome's routes respond uncompressed and with a Content-Length", async () => {
+  await apply("wordy", `true ${"x".repeat(2_000)}`);
+  for (const path of ["/v1/jobs", "/v1/jobs/wordy", "/v1/jobs/wordy/runs", "/v1/queue", "/v1/metrics", "/info", "/leader"]) {
+    const response = await fetch(new URL(path, jobs), { headers: { "Accept-Encoding": "gzip" } });
+    const { status, headers } = response;
+    const length = String((await response.arrayBuffer()).byteLength);
+    expect([status, headers.get("content-length"), headers.get("content-encoding")], path).toEqual([200, length, null]);
+  }
+});
+
+test("a run waits for the quota of its group's role, and explain says so", async () => {
+  const post = (url: string, body: object): Promise<Response> =>
+    fetch(url, { method: "POST", headers: { "Content-Type": "application/json" }, body: JSON.stringify(body) });
+  const limitCpus = async (value: number): Promise<void> => {
+    const update_quota = { force: true, quota_configs: [{ role: "team", limits: { cpus: { value } } }] };
+    expect((await post(`http://${env["MESOLITE_MASTER"]}/api/v1`, { type: "UPDATE_QUOTA", update_quota })).status).toBe(200);
+  };
+  await post(new URL("/v2/groups", jobs).href, { id: "/team", enforceRole: true });
+  await limitCpus(0.1);
+  await apply("team.report", "true", { cpus: 0.3 });
+  await post(`${jobs}/team.report/runs`, {});
+  await eventually("the quota as the cause", async () =>
+    /quota limit of role team/.test((await typed("explain", "team.report")).output),
+  );
+  await limitCpus(1);
+  await eventually("the run", async () => / succeeded .* exited with status 0/.test((await typed("job", "team.report")).output));
+});
+
 test("one that fails twice is tried again until it succeeds", async () => {
   const count = `${scratch.path}/count`;
   await apply("stubborn", `echo x >> ${count}; [ $(wc -l < ${count}) -ge 3 ]`, { restart: { policy: "ON_FAILURE" } });

@@ -36,6 +36,7 @@ import { LoggingDoor } from "./logging-door.ts";
 import { KnownAnswers } from "./known-answers.ts";
 import { wholeApi } from "./marathon-locks.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
+import { isMetronomePath, withContentLength } from "./with-content-length.ts";
 
 export interface MarathonHttpParts {
   readonly options: MarathonOptions;
@@ -78,6 +79,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     openRequests++;
     try {
       const found = await answer(parts, request, who, openRequests);
+      if (isMetronomePath(path)) return await withContentLength(found);
       return known.of({ method, path, query, principal: who.principal }, found, steps);
     } finally {
       openRequests--;

@@ -6,6 +6,8 @@ export interface Answer {
   readonly contentType?: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Uint8Array | StreamedBody;
+  /** Sends the body without gzip, whatever the client accepts. */
+  readonly isUncompressed?: boolean;
 }
 
 /** The handler has answered by itself, or will: it holds the raw response. */

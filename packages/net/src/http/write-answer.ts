@@ -39,7 +39,7 @@ function write(request: IncomingMessage, response: ServerResponse, answer: Answe
   const headers: Record<string, string> = { ...options.headers, ...answer.headers };
   if (answer.contentType !== undefined) headers["Content-Type"] = answer.contentType;
   const body = answer.body ?? "";
-  const packs = (): boolean => options.gzip && acceptsGzip(request);
+  const packs = (): boolean => options.gzip && !answer.isUncompressed && acceptsGzip(request);
   if (typeof body !== "string" && !(body instanceof Uint8Array))
     return writeStream(request, response, answer.status, headers, body, packs(), options);
   const bytes = typeof body === "string" ? Buffer.from(body) : body;

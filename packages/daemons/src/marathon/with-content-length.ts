@@ -1,0 +1,42 @@
+import { setImmediate } from "node:timers/promises";
+import { type Answer, Slices } from "@mesolite/net";
+
+/** The most that one response holds in memory: about 20,000 jobs without their history. A longer response is sent chunked. */
+const maxBufferedBytes = 16 * 2 ** 20;
+
+export function isMetronomePath(path: string): boolean {
+  return /^\/+(?:v0|v1|info|leader)(?:\/|$)/.test(path);
+}
+
+/**
+ * Returns a response that is sent as Metronome sends it: uncompressed, with a Content-Length. Some Metronome clients read no body without
+ * that header, and Go's HTTP client removes it from a compressed response. Other work runs between the slices of a long body.
+ */
+export async function withContentLength(answer: Answer, maxBytes = maxBufferedBytes): Promise<Answer> {
+  const { body } = answer;
+  if (body === undefined || typeof body === "string" || body instanceof Uint8Array) return { ...answer, isUncompressed: true };
+  const slices = new Slices(body);
+  const parts: Uint8Array[] = [];
+  let bytes = 0;
+  for (let part = nextBytes(slices); part; part = nextBytes(slices)) {
+    parts.push(part);
+    bytes += part.length;
+    if (bytes > maxBytes) return { ...answer, body: resumed(parts, slices) };
+    await setImmediate();
+  }
+  return { ...answer, body: Buffer.concat(parts), isUncompressed: true };
+}
+
+function nextBytes(slices: Slices): Uint8Array | undefined {
+  const slice = slices.next();
+  return slice === undefined ? undefined : Buffer.from(slice === "pause" ? "" : slice);
+}
+
+function* resumed(buffered: Uint8Array[], slices: Slices): Generator<Uint8Array> {
+  try {
+    yield* buffered.splice(0);
+    for (let part = nextBytes(slices); part; part = nextBytes(slices)) yield part;
+  } finally {
+    slices.stop();
+  }
+}
