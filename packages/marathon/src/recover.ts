@@ -12,6 +12,7 @@ import { timestampOf } from "./runspec/timestamp.ts";
 import { DeploymentIndex } from "./deployments/deployment-index.ts";
 import { beginDeployment, type DeploymentPlan } from "./deployments/deployment.ts";
 import { newHealthState } from "./health/health-state.ts";
+import { withDerivedHealth } from "./instances/containers.ts";
 import { InstanceIndex } from "./instances/instance-index.ts";
 import type { Instance } from "./instances/instance.ts";
 import { newKillState } from "./instances/kill-state.ts";
@@ -41,7 +42,8 @@ export function recoverState(
   };
   const version = (read(storeKeys.root) as string | undefined) ?? timestampOf(nowMs);
   const instances = new InstanceIndex();
-  for (const instance of all<Instance>("instances/").sort((a, b) => a.createdAtMs - b.createdAtMs)) instances.set(instance);
+  for (const instance of all<Instance>("instances/").sort((a, b) => a.createdAtMs - b.createdAtMs))
+    instances.set(withDerivedHealth(instance));
   return {
     config,
     // The time goes in as well: ids must differ from those of a former life even where the driver gives the same seed again.

@@ -239,7 +239,7 @@ it("the sandbox of an imported pod instance is authorized as that pod", () => {
   const uuid = state.instances.ofApp("/eng/pod")[0]?.id.split(".instance-")[1];
   const path = `/frameworks/${state.frameworkId}/executors/instance-eng_pod.${uuid}/runs/latest`;
   expect(forbiddenFile(state, { principal: "ann" }, [path])).toBeUndefined();
-  expect(forbiddenFile(state, { principal: "bob" }, [path])).toMatchObject(message("view_apps of '/eng/pod'"));
+  expect(forbiddenFile(state, { principal: "bob" }, [path])?.message).toContain("view_apps of '/eng/pod'");
 });
 
 it("Metronome's /info, /leader and /v1/metrics need the same permissions as Marathon's routes", () => {

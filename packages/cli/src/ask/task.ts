@@ -49,11 +49,14 @@ interface MarathonId {
 
 /** The oldest Marathons had nothing before the UUID, which was one of a time (version 1); many frameworks put random ones behind a name. */
 const marathonPattern =
-  /^(.+)\.(?:instance-|marathon-|(?=[0-9a-f-]{14}1))([0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12})(?:\.([^.]+)(?=\.\d+$))?(?:\.(\d+))?$/;
+  /^(.+)\.(instance-|marathon-|(?=[0-9a-f-]{14}1))([0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12})(?:\.([^.]+))?(?:\.(\d+))?$/;
 
 export function marathonId(taskId: string): MarathonId | undefined {
-  const [, path, instance, part, attempt] = marathonPattern.exec(taskId) ?? [];
+  const [, path, prefix, instance, first, second] = marathonPattern.exec(taskId) ?? [];
   if (path === undefined || instance === undefined) return undefined;
+  // Ids without a prefix have no container name. Ids of Marathon 1.7 and older may have a container name and no attempt.
+  const [part, attempt] = prefix ? [first, second] : [second, first];
+  if (!prefix && (part !== undefined || /\D/.test(attempt ?? ""))) return undefined;
   const names = path.split("_");
   // Only ids of runs have a capital: `prod_report_20261224020251Kx3dE` is a run of the job prod.report.
   const appId = /[A-Z]/.test(names.at(-1) ?? "") ? names.slice(0, -1).join(".") : `/${names.join("/")}`;

@@ -4,6 +4,7 @@ import { hasLiveTask } from "../instances/instance.ts";
 import { type ActiveRun, mostRunsAtOnce } from "../jobs/job-run.ts";
 import { historyOf, marksOf, type SkipReason, wallMs } from "../jobs/job-state.ts";
 import type { Job } from "../jobs/job.ts";
+import { enforcedJobRole } from "../jobs/run-spec.ts";
 import { nextAfter } from "../jobs/timetable.ts";
 import { viewOf } from "../rights/rights.ts";
 import type { MarathonState } from "../state.ts";
@@ -30,7 +31,8 @@ export const explainJob: Read = (state, [id = ""], request, nowMs) => {
       : [...lastFailure(state, job, nowMs), ...missingDependencies(state, job), ...idleReasons(job, wallMs(state, nowMs))]),
   ];
   if (!shown) {
-    const nothing = { wanted: 0, running: 0, scheduled: 0, needs: {}, role: state.config.mesosRole, agents: [], help: [] };
+    const role = enforcedJobRole(id, state.root.groups, state.config) ?? state.config.mesosRole;
+    const nothing = { wanted: 0, running: 0, scheduled: 0, needs: {}, role, agents: [], help: [] };
     return json({
       ...nothing,
       appId: id,

@@ -55,6 +55,22 @@ export const getInfo: Read = (state, _params, request) => {
   });
 };
 
+/** The release of Metronome whose API `/v1/jobs` follows. */
+const metronomeVersion = "0.6.48";
+
+/** Metronome's `/info`. `libVersion` is the version of Marathon, and `config` has the settings that both products share. */
+export const getMetronomeInfo: Read = (state, _params, request) => {
+  const { version, frameworkName, master, mesosRole, mesosUser } = state.config;
+  const config = {
+    "metronome.framework.name": frameworkName,
+    "metronome.mesos.master.url": redacted(master),
+    "metronome.mesos.role": mesosRole,
+    "metronome.mesos.user": mesosUser,
+  };
+  const isShown = forbidden(state, request, "view_marathon", "config") === undefined;
+  return json({ version: metronomeVersion, libVersion: version, config: isShown ? config : {} });
+};
+
 function zookeeperConfig({ config }: MarathonState): Record<string, unknown> {
   return { ...config.info.zookeeper, zk: redacted(config.info.zookeeper.zk), zk_max_versions: config.zkMaxVersions };
 }

@@ -65,7 +65,7 @@ function stateOf(instance: Instance): { readonly state: InstanceState; readonly 
     case "Starting":
       return { state: "STAGING" };
     case "Running":
-      return instance.healthy === false
+      return instance.task?.containers?.some((run) => healthCondition(run)?.value === "false")
         ? { state: "DEGRADED", message: "at least one container is not healthy" }
         : { state: "STABLE" };
     case "Unreachable":
@@ -94,16 +94,16 @@ function networksOf({ networks }: Pod, { ipAddresses }: Task): readonly unknown[
 }
 
 function containerStatus(pod: Pod, run: ContainerRun, nowMs: number): Record<string, unknown> {
-  const { name, condition, sinceMs, task, healthy, isChecked } = run;
+  const { name, condition, sinceMs, task } = run;
   const container = pod.containers.find((one) => one.name === name);
   const since = timestampOf(sinceMs);
-  const health = { name: "healthy", value: healthy === undefined ? "unknown" : String(healthy) };
+  const health = healthCondition(run);
   return {
     name,
     status: taskStateOf[condition],
     statusSince: since,
     message: task.message,
-    conditions: isChecked ? [{ ...health, lastChanged: since, lastUpdated: since }] : [],
+    conditions: health ? [{ ...health, lastChanged: since, lastUpdated: since }] : [],
     containerId: task.id,
     endpoints: container ? endpointStatuses(container, run) : [],
     resources: container?.resources,
@@ -111,6 +111,17 @@ function containerStatus(pod: Pod, run: ContainerRun, nowMs: number): Record<str
     lastUpdated: timestampOf(nowMs),
     lastChanged: since,
   };
+}
+
+/** A container is not healthy until its check has passed. One that has not started yet, or has exited 0, has no such condition. */
+function healthCondition({
+  isChecked,
+  condition,
+  healthy,
+}: ContainerRun): Record<"name" | "value" | "reason", string> | undefined {
+  if (!isChecked || ["Provisioned", "Staging", "Starting", "Finished"].includes(condition)) return undefined;
+  const reason = healthy === undefined ? "health-unreported-by-mesos" : "health-reported-by-mesos";
+  return { name: "healthy", value: String(healthy === true), reason };
 }
 
 /** The health check asks one of the endpoints: of the others nobody knows. */

@@ -8,7 +8,7 @@ import { deleteDeployment, listDeployments, promoteDeployment } from "./deployme
 import { getGroup, getGroupVersion, listGroupApps, listGroupVersions } from "./groups-read.ts";
 import { addCallback, listCallbacks, removeCallback } from "./event-subscriptions.ts";
 import { createGroup, deleteGroup, patchGroup, putGroup } from "./groups-write.ts";
-import { deleteLeader, getInfo, getLeader, listPlugins, ping } from "./info.ts";
+import { deleteLeader, getInfo, getLeader, getMetronomeInfo, listPlugins, ping } from "./info.ts";
 import { json } from "./answers.ts";
 import { openApi, type RoutePath } from "./openapi/openapi.ts";
 import { getJob, getRun, getSchedule, listJobs, listRuns, listSchedules, listWaitingRuns } from "./jobs-read.ts";
@@ -179,6 +179,9 @@ export const routes: readonly Route[] = [
   definition("DELETE", "/v2/volumes/:", deleteVolume),
   get("/v2/queue", listQueue),
   write("DELETE", "/v2/queue/*/delay", resetQueueDelay),
+  get("/info", getMetronomeInfo),
+  getPart("/leader", "leader", getLeader),
+  getPart("/v1/metrics", "metrics", getMetrics),
   get("/v1/jobs", listJobs),
   definition("POST", "/v1/jobs", createJob),
   getJobs("/v1/jobs/:", getJob),

@@ -32,7 +32,7 @@ export function withTask(instance: Instance, changed: Instance, nowMs: number): 
     ...instance,
     condition,
     sinceMs: condition === instance.condition ? instance.sinceMs : nowMs,
-    healthy: healthOfAll(containers),
+    healthy: healthOfAll(containers, condition),
     reservation: changed.reservation,
     task: {
       ...task,
@@ -68,9 +68,17 @@ export function conditionOfAll(conditions: readonly Condition[]): Condition {
   return isEnding && !phase.startsWith("Unreachable") ? "Killing" : phase;
 }
 
-/** Sick when one is, healthy when all are that are checked. */
-function healthOfAll(containers: readonly ContainerRun[]): boolean | undefined {
-  const checked = containers.filter(({ isChecked, condition }) => isChecked && condition !== "Finished");
-  if (checked.some(({ healthy }) => healthy === false)) return false;
-  return checked.length > 0 && checked.every(({ healthy }) => healthy === true) ? true : undefined;
+/** An instance from the store. Health results are not stored, but a pod whose checked containers have all finished needs none. */
+export function withDerivedHealth(instance: Instance): Instance {
+  const containers = instance.task?.containers;
+  return containers ? { ...instance, healthy: healthOfAll(containers, instance.condition) } : instance;
+}
+
+/** Unhealthy if one container is, healthy if all checked containers are. A container that exited 0 does not count. */
+function healthOfAll(containers: readonly ContainerRun[], ofInstance: Condition): boolean | undefined {
+  const checked = containers.filter(({ isChecked }) => isChecked);
+  const live = checked.filter(({ condition }) => condition !== "Finished");
+  if (live.some(({ healthy }) => healthy === false)) return false;
+  if (live.length === 0) return checked.length > 0 && ofInstance === "Running" ? true : undefined;
+  return live.every(({ healthy }) => healthy === true) ? true : undefined;
 }

@@ -42,11 +42,19 @@ export function appIdOfTask(taskId: string): string {
   return `/${instanceId.slice(0, instanceId.lastIndexOf(".")).split("_").join("/")}`;
 }
 
-const ofContainer = /^(.+\.instance-[^.]+)\.(?!_app\.)[^.]+\.(\d+)$/;
+const ofContainer = /^(.+)\.(instance-|marathon-)([^.]+)\.(?!_app)[^.]+(?:\.(\d+))?$/;
 
 /** Where an agent has the files of a task, below its framework's: those of a pod's containers are in the sandbox of their executor. */
 export function sandboxOfTask(taskId: string): string {
-  const [, instanceId, incarnation] = ofContainer.exec(taskId) ?? [];
-  if (instanceId === undefined) return `executors/${taskId}/runs/latest`;
-  return `executors/${executorIdOf(instanceId, Number(incarnation))}/runs/latest/tasks/${taskId}`;
+  const [, pod, prefix, uuid, incarnation] = ofContainer.exec(taskId) ?? [];
+  if (pod === undefined) return `executors/${taskId}/runs/latest`;
+  // A task without an incarnation was launched by Marathon 1.7 or older.
+  const executorId =
+    incarnation === undefined ? `${prefix}${pod}.${uuid}` : executorIdOf(`${pod}.${prefix}${uuid}`, Number(incarnation));
+  return `executors/${executorId}/runs/latest/tasks/${taskId}`;
+}
+
+/** The instance of a pod executor that the original Marathon launched: "instance-a_b.<uuid>" -> "a_b.instance-<uuid>". */
+export function instanceIdOfImportedExecutor(executorId: string): string {
+  return executorId.replace(/^(instance-|marathon-)(.+)\.([^.]+)$/, "$2.$1$3");
 }

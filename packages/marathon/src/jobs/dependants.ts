@@ -8,18 +8,18 @@ import { startRun } from "./start-run.ts";
 export function startDependants(turn: Turn, jobId: string): void {
   const { jobs } = turn.state;
   for (const job of jobs.jobs.values()) {
-    if (job.dependencies.some(({ id }) => id === jobId) && isDue(jobs, job)) startRun(turn, job);
+    if (job.dependencies.some(({ id }) => id === jobId) && isDue(jobs, job, jobId)) startRun(turn, job);
   }
 }
 
-/** Each job that it depends on has run since, its last run has succeeded, and none is under way. */
-function isDue(state: JobState, job: Job): boolean {
+/** Whether the last finished run of every other dependency succeeded, and did so after the job last started. Active runs do not count. */
+function isDue(state: JobState, job: Job, succeededId: string): boolean {
   const { lastStartAtMs = -Infinity } = marksOf(state, job.id);
   return (
     state.runs.countOf(job.id) < mostRunsAtOnce &&
     job.dependencies.every(({ id }) => {
       const { lastSuccessAtMs = -Infinity, lastFailureAtMs = -Infinity } = historyOf(state, id);
-      return lastSuccessAtMs > lastStartAtMs && lastSuccessAtMs >= lastFailureAtMs && state.runs.countOf(id) === 0;
+      return id === succeededId || (lastSuccessAtMs > lastStartAtMs && lastSuccessAtMs >= lastFailureAtMs);
     })
   );
 }

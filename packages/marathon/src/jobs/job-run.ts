@@ -8,6 +8,8 @@ export interface JobRun {
   /** As it was when the run began. */
   readonly job: Job;
   readonly createdAtMs: number;
+  /** The role that its group enforced when the run began. Without one, the run has Marathon's default role. */
+  readonly role?: string;
   /** Only of a run that a schedule has started. */
   readonly due?: { readonly scheduleId: string; readonly atMs: number; readonly startByMs: number };
   /** Why it is to end before its task does. */
@@ -28,6 +30,13 @@ export interface EndedTask {
   readonly endedAtMs: number;
 }
 
+/** The time from which a run launches no further task. The first task is not a retry and has no such limit. */
+export function retryDeadlineMs({ job, createdAtMs, taskCount }: JobRun): number {
+  const { policy, activeDeadlineSeconds = Infinity } = job.run.restart;
+  if (taskCount === 0) return Infinity;
+  return policy === "ON_FAILURE" ? createdAtMs + activeDeadlineSeconds * 1000 : -Infinity;
+}
+
 /** A run that fails for days has thousands: the last ones tell why. */
 export const keptTasks = 10;
 
@@ -44,6 +53,7 @@ export interface ActiveRun {
 export class RunIndex {
   readonly #bySpec = new Map<string, ActiveRun>();
   readonly #byJob = new Map<string, Set<string>>();
+  readonly #countByRole = new Map<string, number>();
 
   get size(): number {
     return this.#bySpec.size;
@@ -66,8 +76,13 @@ export class RunIndex {
     return this.#byJob.get(jobId)?.size ?? 0;
   }
 
+  roles(): IterableIterator<string> {
+    return this.#countByRole.keys();
+  }
+
   set(active: ActiveRun): void {
     const { run, spec } = active;
+    if (!this.#bySpec.has(spec.id)) this.#count(spec.role, 1);
     this.#bySpec.set(spec.id, active);
     const siblings = this.#byJob.get(run.job.id);
     if (siblings) siblings.add(spec.id);
@@ -75,9 +90,15 @@ export class RunIndex {
   }
 
   delete({ run, spec }: ActiveRun): void {
-    this.#bySpec.delete(spec.id);
+    if (this.#bySpec.delete(spec.id)) this.#count(spec.role, -1);
     const siblings = this.#byJob.get(run.job.id);
     siblings?.delete(spec.id);
     if (siblings?.size === 0) this.#byJob.delete(run.job.id);
+  }
+
+  #count(role: string, change: number): void {
+    const count = (this.#countByRole.get(role) ?? 0) + change;
+    if (count > 0) this.#countByRole.set(role, count);
+    else this.#countByRole.delete(role);
   }
 }

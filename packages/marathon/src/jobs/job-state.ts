@@ -73,6 +73,8 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
   return state;
 }
 
-export function specOfRun({ id, job, createdAtMs }: JobRun, config: MarathonConfig): App {
-  return runSpecOf(job, runSpecId(job.id, id), config, timestampOf(createdAtMs));
+export function specOfRun({ id, job, createdAtMs, role }: JobRun, config: MarathonConfig): App {
+  // The role was chosen when the run began. The default for accepted resource roles must follow it, not the current groups.
+  const withRole: MarathonConfig = { ...config, mesosRole: role ?? config.mesosRole, newGroupEnforceRole: "off" };
+  return runSpecOf(job, runSpecId(job.id, id), withRole, timestampOf(createdAtMs));
 }

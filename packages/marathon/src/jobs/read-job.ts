@@ -56,7 +56,11 @@ function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violati
   // The rules of apps: what a task could not be given is refused here as well.
   const app = runSpecOf(job, "/job", config, timestampOf(nowMs));
   const rules = { enableFeatures: config.enableFeatures, defaultRole: config.mesosRole };
-  return validateApp(app, rules).map(({ path, errors }) => ({ path: pathInJob(path, ucr !== undefined), errors }));
+  // Unlike an app, a job may have both cmd and args.
+  return validateApp(args.length > 0 ? { ...app, cmd: undefined } : app, rules).map(({ path, errors }) => ({
+    path: pathInJob(path, ucr !== undefined),
+    errors,
+  }));
 }
 
 /** Where jobs write what apps have elsewhere. */

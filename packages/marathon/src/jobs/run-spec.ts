@@ -2,7 +2,7 @@ import { must } from "@mesolite/base";
 import type { MarathonConfig } from "../config.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { RawApp } from "../runspec/app/app-schema.ts";
-import { newApp } from "../runspec/app/read-app.ts";
+import { enforcedRole, type Groups, newApp } from "../runspec/app/read-app.ts";
 import type { Job } from "./job.ts";
 
 /**
@@ -60,6 +60,11 @@ export function runSpecId(jobId: string, runId: string): string {
 /** Where a job would be if it were an app: `prod.report` at `/prod/report`. Rules for apps speak of jobs by it. */
 export function jobPath(jobId: string): string {
   return `/${jobId.replaceAll(".", "/")}`;
+}
+
+/** The role that a job's top-level group enforces, if any: `eng.report` belongs to the group `/eng`. */
+export function enforcedJobRole(jobId: string, groups: Groups, config: MarathonConfig): string | undefined {
+  return enforcedRole(jobPath(jobId), groups, config);
 }
 
 export function isRunSpecId(id: string): boolean {

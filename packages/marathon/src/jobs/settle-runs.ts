@@ -6,9 +6,10 @@ import { log, type Turn } from "../turn.ts";
 import { startDependants } from "./dependants.ts";
 import { publishRun } from "./job-events.ts";
 import { withFinished } from "./job-history.ts";
-import { type ActiveRun, type EndedTask, keptTasks } from "./job-run.ts";
+import { type ActiveRun, type EndedTask, keptTasks, retryDeadlineMs } from "./job-run.ts";
 import { historyOf } from "./job-state.ts";
 import { forgetRun, saveHistory, saveRun } from "./save-jobs.ts";
+import { watchStart } from "./start-run.ts";
 
 /**
  * Sees what became of the runs that a step has touched. Always of all of them, and before offers are used: an instance whose task has ended
@@ -34,10 +35,12 @@ function settleRun(turn: Turn, active: ActiveRun): void {
   if (run.ends) {
     if (instance && hasLiveTask(instance)) requestKill(turn, instance.id);
     else endRun(turn, next, instance, false);
-  } else if (isNews) {
-    const isSuccess = task.condition === "Finished";
-    if (isSuccess || !mayTryAgain(turn, next)) endRun(turn, next, instance, isSuccess);
-    else saveRun(turn, next); // Its instance gets another task, after a while.
+  } else if (isNews && task.condition === "Finished") endRun(turn, next, instance, true);
+  else if (turn.nowMs >= retryDeadlineMs(next.run) && (isNews || !instance || !hasLiveTask(instance)))
+    endRun(turn, next, instance, false);
+  else if (isNews) {
+    saveRun(turn, next); // Its instance gets another task after the backoff.
+    watchStart(turn, next);
   }
 }
 
@@ -61,11 +64,6 @@ function lostTask({ state, nowMs }: Turn, specId: string): EndedTask | undefined
 /** A program may put its whole output into it. */
 function short(message: string | undefined): string | undefined {
   return message === undefined || message.length <= 300 ? message : `${message.slice(0, 300)}…`;
-}
-
-function mayTryAgain({ nowMs }: Turn, { run }: ActiveRun): boolean {
-  const { policy, activeDeadlineSeconds = Infinity } = run.job.run.restart;
-  return policy === "ON_FAILURE" && nowMs < run.createdAtMs + activeDeadlineSeconds * 1000;
 }
 
 function endRun(turn: Turn, active: ActiveRun, instance: Instance | undefined, isSuccess: boolean): void {

@@ -1,15 +1,16 @@
 import { hasLiveTask } from "../instances/instance.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { publishRun } from "./job-events.ts";
-import { type ActiveRun, type JobRun } from "./job-run.ts";
+import { type ActiveRun, type JobRun, retryDeadlineMs } from "./job-run.ts";
 import { marksOf, specOfRun } from "./job-state.ts";
 import type { Job } from "./job.ts";
-import { runSpecId } from "./run-spec.ts";
+import { enforcedJobRole, runSpecId } from "./run-spec.ts";
 import { saveMarks, saveRun } from "./save-jobs.ts";
 
 /** Begins a run: from now on it is looked after as an app of one instance is. */
 export function startRun(turn: Turn, job: Job, due?: JobRun["due"]): ActiveRun {
-  const run: JobRun = { id: newRunId(turn, job.id), job, createdAtMs: turn.nowMs, due, tasks: [], taskCount: 0 };
+  const role = enforcedJobRole(job.id, turn.state.root.groups, turn.state.config);
+  const run: JobRun = { id: newRunId(turn, job.id), job, createdAtMs: turn.nowMs, role, due, tasks: [], taskCount: 0 };
   const active = { run, spec: specOfRun(run, turn.state.config) };
   saveRun(turn, active);
   saveMarks(turn, { ...marksOf(turn.state.jobs, job.id), lastStartAtMs: turn.nowMs });
@@ -19,16 +20,18 @@ export function startRun(turn: Turn, job: Job, due?: JobRun["due"]): ActiveRun {
   return active;
 }
 
-/** A run that a schedule has started is given up when it finds no place in time. */
+/** Sets the timer for the time by which a run's next task must be launched: the schedule's starting deadline, or the one for retries. */
 export function watchStart(turn: Turn, { run, spec }: ActiveRun): void {
-  if (!run.due || run.ends) return;
-  const atMs = run.due.startByMs - turn.state.jobs.agenda.aheadMs;
+  const atMs = run.due && run.taskCount === 0 ? run.due.startByMs - turn.state.jobs.agenda.aheadMs : retryDeadlineMs(run);
+  if (run.ends || !Number.isFinite(atMs)) return;
   setTimer(turn, `run-start/${spec.id}`, atMs, { kind: "runStartDue", specId: spec.id });
 }
 
 export function onRunStartDue(turn: Turn, specId: string): void {
   const active = turn.state.jobs.runs.get(specId);
-  if (!active || active.run.taskCount > 0) return;
+  if (!active) return;
+  turn.touchedApps.add(specId); // `settleRuns` fails a run whose retry is overdue.
+  if (active.run.taskCount > 0) return;
   const isLaunched = turn.state.instances.ofApp(specId).some(hasLiveTask);
   if (!isLaunched) endEarly(turn, active, "startedTooLate");
 }

@@ -2,7 +2,7 @@
  * When a schedule is due, by the clocks of its time zone. On the days when those change, a fixed time behaves as crontab's does: one in the hour
  * that is missing comes as soon as that is over, one in the hour that comes twice is due once. `*` and steps follow the time that passes.
  */
-import { Cron } from "croner";
+import { type NextTime, readCron } from "./read-cron.ts";
 
 export interface Timetable {
   /** Minute, hour, day of the month, month, weekday and, if wanted, year; or a name such as `@daily`. */
@@ -29,7 +29,7 @@ export function timetableProblem(timetable: Timetable, nowMs: number): { readonl
   if (cron.length > longestCron || !(fields.test(cron.trim()) || nicknames.test(cron.trim())))
     return { cron: "expected five fields: minute, hour, day of the month, month, weekday; 0 3 * * 1-5 is 3:00 on working days" };
   const year = cron.trim().split(/\s+/)[5];
-  if (year !== undefined && !/\d{4}/.test(year))
+  if (year !== undefined && !/\d{4}|^[*/]/.test(year))
     return { cron: "has six fields, and the sixth is a year: there are no seconds. 0 2 * * * is 2:00 each day" };
   try {
     return nextAfter(timetable, nowMs) === undefined ? { cron: "is never due: no day fits, or all that do are over" } : {};
@@ -53,7 +53,7 @@ function isTimezone(name: string): boolean {
 }
 
 interface Known {
-  readonly cron: Cron;
+  readonly patterns: readonly NextTime[];
   /** The last two answers: jobs with the same timetable ask what was due, and what is next. */
   gaps: readonly Gap[];
 }
@@ -66,13 +66,16 @@ interface Gap {
 
 /** To read a timetable takes 0.3 ms, and thousands of jobs may have the same one. */
 const known = new Map<string, Known>();
+/** The patterns in `known`. Each takes about 80 KB, and an expression with `L-n` has up to five. */
+let knownPatterns = 0;
 
 /** The first time after a moment at which a schedule is due; undefined when that never comes. @throws for a timetable that has a problem */
 export function nextAfter(timetable: Timetable, afterMs: number): number | undefined {
   const entry = knownOf(timetable);
   const gap = entry.gaps.find((one) => afterMs >= one.afterMs && afterMs < (one.nextMs ?? Infinity));
   if (gap) return gap.nextMs;
-  const nextMs = entry.cron.nextRun(new Date(afterMs))?.getTime();
+  const times = entry.patterns.flatMap((next) => next(afterMs) ?? []);
+  const nextMs = times.length > 0 ? Math.min(...times) : undefined;
   entry.gaps = [{ afterMs, nextMs }, ...entry.gaps.slice(0, 1)];
   return nextMs;
 }
@@ -81,15 +84,12 @@ function knownOf({ cron, timezone }: Timetable): Known {
   const key = `${timezone} ${cron}`;
   const found = known.get(key);
   if (found) return found;
-  if (known.size >= mostKnown) known.clear();
-  const entry: Known = { cron: read(cron.trim(), timezone), gaps: [] };
+  if (knownPatterns >= mostKnown) {
+    known.clear();
+    knownPatterns = 0;
+  }
+  const entry: Known = { patterns: readCron(cron.trim(), timezone), gaps: [] };
+  knownPatterns += Math.max(1, entry.patterns.length);
   known.set(key, entry);
   return entry;
-}
-
-/** Without a function to call, the library sets no timer; asked for what comes after a given time, it reads no clock. */
-function read(cron: string, timezone: string): Cron {
-  const hasYear = cron.split(/\s+/).length === 6;
-  const options = { timezone, domAndDow: true, fixedTimeRule: "no-wildcard" } as const;
-  return new Cron(hasYear ? `0 ${cron}` : cron, { ...options, mode: hasYear ? "7-part" : "5-part" });
 }

@@ -18,6 +18,7 @@ import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
 import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";
 import type { PodContainer } from "../runspec/pod/parts.ts";
+import { transportsOf } from "../runspec/pod/transports.ts";
 import { secretOf, secretVolume } from "./container-info.ts";
 import { wireEnvironment } from "./environment.ts";
 import type { Match } from "./match-offer.ts";
@@ -181,7 +182,7 @@ function networkContainer(pod: Pod, hostPorts: Match["hostPorts"], bridgeName: s
       const host_port = hostPorts[i];
       const isHere = endpoint.networkNames === undefined || endpoint.networkNames.includes(name);
       if (host_port === undefined || endpoint.containerPort === undefined || !isHere) return [];
-      return endpoint.protocol.map((protocol) => ({ host_port, container_port: endpoint.containerPort ?? 0, protocol }));
+      return transportsOf(endpoint).map((protocol) => ({ host_port, container_port: endpoint.containerPort ?? 0, protocol }));
     });
     return {
       name: mode === "container" ? name : bridgeName,

@@ -94,7 +94,8 @@ function commandInfo(app: App, environment: Readonly<Record<string, string>>): C
     uris,
     user: app.user,
     shell: app.cmd !== undefined && args.length === 0,
-    value: app.cmd ?? (app.container === undefined ? args[0] : undefined),
+    // Only a job can have both: with an image `cmd` is then the entry point, and without one it is ignored, as in Metronome.
+    value: app.container?.docker ? app.cmd : (args[0] ?? app.cmd),
     arguments: args.length > 0 ? args : undefined,
   };
 }

@@ -2,7 +2,7 @@ import type { FrameworkInfo } from "@mesolite/wire";
 import type { Root } from "../runspec/root.ts";
 import type { MarathonState } from "../state.ts";
 
-/** The roles that apps ask for, the default role, and the roles of reservations that wait for a cleanup. */
+/** The roles that apps and job runs ask for, the default role, and the roles of reservations that wait for a cleanup. */
 export function wantedRoles(state: MarathonState): readonly string[] {
   const roles = rolesOfApps(state);
   if (state.volumes.cleanups.size === 0) return roles;
@@ -13,8 +13,8 @@ export function cleanupRoles({ volumes }: MarathonState): readonly string[] {
   return [...volumes.cleanups.values()].map(({ role }) => role);
 }
 
-function rolesOfApps({ root, config }: MarathonState): readonly string[] {
-  return [...new Set([config.mesosRole, ...root.tally.roles.keys()])].sort();
+function rolesOfApps({ root, jobs, config }: MarathonState): readonly string[] {
+  return [...new Set([config.mesosRole, ...root.tally.roles.keys(), ...jobs.runs.roles()])].sort();
 }
 
 /** The roles of apps with `onEveryAgent`. @param ids of those that may be, where they are known: there may be thousands of others */

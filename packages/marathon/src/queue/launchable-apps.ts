@@ -6,6 +6,7 @@ import type { QueueEntry } from "./queue-entry.ts";
 import { specOf } from "../runspec/spec-of.ts";
 import { heldUpdateOf, launchedFrom } from "../deployments/canaries.ts";
 import { isScheduled } from "../instances/instance.ts";
+import { retryDeadlineMs } from "../jobs/job-run.ts";
 import type { MarathonState } from "../state.ts";
 
 /** Apps that may launch now, longest untouched first. Those with `onEveryAgent` look at every offer anyway. */
@@ -24,6 +25,9 @@ export function mayLaunch(turn: Turn, entry: QueueEntry, app: App): boolean {
 }
 
 function isUnblocked({ state, nowMs }: Turn, spec: App): boolean {
+  // An offer can arrive between the deadline of a job's retry and the timer that fails its run.
+  const run = state.jobs.runs.get(spec.id)?.run;
+  if (run && nowMs >= retryDeadlineMs(run)) return false;
   return delayLeftMs(state.queue.get(spec.id), spec, nowMs) === 0 && !lackingSecrets(state, spec);
 }
 

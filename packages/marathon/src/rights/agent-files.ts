@@ -1,10 +1,10 @@
 /** Agents show Marathon what is in all sandboxes, and who asks by way of it sees that of his apps. */
-import { appIdOfTask } from "../instances/task-id.ts";
+import { appIdOfTask, instanceIdOfImportedExecutor } from "../instances/task-id.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state.ts";
 import { forbidden, ruledId, viewOf, type Visitor } from "./rights.ts";
 
-type Ruled = Pick<MarathonState, "config" | "frameworkId">;
+type Ruled = Pick<MarathonState, "config" | "frameworkId" | "instances">;
 
 /** Why somebody may not look at a path of an agent. @param paths as often as the query names one */
 export function forbiddenFile(state: Ruled, visitor: Visitor, paths: readonly string[]): Forbidden | undefined {
@@ -13,13 +13,17 @@ export function forbiddenFile(state: Ruled, visitor: Visitor, paths: readonly st
   const [, frameworkId, executorId = ""] = /^.*?\/frameworks\/([^/]+)\/executors\/([^/]+)(?:\/|$)/.exec(path) ?? [];
   const isOwn = others.length === 0 && frameworkId === state.frameworkId && !path.split("/").includes("..");
   return isOwn
-    ? forbidden(state, visitor, "view_apps", ruledId(appIdOfTask(executorId)))
+    ? forbidden(state, visitor, "view_apps", ruledId(appIdOfExecutor(state, executorId)))
     : { kind: "forbidden", message: "By way of a Marathon with --acls only sandboxes of its tasks are seen" };
+}
+
+function appIdOfExecutor({ instances }: Ruled, executorId: string): string {
+  return instances.get(instanceIdOfImportedExecutor(executorId))?.appId ?? appIdOfTask(executorId);
 }
 
 /** Whether what a container of an agent uses is shown. */
 export function seesStatistics(state: Ruled, visitor: Visitor): (frameworkId: string, executorId: string) => boolean {
   if (!state.config.acls) return () => true;
   const sees = viewOf(state, visitor);
-  return (frameworkId, executorId) => frameworkId === state.frameworkId && sees(appIdOfTask(executorId));
+  return (frameworkId, executorId) => frameworkId === state.frameworkId && sees(appIdOfExecutor(state, executorId));
 }

@@ -53,6 +53,6 @@ export interface ContainerStatus {
   readonly message?: string;
   /** The id of its task. */
   readonly containerId: string;
-  readonly conditions: readonly { readonly name: string; readonly value: string }[];
+  readonly conditions: readonly { readonly name: string; readonly value: string; readonly reason?: string }[];
   readonly endpoints: readonly { readonly name: string; readonly allocatedHostPort?: number }[];
 }

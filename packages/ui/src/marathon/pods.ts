@@ -7,7 +7,7 @@ export function podAsApp(pod: PodStatus, deployments: readonly Deployment[]): Ap
   const { id, spec, instances } = pod;
   const count = (...states: readonly string[]): number => instances.filter(({ status }) => states.includes(status)).length;
   const sum = (name: "cpus" | "mem"): number => spec.containers.reduce((total, { resources }) => total + resources[name], 0);
-  const sick = instances.filter(isSick).length;
+  const degradedBy = (...values: readonly string[]): number => instances.filter((one) => isDegradedBy(one, values)).length;
   return {
     id,
     pod,
@@ -25,22 +25,23 @@ export function podAsApp(pod: PodStatus, deployments: readonly Deployment[]): Ap
     version: spec.version,
     versionInfo: { lastScalingAt: spec.version, lastConfigChangeAt: spec.version },
     tasksStaged: count("STAGING"),
-    tasksRunning: count("STABLE") + sick,
+    tasksRunning: count("STABLE") + degradedBy("false", "unknown"),
     tasksHealthy: 0,
-    tasksUnhealthy: sick,
+    tasksUnhealthy: degradedBy("false"),
     tasks: instances.flatMap(tasksOf),
     deployments: deployments.filter(({ affectedApps }) => affectedApps.includes(id)),
   };
 }
 
-/** Else its agent can't be reached: then nobody knows what runs. */
-function isSick({ status, containers }: PodInstance): boolean {
-  return status === "DEGRADED" && containers.some((container) => healthOf(container) === "false");
+/** Whether a running container has one of these health values. An instance is also DEGRADED while its agent is unreachable. */
+function isDegradedBy({ status, containers }: PodInstance, values: readonly string[]): boolean {
+  return status === "DEGRADED" && containers.some((one) => one.status === "TASK_RUNNING" && values.includes(healthOf(one) ?? ""));
 }
 
 /** `true`, `false` or `unknown`; absent where nothing is checked. */
 function healthOf({ conditions }: ContainerStatus): string | undefined {
-  return conditions.find(({ name }) => name === "healthy")?.value;
+  const health = conditions.find(({ name }) => name === "healthy");
+  return health?.reason === "health-unreported-by-mesos" ? "unknown" : health?.value;
 }
 
 function tasksOf({ id: instanceId, agentHostname = "", agentId, containers, localVolumes }: PodInstance): Instance[] {

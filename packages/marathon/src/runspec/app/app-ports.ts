@@ -33,7 +33,7 @@ export function portsOf(app: App): readonly AppPort[] {
 
 /** Nobody looks for a pod by a port: it has no service ports. */
 function portOf({ name, labels, containerPort, hostPort, networkNames, protocol: each }: Endpoint, index: number): AppPort {
-  const protocol = each.length > 1 ? "udp,tcp" : (each[0] ?? "tcp");
+  const protocol = each.includes("udp") ? (each.length > 1 ? "udp,tcp" : "udp") : "tcp";
   return { index, name, protocol, labels, containerPort, hostPort, networkNames, servicePort: 0 };
 }
 

@@ -32,8 +32,9 @@ const endpoint = z.object({
   name,
   containerPort: anyPort.min(1).optional(),
   hostPort: anyPort.optional(),
+  /** Any names, for service discovery. See `transportsOf` for the port mappings. */
   protocol: z
-    .array(oneOf(["tcp", "udp"]))
+    .array(z.preprocess((given) => (typeof given === "string" ? given.toLowerCase() : given), name))
     .min(1)
     .default(["tcp"]),
   labels: labels.default({}),

@@ -10,6 +10,7 @@ import { validateConstraints } from "../validate-constraints.ts";
 import { validatePodSecrets } from "../secret-uses.ts";
 import { endpointsOf, type Pod } from "./pod.ts";
 import type { Endpoint, PodContainer, PodVolume } from "./parts.ts";
+import { transportsOf } from "./transports.ts";
 
 /** Every rule that one pod can break on its own. @param app what stands for it */
 export function validatePod(app: App, pod: Pod, rules: ValidationRules): readonly Violation[] {
@@ -57,7 +58,7 @@ function validateNames(pod: Pod): Violation[] {
   const endpoints = endpointsOf(pod).map(({ endpoint }) => endpoint);
   const hostPorts = endpoints
     .filter(({ hostPort }) => hostPort)
-    .flatMap((one) => one.protocol.map((p) => `${one.hostPort}/${p}`));
+    .flatMap((one) => transportsOf(one).map((p) => `${one.hostPort}/${p}`));
   const rules: readonly (readonly [readonly unknown[], string, string])[] = [
     [pod.containers.map(({ name }) => name), "/containers", "two containers have the same name"],
     [endpoints.map(({ name }) => name), "/containers", "two endpoints have the same name"],

@@ -63,7 +63,7 @@ export function attention(cluster: Cluster, nowMs: number): readonly Attention[]
 }
 
 /** Tasks of a pod, whose ids Marathon makes, have only their container's name. */
-const podTask = /^(.+)\.instance-[0-9a-f-]{36}\.(?!_app\.)[^.]+\.\d+$/;
+const podTask = /^(.+)\.instance-[0-9a-f-]{36}\.(?!_app)[^.]+(?:\.\d+)?$/;
 
 function count(sums: Map<string, TasksOfName>, { name: names, id }: Cluster["tasks"], row: number): void {
   const own = names[row] ?? "";

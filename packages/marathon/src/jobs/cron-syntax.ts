@@ -1,0 +1,58 @@
+/** Rewrites the forms that Metronome accepts and the cron library does not. All other text is left for the library to read or reject. */
+
+interface Field {
+  readonly name: string;
+  readonly min: number;
+  readonly max: number;
+  /** The names of the values, starting at `min`. */
+  readonly names?: readonly string[];
+}
+
+const minute: Field = { name: "minute", min: 0, max: 59 };
+const hour: Field = { name: "hour", min: 0, max: 23 };
+const day: Field = { name: "day", min: 1, max: 31 };
+const month: Field = { name: "month", min: 1, max: 12, names: "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(" ") };
+const weekday: Field = { name: "dayOfWeek", min: 0, max: 6, names: "SUN MON TUE WED THU FRI SAT".split(" ") };
+const year: Field = { name: "year", min: 1970, max: 9999 };
+const fields = [minute, hour, day, month, weekday, year];
+
+/**
+ * Returns the fields of an expression without `START/STEP` and without ranges that wrap around. `L-n` stays as it is.
+ * @throws RangeError for a value outside its field
+ */
+export function plainCronFields(cron: string): string[] {
+  return cron.split(/\s+/).map((text, i) => {
+    const field = fields[i];
+    return field ? text.replace(/[^,]+/g, (item) => plainItem(item, field)) : text;
+  });
+}
+
+function plainItem(item: string, field: Field): string {
+  if (field === weekday && item.toUpperCase() === "L") return "SUN";
+  if (field === year && /^\*?\//.test(item)) return item.replace(/^\*?/, `${field.min}-${field.max}`);
+  if (item.startsWith("/")) return `*${item}`;
+  const [, first = "", last, step] = /^(\w+)(?:-(\w+))?(?:\/(\d+))?$/.exec(item) ?? [];
+  if (last === undefined && step === undefined) return item;
+  const from = valueOf(first, field);
+  const to = last === undefined ? field.max : valueOf(last, field);
+  if (from === undefined || to === undefined) return item;
+  const range = (start: number, end: number): string => `${start}-${end}${step === undefined ? "" : `/${step}`}`;
+  if (last === undefined) return range(from, to);
+  if (field === year || from <= to) return field === weekday && first === "7" && to > 0 ? range(0, to) : item;
+  // The step continues across the end of the field: the hours 21-4/2 are 21, 23, 1 and 3.
+  const stride = Number(step ?? 1);
+  const restart = field.min + stride - 1 - ((field.max - from) % stride);
+  return restart <= to ? `${range(from, field.max)},${range(restart, to)}` : range(from, field.max);
+}
+
+/** Returns undefined for text that is neither a number nor a name. */
+function valueOf(text: string, field: Field): number | undefined {
+  const index = field.names?.indexOf(text.toUpperCase()) ?? -1;
+  if (index >= 0) return field.min + index;
+  if (!/^\d+$/.test(text)) return undefined;
+  const value = Number(text);
+  if (field === weekday && value === 7) return 0;
+  if (field !== year && (value < field.min || value > field.max))
+    throw new RangeError(`Invalid value for ${field.name}: ${value}`);
+  return value;
+}

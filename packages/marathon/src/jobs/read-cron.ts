@@ -1,0 +1,61 @@
+import { Cron, CronPattern } from "croner";
+import { plainCronFields } from "./cron-syntax.ts";
+
+/** Returns the first matching time after a moment, or undefined if there is none. */
+export type NextTime = (afterMs: number) => number | undefined;
+
+/** Months of equal length. The cron library has no `L-n`, but in each of these groups it is a fixed day. */
+const monthGroups: readonly { readonly days: number; readonly months: readonly number[] }[] = [
+  { days: 31, months: [1, 3, 5, 7, 8, 10, 12] },
+  { days: 30, months: [4, 6, 9, 11] },
+  { days: 29, months: [2] },
+  { days: 28, months: [2] },
+];
+
+/** Leap years are at most 8 years apart. If this many Februaries have the wrong length, the year field excludes the right ones. */
+const maxFebruaries = 16;
+
+const beforeLastDay = /^L-(\d+)$/i;
+
+/**
+ * Parses a cron expression into patterns. The expression is due whenever one of them is.
+ * @throws Error for an invalid expression
+ */
+export function readCron(cron: string, timezone: string): readonly NextTime[] {
+  const fields = plainCronFields(cron);
+  const items = fields[2]?.split(",") ?? [];
+  const offsets = items.flatMap((item) => beforeLastDay.exec(item)?.[1] ?? []).map(Number);
+  if (offsets.length === 0) return [patternOf(fields, timezone)];
+  const otherDays = items.filter((item) => !beforeLastDay.test(item));
+  const patterns = otherDays.length > 0 ? [patternOf(fields.with(2, otherDays.join()), timezone)] : [];
+  const allowedMonths = new CronPattern(`* * * ${fields[3]} *`).month;
+  for (const { days, months } of monthGroups) {
+    const dayField = offsets.flatMap((offset) => (offset < days ? days - offset : [])).join();
+    const monthField = months.filter((month) => allowedMonths[month - 1]).join();
+    if (dayField === "" || monthField === "") continue;
+    const next = patternOf(fields.with(2, dayField).with(3, monthField), timezone);
+    patterns.push(days < 30 ? inFebruariesOf(days, next) : next);
+  }
+  return patterns;
+}
+
+/** Without a callback the library sets no timer, and with a given start time it reads no clock. */
+function patternOf(fields: readonly string[], timezone: string): NextTime {
+  const hasYear = fields.length === 6;
+  const options = { timezone, domAndDow: true, fixedTimeRule: "no-wildcard", mode: hasYear ? "7-part" : "5-part" } as const;
+  const cron = new Cron((hasYear ? ["0", ...fields] : fields).join(" "), options);
+  return (afterMs) => cron.nextRun(new Date(afterMs))?.getTime();
+}
+
+/** Restricts a pattern for February to the years in which February has this many days. */
+function inFebruariesOf(days: number, next: NextTime): NextTime {
+  return (afterMs) => {
+    let atMs = next(afterMs);
+    for (let tries = 0; atMs !== undefined && tries < maxFebruaries; tries++) {
+      const year = new Date(atMs).getUTCFullYear();
+      if (new Date(Date.UTC(year, 2, 0)).getUTCDate() === days) return atMs;
+      atMs = next(Date.UTC(year, 3));
+    }
+    return undefined;
+  };
+}
