@@ -28,3 +28,13 @@ test("a cycle is reported before any job is sent, also one through a stored job"
   const url = await serve((_request, response) => response.end('{"id":"stored","dependencies":[{"id":"a"}]}'));
   expect(await jobProblems([job("a", "stored"), job("b", "a")], url)).toEqual(["a.json: the dependencies of job a form a cycle"]);
 });
+
+test.each([[[null]], [[7, [], { id: null }, { id: 7 }, { id: {} }, { id: "" }, { id: "\ud800" }]], ["a"], [null]])(
+  "the invalid dependencies %j are left for Marathon to report",
+  async (dependencies) => {
+    const value = { id: "j", run: {}, dependencies };
+    const definition = { file: "j.json", text: JSON.stringify(value), route: routeOf(value) };
+    const url = await serve((_request, response) => response.writeHead(404).end("{}"));
+    expect([jobsInOrder([definition]), await jobProblems([definition], url)]).toEqual([[definition], []]);
+  },
+);

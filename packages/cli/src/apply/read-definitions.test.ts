@@ -154,3 +154,24 @@ test("JSON may repeat a key in other objects, and have keys and numbers inside s
   const value = { id: "id", apps: [{ id: "a" }, { id: "b" }], cmd: 'echo {"id": 1e999, "id": 2} \\', cpus: 0.1 + 0.2 };
   expect(await valueOf(JSON.stringify(value), "x.json")).toEqual(value);
 });
+
+test.each([
+  ["- {id: j, run: {cmd: date}}\n-\n", "item 2 is empty"],
+  ["- id: /web\n- web\n", "item 2 must be an app, pod, group or job, not a string"],
+  ["[[]]", "item 1 must be an app, pod, group or job, not a list"],
+  ["run: {cmd: date}\n", 'a job needs an "id" that is a string'],
+  ["id: 7\ncontainers: []\n", 'a pod needs an "id" that is a string'],
+  ["id:\npods: []\n", 'a group needs an "id" that is a string'],
+])("%j is rejected before anything is sent", async (text, message) => {
+  const path = join(folder({ "x.yaml": text }), "x.yaml");
+  await expect(readDefinitions([path])).rejects.toThrow(`${path}: ${message}`);
+});
+
+test("a list that has more than apps is split into its definitions", async () => {
+  const path = join(folder({ "x.yaml": "- id: a\n- {id: p, containers: []}\n- {id: j, run: {}}\n" }), "x.yaml");
+  expect((await readDefinitions([path])).map(({ file, route }) => [file.slice(path.length), route?.path])).toEqual([
+    [", app 1", "/v2/apps/a?partialUpdate=false"],
+    [", pod 2", "/v2/pods/p"],
+    [", job 3", "/v0/scheduled-jobs/j?mayCreate=true"],
+  ]);
+});
