@@ -4,7 +4,8 @@ import type { Definition } from "./read-definitions.ts";
 /** What is read of a job's definition. */
 interface Job {
   readonly id?: string;
-  readonly dependencies?: readonly { readonly id?: string }[];
+  /** Not validated yet. */
+  readonly dependencies?: unknown;
 }
 
 /** Undefined for what is no job. */
@@ -12,8 +13,10 @@ function jobOf({ route, text }: Definition): Job | undefined {
   return route?.isJob ? (JSON.parse(text) as Job) : undefined;
 }
 
+/** Skips items without a usable id. Marathon reports them with their path. */
 function dependenciesOf({ dependencies }: Job): readonly string[] {
-  return Array.isArray(dependencies) ? dependencies.flatMap(({ id }) => id ?? []) : [];
+  const items: readonly ({ readonly id?: unknown } | null)[] = Array.isArray(dependencies) ? dependencies : [];
+  return items.flatMap((item) => (typeof item?.id === "string" && /^\w[\w.-]*$/.test(item.id) ? item.id : []));
 }
 
 /** Each job after those that it waits for: Marathon refuses one that names a job which is not there. All else keeps its order. */

@@ -82,15 +82,15 @@ test.each<[string, string, unknown]>([
   ["a quoted '<<' as an ordinary key", "'<<': x", { "<<": "x" }],
   ["a file in flow style", "[&a {x: 1}, {<<: *a}]", [{ x: 1 }, { x: 1 }]],
   ["one anchor for many apps", `- &a {x: 1}\n${"- <<: *a\n".repeat(500)}`, Array.from({ length: 501 }, () => ({ x: 1 }))],
-  ["a redefined anchor", "- &a 1\n- *a\n- &a 2\n- *a", [1, 1, 2, 2]],
+  ["a redefined anchor", "x:\n- &a 1\n- *a\n- &a 2\n- *a", { x: [1, 1, 2, 2] }],
   [
     "keys that look like numbers or booleans",
     "8080: a\ntrue: b\n1.10: c\n007: d",
     { 8080: "a", true: "b", "1.10": "c", "007": "d" },
   ],
   ["tags of JSON's types", "a: !!str 007\nb: !!int '7'\nc: ! 1\nd: !!seq []", { a: "007", b: 7, c: "1", d: [] }],
-  ["exact numbers", "- 0o17\n- 0x1F\n- 0.10\n- 0\n- 1e21\n- 9007199254740992", [15, 31, 0.1, 0, 1e21, 2 ** 53]],
-  ["what only YAML 1.1 converts", "%YAML 1.2\n---\n- no\n- 22:22\n- 2026-01-01", ["no", "22:22", "2026-01-01"]],
+  ["exact numbers", "x:\n- 0o17\n- 0x1F\n- 0.10\n- 0\n- 1e21\n- 9007199254740992", { x: [15, 31, 0.1, 0, 1e21, 2 ** 53] }],
+  ["what only YAML 1.1 converts", "%YAML 1.2\n---\nx:\n- no\n- 22:22\n- 2026-01-01", { x: ["no", "22:22", "2026-01-01"] }],
   [
     "the key __proto__",
     "a: &a {__proto__: {x: 1}}\nb: {<<: *a}",

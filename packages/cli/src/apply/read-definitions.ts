@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { readTextFile } from "@mesolite/runtime";
 import { CommandError } from "../report.ts";
 import { checkJson } from "./check-json.ts";
-import { type Route, routeOf } from "./route-of.ts";
+import { kindOf, type Route, routeOf } from "./route-of.ts";
 
 /** An app, a group or a list of apps. */
 export interface Definition {
@@ -59,29 +59,38 @@ async function definitionsIn(file: string): Promise<readonly Definition[]> {
     const value = parsed(text);
     if (value !== undefined) checkJson(file, text);
     const isYamlInFlowStyle = value === undefined && /\.ya?ml$/i.test(file);
-    if (!isYamlInFlowStyle) return jobsIn(file, value) ?? [{ file, text, route: routeOf(value) }];
+    if (!isYamlInFlowStyle)
+      return value === undefined ? [{ file, text, route: undefined }] : definitionsOf(file, value as object, text);
   }
   const values = await documentsIn(file, text);
   return values.flatMap((value, index) => {
     const where = values.length === 1 ? file : `${file}, document ${index + 1}`;
-    return jobsIn(where, value) ?? [{ file: where, text: JSON.stringify(value), route: routeOf(value) }];
+    return definitionsOf(where, value);
   });
 }
 
-/** Marathon takes lists of apps, and jobs one by one. @returns undefined for what is neither a job nor a list of them */
-function jobsIn(file: string, value: unknown): readonly Definition[] | undefined {
-  const jobs = Array.isArray(value) ? value : [value];
-  if (jobs.length === 0 || !jobs.every(isJob)) return undefined;
-  return jobs.map((job, index) => {
-    // An app's id has slashes, a job's dots.
-    if (job.id.includes("/")) throw new CommandError(`${file}: ${job.id} is no id of a job: write ${dotted(job.id)}`);
-    return { file: jobs.length === 1 ? file : `${file}, job ${index + 1}`, text: JSON.stringify(job), route: routeOf(job) };
-  });
+/** Marathon accepts a list of apps in one request. Any other list is split into its items. */
+function definitionsOf(file: string, value: object, text = JSON.stringify(value)): readonly Definition[] {
+  if (!Array.isArray(value)) return [definitionOf(file, value, text)];
+  const items = value.map((item: unknown, index) => requireObject(`${file}: item ${index + 1}`, item));
+  if (items.every((item) => kindOf(item) === "app")) return [{ file, text, route: routeOf(value) }];
+  return items.map((item, index) => definitionOf(items.length === 1 ? file : `${file}, ${kindOf(item)} ${index + 1}`, item));
 }
 
-function isJob(value: unknown): value is { readonly id: string } {
-  const { id, run } = (value ?? {}) as { readonly id?: unknown; readonly run?: unknown };
-  return typeof id === "string" && typeof run === "object" && run !== null;
+function requireObject(place: string, item: unknown): object {
+  if (item === null) throw new CommandError(`${place} is empty; remove it or complete it`);
+  if (typeof item === "object" && !Array.isArray(item)) return item;
+  throw new CommandError(`${place} must be an app, pod, group or job, not a ${Array.isArray(item) ? "list" : typeof item}`);
+}
+
+function definitionOf(file: string, value: object, text = JSON.stringify(value)): Definition {
+  const [kind, route] = [kindOf(value), routeOf(value)];
+  // Without a route the definition is sent as an app, and Marathon's errors would be about the wrong kind.
+  if (!route && kind !== "app") throw new CommandError(`${file}: a ${kind} needs an "id" that is a string`);
+  // An app's id has slashes, a job's dots.
+  const { id } = value as { readonly id: string };
+  if (kind === "job" && id.includes("/")) throw new CommandError(`${file}: ${id} is no id of a job: write ${dotted(id)}`);
+  return { file, text, route };
 }
 
 function dotted(id: string): string {

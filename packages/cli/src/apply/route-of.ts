@@ -17,6 +17,15 @@ interface Definition {
   readonly containers?: unknown;
 }
 
+/** Decides by the fields that only one kind has. A field of the wrong type also counts, unless the definition has an app's fields. */
+export function kindOf(definition: object): "app" | "pod" | "group" | "job" {
+  const { apps, pods, groups, run, containers } = definition as Definition;
+  const mayBeApp = ["cmd", "args", "container"].some((field) => field in definition);
+  if (typeof run === "object" || (run !== undefined && !mayBeApp)) return "job";
+  if (Array.isArray(containers) || (containers !== undefined && !mayBeApp)) return "pod";
+  return apps !== undefined || pods !== undefined || groups !== undefined ? "group" : "app";
+}
+
 /** @returns undefined for what has no id: Marathon knows best what is wrong with it */
 export function routeOf(definition: unknown): Route | undefined {
   const replace = "?partialUpdate=false";
@@ -24,19 +33,25 @@ export function routeOf(definition: unknown): Route | undefined {
     const ids = definition.map((app: Definition) => absolute(app?.id));
     return { path: `/v2/apps${replace}`, isOurs: (appId) => ids.includes(appId) };
   }
-  const { id, apps, pods, groups, run, containers } = (definition ?? {}) as Definition;
-  if (typeof run === "object" && typeof id === "string")
-    return { path: `/v0/scheduled-jobs/${encodeURIComponent(id)}?mayCreate=true`, isJob: true, isOurs: () => false };
+  if (typeof definition !== "object" || definition === null) return undefined;
+  const { id } = definition as Definition;
   const own = absolute(id);
   if (own === undefined) return undefined;
-  if (Array.isArray(containers)) return { path: `/v2/pods${own}`, isOurs: (podId) => podId === own };
-  const isGroup = apps !== undefined || pods !== undefined || groups !== undefined;
-  if (!isGroup) return { path: `/v2/apps${own}${replace}`, isOurs: (appId) => appId === own };
+  const kind = kindOf(definition);
+  if (kind === "job")
+    return { path: `/v0/scheduled-jobs/${encoded(String(id))}?mayCreate=true`, isJob: true, isOurs: () => false };
+  if (kind === "pod") return { path: `/v2/pods${encoded(own)}`, isOurs: (podId) => podId === own };
+  if (kind === "app") return { path: `/v2/apps${encoded(own)}${replace}`, isOurs: (appId) => appId === own };
   // Marathon takes an id without a slash for one below the path.
-  const path = own === "/" || !String(id).startsWith("/") ? "" : own;
+  const path = own === "/" || !String(id).startsWith("/") ? "" : encoded(own);
   return { path: `/v2/groups${path}`, isOurs: (appId) => appId.startsWith(own === "/" ? own : `${own}/`) };
 }
 
 function absolute(id: unknown): string | undefined {
   return typeof id === "string" && id !== "" ? `/${id.replace(/^\/+|\/+$/g, "")}` : undefined;
+}
+
+/** Escapes all but the slashes, so that an id with `?` or `#` is rejected and not cut short. The copy replaces lone surrogates. */
+function encoded(id: string): string {
+  return encodeURIComponent(Buffer.from(id).toString()).replaceAll("%2F", "/");
 }
