@@ -60,3 +60,12 @@ test.each([
 ])("a forged history: %s", (_, forge, sentence) => {
   expect(forge).toThrow(sentence);
 });
+
+test("a retry may be launched before the deadline of its run, and not after it", () => {
+  const job = { id: "j", run: { restart: { activeDeadlineSeconds: 100 } } };
+  const jobs = { runs: { all: () => [{ run: { id: "a", job, createdAtMs: noon, taskCount: 1 }, spec: { id: "/j/a" } }] } };
+  const check = (stagedAtMs: number): void =>
+    history().checkStepped({ jobs, instances: { ofApp: () => [{ task: { stagedAtMs } }] } } as never);
+  check(noon + 99_999);
+  expect(() => check(noon + 100_000)).toThrow(/retry after its deadline/);
+});

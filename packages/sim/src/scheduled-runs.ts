@@ -48,6 +48,19 @@ export class ScheduledRuns {
     run.end = end;
   }
 
+  /**
+   * After a step of a Marathon: no run has launched a retry at or after its `activeDeadlineSeconds`.
+   * Both times are from Marathon's clock, which is the one that decides.
+   */
+  checkStepped({ jobs, instances }: Pick<MarathonState, "jobs" | "instances">): void {
+    for (const { run, spec } of jobs.runs.all()) {
+      const { activeDeadlineSeconds = Infinity } = run.job.run.restart;
+      const stagedAtMs = instances.ofApp(spec.id)[0]?.task?.stagedAtMs ?? -Infinity;
+      if (run.taskCount > 0 && stagedAtMs >= run.createdAtMs + activeDeadlineSeconds * 1000)
+        throw new Violation("jobs", `run ${run.id} of ${run.job.id} launched a retry after its deadline`);
+    }
+  }
+
   /** A Marathon has come back from its store. */
   checkRecovered({ jobs }: RunsView): void {
     for (const { run } of jobs.runs.all()) {

@@ -323,6 +323,7 @@ export class World {
         if (!node.marathon) return;
         this.watch.marathonStepped(node, node.marathon.state, { event, nowMs: this.queue.nowMs }, this.people.operators);
         if (node === this.leadingMarathon) this.watch.leaderStepped(node.marathon.state, event);
+        this.people.jobs?.runs.checkStepped(node.marathon.state);
         if (event.kind === "started") this.people.jobs?.runs.checkRecovered(node.marathon.state);
       },
       before: (event, { marathon }) => {
