@@ -63,7 +63,7 @@ const pod = {
       name: "web",
       image: { kind: "DOCKER", id: "nginx:1" },
       resources,
-      endpoints: [{ name: "http", containerPort: 80, hostPort: 31_080 }],
+      endpoints: [{ name: "http", containerPort: 80, hostPort: 31_080, protocol: ["http"] }],
       healthCheck: { http: { endpoint: "http" }, intervalSeconds: 1, delaySeconds: 0 },
       volumeMounts: [{ name: "pages", mountPath: "/usr/share/nginx/html", readOnly: true }],
     },
