@@ -13,15 +13,17 @@ const hour: Field = { name: "hour", min: 0, max: 23 };
 const day: Field = { name: "day", min: 1, max: 31 };
 const month: Field = { name: "month", min: 1, max: 12, names: "JAN FEB MAR APR MAY JUN JUL AUG SEP OCT NOV DEC".split(" ") };
 const weekday: Field = { name: "dayOfWeek", min: 0, max: 6, names: "SUN MON TUE WED THU FRI SAT".split(" ") };
-const year: Field = { name: "year", min: 1970, max: 9999 };
+/** `max` bounds the search for an expression that is never due. Years that are written out may be later. */
+const year: Field = { name: "year", min: 1970, max: 2099 };
 const fields = [minute, hour, day, month, weekday, year];
 
 /**
- * Returns the fields of an expression without `START/STEP` and without ranges that wrap around. `L-n` stays as it is.
+ * Returns the fields of an expression, with a year, without `START/STEP` and without ranges that wrap around. `L-n` stays as it is.
  * @throws RangeError for a value outside its field
  */
 export function plainCronFields(cron: string): string[] {
-  return cron.split(/\s+/).map((text, i) => {
+  const given = cron.split(/\s+/);
+  return (given.length === 5 ? [...given, "*"] : given).map((text, i) => {
     const field = fields[i];
     return field ? text.replace(/[^,]+/g, (item) => plainItem(item, field)) : text;
   });
@@ -29,7 +31,7 @@ export function plainCronFields(cron: string): string[] {
 
 function plainItem(item: string, field: Field): string {
   if (field === weekday && item.toUpperCase() === "L") return "SUN";
-  if (field === year && /^\*?\//.test(item)) return item.replace(/^\*?/, `${field.min}-${field.max}`);
+  if (field === year && /^[*/]/.test(item)) return item.replace(/^\*?/, `${field.min}-${field.max}`);
   if (item.startsWith("/")) return `*${item}`;
   const [, first = "", last, step] = /^(\w+)(?:-(\w+))?(?:\/(\d+))?$/.exec(item) ?? [];
   if (last === undefined && step === undefined) return item;
@@ -38,7 +40,7 @@ function plainItem(item: string, field: Field): string {
   if (from === undefined || to === undefined) return item;
   const range = (start: number, end: number): string => `${start}-${end}${step === undefined ? "" : `/${step}`}`;
   if (last === undefined) return range(from, to);
-  if (field === year || from <= to) return field === weekday && first === "7" && to > 0 ? range(0, to) : item;
+  if (field === year || from <= to) return field === weekday && first === "7" ? range(0, to) : item;
   // The step continues across the end of the field: the hours 21-4/2 are 21, 23, 1 and 3.
   const stride = Number(step ?? 1);
   const restart = field.min + stride - 1 - ((field.max - from) % stride);

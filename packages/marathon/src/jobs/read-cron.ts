@@ -41,9 +41,9 @@ export function readCron(cron: string, timezone: string): readonly NextTime[] {
 
 /** Without a callback the library sets no timer, and with a given start time it reads no clock. */
 function patternOf(fields: readonly string[], timezone: string): NextTime {
-  const hasYear = fields.length === 6;
-  const options = { timezone, domAndDow: true, fixedTimeRule: "no-wildcard", mode: hasYear ? "7-part" : "5-part" } as const;
-  const cron = new Cron((hasYear ? ["0", ...fields] : fields).join(" "), options);
+  const isNickname = fields.length === 1;
+  const options = { timezone, domAndDow: true, fixedTimeRule: "no-wildcard", mode: isNickname ? "5-part" : "7-part" } as const;
+  const cron = new Cron((isNickname ? fields : ["0", ...fields]).join(" "), options);
   return (afterMs) => cron.nextRun(new Date(afterMs))?.getTime();
 }
 
