@@ -194,11 +194,6 @@ export const machines: Readonly<Record<string, Machine>> = {
         "clockSet eventStreamAttached eventStreamDetached matchOffers readinessCheck",
         "nobody here sets clocks, listens to events, sends more offers than one step takes, or asks for readiness",
       ),
-      rule(
-        "ScaleApplication|RestartApplication|StopApplication",
-        "runStartDue",
-        "runs of jobs have two hours here to start, which is more than a seed lasts",
-      ),
     ],
   },
 };
