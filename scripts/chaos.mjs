@@ -1,6 +1,8 @@
 // npm run chaos: the whole chaos run (tests/chaos), longer and with more load than in npm test. Needs root, ZooKeeper and iproute2.
 //
-//   npm run chaos -- --minutes 10 --seed 7       --keep DIR keeps the history and all logs
+//   npm run chaos -- --minutes 10 --seed 7
+//
+// A failed run keeps its history and logs; --keep DIR keeps them in any case. --list prints the test file instead of running it.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,9 +11,22 @@ import { parseArgs } from "node:util";
 import { checkNode, ensureBuilt, ensureInstalled, root } from "./prepare.mjs";
 
 checkNode();
-const { minutes, seed, keep } = settings();
+const { minutes, seed, keep, list } = settings();
 ensureInstalled();
 ensureBuilt();
+
+// No --project: the file name selects the test in whichever project has it.
+const vitest = (command, options) =>
+  spawnSync(
+    process.execPath,
+    ["node_modules/vitest/vitest.mjs", command, "tests/chaos/chaos.cluster.test.ts", ...(list ? ["--filesOnly"] : [])],
+    {
+      cwd: root,
+      stdio: ["ignore", "inherit", "inherit"],
+      ...options,
+    },
+  );
+if (list) process.exit(vitest("list").status ?? 1);
 
 const folder = mkdtempSync(join(tmpdir(), "mesolite-chaos-report-"));
 const report = join(folder, "report");
@@ -22,22 +37,27 @@ const env = {
   CHAOS_REPORT: report,
   ...(keep === undefined ? {} : { CHAOS_KEEP: keep }),
 };
-const vitest = ["node_modules/vitest/vitest.mjs", "run", "--project", "system", "tests/chaos/chaos.cluster.test.ts"];
-const result = spawnSync(process.execPath, vitest, { cwd: root, stdio: ["ignore", "inherit", "inherit"], env });
+const result = vitest("run", { env });
 const text = existsSync(report) ? readFileSync(report, "utf8").trimEnd() : undefined;
 rmSync(folder, { recursive: true, force: true });
-console.log(text ?? "chaos: nothing was run; the reason stands above");
+console.log(text ?? "chaos: the run produced no report; see the output above");
 process.exit(text === undefined ? 1 : (result.status ?? 1));
 
 function settings() {
-  const usage = "usage: npm run chaos -- [--minutes 10] [--seed 1] [--keep DIR]";
+  const usage = "usage: npm run chaos -- [--minutes 10] [--seed 1] [--keep DIR] [--list]";
   try {
-    const options = { minutes: { type: "string" }, seed: { type: "string" }, keep: { type: "string" } };
+    const options = {
+      minutes: { type: "string" },
+      seed: { type: "string" },
+      keep: { type: "string" },
+      list: { type: "boolean" },
+    };
     const { values } = parseArgs({ options });
     const parsed = {
       minutes: Number(values.minutes ?? 10),
       seed: Number(values.seed ?? Math.floor(Math.random() * 1e6)),
       keep: values.keep,
+      list: values.list === true,
     };
     if (!(parsed.minutes > 0)) throw new Error(`--minutes ${values.minutes}: expected a number above 0`);
     if (!Number.isInteger(parsed.seed)) throw new Error(`--seed ${values.seed}: expected a whole number`);

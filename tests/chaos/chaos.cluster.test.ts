@@ -1,6 +1,8 @@
 // Three ZooKeeper servers, three masters, three Marathons and two agents under load, killed, stopped and cut off at random.
 // The whole, ten minutes: `npm run chaos -- --minutes 10 --seed N`.
-import { writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { sessionMs } from "./cluster.ts";
@@ -13,15 +15,21 @@ const seed = Number(process.env["CHAOS_SEED"] ?? Math.floor(Math.random() * 1e6)
 const isWhole = process.env["CHAOS_MINUTES"] !== undefined;
 const load = isWhole ? { scaledApps: 10, mostInstances: 40 } : { scaledApps: 4, mostInstances: 14 };
 
-test("nothing is lost, whoever dies, stops or is cut off", { timeout: minutes * 60_000 + 240_000 }, async (context) => {
+// No retry: a failure here is usually a race, which a second run would hide.
+const options = { timeout: minutes * 60_000 + 240_000, retry: 0 };
+
+test("nothing is lost, whoever dies, stops or is cut off", options, async (context) => {
   need(context, "root", "netns", "zookeeper");
+  const requested = process.env["CHAOS_KEEP"];
+  const keep = requested ?? mkdtempSync(join(tmpdir(), `mesolite-chaos-logs-${seed}-`));
+  context.onTestFailed(() => console.log(`The history and logs of seed ${seed} are in ${keep}`));
   const { history, deaths, settledMs } = await runChaos({
     seed,
     faultsMs: minutes * 60_000,
     calmMs: 90_000,
     ...load,
     log: (line) => console.log(line),
-    keep: process.env["CHAOS_KEEP"],
+    keep,
   });
   const { lines, violations, total } = summarize(history, { failoverMs: sessionMs + 2_000 }, seed);
   const settled = settledMs === undefined ? "never settled" : `settled after ${settledMs} ms`;
@@ -31,4 +39,5 @@ test("nothing is lost, whoever dies, stops or is cut off", { timeout: minutes * 
   if (file !== undefined) writeFileSync(file, `${report}\n`);
   expect([...violations, ...deaths]).toEqual([]);
   expect(settledMs).toBeDefined();
+  if (requested === undefined) rmSync(keep, { recursive: true });
 });

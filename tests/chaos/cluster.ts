@@ -1,6 +1,6 @@
 // A whole cluster, each process on a host of its own, and what can be done to it.
 import { type ChildProcess, spawn } from "node:child_process";
-import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { repository } from "../support/program.ts";
 import { addHosts, type Host, type Hosts } from "../tutorial/hosts.ts";
 import type { Role } from "./history.ts";
@@ -144,7 +144,10 @@ function member({ role, host, folder, run, command }: MemberParts): Member & { e
     closeSync(log);
     wasKilled = false;
     child.once("exit", (code, signal) => {
-      if (!wasKilled) deaths.push(`${role} ${host.ip} ended by itself with ${code ?? signal}`);
+      if (wasKilled) return;
+      // The report quotes the log, because the files of a CI run may be gone when the failure is read.
+      const tail = readFileSync(`${folder}/log`, "utf8").trimEnd().split("\n").slice(-15).join("\n  ");
+      deaths.push(`${role} ${host.ip} exited unexpectedly with ${code ?? signal}; its log ends with:\n  ${tail}`);
     });
   };
   const signal = (name: NodeJS.Signals): void => {

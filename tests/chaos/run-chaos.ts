@@ -21,8 +21,8 @@ export interface ChaosOptions {
   readonly scaledApps: number;
   readonly mostInstances: number;
   readonly log: (line: string) => void;
-  /** Where history and logs are copied when the run is over; undefined: nowhere. */
-  readonly keep?: string;
+  /** Where history and logs are copied when the run is over. */
+  readonly keep: string;
 }
 
 export interface ChaosRun {
@@ -134,8 +134,7 @@ function isSettled(history: readonly ChaosEvent[], calmFromMs: number): boolean 
   return processes !== undefined && processes.atMs > status.atMs && processes.tasks.length === wanted;
 }
 
-function keepFiles(folder: string | undefined, scratch: string, history: readonly ChaosEvent[]): void {
-  if (folder === undefined) return;
+function keepFiles(folder: string, scratch: string, history: readonly ChaosEvent[]): void {
   mkdirSync(folder, { recursive: true });
   writeFileSync(`${folder}/history.jsonl`, history.map((event) => `${JSON.stringify(event)}\n`).join(""));
   for (const name of readdirSync(scratch)) {
