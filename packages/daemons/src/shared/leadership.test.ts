@@ -105,3 +105,63 @@ test("what is no demotion ends the daemon", async () => {
   await vi.waitFor(() => expect(onFatal).toHaveBeenCalledWith("the log's checksum is wrong"));
   await leadership.stop();
 });
+
+test.each(["openStore", "load", "commit"])("a store that is unavailable in %s costs the term, not the process", async (step) => {
+  const unavailable = new StoreError("unavailable", "the connection was lost");
+  const { coordinator } = rig(step === "load" ? [() => Promise.reject(unavailable)] : []);
+  const contend = vi.spyOn(coordinator.election, "contend");
+  if (step === "openStore") vi.spyOn(coordinator, "openStore").mockRejectedValueOnce(unavailable);
+  const { leadership, broken, onFatal } = leadershipOf(coordinator);
+  await leadership.start();
+  if (step === "commit") broken[0]?.(unavailable);
+  await vi.waitFor(() => expect([contend.mock.calls.length, leadership.term]).toEqual([2, expect.anything()]));
+  expect(onFatal).not.toHaveBeenCalled();
+  await leadership.stop();
+});
+
+test("a term that fails to stop releases its store, and may not act when the process leads again", async () => {
+  const { coordinator, tell } = rig([]);
+  const mayActs: (() => boolean)[] = [];
+  const onFatal = vi.fn();
+  const leadership = new Leadership<Term>({
+    coordinator,
+    newCandidacy: () => ({
+      data: new Uint8Array(),
+      begin: async ({ mayAct }) => {
+        mayActs.push(mayAct);
+        return { end: () => Promise.reject(new Error("the connection was lost")) };
+      },
+    }),
+    onLeader: () => {},
+    log: silentLog,
+    onFatal,
+  });
+  await leadership.start();
+  tell(false);
+  await vi.waitFor(() => expect(mayActs.map((mayAct) => mayAct())).toEqual([false, true]));
+  await leadership.stop();
+  expect(onFatal).not.toHaveBeenCalled();
+});
+
+test("a failed resignation is retried before the process contends again", async () => {
+  const { coordinator, resigned } = rig([]);
+  vi.spyOn(coordinator.election, "resign").mockRejectedValueOnce(new Error("the connection was lost"));
+  const { leadership, broken, onFatal } = leadershipOf(coordinator);
+  await leadership.start();
+  leadership.abdicate();
+  await vi.waitFor(() => expect(broken).toHaveLength(2));
+  expect([resigned(), onFatal.mock.calls]).toEqual([1, []]);
+  await leadership.stop();
+});
+
+test("two requests to abdicate end one term and start one candidacy", async () => {
+  const { coordinator, resigned } = rig([]);
+  const contend = vi.spyOn(coordinator.election, "contend");
+  const { leadership, broken } = leadershipOf(coordinator);
+  await leadership.start();
+  leadership.abdicate();
+  leadership.abdicate();
+  await vi.waitFor(() => expect(broken).toHaveLength(2));
+  expect([resigned(), contend.mock.calls.length]).toEqual([1, 2]);
+  await leadership.stop();
+});

@@ -15,6 +15,10 @@ interface Peer {
 }
 
 const authFailed = -115;
+const systemError = -1;
+
+/** What can go wrong with one request. Only after "responseLost" has the request taken effect. */
+export type RequestFault = "requestLost" | "responseLost" | "sessionExpired" | "serverError";
 
 /**
  * One ZooKeeper server in this process, for unit tests: the real protocol over a socket of 127.0.0.1, the rules of the real tree, and faults
@@ -22,6 +26,12 @@ const authFailed = -115;
  */
 export class FakeZooKeeper {
   readonly tree = new FakeTree();
+  /** Called for each request other than a ping, a login or a handshake. Returns the fault to inject, if any. */
+  onRequest: ((operation: Operation) => RequestFault | undefined) | undefined;
+  /** The time that each frame of a connection takes, pings included. Later frames wait, as on an overloaded server. */
+  frameDelayMs = 0;
+  /** The largest number of frames that have waited on one connection. */
+  maxBacklog = 0;
   readonly #sessions = new Map<bigint, number>();
   readonly #peers = new Set<Peer>();
   readonly #now: () => number;
@@ -104,11 +114,20 @@ export class FakeZooKeeper {
     this.#peers.add(peer);
     socket.on("error", () => {});
     socket.on("close", () => this.#peers.delete(peer));
+    const backlog: Uint8Array[] = [];
+    const work = (): void => {
+      const frame = backlog.shift();
+      if (!frame || socket.destroyed) return;
+      this.#handle(peer, frame);
+      if (backlog.length > 0) setTimeout(work, this.frameDelayMs);
+    };
     socket.on("data", (chunk) => {
       for (const frame of splitter.push(chunk)) {
         if (frame.kind === "tooLarge") socket.destroy();
-        else this.#handle(peer, frame.bytes);
+        else if (this.frameDelayMs === 0 && backlog.length === 0) this.#handle(peer, frame.bytes);
+        else if (backlog.push(frame.bytes) === 1) setTimeout(work, this.frameDelayMs);
       }
+      this.maxBacklog = Math.max(this.maxBacklog, backlog.length);
     });
   }
 
@@ -125,8 +144,16 @@ export class FakeZooKeeper {
       case "setWatches":
         return this.#restoreWatches(peer, packet);
       default:
-        return this.#answer(peer, packet.xid, packet.operation);
+        return this.#answerOrFail(peer, packet.xid, packet.operation);
     }
+  }
+
+  #answerOrFail(peer: Peer, xid: number, operation: Operation): void {
+    const fault = this.onRequest?.(operation);
+    if (fault === "sessionExpired") return this.expireSession(peer.session);
+    if (fault === "serverError") return void peer.socket.write(encodeHeader(xid, this.tree.zxid, systemError));
+    if (fault !== undefined) peer.socket.destroy();
+    if (fault !== "requestLost") this.#answer(peer, xid, operation);
   }
 
   #greet(peer: Peer, frame: Uint8Array): void {

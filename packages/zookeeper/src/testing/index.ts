@@ -1,2 +1,2 @@
 export { FakeTree, type FakeNode } from "./fake-tree.ts";
-export { FakeZooKeeper } from "./fake-zookeeper.ts";
+export { FakeZooKeeper, type RequestFault } from "./fake-zookeeper.ts";
