@@ -27,6 +27,8 @@ export type StoreFault =
   | "corrupt"
   /** The maker lost its right to write (a deposed leader). */
   | "fenced"
+  /** The coordination service failed in a way that may pass. A leader steps down and contends again. */
+  | "unavailable"
   | "io";
 
 export class StoreError extends Error {

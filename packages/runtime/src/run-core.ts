@@ -310,10 +310,11 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     this.#options.onFatal(error);
   }
 
-  /** The store belongs to another leader, or the lease is over and the store could not be asked. A core that broke is a fault all the same. */
+  /** The store belongs to another leader or is unavailable, or the lease is over. A failure of the core is always a fault. */
   #isDemotion(error: Error): boolean {
     if (error instanceof StepFailure) return false;
-    return (error as { fault?: unknown }).fault === "fenced" || this.#options.mayAct?.() === false;
+    const { fault } = error as { fault?: unknown };
+    return fault === "fenced" || fault === "unavailable" || this.#options.mayAct?.() === false;
   }
 
   #logFault(error: Error): void {

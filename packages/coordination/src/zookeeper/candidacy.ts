@@ -3,11 +3,12 @@ import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
 import { StoreError } from "../ports.ts";
 import { enrol, type Enrolment, type EnrolmentParts, withdraw } from "./enrolment.ts";
 import { GroupWatch } from "./group-watch.ts";
-import { explainRefusal, isSessionEnd } from "./refusal.ts";
+import { explainRefusal, isSessionEnd, isTransient } from "./refusal.ts";
 import { untilAnswered, untilDone } from "./until-answered.ts";
 
 /** After a refusal: somebody may repair the access list. */
 const refusedPauseMs = 10_000;
+const transientPauseMs = 1_000;
 
 /** One attempt to lead: over sessions that come and go until it leads, and over once it has led. */
 export class Candidacy {
@@ -79,9 +80,9 @@ export class Candidacy {
         if (isSessionEnd(error)) await this.#nextSession(client);
         else {
           const message = explainRefusal(`can't contend for leadership in ${group}`, error, sessions.user);
-          if (refused(new StoreError("io", message, { cause: error }))) return;
+          if (!isTransient(error) && refused(new StoreError("io", message, { cause: error }))) return;
           sessions.complain(message);
-          await this.#pause(refusedPauseMs);
+          await this.#pause(isTransient(error) ? transientPauseMs : refusedPauseMs);
         }
       }
     }

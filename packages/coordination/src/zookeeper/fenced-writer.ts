@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { sameBytes } from "@mesolite/base";
 import { type ChangeRequest, isZooKeeperError, type ZooKeeper, type ZooKeeperErrorCode } from "@mesolite/zookeeper";
 import { StoreError } from "../ports.ts";
-import { explainRefusal, isSessionEnd, willPass } from "./refusal.ts";
+import { explainRefusal, isSessionEnd, isTransient, willPass } from "./refusal.ts";
 import { writesPath } from "./store-layout.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
@@ -40,7 +40,7 @@ export class FencedWriter {
     this.#version = (await this.ask(() => this.#parts.client.getData(this.#writes))).stat.version;
   }
 
-  /** @throws StoreError "fenced", "full" (quota) or "io"; then nothing of it happened, and its `cause` is ZooKeeper's refusal */
+  /** @throws StoreError "fenced", "full" (quota), "unavailable" or "io"; its `cause` is ZooKeeper's refusal */
   async write(changes: readonly ChangeRequest[]): Promise<void> {
     const { client, node, sessions } = this.#parts;
     const mark = new TextEncoder().encode(`${node} ${++this.#sequence}`);
@@ -85,7 +85,7 @@ export class FencedWriter {
     if (isSessionEnd(error)) return fenced("the ZooKeeper session has ended", error);
     if (isZooKeeperError(error, "NoNode") && error.path === node)
       return fenced(`this process leads no more (${node} is gone)`, error);
-    const fault = isZooKeeperError(error, "QuotaExceeded") ? "full" : "io";
+    const fault = isZooKeeperError(error, "QuotaExceeded") ? "full" : isTransient(error) ? "unavailable" : "io";
     return new StoreError(fault, explainRefusal(`the store in ZooKeeper at ${root}`, error, sessions.user), { cause: error });
   }
 

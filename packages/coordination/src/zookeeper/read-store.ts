@@ -6,22 +6,21 @@ import { bucketNames, intentPath, keyOf, writesPath } from "./store-layout.ts";
 import { decodeValue } from "./stored-value.ts";
 import type { KnownNodes } from "./plan-changes.ts";
 
-/** Reads on their way at a time: enough to hide the way there and back, few enough for the memory of large values. */
-const readsInFlight = 500;
-
 /** Makes the nodes that every store has. They say nothing, so it does not matter who makes them. */
 export async function layOut(writer: FencedWriter, client: ZooKeeper, root: string, acl: readonly Acl[]): Promise<void> {
   await writer.ask(() => client.ensurePath(root, { acl }));
-  const there = new Set(await writer.ask(() => client.getChildren(root)));
   const wanted = [writesPath(root), intentPath(root), ...bucketNames.map((name) => `${root}/${name}`)];
-  const missing = wanted.filter((path) => !there.has(path.slice(root.length + 1)));
-  await pooled(missing, readsInFlight, async (path) => {
+  for (;;) {
+    const there = new Set(await writer.ask(() => client.getChildren(root)));
+    const missing = wanted.filter((path) => !there.has(path.slice(root.length + 1)));
     try {
-      await writer.ask(() => client.create(path, undefined, { acl }));
+      await writer.ask(() => client.multi(missing.map((path) => ({ kind: "create", path, acl }))));
+      return;
     } catch (error) {
       if (!isCausedBy(error, "NodeExists")) throw error;
     }
-  });
+    await writer.ask(() => client.sync(root));
+  }
 }
 
 /** Everything in the buckets. `known` is filled with what was found. */
@@ -31,11 +30,11 @@ export async function readBuckets(
   root: string,
   known: KnownNodes,
 ): Promise<Map<string, Uint8Array>> {
-  const lists = await pooled(bucketNames, readsInFlight, async (bucket) => {
+  const lists = await pooled(bucketNames, client, async (bucket) => {
     const names = await writer.ask(() => client.getChildren(`${root}/${bucket}`));
     return names.map((name) => ({ key: keyOf(name), path: `${root}/${bucket}/${name}` }));
   });
-  const entries = await pooled(lists.flat(), readsInFlight, async ({ key, path }) => {
+  const entries = await pooled(lists.flat(), client, async ({ key, path }) => {
     const { data, stat } = await writer.ask(() => client.getData(path));
     const value = await decodeValue(path, data, async () =>
       Buffer.concat(await readParts(writer, client, path, stat.numChildren)),

@@ -11,6 +11,16 @@ const passing: readonly ZooKeeperErrorCode[] = [
   "Throttled",
 ];
 const sessionEnded: readonly ZooKeeperErrorCode[] = ["SessionExpired", "AuthFailed", "Closed", "UnknownSession"];
+/** Internal failures of a server. Another server, or a later attempt, may succeed. */
+const serverFailed: readonly ZooKeeperErrorCode[] = [
+  "SystemError",
+  "RuntimeInconsistency",
+  "DataInconsistency",
+  "MarshallingError",
+  "NewConfigNoQuorum",
+  "ReconfigInProgress",
+  "NotReadOnly",
+];
 
 export function willPass(error: unknown): boolean {
   return isZooKeeperError(error, ...passing);
@@ -19,6 +29,11 @@ export function willPass(error: unknown): boolean {
 /** The session is over, and its ephemeral nodes with it: a new client is needed. */
 export function isSessionEnd(error: unknown): boolean {
   return isZooKeeperError(error, ...sessionEnded);
+}
+
+/** Whether the error can go away without an operator, unlike a rejection by an ACL, a quota or a size limit. */
+export function isTransient(error: unknown): boolean {
+  return isZooKeeperError(error, ...passing, ...serverFailed, "OutcomeUnknown", "SessionExpired", "UnknownSession", "Closed");
 }
 
 /** What a person has to know about a request that was refused. `user`: the name in the zk:// URL. */

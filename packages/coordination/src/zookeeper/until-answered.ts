@@ -5,13 +5,17 @@ import { willPass } from "./refusal.ts";
 /** Between two attempts: a lost connection is looked for by the client itself, this only keeps a refusing server from being hammered. */
 const pauseMs = 50;
 
-/** Asks again after lost connections and the like, until there is an answer or a refusal that will not pass (the session's end included). */
-export async function untilAnswered<T>(ask: () => Promise<T>): Promise<T> {
+/**
+ * Retries after lost connections and the like, until there is a response or an error that will not pass (the session's end included).
+ * @param timeoutMs no attempt starts later than this; the last error is thrown instead
+ */
+export async function untilAnswered<T>(ask: () => Promise<T>, timeoutMs = Infinity): Promise<T> {
+  const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
     try {
       return await ask();
     } catch (error) {
-      if (!willPass(error)) throw error;
+      if (!willPass(error) || performance.now() + pauseMs >= deadlineMs) throw error;
     }
     await sleep(pauseMs);
   }

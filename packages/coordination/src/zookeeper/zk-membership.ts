@@ -3,7 +3,7 @@ import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
 import type { Membership } from "../ports.ts";
 import { GroupWatch } from "./group-watch.ts";
 import type { Candidate } from "./rank-candidates.ts";
-import { explainRefusal, isSessionEnd } from "./refusal.ts";
+import { explainRefusal, isSessionEnd, isTransient } from "./refusal.ts";
 import { untilAnswered } from "./until-answered.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
@@ -15,6 +15,7 @@ export interface ZkMembershipOptions {
 
 /** After a refusal (access list): somebody may repair it. */
 const refusedPauseMs = 10_000;
+const transientPauseMs = 1_000;
 
 /** Follows the leader of a group in ZooKeeper: ours, or a Mesos master's or Marathon's own. */
 export class ZkMembership implements Membership {
@@ -70,8 +71,8 @@ class Follower {
         this.#tell(undefined, undefined);
         if (isSessionEnd(error)) return;
         this.#sessions.complain(explainRefusal(`can't follow the leader in ${this.#group}`, error, this.#sessions.user));
+        await sleep(isTransient(error) ? transientPauseMs : refusedPauseMs, undefined, { ref: false });
       }
-      await sleep(refusedPauseMs, undefined, { ref: false });
     }
   }
 

@@ -194,7 +194,7 @@ class ZkStore implements Store {
   /** What is there of these keys, when it is not what we left: half of a series, or somebody's doing. */
   async #lookUp(puts: readonly ReadyPut[]): Promise<void> {
     const { client, root, writer } = this.#parts;
-    await pooled(puts, 500, async ({ key }) => {
+    await pooled(puts, client, async ({ key }) => {
       const stat = await writer.ask(() => client.exists(nodePathOf(root, key)));
       if (stat) this.#known.set(key, stat.numChildren);
       else this.#known.delete(key);

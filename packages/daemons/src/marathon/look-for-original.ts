@@ -1,10 +1,9 @@
-import { readZkTree, ZkSessions } from "@mesolite/coordination";
 import { isInUse, oldFrameworkId, storeKeys } from "@mesolite/marathon";
 import { decodeUtf8 } from "@mesolite/wire";
 import type { Log } from "@mesolite/runtime";
+import type { ReadNodes } from "../shared/coordinator.ts";
 import { StartError } from "../shared/daemon.ts";
 import { withoutCredentials } from "../shared/zookeeper-address.ts";
-import type { ZooKeeperOptions } from "../shared/zookeeper-coordinator.ts";
 import { marathonPlaces } from "./marathon-places.ts";
 
 /**
@@ -14,29 +13,22 @@ import { marathonPlaces } from "./marathon-places.ts";
  * @throws StartError when it runs as the same framework
  */
 export async function lookForOriginal(
-  zookeeper: ZooKeeperOptions,
+  address: string,
+  read: ReadNodes,
   recovered: ReadonlyMap<string, Uint8Array>,
   log: Log,
 ): Promise<void> {
-  const sessions = new ZkSessions({ ...zookeeper, log: () => {} });
-  const read = (below: string): ReturnType<typeof readZkTree> => readZkTree(sessions, `${sessions.path}/${below}`);
-  try {
-    const frameworkId = oldFrameworkId([...(await read(`${marathonPlaces.state}/framework-id`)).values()]);
-    if (frameworkId === undefined) return;
-    const zk = withoutCredentials(zookeeper.address);
-    const own = recovered.get(storeKeys.frameworkId);
-    const [running] = [...(await read("leader-curator")).values()].map((data) => decodeUtf8(data));
-    if (running !== undefined && own && JSON.parse(decodeUtf8(own)) === frameworkId) {
-      const why = "both are one framework, and would kill each other's tasks";
-      throw new StartError(
-        `an original Marathon runs as well, at ${running} with --zk=${zk}: ${why}. Stop that one, or this one`,
-      );
-    }
-    if (!isInUse(recovered.keys()))
-      log.warn(
-        `${zk} has the state of an original Marathon, which this one leaves alone. To go on with its apps and tasks, stop both and run: mesolite import marathon --zk=${zk}`,
-      );
-  } finally {
-    await sessions.close();
+  const frameworkId = oldFrameworkId([...(await read(`${marathonPlaces.state}/framework-id`)).values()]);
+  if (frameworkId === undefined) return;
+  const zk = withoutCredentials(address);
+  const own = recovered.get(storeKeys.frameworkId);
+  const [running] = [...(await read("leader-curator")).values()].map((data) => decodeUtf8(data));
+  if (running !== undefined && own && JSON.parse(decodeUtf8(own)) === frameworkId) {
+    const why = "both are one framework, and would kill each other's tasks";
+    throw new StartError(`an original Marathon runs as well, at ${running} with --zk=${zk}: ${why}. Stop that one, or this one`);
   }
+  if (!isInUse(recovered.keys()))
+    log.warn(
+      `${zk} has the state of an original Marathon, which this one leaves alone. To go on with its apps and tasks, stop both and run: mesolite import marathon --zk=${zk}`,
+    );
 }

@@ -13,6 +13,7 @@ import { askUrl, createSchedulerClient, type LeaderWatch, masterLocator, type Sc
 import { type CoreRunner, nodeEnv, readTextFile, runCore } from "@mesolite/runtime";
 import type { scheduler } from "@mesolite/wire";
 import { begin } from "../shared/busy-with.ts";
+import type { ReadNodes } from "../shared/coordinator.ts";
 import { StartError } from "../shared/daemon.ts";
 import type { Doorkeeper } from "../shared/doorkeeper.ts";
 import type { Term, TermStart } from "../shared/leadership.ts";
@@ -43,6 +44,7 @@ export interface MarathonTermParts extends TermStart {
   readonly config: MarathonConfig;
   readonly doorkeeper: Doorkeeper;
   readonly diskShortage: () => string | undefined;
+  readonly readNodes: ReadNodes | undefined;
   /** DELETE /v2/leader. */
   readonly onAbdicated: () => void;
   /** The core says that this process must end. */
@@ -113,7 +115,7 @@ export class MarathonTerm implements Term {
     const { zookeeper, log, core } = parts.options;
     const build = (): string => String(buildInfo().timeSeconds);
     const recovered = await readyStore(parts.store, { location: core.backupLocation, build, log });
-    if (zookeeper) await lookForOriginal(zookeeper, recovered, log);
+    if (zookeeper && parts.readNodes) await lookForOriginal(zookeeper.address, parts.readNodes, recovered, log);
     const term = new MarathonTerm(parts);
     term.#feed({ kind: "started", seed: nodeEnv().randomInt(2 ** 32), recovered, config: parts.config });
     await term.#runner.idleOrFull();
@@ -131,7 +133,6 @@ export class MarathonTerm implements Term {
     await this.#runner.stop();
     this.#probes.close();
     await this.#masters?.close();
-    await this.#parts.store.close();
   }
 
   #compareClocks(): void {

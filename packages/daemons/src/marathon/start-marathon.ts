@@ -70,6 +70,7 @@ async function start(options: MarathonOptions, cleanup: Cleanup): Promise<Daemon
           config,
           doorkeeper,
           diskShortage,
+          readNodes: coordinator.readNodes,
           onAbdicated: () => leading.abdicate(),
           onExit: fail,
         }),

@@ -155,7 +155,6 @@ export class MasterTerm implements Term {
     this.pending.abandon();
     await this.runner.stop();
     await this.#recorded?.close();
-    await this.#parts.store.close();
   }
 }
 

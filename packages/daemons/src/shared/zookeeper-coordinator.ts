@@ -1,4 +1,4 @@
-import { openZkStore, ZkElection, ZkMembership, type ZkSecurity, ZkSessions } from "@mesolite/coordination";
+import { openZkStore, readZkTree, ZkElection, ZkMembership, type ZkSecurity, ZkSessions } from "@mesolite/coordination";
 import type { LeaderWatch } from "@mesolite/net";
 import type { Coordinator } from "./coordinator.ts";
 
@@ -28,6 +28,7 @@ export function zookeeperCoordinator(options: GroupOptions): Coordinator {
     election,
     membership: new ZkMembership({ sessions, group: at(options.group) }),
     openStore: () => openZkStore({ sessions, root: at(options.state), fence: () => election.electionNode() }),
+    readNodes: (below) => readZkTree(sessions, at(below)),
     close: () => sessions.close(),
   };
 }

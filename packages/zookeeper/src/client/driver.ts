@@ -40,6 +40,10 @@ export class Driver {
     return this.#session.safeForMs(this.#monotonicMs());
   }
 
+  requestWindow(): number {
+    return this.#session.requestWindow(this.#monotonicMs());
+  }
+
   get lastFault(): string | undefined {
     return this.#session.lastFault;
   }

@@ -16,7 +16,7 @@ export interface ZooKeeperOptions {
   readonly maxRequests?: number;
   /** Default 64 MiB. */
   readonly maxQueuedBytes?: number;
-  /** Requests on their way at a time. Default 1000: where a server begins to hold its clients back (globalOutstandingLimit). */
+  /** Maximum requests in flight; a slow server gets fewer. Default 1000, where a server begins to throttle (globalOutstandingLimit). */
   readonly maxInFlight?: number;
   /** Default 100 000. */
   readonly maxWatches?: number;

@@ -107,6 +107,11 @@ export class ZooKeeper {
     return this.#driver.safeForMs();
   }
 
+  /** How many requests may be in flight now, given the server's recent speed. Further requests wait in the client. */
+  requestWindow(): number {
+    return this.#driver.requestWindow();
+  }
+
   /** Resolves when a server has confirmed the session; rejects when it ends, or when `timeoutMs` have passed. */
   connected(timeoutMs: number = this.#requestTimeoutMs): Promise<void> {
     return new Promise((resolve, reject) => {

@@ -14,6 +14,7 @@ import { type Greeted, Greeting, loginFailed } from "./greeting.ts";
 import { Heartbeat } from "./heartbeat.ts";
 import type { Request, SessionConfig, SessionEffect, SessionEvent, SessionState } from "./messages.ts";
 import { RequestQueue, type Entry, type Failure } from "./request-queue.ts";
+import { RequestWindow } from "./request-window.ts";
 import { ServerList, type ServerAddress } from "./server-list.ts";
 import { WatchTable } from "./watch-table.ts";
 
@@ -49,6 +50,7 @@ export class Session {
   readonly #config: SessionConfig;
   readonly #servers: ServerList;
   readonly #queue = new RequestQueue();
+  readonly #window: RequestWindow;
   readonly #watches = new WatchTable();
   readonly #auths = new AuthList();
   #link: Link = { kind: "none", retryAtMs: Infinity };
@@ -67,12 +69,18 @@ export class Session {
     this.#servers = new ServerList(config.servers, config.seed);
     this.#key = config.resume ?? noSession;
     this.#heartbeat = new Heartbeat(config.timeoutMs);
+    this.#window = new RequestWindow(config.maxInFlight);
   }
 
   /** Milliseconds for which the session is surely alive; 0 when it may be gone. For a check right before acting. */
   safeForMs(nowMs: number): number {
     if (this.#link.kind === "ended" || this.#heartbeat.safeUntilMs === undefined || this.#atRisk) return 0;
     return Math.max(0, this.#heartbeat.safeUntilMs - nowMs);
+  }
+
+  /** How many requests may be in flight now. */
+  requestWindow(nowMs: number): number {
+    return this.#window.size(nowMs, this.#heartbeat.timeoutMs);
   }
 
   /** Why the last connection, or attempt at one, ended. */
@@ -127,7 +135,7 @@ export class Session {
       case "frameReceived":
         return this.#receive(event.frame, nowMs);
       case "submitted":
-        return this.#submit(event.request);
+        return this.#submit(event.request, nowMs);
       case "authAdded":
         return this.#addAuth(event.id, event.scheme, event.auth);
       case "closeAsked":
@@ -193,7 +201,7 @@ export class Session {
     this.#tellConnected(server);
     this.#auths.reset();
     for (const bytes of [...this.#auths.unsent(), ...this.#watches.restore(this.#lastZxid)]) this.#send(bytes);
-    this.#pump();
+    this.#pump(nowMs);
   }
 
   /** The connection is gone, or has to go. */
@@ -252,17 +260,17 @@ export class Session {
 
   // Requests
 
-  #submit(request: Request): void {
+  #submit(request: Request, nowMs: number): void {
     if (this.#closing) return this.#refuse(request, "Closed", "the client is being closed");
     const room = { queue: this.#queue, watches: this.#watches, isOnline: this.#link.kind === "online" };
     const admitted = admit(request, room, this.#config);
     if (!admitted.ok) return this.#refuse(request, admitted.code, admitted.why);
     this.#queue.add(request, admitted.frame);
-    this.#pump();
+    this.#pump(nowMs);
   }
 
-  #pump(): void {
-    while (this.#link.kind === "online" && this.#queue.inFlight < this.#config.maxInFlight) {
+  #pump(nowMs: number): void {
+    while (this.#link.kind === "online" && this.#queue.inFlight < this.requestWindow(nowMs)) {
       const entry = this.#queue.send();
       if (!entry) return;
       this.#send(entry.frame);
@@ -297,11 +305,11 @@ export class Session {
       case specialXid.setWatches:
         return;
       default:
-        return this.#answered(header, frame, reader);
+        return this.#answered(header, frame, reader, nowMs);
     }
   }
 
-  #answered(header: ReplyHeader, frame: Frame, reader: JuteReader): void {
+  #answered(header: ReplyHeader, frame: Frame, reader: JuteReader, nowMs: number): void {
     const entry = this.#queue.awaiting(header.xid);
     if (!entry) throw new JuteError(`an answer to request ${header.xid}, whose turn it is not`);
     if (entry.request.operation.kind === "closeSession") {
@@ -309,7 +317,8 @@ export class Session {
     }
     if (!entry.abandoned) this.#settle(entry, header, frame, reader);
     this.#queue.answered();
-    this.#pump();
+    this.#window.responseReceived(nowMs);
+    this.#pump(nowMs);
   }
 
   #settle({ request }: Entry, header: ReplyHeader, frame: Frame, reader: JuteReader): void {
