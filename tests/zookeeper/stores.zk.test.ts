@@ -15,6 +15,7 @@ import {
   contentsOf,
   ensemble,
   leader,
+  logged,
   newGroup,
   relayed,
   sessionTimeoutMs,
@@ -53,6 +54,26 @@ test("a store whose root others own names node and user", async () => {
   const ours = await leader(path);
   const store = await ours.open();
   await expect(store.load()).rejects.toMatchObject({ fault: "io", message: expect.stringMatching(/registry.*access list/) });
+});
+
+test("a password that is added later hides the stored values; a node that can't be protected is logged", async () => {
+  const path = newGroup();
+  const anonymous = new ZooKeeper(`zk://${ensemble.connectString}${path}/registry`);
+  cleanups.push(() => anonymous.close());
+  const before = await leader(path);
+  const store = await before.open();
+  await store.load();
+  await store.commit([{ key: "app", value: bytes("password") }]);
+  const buckets = (await anonymous.getChildren("/")).map((name) => `/${name}/app`);
+  const stats = await Promise.all(buckets.map((node) => anonymous.exists(node)));
+  const node = buckets.find((_, i) => stats[i]) ?? "";
+  await anonymous.getData(node);
+  await anonymous.setAcl("/intent", readAcl);
+  await before.sessions.close();
+  const after = await leader(path, { credentials: "anna:secret" });
+  expect(await contentsOf(await after.open())).toEqual(new Map([["app", "password"]]));
+  await expect(anonymous.getData(node)).rejects.toMatchObject({ code: "NoAuth" });
+  expect(logged).toContainEqual(expect.stringMatching(/registry\/intent .*admin permission/));
 });
 
 test("a writer that was stopped past its session changes nothing when it goes on", async () => {

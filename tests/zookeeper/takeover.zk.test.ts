@@ -239,4 +239,6 @@ test("where the original has locked its nodes, its user and password are needed"
   const known = await run("ann:secret@");
   expect(known).toMatchObject({ status: 0, output: expect.stringContaining("Taken over") });
   expect(known.output).not.toContain("secret");
+  for (const node of ["writes", "intent", "00"])
+    await expect(zk.getData(`${path}/state/${node}`)).rejects.toMatchObject({ code: "NoAuth" });
 });

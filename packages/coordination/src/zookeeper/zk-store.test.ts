@@ -1,5 +1,7 @@
+import { randomBytes } from "node:crypto";
+import { creatorAcl, digestAcl, openAcl, readAcl, ZooKeeper } from "@mesolite/zookeeper";
 import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Put, Store } from "../ports.ts";
 import { ZkElection } from "./zk-election.ts";
 import { ZkSessions } from "./zk-sessions.ts";
@@ -43,4 +45,66 @@ test("a large state and a burst of commits never queue more than a second of wor
     await Promise.all(puts.map((one) => store.commit([one])));
   });
   expect(server.maxBacklog * server.frameDelayMs).toBeLessThan(1_000);
+});
+
+describe("with a password", () => {
+  const login = "marathon:sesame@";
+  /** Its value is stored in several nodes, and its commit needs an intent. */
+  const large: Put = { key: "large", value: randomBytes(1_000_000) };
+  const nodesBelow = (server: FakeZooKeeper, path: string): string[] => [
+    path,
+    ...server.tree.childrenOf(path).flatMap((name) => nodesBelow(server, `${path}/${name}`)),
+  ];
+  const publicNodes = (server: FakeZooKeeper): string[] =>
+    nodesBelow(server, root).filter((path) => server.tree.get(path)?.acl.some(({ scheme }) => scheme === "world"));
+
+  test("the state is private, and the election stays readable", async () => {
+    const server = await startServer();
+    await lead(server, login, (store) => store.commit([put("app"), large]));
+    expect(publicNodes(server)).toEqual([]);
+    for (const path of ["/marathon", "/marathon/leader"]) expect(server.tree.get(path)?.acl).toEqual([...creatorAcl, ...readAcl]);
+  });
+
+  test("nodes that an earlier release left readable become private, and keep the entries that an operator added", async () => {
+    const server = await startServer();
+    await lead(server, login, (store) => store.commit([put("app"), large]));
+    const backup = digestAcl("backup", "secret", 1);
+    for (const path of nodesBelow(server, root).slice(1)) server.tree.setAcl(path, [...creatorAcl, ...readAcl, backup], -1);
+    await lead(server, login, (_, loaded) => expect(loaded).toBe(2));
+    for (const path of nodesBelow(server, root).slice(1)) expect(server.tree.get(path)?.acl).toEqual([...creatorAcl, backup]);
+  });
+
+  test("nodes that were written without a password become private, also between two terms with one", async () => {
+    const server = await startServer();
+    for (const key of ["first", "second"]) {
+      await lead(server, "", (store) => store.commit([put(key)]));
+      expect(publicNodes(server)).not.toEqual([]);
+      await lead(server, login);
+      expect(publicNodes(server)).toEqual([]);
+    }
+    expect(server.tree.get(root)?.acl).toEqual(creatorAcl);
+  });
+
+  test("a migration that is interrupted is completed in the next term, and then not repeated", async () => {
+    const server = await startServer();
+    await lead(server, "", (store) => store.commit([put("app")]));
+    let changes = 0;
+    server.onRequest = ({ kind }) => (kind === "setAcl" && ++changes === 100 ? "serverError" : undefined);
+    await expect(lead(server, login)).rejects.toMatchObject({ fault: "unavailable" });
+    await lead(server, login);
+    expect(publicNodes(server)).toEqual([]);
+    let aclReads = 0;
+    server.onRequest = ({ kind }) => void (kind === "getAcl" && aclReads++);
+    await lead(server, login);
+    expect(aclReads).toBeLessThan(3);
+  });
+
+  test("the original Marathon's nodes, and the root that they share, keep their ACLs", async () => {
+    const server = await startServer();
+    const original = new ZooKeeper(`zk://${server.connectString}`);
+    await original.ensurePath(`${root}/apps`, { acl: openAcl });
+    await original.close();
+    await lead(server, login, (store) => store.commit([put("app")]));
+    expect(publicNodes(server)).toEqual([root, `${root}/apps`]);
+  });
 });
