@@ -3,7 +3,7 @@ import { sameBytes } from "@mesolite/base";
 import { type ChangeRequest, isZooKeeperError, type ZooKeeper, type ZooKeeperErrorCode } from "@mesolite/zookeeper";
 import { StoreError } from "../ports.ts";
 import { explainRefusal, isSessionEnd, isTransient, willPass } from "./refusal.ts";
-import { writesPath } from "./store-layout.ts";
+import { privateMark, writesPath } from "./store-layout.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
 export interface FencedWriterParts {
@@ -29,6 +29,7 @@ export class FencedWriter {
   readonly #writes: string;
   #version = 0;
   #sequence = 0;
+  #isPrivate = false;
 
   constructor(parts: FencedWriterParts) {
     this.#parts = parts;
@@ -37,13 +38,29 @@ export class FencedWriter {
 
   /** Takes over where the last writer ended. To be called after a sync. */
   async start(): Promise<void> {
-    this.#version = (await this.ask(() => this.#parts.client.getData(this.#writes))).stat.version;
+    const { client, sessions } = this.#parts;
+    const { data, stat } = await this.ask(() => client.getData(this.#writes));
+    this.#version = stat.version;
+    this.#isPrivate = sessions.user !== undefined && new TextDecoder().decode(data).endsWith(privateMark);
+  }
+
+  /** Whether the store is on record as having no public node. */
+  get isPrivate(): boolean {
+    return this.#isPrivate;
+  }
+
+  /** If a quota is used up, the record is left to the next write: a leader must be able to start and delete something. */
+  async recordPrivate(isPrivate: boolean): Promise<void> {
+    this.#isPrivate = isPrivate;
+    await this.write([]).catch((error: unknown) => {
+      if (!isCausedBy(error, "QuotaExceeded")) throw error;
+    });
   }
 
   /** @throws StoreError "fenced", "full" (quota), "unavailable" or "io"; its `cause` is ZooKeeper's refusal */
   async write(changes: readonly ChangeRequest[]): Promise<void> {
     const { client, node, sessions } = this.#parts;
-    const mark = new TextEncoder().encode(`${node} ${++this.#sequence}`);
+    const mark = new TextEncoder().encode(`${node} ${++this.#sequence}${this.#isPrivate ? privateMark : ""}`);
     for (;;) {
       await this.#readyToSend();
       try {

@@ -1,20 +1,25 @@
-import type { Acl, ZooKeeper } from "@mesolite/zookeeper";
+import { posix } from "node:path";
+import type { ZooKeeper } from "@mesolite/zookeeper";
 import { StoreError } from "../ports.ts";
 import { type FencedWriter, isCausedBy } from "./fenced-writer.ts";
 import { pooled } from "./pooled.ts";
-import { bucketNames, intentPath, keyOf, writesPath } from "./store-layout.ts";
+import { bucketNames, keyOf, privateMark, writesPath, zkStoreNames } from "./store-layout.ts";
 import { decodeValue } from "./stored-value.ts";
 import type { KnownNodes } from "./plan-changes.ts";
+import type { ZkSessions } from "./zk-sessions.ts";
 
-/** Makes the nodes that every store has. They say nothing, so it does not matter who makes them. */
-export async function layOut(writer: FencedWriter, client: ZooKeeper, root: string, acl: readonly Acl[]): Promise<void> {
+/** Creates the nodes that every store has. They hold no state, so the write needs no fence. */
+export async function layOut(writer: FencedWriter, client: ZooKeeper, root: string, sessions: ZkSessions): Promise<void> {
+  const acl = sessions.storeAcl;
+  await writer.ask(() => client.ensurePath(posix.dirname(root), { acl: sessions.acl }));
   await writer.ask(() => client.ensurePath(root, { acl }));
-  const wanted = [writesPath(root), intentPath(root), ...bucketNames.map((name) => `${root}/${name}`)];
   for (;;) {
     const there = new Set(await writer.ask(() => client.getChildren(root)));
-    const missing = wanted.filter((path) => !there.has(path.slice(root.length + 1)));
+    const missing = [...zkStoreNames].filter((name) => !there.has(name)).map((name) => `${root}/${name}`);
+    const startsPrivate = sessions.user !== undefined && missing.length === zkStoreNames.size;
+    const dataOf = (path: string): Uint8Array => Buffer.from(startsPrivate && path === writesPath(root) ? privateMark : "");
     try {
-      await writer.ask(() => client.multi(missing.map((path) => ({ kind: "create", path, acl }))));
+      await writer.ask(() => client.multi(missing.map((path) => ({ kind: "create", path, data: dataOf(path), acl }))));
       return;
     } catch (error) {
       if (!isCausedBy(error, "NodeExists")) throw error;

@@ -39,12 +39,6 @@ export async function readZkTree(
 }
 
 /**
- * Names of the nodes that a store of ours has right below its root: another's may stand beside
- * them.
- */
-export const zkStoreNames: ReadonlySet<string> = new Set([...bucketNames, "writes", "intent"]);
-
-/**
  * The keys of a store, for somebody who does not lead and changes nothing. None where there is no
  * store.
  */

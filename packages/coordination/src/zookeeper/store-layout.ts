@@ -7,6 +7,12 @@
  */
 export const bucketNames: readonly string[] = Array.from({ length: 256 }, (_, i) => i.toString(16).padStart(2, "0"));
 
+/** The children of a store's root. Another program's nodes may stand beside them. */
+export const zkStoreNames: ReadonlySet<string> = new Set(["writes", "intent", ...bucketNames]);
+
+/** Ends the data of `writes` while no node of the store is public. Writers that create public nodes overwrite it with their own mark. */
+export const privateMark = " private";
+
 /** What fits one request: a server takes 1 048 575 bytes unless configured otherwise, and adds some of its own when it writes its log. */
 export const maxMultiBytes = 900_000;
 export const maxMultiChanges = 1000;

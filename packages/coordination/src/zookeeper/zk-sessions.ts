@@ -35,8 +35,10 @@ const refusedPauseMs = 5_000;
 export class ZkSessions {
   /** The path of the address; "/" for none. */
   readonly path: string;
-  /** For new nodes: open, or, when this daemon says who it is, everybody reads and only it changes. */
+  /** For the nodes of elections. With credentials, any client may read them and only this user may change them. Otherwise open. */
   readonly acl: readonly Acl[];
+  /** For the nodes of stores. With credentials, only this user has access. Otherwise open. */
+  readonly storeAcl: readonly Acl[];
   /** Who this daemon is there; undefined: nobody in particular. */
   readonly user: string | undefined;
   readonly sessionTimeoutMs: number;
@@ -62,6 +64,7 @@ export class ZkSessions {
     this.#security = options.security ?? {};
     this.user = address.value.credentials?.replace(/:.*$/s, "") ?? options.security?.sasl?.user;
     this.acl = this.user === undefined ? openAcl : [...creatorAcl, ...readAcl];
+    this.storeAcl = this.user === undefined ? openAcl : creatorAcl;
     this.sessionTimeoutMs = options.sessionTimeoutMs ?? 10_000;
     this.#log = options.log;
     this.#client = this.#connect();

@@ -2,6 +2,7 @@ import type { ZooKeeper } from "@mesolite/zookeeper";
 import { type Put, type Store, StoreError } from "../ports.ts";
 import { FencedWriter, isCausedBy } from "./fenced-writer.ts";
 import { decodeIntent, encodeIntent } from "./intent.ts";
+import { makePrivate } from "./make-private.ts";
 import {
   changeBytes,
   fitsOneMulti,
@@ -85,9 +86,10 @@ class ZkStore implements Store {
   async load(): Promise<ReadonlyMap<string, Uint8Array>> {
     const { sessions, client, root, writer } = this.#parts;
     try {
-      await layOut(writer, client, root, sessions.acl);
+      await layOut(writer, client, root, sessions);
       await writer.ask(() => client.sync(root));
       await writer.start();
+      if (sessions.user !== undefined) await this.#makePrivate();
       await this.#recoverIntent();
       const contents = await readBuckets(writer, client, root, this.#known);
       this.#loaded = true;
@@ -111,6 +113,16 @@ class ZkStore implements Store {
     this.#ended ??= new StoreError("io", `the store in ZooKeeper at ${this.#parts.root} is closed`);
     await this.#flushing;
     this.#parts.onClosed();
+  }
+
+  async #makePrivate(): Promise<void> {
+    const { sessions, client, root, writer } = this.#parts;
+    const [first, ...others] = await makePrivate(writer, client, root);
+    if (first === undefined) return;
+    const nodes = others.length === 0 ? first : `${first} and ${others.length} more`;
+    sessions.complain(
+      `can't make the ZooKeeper node ${nodes} private: user "${sessions.user}" lacks the admin permission. Remove world:anyone with setAcl`,
+    );
   }
 
   async #flushAll(): Promise<void> {
@@ -168,7 +180,7 @@ class ZkStore implements Store {
   }
 
   #plan(puts: readonly ReadyPut[]) {
-    return planChanges(puts, { root: this.#parts.root, acl: this.#parts.sessions.acl, known: this.#known });
+    return planChanges(puts, { root: this.#parts.root, acl: this.#parts.sessions.storeAcl, known: this.#known });
   }
 
   /** One multi where it fits; else a series, which must be covered by an intent. */
@@ -208,7 +220,7 @@ class ZkStore implements Store {
     await this.#removeIntent();
     const parts = await encodeIntent(puts);
     for (const [i, data] of parts.entries()) {
-      await writer.write([{ kind: "create", path: `${this.#intent}/${i}`, data, acl: sessions.acl }]);
+      await writer.write([{ kind: "create", path: `${this.#intent}/${i}`, data, acl: sessions.storeAcl }]);
       this.#intentParts = i + 1;
     }
     await writer.write([{ kind: "setData", path: this.#intent, data: new TextEncoder().encode(String(parts.length)) }]);

@@ -46,6 +46,10 @@ const sessionTimeoutMs = 40_000;
  * @throws StartError with one sentence; then nothing was written
  */
 export async function importMarathon(options: ImportOptions, decide: (found: Found) => Promise<boolean>): Promise<void> {
+  if (options.zk.includes("@") && options.to?.startsWith("zk://") && !options.to.includes("@"))
+    options.log.warn(
+      "--zk has a password and --to has none: unless SASL is used, any ZooKeeper client can read the imported state",
+    );
   try {
     const old = takeOver(await withSessions("zk", options.zk, options.log, readOldMarathon), options.defaults);
     if (!old.ok) throw new StartError(`${program}: --zk=${withoutCredentials(options.zk)}: ${old.error}`);
