@@ -7,10 +7,17 @@ import { agentUrl } from "../ask/login.ts";
 import { print } from "../ask/print.ts";
 import { report } from "../report.ts";
 import { appPolicyWarning } from "./app-policies.ts";
-import { type Checked, diagnose } from "./open-doors.ts";
+import { type Checked, diagnose, type Findings } from "./open-doors.ts";
+import { checkDowngrade, checkHttpPort } from "./plain-text.ts";
+import { checkZooKeeper } from "./zookeeper-access.ts";
 
 interface FlagsAnswer {
   readonly flags?: Readonly<Record<string, string>>;
+}
+
+interface MarathonInfo {
+  readonly zookeeper_config?: { readonly zk?: unknown };
+  readonly http_config?: { readonly http_port?: unknown };
 }
 
 /** Adds `doctor`. */
@@ -31,8 +38,10 @@ export function addDoctorCommand(program: Command): void {
 
 async function examine({ master, marathon }: Addresses): Promise<readonly Checked[]> {
   const found = await known<FlagsAnswer>(`${master}/flags`, "--master");
+  const { risks = [], unchecked = [] } = await checkZooKeeper("master", found?.flags?.["zk"]);
+  const findings = { risks: [...(await checkDowngrade(master)), ...risks], unchecked };
   return [
-    { kind: "master", name: `master ${shownUrl(master)}`, flags: found?.flags, isReadable: await isReadable(master) },
+    { kind: "master", name: `master ${shownUrl(master)}`, flags: found?.flags, isReadable: isReadable(master), ...findings },
     ...(await marathonsOf(marathon)),
     ...(await agentsOf(master)),
   ];
@@ -44,16 +53,28 @@ async function marathonsOf(marathon: string): Promise<readonly Checked[]> {
   const { status } = await askUrl(url, { silenceMs: agentSilenceMs }).catch(() => ({ status: 0 }));
   if (status === 0) return [];
   const flags: Record<string, string> = status === 401 ? { http_credentials: "set" } : {};
-  return [{ kind: "marathon", name: `marathon ${shownUrl(marathon)}`, flags, isReadable: await isReadable(marathon) }];
+  const { risks = [], unchecked = [] } = await checkMarathonConfig(marathon);
+  const findings = { risks: [...(await checkDowngrade(marathon)), ...risks], unchecked };
+  return [{ kind: "marathon", name: `marathon ${shownUrl(marathon)}`, flags, isReadable: isReadable(marathon), ...findings }];
 }
 
-/** Whether a daemon speaks without TLS to others than its own machine. One with TLS may do both: its port is asked in the clear, without a password. */
-async function isReadable(url: string): Promise<boolean> {
-  const { protocol, hostname, host } = new URL(url);
-  if (/^(127\.|localhost$|\[::1\]$)/.test(hostname)) return false;
-  if (protocol === "http:") return true;
-  const { status } = await askUrl(`http://${host}/health`, { silenceMs: agentSilenceMs }).catch(() => ({ status: 400 }));
-  return status !== 400;
+/** Checks the HTTP port and the ZooKeeper nodes that Marathon reports in its configuration. */
+async function checkMarathonConfig(marathon: string): Promise<Findings> {
+  const response = await ask<MarathonInfo | null>(`${marathon}/v2/info`, "--marathon", undefined, agentSilenceMs);
+  const info = response.kind === "found" ? response.answer : undefined;
+  const httpPort = info?.http_config?.http_port;
+  if (typeof httpPort !== "number") {
+    const reason = response.kind === "failed" ? response.message : "/v2/info does not show the configuration to this user";
+    return { unchecked: [`Marathon's HTTP port and ZooKeeper nodes were not checked: ${reason}`] };
+  }
+  const { risks = [], unchecked = [] } = await checkZooKeeper("marathon", info?.zookeeper_config?.zk);
+  return { risks: [...(marathon.startsWith("https:") ? await checkHttpPort(marathon, httpPort) : []), ...risks], unchecked };
+}
+
+/** Whether traffic to this URL crosses a network without TLS. */
+function isReadable(url: string): boolean {
+  const { protocol, hostname } = new URL(url);
+  return protocol === "http:" && !/^(127\.|localhost$|\[::1\]$)/.test(hostname);
 }
 
 async function agentsOf(master: string): Promise<readonly Checked[]> {
@@ -63,7 +84,7 @@ async function agentsOf(master: string): Promise<readonly Checked[]> {
     const url = agentUrl(master, pid.replace(/^.*@/, ""));
     const found = await ask<FlagsAnswer>(`${url}/flags`, "--master", undefined, agentSilenceMs);
     const flags = found.kind === "found" ? found.answer.flags : undefined;
-    return flags && { flags, isReadable: await isReadable(url) };
+    return flags && { flags, isReadable: isReadable(url), risks: await checkDowngrade(url) };
   });
   return agents.map(({ hostname }, i) => ({ kind: "agent", name: `agent ${hostname}`, flags: undefined, ...told[i] }));
 }

@@ -24,13 +24,26 @@ const encryption: Readonly<Record<keyof typeof doors, string>> = {
   marathon: "--ssl_keystore_path, --disable_http",
 };
 
-export interface Checked {
+/** Something that an unauthenticated client can do, and the setting that prevents it. */
+export interface Risk {
+  readonly risk: string;
+  readonly remedy: string;
+}
+
+/** Results of checks that go beyond a daemon's flags. */
+export interface Findings {
+  readonly risks?: readonly Risk[];
+  /** One message for each check that could not be made. */
+  readonly unchecked?: readonly string[];
+}
+
+export interface Checked extends Findings {
   readonly kind: keyof typeof doors;
   /** `master http://10.0.0.1:5050`, or a host's name. */
   readonly name: string;
   /** As it tells them; undefined: it does not, and may be open or not. */
   readonly flags: Readonly<Record<string, string>> | undefined;
-  /** Whether it answers without TLS, where others than its own machine are in between. */
+  /** Whether it was reached without TLS, at an address other than loopback. */
   readonly isReadable?: boolean;
 }
 
@@ -44,10 +57,12 @@ export function diagnose(daemons: readonly Checked[]): Diagnosis {
   const lines: string[] = [];
   const told = new Map<string, string[]>();
   const silent = daemons.filter(({ flags }) => flags === undefined).map(({ name }) => name);
-  const unknown = silent.length > 0 ? `Nobody knows of ${headOf(silent)}: no flags are told there.\n` : "";
-  for (const { kind, name, flags, isReadable } of daemons) {
+  const notes = daemons.flatMap(({ unchecked = [] }) => unchecked);
+  if (silent.length > 0) notes.unshift(`Nobody knows of ${headOf(silent)}: no flags are told there.`);
+  const unknown = notes.map((note) => `${note}\n`).join("");
+  for (const { kind, name, flags, isReadable, risks = [] } of daemons) {
     if (flags === undefined) continue;
-    const open = openDoors(kind, flags, isReadable === true);
+    const open = openDoors(kind, flags, isReadable === true, risks);
     const key = open.join("\n");
     const others = kind === "agent" ? told.get(key) : undefined;
     if (others) others.push(name);
@@ -67,11 +82,17 @@ export function diagnose(daemons: readonly Checked[]): Diagnosis {
 
 const howText = `--authenticate_… want --credentials=FILE beside them, --http_credentials is NAME:PASSWORD. docs/security.md has an example of all.\n`;
 
-function openDoors(kind: Checked["kind"], flags: Readonly<Record<string, string>>, isReadable: boolean): string[] {
+function openDoors(
+  kind: Checked["kind"],
+  flags: Readonly<Record<string, string>>,
+  isReadable: boolean,
+  risks: readonly Risk[],
+): string[] {
   const open: (readonly [string, string])[] = Object.entries(doors[kind])
     .filter(([flag]) => (flags[flag] ?? "false") === "false")
     .map(([flag, what]) => [`--${flag}`, what]);
   if (isReadable) open.push([encryption[kind], "read along on the network, passwords too"]);
+  open.push(...risks.map(({ risk, remedy }) => [remedy, risk] as const));
   const width = Math.max(0, ...open.map(([, what]) => what.length));
   return open.map(([flag, what]) => `  ${what.padEnd(width)}  ${flag}`);
 }

@@ -36,6 +36,7 @@ import { hostOfPid, ThrottledLog } from "../shared/throttled-log.ts";
 import { refuseLeader } from "./fault-domain.ts";
 import { masterHttp } from "./master-http.ts";
 import type { MasterOptions } from "./master-options.ts";
+import { masterPlaces } from "./master-places.ts";
 import { MasterTerm } from "./master-term.ts";
 import { type TaskPlace, Terminals } from "./terminals.ts";
 
@@ -181,15 +182,7 @@ function candidacy(
 async function openCoordinator(options: MasterOptions): Promise<Coordinator> {
   const { registry, workDir, zookeeper, log } = options;
   if (zookeeper) {
-    // The masters' own group is the path itself: where agents, frameworks and tools of Mesos look for the leader.
-    const group = {
-      ...zookeeper,
-      group: "",
-      label: "json.info_",
-      state: "registry",
-      log: (message: string) => log.warn(message),
-    };
-    const shared = zookeeperCoordinator(group);
+    const shared = zookeeperCoordinator({ ...zookeeper, ...masterPlaces, log: (message) => log.warn(message) });
     return registry === "in_memory" ? { ...shared, openStore: async () => memoryStore() } : shared;
   }
   // One machine: the registry is opened at once, so that a directory that can't be used stops the start. It serves every term.

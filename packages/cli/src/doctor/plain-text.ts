@@ -1,0 +1,26 @@
+import { askUrl } from "@mesolite/net";
+import { agentSilenceMs } from "../ask/ask-agents.ts";
+import type { Risk } from "./open-doors.ts";
+
+/** Whether a daemon that was reached over TLS also accepts plain text on the same port. No credentials are sent. */
+export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
+  const { protocol, hostname, port } = new URL(url);
+  if (protocol !== "https:") return [];
+  const { status } = await askUrl(`http://${hostname}:${port || 443}/health`, { silenceMs: agentSilenceMs }).catch(() => ({
+    status: 400,
+  }));
+  if (status === 400) return [];
+  return [{ risk: "use its TLS port in plain text, passwords too", remedy: "LIBPROCESS_SSL_SUPPORT_DOWNGRADE=false" }];
+}
+
+/**
+ * Whether a Marathon that was reached over TLS also listens for plain HTTP. No credentials are sent.
+ * @param httpPort from `/v2/info`, which has it even with --disable_http, when another program may be using that port
+ */
+export async function checkHttpPort(url: string, httpPort: number): Promise<readonly Risk[]> {
+  const plain = `http://${new URL(url).hostname}:${httpPort}`;
+  const response = await askUrl(`${plain}/ping`, { silenceMs: agentSilenceMs }).catch(() => undefined);
+  const isMarathon =
+    /^pong|Marathon/.test(response?.text ?? "") || /Mesosphere/.test(response?.headers["www-authenticate"] ?? "");
+  return isMarathon ? [{ risk: `use ${plain} in plain text, passwords too`, remedy: "--disable_http" }] : [];
+}

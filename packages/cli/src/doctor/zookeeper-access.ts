@@ -1,0 +1,26 @@
+import type { Findings } from "./open-doors.ts";
+
+const remedy = "zk://NAME:PASSWORD@… in --zk, or ZooKeeper's setAcl";
+
+/** What a ZooKeeper client without credentials can do to a daemon's nodes. @param address the daemon's `--zk`, as it reports it */
+export async function checkZooKeeper(daemon: "master" | "marathon", address: unknown): Promise<Findings> {
+  if (typeof address !== "string" || !address.startsWith("zk://")) return {};
+  const shown = address.replace(/\/\/.*@/, "//");
+  const { findPublicNodes, StartError, zookeeperSecurityOfTools } = await import("@mesolite/daemons/masters");
+  const unchecked = (reason: string): Findings => ({
+    unchecked: [`The ZooKeeper nodes at ${shown} were not checked: ${reason}`],
+  });
+  try {
+    const security = zookeeperSecurityOfTools("mesolite doctor", { warn: (line) => void process.stderr.write(`${line}\n`) });
+    const nodes = await findPublicNodes(daemon, shown, security);
+    if (!nodes.ok) return unchecked(nodes.error);
+    const access = [
+      { verb: "read", path: nodes.value.readable[0] },
+      { verb: "change", path: nodes.value.writable[0] },
+    ].filter(({ path }) => path !== undefined);
+    return { risks: access.map(({ verb, path }) => ({ risk: `${verb} its ZooKeeper nodes, such as ${path}`, remedy })) };
+  } catch (error) {
+    if (error instanceof StartError) return unchecked(error.message);
+    throw error;
+  }
+}
