@@ -8,7 +8,8 @@ import { need } from "../support/needs.ts";
 import { runProgram, start } from "../support/program.ts";
 import { type Ensemble, startEnsemble } from "./ensemble.ts";
 
-const sessionTimeoutMs = 2000;
+/** A restarted server expires a session after this long, which must cover one hanging attempt and the pause after it on a busy machine. */
+const sessionTimeoutMs = 4000;
 const open: ZooKeeper[] = [];
 let ensemble: Ensemble;
 

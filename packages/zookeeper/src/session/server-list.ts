@@ -21,6 +21,7 @@ export class ServerList {
   readonly #random: Random;
   #next = 0;
   #failures = 0;
+  #timeouts = 0;
 
   constructor(servers: readonly ServerAddress[], seed: number) {
     this.#random = new Random(seed);
@@ -36,6 +37,12 @@ export class ServerList {
   /** A connection lived for a while: what failed before it counts no more. */
   worked(): void {
     this.#failures = 0;
+    this.#timeouts = 0;
+  }
+
+  /** An attempt got no response in time. Call `failed` as well. */
+  timedOut(): void {
+    this.#timeouts += 1;
   }
 
   /** @returns milliseconds to wait before the next attempt */
@@ -48,10 +55,11 @@ export class ServerList {
 
   /**
    * How long one attempt may take, connection and handshake together. In the first round all servers fit in a third of the session: what
-   * is left of it when a silent connection is given up. Later rounds are more patient, for servers that are slow rather than dead.
+   * is left of it when a silent connection is given up. Each round of timeouts allows more time, for servers that are slow rather than dead. A refused
+   * connection does not: a restarting server may accept one and never respond, and the session must not expire during that attempt.
    */
   attemptTimeoutMs(sessionTimeoutMs: number): number {
-    const share = (sessionTimeoutMs * (this.#rounds() + 1)) / (3 * this.#servers.length);
+    const share = (sessionTimeoutMs * (Math.floor(this.#timeouts / this.#servers.length) + 1)) / (3 * this.#servers.length);
     return Math.min(share, Math.max(sessionTimeoutMs, patientAttemptMs));
   }
 

@@ -230,6 +230,7 @@ export class Session {
     const link = this.#link;
     if (link.kind === "none" && nowMs >= link.retryAtMs) return this.#dial(nowMs);
     if (link.kind === "dialing" && nowMs >= link.giveUpAtMs) {
+      this.#servers.timedOut();
       return this.#lost(`${link.server.host}:${link.server.port} did not answer in time`, nowMs);
     }
     if (link.kind !== "online") return;
