@@ -134,24 +134,25 @@ interface MemberParts {
 
 function member({ role, host, folder, run, command }: MemberParts): Member & { end(): Promise<void> } {
   let child: ChildProcess | undefined;
-  let wasKilled = false;
+  // On a busy machine a killed process may exit only after its successor has started.
+  const killed = new WeakSet<ChildProcess>();
   const deaths: string[] = [];
   const start = (): void => {
     const [program = "", ...words] = host.prefix;
     const log = openSync(`${folder}/log`, "a");
     const env = { PATH: process.env["PATH"], HOME: process.env["HOME"], CHAOS_RUN: run };
-    child = spawn(program, [...words, ...command], { stdio: ["ignore", log, log], env, cwd: folder });
+    const started = spawn(program, [...words, ...command], { stdio: ["ignore", log, log], env, cwd: folder });
     closeSync(log);
-    wasKilled = false;
-    child.once("exit", (code, signal) => {
-      if (wasKilled) return;
+    child = started;
+    started.once("exit", (code, signal) => {
+      if (killed.has(started)) return;
       // The report quotes the log, because the files of a CI run may be gone when the failure is read.
       const tail = readFileSync(`${folder}/log`, "utf8").trimEnd().split("\n").slice(-15).join("\n  ");
       deaths.push(`${role} ${host.ip} exited unexpectedly with ${code ?? signal}; its log ends with:\n  ${tail}`);
     });
   };
   const signal = (name: NodeJS.Signals): void => {
-    wasKilled ||= name === "SIGKILL";
+    if (child && name === "SIGKILL") killed.add(child);
     child?.kill(name);
   };
   const hasEnded = (): boolean => !child || child.exitCode !== null || child.signalCode !== null;
