@@ -8,6 +8,9 @@ import { decodeValue } from "./stored-value.ts";
 import type { KnownNodes } from "./plan-changes.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
+/** Small enough that a ping does not wait long behind one multi on a busy server. */
+const nodesPerMulti = 32;
+
 /** Creates the nodes that every store has. They hold no state, so the write needs no fence. */
 export async function layOut(writer: FencedWriter, client: ZooKeeper, root: string, sessions: ZkSessions): Promise<void> {
   const acl = sessions.storeAcl;
@@ -19,7 +22,9 @@ export async function layOut(writer: FencedWriter, client: ZooKeeper, root: stri
     const startsPrivate = sessions.user !== undefined && missing.length === zkStoreNames.size;
     const dataOf = (path: string): Uint8Array => Buffer.from(startsPrivate && path === writesPath(root) ? privateMark : "");
     try {
-      await writer.ask(() => client.multi(missing.map((path) => ({ kind: "create", path, data: dataOf(path), acl }))));
+      const changes = missing.map((path) => ({ kind: "create", path, data: dataOf(path), acl }) as const);
+      for (let i = 0; i < changes.length; i += nodesPerMulti)
+        await writer.ask(() => client.multi(changes.slice(i, i + nodesPerMulti)));
       return;
     } catch (error) {
       if (!isCausedBy(error, "NodeExists")) throw error;
