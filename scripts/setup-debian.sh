@@ -8,7 +8,7 @@
 # The engine that it starts: log /var/log/mesolite-dockerd.log, pid file /var/run/docker.pid, data /var/lib/docker.
 set -eu
 
-packages="ca-certificates chromium curl default-jdk-headless docker.io iproute2 iptables jq maven nftables nginx-light python3 python3-cassandra python3-mpi4py python3-pip unzip bzip2 xz-utils zookeeper"
+packages="ca-certificates chromium curl default-jdk-headless docker.io iproute2 iptables jq maven nftables nginx-light podman python3 python3-cassandra python3-mpi4py python3-pip unzip bzip2 xz-utils zookeeper"
 log=/var/log/mesolite-dockerd.log
 socket=/var/run/docker.sock
 

@@ -1,5 +1,5 @@
 // Reservations and persistent volumes, of a real agent that is killed in between.
-import { existsSync, readdirSync, renameSync } from "node:fs";
+import { chmodSync, existsSync, readdirSync, renameSync, statSync } from "node:fs";
 import { isTerminal, Scheduler } from "@mesolite/sdk";
 import type { Offer, Offer_Operation, Resource, TaskStatus } from "@mesolite/wire";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -84,7 +84,9 @@ async function post(path: string, field: string, resources: readonly Resource[])
 test("data outlives its task and a killed agent, until its volume is destroyed", async () => {
   expect((await run("echo one > data/file", "kept", make("kept"))).message).toBe("Command exited with status 0");
   cluster.killAgent();
+  chmodSync(folderOf("kept"), 0o755); // As an earlier release has left it.
   await cluster.startAgent();
+  await eventually("the volume is closed to other users", () => (statSync(folderOf("kept")).mode & 0o777) === 0o700);
   expect((await run("grep one data/file && echo two >> data/file", "kept")).state).toBe("TASK_FINISHED");
   expect(readdirSync(folderOf("kept"))).toEqual(["file"]);
   expect(await post("/destroy-volumes", "volumes", [volume("kept")])).toBe("202");

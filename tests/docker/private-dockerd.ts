@@ -52,7 +52,7 @@ export async function startPrivateDockerd(options: PrivateDockerdOptions): Promi
   const engine: PrivateDockerd = {
     socket,
     directory,
-    stop: () => stopDockerd(child, directory),
+    stop: () => stopEngine(child, directory),
     async crash() {
       const exited = once(child, "exit");
       child.kill("SIGKILL");
@@ -78,17 +78,17 @@ function spawnLogged([program = "", ...words]: readonly string[], directory: str
   }
 }
 
-async function untilAnswers(child: ChildProcess, directory: string): Promise<void> {
+export async function untilAnswers(child: ChildProcess, directory: string): Promise<void> {
   const socket = join(directory, "docker.sock");
   for (let waitedMs = 0; waitedMs < startTimeoutMs; waitedMs += 200) {
     if (child.exitCode !== null) break;
     if (spawnSync(dockerProgram, ["-H", `unix://${socket}`, "version"], { stdio: "ignore" }).status === 0) return;
     await sleep(200);
   }
-  throw new Error(`dockerd did not come up: ${readFileSync(join(directory, "log"), "utf8").slice(-2000)}`);
+  throw new Error(`the engine did not come up: ${readFileSync(join(directory, "log"), "utf8").slice(-2000)}`);
 }
 
-async function stopDockerd(child: ChildProcess, directory: string): Promise<void> {
+export async function stopEngine(child: ChildProcess, directory: string): Promise<void> {
   const socket = join(directory, "docker.sock");
   if (child.exitCode === null && child.signalCode === null) {
     const ids = spawnSync(dockerProgram, ["-H", `unix://${socket}`, "ps", "-aq"], { encoding: "utf8" })

@@ -19,6 +19,7 @@ const missing = {
     (spawnSync("/usr/bin/docker", ["-H", `unix://${engineSocket}`, "version"]).status === 0
       ? undefined
       : `needs a Docker Engine that answers on ${engineSocket} (scripts/setup-debian.sh starts one)`),
+  podman: () => needDocker() ?? (existsSync("/usr/bin/podman") ? undefined : "needs Podman (package podman)"),
   chromium: () => (existsSync("/usr/bin/chromium") ? undefined : "needs /usr/bin/chromium (package chromium)"),
   cgroupV1: () =>
     writable("/sys/fs/cgroup/memory") && writable("/sys/fs/cgroup/cpu")

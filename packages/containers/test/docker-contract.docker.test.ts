@@ -1,8 +1,9 @@
-import { afterAll, beforeEach, test } from "vitest";
+import { afterAll, afterEach, beforeEach, describe, test } from "vitest";
 import { addNetns } from "../../../tests/docker/netns.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
 import { need } from "../../../tests/support/needs.ts";
 import { containerizerContract } from "../src/contract/cases.ts";
+import { testUsers, type UserTestPlace } from "./docker-users.ts";
 import { dockerWorld, type DockerWorld } from "./docker-world.ts";
 
 let netns: ReturnType<typeof addNetns> | undefined;
@@ -21,3 +22,12 @@ afterAll(async () => {
 });
 
 test.each(containerizerContract.map((one) => [one.name, one] as const))("%s", async (_case, one) => one.run(world!));
+
+describe("users", () => {
+  let place: UserTestPlace | undefined;
+  beforeEach(async () => {
+    place = { socket: engine!.socket, world: world!, containerizer: await world!.make({ switchUser: true }) };
+  });
+  afterEach(() => place?.containerizer.close());
+  testUsers(() => place!);
+});

@@ -1,6 +1,8 @@
 import { must } from "@mesolite/base";
+import { Viewer } from "@mesolite/http-api";
 import type { ExecutorInfo, Offer, TaskInfo } from "@mesolite/wire";
 import { expect, test } from "vitest";
+import { agentFilesRefusal } from "../src/rights/through-master.ts";
 import type { FakeAgent } from "./kit/fake-agent.ts";
 import { type FakeScheduler, resources, taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
@@ -101,4 +103,19 @@ test("a group for an agent that has gone is dropped, and may be tried elsewhere"
   agent.disconnect();
   launchGroup(framework, offer, [taskOn(offer, "a"), taskOn(offer, "b")]);
   expect(framework.statuses.map((status) => status.state)).toEqual(["TASK_DROPPED", "TASK_DROPPED"]);
+});
+
+test("files of a group's task, read through the master, need the permission for the user of that task", () => {
+  const { world, framework, offer } = offered();
+  const tasks = ["ann", "bob"].map((user) => taskOn(offer, user, "cpus:0.5;mem:64", { command: { value: "true", user } }));
+  launchGroup(framework, offer, tasks);
+  const rules = {
+    access_sandboxes: [{ principals: ["ann"], objects: ["ann", must(world.state.frameworks.get("m0-0000")).info.user] }],
+  };
+  const viewer = new Viewer({ permissive: false, rules }, "ann");
+  const refusalAt = (path: string) =>
+    agentFilesRefusal({ state: world.state, viewer }, "m0-S0", `/frameworks/m0-0000/executors/e/runs/latest/${path}`);
+  expect(refusalAt("tasks/ann/stdout")).toBeUndefined();
+  for (const path of ["tasks/bob/stdout", "containers/unknown/stdout", "volume/file"])
+    expect(refusalAt(path), path).toContain("of 'bob'");
 });

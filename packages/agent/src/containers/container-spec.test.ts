@@ -256,7 +256,7 @@ describe("an image in a container of type MESOS", () => {
         network: "BRIDGE",
         portMappings: [{ hostPort: 31_000, containerPort: 80 }],
         forcePullImage: true,
-        parameters: [{ key: "user", value: "www" }],
+        user: "www",
       },
     });
     expect(specOf(task()).docker?.network).toBe("HOST");
@@ -277,7 +277,9 @@ describe("an image in a container of type MESOS", () => {
       sandboxDir: "/group/containers/c-1",
       around: { ...specOf(task()), volumes: [data] },
     });
-    expect(spec.docker?.volumes).toEqual([{ containerPath: "/data", readOnly: false, hostPath: "/kept/files" }]);
+    expect(spec.docker?.volumes).toEqual([
+      { containerPath: "/data", readOnly: false, hostPath: "/kept/files", persistentRoot: "/kept" },
+    ]);
   });
 
   it("needs an agent with an engine, and is told so", () => {
@@ -355,5 +357,21 @@ describe("a volume of the container around a task", () => {
 
   it("needs such a container", () => {
     expect(errorOf(shared("d"))).toContain("only tasks of a group have one");
+  });
+});
+
+describe("the user of a container of type DOCKER", () => {
+  const container = { type: "DOCKER", docker: { image: "nginx" } } as const;
+
+  it.each([
+    ["www", "www"],
+    ["1001:1001", "1001:1001"],
+    [undefined, undefined], // The framework's user does not count.
+    ["root", undefined],
+  ])("is %s in the command, and %s for the engine", (user, expected) => {
+    expect(specOf(commandTask("t", { container }, { shell: false, user })).docker).toMatchObject({
+      image: "nginx",
+      user: expected,
+    });
   });
 });

@@ -2,6 +2,7 @@ import type { Resource } from "@mesolite/resources";
 import { describe, expect, it } from "vitest";
 import { resolveFilesPath } from "../sandboxes/files-path.ts";
 import { agentId, commandTask, free, masterPid, scalar, World } from "../../test/world.ts";
+import { volumesOnDisk } from "./volumes-on-disk.ts";
 
 const agentInfo = { hostname: "host", port: 5051, resources: [free("cpus", 4), free("mem", 4096), free("disk", 1000)] };
 
@@ -127,6 +128,22 @@ describe("a task with a persistent volume", () => {
     checkpoint(world, volume("data"));
     world.run(task("data"));
     expect(world.box("t").spec.volumes).toMatchObject([{ hostPath: data, containerPath: "db", isPersistent: true }]);
+  });
+
+  it.each([
+    ["a command", undefined, false],
+    ["a Docker container", { type: "DOCKER", docker: { image: "db" } } as const, true],
+  ])("in %s: a restarted agent knows whether other users than the owner may be using it", (_name, container, hasOtherUsers) => {
+    const config = { ...up().agent.state.config, containerizers: ["docker", "mesos"] as const };
+    const world = new World({ agentInfo, config }).up();
+    checkpoint(world, volume("data"), volume("idle"));
+    world.run({ ...task("data"), container });
+    world.containerStarted("t");
+    world.crash().up();
+    expect(volumesOnDisk(world.agent.state)).toEqual([
+      { path: data, hasOtherUsers },
+      { path: data.replace(/data$/, "idle"), hasOtherUsers: false },
+    ]);
   });
 
   it("shows it among the files of its sandbox", () => {

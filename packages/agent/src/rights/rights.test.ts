@@ -2,7 +2,7 @@ import type { CalledContainer } from "@mesolite/base";
 import { type AclAction, type Acls, aclActions, Viewer } from "@mesolite/http-api";
 import { describe, expect, it, test } from "vitest";
 import { ask, contextOf, replyOf, requestOf, textOf } from "../../test/ask.ts";
-import { commandTask, World } from "../../test/world.ts";
+import { commandTask, framework, scalar, World } from "../../test/world.ts";
 import type { ApiContext } from "../api/context.ts";
 import { attachRefusal } from "./call-refusal.ts";
 import { filesRefusal } from "./files-refusal.ts";
@@ -136,6 +136,54 @@ test("files are those of their sandbox's user, under each spelling of a path", (
   expect(filesRefusal(context, "/var/lib/agent/containers/gone/stdout")).toBe(
     "Principal 'ann' is not authorized for access_sandboxes",
   );
+});
+
+describe("in a pod of the users nobody and daemon", () => {
+  const refusal = "Principal 'ann' is not authorized for access_sandboxes of 'daemon'";
+  const sandbox = "/frameworks/f-1/executors/pod/runs/latest";
+
+  function withPod(): World {
+    const pod = new World().up();
+    const tasks = [commandTask("a"), commandTask("b", {}, { value: "true", user: "daemon" })];
+    const executor = { type: "DEFAULT", executor_id: { value: "pod" }, resources: [scalar("cpus", 0.1)] } as const;
+    pod.master({
+      name: "mesos.internal.RunTaskGroupMessage",
+      body: { framework, executor, task_group: { tasks }, launch_executor: true },
+    });
+    for (const id of ["pod", "a", "b"]) pod.containerStarted(id);
+    return pod;
+  }
+
+  const annIn = (pod: World, ...actions: readonly AclAction[]) => contextOf(pod, { viewer: new Viewer(rules(actions), "ann") });
+
+  it.each(["running", "completed"])("the files of a %s container need the permission for its own user", (state) => {
+    const pod = withPod();
+    const [a, b] = ["a", "b"].map((id) => pod.box(id).spec.containerId);
+    if (state === "completed") {
+      for (const id of ["a", "b"]) pod.containerExited(id, { kind: "exited", code: 0 });
+      for (const id of ["a", "b"]) pod.ackAll(id);
+    }
+    const refusalAt = (path: string) => filesRefusal(annIn(pod, "access_sandboxes"), `${sandbox}/${path}`);
+    expect(["tasks/a/stdout", `containers/${a}/stdout`].map(refusalAt)).toEqual([undefined, undefined]);
+    for (const path of ["tasks/b/stdout", `containers/${b}/stdout`, "volume/file", "containers", "containers/unknown"])
+      expect(refusalAt(path), path).toBe(refusal);
+  });
+
+  it("the container around both needs the permission for root", () => {
+    const pod = withPod();
+    const call = { type: "KILL_CONTAINER", kill_container: own(pod.box("pod").spec.containerId) };
+    expect(statusOf(annIn(pod, "kill_nested_containers"), call)).toContain("of 'root'");
+  });
+});
+
+test("a nested container without a user runs as the user that was authorized, not as the framework's", () => {
+  const ofDaemon = new World().up();
+  ofDaemon.run(commandTask("d", {}, { value: "sleep 1000", user: "daemon" }));
+  ofDaemon.containerStarted("d");
+  const launch = { ...within("n", ofDaemon.box("d").spec.containerId), command };
+  const call = { type: "LAUNCH_NESTED_CONTAINER", launch_nested_container: launch };
+  const answer = ask(requestOf("POST /api/v1", headers, JSON.stringify(call)), contextOf(ofDaemon));
+  expect(answer).toMatchObject({ kind: "launchCalled", spec: { user: "daemon" } });
 });
 
 describe("lists leave out", () => {

@@ -396,3 +396,9 @@ test.each([
   limitEngineLog(body, driver);
   expect(body.HostConfig["LogConfig"]).toEqual(expected);
 });
+
+test("Podman, which reports no log driver, gets a size limit for its log", () => {
+  const body = bodyOf();
+  limitEngineLog(body, "");
+  expect(body.HostConfig["LogConfig"]).toEqual({ Type: "", Config: { "max-size": "10m" } });
+});

@@ -1,6 +1,8 @@
+import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
+import { onTerminal } from "../sessions/on-terminal.ts";
 import { commandText, environmentText, unrunnable } from "./launch-script.ts";
-import { shellQuote } from "./shell-quote.ts";
+import { systemProgram } from "./system-program.ts";
 
 const shell = { kind: "shell", value: "echo hi" } as const;
 const place = { cwd: "/s", stdout: "/s/stdout", stderr: "/s/stderr" };
@@ -10,7 +12,7 @@ describe("commandText", () => {
   test("switches to numeric ids before the command, from an absolute path", () => {
     const text = commandText({ command: shell, environment: {}, ...place, user });
     expect(text).toContain("exec /usr/bin/setpriv --reuid=7 --regid=8 --groups=8,9 -- /bin/sh -c '");
-    expect(text.endsWith(shellQuote("exec /bin/sh -c 'echo hi'").slice(1))).toBe(true);
+    expect(text.endsWith(`exec "$@"' /bin/sh PATH /bin/sh -c 'echo hi'`)).toBe(true);
   });
 
   test("before the switch nothing of the task's is opened or obeyed", () => {
@@ -29,7 +31,7 @@ describe("commandText", () => {
     expect(environmentText(text)).toContain("='hunter2'");
     const script = commandText({ ...text, environmentFile: "/run/e" });
     expect(script).not.toContain("hunter2");
-    expect(script).toContain("exec 9< '/run/e' && /bin/rm -f '/run/e' && . /dev/fd/9");
+    expect(script).toContain(`exec 9< '/run/e' && ${systemProgram("rm")} -f '/run/e' && . /dev/fd/9`);
     expect(unrunnable(text)).toBeUndefined();
     expect(unrunnable({ ...text, secretVariables: ["x.y"] })).toMatch(/x\.y can't hold a secret/);
   });
@@ -63,4 +65,38 @@ test.each([
 
 test("everything else is runnable", () => {
   expect(unrunnable({ command: shell, environment: { "odd.name-1": "\n'\"" } })).toBeUndefined();
+});
+
+test("a command and variables that exceed the machine's total are refused with both numbers", () => {
+  const environment = Object.fromEntries(Array.from({ length: 70 }, (_, i) => [`V${i}`, "x".repeat(100_000)]));
+  expect(unrunnable({ command: shell, environment })).toMatch(
+    /70 environment variables need 70\d{5} bytes, and this machine allows \d+/,
+  );
+  expect(unrunnable({ command: { kind: "shell", value: "x".repeat(131_072) }, environment: {} })).toMatch(
+    /131072 bytes.*128 KiB/,
+  );
+});
+
+describe("where /bin/sh is bash, a command gets the variables that bash computes", () => {
+  const names = ["RANDOM", "SRANDOM", "SECONDS", "EPOCHSECONDS", "HISTCMD", "FUNCNAME", "DIRSTACK", "OPTERR", "LINENO"];
+  const environment = Object.fromEntries(names.map((name) => [name, "given"]));
+  const command = { kind: "exec", file: "printenv", argv: ["printenv", ...names] } as const;
+  const expected = "given\n".repeat(names.length);
+  const inBash = (text: string, env = {}): string =>
+    execFileSync(systemProgram("bash"), ["--norc", "--posix", "-c", text], { encoding: "utf8", env });
+
+  test("as the agent's user", () => {
+    expect(inBash(commandText({ command, environment, cwd: "/" }))).toBe(expected);
+  });
+
+  test("after a switch of the user", () => {
+    // Only root can run setpriv, and the second shell must be bash too.
+    const text = commandText({ command, environment, cwd: "/", user }).replace(/\S*setpriv .* -- \/bin\/sh/, "bash --posix");
+    expect(inBash(text)).toBe(expected);
+  });
+
+  test("on a terminal", () => {
+    const { command: script } = onTerminal({ command, environment }, { rows: 0, columns: 0 });
+    expect(inBash(script.kind === "exec" ? (script.argv.at(-2) ?? "") : "", environment)).toBe(expected);
+  });
 });

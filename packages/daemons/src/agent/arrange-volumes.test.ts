@@ -1,6 +1,16 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { arrangeVolumes } from "./arrange-volumes.ts";
 
@@ -73,4 +83,11 @@ it("says what it could not do, and does the rest", () => {
   const { done, problems } = arrangeVolumes([{ ...make, id: "bad", path: join(root, "file", "data") }, make]);
   expect(done).toEqual(["m"]);
   expect(problems).toHaveLength(1);
+});
+
+it("closes a new volume to other users, and hides the names of its role's volumes", () => {
+  const { root, make } = place();
+  const path = join(root, "volumes", "roles", "web", "data");
+  arrangeVolumes([{ ...make, path }]);
+  expect([statSync(path).mode & 0o777, statSync(dirname(path)).mode & 0o066]).toEqual([0o700, 0]);
 });

@@ -271,3 +271,12 @@ test.each(["", "{", "[null]", '[{"inode":1,"offset":-5}]', '[{"inode":1,"offset"
     expect(await readStdout("offset=0")).toEqual({ offset: 0, data: "new\n" });
   },
 );
+
+test("a hidden file is missing, also through a link", async () => {
+  const isHidden = (relative: string): boolean => relative.startsWith("sub/");
+  const files = attachedFiles((path) => ({ root: join(dir, "sandbox"), rest: path.slice(1), isHidden }));
+  expect([await files.open("/sub/inner"), await files.open("/fine")]).toEqual([undefined, undefined]);
+  const shown = await files.open("/stdout");
+  await shown?.handle.close();
+  expect(shown?.size).toBe(6);
+});

@@ -199,3 +199,19 @@ describe("a task group", () => {
       expect(world.last(id)).toMatchObject({ state: "TASK_FAILED", message: "Memory limit exceeded" });
   });
 });
+
+describe("a task group whose tasks name users", () => {
+  const asUser = (id: string, user?: string): TaskInfo => commandTask(id, {}, { value: "true", user });
+
+  it.each([
+    [[undefined, "nobody"], "nobody"],
+    [[undefined, "daemon"], undefined],
+  ])("with the users %j has a sandbox of the user %s", (users, owner) => {
+    const world = new World().up();
+    runGroup(
+      world,
+      users.map((user, i) => asUser(`t${i}`, user)),
+    );
+    expect(world.box("default").spec.user).toBe(owner);
+  });
+});

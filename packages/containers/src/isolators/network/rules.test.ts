@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import {
   baseText,
+  classidMark,
   classText,
   forgetMarksText,
   holdText,
@@ -23,12 +24,15 @@ function rulesOf(version: 1 | 2, chain: string): readonly string[] {
 }
 
 test("cgroup v1: a packet's class is that of its socket's cgroup", () => {
-  const classify = "meta cgroup >= 1298464784 meta cgroup <= 1298530288 meta priority set meta cgroup";
+  // nftables 1.1 rejects "meta priority set meta cgroup" without a map.
+  const classify = "meta priority set meta cgroup map @classids";
   expect(rulesOf(1, "sent")).toEqual([`oifname "eth0" ${classify}`]);
   expect(rulesOf(1, "arrived")).toEqual([
     `iifname "eth0" ${classify}`,
     'iifname "eth0" update @arrivals { meta priority counter }',
   ]);
+  expect(baseText(tables, link, 1)).toContain("add map inet t classids { typeof meta cgroup : meta priority; }\n");
+  expect(markText(tables, classidMark(0x10), 0x10)).toBe("add element inet t classids { 1298464784 : 4d65:10 }\n");
   expect(baseText(tables, link, 1)).not.toContain("groups");
 });
 

@@ -1,6 +1,6 @@
 import { tmpdir } from "node:os";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { takeLink } from "./take-link.ts";
+import { rulesProblem, takeLink } from "./take-link.ts";
 
 test("an agent that is not root is told so, before anything is touched", async () => {
   const uid = vi.spyOn(process, "getuid").mockReturnValue(1000);
@@ -10,4 +10,12 @@ test("an agent that is not root is told so, before anything is touched", async (
     ok: false,
     error: expect.stringMatching(/^only root can/),
   });
+});
+
+test.each([
+  ["datatype mismatch: expected TC classid, expression has type integer", /^nft rejected the rules/],
+  ["Could not process rule: No such file or directory", /^this kernel can't/],
+  ["cache initialization failed: Operation not permitted", /CAP_NET_ADMIN/],
+])("the message for nft's error '%s' names the cause", (nftError, cause) => {
+  expect(rulesProblem(nftError, 1)).toMatch(cause);
 });
