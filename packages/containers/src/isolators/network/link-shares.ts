@@ -12,6 +12,7 @@ import { type Bounds, boundsOf, type RateRule } from "./rate-rule.ts";
 import { type Demand, lookAgain, type Receiver } from "./receiving.ts";
 import {
   baseText,
+  classidMark,
   classText,
   forgetCountersText,
   forgetMarksText,
@@ -270,7 +271,7 @@ export class LinkShares {
       this.#held = new Map();
     }
     for (const { marks, minor } of this.#members.values()) {
-      for (const mark of marks) {
+      for (const mark of cgroupVersion === 1 ? [classidMark(minor), ...marks] : marks) {
         const before = this.#marks.get(mark.value);
         if (before === minor || (mark.kind === "group" && !existsSync(`${nftRoot}/${mark.value}`))) continue;
         if (before !== undefined) text += removeAddressText(tables, mark.value);

@@ -5,8 +5,8 @@
  * by which HTB finds it. Receiving: nftables gives the packet the class of its receiver in the same way, counts it, and drops what
  * exceeds the rate of a container that is held back.
  *
- * A container's packets are known by its sockets' cgroup: version 1 has the class in net_cls.classid, for version 2 there is a map from
- * cgroups to classes. Those of a network namespace of its own, as on Docker's bridge, are forwarded, and known by its addresses.
+ * A container's packets are known by its sockets' cgroup, through a map to classes: of net_cls.classid in version 1, of cgroups in version 2.
+ * In version 1 the key equals the class, but nftables 1.1 refuses to assign it directly, because the types differ. Those of a network namespace of its own, as on Docker's bridge, are forwarded, and known by its addresses.
  */
 
 /** "Me": the handle of our queue, by which it is told from an operator's, and the upper half of all classes. */
@@ -115,12 +115,14 @@ export function baseText(tables: Tables, { name }: Link, version: 1 | 2): string
   const set = "meta priority set";
   const byGroup =
     version === 1
-      ? [`meta cgroup >= ${classOf(minors.first)} meta cgroup <= ${classOf(minors.last)} ${set} meta cgroup`]
+      ? [`${set} meta cgroup map @classids`]
       : levels.map((level) => `${set} socket cgroupv2 level ${level} map @groups`);
   const count = (counters: string) => `${into} update @${counters} { meta priority counter }`;
   return lines(
     `add table inet ${known}`,
-    ...(version === 2 ? [`add map inet ${known} groups { type cgroupsv2 : classid; }`] : []),
+    version === 1
+      ? `add map inet ${known} classids { typeof meta cgroup : meta priority; }`
+      : `add map inet ${known} groups { type cgroupsv2 : classid; }`,
     `add map inet ${known} addresses4 { type ipv4_addr : classid; }`,
     `add map inet ${known} addresses6 { type ipv6_addr : classid; }`,
     ...["arrivals", "receipts"].map((one) => `add set inet ${known} ${one} { type classid; flags dynamic; size 65535; }`),
@@ -154,10 +156,15 @@ export function removeTablesText({ known, held }: Tables): string {
   return lines(...[known, held].flatMap((table) => [`add table inet ${table}`, `delete table inet ${table}`]));
 }
 
-/** By what a container's packets are known. `group`: as nft names it, below /sys/fs/cgroup. */
-export type Mark = { readonly kind: "group" | "address"; readonly value: string };
+/** By what a container's packets are known. `group`: as nft names it, below /sys/fs/cgroup. `classid`: its net_cls.classid. */
+export type Mark = { readonly kind: "group" | "address" | "classid"; readonly value: string };
+
+export function classidMark(minor: number): Mark {
+  return { kind: "classid", value: String(classOf(minor)) };
+}
 
 export function markText({ known }: Tables, { kind, value }: Mark, minor: number): string {
+  if (kind === "classid") return lines(`add element inet ${known} classids { ${value} : ${nameOf(minor)} }`);
   if (kind === "group") return lines(`add element inet ${known} groups { "${value}" : ${nameOf(minor)} }`);
   return lines(`add element inet ${known} ${addressMap(value)} { ${value} : ${nameOf(minor)} }`);
 }
@@ -169,7 +176,7 @@ export function removeAddressText({ known }: Tables, address: string): string {
 
 /** Before all marks are said again. Those of cgroups that are gone can't be named any more. */
 export function forgetMarksText({ known }: Tables, version: 1 | 2): string {
-  const maps = [...(version === 2 ? ["groups"] : []), "addresses4", "addresses6"];
+  const maps = [version === 1 ? "classids" : "groups", "addresses4", "addresses6"];
   return lines(...maps.map((map) => `flush map inet ${known} ${map}`));
 }
 

@@ -127,12 +127,7 @@ async function queueProblem(link: string, isOwn: boolean): Promise<string | unde
 
 async function install(link: Link, tables: Tables, version: 1 | 2): Promise<Result<void>> {
   const sorted = await run("nft", [], baseText(tables, link, version));
-  if (!sorted.ok) {
-    const needs = `nf_tables${version === 2 ? " and nft_socket (Linux 5.13)" : ""}`;
-    return err(
-      `this kernel can't sort packets by cgroup, for which it needs ${needs}, as Debian's has them (nft: ${sorted.error})`,
-    );
-  }
+  if (!sorted.ok) return err(rulesProblem(sorted.error, version));
   const queue = await rootQueue(link.name);
   if (!queue.ok) return queue;
   if (queue.value && isOurs(queue.value)) return ok(undefined);
@@ -142,6 +137,16 @@ async function install(link: Link, tables: Tables, version: 1 | 2): Promise<Resu
   return err(
     `${link.name} can't have an HTB queue, for which the kernel needs sch_htb, as Debian's has it (tc: ${queued.error})`,
   );
+}
+
+/** The kernel is named only if nft reports one of its error codes. Other errors come from nft's own parser. */
+export function rulesProblem(nftError: string, version: 1 | 2): string {
+  if (/not permitted/i.test(nftError))
+    return `the agent may not change nftables rules; it needs CAP_NET_ADMIN (nft: ${nftError})`;
+  if (!/could not process rule|not supported|cache initialization/i.test(nftError))
+    return `nft rejected the rules that classify packets by cgroup; they are tested with nftables 1.0.6 and 1.1.3 (nft: ${nftError})`;
+  const needs = `nf_tables${version === 2 ? " and nft_socket (Linux 5.13)" : ""}`;
+  return `this kernel can't sort packets by cgroup, for which it needs ${needs}, as Debian's has them (nft: ${nftError})`;
 }
 
 /** Cgroups are numbered from the machine's root on, whatever part of the tree somebody sees. */
