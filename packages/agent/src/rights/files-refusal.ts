@@ -1,6 +1,6 @@
 import type { ApiContext } from "../api/context.ts";
 import { resolveFilesPath, sandboxOwnerAt } from "../sandboxes/files-path.ts";
-import { userOfContainer, userOfExecutor } from "./users.ts";
+import { userOfContainer, usersOfSandbox } from "./users.ts";
 
 const log = "/slave/log";
 
@@ -16,8 +16,9 @@ export function filesRefusal(context: Pick<ApiContext, "state" | "called" | "vie
   const target = resolveFilesPath(state, plain);
   if (target?.kind !== "sandbox") return undefined;
   const owner = sandboxOwnerAt(state, plain);
-  const user = owner
-    ? userOfExecutor(state, owner)
-    : userOfContainer(context, target.root.slice(target.root.lastIndexOf("/") + 1));
-  return user === undefined ? viewer.refusalOfAll("access_sandboxes") : viewer.refusal("access_sandboxes", user);
+  const users = owner
+    ? usersOfSandbox(context, owner, target.nested)
+    : [userOfContainer(context, target.root.slice(target.root.lastIndexOf("/") + 1))].filter((user) => user !== undefined);
+  if (users.length === 0) return viewer.refusalOfAll("access_sandboxes");
+  return users.map((user) => viewer.refusal("access_sandboxes", user)).find((refusal) => refusal !== undefined);
 }

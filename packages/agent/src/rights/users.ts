@@ -1,6 +1,7 @@
 import { userOf } from "@mesolite/http-api";
 import type { ExecutorInfo } from "@mesolite/wire";
 import type { ApiContext } from "../api/context.ts";
+import { groupTasks } from "../executors/default/group-tasks.ts";
 import type { ExecutorRecord } from "../executors/executor-record.ts";
 import { findExecutor } from "../executors/executor-table.ts";
 import type { AgentState } from "../state.ts";
@@ -21,11 +22,36 @@ export function userOfExecutor(state: AgentState, owner: TaskRun | ExecutorRecor
   return userOfTask(state, owner.task, findExecutor(state, owner.frameworkId, owner.executorId)?.info);
 }
 
+/**
+ * The users whose files are at a place in a sandbox. The sandbox of a task group holds the files of all its tasks.
+ * @param nested the nested container in whose sandbox the place is
+ * @returns no user if they are unknown
+ */
+export function usersOfSandbox(
+  { state, called }: Pick<ApiContext, "state" | "called">,
+  owner: TaskRun | ExecutorRecord,
+  nested: string | undefined,
+): readonly string[] {
+  const tasks = owner.kind === "default" ? groupTasks(state, owner) : undefined;
+  const own = tasks?.filter(({ containerId }) => nested !== undefined && containerId === nested);
+  const users = (own?.length ? own : tasks)?.map(({ task }) => userOfTask(state, task)) ?? [userOfExecutor(state, owner)];
+  const ofCalled = nested === undefined ? undefined : called?.placeOf(nested)?.user;
+  return ofCalled && users.length > 0 ? [...users, ofCalled] : users;
+}
+
+/** The container around a task group gives access to all its tasks, so it counts as the agent's if one of them has another user. */
+function userOfOwner(state: AgentState, owner: TaskRun | ExecutorRecord): string {
+  const user = userOfExecutor(state, owner);
+  if (owner.kind !== "default") return user;
+  const runsAsAgent = state.config.switchUser && owner.spec?.containerizer === "mesos" && owner.spec.user === undefined;
+  return runsAsAgent || groupTasks(state, owner).some(({ task }) => userOfTask(state, task) !== user) ? userOf() : user;
+}
+
 /** Undefined of a container that nobody remembers. */
 export function userOfContainer(context: Pick<ApiContext, "state" | "called">, containerId: string): string | undefined {
   const { state, called } = context;
   const owner = state.containers.get(containerId);
-  if (owner) return userOfExecutor(state, owner);
+  if (owner) return userOfOwner(state, owner);
   const place = called?.placeOf(containerId);
   if (!place || place.user) return place?.user;
   return place.parent === undefined ? userOf() : userOfContainer(context, place.parent);

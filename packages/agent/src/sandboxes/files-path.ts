@@ -1,4 +1,5 @@
 import type { AgentState } from "../state.ts";
+import { groupTasks } from "../executors/default/group-tasks.ts";
 import { executorsOf, type FrameworkRecord } from "../frameworks/framework-record.ts";
 import { sandboxOf, type SandboxOwner } from "./executor-sandbox.ts";
 import { sandboxVolumes } from "./sandbox-volumes.ts";
@@ -13,6 +14,8 @@ export type FilesTarget =
       readonly relative: string;
       /** Real paths of its persistent volumes: links in the sandbox lead there, and nowhere else outside. */
       readonly volumes?: readonly string[];
+      /** The id of the nested container in whose sandbox the path lies. Links must not lead from there into that of another. */
+      readonly nested?: string;
     }
   /** `/slave/log`: the agent's own log, where it writes one. */
   | { readonly kind: "log" };
@@ -27,7 +30,18 @@ export function resolveFilesPath(state: AgentState, path: string): FilesTarget |
   const parts = partsOf(state, path);
   if (!parts) return insideAlone(state, path);
   const root = sandboxAt(state, parts);
-  return root === undefined ? undefined : insideVolume(state, parts, root, insideSandbox(state, parts).join("/"));
+  if (root === undefined) return undefined;
+  const owner = ownerOf(state, parts, root);
+  const segments = insideSandbox(state, owner, parts.rest);
+  const [directory, nested] = segments;
+  const target = insideVolume(state, owner, root, segments.join("/"));
+  return directory === "containers" && nested !== undefined ? { ...target, nested } : target;
+}
+
+/** Whether a path below a sandbox, with all links resolved, belongs to another nested container than `nested`. */
+export function isOfOtherContainer(relative: string, nested: string): boolean {
+  const [directory, containerId] = relative.split("/");
+  return directory === "containers" && containerId !== nested;
 }
 
 /** Who has the sandbox into which a path leads; undefined also where nobody remembers that. */
@@ -42,8 +56,12 @@ function ownerOf(state: AgentState, parts: Parts, root: string): SandboxOwner | 
 }
 
 /** What lies below a persistent volume's place in the sandbox is in the volume. */
-function insideVolume(state: AgentState, parts: Parts, root: string, relative: string): FilesTarget {
-  const owner = ownerOf(state, parts, root);
+function insideVolume(
+  state: AgentState,
+  owner: SandboxOwner | undefined,
+  root: string,
+  relative: string,
+): Extract<FilesTarget, { kind: "sandbox" }> {
   const volumes = owner ? sandboxVolumes(state, owner) : [];
   const volume = volumes.find(({ path }) => `${relative}/`.startsWith(`${path}/`));
   if (volume) return { kind: "sandbox", root: volume.hostPath, relative: relative.slice(volume.path.length + 1) };
@@ -94,10 +112,11 @@ function sandboxAt(state: AgentState, { frameworkId, executorId, containerId }: 
 }
 
 /** `tasks/<id>` in the sandbox of a group's executor is that of the task's own container. */
-function insideSandbox({ frameworks }: AgentState, { frameworkId, executorId, rest }: Parts): readonly string[] {
+function insideSandbox(state: AgentState, owner: SandboxOwner | undefined, rest: readonly string[]): readonly string[] {
   const [folder, taskId, ...further] = rest;
-  const run = folder === "tasks" && taskId !== undefined ? frameworks.get(frameworkId)?.runs.get(taskId) : undefined;
-  return run?.kind === "grouped" && run.executorId === executorId ? ["containers", run.containerId, ...further] : rest;
+  if (folder !== "tasks" || owner?.kind !== "default") return rest;
+  const containerId = groupTasks(state, owner).find(({ task }) => task.info.task_id.value === taskId)?.containerId;
+  return containerId === undefined ? rest : ["containers", containerId, ...further];
 }
 
 function activeSandbox(state: AgentState, frameworkId: string, executorId: string): string | undefined {

@@ -77,7 +77,7 @@ export function decodeCompletedExecutor(
 ): ExecutorRecord {
   const { completed_tasks = [] } = agent.Response_GetTasks.decode(bytes.slice(executorLength));
   const completedTasks = completed_tasks.map(({ state, statuses = [], ...task }): TaskRecord => ({
-    info: task,
+    info: task.user === undefined ? task : { ...task, command: { user: task.user } },
     frameworkId,
     state,
     statuses: statuses.map(withValidUuid),

@@ -12,6 +12,7 @@ import {
   inputRefusal,
   isContainerAnswer,
   isStreamed,
+  isOfOtherContainer,
   resolveFilesPath,
   routes,
   streamedMessages,
@@ -149,7 +150,10 @@ function sandboxFiles({ options, core, nested }: AgentHttpParts): AttachedFiles 
   const { log, externalLogFile = log.file } = options;
   const lookUp = (path: string) => {
     const target = resolveFilesPath(core.state, path);
-    return target?.kind === "sandbox" ? { root: target.root, rest: target.relative, linked: target.volumes } : undefined;
+    if (target?.kind !== "sandbox") return undefined;
+    const { root, relative, volumes, nested: containerId } = target;
+    const isHidden = containerId === undefined ? undefined : (real: string) => isOfOtherContainer(real, containerId);
+    return { root, rest: relative, linked: volumes, isHidden };
   };
   const files = attachedFiles(lookUp, () => attachedPaths(core.state, nested.aloneDirs()));
   if (externalLogFile !== undefined) files.attach("/slave/log", externalLogFile);

@@ -34,20 +34,38 @@ export function agentFilesRefusal({ state, viewer }: Asking, agentId: string, pa
   if (segments[0] === "slave" && segments[1] === "log") return viewer.refusal("access_mesos_logs");
   // Below the agent's own folder, or without it.
   const at = segments.findIndex((_, i) => segments[i] === "frameworks" && segments[i + 2] === "executors");
-  const user = at < 0 ? undefined : userOfExecutor(state, agentId, segments[at + 1] ?? "", segments[at + 3] ?? "");
-  return user === undefined ? viewer.refusalOfAll("access_sandboxes") : viewer.refusal("access_sandboxes", user);
+  const [, frameworkId = "", , executorId = "", , , ...rest] = segments.slice(at);
+  const users = at < 0 ? [] : usersOfSandbox(state, { agentId, frameworkId, executorId }, rest);
+  if (users.length === 0) return viewer.refusalOfAll("access_sandboxes");
+  return users.map((user) => viewer.refusal("access_sandboxes", user)).find((refusal) => refusal !== undefined);
 }
 
-/** Undefined where this master does not know it: not any more, or not yet. */
-function userOfExecutor(state: MasterState, agentId: string, frameworkId: string, executorId: string): string | undefined {
+/**
+ * The users whose files are at a place in an executor's sandbox. The sandbox of a task group holds the files of all its tasks.
+ * @param rest the path below the sandbox
+ * @returns no user if this master does not know them, any more or yet
+ */
+function usersOfSandbox(
+  state: MasterState,
+  { agentId, frameworkId, executorId }: Pick<TaskRecord, "agentId" | "frameworkId" | "executorId">,
+  [directory, id]: readonly string[],
+): readonly string[] {
   const framework = state.frameworks.get(frameworkId) ?? state.completedFrameworks.get(frameworkId)?.framework;
-  if (!framework) return undefined;
+  if (!framework) return [];
   const executor = state.executors.get(agentId)?.get(frameworkId)?.get(executorId);
-  if (executor) return userOf(executor.info.command?.user, framework.info.user);
+  if (executor && executor.info.type !== "DEFAULT") return [userOf(executor.info.command?.user, framework.info.user)];
   const { active, unreachable, completed } = state.tasks.get(frameworkId) ?? {};
-  const isItsTask = (task: TaskRecord | undefined): boolean =>
-    // A command's executor has its task's id.
-    task?.agentId === agentId && (task.executorId || task.id) === executorId;
-  const known = [active?.get(executorId), unreachable?.get(executorId)].find(isItsTask) ?? [...(completed ?? [])].find(isItsTask);
-  return known && userOfTask(known, framework.info);
+  const tasks: TaskRecord[] = [];
+  for (const known of [active?.values(), unreachable?.values(), completed])
+    for (const task of known ?? [])
+      // A command's executor has its task's id.
+      if (task.agentId === agentId && (task.executorId || task.id) === executorId) tasks.push(task);
+  const own = tasks.filter((task) =>
+    directory === "tasks" ? task.id === id : directory === "containers" && id !== undefined && containerOf(task) === id,
+  );
+  return (own.length > 0 ? own : tasks).map((task) => userOfTask(task, framework.info));
+}
+
+function containerOf({ statuses }: TaskRecord): string | undefined {
+  return statuses.findLast((status) => status.container_status)?.container_status?.container_id?.value;
 }

@@ -34,6 +34,8 @@ export interface FilesPlace {
   readonly rest: string;
   /** Other real paths into which links that are listed may lead: they are shown as what is there. */
   readonly linked?: readonly string[] | undefined;
+  /** Receives the path below `root` with all links resolved. A hidden file is treated as missing. */
+  readonly isHidden?: ((relative: string) => boolean) | undefined;
 }
 
 /**
@@ -52,6 +54,10 @@ export function attachedFiles(
     const path = normal(virtualPath);
     const found: FilesPlace | undefined = longestPrefix(attached, path) ?? lookUp?.(path);
     const opened = found && (await openInside(bytesOfText(found.root), bytesOfText(found.rest)));
+    if (opened && found.isHidden?.(opened.realPath.slice(opened.root.length + 1))) {
+      await opened.handle.close();
+      return undefined;
+    }
     if (!opened || !found.linked?.length) return opened;
     const linked = await Promise.all(found.linked.map((place) => truePath(bytesOfText(place)).catch(() => undefined)));
     return { ...opened, linked: linked.filter((place) => place !== undefined) };

@@ -31,7 +31,8 @@ export function findPlace(context: ApiContext, containerId: string): Place | und
   if (!framework || owner.phase !== "running") return undefined;
   const { frameworkId, executorId } = owner;
   const sandboxDir = sandboxOf(owner, state.config.workDir);
-  const place = { containerId, frameworkId, executorId, framework, sandboxDir };
+  const user = ("task" in owner ? owner.task.info : owner.info).command?.user || framework.user;
+  const place = { containerId, frameworkId, executorId, framework: { ...framework, user }, sandboxDir };
   return { ...place, ...("task" in owner ? taskPlace(context, owner, framework, sandboxDir) : executorPlace(owner)) };
 }
 
