@@ -7,6 +7,7 @@ export type { ExecutorRecord } from "./executors/executor-record.ts";
 export { countTasks } from "./tasks/open-runs.ts";
 export * from "./frameworks/framework-record.ts";
 export * from "./message.ts";
+export { volumesOnDisk } from "./resources/volumes-on-disk.ts";
 export * from "./sandboxes/sandbox-gc.ts";
 export * from "./state.ts";
 export type { AgentDirectory } from "./event.ts";

@@ -89,6 +89,10 @@ export interface ContainerVolume {
   readonly isShared?: boolean;
   /** The host path holds data that outlives tasks: where it is missing, nothing may run in its place. */
   readonly isPersistent?: boolean;
+  /** For a container of a pod: the directory of the pod's persistent volume in which the host path lies. */
+  readonly persistentRoot?: string;
+  /** What containers that may run as other users do with the same persistent volume. Absent: there are none. */
+  readonly otherUsers?: "read" | "write" | undefined;
   /** What a persistent one may hold. */
   readonly sizeMiB?: number | undefined;
   readonly containerPath: string;
@@ -112,6 +116,8 @@ export interface DockerSpec {
   /** `docker run` options by name, without the dashes. */
   readonly parameters: readonly { readonly key: string; readonly value: string }[];
   readonly hostname?: string;
+  /** The user that the container runs as, unless a parameter names one. Absent: the user of the image. */
+  readonly user?: string | undefined;
   readonly volumes: readonly ContainerVolume[];
   /** Its command starts in the sandbox, where its image names no directory for it. */
   readonly startsInSandbox?: boolean | undefined;

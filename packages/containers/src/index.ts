@@ -28,5 +28,6 @@ export { NestedContainers, type NestingRefusal, type Typing } from "./nested/nes
 export { type Launching, type LaunchingOptions, startLaunching } from "./process/launching.ts";
 export { ownerTag } from "./process/script-runner.ts";
 export { ProcessContainerizer, type ProcessContainerizerOptions } from "./process/process-containerizer.ts";
+export { restrictVolume } from "./sandbox/persistent-volumes.ts";
 export { openSecrets, type SecretOptions } from "./secrets/open-secrets.ts";
 export * from "./scripted/index.ts";

@@ -70,7 +70,11 @@ export function containerSpec(given: Asked, context: SpecContext): Result<Contai
     containerizer: containerizer.value,
     command: command.value,
     terminal: terminalOf(task.container),
-    docker: task !== given && docker.value ? { ...docker.value, startsInSandbox: true } : docker.value,
+    docker: docker.value && {
+      ...docker.value,
+      ...(task !== given && { startsInSandbox: true }),
+      user: dockerUser(given, context.config.switchUser),
+    },
     linux: linux.value,
     volumes: persistent.value.length > 0 ? [...volumes.value, ...persistent.value] : volumes.value,
     ...containerResources(task, context.kind === "command" ? executorOverheadMemMiB : 0),
@@ -78,6 +82,15 @@ export function containerSpec(given: Asked, context: SpecContext): Result<Contai
     user: context.config.switchUser ? (nonEmpty(task.command?.user) ?? nonEmpty(context.framework.user)) : undefined,
     uris: fetchUris(task.command, context.config.frameworksHome),
   });
+}
+
+/**
+ * The user of the command, and never that of the framework: most images need their own user to start. For type DOCKER, `root` means the image's
+ * user too, because frameworks such as Chronos set it for every task, and Apache Mesos ignores it there.
+ */
+function dockerUser({ command, container }: Launchable, switchUser: boolean): string | undefined {
+  const user = nonEmpty(command?.user);
+  return container?.type === "DOCKER" && (user === "root" || !switchUser) ? undefined : user;
 }
 
 function sharedDirOf({ parentId, sandboxDir }: ContainerContext): string | undefined {

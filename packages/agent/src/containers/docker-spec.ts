@@ -113,8 +113,7 @@ function containerVolume(volume: Volume, { driver: oldDriver, sharedDir, around 
       return err(`${who} is of the container around this one, and there is none: only tasks of a group have one`);
     if (path === "" || path.startsWith("/") || path.split("/").includes(".."))
       return err(`${who}: '${path}' must lie in the sandbox of the group: a relative path without '..'`);
-    const kept = persistentPath(path, around);
-    return ok(kept === undefined ? { ...base, hostPath: `${sharedDir}/${path}`, isShared: true } : { ...base, hostPath: kept });
+    return ok({ ...base, ...(persistentPlace(path, around) ?? { hostPath: `${sharedDir}/${path}`, isShared: true }) });
   }
   const hostPath = volume.host_path ?? (source?.type === "HOST_PATH" ? source.host_path?.path : undefined);
   if (hostPath === undefined) {
@@ -132,9 +131,12 @@ function containerVolume(volume: Volume, { driver: oldDriver, sharedDir, around 
 }
 
 /** Where data is that outlives its tasks, and which the outer container has at this path. */
-function persistentPath(path: string, around: ContainerSpec | undefined): string | undefined {
-  for (const { isPersistent, containerPath, hostPath } of around?.volumes ?? [])
+function persistentPlace(
+  path: string,
+  around: ContainerSpec | undefined,
+): Pick<ContainerVolume, "hostPath" | "persistentRoot" | "otherUsers"> | undefined {
+  for (const { isPersistent, containerPath, hostPath, otherUsers } of around?.volumes ?? [])
     if (isPersistent && hostPath !== undefined && `${path}/`.startsWith(`${containerPath}/`))
-      return hostPath + path.slice(containerPath.length);
+      return { hostPath: hostPath + path.slice(containerPath.length), persistentRoot: hostPath, otherUsers };
   return undefined;
 }

@@ -9,14 +9,14 @@ const bridgeName = "mesos-bridge";
  * one asks for, in the words of type DOCKER.
  */
 export function onEngine(what: Launchable): Launchable {
-  const { container, command } = what;
+  const { container } = what;
   const image = container?.mesos?.image;
   if (!container || container.type === "DOCKER" || !image) return what;
-  return { ...what, container: engineContainer(container, image, command?.user) };
+  return { ...what, container: engineContainer(container, image) };
 }
 
 /** @param image none for a container that only holds others */
-export function engineContainer(container: ContainerInfo, image?: Image, user = ""): ContainerInfo {
+export function engineContainer(container: ContainerInfo, image?: Image): ContainerInfo {
   const [network, ...others] = container.network_infos ?? [];
   const isBridge = others.length === 0 && (network?.name === undefined || network.name === bridgeName);
   return {
@@ -27,7 +27,6 @@ export function engineContainer(container: ContainerInfo, image?: Image, user = 
       network: network === undefined ? "HOST" : isBridge ? "BRIDGE" : "USER",
       port_mappings: network?.port_mappings,
       force_pull_image: image?.cached === false,
-      parameters: user === "" ? [] : [{ key: "user", value: user }],
     },
   };
 }

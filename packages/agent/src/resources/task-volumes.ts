@@ -13,7 +13,8 @@ export function taskVolumes(resources: Resources, kept: Resources, workDir: stri
     const hostPath = volumePath(workDir, resource);
     // An executor and its first task may share one.
     if (volumes.some((one) => one.hostPath === hostPath && one.containerPath === containerPath)) continue;
-    volumes.push({ hostPath, containerPath, readOnly: mode === "RO", isPersistent: true, sizeMiB: resource.scalar?.value });
+    const volume = { hostPath, containerPath, readOnly: mode === "RO", isPersistent: true, sizeMiB: resource.scalar?.value };
+    volumes.push(resource.shared ? { ...volume, otherUsers: "write" } : volume);
   }
   return ok(volumes);
 }

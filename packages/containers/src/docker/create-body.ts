@@ -40,6 +40,7 @@ export function createBody(spec: ContainerSpec, docker: DockerSpec, settings: Do
     ExposedPorts: {},
     Volumes: {},
     ...(docker.hostname !== undefined && { Hostname: docker.hostname }),
+    ...(docker.user !== undefined && { User: docker.user }),
     ...commandFields(command),
     ...(spec.terminal && { Tty: true, OpenStdin: true }),
     HostConfig: {
@@ -72,6 +73,8 @@ export function createBody(spec: ContainerSpec, docker: DockerSpec, settings: Do
 export function limitEngineLog({ HostConfig }: ContainerBody, defaultDriver: string | undefined): void {
   const given = HostConfig["LogConfig"] as { readonly Type: string; readonly Config: object } | undefined;
   const Type = given?.Type || defaultDriver;
+  // Podman reports no default driver. It has no `max-file` or `mode`, and its drivers without files ignore `max-size`.
+  if (Type === "") HostConfig["LogConfig"] = { Type, Config: { "max-size": "10m", ...given?.Config } };
   if (Type !== "json-file") return;
   HostConfig["LogConfig"] = { Type, Config: { "max-size": "5m", "max-file": "2", mode: "non-blocking", ...given?.Config } };
 }
@@ -139,7 +142,7 @@ function addBind({ HostConfig }: ContainerBody, bind: { source: string; target: 
  * Where a path of the host leads. Persistent volumes stand in the sandbox as the container sees it; on the host there is nothing in their place,
  * and what was written there would be lost.
  */
-function sourceOf(hostPath: string, volumes: readonly ContainerVolume[], sandboxDir: string): string {
+export function sourceOf(hostPath: string, volumes: readonly ContainerVolume[], sandboxDir: string): string {
   const path = resolve(sandboxDir, hostPath);
   for (const { isPersistent, containerPath, hostPath: home } of volumes) {
     const place = resolve(sandboxDir, containerPath);

@@ -34,7 +34,7 @@ import { OpenSessions } from "../sessions/open-sessions.ts";
 import type { Session, SessionOutput, TerminalInput } from "../sessions/session.ts";
 import type { Launching } from "../process/launching.ts";
 import { ownerTag } from "../process/script-runner.ts";
-import { taskUser } from "../process/system-user.ts";
+import { sandboxUser } from "../process/system-user.ts";
 import { updateBody } from "./create-body.ts";
 import { type DockerContainer, learnFrom, newDockerContainer } from "./docker-container.ts";
 import { DockerFiles } from "./docker-files.ts";
@@ -349,7 +349,7 @@ export class DockerContainerizer implements Containerizer {
     const { containerId, sandboxDir } = spec;
     if (isHolder || this.#logs.has(containerId)) return;
     try {
-      const user = await taskUser(spec.user, this.#parts.switchUser);
+      const user = await sandboxUser(spec.user, this.#parts.switchUser);
       // The earlier agent did not validate the task's variables. If they are invalid, the agent's settings apply.
       const rotation = [spec, { ...spec, environment: {} }].map((one) => this.#logs.rotationOf(one)).find((one) => one.ok);
       const copied = this.#files.copiedByEarlierRelease(containerId, sandboxDir);

@@ -1,26 +1,30 @@
 /** The steps from a spec to a running Docker container. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { chown, lstat, mkdir } from "node:fs/promises";
-import { dirname, join, relative } from "node:path";
 import { promisify } from "node:util";
-import { type ContainerSpec, defaultPath, err, ok, oneLine, type Result } from "@mesolite/base";
+import { type ContainerSpec, err, ok, oneLine, type Result } from "@mesolite/base";
 import { unlessAborted, within } from "../deadline.ts";
 import type { LaunchOutcome, LaunchProgress } from "../port.ts";
 import type { Launching } from "../process/launching.ts";
-import { type SystemUser, taskUser } from "../process/system-user.ts";
+import { systemPath } from "../process/system-program.ts";
+import { engineUser, sandboxUser } from "../process/system-user.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import { createSandbox, openLogs } from "../sandbox/create-sandbox.ts";
-import { openVolumes } from "../sandbox/open-volumes.ts";
+import { closeVolumes } from "../sandbox/persistent-volumes.ts";
+import { makeSharedVolumes } from "../sandbox/shared-volumes.ts";
 import { linkTask } from "../sandbox/task-link.ts";
+import { handOverToContainer, shareWithContainer } from "./container-access.ts";
 import { createBody, limitEngineLog, type DockerSettings } from "./create-body.ts";
 import { type DockerContainer, learnFrom } from "./docker-container.ts";
 import type { DockerFiles } from "./docker-files.ts";
 import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError, type InspectAnswer } from "./engine.ts";
+import { imageUsers } from "./image-users.ts";
 import { parseDockerConfig } from "./registry-auth.ts";
 import { parseImageName } from "./image-name.ts";
+import { adaptToPodman } from "./podman.ts";
 import type { ImagePuller } from "./pull.ts";
+import type { ContainerBody } from "./run-options.ts";
 import { readSandboxConfig, type SandboxConfig } from "./sandbox-config.ts";
 
 export interface DockerLaunchDependencies {
@@ -50,22 +54,24 @@ export async function launchDocker(
   progress: (step: LaunchProgress) => void,
 ): Promise<Result<Started>> {
   if (!spec.docker) return err("it names no Docker image");
-  const body = createBody(spec, spec.docker, parts.settings);
+  // With --no-switch_user, the users of this machine play no part.
+  const runsAs = spec.user === undefined ? spec.docker.user : await engineUser(spec.docker.user);
+  const body = createBody(spec, { ...spec.docker, user: runsAs }, parts.settings);
   if (!body.ok) return body;
   const { logs } = parts.launching;
   const rotation = logs.rotationOf(spec);
   if (!rotation.ok) return rotation;
   parts.files.create(spec.containerId);
   const { signal } = container.cancel;
-  const user = await taskUser(spec.user, parts.switchUser);
+  const user = await sandboxUser(spec.user, parts.switchUser);
   if (!user.ok) return user;
-  const volumes = await openVolumes(spec.volumes, user.value);
+  const volumes = await closeVolumes(spec.volumes);
   if (!volumes.ok) return volumes;
   const sandbox = await createSandbox(spec.sandboxDir, user.value);
   if (spec.parent !== undefined) await linkTask(spec.sandboxDir, spec.taskId);
   await openLogs(sandbox, user.value);
   for (const warning of rotation.value.warnings) addLine(spec.sandboxDir, warning);
-  const shared = await makeShared(spec, user.value);
+  const shared = await makeSharedVolumes(spec.sandboxDir, spec.docker.volumes, user.value);
   if (!shared.ok) return shared;
   const onUri = (uri: string) => progress({ kind: "fetching", uri });
   const fetched = await parts.launching.fetcher.fetch({
@@ -82,18 +88,27 @@ export async function launchDocker(
     ? parts.puller.makeHolder()
     : ensureImage(spec.docker, parts.puller, ownConfig, signal, progress));
   if (!image.ok) return image;
-  if (spec.docker.startsInSandbox && !(await parts.puller.directoryOf(parseImageName(spec.docker.image))))
-    body.value["WorkingDir"] = parts.settings.sandboxDirectory;
+  const defaults = container.isHolder ? undefined : await parts.puller.defaultsOf(parseImageName(spec.docker.image));
+  if (spec.docker.startsInSandbox && !defaults?.directory) body.value["WorkingDir"] = parts.settings.sandboxDirectory;
+  const access = defaults && { spec, user: userOf(body.value) || defaults.user, sandboxOwner: user.value, signal };
+  const groups = access ? await shareWithContainer(access) : ok([]);
+  if (!groups.ok) return groups;
+  addGroups(body.value, groups.value);
 
   container.isTerminal = body.value["Tty"] === true;
   progress({ kind: "starting" });
   for (const { Type, Source } of body.value.HostConfig.Mounts ?? [])
     if (Type === "bind" && !existsSync(Source)) await makeSource(Source);
   limitEngineLog(body.value, await parts.defaultLogDriver());
+  await adaptToPodman(body.value, parts.engine);
   const create = { method: "POST", path: "/containers/create", query: { name: container.name }, body: body.value } as const;
   const { Id = container.name } = await parts.engine.call<{ Id?: string }>(create);
   const source = { socketPath: parts.socketPath, container: Id, isTerminal: container.isTerminal };
-  if (!container.isHolder) await logs.add(spec, user.value, rotation.value.value, source);
+  if (access) {
+    const owner = await handOverToContainer(access, () => imageUsers(parts.engine, Id, signal));
+    if (!owner.ok) return owner;
+    await logs.add(spec, owner.value, rotation.value.value, source);
+  }
   const attached = await within(attachTimeoutMs, (late) => unlessAborted(logs.open(spec.containerId), late), signal).catch(() =>
     err(`the Docker Engine did not respond within ${attachTimeoutMs / 1000} s`),
   );
@@ -104,26 +119,13 @@ export async function launchDocker(
   return ok(await describeStarted(container, parts.engine, spec.secretVariables));
 }
 
-/**
- * Directories that containers of a group share in the sandbox around theirs: the first of them makes each, for its user. The engine would
- * follow a link that a container has put in the place of one, to anywhere on this machine.
- */
-async function makeShared({ sandboxDir, docker }: ContainerSpec, user: SystemUser | undefined): Promise<Result<void>> {
-  const outer = dirname(dirname(sandboxDir));
-  for (const { hostPath, isShared, containerPath } of docker?.volumes ?? []) {
-    if (!isShared || hostPath === undefined) continue;
-    let directory = outer;
-    for (const part of relative(outer, hostPath).split("/")) {
-      directory = join(directory, part);
-      const isNew = await mkdir(directory).then(
-        () => true,
-        () => false, // It is there, or what follows says why not.
-      );
-      if (!(await lstat(directory)).isDirectory()) return err(`the shared volume at ${containerPath} is no directory`);
-      if (isNew && user) await chown(directory, user.uid, user.gid);
-    }
-  }
-  return ok(undefined);
+function userOf(body: ContainerBody): string {
+  return (body["User"] as string | undefined) ?? "";
+}
+
+function addGroups({ HostConfig }: ContainerBody, groups: readonly number[]): void {
+  const given = (HostConfig["GroupAdd"] as readonly string[] | undefined) ?? [];
+  if (groups.length > 0) HostConfig["GroupAdd"] = [...given, ...new Set(groups.map(String))];
 }
 
 /**
@@ -132,7 +134,7 @@ async function makeShared({ sandboxDir, docker }: ContainerSpec, user: SystemUse
  */
 async function makeSource(path: string): Promise<void> {
   try {
-    await promisify(execFile)("mkdir", ["-p", "--", path], { env: { PATH: defaultPath, LC_ALL: "C" }, timeout: 10_000 });
+    await promisify(execFile)("mkdir", ["-p", "--", path], { env: { PATH: systemPath(), LC_ALL: "C" }, timeout: 10_000 });
   } catch (error) {
     const { stderr, message } = error as Error & { readonly stderr?: string };
     throw new Error(`${path} can't be made: ${oneLine(stderr || message, 300)}`, { cause: error });

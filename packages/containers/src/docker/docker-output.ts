@@ -89,22 +89,23 @@ export class DockerOutput implements OutputSource {
 
   /** Attaches again and fills the gap. Returns true when the container's output has ended. */
   async #resume(gap: LogGap): Promise<boolean> {
+    // Podman resets an exited container to "created" when a client attaches to it.
+    const before = await this.#state();
     const requestedMs = Date.now();
-    // The state is read after attaching, because a stream that is attached to an exited container never ends.
-    const output = await this.#attach().catch((error: EngineError) => error);
-    const state = await this.#state();
+    const output = before && !hasExited(before) ? await this.#attach().catch((error: EngineError) => error) : undefined;
+    // The state is read again after attaching, because a stream that is attached to an exited container never ends.
+    const state = output ? await this.#state() : before;
     if (!state) {
       this.#files.stderr.note("the container was removed while its output was not captured; some of it may be missing");
       return true;
     }
-    const hasExited = !state.Running && state.Status !== "created";
     const { signal } = this.#connection;
     const write = (frame: OutputFrame): void => this.#write(frame);
     const fill = async (live?: LiveOutput): Promise<void> => {
       const message = await fillGap({ engine: this.#engine, source: this.#source, gap, live, write, signal });
       if (!this.#isClosed) this.#files.stderr.note(message);
     };
-    if (hasExited) return fill().then(() => true);
+    if (!output || hasExited(state) || (before?.Running && !state.Running)) return fill().then(() => true);
     if (output instanceof Error) throw output;
     this.#gap = undefined;
     if (state.Status === "created") return this.#copy(output);
@@ -160,4 +161,8 @@ export class DockerOutput implements OutputSource {
     this.#receivedBytes += bytes.length;
     this.#files[stream].write(bytes);
   }
+}
+
+function hasExited({ Running, Status }: InspectAnswer["State"]): boolean {
+  return !Running && Status !== "created";
 }

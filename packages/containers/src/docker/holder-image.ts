@@ -5,9 +5,7 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { type Engine, EngineError } from "./engine.ts";
 
-const repository = "mesolite/holder";
-const tag = "1";
-export const holderImage = `${repository}:${tag}`;
+export const holderImage = "mesolite/holder:1";
 export const holderProgram = "/hold";
 
 interface Machine {
@@ -40,7 +38,7 @@ export async function ensureHolderImage(engine: Engine, machine: string = proces
     await engine.call({ method: "GET", path: `/images/${holderImage}/json` });
   } catch (error) {
     if (!(error instanceof EngineError) || error.status !== 404) throw error;
-    const query = { fromSrc: "-", repo: repository, tag };
+    const query = { fromSrc: "-", repo: holderImage }; // Podman ignores a separate `tag`.
     const archive = tarOf(holderProgram.slice(1), programOf(found));
     for await (const _line of await engine.stream({ method: "POST", path: "/images/create", query, body: archive }));
   }

@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 import { within } from "../deadline.ts";
 import { probeHttp, probeTcp, probeText } from "../probe/network-probes.ts";
 import type { ScriptRunner } from "../process/script-runner.ts";
+import { systemProgram } from "../process/system-program.ts";
 import { type DockerContainer, hostSeenFromOutside } from "./docker-container.ts";
 
 type NetworkProbe = Exclude<CheckProbe, { kind: "command" }>;
@@ -16,7 +17,6 @@ type NetworkProbe = Exclude<CheckProbe, { kind: "command" }>;
 /** How long the answer from outside is waited for before the inside is asked, too. */
 const headStartMs = 1_000;
 const program = fileURLToPath(programBeside(import.meta.url, "probe-program"));
-const nsenterPath = "/usr/bin/nsenter";
 
 export async function probeNetwork(
   container: DockerContainer,
@@ -59,7 +59,7 @@ async function probeInside(pid: number, probe: NetworkProbe, timeoutMs: number, 
   const tool = {
     command: {
       kind: "exec",
-      file: nsenterPath,
+      file: systemProgram("nsenter"),
       argv: ["nsenter", `--net=/proc/${pid}/ns/net`, "--", process.execPath, program],
     },
     // Not an argument: a path may hold a secret, and arguments are everybody's to read.

@@ -20,13 +20,13 @@ export class ImagePuller {
     this.#ofAgent = ofAgent;
   }
 
-  /** Where the image wants its command to start; empty: it does not say. */
-  async directoryOf(image: ImageName): Promise<string> {
+  /** The working directory and the user that the image names. Each is empty if it names none. */
+  async defaultsOf(image: ImageName): Promise<{ readonly directory: string; readonly user: string }> {
     const { Config } = await this.#inspect(image);
-    return Config?.WorkingDir ?? "";
+    return { directory: Config?.WorkingDir ?? "", user: Config?.User ?? "" };
   }
 
-  #inspect(image: ImageName): Promise<{ readonly Config?: { readonly WorkingDir?: string } }> {
+  #inspect(image: ImageName): Promise<{ readonly Config?: { readonly WorkingDir?: string; readonly User?: string } }> {
     return this.#engine.call({ method: "GET", path: `/images/${image.full.split("/").map(encodeURIComponent).join("/")}/json` });
   }
 

@@ -7,7 +7,8 @@ import { closeSync, constants, mkdirSync, openSync, rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { defaultPath, type Environment, isOutOfSpace, programBeside } from "@mesolite/base";
+import { type Environment, isOutOfSpace, programBeside } from "@mesolite/base";
+import { systemPath } from "../process/system-program.ts";
 import type { ScriptRunner, ToolOutcome } from "../process/script-runner.ts";
 import {
   aliveEveryMs,
@@ -226,5 +227,5 @@ function watchSilence(running: Running, onSilence: () => void): NodeJS.Timeout {
 /** Of the agent's own only what says whom this machine trusts. */
 function environment(): Environment {
   const { SSL_CERT_FILE, NODE_EXTRA_CA_CERTS } = process.env;
-  return { PATH: defaultPath, ...(SSL_CERT_FILE && { SSL_CERT_FILE }), ...(NODE_EXTRA_CA_CERTS && { NODE_EXTRA_CA_CERTS }) };
+  return { PATH: systemPath(), ...(SSL_CERT_FILE && { SSL_CERT_FILE }), ...(NODE_EXTRA_CA_CERTS && { NODE_EXTRA_CA_CERTS }) };
 }

@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { type ContainerSpec, type LogStream, logStreams, ok, type Result } from "@mesolite/base";
 import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
-import type { SystemUser } from "../process/system-user.ts";
+import type { Owner } from "../sandbox/directory-handle.ts";
 import {
   defaultLoggerSettings,
   type LoggerSettings,
@@ -59,12 +59,7 @@ export class TaskLogs {
   }
 
   /** Creates the job of a container whose sandbox exists. @throws when the job cannot be stored or the writer does not respond */
-  async add(
-    spec: ContainerSpec,
-    user: SystemUser | undefined,
-    rotation: LogRotation | null,
-    docker?: DockerSource,
-  ): Promise<void> {
+  async add(spec: ContainerSpec, user: Owner | undefined, rotation: LogRotation | null, docker?: DockerSource): Promise<void> {
     const { containerId, sandboxDir } = spec;
     await this.remove(containerId); // An earlier attempt that never started.
     const { problem } = this.#writer;

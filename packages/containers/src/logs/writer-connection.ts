@@ -5,7 +5,8 @@ import { closeSync, openSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { defaultPath, err, ok, oneLine, programBeside, type Result } from "@mesolite/base";
+import { err, ok, oneLine, programBeside, type Result } from "@mesolite/base";
+import { systemPath } from "../process/system-program.ts";
 import { onLines } from "../download/fetch-talk.ts";
 import { findRunningWith } from "../process/process-table.ts";
 import {
@@ -164,7 +165,7 @@ export class WriterConnection {
     try {
       const child = spawn("setsid", [...words, ...outlivingCgroups], {
         stdio: ["ignore", "ignore", "pipe"],
-        env: { PATH: defaultPath },
+        env: { PATH: systemPath() },
         cwd: "/",
       });
       child.on("error", (error) => report(error.message));

@@ -26,7 +26,7 @@ export async function probeByCommand(
 ): Promise<CheckResult> {
   const { command, environment, secretVariables, sandboxDir, keepsOutput } = probe;
   if (!isRunnable(command)) return { kind: "failed", message: "a check needs a command of its own" };
-  const refused = unrunnable({ command, environment, secretVariables });
+  const refused = unrunnable({ command, environment, secretVariables, user: place.user });
   if (refused) return { kind: "failed", message: refused };
   const files = { stdout: join(sandboxDir, "stdout"), stderr: join(sandboxDir, "stderr") };
   const logs = keepsOutput && (pipes ? { streams: { stdin: "/dev/null", ...pipes } } : files);

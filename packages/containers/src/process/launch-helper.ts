@@ -7,8 +7,8 @@
  * launches handed over and not yet heard of may never have been read.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { defaultPath } from "@mesolite/base";
 import { originalOpenFiles } from "./open-files.ts";
+import { systemPath } from "./system-program.ts";
 
 /** `setsid --fork` and not `&`: a shell starts background commands with SIGINT and SIGQUIT ignored, which tasks would inherit. */
 const program = `setsid -f true 2> /dev/null || exit 72
@@ -61,7 +61,7 @@ export class LaunchHelper {
     const limited = openFiles === undefined ? program : `ulimit -Sn ${openFiles}\n${program}`;
     const child = spawn("/bin/sh", ["-c", limited], {
       stdio: ["pipe", "ignore", "ignore"],
-      env: { PATH: defaultPath },
+      env: { PATH: systemPath() },
       cwd: "/",
       detached: true,
     });

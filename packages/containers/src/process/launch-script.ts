@@ -8,9 +8,11 @@
 import { defaultPath, type Environment, type LinuxSettings, type RunnableCommand, type WithSecrets } from "@mesolite/base";
 import type { LogPipes } from "../logs/writer-protocol.ts";
 import type { SystemUser } from "./system-user.ts";
+import { execLimitProblem } from "./exec-limits.ts";
 import { linuxWords } from "./linux-words.ts";
 import { inOwnPlace } from "./own-place.ts";
-import { shellQuote } from "./shell-quote.ts";
+import { shellQuote, shellWord } from "./shell-quote.ts";
+import { systemProgram } from "./system-program.ts";
 
 export interface CommandText extends WithSecrets {
   readonly command: RunnableCommand;
@@ -45,9 +47,6 @@ export interface LaunchScript extends CommandText {
   /** FIFOs through which the command's output goes to the log writer. Replaces `stdout` and `stderr`. */
   readonly logPipes?: LogPipes | undefined;
 }
-
-/** Absolute: the task's own PATH must not choose it. */
-const envPath = "/usr/bin/env";
 
 export function launchScript(script: LaunchScript): string {
   const record = shellQuote(script.recordFile);
@@ -109,70 +108,89 @@ export function commandText(text: CommandText, last?: string): string {
 }
 
 function textAsAgent(text: CommandText, last: string | undefined): string {
-  const environment = withPath(text.environment);
-  const special = Object.keys(environment).filter((name) => !isPlainName(name));
   return [
     `exec${inputOf(text)}${outputTo(text.stdout, text.stderr)}`,
     `cd ${shellQuote(text.cwd)} || exit 126`,
     ...(last === undefined ? [] : [last]),
     unsetShellsOwn,
     ...exportLines(text),
-    [
-      "exec",
-      ...(text.linux ? linuxWords(text.linux, undefined) : []),
-      ...(special.length === 0 ? [] : [envPath, ...special.map((name) => shellQuote(`${name}=${environment[name] ?? ""}`))]),
-      ...commandWords(text.command),
-    ].join(" "),
+    ["exec", ...(text.linux ? linuxWords(text.linux, undefined) : []), ...wordsWithEnv(text)].join(" "),
   ].join("\n");
 }
 
 /**
  * Until setpriv has switched, the shell has the agent's rights: it opens nothing in the sandbox, where the user may have put a link,
  * and carries the environment under names of its own, for LD_PRELOAD and its like would be obeyed by setpriv itself. Not as
- * arguments: these are everybody's to read.
+ * arguments: these are everybody's to read. Each name is an argument of its own, because one argument holds only 128 KiB.
  */
 function textAsUser(text: CommandText, user: SystemUser, last: string | undefined): string {
-  const carried = carriedVariables(text);
-  const plain = carried.filter(({ name }) => isPlainName(name) && !name.startsWith(carrierPrefix));
-  const special = carried.filter((one) => !plain.includes(one));
-  const words = (pairs: typeof carried) => pairs.map(({ name, as }) => `${shellQuote(`${name}=`)}"$${as}"`).join(" ");
+  const names = exportedNames(text);
+  const index = `${carrierPrefix}index`;
+  const carrier = `${carrierPrefix}$${index}`;
   const inner = [
     ...(text.stdout === undefined ? [] : [`exec${outputTo(text.stdout, text.stderr, text.cwd)}`]),
     unsetShellsOwn,
-    ...(special.length === 0 ? [] : [`set -- ${words(special)}`]),
-    ...(plain.length === 0 ? [] : [`export ${plain.map(({ name, as }) => `${name}="$${as}"`).join(" ")}`]),
-    `unset ${carried.map(({ as }) => as).join(" ")}`,
-    ["exec", ...(special.length === 0 ? [] : [envPath, '"$@"']), ...commandWords(text.command)].join(" "),
+    `${index}=0`,
+    `while [ $${index} -lt ${names.length} ]; do`,
+    `  eval "export $1=\\"\\$${carrier}\\"; unset ${carrier}"`,
+    `  shift; ${index}=$((${index} + 1))`,
+    "done",
+    'exec "$@"',
   ].join("\n");
+  const shell = ["/bin/sh", "-c", shellQuote(inner), "/bin/sh", ...names];
   return [
     `exec${inputOf(text)}${text.stdout === undefined ? "" : " > /dev/null 2>&1"}`,
     `cd ${shellQuote(text.cwd)} || exit 126`,
     ...(last === undefined ? [] : [last]),
     ...exportLines(text),
-    ["exec", ...linuxWords(text.linux ?? {}, user), "/bin/sh", "-c", shellQuote(inner)].join(" "),
+    ["exec", ...linuxWords(text.linux ?? {}, user), ...shell, ...wordsWithEnv(text)].join(" "),
   ].join("\n");
 }
 
-function carriedVariables({ environment }: CommandText): readonly { readonly name: string; readonly as: string }[] {
-  return Object.keys(withPath(environment)).map((name, index) => ({ name, as: `${carrierPrefix}${index}` }));
+/** The variables that a shell exports. The others are handed to `env`. */
+function exportedNames(text: CommandText): readonly string[] {
+  return Object.keys(withPath(text.environment)).filter((name) => isExported(name, text));
+}
+
+function isExported(name: string, { secretVariables }: WithSecrets): boolean {
+  // A secret must not become an argument, even if bash would then lose it.
+  return isPlainName(name) && (!bashNames.has(name) || secretVariables?.includes(name) === true);
+}
+
+/** The quoted command, after `env` with the variables that a shell cannot export. */
+function wordsWithEnv(text: CommandText): readonly string[] {
+  const names = Object.keys(text.environment).filter((name) => !isExported(name, text));
+  return [...envWords(names, text.environment).map(quoteAfterFirst), ...commandWords(text.command)];
+}
+
+function quoteAfterFirst(word: string, index: number): string {
+  return index === 0 ? shellWord(word) : shellQuote(word);
+}
+
+function envWords(names: readonly string[], environment: Environment): readonly string[] {
+  return names.length === 0 ? [] : [systemProgram("env"), ...names.map((name) => `${name}=${environment[name] ?? ""}`)];
+}
+
+/** For a command that runs through one more shell: unquoted words before it that restore the variables which a shell changes. */
+export function restoringWords(text: Pick<CommandText, "environment" | "secretVariables">): readonly string[] {
+  const names = Object.keys(text.environment).filter((name) => isShellName(name) && !isExported(name, text));
+  return envWords(names, text.environment);
 }
 
 /** Shell text that gives a command its variables, as far as a shell can. */
 export function environmentText(text: CommandText): string {
   const environment = withPath(text.environment);
-  const given = text.user
-    ? carriedVariables(text)
-    : Object.keys(environment)
-        .filter(isPlainName)
-        .map((name) => ({ name, as: name }));
-  return `export ${given.map(({ name, as }) => `${as}=${shellQuote(environment[name] ?? "")}`).join(" ")}`;
+  const assignments = exportedNames(text).map(
+    (name, index) => `${text.user ? `${carrierPrefix}${index}` : name}=${shellQuote(environment[name] ?? "")}`,
+  );
+  return `export ${assignments.join(" ")}`;
 }
 
 /** The file is gone before anything of it is known: `rm` is not to have the task's variables either. */
 function exportLines(text: CommandText): readonly string[] {
   if (text.environmentFile === undefined) return [environmentText(text)];
   const file = shellQuote(text.environmentFile);
-  return [`exec 9< ${file} && /bin/rm -f ${file} && . /dev/fd/9 && exec 9<&- || exit 126`];
+  return [`exec 9< ${file} && ${shellWord(systemProgram("rm"))} -f ${file} && . /dev/fd/9 && exec 9<&- || exit 126`];
 }
 
 /** What the task's variables are called while the agent's rights last. */
@@ -208,8 +226,29 @@ export function commandWords(command: CommandText["command"]): readonly string[]
 
 /** Names that a shell can export without a meaning of its own; the others are handed to `env`. */
 function isPlainName(name: string): boolean {
-  return /^[A-Za-z][A-Za-z0-9_]*$/.test(name) && !shellNames.has(name) && !name.startsWith("BASH");
+  return (
+    /^[A-Za-z][A-Za-z0-9_]*$/.test(name) && !shellNames.has(name) && !name.startsWith("BASH") && !name.startsWith(carrierPrefix)
+  );
 }
+
+function isShellName(name: string): boolean {
+  return shellNames.has(name) || bashNames.has(name) || name.startsWith("BASH");
+}
+
+/** Bash computes or resets these, also when it runs as /bin/sh. */
+const bashNames = new Set([
+  "COMP_WORDBREAKS",
+  "DIRSTACK",
+  "EPOCHREALTIME",
+  "EPOCHSECONDS",
+  "FUNCNAME",
+  "HISTCMD",
+  "OPTERR",
+  "PIPESTATUS",
+  "RANDOM",
+  "SECONDS",
+  "SRANDOM",
+]);
 
 const shellNames = new Set([
   "CDPATH",
@@ -238,7 +277,7 @@ const shellNames = new Set([
 ]);
 
 /** Why the system could not run this, or undefined. */
-export function unrunnable(text: Pick<CommandText, "command" | "environment" | "secretVariables">): string | undefined {
+export function unrunnable(text: Pick<CommandText, "command" | "environment" | "secretVariables" | "user">): string | undefined {
   const words = text.command.kind === "shell" ? [text.command.value] : [text.command.file, ...text.command.argv];
   if (words.some((word) => word.includes("\0"))) return "the command contains a NUL character, which no program can be given";
   // Others travel as arguments, which everybody can read.
@@ -249,5 +288,6 @@ export function unrunnable(text: Pick<CommandText, "command" | "environment" | "
     if (name === "" || name.includes("=") || name.includes("\0")) return `"${name}" can't be the name of an environment variable`;
     if (value.includes("\0")) return `the value of environment variable ${name} contains a NUL character`;
   }
-  return undefined;
+  const carrierBytes = text.user ? `${carrierPrefix}${Object.keys(text.environment).length}`.length : 0;
+  return execLimitProblem(words, text.environment, carrierBytes);
 }

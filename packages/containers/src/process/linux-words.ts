@@ -1,18 +1,19 @@
 import type { LinuxSettings } from "@mesolite/base";
+import { shellWord } from "./shell-quote.ts";
+import { systemProgram } from "./system-program.ts";
 import type { SystemUser } from "./system-user.ts";
-
-/** Absolute paths: the task's own PATH must not choose them. */
-export const setprivPath = "/usr/bin/setpriv";
-const prlimitPath = "/usr/bin/prlimit";
 
 /**
  * The words before a command that give it its user, capabilities and limits, as far as it has any: programs that end in running it.
  * All of util-linux, as on every machine.
  */
 export function linuxWords({ capabilities, limits = [] }: LinuxSettings, user: SystemUser | undefined): readonly string[] {
-  const limited = limits.length === 0 ? [] : [prlimitPath, ...limits.map(({ name, soft, hard }) => `--${name}=${soft}:${hard}`)];
+  const limited =
+    limits.length === 0
+      ? []
+      : [shellWord(systemProgram("prlimit")), ...limits.map(({ name, soft, hard }) => `--${name}=${soft}:${hard}`)];
   const identity = [...(user ? userWords(user) : []), ...(capabilities ? capabilityWords(capabilities, user?.uid ?? 0) : [])];
-  return [...limited, ...(identity.length === 0 ? [] : [setprivPath, ...identity, "--"])];
+  return [...limited, ...(identity.length === 0 ? [] : [shellWord(systemProgram("setpriv")), ...identity, "--"])];
 }
 
 function userWords({ uid, gid, groups }: SystemUser): readonly string[] {

@@ -3,7 +3,6 @@
  * shell besides itself (launch-script.ts) and survives the agent and the launch helper.
  */
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
-import { accessSync } from "node:fs";
 import { availableParallelism, constants } from "node:os";
 import pLimit from "p-limit";
 import {
@@ -41,7 +40,8 @@ import { ContainerFiles } from "./container-files.ts";
 import { ContainerTree, outerFirst } from "./container-tree.ts";
 import { isSupervisor, killMembers, mayHaveSession, membersOf, signalCommand, signalMembers } from "./container-processes.ts";
 import { unrunnable } from "./launch-script.ts";
-import { setprivPath } from "./linux-words.ts";
+import { withGrantedGroups } from "./grant-access.ts";
+import { findProgram } from "./system-program.ts";
 import type { Launching, LaunchingOptions } from "./launching.ts";
 import { exitReported, newProcessContainer, type ProcessContainer } from "./process-container.ts";
 import { type LaunchDependencies, launchProcess } from "./process-launch.ts";
@@ -86,7 +86,8 @@ export class ProcessContainerizer implements Containerizer {
     this.#runner.onSupervisor = (words) => this.#onSupervisor(words);
     const { cgroups, isolators } = options;
     const switchUser = options.switchUser && process.getuid?.() === 0;
-    if (switchUser) accessSync(setprivPath);
+    if (switchUser && findProgram("setpriv") === undefined)
+      throw new Error("setpriv is not on the PATH; install util-linux (on Alpine: setpriv), or start with --no-switch_user");
     this.#parts = {
       files: this.#files,
       runner: this.#runner,
@@ -249,12 +250,12 @@ export class ProcessContainerizer implements Containerizer {
   async openSession(containerId: string, spec: SessionSpec): Promise<Result<Session>> {
     const container = this.#containers.get(containerId);
     if (container?.phase !== "running") return err("the container is not running");
-    const refused = unrunnable(spec);
-    if (refused !== undefined) return err(refused);
     const user = spec.user === undefined ? undefined : await taskUser(spec.user, this.#parts.switchUser);
     if (user?.ok === false) return user;
-    const place = placeIn(container, this.#runner, this.#options.cgroups);
-    const opening = openProcessSession(spec, user ? { ...place, user: user.value } : place);
+    const place = { ...placeIn(container, this.#runner, this.#options.cgroups), ...(user && { user: user.value }) };
+    const refused = unrunnable({ ...spec, user: place.user });
+    if (refused !== undefined) return err(refused);
+    const opening = openProcessSession(spec, place);
     return this.#sessions.open(containerId, opening, () => container.phase === "running");
   }
 
@@ -332,7 +333,7 @@ export class ProcessContainerizer implements Containerizer {
     const container = newProcessContainer(spec, launch);
     container.pid = pid;
     const user = await taskUser(spec.user, this.#parts.switchUser);
-    if (user.ok) container.user = user.value;
+    if (user.ok) container.user = user.value && withGrantedGroups(spec, user.value);
     this.#containers.add(container);
     if (recovered.kind === "running") {
       for (const isolator of this.#options.isolators) await isolator.recover?.(spec);

@@ -13,6 +13,7 @@ import { onTerminal } from "../sessions/on-terminal.ts";
 import { linkTask } from "../sandbox/task-link.ts";
 import { isSupervisor, killMembers } from "./container-processes.ts";
 import type { ContainerFiles } from "./container-files.ts";
+import { grantAccess } from "./grant-access.ts";
 import { environmentText, type LaunchScript, launchScript, unrunnable } from "./launch-script.ts";
 import type { ProcessContainer } from "./process-container.ts";
 import { findRunningWith } from "./process-table.ts";
@@ -89,17 +90,19 @@ async function makePlace(
   const { environment, secretVariables, linux } = spec;
   if (linux && command.kind === "none")
     return err("settings of Linux are of containers that run a command, and this one only holds others");
-  const refused = isRunnable(command) && unrunnable({ command, environment, secretVariables });
-  if (refused) return err(refused);
   const rotation = logs.rotationOf(spec);
   if (!rotation.ok) return rotation;
   const found = await taskUser(spec.user, switchUser);
   if (!found.ok) return found;
-  const user = found.value;
-  container.user = user;
+  const refused = isRunnable(command) && unrunnable({ command, environment, secretVariables, user: found.value });
+  if (refused) return err(refused);
 
   files.create(containerId, parent);
-  const sandbox = await createSandbox(spec.sandboxDir, user);
+  const sandbox = await createSandbox(spec.sandboxDir, found.value);
+  const granted = await grantAccess(spec, found.value, cancel);
+  if (!granted.ok) return cancel.aborted ? err(killedBefore) : granted;
+  const user = granted.value;
+  container.user = user;
   // What an operator's call has nested has its own id there, and nobody looks for it.
   if (parent !== undefined && spec.taskId !== containerId) await linkTask(spec.sandboxDir, spec.taskId);
   const note = await staysNote(spec.user);
@@ -126,7 +129,7 @@ async function start(
 ): Promise<Result<void>> {
   if (cancel.aborted) return err(killedBefore);
   const { files, logs, cgroups } = parts;
-  const { command, containerId, environment, terminal } = spec;
+  const { command, containerId, environment, secretVariables, terminal } = spec;
   progress({ kind: "starting" });
   if (!isRunnable(command)) {
     files.hold(containerId, container.launch);
@@ -147,11 +150,12 @@ async function start(
     linux: container.linux,
     outlivingCgroups: parts.outlivingCgroups,
     typedFile: terminal && files.typedFile(containerId),
-    ...(terminal ? onTerminal({ command, environment }, terminal) : { command, environment }),
+    ...(terminal ? onTerminal({ command, environment, secretVariables }, terminal) : { command, environment }),
+    secretVariables,
     cwd: spec.sandboxDir,
     user,
   };
-  const environmentFile = spec.secretVariables && files.writeEnvironment(containerId, container.launch, environmentText(script));
+  const environmentFile = secretVariables && files.writeEnvironment(containerId, container.launch, environmentText(script));
   const text = launchScript({ ...script, environmentFile });
   return startSupervisor(container, files.writeScript(containerId, container.launch, text), cancel, parts);
 }

@@ -2,3 +2,8 @@
 export function shellQuote(value: string): string {
   return `'${value.replaceAll("'", `'\\''`)}'`;
 }
+
+/** Like `shellQuote`, but a plain path stays as it is. */
+export function shellWord(text: string): string {
+  return /^[\w/.-]+$/.test(text) ? text : shellQuote(text);
+}

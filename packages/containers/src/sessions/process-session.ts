@@ -14,6 +14,7 @@ import {
   type TerminalSize,
 } from "@mesolite/base";
 import { signalCommand } from "../process/container-processes.ts";
+import { restoringWords } from "../process/launch-script.ts";
 import { killSession, type ScriptRunner, type Tool } from "../process/script-runner.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import { mergedOutput } from "./merged-output.ts";
@@ -50,7 +51,7 @@ export async function openProcessSession(spec: SessionSpec, place: ProcessPlace)
     // For everybody, as pipes are: the command's user may open /dev/stderr. The directory is the agent's alone.
     await runOwn(runner, ["mkfifo", "-m", "666", ...Object.values(streams)]);
     const { terminal } = spec;
-    const text = { ...spec, command: withPlainErrors(spec.command) };
+    const text = { ...spec, command: withPlainErrors(spec) };
     const tool = { ...(terminal ? onTerminal(text, terminal) : text), cwd: spec.sandboxDir, ...own, streams };
     return ok(new ProcessSession(runner, tool, terminal !== undefined, remove));
   } catch (error) {
@@ -60,9 +61,10 @@ export async function openProcessSession(spec: SessionSpec, place: ProcessPlace)
 }
 
 /** A shell that finds no program names the file that it reads: here that would be one of the agent's. */
-function withPlainErrors(command: RunnableCommand): RunnableCommand {
+function withPlainErrors(spec: SessionSpec): RunnableCommand {
+  const { command } = spec;
   if (command.kind === "shell") return command;
-  const words = [command.file, ...command.argv.slice(1)];
+  const words = [...restoringWords(spec), command.file, ...command.argv.slice(1)];
   return { kind: "exec", file: "/bin/sh", argv: ["/bin/sh", "-c", 'exec "$@"', "sh", ...words] };
 }
 

@@ -1,4 +1,5 @@
 import type { ScriptRunner } from "../process/script-runner.ts";
+import { systemPath } from "../process/system-program.ts";
 
 /** To make a FIFO, or to set a terminal's size. */
 const timeoutMs = 10_000;
@@ -6,7 +7,7 @@ const timeoutMs = 10_000;
 /** Runs a small program for the agent itself. @throws when it fails */
 export async function runOwn(runner: ScriptRunner, argv: readonly [string, ...string[]]): Promise<void> {
   const [file] = argv;
-  const tool = { command: { kind: "exec", file, argv }, environment: {}, cwd: "/" } as const;
+  const tool = { command: { kind: "exec", file, argv }, environment: { PATH: systemPath() }, cwd: "/" } as const;
   const outcome = await runner.runTool(tool, AbortSignal.timeout(timeoutMs));
   if (outcome.kind === "aborted") throw new Error(`${file} took too long`);
   if (outcome.status !== 0) throw new Error(outcome.said.trim() || `${file} ended with status ${outcome.status}`);

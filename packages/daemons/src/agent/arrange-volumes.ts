@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { AgentEffect } from "@mesolite/agent";
+import { restrictVolume } from "@mesolite/containers";
 
 type Steps = Extract<AgentEffect, { kind: "arrangeVolumes" }>["steps"];
 
@@ -17,7 +18,7 @@ export function arrangeVolumes(
   const problems: string[] = [];
   for (const step of steps) {
     try {
-      if (step.kind === "make") mkdirSync(step.path, { recursive: true });
+      if (step.kind === "make") makeVolume(step.path);
       else moveAway(step, rename);
       done.push(step.id);
     } catch (error) {
@@ -25,6 +26,11 @@ export function arrangeVolumes(
     }
   }
   return { done, problems };
+}
+
+function makeVolume(path: string): void {
+  mkdirSync(path, { recursive: true });
+  restrictVolume(path);
 }
 
 /** Where `to` exists the step was done before, and at `path` may be a newer volume of the same name by now. */

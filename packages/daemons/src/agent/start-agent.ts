@@ -39,6 +39,7 @@ import { DiskReporter } from "./disk-usage.ts";
 import { electedMaster, fixedMaster } from "./master-finder.ts";
 import { isIdentityRemoved, showIdentity } from "./identity-link.ts";
 import { arrangeVolumes } from "./arrange-volumes.ts";
+import { restrictVolumes } from "./restrict-volumes.ts";
 import { openContainerizer } from "./open-containerizer.ts";
 import { removeSandbox } from "./remove-sandbox.ts";
 import { withRoomFromSandboxes } from "./room-for-store.ts";
@@ -191,6 +192,7 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
     isForgotten: isIdentityRemoved(config.workDir),
   });
   await running.idleOrFull();
+  restrictVolumes(core.state, log);
   feed({ kind: "agentDirectoriesFound", directories: await agentDirectories(config.workDir) });
   store.space.onChange = () => disk.reportChange();
   disk.reportChange();

@@ -9,6 +9,7 @@ import { type LaunchPlace, specOf } from "../launch-place.ts";
 import { resizeExecutor } from "../resize-executor.ts";
 import { startExecutor } from "../start-executor.ts";
 import { launchMembers } from "./members.ts";
+import { withOtherUsers } from "./volume-users.ts";
 
 /**
  * The tasks of a group, in containers inside that of their executor. The original runs a process for each executor, `mesos-default-executor`;
@@ -34,7 +35,7 @@ export function launchGroup(turn: Turn, place: LaunchPlace, info: ExecutorInfo, 
   const executor = existing ?? startExecutor(turn, framework, "default", info, parent.value);
   const group = tasks[0]?.task_id.value;
   for (const [i, task] of tasks.entries()) {
-    const spec = specs[i];
+    const spec = specs[i] && withOtherUsers(specs[i], specs, existing !== undefined);
     if (spec) launchCommand(turn, framework, task, spec, { parentId: executor.containerId, group });
   }
   if (!existing) return ok(undefined);
@@ -61,5 +62,7 @@ function parentSpec(turn: Turn, place: LaunchPlace, info: ExecutorInfo, tasks: r
   if (!spec.ok) return spec;
   if (spec.value.linux)
     return err("A task group has no settings of Linux here: give its tasks' containers what they need, each its own");
-  return ok({ ...spec.value, command: { kind: "none" } });
+  // The sandbox holds the files of all tasks. It belongs to the agent unless all of them run as the framework's user.
+  const hasOtherUsers = hasImages || tasks.some(({ command }) => command?.user && command.user !== spec.value.user);
+  return ok({ ...spec.value, command: { kind: "none" }, user: hasOtherUsers ? undefined : spec.value.user });
 }

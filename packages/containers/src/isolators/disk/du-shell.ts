@@ -3,7 +3,7 @@
  * once and early; and its answers come through a pipe, for a full disk is when they count most.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { defaultPath } from "@mesolite/base";
+import { systemPath } from "../../process/system-program.ts";
 import { shellQuote } from "../../process/shell-quote.ts";
 
 /** Of each line, shell words, the directories are measured; an empty line ends the answer. Links are not followed, mounts not entered. */
@@ -54,7 +54,7 @@ export class DuShell {
   #start(): ChildProcess {
     const child = spawn("/bin/sh", ["-c", politely, program], {
       stdio: ["pipe", "pipe", "ignore"],
-      env: { PATH: defaultPath },
+      env: { PATH: systemPath() },
       cwd: "/",
       detached: true,
     });

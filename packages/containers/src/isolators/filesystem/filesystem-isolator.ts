@@ -6,7 +6,7 @@ import { isAbsolute, join } from "node:path";
 import { err, ok, type ContainerVolume, type Result } from "@mesolite/base";
 import type { ScriptRunner } from "../../process/script-runner.ts";
 import { shellQuote } from "../../process/shell-quote.ts";
-import { openVolumes } from "../../sandbox/open-volumes.ts";
+import { systemPath } from "../../process/system-program.ts";
 import { insideSandbox } from "../../sandbox/create-sandbox.ts";
 import type { Isolator, PreparedContainer } from "../isolator.ts";
 
@@ -15,14 +15,19 @@ export function filesystemIsolator(runner: ScriptRunner): Isolator {
 }
 
 async function linkVolumes({ spec, sandbox, user, signal }: PreparedContainer, runner: ScriptRunner): Promise<Result<void>> {
-  const ready = await openVolumes(spec.volumes, user);
-  if (!ready.ok) return ready;
   for (const volume of spec.volumes) {
     const command = linkCommand(volume, sandbox.directory);
     if (!command.ok) return command;
     if (command.value === undefined) continue;
     const { directory: cwd, stdout, stderr } = sandbox;
-    const tool = { command: { kind: "shell" as const, value: command.value }, environment: {}, cwd, user, stdout, stderr };
+    const tool = {
+      command: { kind: "shell" as const, value: command.value },
+      environment: { PATH: systemPath() },
+      cwd,
+      user,
+      stdout,
+      stderr,
+    };
     const outcome = await runner.runTool(tool, signal);
     if (outcome.kind === "aborted") return err("it was killed before it started");
     if (outcome.status !== 0) {
@@ -48,8 +53,5 @@ function linkCommand(volume: ContainerVolume, sandbox: string): Result<string | 
   // Whatever else stood in the place of a persistent volume would be taken for it, and be lost with the sandbox.
   if (volume.isPersistent)
     return ok(`[ ! -e ${link} ] && [ ! -L ${link} ] && mkdir -p "$(dirname ${link})" && ln -s ${shellQuote(target)} ${link}`);
-  const made = volume.isShared ? `mkdir -p ${shellQuote(target)} && ` : "";
-  return ok(
-    `${made}{ [ -e ${link} ] || [ -L ${link} ] || { mkdir -p "$(dirname ${link})" && ln -s ${shellQuote(target)} ${link}; }; }`,
-  );
+  return ok(`[ -e ${link} ] || [ -L ${link} ] || { mkdir -p "$(dirname ${link})" && ln -s ${shellQuote(target)} ${link}; }`);
 }

@@ -1,0 +1,27 @@
+import type { ContainerSpec, ContainerVolume } from "@mesolite/base";
+
+/**
+ * Records in the persistent volumes of a group's container whether containers of other users read or write them.
+ * @param group all containers of the group
+ * @param hasEarlierGroups the executor has run other groups, whose users are unknown here
+ */
+export function withOtherUsers(spec: ContainerSpec, group: readonly ContainerSpec[], hasEarlierGroups: boolean): ContainerSpec {
+  const ofOthers = group.filter((other) => identityOf(other) !== identityOf(spec)).flatMap(volumesOf);
+  const mark = (volume: ContainerVolume): ContainerVolume => {
+    if (volume.persistentRoot === undefined || volume.otherUsers !== undefined) return volume;
+    const uses = ofOthers.filter(({ persistentRoot }) => persistentRoot === volume.persistentRoot);
+    if (hasEarlierGroups || uses.some(({ readOnly }) => !readOnly)) return { ...volume, otherUsers: "write" };
+    return uses.length === 0 ? volume : { ...volume, otherUsers: "read" };
+  };
+  const { volumes, docker } = spec;
+  return { ...spec, volumes: volumes.map(mark), docker: docker && { ...docker, volumes: docker.volumes.map(mark) } };
+}
+
+/** The user of an image is unknown until the image has been pulled, so each image counts as a user of its own. */
+function identityOf({ user, docker }: ContainerSpec): string | undefined {
+  return docker ? (docker.user ?? `image ${docker.image}`) : user;
+}
+
+function volumesOf({ volumes, docker }: ContainerSpec): readonly ContainerVolume[] {
+  return [...volumes, ...(docker?.volumes ?? [])];
+}

@@ -1,0 +1,28 @@
+import { isPersistentVolume } from "@mesolite/resources";
+import type { AgentState } from "../state.ts";
+import { taskVolumes } from "./task-volumes.ts";
+import { volumePath } from "./volume-path.ts";
+import { containerizerOf } from "../containers/container-spec.ts";
+
+export interface VolumeOnDisk {
+  readonly path: string;
+  /** A running container uses it, and may have processes of other users than the directory's owner. */
+  readonly hasOtherUsers: boolean;
+}
+
+/** The directories of all persistent volumes of this agent. */
+export function volumesOnDisk({ kept, config, containers }: AgentState): readonly VolumeOnDisk[] {
+  const withOtherUsers = new Set<string | undefined>();
+  for (const owner of containers.values()) {
+    if (owner.phase === "ended") continue;
+    const info = "task" in owner ? owner.task.info : owner.info;
+    const isDocker = (owner.spec?.containerizer ?? containerizerOf(info)) === "docker";
+    const volumes = taskVolumes(info.resources ?? [], kept.resources, config.workDir);
+    for (const { hostPath, readOnly, otherUsers } of volumes.ok ? volumes.value : [])
+      if (isDocker || readOnly || otherUsers) withOtherUsers.add(hostPath);
+  }
+  return kept.resources
+    .filter(isPersistentVolume)
+    .map((volume) => volumePath(config.workDir, volume))
+    .map((path) => ({ path, hasOtherUsers: withOtherUsers.has(path) }));
+}

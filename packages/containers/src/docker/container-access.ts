@@ -1,0 +1,85 @@
+/**
+ * Gives the user of a Docker container access to its sandbox and volumes. The user comes from the task or from the image. Groups must be known
+ * before the container is created, and a user name can be resolved only afterwards, so there are two steps.
+ */
+import { relative } from "node:path";
+import { type ContainerSpec, type ContainerVolume, ok, type Result } from "@mesolite/base";
+import { shareDirectory } from "../sandbox/access-group.ts";
+import { makeBelow, type Owner, withDirectory } from "../sandbox/directory-handle.ts";
+import { allowTraversal, ownVolumes, persistentDirectory, shareVolumes } from "../sandbox/persistent-volumes.ts";
+import { transferOwnership } from "../sandbox/transfer-ownership.ts";
+import { sourceOf } from "./create-body.ts";
+
+export interface ContainerAccess {
+  readonly spec: ContainerSpec;
+  /** As the engine takes it: `name`, `uid`, either with `:group`, or empty for root. */
+  readonly user: string;
+  /** The owner of the sandbox so far. Undefined: the agent. */
+  readonly sandboxOwner: Owner | undefined;
+  readonly signal: AbortSignal;
+}
+
+/** Before the container is created. Returns the supplementary groups that it needs. */
+export async function shareWithContainer({ spec, user }: ContainerAccess): Promise<Result<readonly number[]>> {
+  if (knownUid(user) === 0) return ok([]);
+  const groups = await shareVolumes(volumesOf(spec), isRoot());
+  if (!groups.ok || isRoot()) return groups;
+  return ok([shareDirectory(spec.sandboxDir, 0o070), ...groups.value]);
+}
+
+/**
+ * After the container is created, and before it starts. Returns the owner of the sandbox.
+ * @param readUsers reads the users of the image
+ */
+export async function handOverToContainer(
+  { spec, user, sandboxOwner, signal }: ContainerAccess,
+  readUsers: () => Promise<ReadonlyMap<string, number>>,
+): Promise<Result<Owner | undefined>> {
+  const volumes = volumesOf(spec);
+  // The engine refuses to start a container whose user the image does not have.
+  const uid = knownUid(user) ?? (await readUsers()).get(nameOf(user)) ?? 0;
+  if (uid === 0) {
+    const hasPersistent = volumes.some((volume) => persistentDirectory(volume) !== undefined);
+    const maySwitch = hasPersistent && [...(await readUsers()).values()].some((other) => other !== 0);
+    const allowed = maySwitch ? await allowTraversal(volumes, sandboxOwner?.uid) : ok(undefined);
+    return allowed.ok ? ok(sandboxOwner) : allowed;
+  }
+  if (!isRoot()) return ok(sandboxOwner);
+  // A group id of the image may mean any group of this machine, so it is not used.
+  const owner = uid === sandboxOwner?.uid ? sandboxOwner : { uid, gid: 0 };
+  if (owner !== sandboxOwner) await withDirectory(spec.sandboxDir, (directory) => transferOwnership(directory, owner, signal));
+  const owned = await ownVolumes(volumes, owner, signal);
+  if (!owned.ok) return owned;
+  await makeSources(spec.sandboxDir, volumes, owner);
+  return ok(owner);
+}
+
+/** Creates the missing directories that are mounted from the sandbox or from a persistent volume. The engine would create them for root. */
+async function makeSources(sandboxDir: string, volumes: readonly ContainerVolume[], owner: Owner): Promise<void> {
+  const bases = [sandboxDir, ...volumes.flatMap((volume) => (volume.readOnly ? [] : (persistentDirectory(volume) ?? [])))];
+  for (const { hostPath } of volumes) {
+    const source = hostPath === undefined ? "" : sourceOf(hostPath, volumes, sandboxDir);
+    const base = bases.find((one) => source.startsWith(`${one}/`));
+    // The source may be a file. Other problems are reported by the engine.
+    if (base !== undefined) await makeBelow(base, relative(base, source).split("/"), owner, 0o755).catch(() => undefined);
+  }
+}
+
+function volumesOf({ volumes, docker }: ContainerSpec): readonly ContainerVolume[] {
+  return [...volumes, ...(docker?.volumes ?? [])];
+}
+
+function nameOf(user: string): string {
+  return user.split(":")[0] ?? "";
+}
+
+/** Undefined for a name that only the image can resolve. */
+function knownUid(user: string): number | undefined {
+  const name = nameOf(user);
+  if (name === "" || name === "root") return 0;
+  return /^\d+$/.test(name) ? Number(name) : undefined;
+}
+
+function isRoot(): boolean {
+  return process.getuid?.() === 0;
+}

@@ -1,0 +1,16 @@
+import type { Engine } from "./engine.ts";
+import type { ContainerBody } from "./run-options.ts";
+
+/**
+ * Podman accepts `bridge` as a network mode, but settings for that network, such as a MAC address, only under the name `default`.
+ * @throws EngineError
+ */
+export async function adaptToPodman(body: ContainerBody, engine: Engine): Promise<void> {
+  const { bridge, ...others } = body.NetworkingConfig?.EndpointsConfig ?? {};
+  if (bridge && (await isPodman(engine))) body.NetworkingConfig = { EndpointsConfig: { ...others, default: bridge } };
+}
+
+async function isPodman(engine: Engine): Promise<boolean> {
+  const version = await engine.call<{ Components?: readonly { Name?: string }[] }>({ method: "GET", path: "/version" });
+  return version.Components?.some(({ Name }) => Name === "Podman Engine") ?? false;
+}

@@ -1,0 +1,54 @@
+/** Linux's limits on what a program can be given. Beyond them `execve` fails, and the shell reports only status 126. */
+import { readFileSync } from "node:fs";
+import type { Environment } from "@mesolite/base";
+
+/** MAX_ARG_STRLEN: one argument or `NAME=value`, with its final NUL. */
+const maxStringBytes = 128 * 1024;
+/** Each string also takes a pointer and a NUL. */
+const stringOverheadBytes = 9;
+/** Reserved for the programs that run before the command. */
+const reservedBytes = 4096;
+
+/**
+ * Returns an error message if the command and its variables do not fit.
+ * @param carrierBytes length of the second name that each variable has while the user is switched, or 0
+ */
+export function execLimitProblem(
+  words: readonly string[],
+  environment: Environment,
+  carrierBytes: number,
+  maxTotalBytes = totalLimitBytes(),
+): string | undefined {
+  let totalBytes = 0;
+  for (const word of words) {
+    const bytes = Buffer.byteLength(word);
+    if (bytes >= maxStringBytes) return `the command or one of its arguments has ${bytes} bytes; ${tooLong}`;
+    totalBytes += bytes + stringOverheadBytes;
+  }
+  const variables = Object.entries(environment);
+  for (const [name, value] of variables) {
+    const [nameBytes, valueBytes] = [Buffer.byteLength(name), Buffer.byteLength(value)];
+    if (Math.max(nameBytes, carrierBytes) + 1 + valueBytes >= maxStringBytes)
+      return `the environment variable ${name.slice(0, 100)} has ${nameBytes + 1 + valueBytes} bytes; ${tooLong}`;
+    totalBytes += nameBytes + 1 + valueBytes + stringOverheadBytes + (carrierBytes && carrierBytes + stringOverheadBytes);
+  }
+  if (totalBytes + reservedBytes <= maxTotalBytes) return undefined;
+  return `the command and its ${variables.length} environment variables need ${totalBytes + reservedBytes} bytes, and this machine allows ${maxTotalBytes}; pass large values in files`;
+}
+
+const tooLong = "Linux allows less than 128 KiB, so pass it in a file";
+
+let knownLimitBytes: number | undefined;
+
+/** A quarter of the stack size limit, between 128 KiB and 6 MiB. Tasks inherit that limit from the agent. */
+function totalLimitBytes(): number {
+  return (knownLimitBytes ??= Math.max(maxStringBytes, Math.min(6 * 2 ** 20, stackLimitBytes() / 4)));
+}
+
+function stackLimitBytes(): number {
+  try {
+    return Number(/^Max stack size\s+(\d+)/m.exec(readFileSync("/proc/self/limits", "utf8"))?.[1] ?? Infinity);
+  } catch {
+    return Infinity;
+  }
+}

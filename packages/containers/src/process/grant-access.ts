@@ -1,0 +1,47 @@
+/** Gives the user of a process container access to its volumes, and to the path that leads to its sandbox. */
+import { statSync } from "node:fs";
+import { type ContainerSpec, ok, type Result } from "@mesolite/base";
+import { isAccessGroup, shareDirectory } from "../sandbox/access-group.ts";
+import { closeVolumes, ownVolumes, persistentDirectory, shareVolumes } from "../sandbox/persistent-volumes.ts";
+import { makeSharedVolumes, parentSandbox } from "../sandbox/shared-volumes.ts";
+import type { SystemUser } from "./system-user.ts";
+
+/** Returns the user with the supplementary groups that it needs. Undefined stands for the agent's own user. */
+export async function grantAccess(
+  spec: ContainerSpec,
+  user: SystemUser | undefined,
+  signal: AbortSignal,
+): Promise<Result<SystemUser | undefined>> {
+  const { volumes, sandboxDir, command } = spec;
+  const groups = user && needsParentGroup(spec, user) ? [shareDirectory(parentSandbox(sandboxDir), 0o050)] : [];
+  const made = await makeSharedVolumes(sandboxDir, volumes, user);
+  if (!made.ok) return made;
+  // The container around a pod runs nothing. Its volumes go to the pod's containers.
+  const isOwner = command.kind !== "none" && process.getuid?.() === 0;
+  const owned = await (isOwner ? ownVolumes(volumes, user ?? { uid: 0, gid: 0 }, signal) : closeVolumes(volumes));
+  if (!owned.ok) return owned;
+  if (!user || !isOwner) return ok(user);
+  const shared = await shareVolumes(volumes);
+  return shared.ok ? ok(withGroups(user, [...groups, ...shared.value])) : shared;
+}
+
+/** After a restart of the agent: the user with the groups that `grantAccess` gave it, for checks and sessions. */
+export function withGrantedGroups(spec: ContainerSpec, user: SystemUser): SystemUser {
+  try {
+    const parents = needsParentGroup(spec, user) ? [parentSandbox(spec.sandboxDir)] : [];
+    const paths = [...parents, ...spec.volumes.flatMap((volume) => persistentDirectory(volume) ?? [])];
+    return withGroups(user, paths.map((path) => statSync(path).gid).filter(isAccessGroup));
+  } catch {
+    return user; // The directory is gone, so there is nothing to access.
+  }
+}
+
+/** A container that was launched by an API call may enter the sandbox of another user only if it has a volume there. */
+function needsParentGroup({ parent, taskId, containerId, volumes, sandboxDir }: ContainerSpec, user: SystemUser): boolean {
+  if (parent === undefined || (taskId === containerId && !volumes.some(({ isShared }) => isShared))) return false;
+  return statSync(parentSandbox(sandboxDir)).uid !== user.uid;
+}
+
+function withGroups(user: SystemUser, groups: readonly number[]): SystemUser {
+  return groups.length === 0 ? user : { ...user, groups: [...new Set([...user.groups, ...groups])] };
+}

@@ -1,0 +1,37 @@
+/**
+ * Lets containers of different users use one directory that is closed to all other users. The directory gets a group id of its own, and the
+ * containers get that id as a supplementary group. The id is stored only as the directory's group, so it survives restarts of the agent.
+ */
+import { randomInt } from "node:crypto";
+import { chmodSync, chownSync, statSync } from "node:fs";
+
+/** Above the ranges of ordinary groups and of `/etc/subgid`, and large enough that random ids do not collide. */
+const accessGroups = { first: 2 ** 30, end: 2 ** 30 + 2 ** 29 } as const;
+
+export function isAccessGroup(gid: number): boolean {
+  return gid >= accessGroups.first && gid < accessGroups.end;
+}
+
+/**
+ * Adds `modeBits` for the directory's access group. Synchronous, so that concurrent launches agree on the id.
+ * @param directory a stable path, see `withDirectory`
+ * @returns the group that a container must join
+ */
+export function shareDirectory(directory: string, modeBits: number): number {
+  const before = statSync(directory);
+  try {
+    if (!isAccessGroup(before.gid)) chownSync(directory, -1, randomInt(accessGroups.first, accessGroups.end));
+  } catch (error) {
+    // The agent is not root, or its user namespace lacks these ids. The directory's present group is used instead.
+    if (!["EPERM", "EINVAL"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+  }
+  changeMode(directory, (mode) => mode | modeBits);
+  return statSync(directory).gid;
+}
+
+/** An agent that is not root cannot change a directory that a Docker container has taken over. That mode stays as it is. */
+export function changeMode(directory: string, change: (mode: number) => number): void {
+  const { mode, uid } = statSync(directory);
+  const wanted = change(mode & 0o7777);
+  if (wanted !== (mode & 0o7777) && [0, uid].includes(process.getuid?.() ?? 0)) chmodSync(directory, wanted);
+}

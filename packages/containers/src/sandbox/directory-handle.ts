@@ -1,0 +1,55 @@
+/**
+ * Works on directories that tasks can write to. A task can replace any entry there with a symbolic link at any time, so the agent opens
+ * each entry once, without following links, and then addresses it through its file descriptor.
+ */
+import { constants } from "node:fs";
+import { chmod, chown, type FileHandle, mkdir, open } from "node:fs/promises";
+
+export interface Owner {
+  readonly uid: number;
+  readonly gid: number;
+}
+
+/** Linux's O_PATH, which Node does not export. It needs no read permission, and opening a FIFO or a device has no effect. */
+const pathOnly = 0o10000000;
+
+/** Opens an entry of any type. A symbolic link is opened itself. */
+export function openEntry(path: string | Buffer): Promise<FileHandle> {
+  return open(path, pathOnly | constants.O_NOFOLLOW);
+}
+
+/** A path that leads to the open entry, even if it has been renamed or replaced. */
+export function pathOf({ fd }: FileHandle): string {
+  return `/proc/self/fd/${fd}`;
+}
+
+/**
+ * Calls `use` with a stable path of the directory.
+ * @throws if `path` is missing, or is a link or a file
+ */
+export async function withDirectory<T>(path: string, use: (stablePath: string) => T | Promise<T>): Promise<T> {
+  const directory = await open(path, pathOnly | constants.O_NOFOLLOW | constants.O_DIRECTORY);
+  try {
+    return await use(pathOf(directory));
+  } finally {
+    await directory.close();
+  }
+}
+
+/**
+ * Creates the missing directories of `names` below `base`, with this owner and mode. Existing directories are not changed.
+ * @throws if a link or a file is in the way
+ */
+export async function makeBelow(base: string, names: readonly string[], owner: Owner | undefined, mode: number): Promise<void> {
+  const [name, ...rest] = names;
+  if (name === undefined) return;
+  const isNew = await mkdir(`${base}/${name}`, mode).then(
+    () => true,
+    () => false, // It exists, or opening it reports the problem.
+  );
+  await withDirectory(`${base}/${name}`, async (directory) => {
+    if (isNew && owner) await chown(directory, owner.uid, owner.gid);
+    if (isNew) await chmod(directory, mode); // The umask has reduced it.
+    await makeBelow(directory, rest, owner, mode);
+  });
+}

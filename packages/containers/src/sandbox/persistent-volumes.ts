@@ -1,0 +1,88 @@
+/** Permissions of persistent volumes: a volume belongs to the user of the container that writes to it, and other users cannot enter it. */
+import { chownSync, statSync } from "node:fs";
+import { dirname } from "node:path";
+import { type ContainerVolume, err, ok, type Result } from "@mesolite/base";
+import { changeMode, isAccessGroup, shareDirectory } from "./access-group.ts";
+import { type Owner, withDirectory } from "./directory-handle.ts";
+import { transferOwnership } from "./transfer-ownership.ts";
+
+/**
+ * Closes a volume to all but its owner and its access group, and hides the names of its role's volumes.
+ * @param keepsTraversal other users may still open files by name, because a running container may depend on that
+ */
+export function restrictVolume(path: string, keepsTraversal = false): void {
+  restrict(path, keepsTraversal);
+  if (/\/volumes\/roles\/[^/]+\/[^/]+$/.test(path)) changeMode(dirname(path), (mode) => mode & ~0o066);
+}
+
+function restrict(directory: string, keepsTraversal: boolean): void {
+  const closed = (keepsTraversal ? 0o066 : 0o077) & (isAccessGroup(statSync(directory).gid) ? 0o007 : 0o077);
+  changeMode(directory, (mode) => (mode | 0o700) & ~closed);
+}
+
+/** Closes the volumes that no other container uses. Fails if one is missing: a task must not start again on an empty directory. */
+export function closeVolumes(volumes: readonly ContainerVolume[]): Promise<Result<void>> {
+  return forEachPersistent(volumes, (directory, { isPersistent, readOnly, otherUsers }) => {
+    if (isPersistent && !readOnly && otherUsers === undefined) restrict(directory, false);
+  });
+}
+
+/**
+ * Opens to a container that is not root the volumes that it will not own alone.
+ * @param canOwn false: the agent cannot give any volume to the container's user
+ * @returns the supplementary groups that the container needs
+ */
+export async function shareVolumes(volumes: readonly ContainerVolume[], canOwn = true): Promise<Result<readonly number[]>> {
+  const groups: number[] = [];
+  const shared = await forEachPersistent(volumes, (directory, { readOnly, otherUsers }) => {
+    // With the set-group-ID bit, new files inherit the group.
+    if (readOnly || otherUsers === "write" || !canOwn) groups.push(shareDirectory(directory, readOnly ? 0o050 : 0o2070));
+  });
+  return shared.ok ? ok(groups) : shared;
+}
+
+/**
+ * Gives the writable volumes to the container's user. Their content follows, unless containers of other users write there too, or the user is
+ * root, who needs no ownership.
+ */
+export function ownVolumes(volumes: readonly ContainerVolume[], owner: Owner, signal: AbortSignal): Promise<Result<void>> {
+  return forEachPersistent(volumes, async (directory, { readOnly, otherUsers }) => {
+    if (readOnly) return;
+    if (owner.uid !== 0 && otherUsers !== "write") await transferOwnership(directory, owner, signal, otherUsers !== undefined);
+    else if (otherUsers !== "write" || statSync(directory).uid === 0) chownSync(directory, owner.uid, -1);
+    if (otherUsers === undefined) restrict(directory, false);
+  });
+}
+
+/**
+ * For a Docker container that starts as root and may then switch to a user of its image, as PostgreSQL and nginx do. A volume that the container
+ * has given to such a user keeps its mode.
+ * @param frameworkUid earlier releases gave the volume to this user
+ */
+export function allowTraversal(volumes: readonly ContainerVolume[], frameworkUid = 0): Promise<Result<void>> {
+  return forEachPersistent(volumes, (directory, { readOnly, otherUsers }) => {
+    if (readOnly || otherUsers !== undefined || [0, frameworkUid, process.getuid?.()].includes(statSync(directory).uid))
+      changeMode(directory, (mode) => mode | 0o011);
+  });
+}
+
+/** The directory of the persistent volume in which this volume lies, if any. */
+export function persistentDirectory({ hostPath, isPersistent, persistentRoot }: ContainerVolume): string | undefined {
+  return isPersistent ? hostPath : persistentRoot;
+}
+
+async function forEachPersistent(
+  volumes: readonly ContainerVolume[],
+  use: (directory: string, volume: ContainerVolume) => void | Promise<void>,
+): Promise<Result<void>> {
+  for (const volume of volumes) {
+    const path = persistentDirectory(volume);
+    if (path === undefined) continue;
+    try {
+      await withDirectory(path, (directory) => use(directory, volume));
+    } catch (error) {
+      return err(`the persistent volume at ${volume.containerPath} can't be used: ${(error as Error).message}`);
+    }
+  }
+  return ok(undefined);
+}

@@ -1,0 +1,14 @@
+import { type AgentState, volumesOnDisk } from "@mesolite/agent";
+import { restrictVolume } from "@mesolite/containers";
+import type { Logger } from "@mesolite/runtime";
+
+/** Closes the persistent volumes that Apache Mesos or an earlier release has left readable for every user. */
+export function restrictVolumes(state: AgentState, log: Pick<Logger, "warn">): void {
+  for (const { path, hasOtherUsers } of volumesOnDisk(state)) {
+    try {
+      restrictVolume(path, hasOtherUsers);
+    } catch (error) {
+      log.warn(`cannot restrict access to the persistent volume ${path}: ${(error as Error).message}`);
+    }
+  }
+}
