@@ -242,6 +242,23 @@ describe.each([
     expect([c.running("/db").length, states(c)]).toEqual([1, ["/db in-use"]]);
   });
 
+  it.each([
+    ["reports it missing if that is on its host under a new agent id", undefined, "missing"],
+    ["keeps waiting for it if that is on another host", "other-host", "suspended"],
+  ])("finds only the reservation of a volume, and %s", (_, hostname, state) => {
+    const c = cluster(1);
+    c.http("POST", "/v2/apps", resident("/db"));
+    c.advance(30_000);
+    c.http("PUT", "/v2/apps/db", { instances: 0 });
+    c.advance(30_000);
+    const agent = c.agents.pop()!;
+    c.agents.push({ ...agent, id: "agent-1", hostname: hostname ?? agent.hostname });
+    c.reservations.renamed(agent.id, "agent-1");
+    c.reservations.apply("agent-1", { type: "DESTROY", destroy: { volumes: [...c.reservations.volumes()] } });
+    c.advance(700_000);
+    expect(states(c)).toEqual([`/db ${state}`]);
+  });
+
   it("does not create a second volume for an instance that had none yet in the copy", () => {
     const c = cluster(3);
     c.agents.forEach(({ id }) => c.away.add(id));
