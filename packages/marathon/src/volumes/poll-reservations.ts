@@ -4,7 +4,7 @@
  * an agent with a pending cleanup is back, so that no role has to ask for offers in the meantime.
  */
 import { hasMarker, noVolumesAttribute } from "@mesolite/resources";
-import { hasLiveTask } from "../instances/instance.ts";
+import { type AgentInfo, hasLiveTask } from "../instances/instance.ts";
 import type { AgentReservations } from "../messages.ts";
 import type { Turn } from "../turn.ts";
 import { discoverVolumes, ownReservations, unwantedResources } from "./unowned-reservations.ts";
@@ -38,9 +38,11 @@ export function onReservationsListed(turn: Turn, agents: readonly AgentReservati
   if (!agents) return requestPendingCleanups(turn);
   const { cleanups, releasedSincePoll } = turn.state.volumes;
   const listed = new Set<string>();
+  const holders = new Map<string, AgentInfo>();
   for (const { agent, isActive, resources } of agents) {
     for (const held of ownReservations(turn.state, resources)) {
       discoverVolumes(turn, held, agent);
+      holders.set(held.instanceId, agent);
       for (const resource of held.resources) listed.add(volumeOf(resource)?.uuid ?? "");
       const isCurrent = isActive && !releasedSincePoll.has(held.instanceId);
       if (isCurrent && unwantedResources(turn.state, held).length > 0) requestCleanup(turn, { ...held, agent });
@@ -52,7 +54,7 @@ export function onReservationsListed(turn: Turn, agents: readonly AgentReservati
   );
   for (const [instanceId, { agentId }] of cleanups) if (!activeAgents.has(agentId)) cleanups.delete(instanceId);
   checkDeletions(turn, listed, activeAgents);
-  findMissing(turn, listed, activeAgents);
+  findMissing(turn, listed, activeAgents, holders);
 }
 
 /** Without the master's list, only an offer can show whether an agent is back. */
@@ -72,8 +74,16 @@ function checkDeletions(turn: Turn, listed: ReadonlySet<string>, activeAgents: R
   }
 }
 
-/** Volumes that were created or in use after the poll was sent may be absent from its result. */
-function findMissing({ state, nowMs }: Turn, listed: ReadonlySet<string>, activeAgents: ReadonlySet<string>): void {
+/**
+ * Volumes that were created or in use after the poll was sent may be absent from its result.
+ * @param holders the agent that lists each instance's reservation. On the same host, it is the recorded agent, possibly under a new id.
+ */
+function findMissing(
+  { state, nowMs }: Turn,
+  listed: ReadonlySet<string>,
+  activeAgents: ReadonlySet<string>,
+  holders: ReadonlyMap<string, AgentInfo>,
+): void {
   const { missing, retained, polledAtMs } = state.volumes;
   const idle: InstanceVolumes[] = [...retained.values()].filter(({ sinceMs }) => sinceMs < polledAtMs);
   for (const instance of state.instances.all()) {
@@ -82,7 +92,9 @@ function findMissing({ state, nowMs }: Turn, listed: ReadonlySet<string>, active
     if (volumes) idle.push(volumes);
   }
   missing.clear();
-  for (const { agent, volumes } of idle) {
-    for (const { uuid } of confirmedVolumes(volumes)) if (activeAgents.has(agent.agentId) && !listed.has(uuid)) missing.add(uuid);
+  for (const { instanceId, agent, volumes } of idle) {
+    const holder = holders.get(instanceId);
+    const { agentId } = holder?.host === agent.host ? holder : agent;
+    for (const { uuid } of confirmedVolumes(volumes)) if (activeAgents.has(agentId) && !listed.has(uuid)) missing.add(uuid);
   }
 }
