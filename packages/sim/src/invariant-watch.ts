@@ -6,7 +6,7 @@ import { checkMachine, checkOnce, checkResources, type Free, UpdateHistory } fro
 import { checkExecutors } from "./executors/executor-invariants.ts";
 import { StoredUpdates } from "./executors/stored-updates.ts";
 import { checkReservations, isHeldAgain } from "./kept-volumes.ts";
-import { checkDrains, checkInverseOffers } from "./machine-operator.ts";
+import { checkDrains, checkUncheckpointed, checkInverseOffers } from "./machine-operator.ts";
 import type { MarathonNode } from "./marathon-node.ts";
 import { checkOnePerAgent } from "./covered-agents.ts";
 import type { MarathonOperator } from "./marathon-operator.ts";
@@ -94,6 +94,7 @@ export class InvariantWatch {
     this.#spared.set(master.state, checkResources(master.state, freeOn, isSpared));
     checkReservations(master.state);
     checkDrains(master.state);
+    checkUncheckpointed(master.state);
     checkInverseOffers(master.state);
     const known = this.#offerIds.get(node) ?? new Set();
     checkRoleLimits(master.state, known);

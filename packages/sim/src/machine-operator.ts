@@ -139,6 +139,20 @@ export function checkDrains({ agents, tasksByAgent, offersByAgent }: MasterState
   }
 }
 
+/** After every event of a master: a disconnected agent has only tasks of frameworks that use checkpointing. */
+export function checkUncheckpointed({ agents, frameworks, tasksByAgent }: MasterState): void {
+  for (const { id, connected } of agents.values()) {
+    for (const frameworkId of (connected ? undefined : tasksByAgent.get(id)?.keys()) ?? []) {
+      const framework = frameworks.get(frameworkId);
+      if (framework && !framework.info.checkpoint)
+        throw new Violation(
+          "checkpointing",
+          `the disconnected agent ${id} has tasks of ${frameworkId}, which does not use checkpointing`,
+        );
+    }
+  }
+}
+
 /** After every event of a master: who is asked about maintenance can answer, and it is about an agent that takes tasks. */
 export function checkInverseOffers({ inverseOffers, agents, frameworks }: MasterState): void {
   for (const { id, agent_id, framework_id } of inverseOffers.values()) {

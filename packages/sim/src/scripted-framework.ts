@@ -169,7 +169,7 @@ export class ScriptedFramework implements SchedulerClient {
       user: this.name.endsWith("1") ? guest : "root",
       name: this.name,
       failover_timeout: this.#manners.life === "stays" ? 3600 : shortFailoverS,
-      checkpoint: true,
+      checkpoint: !this.name.endsWith("2"), // About half of the clusters have a third framework.
       roles: [this.name],
       capabilities: [
         { type: "MULTI_ROLE" },
