@@ -1,15 +1,14 @@
 // A server whose data folder is put back to an older copy, as after a lost disk, under clients that have seen more.
 import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { ZooKeeper } from "@mesolite/zookeeper";
 import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
 import { runProgram, start } from "../support/program.ts";
 import { type Ensemble, startEnsemble } from "./ensemble.ts";
+import { startRelay } from "./relay.ts";
 
-/** A restarted server expires a session after this long, which must cover one hanging attempt and the pause after it on a busy machine. */
-const sessionTimeoutMs = 4000;
 const open: ZooKeeper[] = [];
 let ensemble: Ensemble;
 
@@ -30,7 +29,7 @@ function copyData({ servers }: Ensemble, from: string, to: string): void {
   cpSync(at(from), at(to), { recursive: true });
 }
 
-async function client(address: string): Promise<ZooKeeper> {
+async function client(address: string, sessionTimeoutMs = 2000): Promise<ZooKeeper> {
   const zk = new ZooKeeper(address, { sessionTimeoutMs });
   open.push(zk);
   await zk.connected(20_000);
@@ -39,13 +38,19 @@ async function client(address: string): Promise<ZooKeeper> {
 
 test("sessions that the copy knows, and later ones, end; one that was only cut off for long goes on", async () => {
   const address = `zk://${ensemble.connectString}/`;
-  const early = await client(address);
+  const relay = await startRelay(ensemble.servers[0]!.port);
+  onTestFinished(() => relay.close());
+  // The restarted server expires this session after its timeout, and on a busy machine takes seconds for its first handshake.
+  const early = await client(`zk://127.0.0.1:${relay.port}/`, 8000);
   await early.create("/before");
 
+  // A starting server may leave a connection hanging while the session's time runs, so the client is let through only when it serves.
+  relay.cut();
   await ensemble.killServer(0);
   copyData(ensemble, "data", "copy");
   await eventually("the session is at risk", () => early.safeForMs() === 0);
   await ensemble.restart(0);
+  relay.heal();
   await early.connected(20_000);
   expect(await early.exists("/before")).toBeDefined();
 
