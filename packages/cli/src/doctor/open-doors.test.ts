@@ -16,14 +16,14 @@ const agent = (name: string, flags: Record<string, string> | undefined) =>
 
 test("a cluster that is locked has nothing to tell", () => {
   expect(diagnose([master, agent("a", locked), { kind: "marathon", name: "marathon", flags: locked }])).toEqual({
-    text: "Every door of master, marathon, 1 agent asks who comes.\n",
+    text: "Authentication is enabled on: master, marathon, 1 agent.\n",
     hasOpenDoors: false,
   });
 });
 
 test("who does not answer is not called open", () => {
   expect(diagnose([master, agent("a", locked), agent("b", undefined)])).toEqual({
-    text: "Every door of master, 1 agent asks who comes.\nNobody knows of agent b: no flags are told there.\n",
+    text: "Authentication is enabled on: master, 1 agent.\nAuthentication was not checked on agent b: /flags could not be read.\n",
     hasOpenDoors: false,
   });
 });
@@ -34,10 +34,10 @@ test("a locked daemon that speaks without TLS is open for who reads along", () =
     { ...agent("a", locked), isReadable: true },
   ]);
   expect(text).toContain(`master http://m:5050
-  read along on the network, passwords too  LIBPROCESS_SSL_ENABLED
+  read network traffic, including passwords  LIBPROCESS_SSL_ENABLED
 
 agent a
-  read along`);
+  read network traffic`);
 });
 
 test("what is open has the flag that closes it; agents with the same doors are one line", () => {
@@ -49,20 +49,20 @@ test("what is open has the flag that closes it; agents with the same doors are o
     { kind: "marathon", name: "marathon http://m:8080", flags: {} } as const,
   ];
   expect(diagnose(daemons)).toEqual({
-    text: `Whoever reaches these may do this, and nobody asks who he is:
+    text: `An unauthenticated client that can reach these daemons can do the following:
 
 master http://m:5050
-  register an agent, and get what tasks are given  --authenticate_agents
+  register an agent and receive the secrets of tasks  --authenticate_agents
 
 agent a, agent b, agent c and 2 more
-  read what its tasks write  --authenticate_http_readonly
+  read the logs and files of its tasks  --authenticate_http_readonly
 
 marathon http://m:8080
-  run commands on the agents, as an app  --http_credentials
+  run commands on the agents as an app  --http_credentials
 
---authenticate_… want --credentials=FILE beside them, --http_credentials is NAME:PASSWORD. docs/security.md has an example of all.
+The --authenticate_… flags need a credentials file, and Marathon's --http_credentials takes NAME:PASSWORD. See docs/security.md for an example.
 
-Nobody knows of agent f: no flags are told there.
+Authentication was not checked on agent f: /flags could not be read.
 `,
     hasOpenDoors: true,
   });
