@@ -5,8 +5,9 @@ import { agentSilenceMs, askAgents } from "../ask/ask-agents.ts";
 import { ask, known } from "../ask/ask.ts";
 import { agentUrl } from "../ask/login.ts";
 import { print } from "../ask/print.ts";
-import { report } from "../report.ts";
+import { CommandError, report } from "../report.ts";
 import { appPolicyWarning } from "./app-policies.ts";
+import { missingAclsWarning } from "./missing-acls.ts";
 import { type Checked, diagnose, type Findings } from "./open-doors.ts";
 import { checkDowngrade, checkHttpPort } from "./plain-text.ts";
 import { checkZooKeeper } from "./zookeeper-access.ts";
@@ -24,20 +25,30 @@ interface MarathonInfo {
 export function addDoctorCommand(program: Command): void {
   const command = program
     .command("doctor")
-    .description("List what strangers may do in a cluster, with the flags that keep them out");
+    .description("Check a cluster for missing authentication, TLS and ACLs, and list the flags to set");
   addAddresses(command)
-    .addHelpText("after", "\nThe exit status is 1 where something is open.")
+    .addHelpText(
+      "after",
+      "\nThe exit status is 1 if something is open to unauthenticated clients, or if the master's flags cannot be read.\nWarnings about ACLs and app policies do not change it.",
+    )
     .action((addresses: Addresses) =>
       report(async () => {
-        const { text, hasOpenDoors } = diagnose(await examine(addresses));
-        await print(text + (await appPolicyWarning(addresses.marathon)));
+        const daemons = await examine(addresses);
+        const { text, hasOpenDoors } = diagnose(daemons);
+        const { marathon } = addresses;
+        await print(text + (await appPolicyWarning(marathon)) + (await missingAclsWarning(marathon, daemons)));
         if (hasOpenDoors) process.exitCode = 1;
       }),
     );
 }
 
 async function examine({ master, marathon }: Addresses): Promise<readonly Checked[]> {
-  const found = await known<FlagsAnswer>(`${master}/flags`, "--master");
+  const response = await ask<FlagsAnswer>(`${master}/flags`, "--master");
+  if (response.kind === "failed") {
+    const prefix = response.lacksRight ? "Authentication and ACLs were not checked: " : "";
+    throw new CommandError(prefix + response.message);
+  }
+  const found = response.kind === "found" ? response.answer : undefined;
   const { risks = [], unchecked = [] } = await checkZooKeeper("master", found?.flags?.["zk"]);
   const findings = { risks: [...(await checkDowngrade(master)), ...risks], unchecked };
   return [

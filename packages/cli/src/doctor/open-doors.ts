@@ -1,19 +1,19 @@
 /** What somebody may do at a daemon whose flag is off, and nobody asks him who he is. */
 const doors = {
   master: {
-    authenticate_http_frameworks: "run commands on the agents, as a framework over HTTP",
-    authenticate_frameworks: "run commands on the agents, as a framework on libmesos",
-    authenticate_agents: "register an agent, and get what tasks are given",
-    authenticate_http_readwrite: "end frameworks, change quotas, open a terminal in a task",
-    authenticate_http_readonly: "read what runs, and what tasks write",
+    authenticate_http_frameworks: "run commands on the agents as an HTTP framework",
+    authenticate_frameworks: "run commands on the agents as a libmesos framework",
+    authenticate_agents: "register an agent and receive the secrets of tasks",
+    authenticate_http_readwrite: "tear down frameworks, change quotas, open a terminal in a task",
+    authenticate_http_readonly: "read the cluster state and task logs",
   },
   agent: {
-    authenticate_http_readwrite: "run commands in its containers, and end them",
-    authenticate_http_readonly: "read what its tasks write",
-    authenticate_http_executors: "speak for executors, and get what their tasks are given",
+    authenticate_http_readwrite: "run commands in its containers, and kill them",
+    authenticate_http_readonly: "read the logs and files of its tasks",
+    authenticate_http_executors: "impersonate executors and receive the secrets of their tasks",
   },
   marathon: {
-    http_credentials: "run commands on the agents, as an app",
+    http_credentials: "run commands on the agents as an app",
   },
 } as const;
 
@@ -58,7 +58,7 @@ export function diagnose(daemons: readonly Checked[]): Diagnosis {
   const told = new Map<string, string[]>();
   const silent = daemons.filter(({ flags }) => flags === undefined).map(({ name }) => name);
   const notes = daemons.flatMap(({ unchecked = [] }) => unchecked);
-  if (silent.length > 0) notes.unshift(`Nobody knows of ${headOf(silent)}: no flags are told there.`);
+  if (silent.length > 0) notes.unshift(`Authentication was not checked on ${headOf(silent)}: /flags could not be read.`);
   const unknown = notes.map((note) => `${note}\n`).join("");
   for (const { kind, name, flags, isReadable, risks = [] } of daemons) {
     if (flags === undefined) continue;
@@ -75,12 +75,12 @@ export function diagnose(daemons: readonly Checked[]): Diagnosis {
   const hasOpenDoors = lines.length > 0;
   const answering = daemons.filter(({ flags }) => flags !== undefined);
   const text = hasOpenDoors
-    ? `Whoever reaches these may do this, and nobody asks who he is:\n\n${lines.join("\n")}\n${howText}${unknown && "\n"}`
-    : `Every door of ${countOf(answering)} asks who comes.\n`;
+    ? `An unauthenticated client that can reach these daemons can do the following:\n\n${lines.join("\n")}\n${howText}${unknown && "\n"}`
+    : `Authentication is enabled on: ${countOf(answering)}.\n`;
   return { text: text + unknown, hasOpenDoors };
 }
 
-const howText = `--authenticate_… want --credentials=FILE beside them, --http_credentials is NAME:PASSWORD. docs/security.md has an example of all.\n`;
+const howText = `The --authenticate_… flags need a credentials file, and Marathon's --http_credentials takes NAME:PASSWORD. See docs/security.md for an example.\n`;
 
 function openDoors(
   kind: Checked["kind"],
@@ -91,16 +91,16 @@ function openDoors(
   const open: (readonly [string, string])[] = Object.entries(doors[kind])
     .filter(([flag]) => (flags[flag] ?? "false") === "false")
     .map(([flag, what]) => [`--${flag}`, what]);
-  if (isReadable) open.push([encryption[kind], "read along on the network, passwords too"]);
+  if (isReadable) open.push([encryption[kind], "read network traffic, including passwords"]);
   open.push(...risks.map(({ risk, remedy }) => [remedy, risk] as const));
   const width = Math.max(0, ...open.map(([, what]) => what.length));
   return open.map(([flag, what]) => `  ${what.padEnd(width)}  ${flag}`);
 }
 
-/** Names that tell somebody which ones are meant; the rest is a number. */
+/** How many daemons are listed by name. The rest are counted. */
 const mostNamed = 3;
 
-function headOf(names: readonly string[]): string {
+export function headOf(names: readonly string[]): string {
   const named = names.slice(0, mostNamed).join(", ");
   return names.length > mostNamed ? `${named} and ${names.length - mostNamed} more` : named;
 }

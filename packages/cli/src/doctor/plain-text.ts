@@ -10,7 +10,7 @@ export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
     status: 400,
   }));
   if (status === 400) return [];
-  return [{ risk: "use its TLS port in plain text, passwords too", remedy: "LIBPROCESS_SSL_SUPPORT_DOWNGRADE=false" }];
+  return [{ risk: "use its TLS port in plain text, which exposes passwords", remedy: "LIBPROCESS_SSL_SUPPORT_DOWNGRADE=false" }];
 }
 
 /**
@@ -22,5 +22,5 @@ export async function checkHttpPort(url: string, httpPort: number): Promise<read
   const response = await askUrl(`${plain}/ping`, { silenceMs: agentSilenceMs }).catch(() => undefined);
   const isMarathon =
     /^pong|Marathon/.test(response?.text ?? "") || /Mesosphere/.test(response?.headers["www-authenticate"] ?? "");
-  return isMarathon ? [{ risk: `use ${plain} in plain text, passwords too`, remedy: "--disable_http" }] : [];
+  return isMarathon ? [{ risk: `use ${plain} in plain text, which exposes passwords`, remedy: "--disable_http" }] : [];
 }

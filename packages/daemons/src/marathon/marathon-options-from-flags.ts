@@ -1,3 +1,4 @@
+import { type Acls, limitedGroups } from "@mesolite/http-api";
 import type { Credentials } from "@mesolite/http-api";
 import { defaultConfig, type MarathonConfig, pathOfUri } from "@mesolite/marathon";
 import { masterLocator, ownUser } from "@mesolite/net";
@@ -53,8 +54,10 @@ export function marathonOptionsFromFlags(flags: Flags, log: Logger): MarathonOpt
       ? { address: zookeeperAddress("marathon", "master", master, invalidFlag), ...session }
       : undefined,
     core: {
-      ...coreConfig(flags, master, `${https?.isOnly ? "https" : "http"}://${hostnameOf(flags)}:${first}`, zk),
-      acls: aclsFlag("marathon", flags, log, invalidFlag),
+      ...withAcls(
+        coreConfig(flags, master, `${https?.isOnly ? "https" : "http"}://${hostnameOf(flags)}:${first}`, zk),
+        aclsFlag("marathon", flags, log, invalidFlag),
+      ),
       secretKeyId: secrets?.keyId,
     },
     secrets,
@@ -79,6 +82,12 @@ export function marathonOptionsFromFlags(flags: Flags, log: Logger): MarathonOpt
   };
   if (strangers !== undefined) log.warn(strangers);
   return options;
+}
+
+/** Adds the ACLs, and the field of /v2/info from which `mesolite doctor` learns that master and agents need ACLs too. */
+function withAcls(config: MarathonConfig, acls: Acls | undefined): MarathonConfig {
+  if (!acls || limitedGroups(acls).length === 0) return { ...config, acls };
+  return { ...config, acls, info: { ...config.info, marathon: { ...config.info.marathon, acls_limit_groups: true } } };
 }
 
 function callbacksOf(flags: Flags): MarathonOptions["callbacks"] {

@@ -17,7 +17,7 @@ export function appPolicyOf(
  * the data of other groups through the agents.
  */
 export function groupsWithoutPolicy(acls: Acls): readonly string[] {
-  const found = cache.get(acls) ?? findGroupsWithoutPolicy(acls);
+  const found = cache.get(acls) ?? limitedGroups(acls).filter((pattern) => !appPolicyOf(acls, pattern));
   cache.set(acls, found);
   return found;
 }
@@ -25,7 +25,8 @@ export function groupsWithoutPolicy(acls: Acls): readonly string[] {
 /** The search is quadratic in the number of teams, and clients poll `/v2/info`. Marathon fills the cache when it starts. */
 const cache = new WeakMap<Acls, readonly string[]>();
 
-function findGroupsWithoutPolicy(acls: Acls): readonly string[] {
+/** The ids and patterns where a principal may deploy that may not deploy everywhere. */
+export function limitedGroups(acls: Acls): readonly string[] {
   const { create_apps = [], update_apps = [] } = acls.rules;
   const rules = [...create_apps, ...update_apps];
   const namesIn = (member: "principals" | "objects"): string[] =>
@@ -41,7 +42,7 @@ function findGroupsWithoutPolicy(acls: Acls): readonly string[] {
     );
     if (allowed.length < patterns.length) for (const pattern of allowed) found.add(pattern);
   }
-  return [...found].filter((pattern) => !appPolicyOf(acls, pattern)).sort();
+  return [...found].sort();
 }
 
 /** The warning about the result of `groupsWithoutPolicy`. */

@@ -1,0 +1,37 @@
+import { agentSilenceMs } from "../ask/ask-agents.ts";
+import { ask } from "../ask/ask.ts";
+import { type Checked, headOf } from "./open-doors.ts";
+
+interface MarathonInfo {
+  /** Empty for a caller that may not view the configuration. */
+  readonly marathon_config?: { readonly framework_name?: string; readonly acls_limit_groups?: boolean };
+}
+
+/** Warns if Marathon's ACLs limit principals to groups while the master or an agent has no ACLs. Returns an empty text otherwise. */
+export async function missingAclsWarning(marathon: string, daemons: readonly Checked[]): Promise<string> {
+  const mesos = daemons.filter(({ kind }) => kind !== "marathon");
+  const missing = mesos.filter(({ flags }) => flags && !flags["acls"]).map(({ name }) => name);
+  const unknown = mesos.filter(({ flags }) => !flags).map(({ name }) => name);
+  if (missing.length + unknown.length === 0 || !daemons.some(({ kind }) => kind === "marathon")) return "";
+  const info = await ask<MarathonInfo | null>(`${marathon}/v2/info`, "--marathon", undefined, agentSilenceMs);
+  const config = info.kind === "found" ? info.answer?.marathon_config : undefined;
+  const unchecked = unknown.length > 0 ? `ACLs were not checked on ${headOf(unknown)}: /flags could not be read.\n` : "";
+  if (config?.acls_limit_groups) return unchecked + (missing.length > 0 ? warningText(missing) : "");
+  if (config?.framework_name !== undefined) return "";
+  return unchecked + (missing.length > 0 ? hiddenConfigText(missing) : "");
+}
+
+function warningText(names: readonly string[]): string {
+  return (
+    `\nWarning: Marathon's ACLs limit principals to groups, but --acls is not set on ${headOf(names)}. ` +
+    "A principal that can log in there can read the logs of other groups and run commands in their tasks. " +
+    'See "Isolation between teams" in docs/security.md\n'
+  );
+}
+
+function hiddenConfigText(names: readonly string[]): string {
+  return (
+    `--acls is not set on ${headOf(names)}. Whether that bypasses Marathon's ACLs was not checked: ` +
+    "run doctor as a principal that may view Marathon's configuration.\n"
+  );
+}
