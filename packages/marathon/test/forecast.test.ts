@@ -166,3 +166,17 @@ describe("where it would run", () => {
     expect([problem, apps[0].placement, apps[0].start]).toEqual(["no master", undefined, 1]);
   });
 });
+
+it("a dry run lists the groups whose change no app shows", () => {
+  const c = cluster(1);
+  const groups = (method: string, id: string, body?: unknown) => c.http(method, `/v2/groups${id}?dryRun=true`, body).json.groups;
+  const enforced = [{ path: "/enforceRole", before: false, after: true }];
+  expect(groups("PUT", "/shop", { apps: [sleepApp("/shop/web")] })).toBeUndefined();
+  expect(groups("PUT", "/batch", { apps: [] })).toEqual([{ id: "/batch", change: "create", differences: [] }]);
+  c.http("PUT", "/v2/groups/batch", { apps: [] });
+  expect(groups("PUT", "/batch", { apps: [] })).toBeUndefined();
+  expect(groups("PUT", "/batch", { apps: [], enforceRole: true })).toEqual([
+    { id: "/batch", change: "update", differences: enforced },
+  ]);
+  expect(groups("DELETE", "/batch")).toEqual([{ id: "/batch", change: "remove", differences: [] }]);
+});

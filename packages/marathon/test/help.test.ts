@@ -4,6 +4,7 @@ import { type Room, withRoom } from "../src/index.ts";
 import { cluster } from "./cluster.ts";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 import type { Json } from "./http-answer.ts";
+import { helpFor } from "../src/queue/help.ts";
 
 /** The explanation as a master completes it that knows the agents, of 4 cpus and 4096 MiB each. */
 function explained(c: FakeCluster, id: string, more: Partial<Room> = {}): Json {
@@ -141,4 +142,12 @@ describe("what would help", () => {
     c.advance(1000);
     expect(explained(c, "/big", { agents: [] })).toMatchObject({ agents: [], help: [{ kind: "addAgent" }] });
   });
+});
+
+it("waiting for offers is not the only advice for an app whose tasks fail", () => {
+  const causes = [
+    { kind: "tasksFail", text: "", message: "Command exited with status 3" },
+    { kind: "asksSoon", text: "", leftMs: 1700 },
+  ];
+  expect(helpFor({ needs: {}, causes, agents: [] }).map(({ kind }) => kind)).toEqual(["mend", "wait"]);
 });

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { serve } from "../../test/serve.ts";
 import { apply } from "./apply.ts";
+import { diff } from "../diff/diff.ts";
 
 const cleanups: (() => void)[] = [];
 afterEach(() => {
@@ -253,4 +254,34 @@ test("shows what all files would change before any of them is sent; one that is 
   expect(told()).toMatch(/^\/web: new, 1 instance started\n\n.*deployment d has begun\n$/s);
   await expect(apply([file(web), file('{"id":"/bad"}')], { ...options, marathon: url })).rejects.toThrow("unknown");
   expect(asked.filter((question) => question === put)).toHaveLength(1);
+});
+
+test.each([
+  ["Mesolite plans the change", 200, true],
+  ["Apache Marathon gets no dry run", 404, false],
+])("for a caller who may not change the root group, %s", async (_, status, isPlanned) => {
+  output("stdout");
+  const { url, asked } = await marathon({
+    [probe]: () => [403, { message: "not authorized" }],
+    "GET /v2/openapi.json": () => [status, { paths: {} }],
+    [`${put}&dryRun=true`]: () => [200, { steps: [], deployments: [], apps: [] }],
+    [put]: () => [200, { deploymentId: "d" }],
+  });
+  await apply([file(web)], { ...options, wait: false, marathon: url });
+  expect(asked.slice(2)).toEqual(isPlanned ? [`${put}&dryRun=true`, put] : [put]);
+});
+
+test("a change of a group's settings is shown by apply and diff", async () => {
+  const printed = output("stdout");
+  const groups = [{ id: "/batch", change: "update", differences: [{ path: "/enforceRole", before: false, after: true }] }];
+  const { url } = await marathon({
+    [probe]: () => [200, { apps: [] }],
+    "PUT /v2/groups/batch?dryRun=true": () => [200, { steps: [], deployments: [], apps: [], groups }],
+    "PUT /v2/groups/batch": () => [200, { deploymentId: "d" }],
+  });
+  const files = [file('{"id":"/batch","enforceRole":true,"apps":[]}')];
+  await apply(files, { ...options, wait: false, marathon: url });
+  expect(printed()).toMatch(/^\/batch: a changed group\n {2}enforceRole: false -> true\n/);
+  expect(await diff(files, { ...options, marathon: url })).toBe(1);
+  expect(printed()).toContain("  /batch\n-   enforceRole: false\n+   enforceRole: true\n");
 });
