@@ -115,9 +115,10 @@ async function printPlans(
   const rest = definitions.length > 1 ? ["Nothing has been changed, also not by the other files."] : [];
   if (errors.length > 0) throw new CommandError([...errors, ...rest].join("\n"));
   for (const { definition, parts = [definition], forecast } of requests) {
-    const unchanged = parts.filter(({ route }) => !forecast.apps.some(({ id }) => parts.length === 1 || route?.isOurs(id)));
+    const changed = [...forecast.apps, ...(forecast.groups ?? [])];
+    const unchanged = parts.filter(({ route }) => !changed.some(({ id }) => parts.length === 1 || route?.isOurs(id)));
     for (const { file } of unchanged) await print(`${file}: nothing to change\n`);
-    if (forecast.apps.length > 0) await print(`${planReport({ ...forecast, deployments: [] })}\n`);
+    if (changed.length > 0) await print(`${planReport({ ...forecast, deployments: [] })}\n`);
   }
   return requests;
 }

@@ -44,7 +44,7 @@ export function routeOf(definition: unknown): Route | undefined {
   if (kind === "app") return { path: `/v2/apps${encoded(own)}${replace}`, isOurs: (appId) => appId === own };
   // Marathon takes an id without a slash for one below the path.
   const path = own === "/" || !String(id).startsWith("/") ? "" : encoded(own);
-  return { path: `/v2/groups${path}`, isOurs: (appId) => appId.startsWith(own === "/" ? own : `${own}/`) };
+  return { path: `/v2/groups${path}`, isOurs: (id) => id === own || id.startsWith(own === "/" ? own : `${own}/`) };
 }
 
 function absolute(id: unknown): string | undefined {

@@ -62,7 +62,8 @@ export async function waitForApps(
       return [];
     }
     if (!own) break;
-    if (performance.now() - askedMs > patienceMs) {
+    const isLate = performance.now() > untilMs;
+    if (isLate || performance.now() - askedMs > patienceMs) {
       for (const app of unfinishedIn(own)) {
         const { about, text } = await reasonOf(marathon, app);
         if (told.get(app) !== about) writeErr(`${text}\n`);
@@ -70,7 +71,7 @@ export async function waitForApps(
       }
       askedMs = performance.now();
     }
-    if (performance.now() > untilMs) throw new CommandError(lateText(own, limitMs));
+    if (isLate) throw new CommandError(lateText(own, limitMs));
     await sleep(pollMs);
   }
   const found = await known<{ readonly apps: readonly App[] }>(`${marathon}/v2/apps?embed=apps.tasks`, "--marathon");

@@ -14,6 +14,9 @@ interface Change {
 /** This Marathon does not have the route: it is Apache Marathon, or an older release of Mesolite. */
 export class MissingRouteError extends CommandError {}
 
+/** The caller lacks a permission. */
+export class ForbiddenError extends CommandError {}
+
 export function lockedText(about: string): string {
   return `${about}: another deployment changes these apps. --force replaces it with this change; canaries that are not promoted stay paused`;
 }
@@ -29,6 +32,7 @@ export async function askToChange(
     throw new CommandError(noAnswer(error, where, "--marathon"));
   });
   if (status === 401) throw new CommandError(wantsLogin(where, "--marathon", text));
+  if (status === 403) throw new ForbiddenError(`${about}: ${problemText(text)}`);
   if (status === 409 && text.includes(" is locked")) throw new CommandError(lockedText(about));
   if (status === 405 || (status === 404 && !text.includes("does not exist")))
     throw new MissingRouteError(`${about}: ${problemText(text)}`);

@@ -1,14 +1,18 @@
-import type { Forecast } from "../plan/plan-report.ts";
+import type { Forecast, GroupForecast } from "../plan/plan-report.ts";
 
 /** How apps differ from their definitions, in the manner of diff: - has what Marathon has, + what the file says. Empty when they don't. */
-export function diffReport({ apps }: Forecast): string {
-  return apps.map((app) => `${linesOf(app).join("\n")}\n`).join("");
+export function diffReport({ apps, groups = [] }: Forecast): string {
+  const changes = [
+    ...groups.map((group) => linesOf(group, "group")),
+    ...apps.map((app) => linesOf(app, app.isJob ? "job" : app.isPod ? "pod" : "app")),
+  ];
+  return changes.map((lines) => `${lines.join("\n")}\n`).join("");
 }
 
-function linesOf({ id, change, differences, isJob, isPod }: Forecast["apps"][number]): readonly string[] {
+function linesOf({ id, change, differences }: GroupForecast, kind: string): readonly string[] {
   switch (change) {
     case "create":
-      return [`+ ${id}: Marathon has no such ${isJob ? "job" : isPod ? "pod" : "app"}`];
+      return [`+ ${id}: Marathon has no such ${kind}`];
     case "remove":
       return [`- ${id}: its group's definition does not have it`];
     case "update":

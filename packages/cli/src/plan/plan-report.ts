@@ -16,9 +16,12 @@ export interface Forecast {
   readonly steps: readonly { readonly actions: readonly Action[] }[];
   readonly deployments: readonly { readonly id: string }[];
   readonly apps: readonly AppForecast[];
+  readonly groups?: readonly GroupForecast[];
   readonly excluded?: readonly (Worded & { readonly agents: number })[];
   readonly problem?: string;
 }
+
+export type GroupForecast = Pick<AppForecast, "id" | "change" | "differences">;
 
 interface VolumeChange extends Volume {
   readonly action: "delete" | "retain" | "reuse" | "skip";
@@ -45,9 +48,9 @@ interface AppForecast {
 }
 
 /** What a change would do, in plain words. */
-export function planReport({ apps, steps, deployments, excluded = [] }: Forecast): string {
-  if (apps.length === 0) return "Nothing would change.\n";
-  const lines = apps.flatMap((app) => [...appLines(app), ""]);
+export function planReport({ apps, groups = [], steps, deployments, excluded = [] }: Forecast): string {
+  if (apps.length + groups.length === 0) return "Nothing would change.\n";
+  const lines = [...groups.map(groupLines), ...apps.map(appLines)].flatMap((one) => [...one, ""]);
   if (steps.length > 1 && apps.length > 1)
     lines.push("Steps, one after the other", ...steps.map((step, i) => `  ${i + 1}. ${stepText(step)}`), "");
   if (apps.some(({ waiting = 0 }) => waiting > 0) && excluded.length > 0)
@@ -56,13 +59,23 @@ export function planReport({ apps, steps, deployments, excluded = [] }: Forecast
   return joined(lines);
 }
 
+const groupTexts = { create: "a new group", update: "a changed group", remove: "the group is removed" } as const;
+
+function groupLines({ id, change, differences }: GroupForecast): string[] {
+  return [`${id}: ${groupTexts[change]}`, ...differenceLines(differences)];
+}
+
+function differenceLines(differences: AppForecast["differences"]): string[] {
+  return differences.map(({ path, before, after }) => `  ${path.slice(1)}: ${valueText(before)} -> ${valueText(after)}`);
+}
+
 function appLines(app: AppForecast): string[] {
   const { id, differences, placement = [], waiting = 0, causes = [], agents = [], help = [] } = app;
   const places = placement.map(({ host, instances }) => (instances === 1 ? host : `${host} (${instances})`));
   const hasNamedThem = causes.some(({ kind }) => kind === "agentsWithoutInstance");
   return [
     `${id}: ${whatHappens(app)}`,
-    ...differences.map(({ path, before, after }) => `  ${path.slice(1)}: ${valueText(before)} -> ${valueText(after)}`),
+    ...differenceLines(differences),
     ...canaryLines(app),
     ...volumeLines(app.volumes ?? []),
     ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),

@@ -38,5 +38,6 @@ function jsonLine(definition: Definition, requests: readonly PlannedRequest[]): 
   const steps = forecast.steps
     .map(({ actions }) => ({ actions: actions.filter(({ app, pod }) => isOurs(app ?? pod)) }))
     .filter(({ actions }) => actions.length > 0);
-  return `${JSON.stringify({ ...forecast, steps, apps: forecast.apps.filter(({ id }) => isOurs(id)) })}\n`;
+  const [apps, groups] = [forecast.apps, forecast.groups].map((changes) => changes?.filter(({ id }) => isOurs(id)));
+  return `${JSON.stringify({ ...forecast, steps, apps, groups })}\n`;
 }

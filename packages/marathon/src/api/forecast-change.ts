@@ -69,7 +69,7 @@ function* answerOf(
   prospects: readonly Prospects[] | string,
   sees: Sees,
 ): Sliced<DryRunAnswer> {
-  const { steps, lockedBy, apps } = yield* forecastOf(now, update);
+  const { steps, lockedBy, apps, groups } = yield* forecastOf(now, update);
   const isKnown = typeof prospects !== "string";
   const rehearsal = isKnown ? yield* rehearse(now, update.deployment.plan, prospects) : undefined;
   const problem = isKnown ? (rehearsal?.stage.isExhausted ? exhausted : undefined) : prospects;
@@ -86,9 +86,11 @@ function* answerOf(
     texts.push(JSON.stringify({ ...app, ...start, ...found }));
     yield 0.1;
   }
+  const visibleGroups = groups.filter(({ id }) => sees(id));
   const head = JSON.stringify({
     steps: steps.map(({ actions }) => stepJson({ actions: actions.filter(({ app }) => sees(app)) })),
     deployments: lockedBy.map((id) => ({ id })),
+    groups: visibleGroups.length > 0 ? visibleGroups : undefined,
     excluded,
     problem,
   });

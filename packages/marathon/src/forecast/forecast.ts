@@ -3,12 +3,14 @@ import type { DeploymentStep } from "../deployments/deployment.ts";
 import { conflictsOf, type PreparedUpdate } from "../deployments/update-root.ts";
 import { counts, hasLiveTask, isNew, type Instance } from "../instances/instance.ts";
 import type { Sliced } from "../slices.ts";
-import { type Difference, differencesOf } from "./differences.ts";
+import { type Difference, differencesBetween, differencesOf } from "./differences.ts";
 import { canariesOf } from "../deployments/canaries.ts";
 import { sized } from "../every-agent/coverage.ts";
 import type { Moment } from "../turn.ts";
 import { type VolumeChange, volumeChanges } from "./volume-changes.ts";
 import { warningsOf } from "./warnings.ts";
+import { ancestorsOf } from "../runspec/path-id.ts";
+import type { GroupNode, RootChange } from "../runspec/root.ts";
 
 /** What a change would do, as far as Marathon knows it by itself. */
 export interface Forecast {
@@ -16,6 +18,14 @@ export interface Forecast {
   /** Deployments that hold an app of it: without force it would be refused. */
   readonly lockedBy: readonly string[];
   readonly apps: readonly AppForecast[];
+  readonly groups: readonly GroupForecast[];
+}
+
+/** A group whose settings change, or that is created or removed without any app. */
+export interface GroupForecast {
+  readonly id: string;
+  readonly change: AppForecast["change"];
+  readonly differences: readonly Difference[];
 }
 
 export interface AppForecast extends Moves {
@@ -58,7 +68,7 @@ export function* forecastOf(
     apps.push({
       id,
       isPod: (after ?? before)?.pod && true,
-      change: before === null ? "create" : after === null ? "remove" : "update",
+      change: changeOf(before, after),
       differences: before && after ? differencesOf(before, after) : [],
       restarts,
       canary: canaries === undefined ? undefined : { ...after?.upgradeStrategy.canary, instances: canaries },
@@ -72,7 +82,32 @@ export function* forecastOf(
     });
     yield 0.2;
   }
-  return { steps: plan.steps, lockedBy: conflictsOf(state, plan.change).map((conflict) => conflict.plan.id), apps };
+  const groups = yield* groupForecasts(plan.change);
+  return { steps: plan.steps, lockedBy: conflictsOf(state, plan.change).map((conflict) => conflict.plan.id), apps, groups };
+}
+
+function* groupForecasts({ apps, groups }: RootChange): Sliced<readonly GroupForecast[]> {
+  const withChangedApps = new Set<string>();
+  for (const id of Object.keys(apps)) {
+    for (const group of ancestorsOf(id)) withChangedApps.add(group);
+    yield 0.01;
+  }
+  const found: GroupForecast[] = [];
+  for (const [id, { before, after }] of Object.entries(groups)) {
+    const change = changeOf(before, after);
+    const differences = after ? differencesBetween(settingsOf(before), settingsOf(after)) : [];
+    if (differences.length > 0 || (change !== "update" && !withChangedApps.has(id))) found.push({ id, change, differences });
+    yield 0.01;
+  }
+  return found;
+}
+
+function settingsOf(group: GroupNode | null): Pick<GroupNode, "dependencies" | "enforceRole"> {
+  return { dependencies: group?.dependencies ?? [], enforceRole: group?.enforceRole ?? false };
+}
+
+function changeOf<T>(before: T | null, after: T | null): AppForecast["change"] {
+  return before === null ? "create" : after === null ? "remove" : "update";
 }
 
 function movesOf(present: readonly Instance[], app: App | null, restarts: boolean): Moves {

@@ -21,16 +21,17 @@ const most = 3;
 
 /** @param room absent: the master was not asked, and nobody knows what whole agents have */
 export function helpFor({ needs, causes, agents }: Explained, room?: Room): Help[] {
+  const failed = causes.find(({ kind }) => kind === "tasksFail");
+  const fixes: Help[] = failed ? [{ kind: "mend", text: remedyFor(failed.message ?? "") }] : [];
   const delay = causes.find(({ kind }) => kind === "backingOff");
   if (delay?.leftMs !== undefined) {
     const { leftMs, failures = 1 } = delay;
     const wait: Help = { kind: "wait", leftMs, text: `wait ${spanText(leftMs)}: the next launch comes by itself` };
-    const failed = causes.find(({ kind }) => kind === "tasksFail");
-    return failed && failures > 1 ? [{ kind: "mend", text: remedyFor(failed.message ?? "") }] : [wait];
+    return failed && failures > 1 ? fixes : [wait];
   }
   const asked = causes.find(({ kind }) => kind === "asksSoon");
   if (asked?.leftMs !== undefined)
-    return [{ kind: "wait", leftMs: asked.leftMs, text: `wait ${spanText(asked.leftMs)}: offers come then` }];
+    return [...fixes, { kind: "wait", leftMs: asked.leftMs, text: `wait ${spanText(asked.leftMs)}: offers come then` }];
   const quotas = causes.flatMap(({ kind, role = "", lacking = {} }): Help[] => {
     if (kind === "quotaLimit")
       return [{ kind: "quota", role, text: `raise the quota limit of role ${role} by ${amountsText(lacking)}` }];
