@@ -46,7 +46,7 @@ Take machines out of service
   undrain AGENT       give it tasks again
 
 Say who may do what
-  doctor              what strangers may do in a cluster, and the flags that keep them out
+  doctor              check authentication, ACLs and TLS of a cluster, and show how to enable them
   can PRINCIPAL ACTION OBJECT --acls=FILE
                       whether the rules of a file allow it, and which of them decides
   token PRINCIPAL --key=FILE
