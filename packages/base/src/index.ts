@@ -7,7 +7,6 @@ export * from "./core.ts";
 export * from "./decode-text.ts";
 export * from "./duration.ts";
 export * from "./env.ts";
-export * from "./escape-controls.ts";
 export * from "./hex-text.ts";
 export * from "./id-problem.ts";
 export * from "./json-text.ts";

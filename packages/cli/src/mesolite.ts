@@ -3,7 +3,6 @@
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import type { Command } from "commander";
 import { manual } from "./manual.ts";
-import { writeErr, writeOut } from "./ask/print.ts";
 
 /** Each adds its command, or commands, to the program. */
 const commands: Readonly<Record<string, () => Promise<(program: Command) => void>>> = {
@@ -45,21 +44,22 @@ const [first, ...rest] = typed;
 // `mesolite help logs` is `mesolite logs --help`.
 const [name = "help", args] = first === "help" && rest[0] !== undefined ? [rest[0], ["--help"]] : [first, rest];
 
+// These texts contain nothing from the cluster, so they do not need print.ts.
 if (name === "--version" || name === "-V") {
-  writeOut(`mesolite 0.1.0 (speaks Mesos ${mesosVersion})\n`);
+  process.stdout.write(`mesolite 0.1.0 (speaks Mesos ${mesosVersion})\n`);
 } else if (name === "help" || name === "--help" || name === "-h") {
-  writeOut(manual);
+  process.stdout.write(manual);
 } else if (Object.hasOwn(commands, aliases[name] ?? name)) {
   await run(aliases[name] ?? name);
 } else {
   const { unknownCommand } = await import("./unknown-command.ts");
-  writeErr(`${unknownCommand(name, Object.keys(commands))}\n`);
+  process.stderr.write(`${unknownCommand(name, Object.keys(commands))}\n`);
   process.exitCode = 1;
 }
 
 async function run(command: string): Promise<void> {
   const [add, commander] = await Promise.all([commands[command]!(), import("commander")]);
-  const program = new commander.Command("mesolite").configureOutput({ writeOut, writeErr });
+  const program = new commander.Command("mesolite");
   add(program);
   await program.parseAsync([command, ...args], { from: "user" });
 }

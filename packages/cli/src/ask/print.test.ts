@@ -26,9 +26,12 @@ test("bytes are printed unchanged", async () => {
   expect(await printed(Buffer.from("\u001b[31m\r"))).toBe("\u001b[31m\r");
 });
 
-test("commands write only through print.ts", () => {
+test("commands write only through print.ts, apart from the usage and version texts", () => {
   const source = join(import.meta.dirname, "..");
   const files = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((name) => /(?<!\.test)\.ts$/.test(name));
   const writes = /\bstd(out|err)\.write\(|\bto\.write\(|\bconsole\./;
-  expect(files.filter((name) => writes.test(readFileSync(join(source, name), "utf8")))).toEqual(["ask/print.ts"]);
+  expect(files.filter((name) => writes.test(readFileSync(join(source, name), "utf8"))).toSorted()).toEqual([
+    "ask/print.ts",
+    "mesolite.ts",
+  ]);
 });

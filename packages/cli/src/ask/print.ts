@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import type { Writable } from "node:stream";
-import { escapeControls } from "@mesolite/base/escape-controls";
+import { escapeControls } from "@mesolite/base/one-line";
 
 /** Writes, and waits while the reader's buffer is full: a log may be larger than the memory. */
 export async function print(content: string | Uint8Array, to: Writable = process.stdout): Promise<void> {
@@ -12,8 +12,8 @@ export async function print(content: string | Uint8Array, to: Writable = process
 }
 
 /** Writes a short text to stdout. */
-export function writeOut(text: string, written?: () => void): void {
-  process.stdout.write(escapeControls(text), written);
+export function writeOut(text: string, ...written: [] | [() => void]): void {
+  process.stdout.write(escapeControls(text), ...written);
 }
 
 /** Writes a short text to stderr. */

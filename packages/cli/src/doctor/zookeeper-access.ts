@@ -1,4 +1,5 @@
 import type { Findings } from "./open-doors.ts";
+import { writeErr } from "../ask/print.ts";
 
 const remedy = "zk://NAME:PASSWORD@… in --zk, or ZooKeeper's setAcl";
 
@@ -11,7 +12,7 @@ export async function checkZooKeeper(daemon: "master" | "marathon", address: unk
     unchecked: [`The ZooKeeper nodes at ${shown} were not checked: ${reason}`],
   });
   try {
-    const security = zookeeperSecurityOfTools("mesolite doctor", { warn: (line) => void process.stderr.write(`${line}\n`) });
+    const security = zookeeperSecurityOfTools("mesolite doctor", { warn: (line) => writeErr(`${line}\n`) });
     const nodes = await findPublicNodes(daemon, shown, security);
     if (!nodes.ok) return unchecked(nodes.error);
     const access = [
