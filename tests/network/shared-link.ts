@@ -112,7 +112,11 @@ export async function makeSharedLink(): Promise<SharedLink> {
         ...(docker && { container: { type: "DOCKER", docker, volumes: mounted } }),
       };
       return keep(
-        startIn(near, join(repository, "bin/mesos-execute"), ["--master=127.0.0.1:5050", `--task=${JSON.stringify(task)}`]),
+        startIn(near, join(repository, "bin/mesos-execute"), [
+          "--master=127.0.0.1:5050",
+          "--checkpoint",
+          `--task=${JSON.stringify(task)}`,
+        ]),
       );
     },
     runIn(group, name, direction, connections) {
