@@ -73,3 +73,19 @@ test("a lost task that returns with its agent is killed, and its resources are n
   expect(offeredCpus(world, framework)).toBe(4);
   expect([...(world.state.tasks.get("m0-0000")?.completed ?? [])]).toMatchObject([{ id: "t", state: "TASK_KILLED" }]);
 });
+
+test("reconciliation reports such a task lost, not gone, while its agent is disconnected", () => {
+  const { agent, framework } = start();
+  framework.launchOne("t");
+  agent.update("t", "TASK_RUNNING");
+  const { task_id, agent_id } = framework.lastStatus;
+  const reconciled = () => {
+    framework.call({ type: "RECONCILE", reconcile: { tasks: [{ task_id, agent_id }] } });
+    return [framework.lastStatus.state, framework.lastStatus.reason];
+  };
+  agent.disconnect();
+  expect(reconciled()).toEqual(["TASK_LOST", "REASON_RECONCILIATION"]);
+  agent.tasks.clear();
+  agent.reregister();
+  expect(reconciled()).toEqual(["TASK_GONE", "REASON_RECONCILIATION"]);
+});
