@@ -65,6 +65,6 @@ export function reclaimLostTasks({ state }: Turn, tasks: readonly TaskRecord[]):
 }
 
 /** The first two releases treated every framework as checkpointing, and their recordings must replay that way. */
-function isUncheckpointed({ flags, frameworks }: MasterState, frameworkId: string): boolean {
+export function isUncheckpointed({ flags, frameworks }: MasterState, frameworkId: string): boolean {
   return flags.revision !== undefined && frameworks.get(frameworkId)?.info.checkpoint !== true;
 }

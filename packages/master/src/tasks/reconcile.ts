@@ -9,6 +9,7 @@ import type { TaskRecord } from "../state/task.ts";
 import { count, log, type Turn } from "../turn.ts";
 import { lastKnown, masterStatus, statusOf, timeInfo } from "./status.ts";
 import { findTask } from "./table.ts";
+import { isUncheckpointed } from "../agents/uncheckpointed-tasks.ts";
 
 /** RECONCILE: of the tasks asked for, or of all active ones when none is named. */
 export function reconcile(turn: Turn, framework: FrameworkRecord, call: scheduler.Call_Reconcile): void {
@@ -102,6 +103,9 @@ function ofUnknown(turn: Turn, framework: FrameworkRecord, taskId: string, agent
   const say = (taskState: TaskState, what: string): TaskStatus =>
     masterStatus(turn, { taskId, agentId: id }, taskState, "REASON_RECONCILIATION", `Reconciliation: Task is ${what}`);
   const sinceMs = unreachableTask?.unreachableSinceMs ?? state.unreachableAgents.get(id ?? "")?.unreachableSinceMs;
+  // TASK_GONE would promise that the task has stopped, but a task that was reported lost runs until its agent is back.
+  if (state.agents.get(id ?? "")?.connected === false && isUncheckpointed(state, framework.id))
+    return say("TASK_LOST", "lost with its disconnected agent");
   if (id !== undefined && state.agents.has(id)) return say("TASK_GONE", "unknown to the agent");
   if (sinceMs !== undefined) return { ...say("TASK_UNREACHABLE", "unreachable"), unreachable_time: timeInfo(sinceMs) };
   if (id !== undefined && state.goneAgents.has(id)) return say("TASK_GONE_BY_OPERATOR", "gone");
