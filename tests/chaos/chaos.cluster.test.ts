@@ -18,7 +18,7 @@ const load = isWhole ? { scaledApps: 10, mostInstances: 40 } : { scaledApps: 4, 
 // No retry: a failure here is usually a race, which a second run would hide.
 const options = { timeout: minutes * 60_000 + 240_000, retry: 0 };
 
-test("nothing is lost, whoever dies, stops or is cut off", options, async (context) => {
+test("no data is lost when daemons are killed, paused or partitioned", options, async (context) => {
   need(context, "root", "netns", "zookeeper");
   const requested = process.env["CHAOS_KEEP"];
   const keep = requested ?? mkdtempSync(join(tmpdir(), `mesolite-chaos-logs-${seed}-`));

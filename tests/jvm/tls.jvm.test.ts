@@ -34,15 +34,15 @@ test("the driver for the JVM finds masters and agents over TLS, and knows them b
   }
 
   vi.stubEnv("LIBPROCESS_SSL_CA_FILE", "");
-  const strangers = [new Puppet(classPath, [master])];
+  const untrustingDrivers = [new Puppet(classPath, [master])];
   vi.stubEnv("LIBPROCESS_SSL_VERIFY_SERVER_CERT", "false");
   vi.stubEnv("LIBPROCESS_SSL_REQUIRE_CLIENT_CERT", "true"); // This implies verifying the server.
-  strangers.push(new Puppet(classPath, [master]));
+  untrustingDrivers.push(new Puppet(classPath, [master]));
   try {
-    for (const stranger of strangers)
-      await vi.waitFor(() => expect(stranger.output).toMatch(/127\.0\.0\.1:\d+ can't be trusted: /), 30_000);
+    for (const driver of untrustingDrivers)
+      await vi.waitFor(() => expect(driver.output).toMatch(/127\.0\.0\.1:\d+ can't be trusted: /), 30_000);
   } finally {
-    for (const stranger of strangers) stranger.kill();
+    for (const driver of untrustingDrivers) driver.kill();
     vi.unstubAllEnvs();
   }
 });

@@ -51,8 +51,8 @@ function rulesOf(action: AclAction, listed: unknown): Result<readonly AclRule[]>
 function ruleOf(action: AclAction, rule: unknown): Result<AclRule> {
   const { member, kind } = aclActions[action];
   if (!isRecord(rule)) return err(`expected an object with "principals" and "${member}"`);
-  const stranger = unknownMemberIn(rule, ["principals", member]);
-  if (stranger !== undefined) return err(stranger);
+  const unknownMember = unknownMemberIn(rule, ["principals", member]);
+  if (unknownMember !== undefined) return err(unknownMember);
   const principals = entityOf("principals", rule["principals"]);
   if (!principals.ok) return principals;
   const objects = entityOf(member, rule[member]);
@@ -81,8 +81,8 @@ function entityOf(member: string, entity: unknown): Result<AclEntity> {
   const expected = `expected {"type":"ANY"}, {"type":"NONE"} or {"values":["…"]}`;
   if (entity === undefined) return err(`"${member}" is missing: ${expected}`);
   if (!isRecord(entity)) return err(`"${member}": ${expected}`);
-  const stranger = unknownMemberIn(entity, ["type", "values"]);
-  if (stranger !== undefined) return err(`"${member}": ${stranger}`);
+  const unknownMember = unknownMemberIn(entity, ["type", "values"]);
+  if (unknownMember !== undefined) return err(`"${member}": ${unknownMember}`);
   const { type = "SOME", values } = entity;
   if (type === "SOME") return isTexts(values) ? ok(values) : err(`"${member}": ${expected}`);
   if (type !== "ANY" && type !== "NONE") return err(`"${member}": its type is ${JSON.stringify(type)}: ${expected}`);
