@@ -15,9 +15,9 @@ import { onReadinessCheckDue, onReadinessProbed } from "./health/readiness-check
 import { onAgenda, onClockSet, wakeForAgenda } from "./jobs/agenda.ts";
 import { onRunStartDue, watchStart } from "./jobs/start-run.ts";
 import type { MarathonEffect, MarathonEvent, MarathonTimer, ProbeResult } from "./messages.ts";
-import { onBackoffEnded } from "./queue/delay-launches.ts";
-import { refreshLaunchTokens } from "./queue/launch-tokens.ts";
-import { onReviveTimer } from "./queue/revive.ts";
+import { onBackoffEnded } from "./launch-queue/delay-launches.ts";
+import { refreshLaunchTokens } from "./launch-queue/launch-tokens.ts";
+import { onReviveTimer } from "./launch-queue/revive.ts";
 import { recoverState } from "./recover.ts";
 import { canOpen } from "./secrets/stored-secret.ts";
 import { onCallFailed, onDisconnected, onSchedulerEvent, subscribe } from "./scheduler-events.ts";

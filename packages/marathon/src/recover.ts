@@ -18,7 +18,7 @@ import type { Instance } from "./instances/instance.ts";
 import { newKillState } from "./instances/kill-state.ts";
 import { recoverJobs } from "./jobs/job-state.ts";
 import { newCounters } from "./metrics.ts";
-import { newReviveState } from "./queue/revive-state.ts";
+import { newReviveState } from "./launch-queue/revive-state.ts";
 import type { StoredSecret } from "./secrets/stored-secret.ts";
 import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownFields } from "./state.ts";
 import { storeKeys } from "./store-keys.ts";

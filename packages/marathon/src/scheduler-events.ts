@@ -10,9 +10,9 @@ import { onFrameworkMessage, onStatusUpdate } from "./instances/status-update.ts
 import { expungeInstance, putInstance } from "./instances/update-instance.ts";
 import { instanceIdOfTask } from "./instances/task-id.ts";
 import type { SchedulerCallFailedEvent } from "./messages.ts";
-import { frameworkInfo, wantedRoles } from "./queue/framework-info.ts";
-import { addOffers } from "./queue/process-offers.ts";
-import { suppressedAtStart } from "./queue/revive.ts";
+import { frameworkInfo, wantedRoles } from "./launch-queue/framework-info.ts";
+import { addOffers } from "./launch-queue/process-offers.ts";
+import { suppressedAtStart } from "./launch-queue/revive.ts";
 import { storeKeys } from "./store-keys.ts";
 import { log, type Turn } from "./turn.ts";
 import { pollReservations } from "./volumes/poll-reservations.ts";

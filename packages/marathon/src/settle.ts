@@ -4,9 +4,9 @@ import { followAgents, keepOnePerAgent, leaveOtherAgents } from "./every-agent/f
 import { giveUpAll, scaleTo } from "./instances/scale-app.ts";
 import { settleRuns } from "./jobs/settle-runs.ts";
 import { specOf } from "./runspec/spec-of.ts";
-import { processOffers } from "./queue/process-offers.ts";
-import { refreshQueue } from "./queue/refresh-queue.ts";
-import { settleOfferDemand } from "./queue/revive.ts";
+import { processOffers } from "./launch-queue/process-offers.ts";
+import { refreshQueue } from "./launch-queue/refresh-queue.ts";
+import { settleOfferDemand } from "./launch-queue/revive.ts";
 import { setTimer, type Turn } from "./turn.ts";
 import { preferRetained } from "./volumes/reuse-retained.ts";
 import { keepStableScale } from "./deployments/actions.ts";

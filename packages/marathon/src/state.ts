@@ -10,8 +10,8 @@ import type { InstanceIndex } from "./instances/instance-index.ts";
 import type { KillState } from "./instances/kill-state.ts";
 import type { JobState } from "./jobs/job-state.ts";
 import type { Counters } from "./metrics.ts";
-import type { QueueEntry } from "./queue/queue-entry.ts";
-import type { ReviveState } from "./queue/revive-state.ts";
+import type { QueueEntry } from "./launch-queue/queue-entry.ts";
+import type { ReviveState } from "./launch-queue/revive-state.ts";
 import type { StoredSecret } from "./secrets/stored-secret.ts";
 import type { VolumeState } from "./volumes/volume-state.ts";
 

@@ -4,7 +4,7 @@ import { type Room, withRoom } from "../src/index.ts";
 import { cluster } from "./cluster.ts";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 import type { Json } from "./http-answer.ts";
-import { helpFor } from "../src/queue/help.ts";
+import { helpFor } from "../src/explain/advice.ts";
 
 /** The explanation as a master completes it that knows the agents, of 4 cpus and 4096 MiB each. */
 function explained(c: FakeCluster, id: string, more: Partial<Room> = {}): Json {

@@ -1,6 +1,6 @@
 /** What each of Marathon's flags changes, as far as no other test shows it. The shell reads the flags; here is what they do. */
 import { describe, expect, it } from "vitest";
-import { frameworkInfo, wantedRoles } from "../src/queue/framework-info.ts";
+import { frameworkInfo, wantedRoles } from "../src/launch-queue/framework-info.ts";
 import { cluster } from "./cluster.ts";
 import { sleepApp } from "./fake-cluster.ts";
 

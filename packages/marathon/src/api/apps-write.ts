@@ -22,7 +22,7 @@ import {
 import type { ApiRequestEvent } from "../messages.ts";
 import { shownApp } from "../every-agent/coverage.ts";
 import { withoutInstances } from "../every-agent/sent-instances.ts";
-import { resetDelay } from "../queue/delay-launches.ts";
+import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import { forbiddenIfHidden } from "../rights/conceal.ts";

@@ -1,9 +1,9 @@
 import type { App } from "../runspec/app/app.ts";
 import { absoluteId } from "../runspec/path-id.ts";
-import type { Cause } from "../queue/causes.ts";
-import { type AgentMisfit, explain } from "../queue/explain.ts";
-import { helpFor } from "../queue/help.ts";
-import { causeText, fitText, mismatchText } from "../queue/explain-text.ts";
+import type { Cause } from "../explain/causes.ts";
+import { type AgentMisfit, explain } from "../explain/explain.ts";
+import { helpFor } from "../explain/advice.ts";
+import { causeText, fitText, mismatchText } from "../explain/explain-text.ts";
 import { forbidden, type Sees, viewOf } from "../rights/rights.ts";
 import type { MarathonState } from "../state.ts";
 import { getApp } from "./apps-read.ts";

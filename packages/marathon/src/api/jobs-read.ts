@@ -3,7 +3,7 @@ import { err, ok, type Result } from "@mesolite/base";
 import { jobPath } from "../jobs/run-spec.ts";
 import type { Job } from "../jobs/job.ts";
 import type { Answer, Query } from "../messages.ts";
-import type { OfferStats } from "../queue/offer-stats.ts";
+import type { OfferStats } from "../launch-queue/offer-stats.ts";
 import type { Refusal } from "../refusal.ts";
 import { viewOf } from "../rights/rights.ts";
 import type { MarathonState } from "../state.ts";

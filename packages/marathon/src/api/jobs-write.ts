@@ -1,6 +1,6 @@
 /** `/v1/jobs` as Metronome has it: changes. Each is done within one step. */
 import { err, ok, type Result } from "@mesolite/base";
-import { causeText } from "../queue/explain-text.ts";
+import { causeText } from "../explain/explain-text.ts";
 import { lackingSecrets } from "../secrets/stored-secret.ts";
 import { violation } from "../runspec/failure.ts";
 import { planJob } from "../jobs/agenda.ts";
@@ -11,7 +11,7 @@ import { jobPath, runSpecOf } from "../jobs/run-spec.ts";
 import { pathInJob, readJob, readSchedule } from "../jobs/read-job.ts";
 import { forgetJob, forgetRun, saveJob } from "../jobs/save-jobs.ts";
 import { endEarly, startRun } from "../jobs/start-run.ts";
-import { differencesBetween } from "../forecast/differences.ts";
+import { differencesBetween } from "../dry-run/differences.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbiddenByPolicy } from "../rights/app-policies.ts";

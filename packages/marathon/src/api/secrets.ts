@@ -4,7 +4,7 @@ import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { z } from "zod";
 import { jobPath, runSpecOf } from "../jobs/run-spec.ts";
 import type { Answer } from "../messages.ts";
-import { wantRevive } from "../queue/revive-state.ts";
+import { wantRevive } from "../launch-queue/revive-state.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbidden, secretPath, viewOf, type Visitor } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";

@@ -1,7 +1,7 @@
 /** The health of versions, and rollbacks of one app or pod. Apache Marathon has neither. */
 import { rollBackApp } from "../deployments/roll-back.ts";
 import { healthOf } from "../deployments/version-health.ts";
-import { resetDelay } from "../queue/delay-launches.ts";
+import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { forbidden } from "../rights/rights.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { readVersion } from "../runspec/timestamp.ts";

@@ -1,7 +1,7 @@
 import { msOfTimestamp } from "../runspec/timestamp.ts";
 import { awaitReadiness, forgetReadiness } from "../health/readiness-checks.ts";
 import { appsPerSlice } from "../slices.ts";
-import { forgetTraces } from "../queue/forget-traces.ts";
+import { forgetTraces } from "../launch-queue/remove-from-queue.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
 import { isNew } from "../instances/instance.ts";

@@ -1,6 +1,6 @@
 /** Records which versions of an app have been healthy. Rollbacks return to these. */
 import { counts, hasLiveTask, type Instance, isHealthy, isNew } from "../instances/instance.ts";
-import { validBackoff } from "../queue/backoff.ts";
+import { validBackoff } from "../launch-queue/backoff.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { HealthyVersions, MarathonState } from "../state.ts";
 import { storeKeys } from "../store-keys.ts";

@@ -1,5 +1,5 @@
 /** The only functions that change what is known of jobs and runs: they keep memory and store in step. */
-import { forgetTraces } from "../queue/forget-traces.ts";
+import { forgetTraces } from "../launch-queue/remove-from-queue.ts";
 import { storeKeys } from "../store-keys.ts";
 import { clearTimer, type Turn } from "../turn.ts";
 import type { JobHistory } from "./job-history.ts";

@@ -1,6 +1,6 @@
 /** The only functions that change the records of retained and deleted volumes. They keep the store in step. */
 import type { Instance } from "../instances/instance.ts";
-import { wantRevive } from "../queue/revive-state.ts";
+import { wantRevive } from "../launch-queue/revive-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { type KeptVolume, volumesExcept } from "./reservation.ts";

@@ -1,7 +1,7 @@
 import type { App } from "../runspec/app/app.ts";
 import { scalarNames, wantedAmount } from "../matching/match-offer.ts";
-import type { QuotaLack } from "../queue/causes.ts";
-import type { Prospects } from "./prospects.ts";
+import type { QuotaLack } from "../explain/causes.ts";
+import type { Prospects } from "./available-capacity.ts";
 
 /** What quota leaves a role, over all agents. Amounts of names that are absent are not limited. */
 export interface Budget {

@@ -15,7 +15,7 @@ import { podOf } from "../runspec/pod/pod.ts";
 import type { Turn } from "../turn.ts";
 import { releaseFrom } from "../volumes/unowned-reservations.ts";
 import { endUnreachable, homeOf, type Start } from "../volumes/use-kept.ts";
-import { launchRoom } from "./launch-room.ts";
+import { launchRoom } from "./launch-limit.ts";
 import { launchedFrom } from "../deployments/canaries.ts";
 
 /** What the matching of one step shares. */

@@ -3,12 +3,12 @@ import { matchOffer, scalarNames, wantedAmount } from "../matching/match-offer.t
 import { coverageCause } from "../every-agent/coverage-causes.ts";
 import { isPassing } from "../matching/mismatch.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
-import type { Cause } from "../queue/causes.ts";
-import { type AgentMisfit, inOrder, misfitOf } from "../queue/explain.ts";
+import type { Cause } from "../explain/causes.ts";
+import { type AgentMisfit, inOrder, misfitOf } from "../explain/explain.ts";
 import type { Sliced } from "../slices.ts";
-import type { Outcome } from "./outcome.ts";
-import { offerOf, type Site } from "./prospects.ts";
-import type { Stage } from "./stage.ts";
+import type { Outcome } from "./placement-result.ts";
+import { offerOf, type Site } from "./available-capacity.ts";
+import type { Stage } from "./simulated-cluster.ts";
 
 /** Why instances of an app find no place: as `explain` says it of those that wait already. */
 export interface Obstacles {

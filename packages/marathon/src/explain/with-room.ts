@@ -1,6 +1,6 @@
 import type { Amounts, Explained, Room, Worded } from "./explained.ts";
 import { causeText, scalarText, tooLargeText } from "./explain-text.ts";
-import { type Help, helpFor } from "./help.ts";
+import { type Help, helpFor } from "./advice.ts";
 
 /** Recommends nothing that the agents cannot have, says so when no agent is large enough, and tells quota from agents that are full. */
 export function withRoom<E extends Explained>(explained: E, room: Room): E & { readonly help: readonly Help[] } {

@@ -11,9 +11,9 @@ import { inKillOrder, selectForKill } from "../instances/kill-selection.ts";
 import { lackingSecrets } from "../secrets/stored-secret.ts";
 import type { Sliced } from "../slices.ts";
 import type { Moment } from "../turn.ts";
-import { newOutcome, type Outcome } from "./outcome.ts";
-import type { Prospects } from "./prospects.ts";
-import { Stage } from "./stage.ts";
+import { newOutcome, type Outcome } from "./placement-result.ts";
+import type { Prospects } from "./available-capacity.ts";
+import { Stage } from "./simulated-cluster.ts";
 import { dormantOf } from "../instances/scale-app.ts";
 
 /** An app in the step that is being rehearsed. */

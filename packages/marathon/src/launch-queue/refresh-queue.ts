@@ -3,7 +3,7 @@ import type { App } from "../runspec/app/app.ts";
 import { specOf } from "../runspec/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { delayLeftMs, queueEntry, validBackoff } from "./backoff.ts";
-import { launchRoom } from "./launch-room.ts";
+import { launchRoom } from "./launch-limit.ts";
 import { newOfferStats } from "./offer-stats.ts";
 import { wantRevive } from "./revive-state.ts";
 import { heldUpdateOf } from "../deployments/canaries.ts";

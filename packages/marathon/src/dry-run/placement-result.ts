@@ -1,7 +1,7 @@
 import type { App } from "../runspec/app/app.ts";
 import type { PlacedInstance } from "../matching/placed-instances.ts";
-import type { QuotaLack } from "../queue/causes.ts";
-import type { WaitsForData } from "../queue/data-causes.ts";
+import type { QuotaLack } from "../explain/causes.ts";
+import type { WaitsForData } from "../explain/data-causes.ts";
 import type { LackingSecrets } from "../secrets/stored-secret.ts";
 
 /** What becomes of the instances that an app is to launch. */

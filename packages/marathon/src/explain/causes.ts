@@ -13,9 +13,9 @@ import { overdueAtMs } from "../instances/periodic-checks.ts";
 import { counts, isHealthy, isLeaving, isNew, isScheduled, isUnreachable, type Instance } from "../instances/instance.ts";
 import { type LackingSecrets, lackingSecrets } from "../secrets/stored-secret.ts";
 import type { MarathonState } from "../state.ts";
-import { delayLeftMs, validBackoff } from "./backoff.ts";
+import { delayLeftMs, validBackoff } from "../launch-queue/backoff.ts";
 import { dataCauses, type WaitsForData } from "./data-causes.ts";
-import { takesRoom } from "./launch-room.ts";
+import { takesRoom } from "../launch-queue/launch-limit.ts";
 
 /** One reason why an app is not as it is wanted. Times in ms since the epoch. */
 export type Cause =

@@ -1,7 +1,7 @@
 import { spanText } from "@mesolite/base";
 import type { Patch } from "../matching/fitting-patch.ts";
 import { type Explained, isSearch, type Room, type Worded } from "./explained.ts";
-import { remedyFor } from "./remedy.ts";
+import { remedyFor } from "./task-failure.ts";
 import { amountsText, fewerText, lowerText } from "./explain-text.ts";
 
 /** What somebody who wants the app to run can do: each by itself is enough, the smallest first. */

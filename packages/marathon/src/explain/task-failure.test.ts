@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { remedyFor } from "./remedy.ts";
+import { remedyFor } from "./task-failure.ts";
 
 test.each([
   ["Memory limit exceeded: Requested: 64MB Maximum Used: 64MB\n\nMEMORY STATISTICS:\nuser 1", /^raise its mem/],

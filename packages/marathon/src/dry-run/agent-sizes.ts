@@ -1,7 +1,7 @@
 import type { App } from "../runspec/app/app.ts";
 import { scalarNames, wantedAmount } from "../matching/match-offer.ts";
-import type { Room } from "../queue/explained.ts";
-import type { Site } from "./prospects.ts";
+import type { Room } from "../explain/explained.ts";
+import type { Site } from "./available-capacity.ts";
 
 /** Which agents would be large enough for a task, were they empty. */
 export function roomOf(sites: readonly Site[], app: App): Room {

@@ -11,7 +11,7 @@ import type { MarathonState } from "../state.ts";
 import { type Cause, causesOf, waitingSpec } from "./causes.ts";
 import { isSearch } from "./explained.ts";
 import { patchForAll } from "./patch-for-all.ts";
-import { lastOffersFunnel, rejectFunnel, type DeclinedStep } from "./reject-summary.ts";
+import { lastOffersFunnel, rejectFunnel, type DeclinedStep } from "../launch-queue/reject-summary.ts";
 
 /** Everything that keeps an app from being as it is wanted, as data. `explainText` puts it into words. */
 export interface Explanation {
