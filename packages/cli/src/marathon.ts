@@ -4,7 +4,7 @@ import { marathon } from "./daemon/marathon.ts";
 import { runDaemon } from "./daemon/run-daemon.ts";
 import { marathonSettings } from "./settings/marathon-settings.ts";
 import { readSettings } from "./settings/read-settings.ts";
-import { writeErr } from "./ask/print.ts";
+import { writeErr } from "./terminal/print.ts";
 
 // Asked not to write to syslog, as the package's program could be: this one never does.
 const args = process.argv.slice(2).filter((argument) => !/^--no[-_]logger$/.test(argument));

@@ -2,7 +2,7 @@
 // why an app does not run waits for no daemon's code.
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import type { Command } from "commander";
-import { manual } from "./manual.ts";
+import { manual } from "./help-text.ts";
 
 /** Each adds its command, or commands, to the program. */
 const commands: Readonly<Record<string, () => Promise<(program: Command) => void>>> = {

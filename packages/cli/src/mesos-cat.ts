@@ -1,6 +1,6 @@
 // mesos-cat: prints a file of a task's sandbox. `mesolite logs` needs no ids.
 import { deletedText } from "@mesolite/base";
-import { endWithReader, print } from "./ask/print.ts";
+import { endWithReader, print } from "./terminal/print.ts";
 import { note } from "./logs/note.ts";
 import { sandboxFile, sandboxFileOptions, type SandboxFileOptions } from "./tools/sandbox-file.ts";
 import { runTool } from "./tools/tool-options.ts";

@@ -1,9 +1,9 @@
 // The program mesos-execute: runs on import.
 import { ownUser } from "@mesolite/net";
 import { readTextFile } from "@mesolite/runtime";
-import { watchMasters } from "./ask/watch-masters.ts";
+import { watchMasters } from "./cluster/watch-masters.ts";
 import { mesosExecute } from "./execute/mesos-execute.ts";
-import { writeErr, writeOut } from "./ask/print.ts";
+import { writeErr, writeOut } from "./terminal/print.ts";
 
 const exitCodes = { SIGINT: 130, SIGTERM: 143 } as const;
 

@@ -2,7 +2,7 @@
 import { mesosVersionText, runDaemon } from "./daemon/run-daemon.ts";
 import { mesosSettings } from "./settings/mesos-settings.ts";
 import { readSettings } from "./settings/read-settings.ts";
-import { writeErr, writeOut } from "./ask/print.ts";
+import { writeErr, writeOut } from "./terminal/print.ts";
 
 const usage = `Usage: mesos-init-wrapper master|slave|agent [flags]
 

@@ -1,5 +1,5 @@
 // mesos-ps: the running tasks of all frameworks with what they use, in the original's columns. `mesolite ps` says more.
-import { endWithReader, print, writeErr } from "./ask/print.ts";
+import { endWithReader, print, writeErr } from "./terminal/print.ts";
 import { taskUsages } from "./tools/task-usages.ts";
 import { runTool } from "./tools/tool-options.ts";
 import { usageTable } from "./tools/usage-table.ts";

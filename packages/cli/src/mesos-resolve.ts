@@ -3,7 +3,7 @@ import { flag, parseStoutFlags } from "@mesolite/runtime";
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { CommandError, report } from "./report.ts";
 import { leadingMaster } from "./tools/leading-master.ts";
-import { writeErr, writeOut } from "./ask/print.ts";
+import { writeErr, writeOut } from "./terminal/print.ts";
 
 const program = "mesos-resolve";
 

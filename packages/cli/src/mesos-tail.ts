@@ -1,7 +1,7 @@
 // mesos-tail: prints a file of a task's sandbox from its beginning, and then what is added, until it is stopped.
 import { setTimeout as delay } from "node:timers/promises";
 import { deletedText } from "@mesolite/base";
-import { endWithReader, print } from "./ask/print.ts";
+import { endWithReader, print } from "./terminal/print.ts";
 import { note } from "./logs/note.ts";
 import { sandboxFile, sandboxFileOptions, type SandboxFileOptions } from "./tools/sandbox-file.ts";
 import { runTool } from "./tools/tool-options.ts";

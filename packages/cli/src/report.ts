@@ -1,4 +1,4 @@
-import { writeErr } from "./ask/print.ts";
+import { writeErr } from "./terminal/print.ts";
 
 /** A sentence for who typed the command, instead of a stack. Errors of daemons that carry an exit status are shown the same way. */
 export class CommandError extends Error {

@@ -1,7 +1,7 @@
 import { spanText } from "@mesolite/base/span-text";
-import type { Addresses } from "../ask/addresses.ts";
-import { lockedText } from "../ask/ask-to-change.ts";
-import { print } from "../ask/print.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { lockedText } from "../cluster/change-request.ts";
+import { print } from "../terminal/print.ts";
 import { canForecast, forecastOf } from "../plan/forecast.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";

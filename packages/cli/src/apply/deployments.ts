@@ -1,4 +1,4 @@
-import { ask, known } from "../ask/ask.ts";
+import { ask, known } from "../cluster/request.ts";
 
 /** A deployment in progress. Apache Marathon returns only the fields up to `currentActions`. */
 export interface Deployment {

@@ -1,4 +1,4 @@
-import { known } from "../ask/ask.ts";
+import { known } from "../cluster/request.ts";
 import type { Definition } from "./read-definitions.ts";
 
 /** What is read of a job's definition. */

@@ -1,6 +1,6 @@
-import { askToChange } from "../ask/ask-to-change.ts";
+import { askToChange } from "../cluster/change-request.ts";
 import type { Definition } from "./read-definitions.ts";
-import { writeErr } from "../ask/print.ts";
+import { writeErr } from "../terminal/print.ts";
 
 interface Sending {
   readonly force?: boolean | undefined;

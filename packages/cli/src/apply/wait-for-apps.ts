@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { spanText } from "@mesolite/base";
-import { ask, known } from "../ask/ask.ts";
-import { print, writeErr } from "../ask/print.ts";
+import { ask, known } from "../cluster/request.ts";
+import { print, writeErr } from "../terminal/print.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import type { AppExplanation } from "../explain/explanation.ts";
 import { CommandError } from "../report.ts";

@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { typedDurationMs } from "../ask/typed-duration.ts";
+import { typedDurationMs } from "../terminal/parse-duration.ts";
 
 /** Of commands that change apps and wait until it is done. */
 export interface WaitOptions {

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { report } from "../report.ts";
 import { actionList, can, mistakeStatus } from "./can.ts";
-import { writeOut } from "../ask/print.ts";
+import { writeOut } from "../terminal/print.ts";
 
 /** Adds `can`. */
 export function addCanCommand(program: Command): void {

@@ -1,6 +1,6 @@
 import { type Command, InvalidArgumentError } from "commander";
 import { report } from "../report.ts";
-import { writeOut } from "../ask/print.ts";
+import { writeOut } from "../terminal/print.ts";
 
 interface Typed {
   readonly host?: readonly string[];

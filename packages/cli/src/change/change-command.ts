@@ -1,10 +1,10 @@
 import type { Command } from "commander";
 import { addForceOption, addWaitOptions, type WaitOptions } from "../apply/wait-options.ts";
-import { type Addresses, addAddresses } from "../ask/addresses.ts";
-import { endWithReader } from "../ask/print.ts";
+import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { endWithReader } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { remove, restart, scale } from "./change.ts";
-import { addYesOption } from "../ask/confirm.ts";
+import { addYesOption } from "../terminal/confirm.ts";
 
 type Options = WaitOptions & Addresses;
 

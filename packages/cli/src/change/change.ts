@@ -1,12 +1,12 @@
 /** Changes for which nobody wants to write a file. */
-import { known } from "../ask/ask.ts";
-import { print } from "../ask/print.ts";
+import { known } from "../cluster/request.ts";
+import { print } from "../terminal/print.ts";
 import { removeJob } from "../job/jobs-api.ts";
 import { CommandError } from "../report.ts";
-import { carryOut, type Options } from "./carry-out.ts";
+import { carryOut, type Options } from "./deploy-change.ts";
 import { find, findApp, type Definition, type Found } from "./find-app.ts";
-import { askToChange } from "../ask/ask-to-change.ts";
-import { confirmDeletion, type ConfirmOptions } from "../ask/confirm.ts";
+import { askToChange } from "../cluster/change-request.ts";
+import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
 import type { Forecast } from "../plan/plan-report.ts";
 import { volumeText } from "../volumes/volume.ts";
 import { findVolumes } from "../volumes/volumes.ts";

@@ -1,4 +1,4 @@
-import { known } from "../ask/ask.ts";
+import { known } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 
 /** The parts of a group, app or pod that are read. */

@@ -1,7 +1,7 @@
 import { type FlagsOutcome, mesosVersion, parseMarathonFlags, parseStoutFlags, readTextFile } from "@mesolite/runtime";
 import type { DaemonProgram, ReadBefore } from "./daemon-program.ts";
 import { nameStartedBy, showProcessName } from "./program-name.ts";
-import { writeErr, writeOut } from "../ask/print.ts";
+import { writeErr, writeOut } from "../terminal/print.ts";
 
 /** The version line of the programs that stand for Mesos's own. */
 export const mesosVersionText = `mesos ${mesosVersion}`;

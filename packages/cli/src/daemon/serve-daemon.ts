@@ -2,7 +2,7 @@ import { type Daemon, openLog, StartError, stopInTime, tellLastWords } from "@me
 import type { Flags, Logger } from "@mesolite/runtime";
 import { outliveHangup, outliveOutput } from "./outlive-output.ts";
 import type { DaemonProgram, ReadBefore } from "./daemon-program.ts";
-import { writeErr } from "../ask/print.ts";
+import { writeErr } from "../terminal/print.ts";
 
 /** A daemon from its log's first line to its end. SIGINT and SIGTERM end it cleanly, SIGUSR1 takes an agent out of its cluster. */
 export async function serveDaemon(name: string, program: DaemonProgram, flags: Flags, before?: ReadBefore): Promise<void> {

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { filesHelp } from "../apply/read-definitions.ts";
-import { type Addresses, addAddresses } from "../ask/addresses.ts";
-import { endWithReader } from "../ask/print.ts";
+import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { endWithReader } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { diff } from "./diff.ts";
 

@@ -1,6 +1,6 @@
 import { readDefinitions } from "../apply/read-definitions.ts";
-import type { Addresses } from "../ask/addresses.ts";
-import { print } from "../ask/print.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { print } from "../terminal/print.ts";
 import { forecastAll } from "../plan/forecast-all.ts";
 import { requireForecasts } from "../plan/forecast.ts";
 import { CommandError } from "../report.ts";

@@ -1,6 +1,6 @@
 import { missingPolicyText } from "@mesolite/http-api";
-import { agentSilenceMs } from "../ask/ask-agents.ts";
-import { ask } from "../ask/ask.ts";
+import { agentSilenceMs } from "../cluster/query-agents.ts";
+import { ask } from "../cluster/request.ts";
 
 /** Warns of groups that have ACLs but no policy. Returns an empty text if there are none, or if Marathon does not respond. */
 export async function appPolicyWarning(marathon: string): Promise<string> {

@@ -1,14 +1,14 @@
 import { askUrl, shownUrl } from "@mesolite/net";
 import type { Command } from "commander";
-import { type Addresses, addAddresses } from "../ask/addresses.ts";
-import { agentSilenceMs, askAgents } from "../ask/ask-agents.ts";
-import { ask, known } from "../ask/ask.ts";
-import { agentUrl } from "../ask/login.ts";
-import { print } from "../ask/print.ts";
+import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { agentSilenceMs, askAgents } from "../cluster/query-agents.ts";
+import { ask, known } from "../cluster/request.ts";
+import { agentUrl } from "../cluster/credentials.ts";
+import { print } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { appPolicyWarning } from "./app-policies.ts";
 import { missingAclsWarning } from "./missing-acls.ts";
-import { type Checked, diagnose, type Findings } from "./open-doors.ts";
+import { type Checked, diagnose, type Findings } from "./unauthenticated-access.ts";
 import { checkDowngrade, checkHttpPort } from "./plain-text.ts";
 import { checkZooKeeper } from "./zookeeper-access.ts";
 

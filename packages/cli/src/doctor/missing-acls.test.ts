@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { missingAclsWarning } from "./missing-acls.ts";
-import type { Checked } from "./open-doors.ts";
+import type { Checked } from "./unauthenticated-access.ts";
 
 const withAcls = { acls: "/etc/mesos/acls.json" };
 const limited = { framework_name: "marathon", acls_limit_groups: true };

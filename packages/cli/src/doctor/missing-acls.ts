@@ -1,6 +1,6 @@
-import { agentSilenceMs } from "../ask/ask-agents.ts";
-import { ask } from "../ask/ask.ts";
-import { type Checked, headOf } from "./open-doors.ts";
+import { agentSilenceMs } from "../cluster/query-agents.ts";
+import { ask } from "../cluster/request.ts";
+import { type Checked, headOf } from "./unauthenticated-access.ts";
 
 interface MarathonInfo {
   /** Empty for a caller that may not view the configuration. */

@@ -1,6 +1,6 @@
 import { askUrl } from "@mesolite/net";
-import { agentSilenceMs } from "../ask/ask-agents.ts";
-import type { Risk } from "./open-doors.ts";
+import { agentSilenceMs } from "../cluster/query-agents.ts";
+import type { Risk } from "./unauthenticated-access.ts";
 
 /** Whether a daemon that was reached over TLS also accepts plain text on the same port. No credentials are sent. */
 export async function checkDowngrade(url: string): Promise<readonly Risk[]> {

@@ -1,5 +1,5 @@
-import type { Findings } from "./open-doors.ts";
-import { writeErr } from "../ask/print.ts";
+import type { Findings } from "./unauthenticated-access.ts";
+import { writeErr } from "../terminal/print.ts";
 
 const remedy = "zk://NAME:PASSWORD@… in --zk, or ZooKeeper's setAcl";
 

@@ -1,6 +1,6 @@
 import { askUrl, shownUrl } from "@mesolite/net";
 import type { master } from "@mesolite/wire";
-import { known, noAnswer, wantsLogin } from "../ask/ask.ts";
+import { known, noAnswer, wantsLogin } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 
 /** The parts of the master's GET /slaves that are read. */

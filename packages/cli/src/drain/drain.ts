@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { master } from "@mesolite/wire";
-import type { Addresses } from "../ask/addresses.ts";
-import { clusterTasks } from "../ask/cluster-tasks.ts";
-import { print } from "../ask/print.ts";
-import { typedDurationMs } from "../ask/typed-duration.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { clusterTasks } from "../cluster/cluster-tasks.ts";
+import { print } from "../terminal/print.ts";
+import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { CommandError } from "../report.ts";
 import { type Agent, findAgent, lookAt, operate } from "./agents.ts";
 import { waitingText } from "./waiting-text.ts";

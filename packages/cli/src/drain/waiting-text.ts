@@ -1,5 +1,5 @@
-import { cleanText } from "../ask/clean-text.ts";
-import { shortId, type Task } from "../ask/task.ts";
+import { cleanText } from "../terminal/clean-text.ts";
+import { shortId, type Task } from "../cluster/task.ts";
 
 /** More names than that help nobody. */
 const mostNamed = 5;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Task } from "../ask/task.ts";
+import type { Task } from "../cluster/task.ts";
 import { runningTask } from "./running-task.ts";
 
 const of = (id: string, app: string, state = "running"): Task => ({

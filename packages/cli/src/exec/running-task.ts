@@ -1,4 +1,4 @@
-import { shortId, type Task } from "../ask/task.ts";
+import { shortId, type Task } from "../cluster/task.ts";
 import { presentTasks, targetOf } from "../logs/find-tasks.ts";
 
 /** More do not help to choose. */

@@ -5,7 +5,7 @@ import { validateRole } from "@mesolite/resources";
 import type { Flags } from "@mesolite/runtime";
 import type { ContentKind, FrameworkOptions, MasterLocator, UnplacedTask } from "@mesolite/sdk";
 import type { FrameworkInfo_Capability_Type } from "@mesolite/wire";
-import { type Login, splitLogin } from "../ask/login.ts";
+import { type Login, splitLogin } from "../cluster/credentials.ts";
 import { taskFromFlags } from "./task-from-flags.ts";
 import { taskFromJson } from "./task-from-json.ts";
 

@@ -1,5 +1,5 @@
 import { spanText } from "@mesolite/base/span-text";
-import { shortId } from "../ask/task.ts";
+import { shortId } from "../cluster/task.ts";
 import type { AgentMisfit, AppExplanation, Cause, RoleExplanation } from "./explanation.ts";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 import { roleLines, toDo } from "./role-report.ts";

@@ -1,7 +1,7 @@
 import { shownUrl as shown } from "@mesolite/net";
-import type { Addresses } from "../ask/addresses.ts";
-import { aloneContainers } from "../ask/alone-containers.ts";
-import { ask, known } from "../ask/ask.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { aloneContainers } from "../cluster/standalone-containers.ts";
+import { ask, known } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import type { AppExplanation, ClusterExplanation } from "./explanation.ts";
 

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import { type Addresses, addAddresses } from "../ask/addresses.ts";
-import { endWithReader, print } from "../ask/print.ts";
+import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { endWithReader, print } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { appReport } from "./app-report.ts";
 import { findExplanation } from "./ask.ts";

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { endWithReader } from "../ask/print.ts";
+import { endWithReader } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { importMarathon, type ImportTyped } from "./import.ts";
 

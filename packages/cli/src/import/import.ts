@@ -1,5 +1,5 @@
 import * as takeover from "@mesolite/daemons/takeover";
-import { print, writeErr } from "../ask/print.ts";
+import { print, writeErr } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { importReport } from "./import-report.ts";
 

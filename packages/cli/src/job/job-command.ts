@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import { type Addresses, addAddresses } from "../ask/addresses.ts";
-import { endWithReader, print, writeErr } from "../ask/print.ts";
+import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { endWithReader, print, writeErr } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { jobReport, jobTable, scheduleText } from "./job-table.ts";
 import { type ActiveRun, askJobs, findJob, type Job, type Schedule } from "./jobs-api.ts";

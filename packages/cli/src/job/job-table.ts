@@ -1,6 +1,6 @@
 import { spanText } from "@mesolite/base/span-text";
-import { cleanText } from "../ask/clean-text.ts";
-import { columns } from "../ask/columns.ts";
+import { cleanText } from "../terminal/clean-text.ts";
+import { columns } from "../terminal/columns.ts";
 import type { ActiveRun, FinishedRun, Job, Schedule } from "./jobs-api.ts";
 
 /** All jobs, one a line. */

@@ -1,8 +1,8 @@
 // What /v1/jobs of Marathon answers, as far as it is printed, and how it is asked.
 import { askUrl, shownUrl } from "@mesolite/net";
-import { problemText } from "../ask/problem-text.ts";
-import type { Addresses } from "../ask/addresses.ts";
-import { noAnswer, wantsLogin } from "../ask/ask.ts";
+import { problemText } from "../cluster/error-text.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { noAnswer, wantsLogin } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 
 export interface Job {

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { spanText } from "@mesolite/base/span-text";
-import type { Addresses } from "../ask/addresses.ts";
-import { ask } from "../ask/ask.ts";
-import { print, writeErr } from "../ask/print.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { ask } from "../cluster/request.ts";
+import { print, writeErr } from "../terminal/print.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import type { AppExplanation } from "../explain/explanation.ts";
 import { CommandError } from "../report.ts";

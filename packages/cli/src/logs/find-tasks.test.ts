@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Task } from "../ask/task.ts";
+import type { Task } from "../cluster/task.ts";
 import { presentTasks, targetOf } from "./find-tasks.ts";
 
 const uuid = (start: string) => `${start}-4e7e-401e-a804-1f1b1887f774`;

@@ -1,4 +1,4 @@
-import { instanceKey, lastEnded, shortId, type Task } from "../ask/task.ts";
+import { instanceKey, lastEnded, shortId, type Task } from "../cluster/task.ts";
 
 /** What somebody means by a name: all tasks of an app, one instance with the tasks that replace one another, or one task alone. */
 export interface Target {

@@ -1,10 +1,10 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { clusterTasks } from "../ask/cluster-tasks.ts";
-import { shortId, type Task } from "../ask/task.ts";
+import { clusterTasks } from "../cluster/cluster-tasks.ts";
+import { shortId, type Task } from "../cluster/task.ts";
 import type { Target } from "./find-tasks.ts";
 import { LogProblem } from "./log-file.ts";
 import { endText, note } from "./note.ts";
-import { closeTask, type LogChoice, type OpenedTask, openTask, readOn } from "./opened-task.ts";
+import { closeTask, type LogChoice, type OpenedTask, openTask, readOn } from "./task-logs.ts";
 
 /** Each is asked for its news once a second. */
 export const maxTasks = 50;

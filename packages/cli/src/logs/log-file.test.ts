@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { serve } from "../../test/serve.ts";
-import type { Task } from "../ask/task.ts";
+import type { Task } from "../cluster/task.ts";
 import { type LogFile, logFile, startOfLines } from "./log-file.ts";
 
 interface ServedFile {

@@ -1,9 +1,9 @@
 import type { IncomingMessage } from "node:http";
 import { openUrl, shownUrl } from "@mesolite/net";
-import type { Addresses } from "../ask/addresses.ts";
-import { ask } from "../ask/ask.ts";
-import { agentUrl } from "../ask/login.ts";
-import type { Task } from "../ask/task.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { ask } from "../cluster/request.ts";
+import { agentUrl } from "../cluster/credentials.ts";
+import type { Task } from "../cluster/task.ts";
 
 /** The most that an agent answers at once. */
 export const pageBytes = 65_536;

@@ -1,7 +1,7 @@
 import { StringDecoder } from "node:string_decoder";
 import type { Writable } from "node:stream";
-import { openColourAt, terminalText } from "../ask/clean-text.ts";
-import { print } from "../ask/print.ts";
+import { openColourAt, terminalText } from "../terminal/clean-text.ts";
+import { print } from "../terminal/print.ts";
 
 /** A line that has no end is printed in pieces of this size. */
 const maxLineChars = 65_536;

@@ -1,11 +1,11 @@
-import { ask } from "../ask/ask.ts";
-import { clusterTasks } from "../ask/cluster-tasks.ts";
-import { shortId, type Task } from "../ask/task.ts";
+import { ask } from "../cluster/request.ts";
+import { clusterTasks } from "../cluster/cluster-tasks.ts";
+import { shortId, type Task } from "../cluster/task.ts";
 import { CommandError } from "../report.ts";
 import { presentTasks, type Target, targetOf } from "./find-tasks.ts";
 import { follow, maxTasks } from "./follow.ts";
 import { endText, note } from "./note.ts";
-import { closeTask, type LogChoice, openTask, printEnd } from "./opened-task.ts";
+import { closeTask, type LogChoice, openTask, printEnd } from "./task-logs.ts";
 
 export interface LogsOptions extends LogChoice {
   readonly follow?: true;

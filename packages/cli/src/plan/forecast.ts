@@ -2,8 +2,8 @@ import type { Definition } from "../apply/read-definitions.ts";
 import { send } from "../apply/send.ts";
 import { CommandError } from "../report.ts";
 import type { Forecast } from "./plan-report.ts";
-import { ask } from "../ask/ask.ts";
-import { ForbiddenError } from "../ask/ask-to-change.ts";
+import { ask } from "../cluster/request.ts";
+import { ForbiddenError } from "../cluster/change-request.ts";
 
 /** What a definition would change by itself. @throws CommandError with what Marathon says against it */
 export async function forecastOf(definition: Definition, marathon: string, { isQuiet = false } = {}): Promise<Forecast> {

@@ -1,6 +1,6 @@
 import { type Definition, readDefinitions } from "../apply/read-definitions.ts";
-import type { Addresses } from "../ask/addresses.ts";
-import { print } from "../ask/print.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { forecastAll, type PlannedRequest } from "./forecast-all.ts";
 import { requireForecasts } from "./forecast.ts";

@@ -1,9 +1,9 @@
 import type { Command } from "commander";
-import { type Addresses, addAddresses } from "../ask/addresses.ts";
-import { aloneContainers } from "../ask/alone-containers.ts";
-import { clusterTasks } from "../ask/cluster-tasks.ts";
-import { marathonTasks, ofPresentApps, withMarathon } from "../ask/marathon-tasks.ts";
-import { endWithReader, print, writeErr } from "../ask/print.ts";
+import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { aloneContainers } from "../cluster/standalone-containers.ts";
+import { clusterTasks } from "../cluster/cluster-tasks.ts";
+import { marathonTasks, ofPresentApps, withMarathon } from "../cluster/marathon-tasks.ts";
+import { endWithReader, print, writeErr } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { rowsOf, taskTable } from "./task-table.ts";
 

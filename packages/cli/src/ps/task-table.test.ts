@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type ClusterState, tasksOf } from "../ask/master-tasks.ts";
-import { ofPresentApps, withMarathon } from "../ask/marathon-tasks.ts";
+import { type ClusterState, tasksOf } from "../cluster/master-tasks.ts";
+import { ofPresentApps, withMarathon } from "../cluster/marathon-tasks.ts";
 import { rowsOf, taskTable } from "./task-table.ts";
 
 const nowMs = 1_000_000_000;

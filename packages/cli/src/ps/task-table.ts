@@ -1,7 +1,7 @@
 import { spanText } from "@mesolite/base/span-text";
-import { cleanText } from "../ask/clean-text.ts";
-import { columns } from "../ask/columns.ts";
-import { instanceKey, lastEnded, marathonId, shortId, type Task } from "../ask/task.ts";
+import { cleanText } from "../terminal/clean-text.ts";
+import { columns } from "../terminal/columns.ts";
+import { instanceKey, lastEnded, marathonId, shortId, type Task } from "../cluster/task.ts";
 
 /** An app whose tasks keep failing has none for up to five minutes (Marathon's longest delay), and one that is updated has its old ones. */
 const recentMs = 10 * 60_000;

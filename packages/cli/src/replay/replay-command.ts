@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
 import { report } from "../report.ts";
 import { replay, type ReplayOptions } from "./replay.ts";
-import { writeOut } from "../ask/print.ts";
+import { writeOut } from "../terminal/print.ts";
 
 /** Adds `replay`. */
 export function addReplayCommand(program: Command): void {

@@ -1,8 +1,8 @@
 /** Rollbacks with Apache Marathon and with older releases of Mesolite, which do not record whether a version was healthy. */
-import { askToChange } from "../ask/ask-to-change.ts";
-import { known } from "../ask/ask.ts";
-import { print } from "../ask/print.ts";
-import { begin, carryOut, follow, type Options } from "../change/carry-out.ts";
+import { askToChange } from "../cluster/change-request.ts";
+import { known } from "../cluster/request.ts";
+import { print } from "../terminal/print.ts";
+import { begin, carryOut, follow, type Options } from "../change/deploy-change.ts";
 import { findApp, type Found } from "../change/find-app.ts";
 import { CommandError } from "../report.ts";
 import { affectedBy, type Deployment } from "../apply/deployments.ts";

@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { addWaitOptions } from "../apply/wait-options.ts";
-import { addAddresses } from "../ask/addresses.ts";
-import { endWithReader } from "../ask/print.ts";
+import { addAddresses } from "../cluster/addresses.ts";
+import { endWithReader } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { listVersions, promote, rollBack } from "./rollout.ts";
 

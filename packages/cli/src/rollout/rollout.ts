@@ -1,10 +1,10 @@
 import { affectedBy, type Deployment, listDeployments } from "../apply/deployments.ts";
-import type { Addresses } from "../ask/addresses.ts";
-import { askToChange, MissingRouteError } from "../ask/ask-to-change.ts";
-import { known } from "../ask/ask.ts";
-import { columns } from "../ask/columns.ts";
-import { print } from "../ask/print.ts";
-import { begin, follow, type Options } from "../change/carry-out.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { askToChange, MissingRouteError } from "../cluster/change-request.ts";
+import { known } from "../cluster/request.ts";
+import { columns } from "../terminal/columns.ts";
+import { print } from "../terminal/print.ts";
+import { begin, follow, type Options } from "../change/deploy-change.ts";
 import { findApp, idOf } from "../change/find-app.ts";
 import { type Forecast, planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";

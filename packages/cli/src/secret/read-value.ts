@@ -2,7 +2,7 @@ import { createReadStream } from "node:fs";
 import type { Readable } from "node:stream";
 import type { ReadStream } from "node:tty";
 import { CommandError } from "../report.ts";
-import { writeErr } from "../ask/print.ts";
+import { writeErr } from "../terminal/print.ts";
 
 /** More than Marathon takes: it says how much that is. */
 const mostBytes = 2 ** 20;

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import { type Addresses, addAddresses } from "../ask/addresses.ts";
-import { endWithReader } from "../ask/print.ts";
+import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { endWithReader } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { listSecrets, removeSecret, setSecret } from "./secrets.ts";
 

@@ -1,9 +1,9 @@
 import { askUrl, shownUrl } from "@mesolite/net";
-import { problemText } from "../ask/problem-text.ts";
-import type { Addresses } from "../ask/addresses.ts";
-import { noAnswer, wantsLogin } from "../ask/ask.ts";
-import { columns } from "../ask/columns.ts";
-import { print, writeErr } from "../ask/print.ts";
+import { problemText } from "../cluster/error-text.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { noAnswer, wantsLogin } from "../cluster/request.ts";
+import { columns } from "../terminal/columns.ts";
+import { print, writeErr } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { readValue } from "./read-value.ts";
 

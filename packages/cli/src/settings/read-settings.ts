@@ -1,7 +1,7 @@
 import type { ReadBefore } from "../daemon/daemon-program.ts";
 import { setLimits } from "./set-limits.ts";
 import { type Settings, settingsLine, settingsRoot } from "./settings.ts";
-import { writeErr } from "../ask/print.ts";
+import { writeErr } from "../terminal/print.ts";
 
 /**
  * Makes settings from files those of this process: its arguments, variables and limits are then as if a shell had started it with them.

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { releasedFile } from "@mesolite/daemons/released-file";
 import type { Command } from "commander";
 import { CommandError, report } from "../report.ts";
-import { writeErr, writeOut } from "../ask/print.ts";
+import { writeErr, writeOut } from "../terminal/print.ts";
 
 const more = `
 Only the path goes to standard output, so that a command line can ask for it:

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { operatorToken } from "@mesolite/http-api";
 import { parseTokenSigner } from "@mesolite/net";
-import { typedDurationMs } from "../ask/typed-duration.ts";
+import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { CommandError } from "../report.ts";
 
 export interface TokenOptions {

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { print } from "../ask/print.ts";
+import { print } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { makeToken, type TokenOptions } from "./make-token.ts";
 

@@ -1,8 +1,8 @@
 import { lookup } from "node:dns/promises";
 import { clusterUrl, type LeaderWatch, masterLocator, readMasterInfo } from "@mesolite/net";
 import { readTextFile } from "@mesolite/runtime";
-import { loginFromEnvironment, splitLogin, withLogin } from "../ask/login.ts";
-import { watchMasters } from "../ask/watch-masters.ts";
+import { loginFromEnvironment, splitLogin, withLogin } from "../cluster/credentials.ts";
+import { watchMasters } from "../cluster/watch-masters.ts";
 import { CommandError } from "../report.ts";
 
 export interface LookForMaster {

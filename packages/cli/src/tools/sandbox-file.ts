@@ -1,6 +1,6 @@
 import { shownUrl } from "@mesolite/net";
-import { ask } from "../ask/ask.ts";
-import { type ClusterState, tasksOf } from "../ask/master-tasks.ts";
+import { ask } from "../cluster/request.ts";
+import { type ClusterState, tasksOf } from "../cluster/master-tasks.ts";
 import { type LogFile, logFile } from "../logs/log-file.ts";
 import { CommandError } from "../report.ts";
 import { leadingMasterUrl } from "./leading-master.ts";

@@ -1,6 +1,6 @@
 import { shownUrl } from "@mesolite/net";
-import { ask } from "../ask/ask.ts";
-import { agentUrl } from "../ask/login.ts";
+import { ask } from "../cluster/request.ts";
+import { agentUrl } from "../cluster/credentials.ts";
 import { CommandError } from "../report.ts";
 import { leadingMasterUrl, type LookForMaster } from "./leading-master.ts";
 

@@ -1,7 +1,7 @@
 import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { Command } from "commander";
 import { report } from "../report.ts";
-import { writeErr, writeOut } from "../ask/print.ts";
+import { writeErr, writeOut } from "../terminal/print.ts";
 
 /** What the tools of the original end with: a missing option, and one that there is not. */
 const missingStatus = 255;

@@ -4,8 +4,8 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { outliveHangup, outliveOutput } from "../daemon/outlive-output.ts";
 import { showProcessName } from "../daemon/program-name.ts";
 import { report } from "../report.ts";
-import { farewell, welcome } from "./up-texts.ts";
-import { writeErr, writeOut } from "../ask/print.ts";
+import { farewell, welcome } from "./messages.ts";
+import { writeErr, writeOut } from "../terminal/print.ts";
 
 type Typed = Pick<UpOptions, "dir" | "masterPort" | "agentPort" | "marathonPort" | "agents"> & {
   readonly resources?: string;

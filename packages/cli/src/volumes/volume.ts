@@ -1,4 +1,4 @@
-import { cleanText } from "../ask/clean-text.ts";
+import { cleanText } from "../terminal/clean-text.ts";
 
 /** A persistent volume in Marathon's responses. */
 export interface Volume {

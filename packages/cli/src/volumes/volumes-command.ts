@@ -1,7 +1,7 @@
 import type { Command } from "commander";
-import { addAddresses } from "../ask/addresses.ts";
-import { addYesOption } from "../ask/confirm.ts";
-import { endWithReader } from "../ask/print.ts";
+import { addAddresses } from "../cluster/addresses.ts";
+import { addYesOption } from "../terminal/confirm.ts";
+import { endWithReader } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { deleteVolumes, listVolumes } from "./volumes.ts";
 

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Addresses } from "../ask/addresses.ts";
-import { askToChange } from "../ask/ask-to-change.ts";
-import { known } from "../ask/ask.ts";
-import { cleanText } from "../ask/clean-text.ts";
-import { columns } from "../ask/columns.ts";
-import { confirmDeletion, type ConfirmOptions } from "../ask/confirm.ts";
-import { print } from "../ask/print.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { askToChange } from "../cluster/change-request.ts";
+import { known } from "../cluster/request.ts";
+import { cleanText } from "../terminal/clean-text.ts";
+import { columns } from "../terminal/columns.ts";
+import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
+import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { sizeText, type Volume, volumeText } from "./volume.ts";
 

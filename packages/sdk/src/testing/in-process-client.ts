@@ -2,7 +2,7 @@ import { schedulerCallProblem } from "@mesolite/master";
 import type { CallOutcome, SchedulerClient, SchedulerClientOptions, Subscription } from "@mesolite/net";
 import type { EventQueue } from "@mesolite/sim";
 import { scheduler } from "@mesolite/wire";
-import type { Stillness } from "./stillness.ts";
+import type { Quiescence } from "./quiescence.ts";
 import type { TestMaster } from "./test-master.ts";
 
 /** Virtual milliseconds before another attempt to subscribe. */
@@ -16,7 +16,7 @@ export class InProcessClient implements SchedulerClient {
   frameworkId: string | undefined;
   readonly #master: TestMaster;
   readonly #queue: EventQueue;
-  readonly #stillness: Stillness;
+  readonly #quiescence: Quiescence;
   readonly #options: SchedulerClientOptions;
   #subscription: Subscription | undefined;
   #streamId: string | undefined;
@@ -24,10 +24,10 @@ export class InProcessClient implements SchedulerClient {
   #isClosed = false;
   #inbox: (() => void)[] = [];
 
-  constructor(master: TestMaster, queue: EventQueue, stillness: Stillness, options: SchedulerClientOptions) {
+  constructor(master: TestMaster, queue: EventQueue, quiescence: Quiescence, options: SchedulerClientOptions) {
     this.#master = master;
     this.#queue = queue;
-    this.#stillness = stillness;
+    this.#quiescence = quiescence;
     this.#options = options;
   }
 
@@ -48,7 +48,7 @@ export class InProcessClient implements SchedulerClient {
   async call(call: scheduler.Call): Promise<CallOutcome> {
     const streamId = this.#streamId;
     if (streamId === undefined || !this.#isSubscribed) return { kind: "failed", message: "not subscribed to a master" };
-    this.#stillness.stir();
+    this.#quiescence.stir();
     const framework_id = call.framework_id ?? (this.frameworkId === undefined ? undefined : { value: this.frameworkId });
     let sent: scheduler.Call;
     try {
@@ -71,7 +71,7 @@ export class InProcessClient implements SchedulerClient {
     this.#isSubscribed = false;
     const streamId = this.#streamId;
     this.#streamId = undefined;
-    this.#stillness.stir();
+    this.#quiescence.stir();
     if (streamId !== undefined) this.#master.left(streamId);
   }
 
@@ -97,7 +97,7 @@ export class InProcessClient implements SchedulerClient {
 
   /** The master is in the middle of a step: handlers, which may call it, run after that, in order. */
   #later(action: () => void): void {
-    this.#stillness.stir();
+    this.#quiescence.stir();
     this.#inbox.push(action);
     if (this.#inbox.length === 1) queueMicrotask(() => this.#drain());
   }

@@ -6,7 +6,7 @@ import { AgentNode, EventQueue, SimulatedNetwork } from "@mesolite/sim";
 import type { internal, TaskInfo } from "@mesolite/wire";
 import { Scheduler, type SchedulerOptions } from "../scheduler.ts";
 import { InProcessClient } from "./in-process-client.ts";
-import { Stillness, turn } from "./stillness.ts";
+import { Quiescence, turn } from "./quiescence.ts";
 import { scriptWords } from "./task-script.ts";
 import { masterAddress, masterPid, TestMaster } from "./test-master.ts";
 import { testMasterHttp } from "./test-master-http.ts";
@@ -93,7 +93,7 @@ export class TestCluster {
   readonly #network: SimulatedNetwork;
   readonly #master: TestMaster;
   readonly #machines: readonly Machine[];
-  readonly #stillness: Stillness;
+  readonly #quiescence: Quiescence;
   readonly #taskInfos = new Map<string, TaskInfo>();
   readonly #schedulers: Scheduler[] = [];
   readonly #notes: string[] = [];
@@ -104,7 +104,7 @@ export class TestCluster {
   constructor(options: TestClusterOptions) {
     this.#options = options;
     this.#random = new Random(options.seed ?? 1);
-    this.#stillness = new Stillness(options.quietMs ?? 3);
+    this.#quiescence = new Quiescence(options.quietMs ?? 3);
     this.#network = new SimulatedNetwork(this.#queue, this.#random);
     this.#network.onSend = (_from, _to, message) => this.#remember(message);
     this.#master = new TestMaster({
@@ -121,7 +121,7 @@ export class TestCluster {
 
   /** Called by {@link testCluster}: listens, and runs until all agents are registered. */
   async open(): Promise<void> {
-    const listener = testMasterHttp(this.#master, this.#stillness);
+    const listener = testMasterHttp(this.#master, this.#quiescence);
     // A test that fails before it closes the cluster must end all the same.
     this.#listening = await listenHttp({ host: "127.0.0.1", port: 0, listener, mayEnd: true });
     try {
@@ -151,7 +151,7 @@ export class TestCluster {
     const scheduler = new Scheduler({
       ...options,
       master: nowhere,
-      client: (parts) => new InProcessClient(this.#master, this.#queue, this.#stillness, parts),
+      client: (parts) => new InProcessClient(this.#master, this.#queue, this.#quiescence, parts),
     });
     this.#schedulers.push(scheduler);
     return scheduler;
@@ -183,7 +183,7 @@ export class TestCluster {
    * some turns of the event loop when no framework came over HTTP).
    */
   settle(quietMs?: number): Promise<void> {
-    return this.#stillness.settle(quietMs);
+    return this.#quiescence.settle(quietMs);
   }
 
   /** The JSON that the master answers to a GET now, such as `/state`. @throws Error when it is down, or has no JSON there */
@@ -256,17 +256,17 @@ export class TestCluster {
     if (this.#isAdvancing) throw new Error("virtual time passes already: await the advance() or until() before the next");
     this.#isAdvancing = true;
     try {
-      let { said } = this.#stillness;
-      await this.#stillness.settle();
+      let { said } = this.#quiescence;
+      await this.#quiescence.settle();
       for (let events = 1; ; events++) {
         const isMet = condition();
         // A promise costs more than an event of the cluster: only who gives one is waited for.
         if (typeof isMet === "boolean" ? isMet : await isMet) return true;
         const ran = this.#queue.runNext(endMs);
-        if (said !== this.#stillness.said) await this.#stillness.settle();
+        if (said !== this.#quiescence.said) await this.#quiescence.settle();
         else if (!ran) return condition();
         else if (events % eventsPerTurn === 0) await turn();
-        said = this.#stillness.said;
+        said = this.#quiescence.said;
       }
     } finally {
       this.#isAdvancing = false;

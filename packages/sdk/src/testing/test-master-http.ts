@@ -3,24 +3,24 @@ import { answerRoute, type ApiAnswer, eventRecord, findRoute, operatorHeartbeatM
 import { type ContentFormat, mediaTypes } from "@mesolite/http-api";
 import { type Answer, createHttpApp, HttpError, type HttpRequest, openEventStream, taken, textAnswer } from "@mesolite/net";
 import { encodeRecord, encodeUtf8, scheduler } from "@mesolite/wire";
-import type { Stillness } from "./stillness.ts";
+import type { Quiescence } from "./quiescence.ts";
 import type { SubscriberEnd, TestMaster } from "./test-master.ts";
 
 /**
  * The master's HTTP API (the core's own table of routes) at the present moment of virtual time: a request is an event of that moment, and
  * so is its answer. While the master is down connections are cut without an answer, as a crashed one does.
  */
-export function testMasterHttp(master: TestMaster, stillness: Stillness): RequestListener {
+export function testMasterHttp(master: TestMaster, quiescence: Quiescence): RequestListener {
   const app = createHttpApp({
     errorPage: (error) => textAnswer(error.status, error.message),
     onBug: (error) => {
       throw error; // A bug of the cluster must not look like an answer.
     },
   });
-  app.route("*", "*", (request) => answer(master, stillness, request));
+  app.route("*", "*", (request) => answer(master, quiescence, request));
   return (request, response) => {
     if (!master.process.up) return void request.socket.destroy();
-    answered.set(response, stillness.request());
+    answered.set(response, quiescence.request());
     response.once("close", () => answered.get(response)?.());
     app.listener(request, response);
   };
@@ -29,7 +29,7 @@ export function testMasterHttp(master: TestMaster, stillness: Stillness): Reques
 /** What to call when a request's answer is out. */
 const answered = new WeakMap<ServerResponse, () => void>();
 
-async function answer(master: TestMaster, stillness: Stillness, request: HttpRequest): Promise<Answer | typeof taken> {
+async function answer(master: TestMaster, quiescence: Quiescence, request: HttpRequest): Promise<Answer | typeof taken> {
   const path = decodeURIComponent(request.path);
   const found = findRoute(path);
   if (!found) throw new HttpError(404, "Not found");
@@ -44,12 +44,12 @@ async function answer(master: TestMaster, stillness: Stillness, request: HttpReq
     requestId: master.newId(),
   };
   if (!master.process.up) return hangUp(request);
-  return perform(master, stillness, request, answerRoute(found, asked, master.context()));
+  return perform(master, quiescence, request, answerRoute(found, asked, master.context()));
 }
 
 async function perform(
   master: TestMaster,
-  stillness: Stillness,
+  quiescence: Quiescence,
   request: HttpRequest,
   result: ApiAnswer,
 ): Promise<Answer | typeof taken> {
@@ -64,7 +64,7 @@ async function perform(
       return replies[0] ?? hangUp(request);
     }
     case "subscribe":
-      return subscribe(master, stillness, request, result);
+      return subscribe(master, quiescence, request, result);
     case "subscribeToEvents":
       if (result.format === "lines") throw new HttpError(501, "A test cluster has no web pages");
       return subscribeToEvents(master, request, result.format);
@@ -108,7 +108,7 @@ function subscribeToEvents(master: TestMaster, { response }: HttpRequest, format
 
 function subscribe(
   master: TestMaster,
-  stillness: Stillness,
+  quiescence: Quiescence,
   { response }: HttpRequest,
   { format, subscribe: asked, frameworkId, principal }: Extract<ApiAnswer, { kind: "subscribe" }>,
 ): typeof taken {
@@ -121,7 +121,7 @@ function subscribe(
   });
   answered.get(response)?.(); // The stream stays, but the request is answered.
   const event = (said: scheduler.Event): void => {
-    if (said.type !== "HEARTBEAT") stillness.stir(); // Nobody answers heartbeats.
+    if (said.type !== "HEARTBEAT") quiescence.stir(); // Nobody answers heartbeats.
     stream.send(encodeRecord(format === "json" ? encodeUtf8(scheduler.Event.toJsonText(said)) : scheduler.Event.encode(said)));
   };
   master.subscribe({ event, closed: () => stream.close() }, { streamId, subscribe: asked, frameworkId, principal });

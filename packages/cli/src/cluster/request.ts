@@ -3,7 +3,7 @@ import { oneLine } from "@mesolite/base";
 import { lackedRightsHeader } from "@mesolite/http-api";
 import { askUrl, isTlsProblem, shownUrl } from "@mesolite/net";
 import { CommandError } from "../report.ts";
-import { problemText } from "./problem-text.ts";
+import { problemText } from "./error-text.ts";
 
 export type Answer<T> =
   /** `lacked`: rights without which something may be left out of it. */

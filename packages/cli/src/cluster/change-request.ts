@@ -1,8 +1,8 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { askUrl, shownUrl } from "@mesolite/net";
 import { CommandError } from "../report.ts";
-import { noAnswer, wantsLogin } from "./ask.ts";
-import { problemText } from "./problem-text.ts";
+import { noAnswer, wantsLogin } from "./request.ts";
+import { problemText } from "./error-text.ts";
 
 interface Change {
   readonly method?: "PUT" | "POST" | "DELETE" | undefined;

@@ -1,7 +1,7 @@
 import type { Addresses } from "./addresses.ts";
-import { agentSilenceMs, askAgents } from "./ask-agents.ts";
-import { ask, known } from "./ask.ts";
-import { agentUrl } from "./login.ts";
+import { agentSilenceMs, askAgents } from "./query-agents.ts";
+import { ask, known } from "./request.ts";
+import { agentUrl } from "./credentials.ts";
 import type { ContainerId, Task } from "./task.ts";
 
 interface AgentsAnswer {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { serve } from "../../test/serve.ts";
-import { askToChange } from "./ask-to-change.ts";
+import { askToChange } from "./change-request.ts";
 
 test("a Marathon behind a path is named with it, and without a password", async () => {
   const { host } = new URL(await serve((_, response) => response.writeHead(401).end()));

@@ -1,8 +1,8 @@
 import { clusterUrl } from "@mesolite/net";
 import { type Command, Option } from "commander";
 import { CommandError, report } from "../report.ts";
-import { known } from "./ask.ts";
-import { type Login, loginByToken, withLogin } from "./login.ts";
+import { known } from "./request.ts";
+import { type Login, loginByToken, withLogin } from "./credentials.ts";
 
 /** Where to ask: URLs; a name and password before the host are sent as HTTP's basic authentication. */
 export interface Addresses {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { askAgents } from "./ask-agents.ts";
+import { askAgents } from "./query-agents.ts";
 
 const agents = Array.from({ length: 1000 }, (_, n) => n);
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { typedDurationMs } from "./typed-duration.ts";
+import { typedDurationMs } from "./parse-duration.ts";
 
 test.each([
   ["35s", 35_000],

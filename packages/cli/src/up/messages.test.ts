@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { typed } from "./up-texts.ts";
+import { typed } from "./messages.ts";
 
 const here = process.cwd();
 

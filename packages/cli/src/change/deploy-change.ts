@@ -1,9 +1,9 @@
 import { routeOf } from "../apply/route-of.ts";
 import { waitForApps } from "../apply/wait-for-apps.ts";
 import type { WaitOptions } from "../apply/wait-options.ts";
-import type { Addresses } from "../ask/addresses.ts";
-import { askToChange } from "../ask/ask-to-change.ts";
-import { print } from "../ask/print.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { askToChange } from "../cluster/change-request.ts";
+import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { failureOf } from "../apply/deployments.ts";
 

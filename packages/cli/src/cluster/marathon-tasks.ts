@@ -1,5 +1,5 @@
 import type { Addresses } from "./addresses.ts";
-import { ask } from "./ask.ts";
+import { ask } from "./request.ts";
 import { hasEnded, plainState } from "./master-tasks.ts";
 import type { Task } from "./task.ts";
 

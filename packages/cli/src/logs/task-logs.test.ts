@@ -1,10 +1,10 @@
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
-import type { Task } from "../ask/task.ts";
+import type { Task } from "../cluster/task.ts";
 import type { LogFile } from "./log-file.ts";
 import { logOutput } from "./log-output.ts";
-import { printEnd } from "./opened-task.ts";
+import { printEnd } from "./task-logs.ts";
 
 test("the last lines of a file that grows on are those that it had when it was looked at", async () => {
   let content = "one\ntwo\nthree\n";

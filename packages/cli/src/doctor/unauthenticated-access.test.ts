@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { diagnose } from "./open-doors.ts";
+import { diagnose } from "./unauthenticated-access.ts";
 
 const locked = {
   authenticate_http_frameworks: "true",

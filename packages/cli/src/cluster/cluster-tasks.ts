@@ -2,7 +2,7 @@ import { oneLine } from "@mesolite/base";
 import { shownUrl } from "@mesolite/net";
 import { CommandError } from "../report.ts";
 import type { Addresses } from "./addresses.ts";
-import { ask } from "./ask.ts";
+import { ask } from "./request.ts";
 import { marathonTasks } from "./marathon-tasks.ts";
 import { type ClusterState, tasksOf } from "./master-tasks.ts";
 import type { Task } from "./task.ts";

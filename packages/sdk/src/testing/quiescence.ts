@@ -9,7 +9,7 @@ const quietTurns = 8;
  * Tells when the frameworks have answered what they were told, so that virtual time may go on: no request is open, and for some turns
  * of the event loop (and, once somebody has come over HTTP, some real milliseconds) nothing was said by either side.
  */
-export class Stillness {
+export class Quiescence {
   /** Counts everything that was said. */
   said = 0;
   readonly #quietMs: number;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { serve } from "../../test/serve.ts";
-import { ask } from "./ask.ts";
+import { ask } from "./request.ts";
 
 test.each([
   [403, "{\"message\":\"Principal 'ann' is not authorized for view_apps of '/ops'\"}", "Principal 'ann' is not authorized for"],

@@ -1,6 +1,6 @@
 import { deletedText } from "@mesolite/base";
-import type { Addresses } from "../ask/addresses.ts";
-import { shortId, type Task } from "../ask/task.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { shortId, type Task } from "../cluster/task.ts";
 import { type LogFile, logFile, type LogName, pageBytes, startOfLines } from "./log-file.ts";
 import { type LogOutput, logOutput } from "./log-output.ts";
 import { note } from "./note.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { agentUrl, loginFromEnvironment, splitLogin, withLogin } from "./login.ts";
+import { agentUrl, loginFromEnvironment, splitLogin, withLogin } from "./credentials.ts";
 
 const login = { principal: "ann", secret: "p@ss:w/d%" };
 const url = "http://ann:p%40ss%3Aw%2Fd%25@m:5050";
