@@ -15,7 +15,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { EventBus } from "../packages/daemons/dist/marathon/event-bus.js";
+import { EventBus } from "../packages/marathon-server/dist/events/event-bus.js";
 import { startChild, startMasterProcess } from "./daemon/start.mjs";
 import { startTaskAgents } from "./daemon/task-agents.mjs";
 import { inTurn, line, runDirectly } from "./measure.mjs";

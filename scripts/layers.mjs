@@ -9,7 +9,9 @@ const floors = [
   ["base", "wire", "resources", "http-api", "allocator"],
   ["master", "agent", "marathon"],
   ["runtime", "net", "coordination", "zookeeper", "containers"],
-  ["daemons", "sim"],
+  ["service"],
+  ["master-server", "agent-server", "marathon-server"],
+  ["cluster", "sim"],
   ["sdk"],
   ["cli", "ui"],
 ];

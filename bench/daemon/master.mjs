@@ -1,7 +1,7 @@
 // A whole master daemon, for benchmarks that talk to it over the network. Says its address to the parent and ends with it.
 //   argv[2]: JSON of core flags that differ from the defaults; argv[3]: where the web pages are
 import { defaultMasterFlags } from "../../packages/master/dist/index.js";
-import { startMaster } from "../../packages/daemons/dist/master/index.js";
+import { startMaster } from "../../packages/master-server/dist/index.js";
 import { createLogger } from "../../packages/runtime/dist/index.js";
 import { LoopPause } from "./loop-pause.mjs";
 

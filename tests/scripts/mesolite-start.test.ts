@@ -34,7 +34,11 @@ test.each([
   expect(output).toMatch(says);
   expect(files.length).toBeGreaterThan(0);
   expect(files.length, files.join("\n")).toBeLessThanOrEqual(most);
-  expect(files.filter((file) => /undici|daemon|packages\/(?:net|master|agent|marathon)\//.test(file))).toEqual([]);
+  expect(
+    files.filter((file) =>
+      /undici|daemon|(?:service|server|cluster)\d*\.js|packages\/(?:net|master|agent|marathon)\//.test(file),
+    ),
+  ).toEqual([]);
 });
 
 test.each(["mesos-master", "mesos-agent", "marathon", "mesos-local"])(
@@ -61,5 +65,9 @@ test.each([
   const { output, files } = await loadedBy(program, args);
   expect(output).toMatch(says);
   expect(files.length).toBeGreaterThan(0);
-  expect(files.filter((file) => /undici|daemon|zookeeper|(?:master|agent|marathon)\d*\.js/.test(file))).toEqual([]);
+  expect(
+    files.filter((file) =>
+      /undici|daemon|(?:service|server|cluster)\d*\.js|zookeeper|(?:master|agent|marathon)\d*\.js/.test(file),
+    ),
+  ).toEqual([]);
 });

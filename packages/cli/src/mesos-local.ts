@@ -1,5 +1,5 @@
 // mesos-local: a master and agents in one process, with the flags of both.
-import { localFlags } from "@mesolite/daemons";
+import { localFlags } from "@mesolite/cluster";
 import { mesosVersionText, runDaemon } from "./daemon/run-daemon.ts";
 
 await runDaemon({
@@ -8,5 +8,5 @@ await runDaemon({
   style: "stout",
   version: mesosVersionText,
   brokenStatus: 1,
-  start: async (flags, log) => (await import("@mesolite/daemons/local")).startLocal(flags, log),
+  start: async (flags, log) => (await import("@mesolite/cluster/local")).startLocal(flags, log),
 });

@@ -14,7 +14,7 @@ export async function watchMasters(
   url: string,
   tell: (line: string) => void,
 ): Promise<Result<LeaderWatch>> {
-  const masters = await import("@mesolite/daemons/masters");
+  const masters = await import("@mesolite/cluster/zookeeper");
   try {
     const security = masters.zookeeperSecurityOfTools(program, { warn: tell });
     return ok(masters.watchMasters({ address: masters.zookeeperAddress(program, flag, url), sessionTimeoutMs, security }, tell));

@@ -1,4 +1,4 @@
-import type { Daemon } from "@mesolite/daemons";
+import type { Daemon } from "@mesolite/service";
 import type { Flags, FlagSpec, Logger } from "@mesolite/runtime";
 
 export interface DaemonProgram {

@@ -26,9 +26,9 @@ function sources(...folders: readonly string[]): string {
 }
 
 test.each<[string, readonly FlagSpec[], readonly string[]]>([
-  ["mesos-master", masterFlags, ["daemons/src/master", "daemons/src/shared", "cli/src/daemon"]],
-  ["mesos-agent", agentFlags, ["daemons/src/agent", "daemons/src/shared", "cli/src/daemon"]],
-  ["marathon", marathonFlags, ["daemons/src/marathon", "daemons/src/shared", "cli/src/daemon"]],
+  ["mesos-master", masterFlags, ["master-server/src", "service/src", "cli/src/daemon"]],
+  ["mesos-agent", agentFlags, ["agent-server/src", "service/src", "cli/src/daemon"]],
+  ["marathon", marathonFlags, ["marathon-server/src", "service/src", "cli/src/daemon"]],
   ["mesos-execute", executeFlags, ["cli/src/execute"]],
 ])("%s reads the flags that its table says have an effect, and no others", (_program, table, folders) => {
   const text = sources(...folders);

@@ -8,7 +8,7 @@ export const marathon: DaemonProgram = {
   version: "1.11.24",
   brokenStatus: 107,
   start: async (flags, log) => {
-    const { marathonOptionsFromFlags, startMarathon } = await import("@mesolite/daemons/marathon");
+    const { marathonOptionsFromFlags, startMarathon } = await import("@mesolite/marathon-server");
     return startMarathon(marathonOptionsFromFlags(flags, log));
   },
 };

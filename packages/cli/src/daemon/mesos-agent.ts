@@ -9,7 +9,7 @@ export const mesosAgent: DaemonProgram = {
   version: mesosVersionText,
   brokenStatus: 1,
   start: async (flags, log) => {
-    const { agentOptionsFromFlags, startAgent } = await import("@mesolite/daemons/agent");
+    const { agentOptionsFromFlags, startAgent } = await import("@mesolite/agent-server");
     return startAgent(await agentOptionsFromFlags(flags, log));
   },
 };

@@ -9,7 +9,7 @@ export const mesosMaster: DaemonProgram = {
   version: mesosVersionText,
   brokenStatus: 1,
   start: async (flags, log) => {
-    const { masterOptionsFromFlags, startMaster } = await import("@mesolite/daemons/master");
+    const { masterOptionsFromFlags, startMaster } = await import("@mesolite/master-server");
     return startMaster(await masterOptionsFromFlags(flags, log));
   },
 };

@@ -1,4 +1,4 @@
-import { type Daemon, openLog, StartError, stopInTime, tellLastWords } from "@mesolite/daemons";
+import { type Daemon, openLog, StartError, stopInTime, logUncaughtErrors } from "@mesolite/service";
 import type { Flags, Logger } from "@mesolite/runtime";
 import { outliveHangup, outliveOutput } from "./outlive-output.ts";
 import type { DaemonProgram, ReadBefore } from "./daemon-program.ts";
@@ -11,7 +11,7 @@ export async function serveDaemon(name: string, program: DaemonProgram, flags: F
   try {
     const log = openLog(name, program.specs, flags);
     opened = log;
-    tellLastWords(name, log, () => process.exit(program.brokenStatus));
+    logUncaughtErrors(name, log, () => process.exit(program.brokenStatus));
     outliveHangup((line) => log.info(line));
     if (before) log.info(before.line);
     for (const warning of [...(before?.warnings ?? []), ...flags.warnings]) log.warn(warning);

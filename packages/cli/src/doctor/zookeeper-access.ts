@@ -7,7 +7,7 @@ const remedy = "zk://NAME:PASSWORD@… in --zk, or ZooKeeper's setAcl";
 export async function checkZooKeeper(daemon: "master" | "marathon", address: unknown): Promise<Findings> {
   if (typeof address !== "string" || !address.startsWith("zk://")) return {};
   const shown = address.replace(/\/\/.*@/, "//");
-  const { findPublicNodes, StartError, zookeeperSecurityOfTools } = await import("@mesolite/daemons/masters");
+  const { findPublicNodes, StartError, zookeeperSecurityOfTools } = await import("@mesolite/cluster/zookeeper");
   const unchecked = (reason: string): Findings => ({
     unchecked: [`The ZooKeeper nodes at ${shown} were not checked: ${reason}`],
   });

@@ -1,5 +1,5 @@
 import { oneLine } from "@mesolite/base";
-import type { Found, Remark, Takeover } from "@mesolite/daemons/takeover";
+import type { Found, Remark, Takeover } from "@mesolite/marathon-server/import";
 import { joined } from "../explain/layout.ts";
 
 /** In the order of what hurts most. */

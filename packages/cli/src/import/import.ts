@@ -1,4 +1,4 @@
-import * as takeover from "@mesolite/daemons/takeover";
+import * as takeover from "@mesolite/marathon-server/import";
 import { print, writeErr } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { importReport } from "./import-report.ts";

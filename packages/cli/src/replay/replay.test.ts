@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { StartError } from "@mesolite/daemons";
+import { StartError } from "@mesolite/service";
 import { task } from "@mesolite/sdk";
 import { testCluster } from "@mesolite/sdk/testing";
 import { afterEach, beforeEach, expect, test } from "vitest";

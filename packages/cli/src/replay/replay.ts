@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { StartError } from "@mesolite/daemons";
+import { StartError } from "@mesolite/service";
 import { recordedMaster } from "@mesolite/master";
 import { listRecordings, openRecording, RecordingError, type RecordingReader, type Replay, replayCore } from "@mesolite/runtime";
 import { iso, stateReport } from "./state-report.ts";

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { releasedFile } from "@mesolite/daemons/released-file";
+import { releasedFile } from "@mesolite/service";
 import type { Command } from "commander";
 import { CommandError, report } from "../report.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";

@@ -1,5 +1,5 @@
 import { delimiter, dirname, relative } from "node:path";
-import { type AllInOne, defaultUpOptions, type UpOptions } from "@mesolite/daemons/up";
+import { type AllInOne, defaultUpOptions, type UpOptions } from "@mesolite/cluster/up";
 
 /** What stands on the screen once everything runs. */
 export function welcome({ masterUrl, agentUrls, marathonUrl, notes }: AllInOne, { dir }: UpOptions, tookMs: number): string {

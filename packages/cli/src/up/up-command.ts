@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { defaultUpOptions, maxUpAgents, startAllInOne, type UpOptions } from "@mesolite/daemons/up";
+import { defaultUpOptions, maxUpAgents, startAllInOne, type UpOptions } from "@mesolite/cluster/up";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { outliveHangup, outliveOutput } from "../daemon/outlive-output.ts";
 import { showProcessName } from "../daemon/program-name.ts";
@@ -99,7 +99,7 @@ async function runUp(options: UpOptions): Promise<void> {
 }
 
 async function runDown(options: UpOptions): Promise<void> {
-  const { endTasks } = await import("@mesolite/daemons/end-tasks");
+  const { endTasks } = await import("@mesolite/cluster/stop-tasks");
   const ended = await endTasks(options);
   writeOut(ended === 1 ? "1 task was ended.\n" : `${ended} tasks were ended.\n`);
   process.exit(0);

@@ -1,0 +1,65 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import type { Logger } from "@mesolite/runtime";
+import type { IsolationOptions } from "../agent-options.ts";
+import { chooseIsolation } from "./choose-isolation.ts";
+
+let hierarchy = "";
+beforeEach(() => void (hierarchy = mkdtempSync(join(tmpdir(), "cgroups-"))));
+afterEach(() => rmSync(hierarchy, { recursive: true }));
+
+const log = { info: () => {}, warn: () => {} } as unknown as Logger;
+const usual = "cgroups/cpu,cgroups/mem,cgroups/pids";
+
+/** On a machine whose cgroups, of version 2, have these controllers. */
+function choose(controllers: string, isolation?: string) {
+  writeFileSync(`${hierarchy}/cgroup.controllers`, `${controllers}\n`);
+  return chooseIsolation({ ...options(), isolation }, log);
+}
+
+const options = () => ({ usual, hierarchy, root: "mesos", cpus: 4, enableCfs: false, pidsLimit: 100 }) as IsolationOptions;
+
+function addVersion1(): void {
+  for (const name of ["cpu", "cpuacct", "memory", "freezer"]) {
+    mkdirSync(`${hierarchy}/${name}`);
+    writeFileSync(`${hierarchy}/${name}/cgroup.procs`, "");
+  }
+}
+
+test("all tasks together weigh as much as the processors that are offered", () => {
+  addVersion1();
+  chooseIsolation(options(), log);
+  expect(readFileSync(`${hierarchy}/cpu/mesos/cpu.shares`, "utf8")).toBe("4096");
+  choose("cpu memory pids");
+  expect(readFileSync(`${hierarchy}/mesos/cpu.weight`, "utf8")).toBe("400");
+});
+
+test("without --isolation there is as much of the usual as the machine has, and the rest is told", () => {
+  expect(choose("cpu memory pids")).toMatchObject({ names: usual, cgroups: { version: 2 } });
+  const some = choose("cpu memory");
+  expect(some).toMatchObject({ names: "cgroups/cpu,cgroups/mem", cgroups: { version: 2 } });
+  expect(some.notLimited).toMatch(/^Tasks run without cgroups\/pids: .* offers no pids controller: /);
+  const none = choose("");
+  expect(none).toMatchObject({ names: "posix/cpu,posix/mem", notLimited: expect.stringContaining("no cpu and no memory") });
+  expect(none.cgroups).toBeUndefined();
+});
+
+test("what was asked for and can't be had ends the start with what is missing", () => {
+  expect(() => choose("cpu memory", "cgroups/mem,cgroups/pids")).toThrow(
+    /^agent: --isolation=cgroups\/mem,cgroups\/pids: .* offers no pids controller: .*; or leave it out of --isolation$/,
+  );
+  expect(() => choose("", "cgroups/mem")).toThrow(/; run as root, or choose --isolation=posix\/cpu,posix\/mem$/);
+  expect(choose("cpu memory", "cgroups/mem").names).toBe("cgroups/mem");
+  expect(choose("cpu memory", "posix/cpu").notLimited).toBe(
+    "Tasks are not limited in cpu, memory and processes: --isolation=posix/cpu",
+  );
+});
+
+test("with version 1 it says how to mount a controller, where the kernel has it", () => {
+  addVersion1();
+  expect(() => chooseIsolation({ ...options(), isolation: "cgroups/pids" }, log)).toThrow(
+    /there is no pids controller at .*\/pids: (mkdir -p .* && mount -t cgroup -o pids pids .*\/pids|this kernel|start the kernel)/,
+  );
+});

@@ -1,0 +1,103 @@
+import type { AgentEffect, AgentEvent } from "@mesolite/agent";
+import { type CheckResult, type ContainerSpec, isOutOfSpace } from "@mesolite/base";
+import type { Containerizer } from "@mesolite/containers";
+import type { Log } from "@mesolite/runtime";
+import { begin } from "@mesolite/service";
+import type { ExecutorTokens } from "../executors/executor-tokens.ts";
+
+type Effect<K extends AgentEffect["kind"]> = Extract<AgentEffect, { kind: K }>;
+type ContainerEffectKind =
+  | "launchContainer"
+  | "killContainer"
+  | "resizeContainer"
+  | "destroyContainer"
+  | "recoverContainers"
+  | "runCheck"
+  | "noteInSandbox";
+
+/** Where an executor finds the token that says who it is, as in the original. */
+const tokenVariable = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
+
+/**
+ * Performs the agent core's container effects, and feeds back what comes of them.
+ * @param runtimeShortage returns why the disk of the runtime directory counts as full, or undefined
+ * @param tokens absent: executors get none. Nobody else hears of them: what the core knows is stored and shown
+ */
+export function containerEffects(
+  containerizer: Containerizer,
+  feed: (event: AgentEvent) => void,
+  log: Log,
+  recoveryFailed: (cause: Error) => void,
+  runtimeShortage: () => string | undefined,
+  tokens?: Pick<ExecutorTokens, "tokenOf">,
+): { readonly [K in ContainerEffectKind]: (effect: Effect<K>) => void } {
+  containerizer.onHeldBack((held) => feed({ kind: "containerHeldBack", ...held }));
+  containerizer.onExit((exited) => feed({ kind: "containerExited", ...exited }));
+
+  async function launch(spec: ContainerSpec, attempt: number): Promise<void> {
+    const { containerId } = spec;
+    const outcome = await containerizer.launch(spec, attempt);
+    if (outcome.kind === "failed")
+      return feed({ kind: "containerLaunchFailed", containerId, message: outcome.message, reason: outcome.reason });
+    const { pid, networkInfo, data } = outcome;
+    feed({
+      kind: "containerStarted",
+      containerId,
+      ...(pid === undefined ? {} : { pid }),
+      ...(networkInfo === undefined ? {} : { network: networkInfo }),
+      ...(data === undefined ? {} : { data }),
+    });
+  }
+
+  function watch(what: string, work: Promise<void>, failed?: (cause: Error) => void): void {
+    const end = begin(() => what);
+    const fail = (error: unknown): void => {
+      const cause = error instanceof Error ? error : new Error(String(error));
+      log.error(`${what} failed: ${cause.message}`);
+      failed?.(cause);
+    };
+    void work.catch(fail).finally(end);
+  }
+
+  return {
+    launchContainer: ({ spec: asked, attempt, isExecutor }) => {
+      const spec = isExecutor && tokens ? withToken(asked, tokens.tokenOf(asked)) : asked;
+      const { containerId, taskId, uris } = spec;
+      const fetched = uris.map(({ value }) => ` with ${value.replace(/\/\/[^/@]*@/, "//").slice(0, 200)}`).join(""); // Without passwords.
+      watch(`launching ${containerId} for the task ${taskId}${fetched}`, launch(spec, attempt), ({ message }) =>
+        feed({ kind: "containerLaunchFailed", containerId, message }),
+      );
+    },
+    killContainer: ({ containerId, signal }) => watch(`killing ${containerId}`, containerizer.kill(containerId, signal)),
+    destroyContainer: ({ containerId }) => watch(`destroying ${containerId}`, containerizer.destroy(containerId)),
+    resizeContainer: ({ containerId, cpus, memMiB, diskMiB, networkMbits }) =>
+      watch(`resizing ${containerId}`, containerizer.updateResources(containerId, { cpus, memMiB, diskMiB, networkMbits })),
+    recoverContainers: ({ containers }) => {
+      const recover = containerizer.recover(containers).then((found) => {
+        feed({ kind: "containersRecovered", containers: [...found].map(([containerId, state]) => ({ containerId, state })) });
+      });
+      watch("recovering containers", recover, recoveryFailed);
+    },
+    noteInSandbox: ({ containerId, sandboxDir, line }) => {
+      try {
+        containerizer.note(containerId, sandboxDir, line);
+      } catch (error) {
+        if (!isOutOfSpace(error)) throw error; // A lost note is no reason to stop the agent.
+      }
+    },
+    runCheck: ({ checkId, containerId, probe, timeoutMs }) => {
+      const finished = (result: CheckResult): void => {
+        // A command is started through files in the runtime directory. When these can't be written, the task is not at fault.
+        const shortage = result.kind === "failed" && probe.kind === "command" ? runtimeShortage() : undefined;
+        const skipped = { kind: "failed", message: `it could not be run: ${shortage}`, isInconclusive: true } as const;
+        feed({ kind: "checkFinished", checkId, result: shortage === undefined ? result : skipped });
+      };
+      const run = containerizer.runProbe(containerId, probe, timeoutMs).then(finished);
+      watch(`checking ${containerId}`, run, ({ message }) => finished({ kind: "failed", message }));
+    },
+  };
+}
+
+function withToken(spec: ContainerSpec, token: string): ContainerSpec {
+  return { ...spec, environment: { ...spec.environment, [tokenVariable]: token } };
+}

@@ -1,0 +1,166 @@
+import { execFileSync } from "node:child_process";
+import {
+  chooseIsolators,
+  composeContainerizers,
+  type Containerizer,
+  DiskWatch,
+  DockerContainerizer,
+  type DockerConfig,
+  executorsSlice,
+  type FetchStatistics,
+  measuresDisk,
+  giveBackLink,
+  LinkShares,
+  ownerTag,
+  parseDockerConfig,
+  ProcessContainerizer,
+  shareLink,
+  sharesLink,
+  startLaunching,
+  takeLink,
+  wantedControllers,
+} from "@mesolite/containers";
+import { StartError } from "@mesolite/service";
+import type { AgentOptions } from "../agent-options.ts";
+import { chooseIsolation } from "./choose-isolation.ts";
+
+export interface OpenedContainerizer {
+  readonly containerizer: Containerizer;
+  readonly fetches: () => FetchStatistics;
+  /** What --isolation turned out to be; undefined: nothing runs processes here. */
+  readonly isolation: string | undefined;
+  /** Why command tasks may take more than they should, as a sentence; undefined: they can't. */
+  readonly notLimited: string | undefined;
+}
+
+/**
+ * The makers that --containerizers names, as one. Starts the launch helper: call it before the heap grows.
+ * @throws StartError when Docker is asked for and no engine answers, or --isolation asks for cgroups that can't be had
+ */
+export async function openContainerizer(options: AgentOptions): Promise<OpenedContainerizer> {
+  const { runtimeDir, core, log } = options;
+  const owner = core.workDir;
+  const note = (message: string): void => log.warn(message);
+  const shared = { runtimeDir, owner, log: note };
+  const shares = await openLink(options);
+  const chosen = core.containerizers.includes("mesos")
+    ? await orGiveBack(shares, () => chooseIsolation(options.isolation, log))
+    : undefined;
+  const names = chosen?.names ?? options.isolation.isolation ?? options.isolation.usual;
+  const writerCgroups = outlivingCgroups(options);
+  const launching = startLaunching({ ...shared, fetcher: options.fetcher, logger: options.containerLogger, writerCgroups });
+  const disk = measuresDisk(names) ? new DiskWatch({ ...options.isolation.disk, log: note }) : undefined;
+  if (!disk && options.isolation.disk.enforce)
+    log.warn(`--enforce_container_disk_quota does nothing without disk/du in --isolation`);
+  const { switchUser } = core;
+  const { enableCfs, pidsLimit, ioLimit } = options.isolation;
+  const makers: Partial<Record<"mesos" | "docker", Containerizer>> = {};
+  try {
+    if (chosen) {
+      const { cgroups } = chosen;
+      const parts = { cgroups, enableCfs, pidsLimit, ioLimit, disk, shares, runner: launching.runner };
+      const isolators = chooseIsolators(names, parts);
+      // With cgroup v2 a container's own cgroup lies outside the agent's unit already, and a process is in one only.
+      const outliving = cgroups?.version === 2 ? [] : writerCgroups;
+      makers.mesos = new ProcessContainerizer(
+        { ...shared, cgroups, isolators, switchUser, outlivingCgroups: outliving },
+        launching,
+      );
+    }
+    if (core.containerizers.includes("docker")) {
+      const docker = dockerMaker();
+      makers.docker = docker;
+      log.info(`Docker Engine ${await docker.checkEngine()} answers at ${options.docker.socket}`);
+      const missing = await docker.missingWall();
+      if (missing !== undefined && options.isolation.isolation !== undefined)
+        throw new Error(`--isolation=${options.isolation.isolation}: ${missing}; leave out cgroups/pids`);
+      if (missing !== undefined) log.warn(missing);
+    }
+  } catch (error) {
+    await composeContainerizers(makers).close();
+    disk?.close();
+    await launching.close();
+    if (shares?.isUnused) await giveBackLink(shares.place);
+    throw new StartError(`agent: ${error instanceof Error ? error.message : String(error)}`);
+  }
+  const all = shares ? shareLink(composeContainerizers(makers), shares) : composeContainerizers(makers);
+  const close = async (): Promise<void> => {
+    await all.close();
+    disk?.close();
+    await launching.close();
+  };
+  const { notLimited } = chosen ?? {};
+  return {
+    containerizer: { ...all, close },
+    fetches: () => launching.fetcher.statistics,
+    isolation: chosen?.names,
+    notLimited,
+  };
+
+  function dockerMaker(): DockerContainerizer {
+    const { socket, config, sandboxDirectory, removeDelayMs, killOrphans } = options.docker;
+    const dockerConfig = config === undefined ? {} : { dockerConfig: dockerConfigOf(config) };
+    // The engine limits for whoever may ask it, also where this process can't write cgroups.
+    const { isolation = options.isolation.usual } = options.isolation;
+    const walls = {
+      enableCfs,
+      disk,
+      cgroupsHierarchy: options.isolation.hierarchy,
+      ...(wantedControllers(isolation).includes("pids") && { pidsLimit }),
+    };
+    return new DockerContainerizer(
+      { ...shared, ...dockerConfig, ...walls, socketPath: socket, sandboxDirectory, switchUser, removeDelayMs, killOrphans },
+      launching,
+    );
+  }
+}
+
+function dockerConfigOf(text: string): DockerConfig {
+  try {
+    return parseDockerConfig(text);
+  } catch (error) {
+    const why = error instanceof Error ? error.message : String(error);
+    throw new Error(`--docker_config: expected Docker's configuration as JSON, or a file that holds it: ${why}`, {
+      cause: error,
+    });
+  }
+}
+
+/** Returns the cgroups that tasks and the log writer join, so that they survive a restart of the agent's systemd unit. */
+function outlivingCgroups({ systemdRuntimeDir, isolation, log }: AgentOptions): readonly string[] {
+  if (systemdRuntimeDir === undefined) return [];
+  const systemctl = (args: readonly string[]): void =>
+    void execFileSync("systemctl", args, { stdio: ["ignore", "ignore", "pipe"], timeout: 30_000 });
+  const joined = executorsSlice({ runtimeDirectory: systemdRuntimeDir, hierarchy: isolation.hierarchy, systemctl });
+  if (joined.ok) return joined.value;
+  log.warn(`Tasks end with the agent's systemd unit unless it has KillMode=process: no slice for them (${joined.error})`);
+  return [];
+}
+
+/** An agent that can't start leaves the link as it was, unless containers that run on share it. */
+async function orGiveBack<T>(shares: LinkShares | undefined, choose: () => T): Promise<T> {
+  try {
+    return choose();
+  } catch (error) {
+    if (shares?.isUnused) await giveBackLink(shares.place);
+    throw error;
+  }
+}
+
+/** Undefined: it isn't asked for. What an earlier start took is given back then. */
+async function openLink({ isolation, runtimeDir, core, log }: AgentOptions): Promise<LinkShares | undefined> {
+  const { hierarchy, root, link } = isolation;
+  const place = { runtimeDir, tag: ownerTag(core.workDir), hierarchy, root };
+  if (!sharesLink(isolation.isolation)) {
+    const given = await giveBackLink(place);
+    if (!given.ok) log.warn(`The queue and rules of network/bandwidth are still there: ${given.error}`);
+    else if (given.value !== undefined)
+      log.info(`${given.value} has its own queue again: containers don't share it by network/bandwidth`);
+    return undefined;
+  }
+  const taken = await takeLink(place, link);
+  if (!taken.ok) throw new StartError(`agent: --isolation=${isolation.isolation}: ${taken.error}`);
+  const { name, speed } = taken.value.link;
+  log.info(`Containers share ${name}, ${Math.round(speed / 125_000)} Mbit/s`);
+  return new LinkShares(taken.value, link.rules, (message) => log.warn(message));
+}

@@ -1,0 +1,63 @@
+import { createHmac, createSecretKey } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { type ExecutorIdentity, executorToken, type Locks, readExecutorToken, type Realm, refusalsOf } from "@mesolite/http-api";
+import type { Flags, Log } from "@mesolite/runtime";
+import { canOthersRead, openSecrets, StartError } from "@mesolite/service";
+
+/** Who has a token can try keys at home: shorter ones are found (RFC 7518, 3.2). */
+const leastKeyBytes = 32;
+
+/** What `--jwt_secret_key` is for. */
+export interface ExecutorTokens {
+  /** Always the same for one executor: those that run are known again after a restart. */
+  readonly tokenOf: (executor: ExecutorIdentity) => string;
+  readonly read: NonNullable<Locks["tokens"]>["read"];
+}
+
+/** Undefined: no key is given, and executors get no tokens. @throws StartError without a word of the key */
+export function executorTokens(flags: Flags, log: Log): ExecutorTokens | undefined {
+  const flag = "jwt_secret_key";
+  const path = flags.string(flag)?.replace(/^file:\/\//, "");
+  if (path === undefined) return undefined;
+  const key = readKey(path);
+  if (key.length === 0) throw new StartError(`agent: --${flag}=${path}: it is empty. ${example}`);
+  if (key.length < leastKeyBytes)
+    log.warn(`--${flag}=${path}: ${key.length} bytes are few for a key, which an executor could guess. ${example}`);
+  if (canOthersRead(path)) log.warn(openSecrets(flag, path));
+  const secret = createSecretKey(key);
+  const sign = (text: string): Uint8Array => createHmac("sha256", secret).update(text).digest();
+  return {
+    tokenOf: (executor) => executorToken(executor, sign),
+    read: (token) => readExecutorToken(token, sign, Date.now() / 1000),
+  };
+}
+
+const example = "`head -c 32 /dev/urandom > FILE` makes a good one";
+
+function readKey(path: string): Buffer {
+  try {
+    return readFileSync(path);
+  } catch (error) {
+    throw new StartError(`agent: --jwt_secret_key=${path}: it can't be read: ${(error as Error).message}`);
+  }
+}
+
+const ofExecutors: readonly Realm[] = ["executor", "resource-provider"];
+
+/** `--authenticate_http_executors`, beside what else is locked. */
+export function lockExecutors(flags: Flags, locks: Locks | undefined, tokens: ExecutorTokens | undefined): Locks | undefined {
+  if (!flags.bool("authenticate_http_executors")) return locks;
+  if (!tokens)
+    throw new StartError(
+      "agent: --authenticate_http_executors: there is no key to sign their tokens with: name a file that holds one, by --jwt_secret_key=PATH",
+    );
+  const authenticators = flags.list("http_authenticators");
+  const isOperatorsToo = authenticators.length === 0 || authenticators.includes("jwt");
+  return {
+    realms: new Set([...(locks?.realms ?? []), ...ofExecutors]),
+    secrets: locks?.secrets ?? new Map(),
+    tokens: { realms: new Set([...ofExecutors, ...(isOperatorsToo ? (["readwrite"] as const) : [])]), read: tokens.read },
+    principalOf: locks?.principalOf,
+    refusal: locks?.refusal ?? refusalsOf("agent"),
+  };
+}

@@ -1,0 +1,227 @@
+import type { RequestListener } from "node:http";
+import {
+  type Agent,
+  type AgentEvent,
+  type ApiAnswer,
+  type ContainerAnswer,
+  answerRoute,
+  attachRefusal,
+  attachedPaths,
+  filesRefusal,
+  findRoute,
+  inputRefusal,
+  isContainerAnswer,
+  isStreamed,
+  isOfOtherContainer,
+  resolveFilesPath,
+  routes,
+  streamedMessages,
+} from "@mesolite/agent";
+import type { Containerizer, FetchStatistics, NestedContainers } from "@mesolite/containers";
+import {
+  addFilesRoutes,
+  type Answer,
+  type AttachedFiles,
+  attachedFiles,
+  HttpError,
+  type HttpRequest,
+  openEventStream,
+  originGuard,
+  taken,
+  textAnswer,
+  untilAnswered,
+} from "@mesolite/net";
+import { mediaTypes, viewersOf } from "@mesolite/http-api";
+import {
+  answerListFiles,
+  type AuditLog,
+  buildInfo,
+  endpointRule,
+  type EventStreams,
+  firewall,
+  guardedApp,
+  guards,
+  HttpAuthenticator,
+  inFormat,
+  joinSlashes,
+  LoggingToggle,
+  readApiRequest,
+  readFile,
+  type RowHandler,
+  systemStats,
+  toAnswer,
+} from "@mesolite/service";
+import { agent as agentApi, encodeRecord, encodeUtf8, executor } from "@mesolite/wire";
+import type { AgentOptions } from "../agent-options.ts";
+import { takeInput } from "./container-streams.ts";
+import { measure } from "../containers/container-usage.ts";
+import { performContainerCall } from "./perform-container-call.ts";
+
+export interface AgentHttpParts {
+  readonly audit: AuditLog | undefined;
+  readonly options: AgentOptions;
+  readonly core: Agent;
+  readonly containerizer: Containerizer;
+  readonly nested: NestedContainers;
+  readonly nowMs: () => number;
+  readonly newId: () => string;
+  /** Of the leading master's host, where it is known. */
+  readonly masterHostname: () => string | undefined;
+  readonly fetches: () => FetchStatistics;
+  readonly executors: ExecutorDoor;
+}
+
+/** Where calls of executors go, and events for them come from. */
+export interface ExecutorDoor {
+  readonly streams: EventStreams<executor.Event>;
+  /** @returns false when too much waits already */
+  readonly dispatch: (event: AgentEvent) => boolean;
+  readonly feed: (event: AgentEvent) => void;
+}
+
+/** The agent's HTTP surface: finds the row of the core's table, performs what the row answers. No rule lives here. */
+export function agentHttp(parts: AgentHttpParts): RequestListener {
+  const { options, core } = parts;
+  const { log, guardOrigin, disabledEndpoints, flagTexts } = options;
+  const files = sandboxFiles(parts);
+  const logging = new LoggingToggle(log);
+  const build = buildInfo();
+  const { nested } = parts;
+  const viewerOf = viewersOf(options.acls);
+  const containers = { nested, isKnown: (id: string) => isRunning(core, id), heartbeatMs: options.streamHeartbeatMs };
+  const guard = guards(guardOrigin && originGuard(guardOrigin), firewall(disabledEndpoints ?? [], routes));
+  const onBug = (error: unknown, path: string): void => log.error(`the handler of ${path} failed`, { error });
+  const errorPage = (error: HttpError): Answer => textAnswer(error.status, error.message);
+  const app = guardedApp(
+    { errorPage, guard, onBug },
+    new HttpAuthenticator(options.locks, log, parts.audit),
+    endpointRule(options.acls, routes),
+  );
+  const inState = (principal: string | undefined) => ({ state: core.state, called: nested, viewer: viewerOf(principal) });
+  addFilesRoutes(app.within("readonly"), files, (path, principal) => filesRefusal(inState(principal), path));
+  const noPages = (): never => {
+    throw new HttpError(404, "404 Not Found.");
+  };
+  const answer: RowHandler<NonNullable<ReturnType<typeof findRoute>>> = async (request, path, found, who) => {
+    if (isStreamed(request.headers) && found.route === routes.get("/api/v1")) {
+      const format = streamedMessages(request.headers);
+      if (!format.ok) return toAnswer(format.error);
+      parts.audit?.did(request.raw, "ATTACH_CONTAINER_INPUT");
+      const { executor: caller, principal } = who;
+      return takeInput(request, format.value, nested, (id) =>
+        caller ? inputRefusal(id, caller, { called: nested }) : attachRefusal(inState(principal), id),
+      );
+    }
+    const asked = await readApiRequest(request, path, parts.newId(), who);
+    const context = {
+      ...inState(who.principal),
+      build,
+      flags: flagTexts,
+      nowMs: parts.nowMs(),
+      system: systemStats,
+      loggingLevel: logging.level,
+      initialLoggingLevel: 0,
+      masterHostname: parts.masterHostname(),
+      fetches: parts.fetches(),
+    };
+    const result = answerRoute(found, asked, context);
+    if (!isContainerAnswer(result)) return perform(parts, request, files, logging, result);
+    const change = containerChanges[result.kind];
+    if (change !== undefined) parts.audit?.did(request.raw, `${change} ${containerOf(result)}`);
+    return performContainerCall(containers, request, result);
+  };
+  app.rows(findRoute, answer, noPages);
+  return joinSlashes(app.listener);
+}
+
+/** Calls that change something, by their answer. */
+const containerChanges: Readonly<Partial<Record<ContainerAnswer["kind"], string>>> = {
+  launchCalled: "LAUNCH_CONTAINER",
+  openSession: "LAUNCH_NESTED_CONTAINER_SESSION",
+  killContainer: "KILL_CONTAINER",
+  removeCalled: "REMOVE_CONTAINER",
+};
+
+function containerOf(answer: ContainerAnswer): string {
+  return answer.kind === "launchCalled" ? answer.spec.containerId : answer.containerId;
+}
+
+/** Whether a container that the agent runs for a task or an executor has not ended. */
+function isRunning({ state }: Agent, containerId: string): boolean {
+  const owner = state.containers.get(containerId);
+  return owner !== undefined && owner.phase !== "ended";
+}
+
+function sandboxFiles({ options, core, nested }: AgentHttpParts): AttachedFiles {
+  const { log, externalLogFile = log.file } = options;
+  const lookUp = (path: string) => {
+    const target = resolveFilesPath(core.state, path);
+    if (target?.kind !== "sandbox") return undefined;
+    const { root, relative, volumes, nested: containerId } = target;
+    const isHidden = containerId === undefined ? undefined : (real: string) => isOfOtherContainer(real, containerId);
+    return { root, rest: relative, linked: volumes, isHidden };
+  };
+  const files = attachedFiles(lookUp, () => attachedPaths(core.state, nested.aloneDirs()));
+  if (externalLogFile !== undefined) files.attach("/slave/log", externalLogFile);
+  return files;
+}
+
+/** Every half hour, as the original: an executor's connection may be silent for days. */
+const heartbeatMs = 30 * 60_000;
+
+function subscribe(
+  { executors: { streams, feed }, newId }: AgentHttpParts,
+  request: HttpRequest,
+  result: Extract<ApiAnswer, { kind: "subscribeExecutor" }>,
+): typeof taken {
+  const { format, frameworkId, executorId, unacknowledgedTasks, unacknowledgedUpdates } = result;
+  const streamId = newId();
+  const beat = executor.Event.toJsonText({ type: "HEARTBEAT" });
+  const frame = encodeRecord(format === "json" ? encodeUtf8(beat) : executor.Event.encode({ type: "HEARTBEAT" }));
+  const stream = openEventStream(request.response, {
+    contentType: mediaTypes[format],
+    headers: { "Mesos-Stream-Id": streamId },
+    heartbeat: { frame, everyMs: heartbeatMs },
+    onClose: () => {
+      streams.remove(streamId);
+      feed({ kind: "executorDisconnected", streamId });
+    },
+  });
+  streams.add(streamId, format, stream);
+  const connection = { kind: "stream", streamId } as const;
+  feed({ kind: "executorSubscribed", frameworkId, executorId, connection, unacknowledgedTasks, unacknowledgedUpdates });
+  return taken;
+}
+
+async function perform(
+  parts: AgentHttpParts,
+  request: HttpRequest,
+  files: AttachedFiles,
+  logging: LoggingToggle,
+  result: Exclude<ApiAnswer, ContainerAnswer>,
+): Promise<Answer | typeof taken> {
+  switch (result.kind) {
+    case "reply":
+      return toAnswer(result);
+    case "executorCall":
+      parts.executors.streams.keepOpen(result.streamId, request.raw.socket);
+      return result.event === undefined || parts.executors.dispatch(result.event)
+        ? { status: 202 }
+        : textAnswer(503, "The agent has too much to do: say it again in a moment");
+    case "subscribeExecutor":
+      return subscribe(parts, request, result);
+    case "usage":
+      return toAnswer(result.finish(await measure(parts.containerizer, result.containerIds)));
+    case "setLoggingLevel":
+      logging.set(result.level, result.durationMs);
+      return { status: 200 };
+    case "files":
+      throw new HttpError(405, "Method Not Allowed", { Allow: "GET" }); // GET has routes of its own.
+    case "listFiles":
+      return answerListFiles(files, result, agentApi.Response, untilAnswered(request.response));
+    case "readFile": {
+      const slice = await readFile(files, result.path, result.offset, result.length);
+      return slice ? inFormat(result.format, agentApi.Response, { type: "READ_FILE", read_file: slice }) : { status: 404 };
+    }
+  }
+}

@@ -1,0 +1,70 @@
+import type { ContainerAnswer } from "@mesolite/agent";
+import type { NestedContainers, NestingRefusal, SessionOutput } from "@mesolite/containers";
+import { type Answer, type HttpRequest, taken, textAnswer } from "@mesolite/net";
+import { toAnswer } from "@mesolite/service";
+import { sendOutput } from "./container-streams.ts";
+import { followOutput } from "./follow-output.ts";
+
+export interface ContainerCallParts {
+  readonly nested: NestedContainers;
+  /** Whether the agent runs this container for a task. */
+  readonly isKnown: (containerId: string) => boolean;
+  /** `--http_heartbeat_interval` */
+  readonly heartbeatMs: number;
+}
+
+/** Does what an operator's call for one container means. */
+export async function performContainerCall(
+  { nested, isKnown, heartbeatMs }: ContainerCallParts,
+  { response }: HttpRequest,
+  call: ContainerAnswer,
+): Promise<Answer | typeof taken> {
+  const { containerId } = call.kind === "launchCalled" ? call.spec : call;
+  const gone = new AbortController();
+  switch (call.kind) {
+    case "launchCalled": {
+      if (isKnown(containerId)) return { status: 202 };
+      const launched = await nested.launch(call.spec);
+      return launched.ok ? { status: 200 } : refusalAnswer(launched.error);
+    }
+    case "openSession": {
+      if (isKnown(containerId)) return { status: 202 };
+      const opened = await nested.open(containerId, call.place, call.session);
+      if (!opened.ok) return refusalAnswer(opened.error);
+      await sendOutput(response, call.stream, opened.value.output, heartbeatMs, () => opened.value.close());
+      return taken;
+    }
+    case "attachOutput": {
+      response.once("close", () => gone.abort());
+      const output = outputOf(containerId, call.sandboxDir, gone);
+      if (!output) return textAnswer(404, `Container ${containerId} cannot be found`);
+      await sendOutput(response, call.stream, output, heartbeatMs, () => gone.abort());
+      return taken;
+    }
+    case "waitForContainer":
+      response.once("close", () => gone.abort());
+      return toAnswer(call.finish(await nested.wait(containerId, isKnown(containerId), gone.signal)));
+    case "killContainer": {
+      const sent = await nested.kill(containerId, isKnown(containerId), call.signal);
+      if (!sent) return textAnswer(404, `Container ${containerId} cannot be found, or has ended`);
+      return sent.ok ? { status: 200 } : textAnswer(400, sent.error);
+    }
+    case "removeCalled":
+      return !isKnown(containerId) && (await nested.remove(containerId, call.aloneDir))
+        ? { status: 200 }
+        : textAnswer(500, `Container ${containerId} has not ended yet: kill it first`);
+  }
+
+  function outputOf(id: string, sandboxDir: string | undefined, left: AbortController): AsyncIterable<SessionOutput> | undefined {
+    const watched = nested.watch(id);
+    if (watched || sandboxDir === undefined) return watched;
+    void nested.wait(id, isKnown(id), left.signal).then(() => left.abort());
+    return followOutput(sandboxDir, left.signal);
+  }
+}
+
+function refusalAnswer(refusal: NestingRefusal): Answer {
+  if (refusal === "exists") return { status: 202 };
+  if (refusal === "tooMany") return textAnswer(503, "This agent has as many open sessions as it takes: close one of them first");
+  return textAnswer(400, refusal.message);
+}

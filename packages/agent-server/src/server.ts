@@ -1,0 +1,261 @@
+import { readFileSync } from "node:fs";
+import {
+  Agent,
+  type AgentEffect,
+  type AgentEvent,
+  type AgentInbound,
+  agentInboundNames,
+  countTasks,
+  expiredSandboxes,
+  isAtMaster,
+} from "@mesolite/agent";
+import { type Containerizer, NestedContainers } from "@mesolite/containers";
+import { AuthenticationClient, isAuthenticationClient } from "@mesolite/http-api";
+import { clusterUrl, type LibprocessNode, openLibprocessNode, originGuard } from "@mesolite/net";
+import { type CoreRunner, nodeEnv, runCore } from "@mesolite/runtime";
+import {
+  Cleanup,
+  countRequests,
+  type Daemon,
+  decodeInternal,
+  diskShortage,
+  encodeInternal,
+  EventStreams,
+  failureSwitch,
+  hmacMd5,
+  hostOfPid,
+  listenError,
+  openAuditLog,
+  openTls,
+  openWatchedStore,
+  OutageLog,
+  readAuthenticator,
+  ThrottledLog,
+  watchMasters,
+  whatNow,
+} from "@mesolite/service";
+import { executor } from "@mesolite/wire";
+import { agentDirectories } from "./work-dir/agent-directories.ts";
+import { agentHttp } from "./http/agent-http.ts";
+import type { AgentOptions } from "./agent-options.ts";
+import { agentSecrets } from "./secrets/agent-secrets.ts";
+import { containerEffects } from "./containers/container-effects.ts";
+import { openExecutorSocket } from "./executors/executor-socket.ts";
+import { DiskReporter } from "./work-dir/disk-usage.ts";
+import { electedMaster, fixedMaster } from "./master-detection/master-finder.ts";
+import { isIdentityRemoved, showIdentity } from "./work-dir/identity-link.ts";
+import { arrangeVolumes } from "./volumes/arrange-volumes.ts";
+import { restrictVolumes } from "./volumes/restrict-volumes.ts";
+import { openContainerizer } from "./containers/open-containerizer.ts";
+import { removeSandbox } from "./work-dir/remove-sandbox.ts";
+import { withRoomFromSandboxes } from "./work-dir/reclaim-space.ts";
+
+const messageNames: ReadonlySet<string> = new Set(agentInboundNames);
+const processId = "slave(1)";
+const pong = { name: "mesos.internal.PongSlaveMessage", body: { disk_full: true } } as const;
+
+type MessageReceived = Extract<AgentEvent, { kind: "messageReceived" }>;
+
+export interface AgentDaemon extends Daemon {
+  /** Tasks that are not over. They go on when the agent stops. */
+  runningTasks(): number;
+  /** Why its tasks may take more than they asked for, as a sentence; undefined: they can't. */
+  readonly notLimited: string | undefined;
+  /** Asks again who leads, now: for a master that was started after its agents. */
+  lookForMaster(): void;
+}
+
+/** Starts an agent: recovers its containers, listens, registers. @throws StartError */
+export function startAgent(options: AgentOptions): Promise<AgentDaemon> {
+  const cleanup = new Cleanup();
+  return cleanup.guard(() => start(options, cleanup));
+}
+
+async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaemon> {
+  const { log, core: config } = options;
+  const env = nodeEnv();
+  const { failed, fail } = failureSwitch();
+  await openTls({ program: "agent", log, listens: true });
+  const store = await openWatchedStore("agent", `${config.workDir}/meta`, "work_dir", log);
+  cleanup.add(() => store.close());
+  const { containerizer: makers, fetches, isolation, notLimited } = await openContainerizer(options);
+  cleanup.add(() => makers.close());
+  const secrets = agentSecrets(options);
+  const containerizer = secrets.containers(makers);
+  const nested = new NestedContainers(containerizer, { runtimeDir: options.runtimeDir, owner: config.workDir });
+  const ownContainers: Containerizer = {
+    ...containerizer,
+    onExit: (listener) => nested.onExit(listener),
+    recover: (specs) => nested.recover(specs, config.recover === "reconnect"),
+  };
+  const recovered = await store.load();
+
+  const core = new Agent();
+  let runner: CoreRunner<AgentEvent> | undefined;
+  const feed = (event: AgentEvent): void => runner?.dispatchFact(event);
+  const disk = new DiskReporter(config.workDir, () => store.space.shortage(), feed);
+  /** The core is blocked, because its last step can't be stored even in the reserve. */
+  let isBlocked = false;
+  const masters = options.zookeeper && watchMasters(options.zookeeper, (message) => log.warn(message));
+  if (masters) cleanup.add(() => masters.close());
+  const outage = new OutageLog((message) => log.warn(message));
+  const finder = masters ? electedMaster(options.master, masters, outage) : fixedMaster(options.master, outage);
+  cleanup.add(() => finder.stop());
+  const flagTexts = isolation === undefined ? options.flagTexts : new Map(options.flagTexts).set("isolation", isolation);
+  const streams = new EventStreams(executor.Event);
+  const audit = openAuditLog("agent", options.auditLog, log, cleanup);
+  const listener = agentHttp({
+    audit,
+    options: { ...options, flagTexts },
+    core,
+    containerizer,
+    nested,
+    nowMs: () => runner?.nowMs() ?? env.now(),
+    newId: () => env.newId(),
+    masterHostname: () => finder.hostname(),
+    fetches,
+    executors: { streams, dispatch: (event) => runner?.dispatch(event) ?? false, feed },
+  });
+  cleanup.add(() => streams.closeAll());
+  // Messages have a bound, as limits.md says: whoever sends them asks again or is told by reconciliation. Facts come once.
+  const dispatch = ({ from, message }: MessageReceived): void => {
+    if (message.name === "mesos.internal.RunTaskMessage" || message.name === "mesos.internal.RunTaskGroupMessage")
+      disk.reportChange();
+    // A pong acknowledges nothing, so it need not wait for the commit. Without it the master would mark all tasks unreachable.
+    if (isBlocked && message.name === "mesos.internal.PingSlaveMessage" && isAtMaster(core.state, from))
+      node.send(processId, from, pong.name, encodeInternal(pong));
+    runner?.dispatch({ kind: "messageReceived", from, message: secrets.closeIn(message) });
+  };
+  const authentication =
+    options.credential &&
+    new AuthenticationClient({
+      proof: { credential: options.credential, hmacMd5 },
+      pid: () => node.pid(processId),
+      send: (from, to, message) => node.send(from, to, message.name, encodeInternal(message)),
+      ended: (outcome) => feed({ kind: "authenticationEnded", ...outcome }),
+    });
+  const node = await listen(options, audit?.listener(listener) ?? listener, dispatch, feed, authentication);
+  cleanup.add(() => node.close());
+  if (config.domainSocket !== undefined) {
+    const hasOperatorApi = options.locks?.realms.has("readwrite") === true && options.locks.tokens !== undefined;
+    const socket = await openExecutorSocket(config.domainSocket, config.switchUser, hasOperatorApi, listener);
+    cleanup.add(() => socket.close());
+  }
+  const sandboxes = {
+    find: async () => expiredSandboxes(core.state, disk.usage(), runner?.nowMs() ?? env.now()),
+    remove: removeSandbox,
+  };
+  const running = runCore<AgentEvent, AgentEffect>({
+    core,
+    isUrgent,
+    store: withRoomFromSandboxes(store, sandboxes, log),
+    env,
+    log,
+    onFatal: (error) => fail(`The agent stopped: ${error.message}. ${whatNow}`),
+    onFull: (why) => (isBlocked = why !== undefined),
+    executors: {
+      send: ({ to, message }) => node.send(processId, to, message.name, encodeInternal(secrets.openFor(message))),
+      link: ({ to }) => node.link(to),
+      unlink: ({ to }) => node.unlink(to),
+      sendToExecutor: ({ streamId, event }) => streams.send(streamId, secrets.openForExecutor(event)),
+      closeExecutorStream: ({ streamId }) => streams.close(streamId),
+      authenticate: (asked) => authentication?.begin(asked),
+      detectMaster: () => finder.look(),
+      ...containerEffects(
+        ownContainers,
+        feed,
+        log,
+        (cause) => fail(`The agent can't find out what became of its containers: ${cause.message}. ${whatNow}`),
+        () => diskShortage(options.runtimeDir),
+        options.executorTokens,
+      ),
+      arrangeVolumes: ({ steps }) => feed({ kind: "volumesArranged", ...arrangeVolumes(steps) }),
+      removePath: ({ path }) =>
+        void removeSandbox(path).then((error) => feed({ kind: "pathRemoved", path, ...(error === undefined ? {} : { error }) })),
+      showIdentity: ({ agentId }) => {
+        try {
+          showIdentity(config.workDir, agentId);
+        } catch (error) {
+          log.warn(`can't make the link ${config.workDir}/meta/slaves/latest: ${(error as Error).message}`);
+        }
+      },
+      measureDisk: () => disk.report(),
+      exit: ({ message, code }) => fail(message, code),
+    },
+  });
+  runner = running;
+  cleanup.add(() => running.stop());
+  const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+  const agentInfo = { ...options.info, port: options.advertisePort ?? node.port };
+  running.dispatchFact({
+    kind: "started",
+    seed: env.randomInt(2 ** 32),
+    recovered,
+    agentInfo,
+    config,
+    pid: node.pid(processId),
+    bootId,
+    isForgotten: isIdentityRemoved(config.workDir),
+  });
+  await running.idleOrFull();
+  restrictVolumes(core.state, log);
+  feed({ kind: "agentDirectoriesFound", directories: await agentDirectories(config.workDir) });
+  store.space.onChange = () => disk.reportChange();
+  disk.reportChange();
+  await finder.start((pid, isBack = false) =>
+    feed(pid === undefined ? { kind: "masterDetected" } : { kind: "masterDetected", pid, isBack }),
+  );
+  const url = clusterUrl(`${options.info.hostname}:${node.port}`);
+  log.info(`agent listens at ${url}`);
+  return {
+    url,
+    failed,
+    stop: () => cleanup.run(),
+    leave: () => feed({ kind: "unregisterRequested" }),
+    notLimited,
+    lookForMaster: () => finder.look(),
+    runningTasks: () => countTasks(core.state),
+  };
+}
+
+/** Of a thousand tasks launched at once the first is to be told running before the last has been looked at. */
+function isUrgent(event: AgentEvent): boolean {
+  if (event.kind === "containerStarted") return true;
+  return event.kind === "messageReceived" && event.message.name === "mesos.internal.StatusUpdateAcknowledgementMessage";
+}
+
+async function listen(
+  options: AgentOptions,
+  listener: ReturnType<typeof agentHttp>,
+  dispatch: (event: MessageReceived) => void,
+  dispatchFact: (event: AgentEvent) => void,
+  authentication: AuthenticationClient | undefined,
+): Promise<LibprocessNode> {
+  const { ip, port, advertiseIp, advertisePort, log } = options;
+  const ofPeers = new ThrottledLog((line) => log.warn(line));
+  try {
+    return await openLibprocessNode({
+      host: ip,
+      port,
+      advertiseIp,
+      ...(advertisePort === undefined ? {} : { advertisePort }),
+      listener: countRequests(listener),
+      guard: options.guardOrigin && originGuard(options.guardOrigin),
+      knows: (id) => id === processId || isAuthenticationClient(id),
+      onMessage: (message) => {
+        const { from, to, name, body } = message;
+        if (isAuthenticationClient(to)) {
+          const read = readAuthenticator(message);
+          return read && authentication?.hear(from, to, read);
+        }
+        const decoded = decodeInternal<AgentInbound>(messageNames, name, body);
+        if ("message" in decoded) dispatch({ kind: "messageReceived", from, message: decoded.message });
+        else ofPeers.tell(hostOfPid(from), `a message from ${from} is dropped: ${decoded.dropped}`);
+      },
+      onLinkBroken: (pid) => dispatchFact({ kind: "linkBroken", pid }),
+      onNote: (message, peer) => ofPeers.tell(peer, message),
+    });
+  } catch (error) {
+    throw listenError(error, "agent", ip, port, { address: "--ip", port: "--port" });
+  }
+}

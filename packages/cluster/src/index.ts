@@ -1,0 +1,1 @@
+export { localFlags } from "./local/local-flags.ts";

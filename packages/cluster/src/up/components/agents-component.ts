@@ -1,0 +1,85 @@
+import { writeFileSync } from "node:fs";
+import { type AgentDaemon, type AgentOptions, agentOptionsFromFlags, startAgent } from "@mesolite/agent-server";
+import { must } from "@mesolite/base";
+import { parseResources } from "@mesolite/resources";
+import { agentFlags, type Flags, type Logger, parseStoutFlags, readTextFile } from "@mesolite/runtime";
+import { Cleanup } from "@mesolite/service";
+import { agentIp, masterIp, type UpOptions } from "../up-options.ts";
+import { agentShare } from "../../agent-share.ts";
+import { whyNoDocker } from "../docker-availability.ts";
+import { endInWords, guardOf, openPartLog, type PartStart, readFlags, type RunningPart } from "./running-component.ts";
+
+/** All agents of the cluster. */
+export async function startPart(start: PartStart): Promise<RunningPart> {
+  const { options } = start;
+  const noDocker = await whyNoDocker(options.dockerSocket);
+  const agents: AgentDaemon[] = [];
+  const notes: string[] = noDocker === undefined ? [] : [noDocker];
+  const cleanup = new Cleanup();
+  // One after the other: each starts a launch helper, which costs in proportion to the heap.
+  for (let index = 0; index < options.agents; index++) {
+    const flags = readAgentFlags(options, index, noDocker === undefined, start.flags);
+    const log = openPartLog(`mesos-agent-${index + 1}`, agentFlags, flags, start);
+    if (index === 0) endInWords("mesos-agent", log, start);
+    const agent = await startAgent(await agentOptionsOfUp(options, index, flags, log));
+    cleanup.add(() => agent.stop());
+    agents.push(agent);
+    if (index === 0) notes.push(...flags.warnings, ...(agent.notLimited === undefined ? [] : [agent.notLimited]));
+  }
+  // Only now: a second cluster in the same directory has been refused by then.
+  try {
+    writeFileSync(flagsFile(options.dir), JSON.stringify(start.flags));
+  } catch {
+    // A full disk must not keep agents from coming back; `down` then looks where tasks usually are.
+  }
+  return {
+    ready: { urls: agents.map((agent) => agent.url), notes },
+    failed: Promise.race(agents.map((agent) => agent.failed)),
+    runningTasks: () => agents.reduce((sum, agent) => sum + agent.runningTasks(), 0),
+    lookForMaster: () => {
+      for (const agent of agents) agent.lookForMaster();
+    },
+    stop: () => cleanup.run(),
+  };
+}
+
+/** What the agents were started with: `down` has to find their tasks where they are, in another --cgroups_root for one. */
+export const flagsFile = (dir: string): string => `${dir}/agent-flags.json`;
+
+/** @param docker whether an engine answers */
+export function readAgentFlags(options: UpOptions, index: number, docker: boolean, argv: readonly string[]): Flags {
+  const ip = agentIp(index);
+  const env = {
+    MESOS_IP: ip,
+    MESOS_ADVERTISE_IP: ip,
+    MESOS_HOSTNAME: ip,
+    MESOS_PORT: String(options.agentPort + index),
+    MESOS_MASTER: `${masterIp}:${options.masterPort}`,
+    MESOS_WORK_DIR: `${options.dir}/agent-${index + 1}`,
+    MESOS_RUNTIME_DIR: `${options.dir}/run`,
+    MESOS_FETCHER_CACHE_DIR: `${options.dir}/fetch`,
+    MESOS_CONTAINERIZERS: docker ? "mesos,docker" : "mesos",
+    MESOS_DOCKER_SOCKET: options.dockerSocket,
+    // A cluster for a while is no service of this machine.
+    MESOS_SYSTEMD_ENABLE_SUPPORT: "false",
+    MESOS_ENFORCE_CONTAINER_DISK_QUOTA: "true",
+    // Nobody waits for a herd here.
+    MESOS_REGISTRATION_BACKOFF_FACTOR: "20ms",
+    // Another number of agents, or more memory in the machine, changes what an agent has.
+    MESOS_RECONFIGURATION_POLICY: "any",
+  };
+  return readFlags("mesos-agent", agentFlags, parseStoutFlags, env, argv, readTextFile);
+}
+
+export async function agentOptionsOfUp(options: UpOptions, index: number, flags: Flags, log: Logger): Promise<AgentOptions> {
+  const agent = await agentOptionsFromFlags(flags, log);
+  const given = parseResources(flags.string("resources") ?? "");
+  const named = new Set(given.ok ? given.value.map(({ name }) => name) : []);
+  const whole = must(agent.info.resources, "an agent's resources");
+  return {
+    ...agent,
+    info: { ...agent.info, resources: agentShare(whole, index, options.agents, named) },
+    isolation: { ...agent.isolation, usual: "cgroups/cpu,cgroups/mem,cgroups/pids,disk/du" },
+    guardOrigin: guardOf(options),
+  };
+}

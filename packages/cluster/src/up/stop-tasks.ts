@@ -1,0 +1,45 @@
+import { startAgent } from "@mesolite/agent-server";
+import { createLogger } from "@mesolite/runtime";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { InUseError, StartError } from "@mesolite/service";
+import { agentOptionsOfUp, flagsFile, readAgentFlags } from "./components/agents-component.ts";
+import { whyNoDocker } from "./docker-availability.ts";
+import type { UpOptions } from "./up-options.ts";
+
+/**
+ * Ends the tasks that a stopped `up` left running: each of its agents is started to clean up what it finds, and ends by itself.
+ * @returns how many tasks were ended
+ * @throws StartError when the cluster still runs, or there never was one in that directory
+ */
+export async function endTasks(given: UpOptions): Promise<number> {
+  const options = { ...given, dir: resolve(given.dir) };
+  const agents = existsSync(options.dir) ? readdirSync(options.dir).filter((name) => /^agent-\d+$/.test(name)).length : 0;
+  if (agents === 0) throw new StartError(`down: there is no cluster in ${options.dir}; name its directory with --dir`);
+  const docker = (await whyNoDocker(options.dockerSocket)) === undefined;
+  const argv = agentFlagsOf(options.dir);
+  let ended = 0;
+  for (let index = 0; index < agents; index++) {
+    const log = createLogger({ program: `mesos-agent-${index + 1}`, logDir: `${options.dir}/log`, quiet: true });
+    const flags = readAgentFlags({ ...options, agents }, index, docker, argv);
+    const agentOptions = await agentOptionsOfUp({ ...options, agents }, index, flags, log);
+    const cleaning = { ...agentOptions, port: 0, core: { ...agentOptions.core, recover: "endTasks" as const } };
+    const agent = await startAgent(cleaning).catch((error: unknown) => {
+      if (!(error instanceof InUseError)) throw error;
+      throw new StartError(`down: the cluster in ${options.dir} still runs${error.holder}: end that first, with Ctrl-C`);
+    });
+    ended += agent.runningTasks();
+    await agent.failed;
+    await agent.stop();
+  }
+  return ended;
+}
+
+/** None when they were never written, or a full disk took them. */
+function agentFlagsOf(dir: string): readonly string[] {
+  try {
+    return JSON.parse(readFileSync(flagsFile(dir), "utf8")) as string[];
+  } catch {
+    return [];
+  }
+}

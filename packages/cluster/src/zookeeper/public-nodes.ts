@@ -1,0 +1,63 @@
+import { err, ok, type Result } from "@mesolite/base";
+import type { ZkSecurity } from "@mesolite/coordination";
+import { marathonPaths } from "@mesolite/marathon-server/coordination-paths";
+import { masterPaths } from "@mesolite/master-server/coordination-paths";
+import { isZooKeeperError, parseZooKeeperAddress, permission, ZooKeeper } from "@mesolite/zookeeper";
+
+/** Paths of nodes that a ZooKeeper client without credentials has access to. */
+export interface PublicNodes {
+  /** Nodes of the state only: clients must be able to read the election to find the leader. */
+  readonly readable: readonly string[];
+  readonly writable: readonly string[];
+}
+
+const timeoutMs = 5_000;
+
+/**
+ * Reads the ACLs of a daemon's election and of the top of its state. Changes nothing.
+ * @param address the daemon's `--zk`; credentials in it are not used
+ * @returns an error message if the nodes can't be checked
+ */
+export async function findPublicNodes(
+  daemon: "master" | "marathon",
+  address: string,
+  security: ZkSecurity,
+): Promise<Result<PublicNodes>> {
+  const parsed = parseZooKeeperAddress(address);
+  if (!parsed.ok) return parsed;
+  const { servers, path: base } = parsed.value;
+  const places = daemon === "master" ? masterPaths : marathonPaths;
+  const election = places.group === "" ? [base] : [base, `${base}/${places.group}`];
+  // ACLs are not inherited. `writes` stands for Mesolite's nodes, and `apps` for those of the original Marathon.
+  const state = ["", "/writes", "/apps"].map((below) => `${base}/${places.state}${below}`);
+  const client = new ZooKeeper({ servers, path: "/", credentials: undefined }, { ...security, requestTimeoutMs: timeoutMs });
+  try {
+    await client.connected();
+    const nodes = await Promise.all(
+      [...election, ...state].map(async (path) => ({ path, granted: await publicPermissions(client, path) })),
+    );
+    if (nodes[0]?.granted === undefined) return err(`the node ${base} does not exist`);
+    const having = (wanted: number): string[] => nodes.filter(({ granted = 0 }) => granted & wanted).map(({ path }) => path);
+    return ok({
+      readable: having(permission.read).filter((path) => state.includes(path)),
+      writable: having(permission.all & ~permission.read),
+    });
+  } catch (error) {
+    if (!isZooKeeperError(error)) throw error;
+    return err(error.message);
+  } finally {
+    await client.close();
+  }
+}
+
+/** The permission bits of `world:anyone`; undefined if the node does not exist. */
+async function publicPermissions(client: ZooKeeper, path: string): Promise<number | undefined> {
+  try {
+    const { acl } = await client.getAcl(path);
+    return acl.filter(({ scheme }) => scheme === "world").reduce((bits, entry) => bits | entry.permissions, 0);
+  } catch (error) {
+    if (isZooKeeperError(error, "NoAuth")) return 0;
+    if (isZooKeeperError(error, "NoNode")) return undefined;
+    throw error;
+  }
+}

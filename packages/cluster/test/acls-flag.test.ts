@@ -1,0 +1,92 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createLogger } from "@mesolite/runtime";
+import type { Daemon } from "@mesolite/service";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import * as start from "./start.ts";
+
+const any = { type: "ANY" };
+const none = { type: "NONE" };
+const ann = { values: ["ann"] };
+const flagOf = (acls: unknown): string => `--acls=${JSON.stringify(acls)}`;
+
+describe("a master with rules", () => {
+  const dir = mkdtempSync(join(tmpdir(), "mesolite-acls-"));
+  let master: Daemon;
+  beforeAll(async () => {
+    const secrets = join(dir, "secrets");
+    writeFileSync(secrets, "ann pw\nbob pw\n", { mode: 0o600 });
+    const rules = {
+      update_weights: [
+        { principals: ann, roles: { values: ["eng/%"] } },
+        { principals: none, roles: any },
+      ],
+      get_endpoints: [
+        { principals: ann, paths: { values: ["/metrics/snapshot"] } },
+        { principals: none, paths: { values: ["/metrics/snapshot", "/files/debug", "/logging/toggle"] } },
+      ],
+      set_log_level: [{ principals: none, level: any }],
+    };
+    const locks = [`--credentials=${secrets}`, "--authenticate_http_readonly", "--authenticate_http_readwrite"];
+    master = await start.master(...locks, flagOf(rules));
+  });
+  afterAll(async () => {
+    await master.stop();
+    rmSync(dir, { recursive: true });
+  });
+
+  test.each([
+    ["/metrics/snapshot", 200, 403],
+    ["/metrics/snapshot/", 200, 403],
+    ["/metrics/prometheus", 200, 403],
+    ["/%6detrics/snapshot", 200, 403],
+    ["/files/debug", 403, 403],
+    ["/files/debug.json", 403, 403],
+    ["/files/debug/x", 403, 403],
+    ["/logging/toggle?level=3&duration=1secs", 403, 403],
+    ["/state", 200, 200],
+  ])("%s answers ann with %d, and bob with %d", async (path, ...statuses) => {
+    const answers = await Promise.all(["ann:pw", "bob:pw"].map((login) => start.ask(master.url + path, login)));
+    expect(answers.map(({ status }) => status)).toEqual(statuses);
+  });
+
+  test("says who lacks which right, by the old endpoints and the new", async () => {
+    const send = async (login: string, method: string, path: string, body: unknown): Promise<string> => {
+      const headers = { Authorization: `Basic ${btoa(login)}`, "Content-Type": "application/json" };
+      const answer = await fetch(master.url + path, { method, headers, body: JSON.stringify(body) });
+      return `${answer.status} ${await answer.text()}`;
+    };
+    const infos = [{ role: "eng/web", weight: 2 }];
+    const refusal = "403 UPDATE_WEIGHTS: Principal 'bob' is not authorized for update_weights of 'eng/web'";
+    expect(await send("bob:pw", "PUT", "/weights", infos)).toBe(refusal);
+    const call = { type: "UPDATE_WEIGHTS", update_weights: { weight_infos: infos } };
+    expect(await send("bob:pw", "POST", "/api/v1", call)).toBe(refusal);
+    expect(await send("ann:pw", "PUT", "/weights", infos)).toBe("200 ");
+    const level = { type: "SET_LOGGING_LEVEL", set_logging_level: { level: 1, duration: { nanoseconds: 1 } } };
+    expect(await send("ann:pw", "POST", "/api/v1", level)).toBe("403 Principal 'ann' is not authorized for set_log_level");
+  });
+});
+
+test.each([
+  ["--acls=rules.json", /^master: --acls=rules\.json: expected JSON, or the whole path of a file that holds it$/],
+  ['--acls={"run_task":[]}', /^master: --acls: there is no action "run_task": did you mean run_tasks\?$/],
+])("%s: no start with half of the rules", async (flag, sentence) => {
+  await expect(start.masterOptions([flag])).rejects.toThrow(sentence);
+  const dir = mkdtempSync(join(tmpdir(), "mesolite-acls-"));
+  onTestFinished(() => rmSync(dir, { recursive: true }));
+  const ofAgent = start.agentOptions(dir, "127.0.0.1:1", [flag]);
+  await expect(ofAgent).rejects.toThrow(new RegExp(sentence.source.replace("master", "agent")));
+});
+
+test("rules for somebody who need not prove who he is are warned of", async () => {
+  const lines: string[] = [];
+  const log = { ...createLogger({ program: "test", quiet: true }), warn: (line: string) => void lines.push(line) };
+  await start.masterOptions([flagOf({ run_tasks: [{ principals: any, users: none }] })], log);
+  expect(lines).toEqual([]);
+  await start.masterOptions([flagOf({ run_tasks: [{ principals: ann, users: any }] })], log);
+  expect(lines).toEqual([
+    expect.stringMatching(/^--acls: frameworks are believed/),
+    expect.stringMatching(/^--acls: rules that name principals speak of nobody/),
+  ]);
+});

@@ -1,0 +1,81 @@
+/** Starts daemons as their programs do, from flags, each with folders of its own and nothing of the machine's. */
+import { join } from "node:path";
+import { type AgentOptions, agentOptionsFromFlags, startAgent } from "@mesolite/agent-server";
+import { marathonOptionsFromFlags, startMarathon } from "@mesolite/marathon-server";
+import { type MasterOptions, masterOptionsFromFlags, startMaster } from "@mesolite/master-server";
+import {
+  agentFlags,
+  createLogger,
+  type Flags,
+  type FlagsOutcome,
+  type Logger,
+  marathonFlags,
+  masterFlags,
+  parseMarathonFlags,
+  parseStoutFlags,
+} from "@mesolite/runtime";
+import type { Daemon } from "@mesolite/service";
+import type { MarathonOptions } from "../../marathon-server/src/marathon-options.ts";
+
+const quiet = createLogger({ program: "test", quiet: true });
+const here = ["--ip=127.0.0.1", "--no-hostname_lookup", "--port=0"];
+const rest = { program: "test", env: {}, readFile: () => "", version: "1" };
+
+function given(outcome: FlagsOutcome): Flags {
+  if (outcome.kind !== "flags") throw new Error(JSON.stringify(outcome));
+  return outcome.flags;
+}
+
+export function masterOptions(argv: readonly string[], log: Logger = quiet): Promise<MasterOptions> {
+  const flags = given(parseStoutFlags({ ...rest, specs: masterFlags, argv: [...here, "--registry=in_memory", ...argv] }));
+  return masterOptionsFromFlags(flags, log);
+}
+
+export async function master(...argv: readonly string[]): Promise<Daemon> {
+  return startMaster(await masterOptions(argv));
+}
+
+/** @param dir that no other agent has */
+export function agentOptions(
+  dir: string,
+  of: Daemon | string,
+  argv: readonly string[],
+  log: Logger = quiet,
+): Promise<AgentOptions> {
+  const usual = [
+    ...["work_dir", "runtime_dir", "fetcher_cache_dir"].map((name) => `--${name}=${join(dir, name)}`),
+    `--master=${typeof of === "string" ? of : new URL(of.url).host}`,
+    "--containerizers=mesos",
+    "--isolation=posix/cpu,posix/mem",
+    "--no-systemd_enable_support",
+    "--registration_backoff_factor=1ms",
+  ];
+  return agentOptionsFromFlags(given(parseStoutFlags({ ...rest, specs: agentFlags, argv: [...here, ...usual, ...argv] })), log);
+}
+
+export async function agent(dir: string, of: Daemon, ...argv: readonly string[]): Promise<Daemon> {
+  return startAgent(await agentOptions(dir, of, argv));
+}
+
+export function marathonOptions(dir: string, of: Daemon | string, argv: readonly string[]): MarathonOptions {
+  const own = { "--hostname": "127.0.0.1", "--http_address": "127.0.0.1", "--http_port": "0", "--data_dir": dir };
+  const usual = Object.entries(own).flatMap((flag) => (argv.includes(flag[0]) ? [] : flag));
+  const address = ["--master", typeof of === "string" ? of : new URL(of.url).host];
+  return marathonOptionsFromFlags(
+    given(parseMarathonFlags({ ...rest, specs: marathonFlags, argv: [...address, ...usual, ...argv] })),
+    quiet,
+  );
+}
+
+export function marathon(dir: string, of: Daemon, ...argv: readonly string[]): Promise<Daemon> {
+  return startMarathon(marathonOptions(dir, of, argv));
+}
+
+/** @param login `PRINCIPAL:SECRET`, or `Bearer TOKEN` */
+export function ask(url: string, login?: string, method = "GET"): Promise<Response> {
+  return fetch(url, {
+    method,
+    redirect: "manual",
+    headers: login === undefined ? {} : { Authorization: login.startsWith("Bearer ") ? login : `Basic ${btoa(login)}` },
+  });
+}

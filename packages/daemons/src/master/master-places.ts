@@ -1,7 +1,0 @@
-/** The masters' nodes in ZooKeeper, below the path of --zk. */
-export const masterPlaces = {
-  /** The path itself: agents, frameworks and the tools of Mesos look for the leader there. */
-  group: "",
-  label: "json.info_",
-  state: "registry",
-} as const;

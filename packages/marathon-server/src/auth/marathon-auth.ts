@@ -1,0 +1,18 @@
+import { challenge, type Locks, orToken, type Realm, secretsOf } from "@mesolite/http-api";
+import type { MarathonOptions } from "../marathon-options.ts";
+
+/** Marathon has one lock for everything. */
+export const wholeApi: Realm = "readwrite";
+
+/** What --http_credentials, --http_credentials_file and --http_token_keys lock. */
+export function marathonLocks(credentials: MarathonOptions["credentials"]): Locks | undefined {
+  if (credentials === undefined) return undefined;
+  const { principals, principalOf, realm } = credentials;
+  const sentence = `This Marathon wants a name and password, as \`curl -u NAME:PASSWORD\` sends them${principalOf ? orToken : ""}\n`;
+  return {
+    realms: new Set([wholeApi]),
+    secrets: secretsOf(principals),
+    principalOf,
+    refusal: (_, refused) => challenge(realm, sentence, refused),
+  };
+}

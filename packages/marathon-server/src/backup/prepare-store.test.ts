@@ -1,0 +1,87 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type Put, type Store, StoreError } from "@mesolite/coordination";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { prepareStore } from "./prepare-store.ts";
+
+let dir = "";
+const logged: string[] = [];
+const say = (line: string): void => void logged.push(line);
+const log = { debug: say, info: say, warn: say, error: say };
+
+beforeEach(() => {
+  dir = mkdtempSync(join(tmpdir(), "ready-store-"));
+  logged.length = 0;
+});
+afterEach(() => rmSync(dir, { recursive: true }));
+
+function storeWith(entries: Record<string, unknown>) {
+  const contents = new Map(Object.entries(entries).map(([key, value]) => [key, Buffer.from(JSON.stringify(value))]));
+  const commits: (readonly Put[])[] = [];
+  const store: Store = {
+    load: async () => new Map(contents),
+    commit: async (puts) => {
+      commits.push(puts);
+      for (const { key, value } of puts) {
+        if (value) contents.set(key, Buffer.from(value));
+        else contents.delete(key);
+      }
+    },
+    close: async () => {},
+  };
+  const now = () => Object.fromEntries([...contents].map(([key, value]) => [key, value.toString()]));
+  return { store, now, commits };
+}
+
+const ready = (store: Store, location?: string, build = "1") => prepareStore(store, { location, build: () => build, log });
+
+test("copies the state, and puts a copy in its place, all in one commit", async () => {
+  const file = join(dir, "copy");
+  const first = storeWith({ "apps/a": { id: "/a" }, "root-version": "1", errand: { backup: file } });
+  await ready(first.store);
+  expect(first.now()).toEqual({ "apps/a": '{"id":"/a"}', "root-version": '"1"' });
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+
+  const later = storeWith({ "apps/b": { id: "/b" }, "root-version": "2", errand: { restore: file } });
+  const contents = await ready(later.store);
+  expect(later.now()).toEqual(first.now());
+  expect([...contents.keys()].sort()).toEqual(["apps/a", "root-version"]);
+  expect(later.commits).toHaveLength(1);
+});
+
+test.each([
+  ["a copy that is not there", { restore: "missing" }],
+  ["a copy that is none", { restore: "foreign" }],
+  ["a copy, when the present state could not be copied before", { backup: "no/folder", restore: "foreign" }],
+])("leaves the state as it is instead of restoring %s", async (_, errand) => {
+  writeFileSync(join(dir, "foreign"), "apps\n");
+  const paths = Object.fromEntries(Object.entries(errand).map(([name, file]) => [name, join(dir, file)]));
+  const { store, now } = storeWith({ "apps/b": { id: "/b" }, errand: paths });
+  await ready(store);
+  expect(now()).toEqual({ "apps/b": '{"id":"/b"}' });
+  expect(logged.join()).toMatch(/can't be (restored|copied)/);
+});
+
+test("--backup_location has the state of before another build, not that of each new leader", async () => {
+  const location = join(dir, "before");
+  const { store } = storeWith({ "apps/a": { id: "/a" } });
+  await ready(store, location, "1");
+  expect(readFileSync(location, "utf8")).toContain('"apps/a"');
+  rmSync(location);
+  await ready(store, location, "1");
+  expect(existsSync(location)).toBe(false);
+  await ready(store, location, "2");
+  expect(existsSync(location)).toBe(true);
+});
+
+test("cancels a restore that does not fit on the disk, and keeps the state", async () => {
+  const file = join(dir, "copy");
+  await ready(storeWith({ "apps/a": { id: "/a" }, "root-version": "1", errand: { backup: file } }).store);
+  const { store, now } = storeWith({ "apps/b": { id: "/b" }, errand: { restore: file } });
+  const commit: Store["commit"] = (puts) =>
+    puts.some(({ value }) => value) ? Promise.reject(new StoreError("full", "no space")) : store.commit(puts);
+  expect([...(await ready({ ...store, commit })).keys()]).toEqual(["apps/b"]);
+  expect(now()).toEqual({ "apps/b": '{"id":"/b"}' });
+  expect(logged.at(-1)).toContain("the disk is full");
+});

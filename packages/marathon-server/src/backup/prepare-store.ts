@@ -1,0 +1,94 @@
+import { type Put, type Store, StoreError } from "@mesolite/coordination";
+import { errandIn, restoredStore, storeKeys } from "@mesolite/marathon";
+import type { Log } from "@mesolite/runtime";
+import { readBackup, writeBackup } from "./backup-file.ts";
+
+type Contents = ReadonlyMap<string, Uint8Array>;
+
+export interface ReadyOptions {
+  /** Path of --backup_location. */
+  readonly location: string | undefined;
+  /** Names the build of this program. */
+  readonly build: () => string;
+  readonly log: Log;
+}
+
+/**
+ * The state that a leader begins with. What its predecessor was asked for with DELETE /v2/leader is
+ * done first, and before a new build's first term the state is copied to --backup_location. What
+ * does not work is told, and the state stays as it is.
+ */
+export async function prepareStore(store: Store, { location, build, log }: ReadyOptions): Promise<Contents> {
+  const found = await store.load();
+  const puts: Put[] = [];
+  const backUp = async (path: string): Promise<boolean> =>
+    attempt(log, `the state can't be copied to ${path}`, async () => {
+      await writeBackup(path, found);
+      log.info(`The state was copied to ${path}`);
+    });
+  if (location !== undefined) {
+    const own = build();
+    const last = found.get(storeKeys.build);
+    const isNew = last === undefined || new TextDecoder().decode(last) !== own;
+    if (isNew && (found.size === 0 || (await backUp(location))))
+      puts.push({ key: storeKeys.build, value: new TextEncoder().encode(own) });
+  }
+  const errand = errandIn(found);
+  const isSafe = errand?.backup === undefined || (await backUp(errand.backup));
+  const restored = errand?.restore !== undefined && isSafe ? await restoredFrom(errand.restore, log) : undefined;
+  if (restored) puts.push(...replacing(found, restoredStore(found, restored, Date.now())));
+  else if (errand) puts.push({ key: storeKeys.errand, value: undefined });
+  if (puts.length === 0) return found;
+  if (await commitIfSpace(store, puts, log)) return applied(found, puts);
+  if (!errand) return found;
+  // A restore that stayed pending would take the operator by surprise at a later start.
+  const cancelled = [{ key: storeKeys.errand, value: undefined }];
+  await store.commit(cancelled);
+  return applied(found, cancelled);
+}
+
+async function commitIfSpace(store: Store, puts: readonly Put[], log: Log): Promise<boolean> {
+  try {
+    await store.commit(puts);
+    return true;
+  } catch (error) {
+    if (!(error instanceof StoreError && error.fault === "full")) throw error;
+    log.error(`The state stays as it is, and any restore is canceled, because the disk is full: ${error.message}`);
+    return false;
+  }
+}
+
+async function restoredFrom(path: string, log: Log): Promise<Contents | undefined> {
+  let contents: Contents | undefined;
+  await attempt(log, `the state can't be restored from ${path}, and stays as it is`, async () => {
+    const read = await readBackup(path);
+    if (!read.ok) throw new Error(read.error);
+    contents = read.value;
+    log.info(`The state is restored from ${path}`);
+  });
+  return contents;
+}
+
+async function attempt(log: Log, problem: string, work: () => Promise<void>): Promise<boolean> {
+  try {
+    await work();
+    return true;
+  } catch (error) {
+    log.error(`${problem}: ${(error as Error).message}`);
+    return false;
+  }
+}
+
+function replacing(found: Contents, restored: Contents): Put[] {
+  const gone = [...found.keys()].filter((key) => !restored.has(key)).map((key): Put => ({ key, value: undefined }));
+  return [...gone, ...[...restored].map(([key, value]): Put => ({ key, value }))];
+}
+
+function applied(found: Contents, puts: readonly Put[]): Contents {
+  const contents = new Map(found);
+  for (const { key, value } of puts) {
+    if (value) contents.set(key, value);
+    else contents.delete(key);
+  }
+  return contents;
+}

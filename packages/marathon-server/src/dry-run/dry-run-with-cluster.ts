@@ -1,0 +1,78 @@
+import { askUrl, clusterUrl } from "@mesolite/net";
+import type { Answer, DryRun, MarathonState, Prospects } from "@mesolite/marathon";
+import { Offer } from "@mesolite/wire";
+import { inSlices } from "../in-slices.ts";
+
+/** What is read of the master's GET /prospects. */
+interface Page extends Omit<Prospects, "role" | "agents"> {
+  readonly agents: readonly { readonly offer: unknown; readonly total: Prospects["agents"][number]["total"] }[];
+  readonly isPaused: boolean;
+  readonly next?: number;
+}
+
+const timeoutMs = 5_000;
+/** Of 500 agents each. */
+const maxPages = 40;
+/** An apps' tree may have thousands. */
+const maxRoles = 10;
+
+/** Answers a dry run with what the master says of the agents: first of some of them, and of all when those have no place for everything. */
+export async function forecastWithCluster(
+  { roles, answer }: DryRun,
+  { masterUrl, frameworkId }: Pick<MarathonState, "masterUrl" | "frameworkId">,
+  authorization?: string,
+): Promise<Answer> {
+  if (roles.length === 0) return inSlices(answer([]));
+  if (masterUrl === undefined || frameworkId === undefined)
+    return inSlices(answer("Marathon is not registered with a master, so nobody knows what is free"));
+  if (roles.length > maxRoles)
+    return inSlices(answer(`where its apps fit is told of at most ${maxRoles} roles, and they have ${roles.length}`));
+  const ask = (pages: number): Promise<Told[]> =>
+    Promise.all(
+      roles.map((role) => prospectsOf({ url: `${clusterUrl(masterUrl)}/prospects`, authorization }, frameworkId, role, pages)),
+    );
+  try {
+    const first = await ask(1);
+    const found = await inSlices(answer(first));
+    return found.waiting > 0 && first.some(({ isWhole }) => !isWhole) ? await inSlices(answer(await ask(maxPages))) : found;
+  } catch (error) {
+    if (!(error instanceof MasterProblem)) throw error;
+    return inSlices(answer(error.message));
+  }
+}
+
+/** The master did not say what is free. */
+class MasterProblem extends Error {}
+
+type Told = Prospects & { readonly isWhole: boolean };
+
+interface Door {
+  readonly url: string;
+  readonly authorization: string | undefined;
+}
+
+async function prospectsOf(door: Door, frameworkId: string, role: string, pages: number): Promise<Told> {
+  const agents: Prospects["agents"][number][] = [];
+  const excluded = new Map<string, Prospects["excluded"][number]>();
+  for (let from = 0, count = 1; ; count++) {
+    const page = await pageOf(door, new URLSearchParams({ framework_id: frameworkId, role, from: String(from) }));
+    for (const { offer, total } of page.agents) agents.push({ offer: Offer.fromJson(offer), total });
+    for (const one of page.excluded)
+      excluded.set(one.kind, { ...one, agents: one.agents + (excluded.get(one.kind)?.agents ?? 0) });
+    const { limitLeft, headroomLeft, next } = page;
+    if (next === undefined || count === pages)
+      return { role, agents, limitLeft, headroomLeft, excluded: [...excluded.values()], isWhole: next === undefined };
+    from = next;
+  }
+}
+
+async function pageOf({ url, authorization }: Door, query: URLSearchParams): Promise<Page> {
+  const asked = askUrl(`${url}?${query}`, { deadlineMs: timeoutMs, authorization }).catch((error: unknown) => {
+    throw new MasterProblem(`${url} could not be asked what is free: ${error instanceof Error ? error.message : String(error)}`);
+  });
+  const { status, text } = await asked;
+  if (status !== 200) throw new MasterProblem(`${url}, asked what is free, answered ${status}: ${text.slice(0, 200)}`);
+  const page = JSON.parse(text) as Page;
+  if (page.isPaused) throw new MasterProblem("the master was elected a short while ago, and does not know all of its agents yet");
+  return page;
+}

@@ -1,0 +1,36 @@
+import { forbiddenFile, type MarathonState, seesStatistics, type Visitor } from "@mesolite/marathon";
+import { askUrl, type Handler, HttpError, type HttpRequest, jsonAnswer } from "@mesolite/net";
+import { agentFilesProxy } from "@mesolite/service";
+
+export interface AgentDoorParts {
+  readonly state: () => MarathonState;
+  readonly visitor: (request: HttpRequest) => Visitor;
+  readonly agentAddress: (agentId: string) => Promise<string | undefined>;
+  /** What agents are shown instead of who asks; absent: what he brings himself. */
+  readonly own: { readonly authorization: string | undefined } | undefined;
+}
+
+/** What pages of Marathon read of agents by way of it: files of tasks, and what they use. */
+export function agentDoors({ state, visitor, agentAddress, own }: AgentDoorParts): {
+  readonly files: Handler;
+  readonly statistics: Handler;
+} {
+  const passOn = agentFilesProxy(agentAddress, undefined, own);
+  return {
+    files: (request) => {
+      const refusal = forbiddenFile(state(), visitor(request), request.query.getAll("path"));
+      return refusal ? jsonAnswer({ message: refusal.message }, 403) : passOn(request);
+    },
+    statistics: async (request) => {
+      if (!state().config.acls) return passOn(request);
+      const address = await agentAddress(request.params["agentId"] ?? "");
+      if (address === undefined) throw new HttpError(404, `There is no agent ${request.params["agentId"]}`);
+      const { authorization } = own ?? request.headers;
+      const { status, text } = await askUrl(`http://${address}/monitor/statistics`, { authorization });
+      if (status !== 200) throw new HttpError(502, `The agent at ${address} answers ${status}: ${text.slice(0, 200)}`);
+      const sees = seesStatistics(state(), visitor(request));
+      const all = JSON.parse(text) as readonly { readonly framework_id: string; readonly executor_id: string }[];
+      return jsonAnswer(all.filter(({ framework_id, executor_id }) => sees(framework_id, executor_id)));
+    },
+  };
+}

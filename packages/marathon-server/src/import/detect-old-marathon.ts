@@ -1,0 +1,32 @@
+import { isInUse, oldFrameworkId, storeKeys } from "@mesolite/marathon";
+import { type ReadNodes, StartError, withoutCredentials } from "@mesolite/service";
+import { decodeUtf8 } from "@mesolite/wire";
+import type { Log } from "@mesolite/runtime";
+import { marathonPaths } from "../coordination-paths.ts";
+
+/**
+ * An original Marathon may have its state at the same place, and still run: it takes no part in our
+ * election. Where both are one framework, each would kill the tasks that the other one launches.
+ * @param recovered what our own store holds
+ * @throws StartError when it runs as the same framework
+ */
+export async function detectOldMarathon(
+  address: string,
+  read: ReadNodes,
+  recovered: ReadonlyMap<string, Uint8Array>,
+  log: Log,
+): Promise<void> {
+  const frameworkId = oldFrameworkId([...(await read(`${marathonPaths.state}/framework-id`)).values()]);
+  if (frameworkId === undefined) return;
+  const zk = withoutCredentials(address);
+  const own = recovered.get(storeKeys.frameworkId);
+  const [running] = [...(await read("leader-curator")).values()].map((data) => decodeUtf8(data));
+  if (running !== undefined && own && JSON.parse(decodeUtf8(own)) === frameworkId) {
+    const why = "both are one framework, and would kill each other's tasks";
+    throw new StartError(`an original Marathon runs as well, at ${running} with --zk=${zk}: ${why}. Stop that one, or this one`);
+  }
+  if (!isInUse(recovered.keys()))
+    log.warn(
+      `${zk} has the state of an original Marathon, which this one leaves alone. To go on with its apps and tasks, stop both and run: mesolite import marathon --zk=${zk}`,
+    );
+}

@@ -1,0 +1,77 @@
+import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { keysOfZkStore, openZkStore, type Put, type Store, ZkElection, type ZkSessions } from "@mesolite/coordination";
+import type { Log } from "@mesolite/runtime";
+import { makeDir, openStore, StartError } from "@mesolite/service";
+import { marathonPaths } from "../coordination-paths.ts";
+
+/** Where a Marathon of ours will look for its state. */
+export interface Target {
+  /** What is there. Changes nothing. */
+  keys(): Promise<readonly string[]>;
+  /**
+   * Puts these in the place of all that is there, together or not at all.
+   * @param check called when nobody else can write any more; what it throws leaves everything as it
+   * was
+   */
+  write(puts: readonly Put[], check: (keys: readonly string[]) => Promise<void>): Promise<void>;
+}
+
+/** The store of --data_dir. */
+export function folderTarget(program: string, dir: string, log: Log): Target {
+  const open = (): Promise<Store> => openStore(program, dir, "to", log);
+  return {
+    keys: async () => {
+      if (!existsSync(dir)) return [];
+      const store = await open();
+      try {
+        return [...(await store.load()).keys()];
+      } finally {
+        await store.close();
+      }
+    },
+    write: async (puts, check) => {
+      makeDir(program, "to", dir);
+      await replaceAll(await open(), puts, check);
+    },
+  };
+}
+
+/** An election without other candidates is over at once. */
+const leadWithinMs = 15_000;
+
+/** The store of --zk, which only a leader can write. */
+export function zooKeeperTarget(program: string, sessions: ZkSessions): Target {
+  const at = (place: string): string => `${sessions.path}/${place}`;
+  return {
+    keys: () => keysOfZkStore(sessions, at(marathonPaths.state)),
+    write: async (puts, check) => {
+      const election = new ZkElection({ sessions, group: at(marathonPaths.group), label: marathonPaths.label });
+      try {
+        await lead(program, election);
+        const fence = (): string | undefined => election.electionNode();
+        await replaceAll(await openZkStore({ sessions, root: at(marathonPaths.state), fence }), puts, check);
+      } finally {
+        await election.resign();
+      }
+    },
+  };
+}
+
+async function lead(program: string, election: ZkElection): Promise<void> {
+  await election.contend(new TextEncoder().encode(program), () => {});
+  for (const endMs = performance.now() + leadWithinMs; !election.mayAct(); await sleep(20))
+    if (performance.now() > endMs) throw new StartError(`${program}: another Marathon leads there: stop it first`);
+}
+
+async function replaceAll(store: Store, puts: readonly Put[], check: (keys: readonly string[]) => Promise<void>): Promise<void> {
+  try {
+    const before = [...(await store.load()).keys()];
+    await check(before);
+    const wanted = new Set(puts.map(({ key }) => key));
+    const gone = before.filter((key) => !wanted.has(key)).map((key): Put => ({ key, value: undefined }));
+    await store.commit([...gone, ...puts]);
+  } finally {
+    await store.close();
+  }
+}

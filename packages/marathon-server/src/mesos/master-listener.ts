@@ -1,0 +1,28 @@
+import type { MarathonEvent } from "@mesolite/marathon";
+import type { SchedulerClientOptions } from "@mesolite/net";
+import { type OutageLog, withoutCredentials } from "@mesolite/service";
+
+const loginFlags =
+  "Give Marathon --mesos_authentication_principal and --mesos_authentication_secret_file, as the master knows them";
+
+/**
+ * What the core is told of the connection to the master, and the log of one that is away for long.
+ * @param master as --master has it
+ */
+export function masterListener(
+  master: string,
+  outage: Pick<OutageLog, "tell" | "over">,
+  feed: (event: MarathonEvent) => void,
+): Pick<SchedulerClientOptions, "onEvent" | "onDisconnected"> {
+  return {
+    onEvent: (event) => {
+      outage.over();
+      feed({ kind: "schedulerEvent", event });
+    },
+    onDisconnected: (reason, wasSubscribed) => {
+      const remedy = reason.includes(": 401 ") ? `. ${loginFlags}` : "";
+      outage.tell(`Not connected to a master (--master=${withoutCredentials(master)}): ${reason}${remedy}`);
+      if (wasSubscribed) feed({ kind: "schedulerDisconnected" });
+    },
+  };
+}

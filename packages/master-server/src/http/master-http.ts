@@ -1,0 +1,251 @@
+import type { RequestListener } from "node:http";
+import {
+  agentFilesRefusal,
+  answerRoute,
+  type ApiAnswer,
+  type ApiContext,
+  type EventFormat,
+  findRoute,
+  routes,
+  severalCallsHeader,
+  statisticsRefusal,
+  terminalRefusal,
+} from "@mesolite/master";
+import { type Acls, mediaTypes, type Realm, type Viewer } from "@mesolite/http-api";
+import {
+  addFilesRoutes,
+  type AttachedFiles,
+  type Answer,
+  type Handler,
+  type HttpRequest,
+  openEventStream,
+  HttpError,
+  originGuard,
+  rejectForeignPage,
+  taken,
+  textAnswer,
+  untilAnswered,
+} from "@mesolite/net";
+import type { Log } from "@mesolite/runtime";
+import {
+  answerListFiles,
+  type AuditLog,
+  endpointRule,
+  firewall,
+  guardedApp,
+  guards,
+  type HttpAuthenticator,
+  inFormat,
+  isFromOwnPage,
+  joinSlashes,
+  readApiRequest,
+  readFile,
+  type RowHandler,
+  toAnswer,
+} from "@mesolite/service";
+import { master } from "@mesolite/wire";
+import type { MasterTerm } from "../master-term.ts";
+import type { Terminals } from "../terminals/terminals.ts";
+
+export interface MasterHttpParts {
+  readonly context: (principal: string | undefined) => ApiContext;
+  readonly newId: () => string;
+  /** The present term of leadership; undefined while this master follows. */
+  readonly term: () => MasterTerm | undefined;
+  readonly files: AttachedFiles;
+  /** Fetches a file answer from an agent on a browser's behalf. */
+  readonly agentFiles: Handler;
+  /** Of people who look into a task from a browser. */
+  readonly terminals: Terminals;
+  readonly page: Handler;
+  /** Answers what a page asks of a master that does not lead; undefined while this one leads, or nobody does. */
+  readonly leader: () => RequestListener | undefined;
+  readonly setLoggingLevel: (level: number, durationMs: number) => void;
+  readonly guardOrigin?: Parameters<typeof originGuard>[0] | undefined;
+  readonly disabledEndpoints: readonly string[];
+  readonly authenticator: HttpAuthenticator;
+  readonly audit: AuditLog | undefined;
+  readonly acls?: Acls | undefined;
+  readonly viewerOf: (principal: string | undefined) => Viewer;
+  readonly log: Log;
+}
+
+interface PageRoute {
+  readonly realm: Realm;
+  readonly method: "GET" | "POST";
+  readonly path: string;
+  readonly handler: (parts: MasterHttpParts) => Handler;
+  /** Which right whoever asks lacks. */
+  readonly refusal?: (request: HttpRequest, context: ApiContext) => string | undefined;
+}
+
+/** What the pages ask of this master, and no program: the core's table has none of it. */
+export const pageRoutes: readonly PageRoute[] = [
+  {
+    realm: "readonly",
+    method: "GET",
+    path: "/agents/:agentId/files/:operation",
+    handler: ({ agentFiles }) => agentFiles,
+    refusal: ({ params, query }, context) => {
+      const [path = "", ...others] = query.getAll("path");
+      if (others.length > 0) throw new HttpError(400, "One path at a time"); // The agent may take another one of them.
+      return agentFilesRefusal(context, params["agentId"] ?? "", path);
+    },
+  },
+  {
+    realm: "readonly",
+    method: "GET",
+    path: "/agents/:agentId/monitor/:operation",
+    handler: ({ agentFiles }) => agentFiles,
+    refusal: (_, context) => statisticsRefusal(context),
+  },
+  {
+    realm: "readwrite",
+    method: "POST",
+    path: "/terminals",
+    handler:
+      ({ terminals }) =>
+      (request) =>
+        terminals.open(request),
+    refusal: ({ query }, context) => terminalRefusal(context, query.get("framework_id") ?? "", query.get("task_id") ?? ""),
+  },
+  {
+    realm: "readwrite",
+    method: "POST",
+    path: "/terminals/:id",
+    handler:
+      ({ terminals }) =>
+      (request) =>
+        terminals.type(request),
+  },
+];
+
+/** The master's HTTP surface: finds the row of the core's table, performs what the row answers. No rule lives here. */
+export function masterHttp(parts: MasterHttpParts): RequestListener {
+  const guard = guards(
+    parts.guardOrigin ? originGuard(parts.guardOrigin) : rejectForeignPage,
+    firewall(parts.disabledEndpoints, routes),
+  );
+  const onBug = (error: unknown, path: string): void => parts.log.error(`the handler of ${path} failed`, { error });
+  const errorPage = (error: HttpError): Answer => textAnswer(error.status, error.message);
+  const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(parts.acls, routes));
+  for (const { realm, method, path, handler, refusal } of pageRoutes) {
+    const answer = handler(parts);
+    app.within(realm).route(method, path, (request) => {
+      const passedOn = passOn(parts, request);
+      if (passedOn) return passedOn;
+      const sentence = refusal?.(request, parts.context(request.principal));
+      return sentence === undefined ? answer(request) : textAnswer(403, sentence);
+    });
+  }
+  // There is one file, the log.
+  addFilesRoutes(app.within("readonly"), parts.files, (_, principal) => parts.viewerOf(principal).refusal("access_mesos_logs"));
+  app.rows(findRoute, answerWith(parts), parts.page);
+  return joinSlashes(app.listener);
+}
+
+function answerWith(parts: MasterHttpParts): RowHandler<NonNullable<ReturnType<typeof findRoute>>> {
+  return async (request, path, found, who) => {
+    const passedOn = passOn(parts, request);
+    if (passedOn) return passedOn;
+    const streamId = request.headers["mesos-stream-id"];
+    if (typeof streamId === "string") parts.term()?.streams.keepOpen(streamId, request.raw.socket);
+    const asked = await readApiRequest(request, path, parts.newId(), who);
+    return perform(parts, request, answerRoute(found, asked, parts.context(who.principal)), who.principal);
+  };
+}
+
+/** A page shows the cluster, whichever master it comes from: the leader answers it through this one. */
+function passOn({ leader }: MasterHttpParts, { raw, response }: HttpRequest): typeof taken | undefined {
+  const listener = isFromOwnPage(raw) ? leader() : undefined;
+  if (!listener) return undefined;
+  listener(raw, response);
+  return taken;
+}
+
+function perform(
+  parts: MasterHttpParts,
+  request: HttpRequest,
+  result: ApiAnswer,
+  principal: string | undefined,
+): Promise<Answer | typeof taken> | Answer | typeof taken {
+  switch (result.kind) {
+    case "reply":
+      return toAnswer(result);
+    case "event":
+      if (result.event.kind === "operatorCall") parts.audit?.did(request.raw, result.event.call.type ?? "");
+      return ask(parts, request, [result.event]);
+    case "events":
+      return ask(parts, request, result.events);
+    case "subscribe":
+      parts.audit?.did(request.raw, `SUBSCRIBE of framework ${result.subscribe.framework_info.name}`);
+      return subscribe(parts, request, result);
+    case "subscribeToEvents":
+      return subscribeToEvents(parts, request, result.format, principal);
+    case "setLoggingLevel":
+      parts.setLoggingLevel(result.level, result.durationMs);
+      return { status: 200 };
+    case "files":
+      throw new HttpError(405, "Method Not Allowed", { Allow: "GET" }); // GET has routes of its own.
+    case "listFiles":
+      return answerListFiles(parts.files, result, master.Response, untilAnswered(request.response));
+    case "readFile":
+      return reading(parts, result);
+  }
+}
+
+async function reading(
+  { files }: MasterHttpParts,
+  { path, offset, length, format }: Extract<ApiAnswer, { kind: "readFile" }>,
+): Promise<Answer> {
+  const slice = await readFile(files, path, offset, length);
+  if (!slice) return { status: 404 };
+  return inFormat(format, master.Response, { type: "READ_FILE", read_file: slice });
+}
+
+async function ask(
+  { term }: MasterHttpParts,
+  { response }: HttpRequest,
+  events: readonly Extract<ApiAnswer, { kind: "event" }>["event"][],
+): Promise<Answer> {
+  const leading = term();
+  if (!leading) return textAnswer(503, "No leader elected");
+  // A framework's call waits for a full disk: its offers and acknowledgements would be lost with it.
+  const isPatient = events[0]?.kind === "schedulerCall";
+  const requestId = events[0]?.requestId ?? "";
+  return leading.pending.ask(requestId, response, () => events.every((event) => leading.runner.dispatch(event)), isPatient);
+}
+
+function subscribeToEvents(
+  { term, newId }: MasterHttpParts,
+  { response }: HttpRequest,
+  format: EventFormat,
+  principal: string | undefined,
+): Answer | typeof taken {
+  const leading = term();
+  if (!leading) return textAnswer(503, "No leader elected");
+  leading.subscribers.open(newId(), format, response, principal);
+  return taken;
+}
+
+function subscribe(
+  { term, newId }: MasterHttpParts,
+  request: HttpRequest,
+  result: Extract<ApiAnswer, { kind: "subscribe" }>,
+): Answer | typeof taken {
+  const leading = term();
+  if (!leading) return textAnswer(503, "No leader elected");
+  const streamId = newId();
+  const stream = openEventStream(request.response, {
+    contentType: mediaTypes[result.format],
+    headers: { "Mesos-Stream-Id": streamId, ...severalCallsHeader },
+    onClose: () => {
+      leading.streams.remove(streamId);
+      leading.runner.dispatchFact({ kind: "schedulerStreamClosed", streamId });
+    },
+  });
+  leading.streams.add(streamId, result.format, stream);
+  const { subscribe: call, frameworkId, principal } = result;
+  leading.runner.dispatchFact({ kind: "schedulerSubscribed", streamId, subscribe: call, frameworkId, principal });
+  return taken;
+}

@@ -1,0 +1,3 @@
+export { masterOptionsFromFlags } from "./master-options-from-flags.ts";
+export { type MasterOptions } from "./master-options.ts";
+export { startMaster } from "./server.ts";

@@ -1,0 +1,193 @@
+import { randomUUID } from "node:crypto";
+import {
+  Master,
+  type MasterEffect,
+  type MasterEvent,
+  type MasterFlags,
+  type MetricSources,
+  recordedMaster,
+} from "@mesolite/master";
+import { AuthenticationServer, type Credentials, viewersOf } from "@mesolite/http-api";
+import type { LibprocessMessage, LibprocessNode } from "@mesolite/net";
+import {
+  boundsWithin,
+  type CoreRunner,
+  type Log,
+  mesosVersion,
+  nodeEnv,
+  recordCore,
+  type RecordedCore,
+  recordingName,
+  runCore,
+} from "@mesolite/runtime";
+import {
+  encodeInternal,
+  EventStreams,
+  hmacMd5,
+  hostOfPid,
+  PendingReplies,
+  readAuthenticatee,
+  type Term,
+  type TermStart,
+  type ThrottledLog,
+} from "@mesolite/service";
+import { type MasterInfo, scheduler } from "@mesolite/wire";
+import { encryptSecrets } from "./secrets/encrypt-secrets.ts";
+import { MasterMeters } from "./metrics/master-meters.ts";
+import { OperatorStreams } from "./http/operator-streams.ts";
+import { watchWhitelist } from "./watch-whitelist.ts";
+import { snapshotInChild } from "./recording/snapshot-in-child.ts";
+
+export interface MasterTermParts extends TermStart {
+  readonly node: LibprocessNode;
+  readonly masterInfo: MasterInfo;
+  readonly flags: MasterFlags;
+  /** Of agents and scheduler drivers that authenticate. */
+  readonly credentials?: Credentials | undefined;
+  /** A file of host names; absent or "*": all agents are offered. */
+  readonly whitelist?: string | undefined;
+  /** Where the term's inputs are recorded. */
+  readonly recordDir?: string | undefined;
+  readonly recordMaxBytes?: number | undefined;
+  readonly log: Log;
+  /** For lines about peers, which may cause as many as they like. */
+  readonly ofPeers: ThrottledLog;
+  /** The core says that this process must end. */
+  readonly onExit: (message: string) => void;
+}
+
+/** One term of leadership: a core, what drives it, and the streams of the frameworks that are subscribed to it. */
+export class MasterTerm implements Term {
+  readonly core = new Master();
+  readonly pending = new PendingReplies();
+  readonly streams = new EventStreams(scheduler.Event);
+  /** Of the operator API's events. */
+  readonly subscribers: OperatorStreams;
+  readonly runner: CoreRunner<MasterEvent>;
+  readonly #authentication: AuthenticationServer;
+  readonly #meters: MasterMeters;
+  readonly #parts: MasterTermParts;
+  #endWhitelist: (() => void) | undefined;
+  readonly #recorded: RecordedCore<MasterEvent, MasterEffect> | undefined;
+
+  private constructor(parts: MasterTermParts, meters: MasterMeters) {
+    this.#parts = parts;
+    this.#meters = meters;
+    const { node } = parts;
+    this.#recorded = record(this.core, parts);
+    this.subscribers = new OperatorStreams({
+      tellCore: (event) => this.runner.dispatchFact(event),
+      state: () => this.core.state,
+      nowMs: () => this.runner.nowMs(),
+      viewerOf: viewersOf(parts.flags.acls),
+      log: parts.log,
+    });
+    this.#authentication = new AuthenticationServer({
+      secrets: { credentials: parts.credentials ?? new Map(), hmacMd5 },
+      newChallenge: () => new TextEncoder().encode(`<${randomUUID()}.${Date.now()}@mesolite>`), // Of the form that Cyrus SASL gives it.
+      send: (from, to, message) => node.send(from, to, message.name, encodeInternal(message)),
+      ended: (outcome) => this.runner.dispatchFact({ kind: "authenticationEnded", ...outcome }),
+    });
+    this.runner = runCore<MasterEvent, MasterEffect>({
+      core: meters.core(this.core, encryptSecrets(this.#recorded?.core ?? this.core)),
+      store: parts.store,
+      env: nodeEnv(),
+      log: parts.log,
+      mayAct: parts.mayAct,
+      onFatal: parts.onBroken,
+      onFull: (why) => this.pending.full(why),
+      executors: {
+        send: ({ to, from = "master", message }) => node.send(from, to, message.name, encodeInternal(message)),
+        link: ({ to }) => node.link(to),
+        unlink: ({ to }) => node.unlink(to),
+        authenticate: (asked) => this.#authentication.begin(asked),
+        endAuthentication: ({ number }) => this.#authentication.end(number),
+        reply: ({ requestId, ...reply }) => this.pending.settle(requestId, reply),
+        sendEvent: ({ streamId, event }) => this.streams.send(streamId, event),
+        closeStream: ({ streamId }) => {
+          this.streams.close(streamId);
+          this.subscribers.close(streamId);
+        },
+        sendState: ({ streamId, cluster }) => this.subscribers.begin(streamId, cluster),
+        publish: (published) => this.subscribers.publish(published),
+        logPeer: ({ pid, message }) => parts.ofPeers.tell(hostOfPid(pid), message),
+        exit: ({ message }) => parts.onExit(message),
+      },
+    });
+  }
+
+  /** Reads the registry and hands it to a fresh core. Resolves when the core has taken it in. */
+  static async begin(parts: MasterTermParts): Promise<MasterTerm> {
+    const meters = new MasterMeters();
+    const store = meters.store(parts.store);
+    const recovered = await store.load();
+    const term = new MasterTerm({ ...parts, store }, meters);
+    const seed = nodeEnv().randomInt(2 ** 32);
+    term.runner.dispatchFact({ kind: "started", seed, recovered, masterInfo: parts.masterInfo, flags: parts.flags });
+    await term.#watchWhitelist();
+    await term.runner.idleOrFull();
+    parts.log.info("Elected as the leading master!"); // Word for word Mesos's: scripts look for it.
+    parts.log.info(`master ${parts.masterInfo.id} leads at ${parts.masterInfo.pid}`);
+    return term;
+  }
+
+  /** Before the first agent registers. */
+  async #watchWhitelist(): Promise<void> {
+    const { whitelist: path = "*", log } = this.#parts;
+    if (path === "*") return;
+    const tell = (hosts: readonly string[]): void => this.runner.dispatchFact({ kind: "whitelistRead", hosts });
+    this.#endWhitelist = await watchWhitelist(path, tell, log);
+  }
+
+  /** What somebody says who is being authenticated. */
+  hearProof(message: LibprocessMessage): void {
+    const read = readAuthenticatee(message);
+    if (read) this.#authentication.hear(message.from, message.to, read);
+  }
+
+  /** Of this moment. */
+  metrics(): MetricSources {
+    return this.#meters.sources(this.core, this.runner.stats, this.#parts.node.stats);
+  }
+
+  /** The core is discarded; whoever was connected to it finds the next leader. */
+  async end(): Promise<void> {
+    this.#endWhitelist?.();
+    this.streams.closeAll();
+    this.subscribers.closeAll();
+    // This process may lead again: what peers told this term must not be heard as news by the next one.
+    this.#parts.node.disconnect();
+    this.pending.abandon();
+    await this.runner.stop();
+    await this.#recorded?.close();
+  }
+}
+
+/** A master without its recording is worth more than none: what stands in the way is told, and the term begins. */
+function record(
+  core: Master,
+  { recordDir: dir, recordMaxBytes: totalBytes, masterInfo, log }: MasterTermParts,
+): RecordedCore<MasterEvent, MasterEffect> | undefined {
+  if (dir === undefined) return undefined;
+  const name = recordingName(nodeEnv().now(), masterInfo.id);
+  const bounds = boundsWithin(totalBytes);
+  try {
+    const recorded = recordCore<MasterEvent, MasterEffect, Master>({
+      core,
+      recordable: recordedMaster,
+      version: mesosVersion,
+      dir,
+      name,
+      takeSnapshot: snapshotInChild,
+      log,
+      bounds,
+    });
+    log.info(`recording what this master is told in ${dir}/${name}`);
+    return recorded;
+  } catch (error) {
+    log.error(
+      `this term is not recorded: ${error instanceof Error ? error.message : String(error)} (--record); the master goes on`,
+    );
+    return undefined;
+  }
+}

@@ -1,0 +1,50 @@
+import type { IncomingMessage } from "node:http";
+import { nearestRoute, type RouteTable } from "@mesolite/http-api";
+import { type Answer, textAnswer } from "@mesolite/net";
+import type { Log } from "@mesolite/runtime";
+import { flags } from "@mesolite/wire";
+import { decodePath } from "../http/decode-path.ts";
+import { jsonFlag } from "../flags/json-flag.ts";
+
+const example = '{"disabled_endpoints":{"paths":["/master/state","/files/read"]}}';
+
+/** The paths that --firewall_rules disables. One that is no endpoint gets a warning: it would protect nothing. @throws StartError */
+export function disabledEndpoints(
+  program: "master" | "agent",
+  text: string | undefined,
+  routes: RouteTable<never, unknown>,
+  log: Log,
+): readonly string[] {
+  if (text === undefined) return [];
+  const paths = jsonFlag(program, "firewall_rules", text, flags.Firewall, example).disabled_endpoints?.paths ?? [];
+  for (const path of paths)
+    if (!nearestRoute(routes, path)) log.warn(`--firewall_rules: ${path} is no endpoint of this ${program}: /help lists them`);
+  return paths;
+}
+
+type Guard = (request: IncomingMessage) => Answer | undefined;
+
+/** The first that refuses a request answers it. */
+export function guards(...all: readonly (Guard | undefined)[]): Guard {
+  return (request) => {
+    for (const guard of all) {
+      const answer = guard?.(request);
+      if (answer) return answer;
+    }
+    return undefined;
+  };
+}
+
+/**
+ * Refuses requests for disabled endpoints, under each of their spellings: the original takes a path as it is written, and answers what was meant
+ * to be closed at its `.json`, or with something behind it.
+ */
+export function firewall(paths: readonly string[], routes: RouteTable<never, unknown>): Guard {
+  const endpointAt = (path: string): unknown => nearestRoute(routes, path)?.route ?? path;
+  const disabled = new Set(paths.map(endpointAt));
+  return ({ url = "/" }) => {
+    if (disabled.size === 0) return undefined;
+    const path = decodePath(url.split("?", 1)[0] ?? "/");
+    return disabled.has(endpointAt(path)) ? textAnswer(403, `Endpoint '${path}' is disabled`) : undefined;
+  };
+}

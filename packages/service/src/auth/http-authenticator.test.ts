@@ -1,0 +1,65 @@
+import type { IncomingMessage } from "node:http";
+import { err, ok } from "@mesolite/base";
+import { type Locks, type Realm, refusalsOf, secretsOf } from "@mesolite/http-api";
+import { silentLog } from "@mesolite/runtime";
+import { expect, test } from "vitest";
+import { HttpAuthenticator } from "./http-authenticator.ts";
+
+const locks: Locks = {
+  refusal: refusalsOf("agent"),
+  realms: new Set<Realm>(["readonly"]),
+  secrets: secretsOf(
+    new Map([
+      ["ann", "right"],
+      ["marathon", "right"],
+    ]),
+  ),
+};
+
+function asking(login?: string, remoteAddress = "10.0.0.1"): IncomingMessage {
+  const authorization = login === undefined ? undefined : `Basic ${Buffer.from(login).toString("base64")}`;
+  return { headers: { authorization }, socket: { remoteAddress } } as IncomingMessage;
+}
+
+test("who is let in is known by name; everybody else is told which realm it is", () => {
+  const authenticator = new HttpAuthenticator(locks, silentLog);
+  expect(authenticator.enter(asking("ann:right"), "readonly")).toEqual({ principal: "ann" });
+  expect(authenticator.enter(asking(), "readwrite")).toEqual({});
+  for (const login of [undefined, "ann:wrong"])
+    expect(authenticator.enter(asking(login), "readonly").refusal).toMatchObject({
+      status: 401,
+      headers: { "WWW-Authenticate": 'Basic realm="mesos-agent-readonly"' },
+    });
+  expect(new HttpAuthenticator(undefined, silentLog).enter(asking("ann:wrong"), "readonly")).toEqual({});
+});
+
+test("who guesses has to wait, also with the right password; others have not, and the log names no password", () => {
+  let nowMs = 0;
+  const lines: string[] = [];
+  const authenticator = new HttpAuthenticator(locks, { ...silentLog, warn: (line) => lines.push(line) }, undefined, () => nowMs);
+  const statuses = (login: string, times: number, address?: string) =>
+    Array.from({ length: times }, () => authenticator.enter(asking(login, address), "readonly").refusal?.status);
+  expect(statuses("ann:guess", 12)).toEqual([...Array<number>(10).fill(401), 429, 429]);
+  const waiting = { refusal: { status: 429, headers: { "Retry-After": "1" } } };
+  expect(authenticator.enter(asking("ann:right"), "readonly")).toMatchObject(waiting);
+  expect(statuses("marathon:right", 1)).toEqual([undefined]);
+  expect(statuses("ann:right", 1, "10.0.0.2")).toEqual([undefined]);
+  nowMs = 1_000;
+  expect(statuses("ann:right", 1)).toEqual([undefined]);
+  expect(lines).toEqual(['10.0.0.1 gives one wrong password after the other for "ann": it has to wait']);
+});
+
+test("a token is good while somebody guesses its owner's password, and a bad one slows nobody down", () => {
+  const lines: string[] = [];
+  const principalOf = (token: string) => (token === "good" ? ok("ann") : err("has expired"));
+  const log = { ...silentLog, warn: (line: string) => void lines.push(line) };
+  const authenticator = new HttpAuthenticator({ ...locks, principalOf, refusal: refusalsOf("agent", true) }, log);
+  const showing = (authorization: string) =>
+    authenticator.enter({ ...asking(), headers: { authorization } } as IncomingMessage, "readonly");
+  const statuses = Array.from({ length: 12 }, () => authenticator.enter(asking("ann:guess"), "readonly").refusal?.status);
+  expect(statuses).toContain(429);
+  expect(showing("Bearer good")).toEqual({ principal: "ann" });
+  for (let i = 0; i < 20; i++) expect(showing("Bearer secret-of-ann").refusal?.status).toBe(401);
+  expect(lines.at(-1)).toBe("10.0.0.1 shows a token that is not taken: it has expired");
+  expect(lines.join()).not.toContain("secret-of-ann");
+});

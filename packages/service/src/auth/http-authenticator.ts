@@ -1,0 +1,87 @@
+import type { IncomingMessage } from "node:http";
+import { oneLine } from "@mesolite/base";
+import { admit, type ExecutorIdentity, GuessLimit, type Locks, type Realm, type Refused } from "@mesolite/http-api";
+import { type Answer, clientAddress, textAnswer } from "@mesolite/net";
+import type { Log } from "@mesolite/runtime";
+import type { AuditLog } from "../audit/audit-log.ts";
+import { toAnswer } from "../http/table-responses.ts";
+import { ThrottledLog } from "../logging/throttled-log.ts";
+
+/** Who asks: one of both, or nobody knows, where nobody has to say. */
+export interface Caller {
+  readonly principal?: string | undefined;
+  /** Whose token was shown. */
+  readonly executor?: ExecutorIdentity | undefined;
+}
+
+export interface Entry extends Caller {
+  /** Who is not let in gets this. */
+  readonly refusal?: Answer;
+}
+
+const open: Entry = {};
+
+/** Lets requests in to the realms of a daemon. */
+export class HttpAuthenticator {
+  readonly #locks: Locks | undefined;
+  readonly #guesses = new GuessLimit();
+  readonly #log: ThrottledLog;
+  readonly #audit: AuditLog | undefined;
+  readonly #nowMs: () => number;
+
+  /** @param locks absent: everything is open */
+  constructor(locks: Locks | undefined, log: Log, audit?: AuditLog, nowMs = () => performance.now()) {
+    this.#locks = locks;
+    this.#audit = audit;
+    this.#log = new ThrottledLog((line) => log.warn(line));
+    this.#nowMs = nowMs;
+  }
+
+  enter(request: IncomingMessage, realm: Realm): Entry {
+    const entry = this.#judge(request, realm);
+    const { principal, executor } = entry;
+    const name = executor ? `executor ${executor.executorId} of ${executor.frameworkId}` : principal;
+    if (name !== undefined) this.#audit?.entered(request, name);
+    return entry;
+  }
+
+  #judge(request: IncomingMessage, realm: Realm): Entry {
+    const locks = this.#locks;
+    if (locks === undefined) return open;
+    const admission = admit(locks, realm, request.headers.authorization);
+    if (admission.kind === "refused") return { refusal: this.#refuse(request, admission, locks, realm) };
+    if ("executor" in admission) return { executor: admission.executor };
+    if (!("principal" in admission)) return open;
+    const { principal, by } = admission;
+    if (by === "token" || this.#guesses.isQuiet) return { principal }; // As good as always.
+    const address = clientAddress(request);
+    // Also for the right password: or guessing would go on as fast.
+    const pauseMs = this.#guesses.pauseMs(address, principal, this.#nowMs());
+    if (pauseMs > 0) return { refusal: tooMany(pauseMs) };
+    this.#guesses.guessedRight(address, principal);
+    return { principal };
+  }
+
+  #refuse(request: IncomingMessage, refused: Refused, locks: Locks, realm: Realm): Answer {
+    const { named, problem } = refused;
+    const address = clientAddress(request);
+    if (problem !== undefined) {
+      // Nobody guesses a key by asking: there is no need to slow anybody down.
+      this.#log.tell(address, `${address} shows a token that is not taken: it ${problem}`);
+    } else if (named !== undefined) {
+      const pauseMs = this.#guesses.pauseMs(address, named, this.#nowMs());
+      if (pauseMs > 0) return tooMany(pauseMs);
+      if (this.#guesses.guessedWrong(address, named, this.#nowMs()))
+        this.#log.tell(
+          address,
+          `${address} gives one wrong password after the other for "${oneLine(named, 100)}": it has to wait`,
+        );
+    }
+    return toAnswer(locks.refusal(realm, refused));
+  }
+}
+
+function tooMany(pauseMs: number): Answer {
+  const seconds = Math.ceil(pauseMs / 1_000);
+  return textAnswer(429, `Too many wrong passwords in a row: try again in ${seconds} s\n`, { "Retry-After": `${seconds}` });
+}

@@ -1,0 +1,44 @@
+import { readFileSync } from "node:fs";
+import { createSecureContext } from "node:tls";
+import type { ZkSecurity } from "@mesolite/coordination";
+import type { Flags, Log } from "@mesolite/runtime";
+import { credentialFlag } from "../../flags/credentials-flag.ts";
+import { StartError } from "../../lifecycle/daemon.ts";
+
+const files = { ca: "zk_ssl_ca_file", cert: "zk_ssl_cert_file", key: "zk_ssl_key_file" } as const;
+
+/** For programs that have no flags for it: the variables of the daemons' flags count, such as MESOS_ZK_SSL_CA_FILE. @throws StartError */
+export function zookeeperSecurityOfTools(program: string, log: Pick<Log, "warn">): ZkSecurity {
+  return zookeeperSecurity(program, { string: (name) => process.env[`MESOS_${name.toUpperCase()}`] }, log);
+}
+
+/** How ZooKeeper's servers and a program prove to each other who they are: `--zk_ssl_…` and `--zk_sasl_credential`. @throws StartError */
+export function zookeeperSecurity(
+  program: string,
+  flags: Pick<Flags, "string">,
+  log: Pick<Log, "warn">,
+  exitStatus = 1,
+): ZkSecurity {
+  const login = credentialFlag(program, "zk_sasl_credential", flags, log, exitStatus);
+  const sasl = login && { user: login.principal, password: login.secret };
+  const given = Object.entries(files).flatMap(([part, flag]) => {
+    const path = flags.string(flag)?.replace(/^file:\/\//, "");
+    return path === undefined ? [] : [{ part, flag, path }];
+  });
+  if (given.length === 0) return { sasl };
+  const wrong = (flag: string, problem: string): StartError => new StartError(`${program}: --${flag}${problem}`, exitStatus);
+  const has = (name: string): boolean => given.some(({ part }) => part === name);
+  if (has("cert") !== has("key")) {
+    const [there, missing] = has("cert") ? [files.cert, files.key] : [files.key, files.cert];
+    throw wrong(there, `: a certificate and its key belong together, and --${missing}=PATH is missing`);
+  }
+  for (const { part, flag, path } of given) {
+    try {
+      // A key is tried with its certificate: each for itself is no mistake.
+      createSecureContext(part === "ca" ? { ca: readFileSync(path) } : { [part]: readFileSync(path) });
+    } catch (error) {
+      throw wrong(flag, `=${path}: no PEM that can be read: ${(error as Error).message}`);
+    }
+  }
+  return { sasl, tls: () => Object.fromEntries(given.map(({ part, path }) => [part, readFileSync(path)])) };
+}

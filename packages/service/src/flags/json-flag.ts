@@ -1,0 +1,11 @@
+import type { MessageCodec } from "@mesolite/wire";
+import { StartError } from "../lifecycle/daemon.ts";
+
+/** A flag whose value is a message in JSON, given itself or in a file. @throws StartError with the example */
+export function jsonFlag<M>(program: "master" | "agent", name: string, text: string, codec: MessageCodec<M>, example: string): M {
+  try {
+    return codec.fromJson(JSON.parse(text));
+  } catch (error) {
+    throw new StartError(`${program}: --${name}: expected JSON such as ${example}: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,19 @@
+import { accessSync, constants } from "node:fs";
+import { makeDirectory } from "@mesolite/runtime/make-directory";
+import { StartError } from "../lifecycle/daemon.ts";
+
+/** Creates the directory that a flag names. @throws StartError naming flag, path and remedy when it can't be written */
+export function makeDir(program: string, flag: string, path: string): void {
+  if (path === "") throw new StartError(`${program}: --${flag} is empty: give a directory`);
+  try {
+    makeDirectory(path);
+    accessSync(path, constants.W_OK | constants.X_OK);
+  } catch (error) {
+    const { code } = error as { code?: string };
+    const why =
+      code === "EACCES" || code === "EPERM" || code === "EROFS" ? "this user can't write there" : (error as Error).message;
+    throw new StartError(
+      `${program}: --${flag}=${path}: ${why}; choose another directory, or give this user the right to write there`,
+    );
+  }
+}

@@ -1,0 +1,43 @@
+import { createLogger, type Flags, type FlagSpec, type Logger, type LogLevel } from "@mesolite/runtime";
+import { StartError } from "../lifecycle/daemon.ts";
+
+const levels: Readonly<Record<string, LogLevel>> = {
+  INFO: "info",
+  WARNING: "warn",
+  ERROR: "error",
+  debug: "debug",
+  info: "info",
+  warn: "warn",
+  error: "error",
+  all: "debug",
+  trace: "debug",
+  fatal: "error",
+};
+
+/**
+ * The log of a daemon as its flags want it.
+ * @param program names the file
+ * @param fixed wins over the flags
+ * @throws StartError naming the flag
+ */
+export function openLog(
+  program: string,
+  specs: readonly FlagSpec[],
+  flags: Flags,
+  fixed: { readonly logDir?: string; readonly quiet?: boolean } = {},
+): Logger {
+  const has = (name: string): boolean => specs.some((spec) => spec.name === name);
+  const logDir = fixed.logDir ?? (has("log_dir") ? flags.string("log_dir") || undefined : undefined);
+  const levelText = flags.string("logging_level") ?? "info";
+  const level = levels[levelText];
+  if (level === undefined)
+    throw new StartError(`${program}: --logging_level=${levelText}: expected one of ${Object.keys(levels).join(", ")}`);
+  const quiet = fixed.quiet ?? (has("quiet") && flags.bool("quiet"));
+  try {
+    return createLogger({ program, level, quiet, ...(logDir === undefined ? {} : { logDir }) });
+  } catch (error) {
+    throw new StartError(
+      `${program}: --log_dir=${logDir}: ${error instanceof Error ? error.message : String(error)}; choose a directory that this user can write`,
+    );
+  }
+}

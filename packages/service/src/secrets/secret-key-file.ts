@@ -1,0 +1,66 @@
+import { randomBytes } from "node:crypto";
+import { existsSync, linkSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { isOutOfSpace } from "@mesolite/base";
+import type { Log } from "@mesolite/runtime";
+import { canOthersRead } from "../flags/credentials-flag.ts";
+import { SecretBox, secretKeyBytes } from "./secret-box.ts";
+
+/** @throws with what is wrong with the file, and not a byte of it */
+export function readSecretKey(path: string, log: Log): SecretBox {
+  const key = readFileSync(path);
+  if (key.length !== secretKeyBytes) {
+    const example = `\`head -c ${secretKeyBytes} /dev/urandom > FILE\` makes one`;
+    throw new Error(`a key has ${secretKeyBytes} bytes, and this file ${key.length}. ${example}`);
+  }
+  if (canOthersRead(path))
+    log.warn(`${path}: every user of this machine can read the key that opens all secrets; \`chmod 600 ${path}\` ends that`);
+  return new SecretBox(key);
+}
+
+/** Makes the file where there is none: whole or not at all, and for its user alone. */
+export function ownSecretKey(path: string, log: Log): SecretBox {
+  if (existsSync(path)) return readSecretKey(path, log);
+  const key = randomBytes(secretKeyBytes);
+  try {
+    writeKey(path, key, linkSync);
+  } catch (error) {
+    if (isOutOfSpace(error)) return new BoxWithUnsavedKey(path, key, log);
+    if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
+  }
+  return readSecretKey(path, log);
+}
+
+function writeKey(path: string, key: Uint8Array, publish: (draft: string, path: string) => void): void {
+  const draft = `${path}.${process.pid}.draft`;
+  try {
+    writeFileSync(draft, key, { mode: 0o600, flush: true });
+    publish(draft, path);
+  } finally {
+    rmSync(draft, { force: true });
+  }
+}
+
+/** For a first start on a full disk. The key is saved before it encrypts a secret; while the disk is full, new secrets and tasks are rejected. */
+class BoxWithUnsavedKey extends SecretBox {
+  readonly #path: string;
+  readonly #log: Log;
+  #unsaved: Uint8Array | undefined;
+
+  constructor(path: string, key: Uint8Array, log: Log) {
+    super(key);
+    this.#path = path;
+    this.#log = log;
+    this.#unsaved = key;
+  }
+
+  override close(value: Uint8Array, about?: string): Uint8Array {
+    try {
+      // This process holds the directory's lock by now, so a key that another process left there has never been used.
+      if (this.#unsaved) writeKey(this.#path, this.#unsaved, renameSync);
+      this.#unsaved = undefined;
+    } catch (error) {
+      this.#log.error(`The key for secrets can't be saved to ${this.#path} yet: ${(error as Error).message}`);
+    }
+    return super.close(value, about);
+  }
+}

@@ -1,0 +1,67 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { LockHeldError, nodeDisk, openEmbeddedStore, type ReservingStore, type Store, StoreError } from "@mesolite/coordination";
+import type { Log } from "@mesolite/runtime";
+import { StartError } from "../lifecycle/daemon.ts";
+import { DiskSpace } from "./disk-space.ts";
+import { processText } from "../lifecycle/process-info.ts";
+
+/** A store's directory is another daemon's. */
+export class InUseError extends StartError {
+  readonly holder: string;
+
+  constructor(daemon: string, dir: string, flag: string, pid: number) {
+    const holder = processText(pid);
+    super(`${daemon}: ${dir} is in use already${holder}: stop that one, or choose another directory (--${flag})`);
+    this.holder = holder;
+  }
+}
+
+/** A process that was killed a moment ago still holds what it held: on a busy machine it needs a while to be gone. */
+const patienceMs = 1_000;
+const retryMs = 50;
+
+/** Opens the store of a daemon, or says which flag to change. */
+export async function openStore(daemon: string, dir: string, flag: string, log: Log, waitedMs = 0): Promise<ReservingStore> {
+  try {
+    return await openEmbeddedStore({ disk: nodeDisk(), dir, warn: (message) => log.error(message) });
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error;
+    if (error.cause instanceof LockHeldError) {
+      if (waitedMs >= patienceMs) throw new InUseError(daemon, dir, flag, error.cause.pid);
+      await sleep(retryMs);
+      return openStore(daemon, dir, flag, log, waitedMs + retryMs);
+    }
+    const advice = error.fault === "full" ? "; free some space there, or choose another directory" : "";
+    throw new StartError(`${daemon}: ${error.message}${advice} (--${flag})`);
+  }
+}
+
+/** Opens the store of a daemon that keeps running, and keeps its reserve allocated until the store is closed. */
+export async function openWatchedStore(
+  daemon: string,
+  dir: string,
+  flag: string,
+  log: Log,
+): Promise<Store & { readonly space: DiskSpace }> {
+  const store = await openStore(daemon, dir, flag, log);
+  const space = new DiskSpace(store, dir, log);
+  return {
+    space,
+    load: () => store.load(),
+    commit: (puts) => store.commit(puts),
+    close: () => {
+      space.close();
+      return store.close();
+    },
+  };
+}
+
+/** A store for each of a daemon's terms of leadership: a term's end does not close it. */
+export function forEveryTerm(store: Store): Store {
+  return { load: () => store.load(), commit: (puts) => store.commit(puts), close: async () => {} };
+}
+
+/** A store that forgets at the end: `--registry=in_memory`. */
+export function memoryStore(): Store {
+  return { load: async () => new Map(), commit: async () => {}, close: async () => {} };
+}
