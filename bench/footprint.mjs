@@ -11,7 +11,7 @@
 // as many shells that wait for a child.
 // `first task`: from the start of `mesolite up` in an empty directory until Marathon shows a task running that was posted to it. Floor: a process
 // that serves HTTP and starts a shell for what is posted.
-// `test cluster`: a cluster of three agents within a test (docs/testing.md), from the call until its agents are registered.
+// `test cluster`: a cluster of three agents within a test (docs/frameworks/testing.md), from the call until its agents are registered.
 // `start …`: a program from its start to its end, printing its version or explaining an app. Floor: a Node process that does nothing, or
 // makes the same requests.
 //

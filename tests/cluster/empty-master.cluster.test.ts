@@ -1,4 +1,4 @@
-// Migration from other masters, whose registry can't be read, to a master with an empty one. Runs the commands in docs/migrating.md.
+// Migration from other masters, whose registry can't be read, to a master with an empty one. Runs the commands in docs/operations/migration.md.
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { isAlive, registered, startCluster } from "../support/cluster.ts";
@@ -11,7 +11,7 @@ import { freePorts } from "../support/scratch.ts";
 
 /** The first code block after a heading of the migration guide. */
 function documented(heading: string): string {
-  const [, section = ""] = readFileSync(`${repository}/docs/migrating.md`, "utf8").split(`### ${heading}\n`);
+  const [, section = ""] = readFileSync(`${repository}/docs/operations/migration.md`, "utf8").split(`### ${heading}\n`);
   return section.split("```")[1] ?? "false";
 }
 

@@ -1,4 +1,4 @@
-/** The executor of docs/executors.md, as the process that an agent makes of it. */
+/** The executor of docs/frameworks/executors.md, as the process that an agent makes of it. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { task } from "@mesolite/sdk";
@@ -12,7 +12,7 @@ afterAll(() => scratch.remove());
 
 /** As somebody has it who installed the package. */
 function fetcher(): string {
-  const page = readFileSync(`${repository}/docs/executors.md`, "utf8");
+  const page = readFileSync(`${repository}/docs/frameworks/executors.md`, "utf8");
   const example = /```js\n(import[^]*?)```/.exec(page)?.[1] ?? "";
   const path = `${scratch.path}/fetcher.mjs`;
   writeFileSync(path, example.replace('"mesolite/sdk"', JSON.stringify(`${repository}/dist/sdk.js`)));

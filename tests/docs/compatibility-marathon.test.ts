@@ -1,4 +1,4 @@
-/** docs/compatibility-marathon.md has every endpoint, parameter, event, field and flag of Marathon once, and each row names a test that is there. */
+/** docs/reference/compatibility-marathon.md has every endpoint, parameter, event, field and flag of Marathon once, and each row has a test. */
 import { expect, test } from "vitest";
 import { queries } from "../../packages/marathon/src/api/openapi/described-routes.ts";
 import { openApi } from "../../packages/marathon/src/api/openapi/openapi.ts";
@@ -6,23 +6,23 @@ import { findRoute, plainPath } from "../../packages/marathon/src/api/find-route
 import { routes } from "../../packages/marathon/src/api/routes.ts";
 import { eventTypes } from "../../packages/marathon/src/index.ts";
 import { marathonFlags } from "../../packages/runtime/src/index.ts";
-import { doorTables, repeated, type Row, testRows } from "./door-tables.ts";
+import { compatibilityTables, repeated, type Row, testRows } from "./compatibility-tables.ts";
 
-const tables = doorTables("compatibility-marathon.md");
+const tables = compatibilityTables("compatibility-marathon.md");
 
 function rowsBelow(start: string): readonly Row[] {
   return [...tables].flatMap(([heading, rows]) => (heading.startsWith(start) ? rows : []));
 }
 
 /** Ids and versions of a path are in capitals on the page, `*` and `:` in the table of routes. */
-function sameForAll(door: string): string {
-  return door.replace(/(?<=\/)[A-Z]+/g, "?").replace(/\*|(?<!:):(?!:)/g, "?");
+function sameForAll(name: string): string {
+  return name.replace(/(?<=\/)[A-Z]+/g, "?").replace(/\*|(?<!:):(?!:)/g, "?");
 }
 
 /** Full names of a row's fields: `.x` is one of the last name without a dot, or `x` itself has no fields that are named. */
-function fieldsOf({ doors }: Row): readonly string[] {
+function fieldsOf({ names }: Row): readonly string[] {
   let object = "";
-  return doors.map((door) => (door.startsWith(".") ? object + door : (object = door)));
+  return names.map((name) => (name.startsWith(".") ? object + name : (object = name)));
 }
 
 interface JsonSchema {
@@ -41,14 +41,14 @@ function leavesOf({ properties = {}, items, anyOf = [] }: JsonSchema, path: stri
   return below.length > 0 ? below : [path];
 }
 
-test("every endpoint has one row, and what is called 'not there' is not", () => {
+test("every endpoint has one row, and unsupported endpoints have no route", () => {
   const rows = rowsBelow("Endpoints");
-  const doors = rows.flatMap((row) => row.doors).map(sameForAll);
-  expect(repeated(doors)).toEqual([]);
-  expect(routes.map(({ method, path }) => `${method} ${path}`).filter((door) => !doors.includes(sameForAll(door)))).toEqual([]);
-  for (const door of rows.filter(({ state }) => state === "not there").flatMap((row) => row.doors)) {
-    const [method = "", path = ""] = door.split(" ");
-    expect([door, findRoute(method, plainPath(path)).kind]).toEqual([door, "notFound"]);
+  const names = rows.flatMap((row) => row.names).map(sameForAll);
+  expect(repeated(names)).toEqual([]);
+  expect(routes.map(({ method, path }) => `${method} ${path}`).filter((name) => !names.includes(sameForAll(name)))).toEqual([]);
+  for (const name of rows.filter(({ state }) => state === "unsupported").flatMap((row) => row.names)) {
+    const [method = "", path = ""] = name.split(" ");
+    expect([name, findRoute(method, plainPath(path)).kind]).toEqual([name, "notFound"]);
   }
 });
 
@@ -57,9 +57,9 @@ test.each([
   ["Events", eventTypes],
   ["Flags", marathonFlags.map(({ name }) => name)],
 ] as const)("each has one row: %s", (heading, names) => {
-  const doors = rowsBelow(heading).flatMap((row) => row.doors);
-  expect(repeated(doors)).toEqual([]);
-  expect(names.filter((name) => !doors.includes(name))).toEqual([]);
+  const listed = rowsBelow(heading).flatMap((row) => row.names);
+  expect(repeated(listed)).toEqual([]);
+  expect(names.filter((name) => !listed.includes(name))).toEqual([]);
 });
 
 const { components } = openApi(routes, "1") as {
@@ -78,10 +78,10 @@ test.each([
   expect(rows.filter((row) => !leaves.some((leaf) => isOf(leaf, row) || leaf.startsWith(`${row}.`)))).toEqual([]);
 });
 
-test("a flag that is 'not there' has no effect, and its row says what happens instead", () => {
-  const instead = new Map(marathonFlags.flatMap(({ name, instead: clause }) => (clause === undefined ? [] : [[name, clause]])));
-  const rows = rowsBelow("Flags").filter(({ state }) => state === "not there");
-  expect(new Map(rows.flatMap(({ doors, remark }) => doors.map((door) => [door, remark])))).toEqual(instead);
+test("the unsupported flags are exactly those that say what happens instead", () => {
+  const withoutEffect = marathonFlags.filter(({ instead }) => instead !== undefined).map(({ name }) => name);
+  const rows = rowsBelow("Flags").filter(({ state }) => state === "unsupported");
+  expect(rows.flatMap((row) => row.names).toSorted()).toEqual(withoutEffect.toSorted());
 });
 
-testRows(tables);
+testRows("compatibility-marathon.md");

@@ -1,5 +1,5 @@
 /**
- * docs/security.md says which right every endpoint and every call takes, and a cluster with rules keeps to it: nobody is let in, who has no right is
+ * docs/reference/permissions.md says which right every endpoint and every call takes, and a cluster with rules keeps to it: nobody is let in, who has no right is
  * refused with its name or sees nothing of what is hidden, and who has all of them is served.
  */
 import { createHmac } from "node:crypto";
@@ -24,7 +24,7 @@ interface Needs {
 
 /** By endpoint or call, from the tables of the page. */
 function documented(heading: string): ReadonlyMap<string, Needs> {
-  const [, text = ""] = readFileSync(join(repository, "docs/security.md"), "utf8").split(`\n### ${heading}\n`);
+  const [, text = ""] = readFileSync(join(repository, "docs/reference/permissions.md"), "utf8").split(`\n### ${heading}\n`);
   const found = new Map<string, Needs>();
   const namesIn = (cell: string): readonly string[] => [...cell.matchAll(/`([^`]+)`/g)].map(([, name = ""]) => name);
   for (const row of (text.split("\n#")[0] ?? "").split("\n")) {
@@ -54,9 +54,9 @@ function endpointsOf(table: Table, process: string): readonly string[] {
 const callsOf = (types: object): readonly string[] => Object.keys(types).filter((type) => type !== "UNKNOWN");
 
 test.each([
-  ["Rights at the master", [...endpointsOf(masterRoutes, "master"), ...pageRoutes.map(({ path }) => path)], masterApi.Call_Type],
-  ["Rights at an agent", endpointsOf(agentRoutes, "slave(1)"), agentApi.Call_Type],
-])("docs/security.md, %s: every endpoint and every call, and no others", (heading, endpoints, types) => {
+  ["Master permissions", [...endpointsOf(masterRoutes, "master"), ...pageRoutes.map(({ path }) => path)], masterApi.Call_Type],
+  ["Agent permissions", endpointsOf(agentRoutes, "slave(1)"), agentApi.Call_Type],
+])("docs/reference/permissions.md, %s: every endpoint and every call, and no others", (heading, endpoints, types) => {
   expect([...documented(heading).keys()].toSorted()).toEqual([...endpoints, ...callsOf(types)].toSorted());
 });
 
@@ -286,8 +286,8 @@ const requestsToAgent: typeof requests = {
 const empty = new Set(["GET_EXECUTORS", "GET_OPERATIONS", "/prospects", "GET_AGENT", "GET_CONTAINERS"]);
 
 describe.each([
-  ["master", "Rights at the master", carried, requests, masterRoutes],
-  ["agent", "Rights at an agent", carriedToAgent, requestsToAgent, agentRoutes],
+  ["master", "Master permissions", carried, requests, masterRoutes],
+  ["agent", "Agent permissions", carriedToAgent, requestsToAgent, agentRoutes],
 ] as const)("at the %s", (at, heading, carried, requests, routes) => {
   const realmOf = (path: string): string =>
     routes.get(path)?.realm ?? pageRoutes.find((route) => route.path === path)?.realm ?? "";

@@ -1,4 +1,4 @@
-/** docs/security.md names every endpoint with its realm, and a locked cluster asks there, and only there, who it is. */
+/** docs/reference/permissions.md names every endpoint with its realm, and a locked cluster asks there, and only there, who it is. */
 import { createHmac } from "node:crypto";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +21,7 @@ interface Door {
 
 /** The realm of each endpoint below a heading of the page. */
 function documented(heading: string): ReadonlyMap<string, string> {
-  const [, text = ""] = readFileSync(join(repository, "docs/security.md"), "utf8").split(`\n### ${heading}: `);
+  const [, text = ""] = readFileSync(join(repository, "docs/reference/permissions.md"), "utf8").split(`\n### ${heading}: `);
   const rows = (text.split("\n#")[0] ?? "").split("\n").filter((line) => line.startsWith("| `"));
   const cells = rows.map((row) => row.split("|").map((cell) => cell.trim()));
   return new Map(
@@ -58,11 +58,11 @@ const ofMarathon = marathonRoutes
 test.each([
   ["Master", [...names(masterRoutes, "master"), ...ofPages.map(({ path, realm }) => [path, realm] as const)]],
   ["Agent", names(agentRoutes, "slave(1)")],
-] as const)("docs/security.md has every endpoint of the %s, with its realm, and no others", (heading, endpoints) => {
+] as const)("docs/reference/permissions.md has every endpoint of the %s, with its realm, and no others", (heading, endpoints) => {
   expect(Object.fromEntries(documented(heading))).toEqual(Object.fromEntries(endpoints));
 });
 
-test("docs/security.md has every endpoint of Marathon", () => {
+test("docs/reference/permissions.md has every endpoint of Marathon", () => {
   const known = [...documented("Marathon").keys()];
   const isKnown = ({ path }: Door): boolean => known.some((door) => path === door || path.startsWith(`${door}/`));
   expect(ofMarathon.filter((door) => !isKnown(door))).toEqual([]);

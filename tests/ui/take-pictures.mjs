@@ -1,4 +1,4 @@
-// node tests/ui/take-pictures.mjs: takes the pictures of README and docs/pages.md anew. It needs chromium at /usr/bin/chromium, and a minute.
+// node tests/ui/take-pictures.mjs: takes the pictures of README and docs/guides/web-ui.md anew. It needs chromium at /usr/bin/chromium, and a minute.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -80,7 +80,7 @@ export function diagnose(daemons: readonly Checked[]): Diagnosis {
   return { text: text + unknown, hasOpenDoors };
 }
 
-const howText = `The --authenticate_… flags need a credentials file, and Marathon's --http_credentials takes NAME:PASSWORD. See docs/security.md for an example.\n`;
+const howText = `The --authenticate_… flags need a credentials file, and Marathon's --http_credentials takes NAME:PASSWORD. See docs/operations/security.md for an example.\n`;
 
 function openDoors(
   kind: Checked["kind"],

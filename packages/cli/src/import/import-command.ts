@@ -21,7 +21,7 @@ export function addImportCommand(program: Command): void {
       "after",
       `
 Stop every Marathon there first; their tasks go on. What they have stored is only read, so that they can be started again instead.
-docs/migrating.md has all steps, with the way back.
+docs/operations/migration.md has all steps, with the way back.
 
 Examples
   mesolite import marathon --zk=zk://10.0.0.1:2181/marathon --dry-run

@@ -1,6 +1,6 @@
 /**
  * The log writer: one process per agent that copies the output of all its containers into their sandboxes. It keeps running while the agent
- * is down, and exits with status 0 when it has neither an agent nor a running container. See docs/adr/0015-one-log-writer-per-agent.md.
+ * is down, and exits with status 0 when it has neither an agent nor a running container. See docs/internals/adr/0015-one-log-writer-per-agent.md.
  *
  * Argument: the job directory. The shell that starts this program holds a lock on it (writer-connection.ts).
  */

@@ -18,7 +18,7 @@ export interface Acls {
   readonly appPolicies?: readonly AppPolicy[];
 }
 
-/** What the definitions with certain ids may use, with the member names of the file. docs/security.md describes each member. */
+/** What the definitions with certain ids may use, with the member names of the file. docs/operations/authorization.md describes each member. */
 export interface AppPolicy {
   readonly apps: readonly string[];
   readonly unrestricted?: boolean;

@@ -6,8 +6,8 @@ const root = join(import.meta.dirname, "../../../..");
 
 test.each([
   ["README.md", "survives-partition.test.ts"],
-  ["docs/testing.md", "survives-partition.test.ts"],
-  ["docs/executors.md", "shouts.test.ts"],
+  ["docs/frameworks/testing.md", "survives-partition.test.ts"],
+  ["docs/frameworks/executors.md", "shouts.test.ts"],
 ])("the example in %s is the test that runs in %s", (page, file) => {
   const example = readFileSync(join(import.meta.dirname, file), "utf8");
   const blocks = [...readFileSync(join(root, page), "utf8").matchAll(/```ts\n([^]*?)```/g)].map(([, block]) => block);

@@ -50,7 +50,7 @@ const noteBound = 60;
 
 /**
  * A Mesos cluster inside a test: the real cores of master and agents in this process, under a virtual clock that stands still except in
- * `advance` and `until`. See docs/testing.md.
+ * `advance` and `until`. See docs/frameworks/testing.md.
  * @throws RangeError or TypeError when an option is not possible
  */
 export async function testCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
