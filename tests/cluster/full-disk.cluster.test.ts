@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
+import { WriterConnection } from "../../packages/containers/src/logs/writer-connection.ts";
 import { ContainerFiles } from "../../packages/containers/src/process/container-files.ts";
 import { isAlive, startCluster, type TestCluster } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
@@ -238,6 +239,20 @@ test.each(resources)(
     expect(existsSync(files.recordFile("c", "1"))).toBe(true);
   },
 );
+
+test("the log writer starts, and starts again, when the runtime directory has no free inodes", async () => {
+  const disk = smallDisk("full-writer");
+  const directory = `${disk}/logs`;
+  mkdirSync(directory);
+  for (const containerId of ["first", "second"]) {
+    const writer = new WriterConnection({ directory, outlivingCgroups: [], isNeeded: () => false, log: () => undefined });
+    cleanups.push(() => writer.close());
+    fill(disk, "inodes");
+    expect(await writer.request(containerId, { kind: "flush" })).toEqual({ ok: true, value: undefined });
+    await writer.close();
+    fill(disk, "inodes");
+  }
+});
 
 function app(id: string, labels = {}): object {
   return { id, cmd: "sleep 1000", cpus: 0.1, mem: 32, labels };
