@@ -20,17 +20,30 @@ const agents = new Set<Socket>();
 const unsentWarnings: string[] = [];
 const writer = new LogWriter(directory, warn);
 let hasHadAgent = false;
+let hasReportedSocketError = false;
 let idleScans = 0;
 
 // A socket address has at most 107 bytes, which the directory's path may exceed.
 const socketPath = `/proc/self/fd/${openSync(directory, "r")}/${socketName}`;
-rmSync(socketPath, { force: true });
-createServer({ allowHalfOpen: true }, serve).listen(socketPath);
+const server = createServer({ allowHalfOpen: true }, serve);
+// Without a socket the writer still copies output, so tasks do not block.
+server.on("error", (error) => {
+  if (!hasReportedSocketError) warn(`cannot accept connections from the agent: ${error.message}`);
+  hasReportedSocketError = true;
+});
+listen();
 scan();
 setInterval(() => {
+  if (!server.listening) listen();
   broadcast({ kind: "heartbeat" });
   scan();
 }, heartbeatIntervalMs);
+
+/** The old socket file is removed only here, not at exit: it holds the inode that the new one needs on a full disk. */
+function listen(): void {
+  rmSync(socketPath, { force: true });
+  server.listen(socketPath);
+}
 
 function serve(agent: Socket): void {
   hasHadAgent = true;
@@ -57,9 +70,7 @@ function scan(): void {
   const waitingJobs = writer.scan();
   idleScans = agents.size > 0 || writer.openJobs > 0 ? 0 : idleScans + 1;
   const mayGetWork = waitingJobs > 0 || !hasHadAgent;
-  if (idleScans <= (mayGetWork ? graceScans : 0)) return;
-  rmSync(socketPath, { force: true });
-  process.exit(0);
+  if (idleScans > (mayGetWork ? graceScans : 0)) process.exit(0);
 }
 
 function warn(message: string): void {

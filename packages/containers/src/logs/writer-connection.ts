@@ -65,6 +65,7 @@ export class WriterConnection {
 
   constructor(options: WriterConnectionOptions) {
     this.#options = options;
+    reserveSocketInode(options.directory);
   }
 
   /** Why requests fail at the moment, or undefined. */
@@ -173,6 +174,15 @@ export class WriterConnection {
     } catch (error) {
       report((error as Error).message);
     }
+  }
+}
+
+/** Puts an empty file in the socket's place. The writer replaces it, and so can listen even if the disk has run out of inodes by then. */
+function reserveSocketInode(directory: string): void {
+  try {
+    closeSync(openSync(`${directory}/${socketName}`, "wx", 0o600));
+  } catch {
+    // The socket exists, or the disk is full already. In that case the writer listens as soon as there is space.
   }
 }
 
