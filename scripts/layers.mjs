@@ -1,8 +1,13 @@
 // Checks the direction of imports: a package imports only what its package.json names, only downwards, and never another
-// package's inside. The order is the one of ARCHITECTURE.md.
+// package's inside. The order is the one of ARCHITECTURE.md. Directories inside a package follow directory-order.mjs.
+//
+// Usage: node scripts/layers.mjs [REPOSITORY]
 import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { root } from "./prepare.mjs";
+import { join, relative, resolve } from "node:path";
+import { checkDirectoryOrder, directoryOrder } from "./directory-order.mjs";
+import { root as thisRepository } from "./prepare.mjs";
+
+const root = resolve(process.argv[2] ?? thisRepository);
 
 /** Lower floors first. A package may import packages of lower floors, and of its own floor only where `sideways` says so. */
 const floors = [
@@ -41,9 +46,14 @@ function checkPackage(name) {
   if (floorOf(name) < 0) problems.push(`packages/${name}: has no floor in scripts/layers.mjs; add it where it belongs`);
   const manifest = JSON.parse(readFileSync(join(root, "packages", name, "package.json"), "utf8"));
   const declared = new Set(Object.keys({ ...manifest.dependencies, ...(name === "ui" ? manifest.devDependencies : {}) }));
-  for (const file of sources(join(root, "packages", name, "src"))) {
-    for (const target of imports(readFileSync(file, "utf8"))) checkImport(name, declared, file.slice(root.length + 1), target);
+  const src = `packages/${name}/src`;
+  const importsByFile = new Map();
+  for (const file of sources(join(root, src)))
+    importsByFile.set(relative(join(root, src), file), [...imports(readFileSync(file, "utf8"))]);
+  for (const [file, targets] of importsByFile) {
+    for (const target of targets) checkImport(name, declared, `${src}/${file}`, target);
   }
+  if (name in directoryOrder) problems.push(...checkDirectoryOrder(src, directoryOrder[name], importsByFile));
 }
 
 function checkImport(name, declared, file, target) {

@@ -1,9 +1,9 @@
 import type { CommonEffect } from "@mesolite/base";
 import type { internal, scheduler } from "@mesolite/wire";
-import type { ClusterSnapshot } from "./api/snapshot.ts";
 import type { MasterTimerEvent } from "./events.ts";
-import type { Published } from "./operator-events/seen-event.ts";
-import type { DriverBoundMessage } from "./schedulers/driver/messages.ts";
+import type { DriverBoundMessage } from "./protocol/driver-messages.ts";
+import type { ClusterSnapshot } from "./snapshots/cluster-snapshot.ts";
+import type { Published } from "./snapshots/visible-event.ts";
 
 /** The libprocess messages that the master sends to agents. */
 export type AgentBoundMessage =

@@ -1,34 +1,7 @@
-import type { internal, master, MasterInfo, scheduler } from "@mesolite/wire";
-import type { JobId } from "./state/job.ts";
-import { type DriverMessage, driverMessageNames } from "./schedulers/driver/messages.ts";
+import type { master, MasterInfo, scheduler } from "@mesolite/wire";
+import type { LinkBroken, MessageReceived, SchedulerCalled } from "./protocol/inbound.ts";
 import type { MasterFlags } from "./state/flags.ts";
-
-/** The libprocess messages that the master understands, told apart by `name`. Others are dropped, and logged, by the driver. */
-export type MasterMessage =
-  | { readonly name: "mesos.internal.RegisterSlaveMessage"; readonly body: internal.RegisterSlaveMessage }
-  | { readonly name: "mesos.internal.ReregisterSlaveMessage"; readonly body: internal.ReregisterSlaveMessage }
-  | { readonly name: "mesos.internal.UnregisterSlaveMessage"; readonly body: internal.UnregisterSlaveMessage }
-  | { readonly name: "mesos.internal.UpdateSlaveMessage"; readonly body: internal.UpdateSlaveMessage }
-  | { readonly name: "mesos.internal.UpdateOperationStatusMessage"; readonly body: internal.UpdateOperationStatusMessage }
-  | { readonly name: "mesos.internal.StatusUpdateMessage"; readonly body: internal.StatusUpdateMessage }
-  | { readonly name: "mesos.internal.ExitedExecutorMessage"; readonly body: internal.ExitedExecutorMessage }
-  | { readonly name: "mesos.internal.ExecutorToFrameworkMessage"; readonly body: internal.ExecutorToFrameworkMessage }
-  | { readonly name: "mesos.internal.PongSlaveMessage"; readonly body: internal.PongSlaveMessage }
-  | DriverMessage;
-
-/** Names of {@link MasterMessage}, for whoever decodes messages for the master. */
-export const masterMessageNames: readonly MasterMessage["name"][] = [
-  "mesos.internal.RegisterSlaveMessage",
-  "mesos.internal.ReregisterSlaveMessage",
-  "mesos.internal.UnregisterSlaveMessage",
-  "mesos.internal.UpdateSlaveMessage",
-  "mesos.internal.UpdateOperationStatusMessage",
-  "mesos.internal.StatusUpdateMessage",
-  "mesos.internal.ExitedExecutorMessage",
-  "mesos.internal.ExecutorToFrameworkMessage",
-  "mesos.internal.PongSlaveMessage",
-  ...driverMessageNames,
-];
+import type { JobId } from "./state/job.ts";
 
 /** First of all events. This master has been elected; its id must differ from those of all earlier masters of the cluster. */
 export interface Started {
@@ -40,18 +13,6 @@ export interface Started {
   readonly flags: MasterFlags;
 }
 
-export interface MessageReceived {
-  readonly kind: "messageReceived";
-  /** The sender's pid: `slave(1)@10.0.0.1:5051`. */
-  readonly from: string;
-  readonly message: MasterMessage;
-}
-
-export interface LinkBroken {
-  readonly kind: "linkBroken";
-  readonly pid: string;
-}
-
 /** A SUBSCRIBE that passed `schedulerCallProblem`. The 200 and its headers have been sent by the driver; what is wrong is told by ERROR events. */
 export interface SchedulerSubscribed {
   readonly kind: "schedulerSubscribed";
@@ -60,23 +21,6 @@ export interface SchedulerSubscribed {
   readonly frameworkId?: string | undefined;
   readonly subscribe: scheduler.Call_Subscribe;
   readonly principal?: string | undefined;
-}
-
-/** Any other scheduler call that passed `schedulerCallProblem`. Answered by exactly one reply effect. */
-export interface SchedulerCalled {
-  readonly kind: "schedulerCall";
-  readonly requestId: string;
-  /** The Mesos-Stream-Id header. */
-  readonly streamId?: string | undefined;
-  readonly call: scheduler.Call;
-  readonly principal?: string | undefined;
-}
-
-/** The same call, but SUBSCRIBE, from a scheduler's libprocess driver. Nothing answers it: what is wrong is logged. */
-export interface DriverCalled {
-  readonly kind: "driverCall";
-  readonly pid: string;
-  readonly call: scheduler.Call;
 }
 
 /** Answers `authenticate`, unless `endAuthentication` has come first. */

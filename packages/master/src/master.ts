@@ -1,44 +1,44 @@
 import { Allocator, type ExplainRequest, type RoleExplanation } from "@mesolite/allocator";
 import { assert, type Core, Random, unreachable } from "@mesolite/base";
-import { isOutstanding } from "./offers/table.ts";
-import { handleSchedulerCall } from "./accept/queue.ts";
+import { isOutstanding } from "./accounting/offers.ts";
 import { endDrains } from "./agents/drain.ts";
-import { pingDue, pongReceived } from "./agents/observe.ts";
-import { unregisterAgent } from "./agents/remove.ts";
-import { declareUnreachable, removeNext } from "./agents/removal-rate.ts";
+import { pingDue, pongReceived } from "./agents/ping.ts";
 import { recoveredAgentsTimedOut } from "./agents/recovered-agents.ts";
+import { declareUnreachable, removeNext } from "./agents/removal-rate.ts";
+import { unregisterAgent } from "./agents/remove.ts";
+import { takeWhitelist } from "./agents/sync.ts";
 import { agentDisconnected } from "./agents/unreachable.ts";
-import { takeWhitelist } from "./agents/whitelist.ts";
-import { makeAllocator } from "./allocation/make.ts";
-import { runAllocation, scheduleAllocation } from "./allocation/run.ts";
 import {
   authenticationEnded,
   authenticationTimedOut,
   awaitAuthentication,
   forgetAuthentication,
 } from "./authentication/exchanges.ts";
+import { continueJob } from "./continue-job.ts";
 import type { MasterEffect } from "./effects.ts";
-import type { LinkBroken, MasterEvent, MessageReceived, SchedulerSubscribed } from "./events.ts";
-import { executorExited } from "./executors/exited.ts";
-import { messageFromExecutor } from "./executors/messages.ts";
+import type { MasterEvent, SchedulerSubscribed } from "./events.ts";
 import { driverLinkBroken, failoverTimedOut, streamClosed } from "./frameworks/disconnect.ts";
-import { continueJob } from "./jobs/table.ts";
+import { countDriverMessage } from "./frameworks/driver-message-counts.ts";
 import { subscribe } from "./frameworks/subscribe.ts";
+import { runAllocation, scheduleAllocation } from "./offers/allocate.ts";
+import { makeAllocator } from "./offers/create-allocator.ts";
 import { rescindOffer } from "./offers/give-back.ts";
-import { handleOperatorCall } from "./operator-calls/perform.ts";
-import { addSubscriber } from "./operator-events/subscribers.ts";
 import { operationUpdated } from "./operations/update.ts";
+import { handleOperatorCall } from "./operator-calls/table.ts";
+import { addSubscriber } from "./outbox/operator-events.ts";
+import { beat } from "./outbox/scheduler-events.ts";
+import type { LinkBroken, MessageReceived } from "./protocol/inbound.ts";
 import { registerAgent } from "./registration/register.ts";
 import { reregisterAgent } from "./registration/reregister.ts";
 import { updateAgent } from "./registration/update.ts";
-import { collectRegistryGarbage } from "./registry/collect-garbage.ts";
 import { closeMigrationWindow } from "./registry/migration-window.ts";
-import { receiveFromDriver } from "./schedulers/driver/receive.ts";
-import { countDriverMessage } from "./schedulers/driver/message-counts.ts";
-import { takeThrottled, throttle } from "./schedulers/driver/rate-limits.ts";
-import { beat } from "./schedulers/http/stream.ts";
+import { collectRegistryGarbage } from "./registry/registry.ts";
+import { handleSchedulerCall } from "./schedulers/call-queue.ts";
+import { receiveFromDriver } from "./schedulers/driver-receive.ts";
+import { takeThrottled, throttle } from "./schedulers/rate-limits.ts";
 import { start } from "./start.ts";
 import { type MasterState, newMasterState } from "./state/master-state.ts";
+import { executorExited, messageFromExecutor } from "./tasks/executors.ts";
 import { statusUpdated } from "./tasks/update.ts";
 import { finishTurn, type Turn } from "./turn.ts";
 

@@ -1,5 +1,5 @@
-import { pauseForRecovery } from "./allocation/recovery.ts";
 import type { Started } from "./events.ts";
+import { pauseForRecovery } from "./offers/allocator-recovery.ts";
 import { allocatorQuota } from "./operator-calls/update-quota.ts";
 import { openMigrationWindow } from "./registry/migration-window.ts";
 import { recoverRegistry } from "./registry/recover.ts";

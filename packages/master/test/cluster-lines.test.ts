@@ -1,8 +1,8 @@
 import { seesEverything } from "@mesolite/http-api";
 import { expect, test } from "vitest";
-import { snapshotCluster } from "../src/api/snapshot.ts";
-import { type ClusterLine, clusterLines, eventLine } from "../src/cluster-lines/cluster-lines.ts";
-import { changeLines, ClusterWatch } from "../src/cluster-lines/cluster-watch.ts";
+import { type ClusterLine, clusterLines, eventLine } from "../src/api/cluster-lines/cluster-lines.ts";
+import { changeLines, ClusterWatch } from "../src/api/cluster-lines/cluster-watch.ts";
+import { snapshotCluster } from "../src/snapshots/cluster-snapshot.ts";
 import { clusterState } from "./cluster.ts";
 import { World } from "./kit/world.ts";
 

@@ -1,6 +1,5 @@
 import { type ApiRequest, seesEverything } from "@mesolite/http-api";
 import type { FrameworkInfo, Resource, TaskState, TaskStatus } from "@mesolite/wire";
-import type { ApiContext } from "../src/api/context.ts";
 import {
   type AgentRecord,
   type FrameworkRecord,
@@ -10,6 +9,7 @@ import {
   newMasterState,
   type TaskRecord,
 } from "../src/state/index.ts";
+import type { ApiContext } from "../src/views/context.ts";
 
 // A cluster like the one that was recorded: one agent with a reservation and a volume, a framework with a command task, one with an
 // executor's tasks, and one that has ended; weights and a quota. Ids and times are made up.

@@ -2,7 +2,7 @@ import { must } from "@mesolite/base";
 import { Viewer } from "@mesolite/http-api";
 import type { ExecutorInfo, Offer, TaskInfo } from "@mesolite/wire";
 import { expect, test } from "vitest";
-import { agentFilesRefusal } from "../src/rights/through-master.ts";
+import { agentFilesRefusal } from "../src/permissions/agent-proxy.ts";
 import type { FakeAgent } from "./kit/fake-agent.ts";
 import { type FakeScheduler, resources, taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";

@@ -1,7 +1,7 @@
 import { seesEverything } from "@mesolite/http-api";
 import type { master } from "@mesolite/wire";
 import { describe, expect, test } from "vitest";
-import { roleUsages } from "../src/api/roles.ts";
+import { roleUsages } from "../src/views/roles.ts";
 import { resources } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 

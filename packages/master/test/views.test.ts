@@ -1,16 +1,16 @@
 import { type AclAction, type AclRule, type Acls, decide, userOf, Viewer } from "@mesolite/http-api";
 import { master, RecordDecoder, type Resource } from "@mesolite/wire";
-import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { ApiContext } from "../src/api/context.ts";
-import type { ClusterLine } from "../src/cluster-lines/cluster-lines.ts";
-import { subscribedRecord } from "../src/operator-events/event-records.ts";
-import { seenEvent } from "../src/operator-events/seen-event.ts";
+import type { ClusterLine } from "../src/api/cluster-lines/cluster-lines.ts";
+import { subscribedRecord } from "../src/api/event-records.ts";
+import { seenEvent } from "../src/snapshots/visible-event.ts";
+import type { ApiContext } from "../src/views/context.ts";
 import { bytesOf, replyOf, textOf } from "./ask.ts";
 import { clusterState, commandFramework, contextOf, requestOf } from "./cluster.ts";
 import type { FakeAgent } from "./kit/fake-agent.ts";
 import { taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
+import fc from "fast-check";
 
 const headers = { "Content-Type": "application/json", Accept: "application/json" };
 

@@ -1,13 +1,12 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { sumResources } from "@mesolite/resources";
 import type { OfferID, scheduler } from "@mesolite/wire";
-import { declineOffers } from "../offers/decline.ts";
-import { giveBack } from "../offers/give-back.ts";
-import { isOutstanding, outstandingOffers, takeOffer } from "../offers/table.ts";
+import { isOutstanding, outstandingOffers, takeOffer } from "../accounting/offers.ts";
+import { declineOffers, giveBack } from "../offers/give-back.ts";
+import type { Accept } from "../state/accept.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { OfferRecord } from "../state/offer.ts";
 import { count, log, type Turn } from "../turn.ts";
-import type { Accept } from "./accept.ts";
 import { applyAccept } from "./apply-accept.ts";
 
 /**

@@ -1,12 +1,12 @@
 import { isShared, subtractResources } from "@mesolite/resources";
 import type { Offer_Operation, Resource } from "@mesolite/wire";
-import { applyOperation } from "../offer-operations/table.ts";
-import { type DeclineFilter, declineFilterOf, discardOffer, enterOffer, takeOffer } from "../offers/table.ts";
+import { type DeclineFilter, declineFilterOf, discardOffer, enterOffer, takeOffer } from "../accounting/offers.ts";
+import type { AcceptedOffers, Accept } from "../state/accept.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { Turn } from "../turn.ts";
-import type { AcceptedOffers, Accept } from "./accept.ts";
-import { dropOperation, isLaunch, tasksOf } from "./reject.ts";
+import { dropOperation, isLaunch, tasksOf } from "./operations/reject.ts";
+import { applyOperation } from "./operations/table.ts";
 
 /** How many tasks one step launches or rejects: 2 ms, ten times that in a process that does it for the first time. */
 const sliceSize = 200;

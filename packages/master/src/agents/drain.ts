@@ -1,6 +1,6 @@
+import { noteEmptied } from "../accounting/agents.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import { log, send, type Turn } from "../turn.ts";
-import { noteEmptied } from "./accounting.ts";
 import { markGone } from "./gone.ts";
 import { giveOrders } from "./orders.ts";
 

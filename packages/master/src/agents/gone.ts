@@ -1,14 +1,14 @@
 import { isTerminal } from "@mesolite/wire";
-import { resumeWhenRecovered } from "../allocation/recovery.ts";
-import { tellStatus } from "../frameworks/tell.ts";
-import { publishTaskUpdated } from "../operator-events/publish.ts";
+import { countTaskEnd } from "../accounting/task-counters.ts";
+import { resumeWhenRecovered } from "../offers/allocator-recovery.ts";
+import { publishTaskUpdated } from "../outbox/operator-events.ts";
+import { tellStatus } from "../outbox/scheduler-events.ts";
 import { erase, keys, putGone } from "../registry/registry.ts";
-import { statusOf } from "../tasks/status.ts";
-import { stepTask } from "../tasks/machine.ts";
-import { countTaskEnd } from "../tasks/terminal-counters.ts";
+import type { AgentLoss } from "../state/agent.ts";
+import { stepTask } from "../state/task-machine.ts";
+import { statusOf } from "../state/task-status.ts";
 import { clearTimer, persist, send, type Turn } from "../turn.ts";
 import { removeAgent, tellAgentLost } from "./remove.ts";
-import type { AgentLoss } from "../state/agent.ts";
 
 const loss: AgentLoss = {
   state: "TASK_GONE_BY_OPERATOR",

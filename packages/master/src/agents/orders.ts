@@ -1,11 +1,11 @@
-import { withdrawFrom } from "../maintenance/inverse-offers.ts";
+import { patchAgent } from "../accounting/agents.ts";
+import { offersOnAgent } from "../accounting/offers.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { offersOnAgent } from "../offers/table.ts";
+import { withdrawFrom } from "../offers/inverse-offers.ts";
 import { putAgent, putUnreachable } from "../registry/registry.ts";
 import { type AgentOrders, ordersOf } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { persist, type Turn } from "../turn.ts";
-import { patchAgent } from "./accounting.ts";
 import { syncAgent } from "./sync.ts";
 
 /** What operators have decided about an agent, also about one that is away; undefined for one that is unknown or gone. */

@@ -1,4 +1,4 @@
-import { goOnLater } from "../jobs/queue.ts";
+import { goOnLater } from "../outbox/job-queue.ts";
 import { sliceOf } from "../state/flags.ts";
 import { log, type Turn } from "../turn.ts";
 import { declareUnreachable } from "./removal-rate.ts";

@@ -1,19 +1,19 @@
-import { type internal, isTerminal } from "@mesolite/wire";
+import { type internal, isTerminal, type OperationState } from "@mesolite/wire";
+import { executorsOnAgent, removeExecutor } from "../accounting/executors.ts";
+import { offersOnAgent } from "../accounting/offers.ts";
+import { countOperationEnd, operationsOn, removeOperation } from "../accounting/operations.ts";
+import { countTaskEnd } from "../accounting/task-counters.ts";
+import { removeTask, tasksOnAgent } from "../accounting/tasks.ts";
 import { forgetAuthentication } from "../authentication/exchanges.ts";
-import { executorsOnAgent, removeExecutor } from "../executors/table.ts";
-import { tell, tellStatus } from "../frameworks/tell.ts";
-import { forgetAsks } from "../maintenance/inverse-offers.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { offersOnAgent } from "../offers/table.ts";
-import { publishAgentRemoved, publishTaskUpdated } from "../operator-events/publish.ts";
-import { loseOperations } from "../operations/lose.ts";
+import { forgetAsks } from "../offers/inverse-offers.ts";
+import { publishAgentRemoved, publishTaskUpdated } from "../outbox/operator-events.ts";
+import { tell, tellStatus } from "../outbox/scheduler-events.ts";
 import { erase, keys } from "../registry/registry.ts";
 import type { AgentLoss, AgentRecord } from "../state/agent.ts";
+import { stepTask } from "../state/task-machine.ts";
+import { stateFor, statusOf, timeInfo } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
-import { stepTask } from "../tasks/machine.ts";
-import { stateFor, statusOf, timeInfo } from "../tasks/status.ts";
-import { removeTask, tasksOnAgent } from "../tasks/table.ts";
-import { countTaskEnd } from "../tasks/terminal-counters.ts";
 import { clearTimer, count, log, persist, type Turn } from "../turn.ts";
 
 /**
@@ -83,4 +83,27 @@ export function unregisterAgent(turn: Turn, from: string, message: internal.Unre
   persist(turn, erase(keys.agent(id)));
   count(turn, "slave_removals/reason_unregistered");
   removeAgent(turn, agent, { state: "TASK_GONE", reason: "REASON_AGENT_REMOVED", because: "it unregistered" });
+}
+
+/** By what became of the agent's tasks. One that comes back tells its operations again. */
+const states: Readonly<Record<AgentLoss["state"], readonly [OperationState, message: string]>> = {
+  TASK_UNREACHABLE: ["OPERATION_UNREACHABLE", "Agent was marked unreachable"],
+  TASK_GONE_BY_OPERATOR: ["OPERATION_GONE_BY_OPERATOR", "Agent has been marked gone"],
+  TASK_GONE: ["OPERATION_UNKNOWN", "Agent has left the cluster"],
+  TASK_LOST: ["OPERATION_UNKNOWN", "Agent has left the cluster"],
+};
+
+/** An agent is removed: frameworks are told what is known of their operations there, once. */
+export function loseOperations(turn: Turn, agentId: string, loss: AgentLoss["state"]): void {
+  const [state, message] = states[loss];
+  const agent_id = { value: agentId };
+  for (const operation of [...operationsOn(turn.state, agentId).values()]) {
+    const { info, framework_id } = operation;
+    countOperationEnd(turn, operation, state);
+    removeOperation(turn.state, operation);
+    const framework = turn.state.frameworks.get(framework_id?.value ?? "");
+    if (!framework || !info.id) continue;
+    const status = { operation_id: info.id, state, message, agent_id };
+    tell(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
+  }
 }

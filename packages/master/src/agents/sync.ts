@@ -1,9 +1,9 @@
 import type { AgentTraits } from "@mesolite/allocator";
-import { forgetDeclineFilters } from "../offers/give-back.ts";
-import { offersOnAgent } from "../offers/table.ts";
+import { offerBan, syncOfferBan } from "../accounting/offer-ban.ts";
+import { offersOnAgent } from "../accounting/offers.ts";
+import { forgetDeclineFilters, takeBack } from "../offers/give-back.ts";
 import type { AgentRecord } from "../state/agent.ts";
-import type { Turn } from "../turn.ts";
-import { syncOfferBan } from "./offer-ban.ts";
+import { log, type Turn } from "../turn.ts";
 
 /** What the allocator must know of an agent besides its resources. */
 export function traitsOf(agent: AgentRecord): AgentTraits {
@@ -21,4 +21,21 @@ export function syncAgent(turn: Turn, agentId: string, attributesChanged = false
   turn.allocator.updateAgent(agentId, { total: agent.total, traits: traitsOf(agent), attributesChanged });
   syncOfferBan(turn, agentId);
   if (attributesChanged) forgetDeclineFilters(turn, offersOnAgent(turn, agentId));
+}
+
+/** --whitelist, at the start and whenever its file has changed: only the agents on these hosts are offered. Their tasks go on. @param hosts absent: all */
+export function takeWhitelist(turn: Turn, hosts: readonly string[] | undefined): void {
+  const { state } = turn;
+  state.whitelist = hosts && new Set(hosts);
+  if (hosts?.length === 0) log(turn, "warn", "The file of --whitelist names no host: nothing is offered");
+  else log(turn, "info", hosts ? `Hosts whose agents are offered, by --whitelist: ${hosts.length}` : "All agents are offered");
+  for (const id of state.agents.keys()) syncOfferBan(turn, id);
+  const isBanned = (agentId: string): boolean => {
+    const agent = state.agents.get(agentId);
+    return agent !== undefined && offerBan(state, agent) === "notListed";
+  };
+  takeBack(
+    turn,
+    [...state.offers.values()].filter(({ agentId }) => isBanned(agentId)),
+  );
 }

@@ -3,18 +3,18 @@
  * and has them killed if the agent comes back with them, because the framework may have replaced them by then.
  */
 import { isTerminal } from "@mesolite/wire";
+import { countTaskEnd } from "../accounting/task-counters.ts";
+import { frameworkTasks, tasksOnAgent } from "../accounting/tasks.ts";
 import { clearBooks } from "../frameworks/remove.ts";
-import { tellStatus } from "../frameworks/tell.ts";
-import { publishTaskUpdated } from "../operator-events/publish.ts";
+import { publishTaskUpdated } from "../outbox/operator-events.ts";
+import { tellStatus } from "../outbox/scheduler-events.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import { completedKey } from "../state/framework-tasks.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { MasterState } from "../state/master-state.ts";
+import { stepTask } from "../state/task-machine.ts";
+import { statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
-import { stepTask } from "../tasks/machine.ts";
-import { statusOf } from "../tasks/status.ts";
-import { frameworkTasks, tasksOnAgent } from "../tasks/table.ts";
-import { countTaskEnd } from "../tasks/terminal-counters.ts";
 import { log, type Turn } from "../turn.ts";
 
 /** Removes those tasks and their executors from a disconnected agent. The caller must have rescinded the agent's offers. */

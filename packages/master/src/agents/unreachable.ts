@@ -1,11 +1,11 @@
-import { resumeWhenRecovered } from "../allocation/recovery.ts";
-import { withdrawFrom } from "../maintenance/inverse-offers.ts";
+import { patchAgent } from "../accounting/agents.ts";
+import { offersOnAgent } from "../accounting/offers.ts";
+import { resumeWhenRecovered } from "../offers/allocator-recovery.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { offersOnAgent } from "../offers/table.ts";
+import { withdrawFrom } from "../offers/inverse-offers.ts";
 import { erase, keys, putUnreachable } from "../registry/registry.ts";
 import { type AgentOrders, ordersOf } from "../state/agent.ts";
 import { count, log, persist, setTimer, type Turn } from "../turn.ts";
-import { patchAgent } from "./accounting.ts";
 import { removeAgent, tellAgentLost } from "./remove.ts";
 import { syncAgent } from "./sync.ts";
 import { loseUncheckpointedTasks } from "./uncheckpointed-tasks.ts";

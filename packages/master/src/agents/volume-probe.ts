@@ -4,9 +4,9 @@
  */
 import { sameBytes, toVersion4Uuid } from "@mesolite/base";
 import type { UUID } from "@mesolite/wire";
+import { patchAgent } from "../accounting/agents.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import { log, send, type Turn } from "../turn.ts";
-import { patchAgent } from "./accounting.ts";
 import { syncAgent } from "./sync.ts";
 
 /** Real operations have random UUIDs, so a constant identifies the response. */

@@ -12,23 +12,22 @@ import {
   routeTable,
 } from "@mesolite/http-api";
 import { maintenance, quota, WeightInfo } from "@mesolite/wire";
-import { clusterView } from "../cluster-lines/cluster-view.ts";
-import { operatorApi } from "../operator-calls/operator-api.ts";
-import { schedulerApi } from "../schedulers/http/scheduler-api.ts";
-import type { ApiAnswer } from "./answer.ts";
-import type { ApiContext } from "./context.ts";
+import type { ApiAnswer } from "../views/api-response.ts";
+import type { ApiContext } from "../views/context.ts";
+import { frameworksListParts, slavesParts } from "../views/list-views.ts";
+import { metricsParts, prometheusParts } from "../views/metrics-view.ts";
+import { registryParts } from "../views/registry-view.ts";
+import { rolesParts } from "../views/roles-view.ts";
+import { quotaStatus, seenMaintenance, seenSchedule, seenWeights } from "../views/settings.ts";
+import { stateSummaryParts } from "../views/state-summary-view.ts";
+import { stateParts } from "../views/state-view.ts";
+import { tasksParts } from "../views/tasks-view.ts";
+import { clusterView } from "./cluster-lines/cluster-view.ts";
 import { explainView } from "./explain/explain-view.ts";
 import { prospectsView } from "./explain/prospects-view.ts";
-import { redirect, rejectUnlessLeading } from "./gate.ts";
-import { quotaStatus } from "./quota-status.ts";
-import { seenMaintenance, seenSchedule, seenWeights } from "./settings.ts";
-import { frameworksListParts, slavesParts } from "./views/list-views.ts";
-import { metricsParts, prometheusParts } from "./views/metrics-view.ts";
-import { registryParts } from "./views/registry-view.ts";
-import { rolesParts } from "./views/roles-view.ts";
-import { stateSummaryParts } from "./views/state-summary-view.ts";
-import { stateParts } from "./views/state-view.ts";
-import { tasksParts } from "./views/tasks-view.ts";
+import { redirect, rejectUnlessLeading } from "./leader-redirect.ts";
+import { operatorApi } from "./operator-api.ts";
+import { schedulerApi } from "./scheduler-api.ts";
 import * as v0 from "./v0-writes.ts";
 
 type Rows = Readonly<Record<string, Route<ApiContext, ApiAnswer>>>;

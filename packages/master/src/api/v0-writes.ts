@@ -1,10 +1,19 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { type ApiRequest, badRequest, parseJson } from "@mesolite/http-api";
-import { MachineID, maintenance, type master, type MessageCodec, quota, Resource, WeightInfo, WireError } from "@mesolite/wire";
-import { operatorEvent } from "../operator-calls/operator-api.ts";
+import {
+  decodeUtf8,
+  MachineID,
+  maintenance,
+  type master,
+  type MessageCodec,
+  quota,
+  Resource,
+  WeightInfo,
+  WireError,
+} from "@mesolite/wire";
 import { operatorCallProblem } from "../operator-calls/table.ts";
-import type { ApiAnswer } from "./answer.ts";
-import { decodeForm } from "./form-body.ts";
+import type { ApiAnswer } from "../views/api-response.ts";
+import { operatorEvent } from "./operator-api.ts";
 
 // Writes of the endpoints that are older than the operator API. Each becomes the operator call that means the same, so that
 // there is one place that decides and one that answers.
@@ -124,4 +133,24 @@ function decodeValue<M>(value: unknown, codec: MessageCodec<M>): Result<M> {
     if (error instanceof WireError) return err(error.message);
     throw error;
   }
+}
+
+/** The fields of an `application/x-www-form-urlencoded` body, whatever its Content-Type says. Of a repeated field the last value. */
+export function decodeForm(body: Uint8Array): Result<ReadonlyMap<string, string>> {
+  const fields = new Map<string, string>();
+  for (const pair of decodeUtf8(body).split(/[&;]/)) {
+    if (pair === "") continue;
+    const equals = pair.indexOf("=");
+    try {
+      if (equals < 0) fields.set(decode(pair), "");
+      else fields.set(decode(pair.slice(0, equals)), decode(pair.slice(equals + 1)));
+    } catch {
+      return err(`Unable to decode query string: malformed escape in '${pair.slice(0, 100)}'`);
+    }
+  }
+  return ok(fields);
+}
+
+function decode(text: string): string {
+  return decodeURIComponent(text.replaceAll("+", " "));
 }

@@ -1,5 +1,6 @@
-import { parsePid } from "../agents/pid.ts";
-import type { AuthenticationEnded, MasterMessage, MessageReceived } from "../events.ts";
+import type { AuthenticationEnded } from "../events.ts";
+import type { MasterMessage, MessageReceived } from "../protocol/inbound.ts";
+import { parsePid } from "../protocol/pid.ts";
 import { clearTimer, count, log, logPeer, send, setTimer, type Turn } from "../turn.ts";
 
 // Who authenticates over libprocess. The exchange itself is the shell's, for it needs the secrets, and what a core is told is recorded.

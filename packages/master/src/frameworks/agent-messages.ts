@@ -1,5 +1,5 @@
+import { agentsOfFramework } from "../accounting/tasks.ts";
 import { driverPid, isConnected, type FrameworkRecord } from "../state/framework.ts";
-import { agentsOfFramework } from "../tasks/table.ts";
 import { send, type Turn } from "../turn.ts";
 
 /** Tells an agent of a framework's description, and where its driver is. Without that its executors' messages go by way of the master. */

@@ -1,24 +1,24 @@
 import { sumResources } from "@mesolite/resources";
 import { isTerminal, type TaskStatus } from "@mesolite/wire";
-import { noteEmptied, patchAgent } from "../agents/accounting.ts";
-import { syncExecutorCount } from "../agents/offer-ban.ts";
-import { executorsOnAgent } from "../executors/table.ts";
-import { goOnLater } from "../jobs/queue.ts";
-import type { JobOf } from "../state/job.ts";
-import { forgetAnswers, withdrawFromFramework } from "../maintenance/inverse-offers.ts";
-import { discardOffer } from "../offers/table.ts";
-import { publishFrameworkRemoved, publishTaskUpdated } from "../operator-events/publish.ts";
-import { closeConnection } from "../schedulers/connection.ts";
-import { forgetDriverMessages } from "../schedulers/driver/message-counts.ts";
+import { noteEmptied, patchAgent } from "../accounting/agents.ts";
+import { executorsOnAgent } from "../accounting/executors.ts";
+import { syncExecutorCount } from "../accounting/offer-ban.ts";
+import { discardOffer } from "../accounting/offers.ts";
+import { countTaskEnd } from "../accounting/task-counters.ts";
+import { agentsOfFramework, frameworkTasks, tasksOnAgent } from "../accounting/tasks.ts";
+import { forgetAnswers, withdrawFromFramework } from "../offers/inverse-offers.ts";
+import { goOnLater } from "../outbox/job-queue.ts";
+import { publishFrameworkRemoved, publishTaskUpdated } from "../outbox/operator-events.ts";
 import { sliceOf } from "../state/flags.ts";
 import { type FrameworkRecord, noConnection } from "../state/framework.ts";
+import type { JobOf } from "../state/job.ts";
+import { stepTask } from "../state/task-machine.ts";
+import { statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
-import { stepTask } from "../tasks/machine.ts";
-import { statusOf } from "../tasks/status.ts";
-import { agentsOfFramework, frameworkTasks, tasksOnAgent } from "../tasks/table.ts";
-import { countTaskEnd } from "../tasks/terminal-counters.ts";
 import { clearTimer, log, type Turn } from "../turn.ts";
 import { shutDownFramework } from "./agent-messages.ts";
+import { closeConnection } from "./connection.ts";
+import { forgetDriverMessages } from "./driver-message-counts.ts";
 
 /**
  * Ends a framework for good: nobody hears it or of it any more, and its id is never accepted again. That is at once; its offers, agents

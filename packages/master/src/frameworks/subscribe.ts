@@ -1,18 +1,17 @@
 import type { FrameworkInfo, scheduler } from "@mesolite/wire";
-import { closeConnection, openConnection, startHeartbeat } from "../schedulers/connection.ts";
-import { heartbeatIntervalMs } from "../schedulers/http/stream.ts";
-import { withdrawFromFramework } from "../maintenance/inverse-offers.ts";
+import { offersOfFramework } from "../accounting/offers.ts";
 import { forgetDeclineFilters, giveBack, takeBack } from "../offers/give-back.ts";
-import { offersOfFramework } from "../offers/table.ts";
+import { withdrawFromFramework } from "../offers/inverse-offers.ts";
+import { deliver, heartbeatIntervalMs, tell } from "../outbox/scheduler-events.ts";
+import { registrationRights } from "../permissions/calls.ts";
+import { rightsProblem } from "../permissions/permission.ts";
+import { describeFramework } from "../state/framework-info.ts";
 import { addressOf, driverPid, type FrameworkRecord, newFrameworkMetrics, type OpenConnection } from "../state/framework.ts";
 import { clearTimer, count, log, logPeer, type Turn } from "../turn.ts";
 import { broadcastFrameworkUpdate } from "./agent-messages.ts";
-import { describeFramework } from "./describe.ts";
+import { closeConnection, openConnection, startHeartbeat } from "./connection.ts";
 import { putFramework } from "./sync.ts";
-import { deliver, tell } from "./tell.ts";
-import { frameworkProblem } from "./framework-problem.ts";
-import { registrationRights } from "../rights/framework-rights.ts";
-import { rightsProblem } from "../rights/right.ts";
+import { frameworkProblem } from "./validate-framework.ts";
 
 /** A SUBSCRIBE, from whichever door it came. */
 export interface Subscription {

@@ -2,9 +2,10 @@ import type { FrameworkSpec } from "@mesolite/allocator";
 import { type Quantities, quantitiesFromNumbers } from "@mesolite/resources";
 import type { FrameworkInfo, OfferFilters } from "@mesolite/wire";
 import { ConstraintExclusion } from "../offers/constraints.ts";
-import { publishFrameworkAdded, publishFrameworkUpdated } from "../operator-events/publish.ts";
-import type { FrameworkRecord } from "../state/framework.ts";
-import type { Turn } from "../turn.ts";
+import { publishFrameworkAdded, publishFrameworkUpdated } from "../outbox/operator-events.ts";
+import { describeFramework, failoverTimeoutMs } from "../state/framework-info.ts";
+import { type FrameworkRecord, newFrameworkMetrics } from "../state/framework.ts";
+import { log, setTimer, type Turn } from "../turn.ts";
 
 /** Keeps a framework's new record, and tells the allocator and whoever listens. */
 export function putFramework(turn: Turn, framework: FrameworkRecord): void {
@@ -60,4 +61,24 @@ function alternativesOf({ min_allocatable_resources: least }: OfferFilters): rea
   return least?.quantities?.map(({ quantities = {} }) =>
     quantitiesFromNumbers(Object.fromEntries(Object.entries(quantities).map(([name, { value }]) => [name, value]))),
   );
+}
+
+/**
+ * A framework that an agent knows and this master does not: it was subscribed to an earlier one. It has its failover timeout to
+ * return, but at least the time that agents have: its scheduler may find the new master later than they do.
+ */
+export function recoverFramework(turn: Turn, id: string, info: FrameworkInfo): FrameworkRecord {
+  const framework: FrameworkRecord = {
+    ...describeFramework(id, info, {}),
+    id,
+    phase: "recovered",
+    connection: { kind: "none" },
+    registeredAtMs: 0,
+    metrics: newFrameworkMetrics(),
+  };
+  putFramework(turn, framework);
+  const timeoutMs = Math.max(failoverTimeoutMs(info), turn.state.flags.agentReregisterTimeoutMs);
+  setTimer(turn, timeoutMs, { kind: "failoverTimedOut", frameworkId: id });
+  log(turn, "info", `Framework ${id} (${info.name}) recovered from an agent`);
+  return framework;
 }

@@ -1,12 +1,12 @@
 import type { scheduler } from "@mesolite/wire";
+import { offersOfFramework } from "../accounting/offers.ts";
 import { forgetDeclineFilters, takeBack } from "../offers/give-back.ts";
-import { offersOfFramework } from "../offers/table.ts";
+import { describeFramework } from "../state/framework-info.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { Turn } from "../turn.ts";
 import { broadcastFrameworkUpdate } from "./agent-messages.ts";
-import { describeFramework } from "./describe.ts";
 import { putFramework } from "./sync.ts";
-import { frameworkProblem } from "./framework-problem.ts";
+import { frameworkProblem } from "./validate-framework.ts";
 
 /** UPDATE_FRAMEWORK. @returns why nothing has changed; undefined: the new description is in force */
 export function updateFramework(

@@ -1,11 +1,11 @@
-import { isOutstanding } from "./table.ts";
-import { tell } from "../frameworks/tell.ts";
-import { goOnLater } from "../jobs/queue.ts";
+import type { Filters, OfferID } from "@mesolite/wire";
+import { type DeclineFilter, declineFilterOf, discardOffer, isOutstanding, outstandingOffer } from "../accounting/offers.ts";
+import { goOnLater } from "../outbox/job-queue.ts";
+import { tell } from "../outbox/scheduler-events.ts";
 import { sliceOf } from "../state/flags.ts";
-import { addressOf } from "../state/framework.ts";
+import { addressOf, type FrameworkRecord } from "../state/framework.ts";
 import type { OfferRecord, ReturningOffer } from "../state/offer.ts";
-import type { Turn } from "../turn.ts";
-import { discardOffer, type DeclineFilter } from "./table.ts";
+import { count, log, type Turn } from "../turn.ts";
 
 /** How many offers one step gives back: a few milliseconds' worth. */
 const sliceSize = 200;
@@ -77,4 +77,25 @@ function finish(turn: Turn, offer: OfferRecord, { filter, toldOn }: ReturningOff
   const framework = turn.state.frameworks.get(offer.frameworkId);
   if (!framework || toldOn === undefined || addressOf(framework.connection) !== toldOn) return;
   tell(turn, framework, { type: "RESCIND", rescind: { offer_id: { value: offer.id } } });
+}
+
+/**
+ * Gives offers back. What one framework declines others get with the next batch, so that one that declines without a filter cannot
+ * keep the allocator busy.
+ */
+export function declineOffers(
+  turn: Turn,
+  framework: FrameworkRecord,
+  ids: readonly OfferID[],
+  filters: Filters | undefined,
+): void {
+  count(turn, "messages_decline_offers");
+  const declined = new Set<OfferRecord>();
+  for (const { value: id } of ids) {
+    const offer = outstandingOffer(turn, framework, id);
+    if (offer && !declined.has(offer)) declined.add(offer);
+    else log(turn, "warn", `Framework ${framework.id} declined offer ${id}, which is not one of its outstanding offers`);
+  }
+  framework.metrics.offersDeclined += declined.size;
+  giveBack(turn, [...declined], declineFilterOf(filters));
 }

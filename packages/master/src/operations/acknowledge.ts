@@ -1,9 +1,9 @@
 import { hexText, sameBytes } from "@mesolite/base";
 import { isOperationOver, type Operation, type scheduler } from "@mesolite/wire";
+import { operationsOn, removeOperation } from "../accounting/operations.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { count, log, type Turn } from "../turn.ts";
-import { operationsOn, removeOperation } from "./table.ts";
 import { acknowledge } from "./update.ts";
 
 /** ACKNOWLEDGE_OPERATION_STATUS: passed on to the agent, which then forgets the operation. */

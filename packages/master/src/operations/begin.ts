@@ -1,9 +1,9 @@
 import { toVersion4Uuid } from "@mesolite/base";
 import type { Offer_Operation, Operation } from "@mesolite/wire";
+import { operationsOf, operationsOn, putOperation } from "../accounting/operations.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { send, type Turn } from "../turn.ts";
-import { operationsOf, operationsOn, putOperation } from "./table.ts";
 
 /** Operations whose end nobody has acknowledged, on one agent and of one framework: who leaves so many behind reads no updates. */
 const mostOnAgent = 1_000;

@@ -1,12 +1,12 @@
 import type { OperationState, OperationStatus, scheduler } from "@mesolite/wire";
-import { tell } from "../frameworks/tell.ts";
-import { goOnLater } from "../jobs/queue.ts";
+import { operationsOf } from "../accounting/operations.ts";
+import { goOnLater } from "../outbox/job-queue.ts";
+import { tell } from "../outbox/scheduler-events.ts";
 import { mayBeMigrating } from "../registry/migration-window.ts";
-import { jobKey, type JobOf } from "../state/job.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
+import { jobKey, type JobOf } from "../state/job.ts";
 import { count, log, type Turn } from "../turn.ts";
-import { operationsOf } from "./table.ts";
 
 type Question = scheduler.Call_ReconcileOperations_Operation;
 

@@ -1,13 +1,12 @@
 import { hexText } from "@mesolite/base";
 import { checkpointedOf, convertResources, operationConversion, type Resources, unallocate } from "@mesolite/resources";
 import { type internal, isOperationOver, type Operation } from "@mesolite/wire";
-import { tell } from "../frameworks/tell.ts";
-import type { AgentDescription } from "../registration/describe.ts";
+import { countOperationEnd, operationsOn, putOperation, removeOperation } from "../accounting/operations.ts";
+import type { AgentDescription } from "../agents/describe.ts";
+import { tell } from "../outbox/scheduler-events.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import { log, send, type Turn } from "../turn.ts";
 import { sendOperation } from "./begin.ts";
-import { countOperationEnd } from "./counters.ts";
-import { operationsOn, putOperation, removeOperation } from "./table.ts";
 
 // What an agent says of its operations when it registers, and what is done about those that it does not mention.
 

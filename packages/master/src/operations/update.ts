@@ -1,11 +1,10 @@
 import { hexText, sameBytes } from "@mesolite/base";
 import { type internal, isOperationOver, type Operation, type OperationStatus } from "@mesolite/wire";
-import { askToRegister } from "../agents/observe.ts";
+import { countOperationEnd, operationsOn, putOperation, removeOperation } from "../accounting/operations.ts";
+import { askToRegister } from "../agents/ping.ts";
 import { confirmVolumeSupport, isProbeResponse } from "../agents/volume-probe.ts";
-import { tell } from "../frameworks/tell.ts";
+import { tell } from "../outbox/scheduler-events.ts";
 import { count, log, send, type Turn } from "../turn.ts";
-import { countOperationEnd } from "./counters.ts";
-import { operationsOn, putOperation, removeOperation } from "./table.ts";
 
 /**
  * An agent tells how an operation ended: told to the framework, if it gave the operation an id. The agent repeats it until the framework

@@ -1,20 +1,17 @@
 import { containsResources, isShared, resourcesEqual, subtractResources, unallocate } from "@mesolite/resources";
 import type { AgentID, master, Offer_Operation, Resource } from "@mesolite/wire";
-import { convertAgent, conversionProblem } from "../agents/convert.ts";
-import { completeOperation, type Convert } from "../offer-operations/conversions.ts";
-import { create } from "../offer-operations/create.ts";
-import { destroy } from "../offer-operations/destroy.ts";
-import { reserve } from "../offer-operations/reserve.ts";
-import { resizeVolume } from "../offer-operations/resize-volume.ts";
-import { unreserve } from "../offer-operations/unreserve.ts";
+import { completeOperation, type Convert } from "../accept/operations/conversions.ts";
+import { reserve, unreserve } from "../accept/operations/reservations.ts";
+import { create, destroy, resizeVolume } from "../accept/operations/volumes.ts";
+import { offersOnAgent } from "../accounting/offers.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { offersOnAgent } from "../offers/table.ts";
-import { operationRights } from "../rights/operation-rights.ts";
-import type { Right } from "../rights/right.ts";
+import { convertAgent, conversionProblem } from "../operations/convert.ts";
+import { operationRights } from "../permissions/operations.ts";
+import type { Right } from "../permissions/permission.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./operator-answer.ts";
+import type { OperatorAnswer } from "./call.ts";
 
 // What frameworks do with their offers operators do with what no task holds. Offers that stand in the way are taken back.
 

@@ -1,12 +1,12 @@
 import { type HttpReply, lackedRightsHeader } from "@mesolite/http-api";
 import { AgentInfo, master, Task } from "@mesolite/wire";
-import { type ClusterSnapshot, type FrameworkSnapshot, snapshotCluster } from "../api/snapshot.ts";
+import { agentInfoText, agentMessage, agentText, seenAgent, seenInfo } from "../snapshots/agent-message.ts";
+import { type ClusterSnapshot, type FrameworkSnapshot, snapshotCluster } from "../snapshots/cluster-snapshot.ts";
+import { frameworkMessage } from "../snapshots/framework-message.ts";
 import { type AgentRecord, type ExecutorRecord, type TaskRecord, toTask } from "../state/index.ts";
-import { type Asked, respond } from "./asked.ts";
-import { agentInfoText, agentMessage, agentText, seenAgent, seenInfo } from "./listing/agent-message.ts";
-import { frameworkMessage } from "./listing/framework-message.ts";
-import { listingBody } from "./listing/listing-body.ts";
-import { type Listing, records } from "./listing/listing.ts";
+import { listingBody } from "../views/listing/listing-body.ts";
+import { type Listing, records } from "../views/listing/listing.ts";
+import { type Asked, respond } from "./call.ts";
 
 const { Response_GetAgents, Response_GetExecutors, Response_GetFrameworks, Response_GetTasks } = master;
 const { Response_GetAgents_Agent, Response_GetExecutors_Executor, Response_GetFrameworks_Framework } = master;

@@ -1,12 +1,12 @@
 import { must } from "@mesolite/base";
 import type { MachineID, master } from "@mesolite/wire";
-import { takeDownNext } from "../maintenance/take-down.ts";
-import { machineKey, machineOf } from "../maintenance/machines.ts";
+import { takeDownNext } from "../agents/take-down.ts";
 import { erase, keys, putMachine } from "../registry/registry.ts";
 import type { MachineRecord } from "../state/machine.ts";
+import { machineKey, machineOf } from "../state/maintenance.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { log, persist, type Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./operator-answer.ts";
+import type { OperatorAnswer } from "./call.ts";
 import { machinesProblem, nameOf } from "./update-maintenance-schedule.ts";
 
 /** START_MAINTENANCE: scheduled machines go down. Their agents are told to shut down, and may not register until the machines are up again. */

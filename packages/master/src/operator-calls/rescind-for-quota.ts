@@ -1,9 +1,30 @@
-import { isReserved, isRevocable, type Quantities, quantitiesContain, toMillis, withinLimits } from "@mesolite/resources";
-import type { quota } from "@mesolite/wire";
+import {
+  isReserved,
+  isRevocable,
+  type Limits,
+  limitsFromNumbers,
+  type Quantities,
+  quantitiesContain,
+  quantitiesFromNumbers,
+  toMillis,
+  withinLimits,
+} from "@mesolite/resources";
+import type { quota, Value_Scalar } from "@mesolite/wire";
 import { takeBack } from "../offers/give-back.ts";
 import type { OfferRecord } from "../state/offer.ts";
 import type { Turn } from "../turn.ts";
-import { guaranteesOf, limitsOf } from "./quota-amounts.ts";
+
+export function guaranteesOf({ guarantees = {} }: quota.QuotaConfig): Quantities {
+  return quantitiesFromNumbers(plain(guarantees));
+}
+
+export function limitsOf({ limits = {} }: quota.QuotaConfig): Limits {
+  return limitsFromNumbers(plain(limits));
+}
+
+function plain(scalars: Readonly<Record<string, Value_Scalar>>): Record<string, number> {
+  return Object.fromEntries(Object.entries(scalars).map(([name, { value }]) => [name, value]));
+}
 
 /**
  * Offers that stand in the way of new quotas are taken back, no more than needed: those of a role that has more than its limits, and

@@ -1,7 +1,7 @@
 import { isReserved, isRevocable, toPostRefinement, validateResources } from "@mesolite/resources";
 import type { master, quota, Resource } from "@mesolite/wire";
 import type { Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./operator-answer.ts";
+import type { OperatorAnswer } from "./call.ts";
 import { applyQuota, configsProblem, overcommitProblem } from "./update-quota.ts";
 
 // The calls for quota from before there were limits: what a role is guaranteed is also all that it gets. UPDATE_QUOTA does more.

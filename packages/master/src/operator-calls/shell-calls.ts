@@ -1,6 +1,6 @@
-import type { ApiAnswer } from "../api/answer.ts";
 import type { master } from "@mesolite/wire";
-import type { Asked } from "./asked.ts";
+import type { ApiAnswer } from "../views/api-response.ts";
+import type { Asked } from "./call.ts";
 
 // Calls about the daemon's connections, process and machine: the API says what is wanted, the daemon does it.
 

@@ -1,9 +1,15 @@
-import type { BuildInfo, HttpReply } from "@mesolite/http-api";
-import { master, type WeightInfo } from "@mesolite/wire";
-import type { ApiContext } from "../api/context.ts";
-import { quotaStatus } from "../api/quota-status.ts";
-import { seenMaintenance, seenSchedule, seenWeights } from "../api/settings.ts";
-import { type Asked, respond } from "./asked.ts";
+import { type BuildInfo, type HttpReply, seesOperation } from "@mesolite/http-api";
+import { fromMillis } from "@mesolite/resources";
+import { master, Metric, Operation, type Resource, type Role, type WeightInfo } from "@mesolite/wire";
+import { seesFrameworkId } from "../permissions/visibility.ts";
+import type { ApiContext } from "../views/context.ts";
+import { listingBody } from "../views/listing/listing-body.ts";
+import { records, type Records } from "../views/listing/listing.ts";
+import { metricBatches } from "../views/metrics/metric-batches.ts";
+import { paused } from "../views/paused.ts";
+import { type RoleUsage, roleUsages } from "../views/roles.ts";
+import { quotaStatus, seenMaintenance, seenSchedule, seenWeights } from "../views/settings.ts";
+import { type Asked, respond } from "./call.ts";
 
 type Response = Omit<master.Response, "type">;
 type ReadType = Extract<master.Call_Type, master.Response_Type>;
@@ -46,4 +52,72 @@ function versionInfo(build: BuildInfo): master.Response_GetVersion["version_info
 /** Without any weight the original leaves the member out, unlike in its other answers. */
 function weightsResponse(infos: readonly WeightInfo[]): Response {
   return infos.length === 0 ? {} : { get_weights: { weight_infos: infos } };
+}
+
+const { Response_GetOperations } = master;
+
+/** GET_OPERATIONS: what agents have been told, until it is acknowledged how it ended. */
+export function getOperations(asked: Asked<"GET_OPERATIONS">): HttpReply {
+  const { state, viewer } = asked.context;
+  const isSeen = (operation: Operation): boolean =>
+    seesFrameworkId(viewer, state, operation.framework_id?.value ?? "") && seesOperation(viewer, operation.info);
+  const operations = [...state.operations.values()].flatMap((ofAgent) => [...ofAgent.values()]).filter(isSeen);
+  if (operations.length === 0) return smallReads.getNoOperations(asked); // The original leaves an empty list out here.
+  const members = [records(Response_GetOperations, "operations", operations, Operation, (operation) => operation)];
+  return respond(asked, listingBody(asked.type, { kind: "message", field: "get_operations", members }, asked.format));
+}
+
+/** GET_ROLES: a small answer, but every agent has to be looked at for it. */
+export function getRoles(asked: Asked<"GET_ROLES">): HttpReply {
+  const usages = roleUsages(asked.context.state, asked.context.viewer);
+  const body =
+    asked.format === "json"
+      ? encoded(usages, "", master.Response.toJsonText)
+      : encoded(usages, new Uint8Array(0), master.Response.encode);
+  return respond(asked, body);
+}
+
+function* encoded<B>(
+  usages: ReturnType<typeof roleUsages>,
+  pause: B,
+  encode: (response: master.Response) => B,
+): Generator<B, void, undefined> {
+  const roles = (yield* paused(usages, pause)).map(roleMessage);
+  yield encode({ type: "GET_ROLES", get_roles: { roles } });
+}
+
+function roleMessage(usage: RoleUsage): Role {
+  const millis = new Map(usage.allocated);
+  for (const [name, offered] of usage.offered) millis.set(name, (millis.get(name) ?? 0) + offered);
+  const sorted = [...millis].sort(([left], [right]) => (left < right ? -1 : 1));
+  return {
+    name: usage.name,
+    weight: usage.weight,
+    frameworks: usage.frameworkIds.map((value) => ({ value })),
+    resources: sorted.map(([name, amount]): Resource => ({ name, type: "SCALAR", scalar: { value: fromMillis(amount) } })),
+  };
+}
+
+/** GET_METRICS: all of them, a batch at a time. */
+export function getMetrics(asked: Asked<"GET_METRICS">): HttpReply {
+  const batches = metricBatches(asked.context);
+  const records: Records = {
+    *texts() {
+      let separator = "[";
+      for (const batch of batches) {
+        if (batch.length === 0) yield ""; // Hands the pause on.
+        for (const [name, value] of batch) {
+          yield separator + Metric.toJsonText({ name, value });
+          separator = ",";
+        }
+      }
+      yield separator === "[" ? "[]" : "]";
+    },
+    *bytes() {
+      for (const batch of batches)
+        yield master.Response_GetMetrics.encode({ metrics: batch.map(([name, value]) => ({ name, value })) });
+    },
+  };
+  const members = [{ kind: "records", field: "metrics", records }] as const;
+  return respond(asked, listingBody(asked.type, { kind: "message", field: "get_metrics", members }, asked.format));
 }

@@ -1,12 +1,14 @@
 import { notImplemented } from "@mesolite/http-api";
 import { validateResources } from "@mesolite/resources";
 import type { master } from "@mesolite/wire";
-import type { ApiAnswer } from "../api/answer.ts";
-import { drainRights, quotaRights, teardownRights, weightRights, whole } from "../rights/call-rights.ts";
-import type { Right } from "../rights/right.ts";
+import type { OperatorCalled } from "../events.ts";
+import { drainRights, quotaRights, teardownRights, weightRights, whole } from "../permissions/calls.ts";
+import { type Right, rightsProblem } from "../permissions/permission.ts";
 import type { MasterState } from "../state/master-state.ts";
-import type { Turn } from "../turn.ts";
-import type { Asked } from "./asked.ts";
+import { reply, type Turn } from "../turn.ts";
+import type { ApiAnswer } from "../views/api-response.ts";
+import { deactivateAgent, drainAgent, drainProblem, markAgentGone, reactivateAgent } from "./agents.ts";
+import type { Asked, OperatorAnswer } from "./call.ts";
 import {
   createVolumes,
   destroyVolumes,
@@ -16,17 +18,10 @@ import {
   unreserveResources,
 } from "./convert-resources.ts";
 import { getCluster } from "./get-cluster.ts";
-import { getMetrics } from "./get-metrics.ts";
-import { getOperations } from "./get-operations.ts";
-import { getRoles } from "./get-roles.ts";
-import { deactivateAgent, reactivateAgent } from "./deactivate-agent.ts";
-import { drainAgent, drainProblem } from "./drain-agent.ts";
 import { startMaintenance, stopMaintenance } from "./machine-maintenance.ts";
-import { markAgentGone } from "./mark-agent-gone.ts";
-import type { OperatorAnswer } from "./operator-answer.ts";
 import { removeQuota, setQuota } from "./set-quota.ts";
 import { listFiles, readFile, setLoggingLevel, subscribeToEvents } from "./shell-calls.ts";
-import { smallReads } from "./small-reads.ts";
+import { getMetrics, getOperations, getRoles, smallReads } from "./small-reads.ts";
 import { tearDown } from "./teardown.ts";
 import { updateMaintenanceSchedule } from "./update-maintenance-schedule.ts";
 import { updateQuota } from "./update-quota.ts";
@@ -152,4 +147,17 @@ function agentProblem({ agent_id }: { readonly agent_id?: unknown }): string | u
   return agent_id === undefined
     ? "Expecting 'agent_id' to be present; only agent default resources are supported right now"
     : undefined;
+}
+
+/** The core's door of the operator API: does a write, and answers it. */
+export function handleOperatorCall(turn: Turn, { requestId, call, principal }: OperatorCalled): void {
+  const problem = operatorCallProblem(call);
+  if (problem !== undefined) return reply(turn, requestId, 400, `Failed to validate master::Call: ${problem}`);
+  const { type, needs, perform, carried } = operatorCallOf(call);
+  if (!perform) return reply(turn, requestId, 501, `${type} is not supported by this version of Mesolite`);
+  const { state } = turn;
+  const forbidden = rightsProblem(state.flags.acls, principal, needs?.(carried, state) ?? []);
+  if (forbidden !== undefined) return reply(turn, requestId, 403, `${type}: ${forbidden}`);
+  const answer = perform(turn, carried, principal);
+  reply(turn, requestId, answer.status, "sentence" in answer ? answer.sentence : undefined);
 }

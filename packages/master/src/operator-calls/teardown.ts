@@ -1,8 +1,8 @@
 import type { master } from "@mesolite/wire";
 import { removeFramework } from "../frameworks/remove.ts";
-import { tell } from "../frameworks/tell.ts";
+import { tell } from "../outbox/scheduler-events.ts";
 import type { Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./operator-answer.ts";
+import type { OperatorAnswer } from "./call.ts";
 
 /** TEARDOWN: ends a framework with all its tasks. */
 export function tearDown(turn: Turn, { framework_id }: master.Call_Teardown): OperatorAnswer {

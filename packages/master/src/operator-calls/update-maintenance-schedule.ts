@@ -1,14 +1,14 @@
 import { MachineID, type maintenance, type master, type Unavailability } from "@mesolite/wire";
-import { patchAgent } from "../agents/accounting.ts";
-import { forgetAsks } from "../maintenance/inverse-offers.ts";
-import { machineKey, machineOf } from "../maintenance/machines.ts";
+import { patchAgent } from "../accounting/agents.ts";
+import { offersOnAgent } from "../accounting/offers.ts";
 import { takeBack } from "../offers/give-back.ts";
-import { offersOnAgent } from "../offers/table.ts";
+import { forgetAsks } from "../offers/inverse-offers.ts";
 import { erase, keys, putMachine } from "../registry/registry.ts";
 import type { MachineRecord } from "../state/machine.ts";
+import { machineKey, machineOf } from "../state/maintenance.ts";
 import type { OfferRecord } from "../state/offer.ts";
 import { log, persist, type Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./operator-answer.ts";
+import type { OperatorAnswer } from "./call.ts";
 
 /** Mesolite's own bound: as many agents as the largest clusters have. More would hold everybody else up. */
 const mostMachines = 10_000;

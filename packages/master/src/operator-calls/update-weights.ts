@@ -4,7 +4,7 @@ import { takeBack } from "../offers/give-back.ts";
 import { putWeight } from "../registry/registry.ts";
 import { mayHaveRole } from "../state/flags.ts";
 import { log, persist, type Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./operator-answer.ts";
+import type { OperatorAnswer } from "./call.ts";
 
 /** UPDATE_WEIGHTS: all or nothing. Offers made under the old weights of a role that has frameworks are taken back. */
 export function updateWeights(turn: Turn, { weight_infos: infos = [] }: master.Call_UpdateWeights): OperatorAnswer {

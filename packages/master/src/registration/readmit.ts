@@ -1,18 +1,18 @@
 import { type internal, isTerminal } from "@mesolite/wire";
-import { addExecutor } from "../executors/table.ts";
-import { tellStatus } from "../frameworks/tell.ts";
+import { addExecutor } from "../accounting/executors.ts";
+import { countTaskEnd } from "../accounting/task-counters.ts";
+import { addTasks } from "../accounting/tasks.ts";
+import type { AgentDescription } from "../agents/describe.ts";
 import { cancelRemoval } from "../agents/removal-rate.ts";
-import { publishAgentAdded, publishTaskUpdated } from "../operator-events/publish.ts";
+import { publishAgentAdded, publishTaskUpdated } from "../outbox/operator-events.ts";
+import { tellStatus } from "../outbox/scheduler-events.ts";
 import { erase, keys } from "../registry/registry.ts";
 import { ordersOf } from "../state/agent.ts";
 import { completedKey } from "../state/framework-tasks.ts";
+import { lastKnown, statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { killAgain } from "../tasks/kill.ts";
-import { lastKnown, statusOf } from "../tasks/status.ts";
-import { addTasks } from "../tasks/table.ts";
-import { countTaskEnd } from "../tasks/terminal-counters.ts";
 import { count, log, persist, type Turn } from "../turn.ts";
-import type { AgentDescription } from "./describe.ts";
 import { admitAgent, replaceAgentAt } from "./register.ts";
 import { reportedExecutors, reportedFrameworks, reportedTasks, takeInHistory, usedBy } from "./report.ts";
 

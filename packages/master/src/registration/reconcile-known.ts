@@ -1,17 +1,17 @@
 import { must } from "@mesolite/base";
 import { type internal, isTerminal } from "@mesolite/wire";
-import { offerBan } from "../agents/offer-ban.ts";
+import { addExecutor, executorsOnAgent, findExecutor, removeExecutor } from "../accounting/executors.ts";
+import { offerBan } from "../accounting/offer-ban.ts";
+import { offersOnAgent } from "../accounting/offers.ts";
+import { addTask, findTask, removeTask, tasksOnAgent } from "../accounting/tasks.ts";
 import { traitsOf } from "../agents/sync.ts";
 import { reclaimLostTasks } from "../agents/uncheckpointed-tasks.ts";
-import { addExecutor, executorsOnAgent, findExecutor, removeExecutor } from "../executors/table.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { offersOnAgent } from "../offers/table.ts";
 import type { ExecutorRecord } from "../state/executor.ts";
 import { completedKey } from "../state/framework-tasks.ts";
+import { statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { killAgain } from "../tasks/kill.ts";
-import { statusOf } from "../tasks/status.ts";
-import { addTask, findTask, removeTask, tasksOnAgent } from "../tasks/table.ts";
 import type { Turn } from "../turn.ts";
 import { reportedExecutors, reportedFrameworks, reportedTasks, usedBy } from "./report.ts";
 

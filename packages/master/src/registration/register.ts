@@ -1,18 +1,18 @@
 import type { internal, Resource } from "@mesolite/wire";
-import { patchAgent } from "../agents/accounting.ts";
-import { askToRegister, startObserving } from "../agents/observe.ts";
-import { offerBan } from "../agents/offer-ban.ts";
+import { patchAgent } from "../accounting/agents.ts";
+import { offerBan } from "../accounting/offer-ban.ts";
+import { tasksOnAgent } from "../accounting/tasks.ts";
+import { type AgentDescription, describeAgent } from "../agents/describe.ts";
+import { askToRegister, startObserving } from "../agents/ping.ts";
 import { removeAgent } from "../agents/remove.ts";
 import { traitsOf } from "../agents/sync.ts";
-import { resumeWhenRecovered } from "../allocation/recovery.ts";
-import { isDown, machineOf } from "../maintenance/machines.ts";
 import { rejectStranger } from "../authentication/admission.ts";
-import { publishAgentAdded } from "../operator-events/publish.ts";
+import { resumeWhenRecovered } from "../offers/allocator-recovery.ts";
+import { publishAgentAdded } from "../outbox/operator-events.ts";
 import { erase, keys, putAgent, sameInfo } from "../registry/registry.ts";
 import { type AgentOrders, type AgentRecord, ordersOf, type RecoveredAgent } from "../state/agent.ts";
-import { tasksOnAgent } from "../tasks/table.ts";
+import { isDown, machineOf } from "../state/maintenance.ts";
 import { clearTimer, count, log, persist, send, type Turn } from "../turn.ts";
-import { type AgentDescription, describeAgent } from "./describe.ts";
 
 /** A new agent asks to join. Refusals are only logged, as agents expect: they ask again. */
 export function registerAgent(turn: Turn, from: string, message: internal.RegisterSlaveMessage): void {

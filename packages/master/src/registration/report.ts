@@ -1,12 +1,12 @@
 import { sumResources, toPostRefinement } from "@mesolite/resources";
 import { type ExecutorInfo, type internal, isTerminal, type Resource, type Task } from "@mesolite/wire";
-import { recoverFramework } from "../frameworks/recover.ts";
+import { findTask, frameworkTasks } from "../accounting/tasks.ts";
+import { recoverFramework } from "../frameworks/sync.ts";
 import type { ExecutorRecord } from "../state/executor.ts";
 import { completedKey } from "../state/framework-tasks.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { TaskDefinition, TaskRecord } from "../state/task.ts";
-import { findTask, frameworkTasks } from "../tasks/table.ts";
 import { log, type Turn } from "../turn.ts";
 
 /** Frameworks that the agent reports and that are alive here, by id; those the master does not know are recovered from the report. */

@@ -1,15 +1,14 @@
 import { addResources, nonRevocable, revocable, toPostRefinement } from "@mesolite/resources";
 import type { internal } from "@mesolite/wire";
-import { patchAgent } from "../agents/accounting.ts";
-import { hearsOperations } from "../agents/convert.ts";
-import { latestVersion } from "../agents/resource-version.ts";
+import { latestVersion, patchAgent } from "../accounting/agents.ts";
+import { offersOnAgent } from "../accounting/offers.ts";
+import { excessProblem } from "../agents/describe.ts";
 import { syncAgent } from "../agents/sync.ts";
 import { probeVolumeSupport } from "../agents/volume-probe.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { offersOnAgent } from "../offers/table.ts";
+import { hearsOperations } from "../operations/convert.ts";
 import { askForMissing } from "../operations/report.ts";
 import { count, log, type Turn } from "../turn.ts";
-import { excessProblem } from "./describe.ts";
 
 /**
  * UpdateSlaveMessage: the agent's resource version, and its oversubscribed resources, which may come and go. Resource providers

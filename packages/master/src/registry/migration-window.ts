@@ -7,7 +7,7 @@
  */
 import { idProblem } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
-import { tell } from "../frameworks/tell.ts";
+import { tell } from "../outbox/scheduler-events.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { persist, setTimer, type Turn } from "../turn.ts";
 import { erase, keys } from "./registry.ts";

@@ -1,6 +1,6 @@
 import { type DrainInfo, quota, registry, WeightInfo } from "@mesolite/wire";
-import { machineKey } from "../maintenance/machines.ts";
 import type { AgentDrain } from "../state/agent.ts";
+import { machineKey } from "../state/maintenance.ts";
 import type { MasterState } from "../state/master-state.ts";
 
 /**

@@ -1,8 +1,9 @@
 import { type Put, sameBytes } from "@mesolite/base";
-import { AgentInfo, type DrainInfo, type MasterInfo, quota, registry, WeightInfo } from "@mesolite/wire";
-import type { AgentDrain, GoneAgent, RecoveredAgent, UnreachableAgent } from "../state/agent.ts";
+import { AgentInfo, type MasterInfo, quota, registry, WeightInfo } from "@mesolite/wire";
+import { drainInfo, type GoneAgent, type RecoveredAgent, type UnreachableAgent } from "../state/agent.ts";
 import type { MachineRecord } from "../state/machine.ts";
-import { timeInfo } from "../tasks/status.ts";
+import { timeInfo } from "../state/task-status.ts";
+import { persist, setTimer, type Turn } from "../turn.ts";
 
 // The registry: what must survive the master. One key each, so that a change writes little. Frameworks and tasks are not in it:
 // they come back with their schedulers and agents.
@@ -25,11 +26,6 @@ export function putMaster(info: MasterInfo): Put {
 
 export function putAgent({ id, info, deactivated, drain }: RecoveredAgent): Put {
   return { key: keys.agent(id), value: registry.Registry_Agent.encode({ info, drain_info: drainInfo(drain), deactivated }) };
-}
-
-/** A drain in the wire's form. */
-export function drainInfo(drain: AgentDrain | undefined): DrainInfo | undefined {
-  return drain && { state: drain.state, config: drain.config };
 }
 
 /** Whether both are the same to the registry. */
@@ -72,4 +68,23 @@ export function putWeight(role: string, weight: number): Put {
 
 export function erase(key: string): Put {
   return { key, value: undefined };
+}
+
+/** Forgets unreachable and gone agents that are older than --registry_max_agent_age or beyond --registry_max_agent_count. */
+export function collectRegistryGarbage(turn: Turn): void {
+  const { state, nowMs } = turn;
+  const { registryMaxAgentAgeMs: maxAgeMs, registryMaxAgentCount: maxCount, registryGcIntervalMs } = state.flags;
+  const isOld = (sinceMs: number): boolean => nowMs - sinceMs > maxAgeMs;
+  const unreachable = surplus(state.unreachableAgents, (agent) => isOld(agent.unreachableSinceMs), maxCount);
+  const gone = surplus(state.goneAgents, (agent) => isOld(agent.goneSinceMs), maxCount);
+  persist(turn, ...unreachable.map((id) => erase(keys.unreachable(id))), ...gone.map((id) => erase(keys.gone(id))));
+  for (const id of unreachable) state.unreachableAgents.delete(id);
+  for (const id of gone) state.goneAgents.delete(id);
+  setTimer(turn, registryGcIntervalMs, { kind: "registryGcDue" });
+}
+
+/** Ids of the old entries, and of the first ones beyond the count: the map is in order of age. */
+function surplus<T>(entries: ReadonlyMap<string, T>, isOld: (entry: T) => boolean, maxCount: number): string[] {
+  let excess = entries.size - maxCount;
+  return [...entries].filter(([, entry]) => excess-- > 0 || isOld(entry)).map(([id]) => id);
 }

@@ -1,4 +1,13 @@
-import type { AgentInfo, DrainConfig, DrainState, Resource, TaskState, TaskStatus_Reason, Unavailability } from "@mesolite/wire";
+import type {
+  AgentInfo,
+  DrainConfig,
+  DrainInfo,
+  DrainState,
+  Resource,
+  TaskState,
+  TaskStatus_Reason,
+  Unavailability,
+} from "@mesolite/wire";
 
 /** A drain that an operator asked for: the agent's tasks are killed, and it gets no new ones. */
 export interface AgentDrain {
@@ -112,4 +121,9 @@ export interface Removal {
   readonly kind: "silent" | "away";
   /** As in "it did not answer 5 pings". */
   readonly because: string;
+}
+
+/** Converts a drain to its protobuf form. */
+export function drainInfo(drain: AgentDrain | undefined): DrainInfo | undefined {
+  return drain && { state: drain.state, config: drain.config };
 }

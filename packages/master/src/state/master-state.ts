@@ -1,18 +1,15 @@
 import type { InverseOffer, MasterInfo, Operation, quota, scheduler } from "@mesolite/wire";
-import type { AcceptQueue } from "../accept/accept.ts";
-import type { Removal } from "./agent.ts";
-import type { OpenAuthentication } from "./peers.ts";
-import type { AgentObserver, AgentRecord, GoneAgent, RecoveredAgent, UnreachableAgent } from "./agent.ts";
-import type { Job } from "./job.ts";
-import type { DriverMessages } from "./peers.ts";
-import type { Throttle } from "./peers.ts";
+import type { AcceptQueue } from "./accept.ts";
+import type { AgentObserver, AgentRecord, GoneAgent, RecoveredAgent, Removal, UnreachableAgent } from "./agent.ts";
 import { type MasterCounters, newCounters } from "./counters.ts";
 import type { ExecutorRecord } from "./executor.ts";
 import { defaultMasterFlags, type MasterFlags } from "./flags.ts";
 import type { FrameworkTasks } from "./framework-tasks.ts";
 import type { CompletedFramework, FrameworkRecord } from "./framework.ts";
+import type { Job } from "./job.ts";
 import type { InverseAsk, MachineRecord } from "./machine.ts";
 import type { OfferRecord, ReturningOffer } from "./offer.ts";
+import type { DriverMessages, OpenAuthentication, Throttle } from "./peers.ts";
 
 /** The tasks that a scheduler has asked about, oldest first; those from `next` on are not answered yet. */
 export interface Reconciling {

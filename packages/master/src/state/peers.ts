@@ -1,5 +1,5 @@
 /** What the master keeps of agents and scheduler drivers as those who send it libprocess messages. */
-import type { LinkBroken, MessageReceived } from "../events.ts";
+import type { LinkBroken, MessageReceived } from "../protocol/inbound.ts";
 
 /** An exchange that somebody has begun; at most one for a pid. */
 export interface OpenAuthentication {

@@ -1,10 +1,10 @@
 import { type internal, isTerminal, type scheduler } from "@mesolite/wire";
+import { findTask, replaceTask } from "../accounting/tasks.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
+import { stepTask } from "../state/task-machine.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { count, log, send, type Turn } from "../turn.ts";
-import { stepTask } from "./machine.ts";
 import { reconcileTask } from "./reconcile.ts";
-import { findTask, replaceTask } from "./table.ts";
 
 /** KILL: passed on to the agent, and remembered for an agent that cannot hear it now. Of an unknown task the state is told instead. */
 export function killTask(turn: Turn, framework: FrameworkRecord, kill: scheduler.Call_Kill): void {

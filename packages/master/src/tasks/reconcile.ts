@@ -1,15 +1,15 @@
 import type { scheduler, TaskState, TaskStatus } from "@mesolite/wire";
-import { tellStatus } from "../frameworks/tell.ts";
-import { goOnLater } from "../jobs/queue.ts";
+import { findTask } from "../accounting/tasks.ts";
+import { isUncheckpointed } from "../agents/uncheckpointed-tasks.ts";
+import { goOnLater } from "../outbox/job-queue.ts";
+import { tellStatus } from "../outbox/scheduler-events.ts";
 import { awaitMigratingAgent, mayBeMigrating } from "../registry/migration-window.ts";
-import type { JobOf } from "../state/job.ts";
-import type { FrameworkRecord } from "../state/framework.ts";
 import { sliceOf } from "../state/flags.ts";
+import type { FrameworkRecord } from "../state/framework.ts";
+import type { JobOf } from "../state/job.ts";
+import { lastKnown, masterStatus, statusOf, timeInfo } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { count, log, type Turn } from "../turn.ts";
-import { lastKnown, masterStatus, statusOf, timeInfo } from "./status.ts";
-import { findTask } from "./table.ts";
-import { isUncheckpointed } from "../agents/uncheckpointed-tasks.ts";
 
 /** RECONCILE: of the tasks asked for, or of all active ones when none is named. */
 export function reconcile(turn: Turn, framework: FrameworkRecord, call: scheduler.Call_Reconcile): void {

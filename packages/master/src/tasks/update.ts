@@ -1,11 +1,13 @@
-import { isTerminal, type internal, type TaskStatus } from "@mesolite/wire";
+import { isValidUuid, sameBytes } from "@mesolite/base";
+import { type internal, isTerminal, type scheduler, type TaskStatus } from "@mesolite/wire";
+import { countTaskEnd } from "../accounting/task-counters.ts";
+import { findTask, removeTask, replaceTask } from "../accounting/tasks.ts";
 import { shutDownFramework } from "../frameworks/agent-messages.ts";
-import { tellStatus } from "../frameworks/tell.ts";
-import { isNews, publishTaskUpdated } from "../operator-events/publish.ts";
-import { count, log, type Turn } from "../turn.ts";
-import { stepTask } from "./machine.ts";
-import { findTask, removeTask, replaceTask } from "./table.ts";
-import { countTaskEnd } from "./terminal-counters.ts";
+import { isNews, publishTaskUpdated } from "../outbox/operator-events.ts";
+import { tellStatus } from "../outbox/scheduler-events.ts";
+import type { FrameworkRecord } from "../state/framework.ts";
+import { stepTask } from "../state/task-machine.ts";
+import { count, log, send, type Turn } from "../turn.ts";
 
 /**
  * A status update from an agent: told to the framework as it is, then taken into the task. The agent repeats it until the scheduler
@@ -59,4 +61,35 @@ function completeStatus(update: internal.StatusUpdate, agentId: string): TaskSta
 
 function uuidOf(update: internal.StatusUpdate): Uint8Array | undefined {
   return update.uuid !== undefined && update.uuid.length > 0 ? update.uuid : undefined;
+}
+
+/** ACKNOWLEDGE: passed on to the agent, which sends the next update. With the one of its end, the task leaves the active ones. */
+export function acknowledgeUpdate(turn: Turn, framework: FrameworkRecord, acknowledge: scheduler.Call_Acknowledge): void {
+  count(turn, "messages_status_update_acknowledgement");
+  const { task_id, agent_id, uuid } = acknowledge;
+  const agent = turn.state.agents.get(agent_id.value);
+  const task = findTask(turn.state, framework.id, task_id.value);
+  const ignored =
+    (!agent && "the agent is not registered") ||
+    (!agent?.connected && "the agent is disconnected") ||
+    (task && task.agentId === agent_id.value && !task.forwardedUuid && "no update of the task has been sent yet") ||
+    // An agent of Mesos would abort. Agents of earlier Mesolite releases may have sent such a UUID, and need its acknowledgement.
+    (turn.state.flags.revision && !isValidUuid(uuid) && !sameBytes(task?.forwardedUuid, uuid) && "its UUID is not valid");
+  if (!agent || ignored) {
+    count(turn, "invalid_status_update_acknowledgements");
+    return log(turn, "warn", `Acknowledgement by framework ${framework.id} for task ${task_id.value} ignored: ${ignored}`);
+  }
+  if (
+    task?.agentId === agent.id &&
+    task.forwardedState &&
+    isTerminal(task.forwardedState) &&
+    sameBytes(task.forwardedUuid, uuid)
+  ) {
+    removeTask(turn, task, "completed");
+  }
+  send(turn, agent.pid, {
+    name: "mesos.internal.StatusUpdateAcknowledgementMessage",
+    body: { agent_id, framework_id: { value: framework.id }, task_id, uuid },
+  });
+  count(turn, "valid_status_update_acknowledgements");
 }

@@ -16,8 +16,8 @@ import {
   sumResources,
   unallocate,
 } from "@mesolite/resources";
-import { roleUsages } from "../../src/api/roles.ts";
 import { isTerminal, type Resource } from "@mesolite/wire";
+import { roleUsages } from "../../src/views/roles.ts";
 
 /** Throws unless every resource of every agent is exactly one of free, offered, used; and the allocator counts the same. */
 export function checkBooks({ state, allocator }: Master): void {

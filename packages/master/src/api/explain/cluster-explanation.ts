@@ -1,5 +1,5 @@
 import type { AgentReason, Comer, Elsewhere, Holder, OfferChange, RoleReason } from "@mesolite/allocator";
-import type { OfferBan } from "../../agents/offer-ban.ts";
+import type { OfferBan } from "../../accounting/offer-ban.ts";
 import type { FrameworkPhase } from "../../state/index.ts";
 import type { Room } from "./room.ts";
 

@@ -1,12 +1,12 @@
-import { type ApiRequest, badRequest, forbidden, jsonReply, textReply, userOf, type Viewer } from "@mesolite/http-api";
 import type { AgentExplanation, AgentReason, Holder, RoleExplanation } from "@mesolite/allocator";
-import { type OfferBan, offerBan } from "../../agents/offer-ban.ts";
+import { type ApiRequest, badRequest, forbidden, jsonReply, textReply, userOf, type Viewer } from "@mesolite/http-api";
 import { type Quantities, quantitiesFromNumbers, quantitiesOf, quantitiesToNumbers } from "@mesolite/resources";
-import { seesFramework, seesFrameworkId } from "../../rights/visible.ts";
-import { throttleOfFramework } from "../../schedulers/driver/rate-limits.ts";
+import { type OfferBan, offerBan } from "../../accounting/offer-ban.ts";
+import { seesFramework, seesFrameworkId } from "../../permissions/visibility.ts";
+import { throttleOfFramework } from "../../schedulers/rate-limits.ts";
 import type { FrameworkRecord, MasterState } from "../../state/index.ts";
-import type { ApiAnswer } from "../answer.ts";
-import type { ApiContext } from "../context.ts";
+import type { ApiAnswer } from "../../views/api-response.ts";
+import type { ApiContext } from "../../views/context.ts";
 import type {
   AgentAnswer,
   ClusterExplanation,
@@ -16,9 +16,9 @@ import type {
   ReasonCount,
   RoleAnswer,
 } from "./cluster-explanation.ts";
+import { changeText, throttledText, lostText, reasonText, roleReasonText, summaryText, unbanText } from "./reason-text.ts";
 import { type Room, roomFor } from "./room.ts";
 import { unacknowledged } from "./unacknowledged.ts";
-import { changeText, throttledText, lostText, reasonText, roleReasonText, summaryText, unbanText } from "./reason-text.ts";
 
 /**
  * An answer is of one moment, so that it is made at once. A look at one agent for one pair of framework and role takes up to 0.15 µs, to

@@ -10,11 +10,11 @@ import {
   unallocate,
 } from "@mesolite/resources";
 import { Offer } from "@mesolite/wire";
-import { advertisedInfo } from "../../agents/markers.ts";
-import { offerFor } from "../../older-peers.ts";
+import { offerFor } from "../../outbox/downgrade.ts";
+import { advertisedInfo } from "../../state/agent-markers.ts";
 import type { AgentRecord, FrameworkRecord, MasterState } from "../../state/index.ts";
-import type { ApiAnswer } from "../answer.ts";
-import type { ApiContext } from "../context.ts";
+import type { ApiAnswer } from "../../views/api-response.ts";
+import type { ApiContext } from "../../views/context.ts";
 import { explainRefusal } from "./explain-view.ts";
 import { summaryText } from "./reason-text.ts";
 

@@ -1,7 +1,7 @@
 import type { Elsewhere, OfferChange } from "@mesolite/allocator";
 import { spanText, unreachable } from "@mesolite/base";
 import { formatResources, unallocate } from "@mesolite/resources";
-import type { OfferBan } from "../../agents/offer-ban.ts";
+import type { OfferBan } from "../../accounting/offer-ban.ts";
 import type { Throttle } from "../../state/peers.ts";
 import type { HolderAnswer, ReasonAnswer, ReasonCount, RoleAnswer } from "./cluster-explanation.ts";
 

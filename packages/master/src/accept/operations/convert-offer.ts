@@ -1,0 +1,63 @@
+import { convertResources } from "@mesolite/resources";
+import type { Offer_Operation } from "@mesolite/wire";
+import { convertAgent, conversionProblem } from "../../operations/convert.ts";
+import { tell } from "../../outbox/scheduler-events.ts";
+import { operationRights } from "../../permissions/operations.ts";
+import { rightsProblem } from "../../permissions/permission.ts";
+import type { AcceptedOffers, OperationPortion } from "../../state/accept.ts";
+import type { AgentRecord } from "../../state/agent.ts";
+import { driverPid } from "../../state/framework.ts";
+import type { Turn } from "../../turn.ts";
+import { completeOperation, type Convert } from "./conversions.ts";
+import { rejectOperation } from "./reject.ts";
+import { sharedAfter } from "./shared-volumes.ts";
+
+/**
+ * An operation on what remains of accepted offers: what comes after it in the same ACCEPT finds its result. As with the original nobody waits
+ * for the agent, which hears of it before it hears of a task.
+ */
+export function convertOffer(convert: Convert): (turn: Turn, accepted: AcceptedOffers, portion: OperationPortion) => void {
+  return (turn, accepted, { operation, isFirst }) => {
+    if (!isFirst) return;
+    const problem = perform(turn, accepted, operation, convert);
+    if (problem !== undefined) rejectOperation(turn, accepted.framework, operation, problem, accepted.agentId);
+  };
+}
+
+/** @returns why it was not done; nothing has changed then */
+function perform(turn: Turn, accepted: AcceptedOffers, given: Offer_Operation, convert: Convert): string | undefined {
+  const { framework, agentId, role } = accepted;
+  const agent = turn.state.agents.get(agentId);
+  if (!agent?.connected || accepted.isLost) return `Agent ${agentId} is gone, disconnected or has changed`;
+  const unheard = given.id && feedbackProblem(turn, accepted, agent);
+  if (unheard !== undefined) return unheard;
+  const operation = completeOperation(given, role);
+  const asker = { principal: framework.info.principal, role, mayShare: framework.capabilities.has("SHARED_RESOURCES") };
+  const conversion = convert(agent, operation, asker);
+  if (!conversion.ok) return conversion.error;
+  const forbidden = rightsProblem(turn.state.flags.acls, framework.info.principal, operationRights(operation, agent));
+  if (forbidden !== undefined) return forbidden;
+  const remaining = convertResources(accepted.remaining, conversion.value);
+  if (!remaining.ok) return remaining.error;
+  const excess = conversionProblem(turn.state, agent, conversion.value, framework.id);
+  if (excess !== undefined) return excess;
+  convertAgent(turn, agent, conversion.value, { operation, frameworkId: framework.id });
+  accepted.remaining = remaining.value;
+  accepted.shared = sharedAfter(accepted.shared, conversion.value);
+  return undefined;
+}
+
+/** Why nobody could tell the framework how an operation with an id has ended; undefined when it will be told. */
+function feedbackProblem(turn: Turn, { framework }: AcceptedOffers, { id, capabilities }: AgentRecord): string | undefined {
+  if (driverPid(framework) !== undefined) {
+    const message =
+      "The 'id' field was set in an offer operation, but operation feedback is not supported for the SchedulerDriver API"; // Mesos's words.
+    tell(turn, framework, {
+      type: "ERROR",
+      error: { message: `${message}; please use the HTTP scheduler API for this feature` },
+    });
+    return message;
+  }
+  if (capabilities.has("RESOURCE_PROVIDER") && capabilities.has("AGENT_OPERATION_FEEDBACK")) return undefined;
+  return `Agent ${id} does not tell how operations end: leave out the operation's 'id'`;
+}

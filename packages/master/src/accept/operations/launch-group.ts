@@ -1,0 +1,48 @@
+import { taskForAgent } from "../../outbox/downgrade.ts";
+import { launchProblem } from "../../permissions/calls.ts";
+import type { AcceptedOffers, OperationPortion } from "../../state/accept.ts";
+import { send, type Turn } from "../../turn.ts";
+import { completeExecutor, completeTask, dropTask, enterExecutor, enterTask, versionsOf } from "./launch.ts";
+import { rejectTask } from "./reject.ts";
+import { groupProblem } from "./validate-task.ts";
+
+/** LAUNCH_GROUP: all tasks are launched, in one executor, or none, and each is answered with why not. */
+export function launchGroup(turn: Turn, accepted: AcceptedOffers, { operation, tasks: given }: OperationPortion): void {
+  const { framework, agentId } = accepted;
+  const agent = turn.state.agents.get(agentId);
+  if (!agent?.connected || accepted.isLost) {
+    for (const task of given) dropTask(turn, accepted, task, agent);
+    return;
+  }
+  const asked = operation.launch_group?.executor;
+  const { acls } = turn.state.flags;
+  const forbidden = acls && given.map((task) => launchProblem(acls, framework, task, asked)).find((one) => one !== undefined);
+  if (forbidden !== undefined) {
+    for (const task of given) rejectTask(turn, framework, task, "TASK_ERROR", "REASON_TASK_GROUP_UNAUTHORIZED", forbidden);
+    return;
+  }
+  const executor = asked && completeExecutor(accepted, asked);
+  const tasks = given.map((task) => completeTask(accepted, task));
+  const problem =
+    operation.id === undefined
+      ? groupProblem(turn.state, accepted, agent, executor, tasks)
+      : "The 'id' field cannot be set on a LAUNCH_GROUP operation";
+  if (problem !== undefined || !executor) {
+    const message = `Task group is invalid: ${problem}`;
+    for (const task of given) rejectTask(turn, framework, task, "TASK_ERROR", "REASON_TASK_GROUP_INVALID", message);
+    return;
+  }
+  const isNew = enterExecutor(turn, accepted, agent, executor);
+  const members = tasks.map((task) => ({ ...task, executor }));
+  for (const task of members) enterTask(turn, accepted, agent, task);
+  send(turn, agent.pid, {
+    name: "mesos.internal.RunTaskGroupMessage",
+    body: {
+      framework: framework.info,
+      executor,
+      task_group: { tasks: members.map((task) => taskForAgent(agent, task)) },
+      resource_version_uuids: versionsOf(agent),
+      launch_executor: isNew,
+    },
+  });
+}

@@ -1,0 +1,184 @@
+import { subtractResources, sumResources, toPostRefinement } from "@mesolite/resources";
+import {
+  type ExecutorInfo,
+  type internal,
+  type Resource,
+  type TaskInfo,
+  type TaskStatus_Reason,
+  withExecutorSecrets,
+  withoutValue,
+  withTaskSecrets,
+} from "@mesolite/wire";
+import { addExecutor, findExecutor } from "../../accounting/executors.ts";
+import { addTask } from "../../accounting/tasks.ts";
+import { taskForAgent } from "../../outbox/downgrade.ts";
+import { launchProblem } from "../../permissions/calls.ts";
+import type { AcceptedOffers, OperationPortion } from "../../state/accept.ts";
+import type { AgentRecord } from "../../state/agent.ts";
+import { driverPid, type FrameworkRecord } from "../../state/framework.ts";
+import type { TaskDefinition, TaskRecord } from "../../state/task.ts";
+import { send, type Turn } from "../../turn.ts";
+import { rejectTask } from "./reject.ts";
+import { takeFurtherCopies } from "./shared-volumes.ts";
+import { completeHealthCheck } from "./validate-check.ts";
+import { taskProblem } from "./validate-task.ts";
+
+/** LAUNCH: each task on its own is launched, or answered with why not. */
+export function launch(turn: Turn, accepted: AcceptedOffers, { operation, tasks }: OperationPortion): void {
+  if (operation.id !== undefined) return rejectLaunchWithId(turn, accepted, tasks);
+  for (const given of tasks) {
+    const { framework, agentId } = accepted;
+    const agent = turn.state.agents.get(agentId);
+    if (!agent?.connected || accepted.isLost) {
+      dropTask(turn, accepted, given, agent);
+      continue;
+    }
+    const forbidden = launchProblem(turn.state.flags.acls, framework, given);
+    if (forbidden !== undefined) {
+      rejectTask(turn, framework, given, "TASK_ERROR", "REASON_TASK_UNAUTHORIZED", forbidden);
+      continue;
+    }
+    const task = completeTask(accepted, given);
+    const problem = taskProblem(turn.state, accepted, agent, task);
+    if (problem === undefined) launchTask(turn, accepted, agent, task);
+    else rejectTask(turn, framework, given, "TASK_ERROR", "REASON_TASK_INVALID", problem);
+  }
+}
+
+/** An id asks for feedback on the operation; launches answer with statuses of their tasks. */
+function rejectLaunchWithId(turn: Turn, { framework }: AcceptedOffers, tasks: readonly TaskInfo[]): void {
+  const message = "The 'id' field cannot be set on a LAUNCH operation";
+  for (const task of tasks) rejectTask(turn, framework, task, "TASK_ERROR", "REASON_TASK_INVALID", message);
+}
+
+/** Nothing is wrong with the task: it may be tried again elsewhere. */
+export function dropTask(
+  turn: Turn,
+  { framework, agentId }: AcceptedOffers,
+  task: TaskInfo,
+  agent: AgentRecord | undefined,
+): void {
+  const drop = (reason: TaskStatus_Reason, message: string): void =>
+    rejectTask(turn, framework, task, "TASK_DROPPED", reason, message);
+  if (!agent) drop("REASON_AGENT_REMOVED", `Agent ${agentId} has been removed`);
+  else if (!agent.connected) drop("REASON_AGENT_DISCONNECTED", `Agent ${agentId} is disconnected`);
+  else drop("REASON_INVALID_OFFERS", `Agent ${agentId} or its resources changed while its offer was being used`);
+}
+
+/** Fills in what schedulers may leave out: the allocation's role, the executor's framework, a health check's type. Resources in today's format. */
+export function completeTask(accepted: AcceptedOffers, given: TaskInfo): TaskInfo {
+  const task = given.health_check ? { ...given, health_check: completeHealthCheck(given.health_check) } : given;
+  const resources = completeResources(accepted, task.resources);
+  const { executor } = task;
+  return executor ? { ...task, resources, executor: completeExecutor(accepted, executor) } : { ...task, resources };
+}
+
+export function completeExecutor(accepted: AcceptedOffers, executor: ExecutorInfo): ExecutorInfo {
+  const framework_id = executor.framework_id ?? { value: accepted.framework.id };
+  return { ...executor, framework_id, resources: completeResources(accepted, executor.resources) };
+}
+
+/** Alike tasks of one call share the list: equal resources are one object when they come in, see codec/interned.ts of wire. */
+function completeResources(accepted: AcceptedOffers, given: readonly Resource[] = []): readonly Resource[] {
+  const last = accepted.lastResources;
+  if (last && given.length === last.given.length && given.every((resource, i) => resource === last.given[i]))
+    return last.completed;
+  const allocation_info = { role: accepted.role };
+  const completed = toPostRefinement(given).map((r) => (r.allocation_info?.role === undefined ? { ...r, allocation_info } : r));
+  accepted.lastResources = { given, completed, sum: sumResources([completed]) };
+  return completed;
+}
+
+function launchTask(turn: Turn, accepted: AcceptedOffers, agent: AgentRecord, task: TaskInfo): void {
+  const { framework } = accepted;
+  const isNew = enterExecutor(turn, accepted, agent, task.executor);
+  enterTask(turn, accepted, agent, task);
+  send(turn, agent.pid, {
+    name: "mesos.internal.RunTaskMessage",
+    body: {
+      framework_id: { value: framework.id },
+      framework: framework.info,
+      task: taskForAgent(agent, task),
+      pid: driverPid(framework) ?? "",
+      launch_executor: isNew,
+      resource_version_uuids: versionsOf(agent),
+    },
+  });
+}
+
+/** What the agent was like when it was offered: it drops launches that were made of another state. */
+export function versionsOf({ resourceVersion }: AgentRecord): readonly internal.ResourceVersionUUID[] | undefined {
+  return resourceVersion ? [{ uuid: { value: resourceVersion } }] : undefined;
+}
+
+/** Puts an executor into the books, unless it runs there already. @returns whether the agent must start one; a command's counts as new */
+export function enterExecutor(
+  turn: Turn,
+  accepted: AcceptedOffers,
+  agent: AgentRecord,
+  executor: ExecutorInfo | undefined,
+): boolean {
+  if (!executor) return true;
+  const { framework, role } = accepted;
+  if (findExecutor(turn.state, agent.id, framework.id, executor.executor_id.value)) return false;
+  const resources = sumResources([executor.resources ?? []]);
+  takeFurtherCopies(turn, accepted, resources);
+  const id = executor.executor_id.value;
+  const info = withExecutorSecrets(executor, withoutValue);
+  addExecutor(turn, { id, frameworkId: framework.id, agentId: agent.id, info, role, resources });
+  accepted.remaining = subtractResources(accepted.remaining, resources);
+  return true;
+}
+
+/** Puts a task into the books. */
+export function enterTask(turn: Turn, accepted: AcceptedOffers, agent: AgentRecord, task: TaskInfo): void {
+  const resources = heldBy(accepted, task);
+  takeFurtherCopies(turn, accepted, resources);
+  addTask(turn, newTask(accepted.framework, agent.id, accepted.role, resources, task));
+  accepted.remaining = subtractResources(accepted.remaining, resources);
+}
+
+/** A task's resources without its executor's, as the algebra has them. */
+function heldBy({ lastResources }: AcceptedOffers, { resources = [] }: TaskInfo): readonly Resource[] {
+  return resources === lastResources?.completed ? lastResources.sum : sumResources([resources]);
+}
+
+function newTask(
+  framework: FrameworkRecord,
+  agentId: string,
+  role: string,
+  resources: readonly Resource[],
+  task: TaskInfo,
+): TaskRecord {
+  const user = task.command?.user ?? task.executor?.command?.user;
+  const definition = withTaskSecrets<TaskDefinition>(
+    {
+      name: task.name,
+      task_id: task.task_id,
+      framework_id: framework.info.id ?? { value: framework.id },
+      executor_id: task.executor?.executor_id,
+      agent_id: task.agent_id,
+      resources, // The same list as the record's: with 100,000 tasks a copy each is felt.
+      labels: task.labels,
+      discovery: task.discovery,
+      container: task.container,
+      health_check: task.health_check,
+      kill_policy: task.kill_policy,
+      user,
+      limits: task.limits,
+    },
+    withoutValue,
+  );
+  const executorId = task.executor?.executor_id.value ?? "";
+  return {
+    id: task.task_id.value,
+    frameworkId: framework.id,
+    agentId,
+    executorId,
+    role,
+    resources,
+    definition,
+    state: "TASK_STAGING",
+    statuses: [],
+  };
+}

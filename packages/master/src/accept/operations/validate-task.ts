@@ -1,0 +1,217 @@
+import { idProblem, sameBytes } from "@mesolite/base";
+import {
+  containsResources,
+  formatResources,
+  limitsProblem,
+  scalarTotal,
+  sumResources,
+  validateResources,
+} from "@mesolite/resources";
+import { ExecutorInfo, type Resource, type TaskInfo, withExecutorSecrets, withoutValue } from "@mesolite/wire";
+import { findExecutor } from "../../accounting/executors.ts";
+import type { AcceptedOffers } from "../../state/accept.ts";
+import type { AgentRecord } from "../../state/agent.ts";
+import type { MasterState } from "../../state/master-state.ts";
+import { volumeSupportProblem } from "../../state/volume-support.ts";
+import { furtherCopies } from "./shared-volumes.ts";
+import { checkProblem, healthCheckProblem } from "./validate-check.ts";
+import { containerPathProblem } from "./volumes.ts";
+
+/** More would hold up everything else, for a group is launched in one step. */
+const mostInGroup = 500;
+
+/** Why a group cannot be launched; undefined when all of it can. Its tasks have their executor and their resources complete. */
+export function groupProblem(
+  state: MasterState,
+  accepted: AcceptedOffers,
+  agent: AgentRecord,
+  executor: ExecutorInfo | undefined,
+  tasks: readonly TaskInfo[],
+): string | undefined {
+  if (!executor) return "Task group needs an 'executor'";
+  if (tasks.length === 0) return "Task group cannot be empty";
+  if (tasks.length > mostInGroup) return `Task group has ${tasks.length} tasks: at most ${mostInGroup} are launched as one`;
+  const ids = new Set(tasks.map((task) => task.task_id.value));
+  if (ids.size < tasks.length) return "Task group has two tasks with one ID";
+  const problem = executorProblem(state, accepted, agent, executor, "group");
+  if (problem !== undefined) return problem;
+  for (const task of tasks) {
+    const wrong = memberProblem(state, accepted, agent, executor, task);
+    if (wrong !== undefined) return `Task '${task.task_id.value}' is invalid: ${wrong}`;
+  }
+  return fitProblem(state, accepted, executor, tasks);
+}
+
+function memberProblem(
+  state: MasterState,
+  accepted: AcceptedOffers,
+  agent: AgentRecord,
+  executor: ExecutorInfo,
+  task: TaskInfo,
+): string | undefined {
+  if (task.executor && !sameExecutor(task.executor, executor)) return "Task's 'executor' is not the executor of its group";
+  if (executor.type === "DEFAULT" && !task.command) return "'TaskInfo.command' must be set for the default executor";
+  if (task.container?.type === "DOCKER") return "Docker containers are not supported in a task group: use type MESOS";
+  if (task.container?.network_infos?.length)
+    return "Tasks of a group share the network of their executor: 'NetworkInfos' must be there";
+  return (
+    identityProblem(state, accepted, task) ??
+    durationsProblem(task) ??
+    checksProblem(task) ??
+    taskResourcesProblem(accepted, task.resources ?? []) ??
+    volumeSupportProblem(agent, task.resources) ??
+    taskLimitsProblem(agent, task)
+  );
+}
+
+/** Why a task cannot be launched with what remains of the accepted offers; undefined when it can. Cheap checks first. */
+export function taskProblem(
+  state: MasterState,
+  accepted: AcceptedOffers,
+  agent: AgentRecord,
+  task: TaskInfo,
+): string | undefined {
+  return (
+    identityProblem(state, accepted, task) ??
+    programProblem(task) ??
+    durationsProblem(task) ??
+    checksProblem(task) ??
+    taskResourcesProblem(accepted, task.resources ?? []) ??
+    volumeSupportProblem(agent, task.resources) ??
+    (task.executor && executorProblem(state, accepted, agent, task.executor, "task")) ??
+    taskLimitsProblem(agent, task) ??
+    fitProblem(state, accepted, task.executor, [task])
+  );
+}
+
+function identityProblem(state: MasterState, { framework, agentId }: AcceptedOffers, task: TaskInfo): string | undefined {
+  const id = task.task_id.value;
+  const problem = idProblem(id);
+  if (problem !== undefined) return `Task has an invalid ID: ${problem}`;
+  const tasks = state.tasks.get(framework.id);
+  if (tasks?.active.has(id)) return `Task has a duplicate ID: '${id}' is in use`;
+  if (tasks?.unreachable.has(id)) return `Task has a duplicate ID: '${id}' is a task on an unreachable agent`;
+  if (task.agent_id.value === agentId) return undefined;
+  return `Task names agent ${task.agent_id.value}, but the accepted offers are of agent ${agentId}`;
+}
+
+function programProblem(task: TaskInfo): string | undefined {
+  const { command, executor } = task;
+  if (command && executor) return "Task must have either a 'command' or an 'executor', but has both";
+  if (!command && !executor) return "Task must have either a 'command' or an 'executor', but has neither";
+  return undefined;
+}
+
+function durationsProblem(task: TaskInfo): string | undefined {
+  if ((task.kill_policy?.grace_period?.nanoseconds ?? 0) < 0) return "Task's 'kill_policy.grace_period' must not be negative";
+  if ((task.max_completion_time?.nanoseconds ?? 0) < 0) return "Task's 'max_completion_time' must not be negative";
+  return undefined;
+}
+
+function checksProblem({ health_check, check }: TaskInfo): string | undefined {
+  return (health_check && healthCheckProblem(health_check)) ?? (check && checkProblem(check));
+}
+
+function taskResourcesProblem(accepted: AcceptedOffers, resources: readonly Resource[]): string | undefined {
+  if (resources === accepted.validResources) return undefined;
+  const problem = amountsProblem(accepted.role, "Task", resources, true);
+  if (problem === undefined) accepted.validResources = resources;
+  return problem;
+}
+
+function amountsProblem(role: string, who: string, resources: readonly Resource[], required: boolean): string | undefined {
+  if (required && resources.length === 0) return `${who} uses no resources`;
+  const problem = validateResources(resources);
+  if (problem !== undefined) return `${who} uses invalid resources: ${problem}`;
+  const stranger = resources.find((resource) => resource.allocation_info?.role !== role);
+  if (stranger) {
+    return `${who} uses resources allocated to role '${stranger.allocation_info?.role}', but the accepted offers are allocated to role '${role}'`;
+  }
+  for (const resource of resources) {
+    const wrongPath = containerPathProblem(resource);
+    if (wrongPath !== undefined) return `${who} uses invalid resources: ${wrongPath}`;
+  }
+  const mixed = resources.find((r) => r.revocable && resources.some((other) => other.name === r.name && !other.revocable));
+  return mixed && `${who} mixes revocable and non-revocable '${mixed.name}'`;
+}
+
+function executorProblem(
+  state: MasterState,
+  accepted: AcceptedOffers,
+  agent: AgentRecord,
+  executor: ExecutorInfo,
+  launches: "task" | "group",
+): string | undefined {
+  const { framework, role } = accepted;
+  const id = executor.executor_id.value;
+  const problem = idProblem(id);
+  if (problem !== undefined) return `Executor has an invalid ID: ${problem}`;
+  if (executor.framework_id?.value !== framework.id) {
+    return `ExecutorInfo names framework '${executor.framework_id?.value}' instead of '${framework.id}'`;
+  }
+  const type = executor.type ?? "CUSTOM";
+  if (type !== "CUSTOM" && launches === "task") return "'ExecutorInfo.type' must be 'CUSTOM' in a LAUNCH operation";
+  const wrong = type === "DEFAULT" ? defaultExecutorProblem(executor) : undefined;
+  if (wrong !== undefined) return wrong;
+  if (type !== "DEFAULT" && !executor.command) return "'ExecutorInfo.command' must be set for a 'CUSTOM' executor";
+  if ((executor.shutdown_grace_period?.nanoseconds ?? 0) < 0) return "'ExecutorInfo.shutdown_grace_period' must not be negative";
+  const known = findExecutor(state, agent.id, framework.id, id);
+  if (known && !sameExecutor(known.info, executor)) {
+    return `ExecutorInfo is not compatible with the running executor of ID '${id}'`;
+  }
+  return amountsProblem(role, "Executor", executor.resources ?? [], false) ?? volumeSupportProblem(agent, executor.resources);
+}
+
+const leastExecutorCpus = 0.01;
+const leastExecutorMemMiB = 32;
+
+/** The original refuses one that could not live on what it has. Ours would need nothing, but may run on an agent of the original's. */
+function defaultExecutorProblem({ executor_id, command, container, resources = [] }: ExecutorInfo): string | undefined {
+  const id = executor_id.value;
+  if (command) return "'ExecutorInfo.command' must not be set for the default executor";
+  if (container && container.type !== "MESOS") return "'ExecutorInfo.container.type' must be 'MESOS' for the default executor";
+  if (container?.mesos?.image) return "'ExecutorInfo.container.mesos.image' must not be set for the default executor";
+  if (!((scalarTotal(resources, "cpus") ?? 0) >= leastExecutorCpus))
+    return `Executor '${id}' uses less than ${leastExecutorCpus} cpus`;
+  if (!((scalarTotal(resources, "mem") ?? 0) >= leastExecutorMemMiB))
+    return `Executor '${id}' uses less than ${leastExecutorMemMiB} MB of mem`;
+  return scalarTotal(resources, "disk") === undefined ? `Executor '${id}' uses no disk` : undefined;
+}
+
+/**
+ * By their bytes: a text form would hide the difference of unset and default fields, which agents do compare. The values of secrets are not known
+ * of the one that runs.
+ */
+function sameExecutor(known: ExecutorInfo, wanted: ExecutorInfo): boolean {
+  return sameBytes(ExecutorInfo.encode(known), ExecutorInfo.encode(withExecutorSecrets(wanted, withoutValue)));
+}
+
+function fitProblem(
+  state: MasterState,
+  accepted: AcceptedOffers,
+  executor: ExecutorInfo | undefined,
+  tasks: readonly TaskInfo[],
+): string | undefined {
+  const { framework, agentId, remaining } = accepted;
+  const isNew = executor && !findExecutor(state, agentId, framework.id, executor.executor_id.value);
+  const needed = sumResources([...tasks.map((task) => task.resources ?? []), (isNew && executor.resources) || []]);
+  if (containsResources([...remaining, ...furtherCopies(accepted, needed)], needed)) return undefined;
+  const what = tasks.length === 1 ? "Task" : "Task group";
+  const who = isNew ? `${what} and its executor use` : `${what} uses`;
+  return `${who} more resources ${brief(needed)} than available ${brief(remaining)}`;
+}
+
+/** With ports in thousands of pieces the text of each of thousands of refusals would have megabytes. */
+const maxTextLength = 2_000;
+
+function brief(resources: readonly Resource[]): string {
+  const text = formatResources(resources);
+  return text.length > maxTextLength ? `${text.slice(0, maxTextLength)}...` : text;
+}
+
+function taskLimitsProblem(agent: AgentRecord, { limits = {}, resources = [] }: TaskInfo): string | undefined {
+  if (Object.keys(limits).length === 0) return undefined;
+  if (!agent.capabilities.has("TASK_RESOURCE_LIMITS")) return `Agent ${agent.id} cannot enforce the task's resource limits`;
+  const problem = limitsProblem(limits, resources);
+  return problem && `Task ${problem}`;
+}

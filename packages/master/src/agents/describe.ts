@@ -1,0 +1,114 @@
+import { err, ok, type Result } from "@mesolite/base";
+import {
+  formatResource,
+  normalize,
+  reservationRole,
+  toPostRefinement,
+  validateResources,
+  withCheckpointed,
+} from "@mesolite/resources";
+import type { AgentInfo, AgentInfo_Capability, internal, Resource, UUID } from "@mesolite/wire";
+import { reserveRight } from "../permissions/operations.ts";
+import { type Right, rightsProblem } from "../permissions/permission.ts";
+import type { AgentRecord } from "../state/agent.ts";
+import type { MasterState } from "../state/master-state.ts";
+import { mayBeFirstRelease } from "../state/volume-support.ts";
+
+/** What RegisterSlaveMessage and ReregisterSlaveMessage both say of an agent. */
+export interface AgentClaim {
+  readonly agent: AgentInfo;
+  readonly checkpointed_resources?: readonly Resource[] | undefined;
+  readonly version?: string | undefined;
+  readonly agent_capabilities?: readonly AgentInfo_Capability[] | undefined;
+  readonly resource_version_uuid?: UUID | undefined;
+  readonly operations?: internal.UpdateSlaveMessage_Operations | undefined;
+}
+
+export type AgentDescription = Pick<
+  AgentRecord,
+  | "info"
+  | "version"
+  | "capabilities"
+  | "total"
+  | "checkpointed"
+  | "possible"
+  | "resourceVersion"
+  | "listsOperations"
+  | "mayIgnoreVolumes"
+>;
+
+/** Checks an agent's claim and puts its resources into today's format; an error says why the agent cannot join. */
+export function describeAgent(state: MasterState, from: string, claim: AgentClaim): Result<AgentDescription> {
+  const mismatch = versionProblem(claim.version) ?? domainProblem(state, claim.agent);
+  if (mismatch !== undefined) return err(mismatch);
+  const given = claim.agent.resources ?? [];
+  const all = [...given, ...(claim.checkpointed_resources ?? [])];
+  const problem = excessProblem(all) ?? validateResources(all);
+  if (problem !== undefined) return err(problem);
+  const resources = normalize(toPostRefinement(given));
+  const allocated = resources.find((resource) => resource.allocation_info !== undefined);
+  if (allocated) return err(`its resource '${formatResource(allocated)}' is already allocated to a role`);
+  const unwelcome = rightsProblem(state.flags.acls, state.authenticated.get(from), registrationRights(resources));
+  if (unwelcome !== undefined) return err(unwelcome);
+  const checkpointed = normalize(toPostRefinement(claim.checkpointed_resources ?? []));
+  const total = withCheckpointed(resources, checkpointed);
+  if (!total.ok) return total;
+  const description: AgentDescription = {
+    info: { ...claim.agent, resources },
+    version: claim.version ?? "",
+    capabilities: new Set((claim.agent_capabilities ?? []).flatMap(({ type }) => type ?? [])),
+    total: total.value,
+    checkpointed,
+    listsOperations: claim.operations && true,
+    ...(claim.resource_version_uuid ? { resourceVersion: claim.resource_version_uuid.value } : {}),
+  };
+  const mayIgnoreVolumes = state.flags.revision !== undefined && mayBeFirstRelease(description);
+  return ok({ ...description, mayIgnoreVolumes: mayIgnoreVolumes || undefined });
+}
+
+/** An agent that brings reservations makes them. */
+function registrationRights(resources: readonly Resource[]): readonly Right[] {
+  const roles = new Set(resources.flatMap((resource) => reservationRole(resource) ?? []));
+  return [{ action: "register_agents" }, ...[...roles].map(reserveRight)];
+}
+
+/** Whether an agent is near or far can only be told from a master that has a domain too. */
+function domainProblem({ masterInfo, flags }: MasterState, { domain }: AgentInfo): string | undefined {
+  if (domain !== undefined && masterInfo.domain === undefined) {
+    return "it has a fault domain and this master has none: start the master with --domain, or the agent without";
+  }
+  return domain === undefined && flags.requireAgentDomain
+    ? "it has no fault domain, and --require_agent_domain is set"
+    : undefined;
+}
+
+/** The oldest agent that the protocol still suits (Mesos: MINIMUM_AGENT_VERSION). */
+const minimum: readonly [number, number, number] = [1, 0, 0];
+
+/** What is wrong with an agent's version text, or undefined when it may join. */
+export function versionProblem(version: string | undefined): string | undefined {
+  const match = /^(\d+)\.(\d+)\.(\d+)(?:[-+].*)?$/.exec(version ?? "");
+  if (!match) return `its version '${version ?? ""}' is not of the form 1.2.3`;
+  const parts = [Number(match[1]), Number(match[2]), Number(match[3])];
+  for (let i = 0; i < 3; i++) {
+    const difference = (parts[i] as number) - (minimum[i] as number);
+    if (difference > 0) return undefined;
+    if (difference < 0) return `its version ${version} is older than ${minimum.join(".")}, the oldest that is supported`;
+  }
+  return undefined;
+}
+
+// Mesolite's own bounds: whatever is done with an agent's resources is to take milliseconds.
+
+/** Entries: ten times the reservations and volumes that an agent has in earnest. */
+const maxResources = 2_000;
+
+/** Ranges and items of sets, together: more than the ports, were every second one missing. */
+const maxPieces = 50_000;
+
+/** Why an agent has too much of its resources to join; undefined when it has not. The text never repeats them. */
+export function excessProblem(resources: readonly Resource[]): string | undefined {
+  if (resources.length > maxResources) return `it has ${resources.length} resources, more than ${maxResources}`;
+  const pieces = resources.reduce((sum, { ranges, set }) => sum + (ranges?.range?.length ?? 0) + (set?.item?.length ?? 0), 0);
+  return pieces > maxPieces ? `its resources have ${pieces} ranges and items of sets, more than ${maxPieces}` : undefined;
+}

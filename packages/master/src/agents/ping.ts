@@ -1,0 +1,69 @@
+import type { internal } from "@mesolite/wire";
+import { patchAgent } from "../accounting/agents.ts";
+import { log, setTimer, type Turn } from "../turn.ts";
+import { cancelRemoval, declareUnreachable } from "./removal-rate.ts";
+import { syncAgent } from "./sync.ts";
+
+// Each agent is pinged from an actor of its own, `slave-observer(N)`: agents answer to the sender.
+
+/** Starts to ping a newly admitted agent. */
+export function startObserving(turn: Turn, agentId: string): void {
+  const number = ++turn.state.next.observer;
+  turn.state.observers.set(agentId, { number, waiting: false, missed: 0 });
+  ping(turn, agentId, number);
+}
+
+/** The ping timeout passed: an unanswered ping counts, too many make the agent unreachable; otherwise the next ping goes out. */
+export function pingDue(turn: Turn, agentId: string, number: number): void {
+  const observer = turn.state.observers.get(agentId);
+  if (observer?.number !== number) return; // The agent was removed meanwhile.
+  if (observer.waiting) {
+    observer.missed++;
+    const isLost = observer.missed >= turn.state.flags.maxAgentPingTimeouts;
+    if (isLost) declareUnreachable(turn, agentId, { kind: "silent", because: `it did not answer ${observer.missed} pings` });
+    else log(turn, "warn", `Agent ${agentId} missed ${observer.missed} of ${turn.state.flags.maxAgentPingTimeouts} pings`);
+  }
+  ping(turn, agentId, number); // Also one that waits to be declared unreachable: its answer would prevent that.
+}
+
+export function pongReceived(turn: Turn, from: string, { disk_full = false }: internal.PongSlaveMessage): void {
+  const agentId = turn.state.agentsByPid.get(from) ?? "";
+  const observer = turn.state.observers.get(agentId);
+  if (!observer) return;
+  observer.waiting = false;
+  observer.missed = 0;
+  cancelRemoval(turn, agentId, "silent");
+  recordDiskState(turn, agentId, disk_full);
+}
+
+/** Decline filters are cleared when there is space again, because frameworks may have declined the agent for its marker. */
+function recordDiskState(turn: Turn, agentId: string, isFull: boolean): void {
+  const agent = turn.state.agents.get(agentId);
+  if (!agent || (agent.isDiskFull === true) === isFull) return;
+  patchAgent(turn, agentId, { isDiskFull: isFull || undefined });
+  if (isFull) return log(turn, "warn", `Agent ${agentId} (${agent.info.hostname}) has a full disk and rejects launches`);
+  syncAgent(turn, agentId, true);
+  log(turn, "info", `Agent ${agentId} (${agent.info.hostname}) has free disk space again`);
+}
+
+/** What the agent has may not be what the master believes. */
+export function askToRegister(turn: Turn, agentId: string): void {
+  const agent = turn.state.agents.get(agentId);
+  const observer = turn.state.observers.get(agentId);
+  if (agent && observer) sendPing(turn, agent.pid, observer.number, false);
+}
+
+/** @param connected false tells the agent that it has to register again */
+function sendPing(turn: Turn, to: string, number: number, connected: boolean): void {
+  const message = { name: "mesos.internal.PingSlaveMessage", body: { connected } } as const;
+  turn.effects.push({ kind: "send", to, from: `slave-observer(${number})`, message });
+}
+
+function ping(turn: Turn, agentId: string, number: number): void {
+  const agent = turn.state.agents.get(agentId);
+  const observer = turn.state.observers.get(agentId);
+  if (!agent || !observer) return;
+  observer.waiting = true;
+  sendPing(turn, agent.pid, number, agent.connected);
+  setTimer(turn, turn.state.flags.agentPingTimeoutMs, { kind: "pingDue", agentId, observer: number });
+}

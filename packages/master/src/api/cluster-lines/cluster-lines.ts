@@ -1,0 +1,126 @@
+import type { AclAction } from "@mesolite/http-api";
+import type { master, Task } from "@mesolite/wire";
+import type { ClusterSnapshot } from "../../snapshots/cluster-snapshot.ts";
+import { type MasterState, type TaskRecord, toTask } from "../../state/index.ts";
+import type { ApiContext } from "../../views/context.ts";
+import {
+  type AgentRow,
+  agentRow,
+  type FrameworkRow,
+  frameworkRow,
+  type MachineRow,
+  machineRow,
+  type OfferRow,
+  offerRow,
+  type TaskRow,
+  taskRow,
+  type TaskStateRow,
+  taskStateRow,
+} from "./rows.ts";
+
+// The cluster for the web pages: lines of JSON, each with one member that says what it has. SUBSCRIBE of the operator API tells the same of
+// tasks, but begins with 78 MB for 100,000 of them, which take seconds; and it has no word of offers, resources
+// in use, drains and quota, for which a page would have to poll. These lines are 11 MB, and tell of everything that changes.
+
+/** What a line may tell: rows replace those of the same id. */
+export interface ClusterLine {
+  readonly about?: About;
+  readonly agents?: readonly AgentRow[];
+  /** Ids of agents that are no part of the cluster any more. */
+  readonly agentsGone?: readonly string[];
+  /** `[id, sinceMs, host]` of the agents that are unreachable, all of them; the host is "" where nobody remembers it. */
+  readonly unreachable?: readonly (readonly [string, number, string])[];
+  readonly frameworks?: readonly FrameworkRow[];
+  readonly tasks?: readonly TaskRow[];
+  readonly taskStates?: readonly TaskStateRow[];
+  readonly offers?: readonly OfferRow[];
+  readonly offersGone?: readonly string[];
+  /** Roles that have a quota or a weight, all of them: `[role, weight, guarantees, limits]`. */
+  readonly roles?: readonly RoleRow[];
+  readonly machines?: readonly MachineRow[];
+  /** The state is whole: from now on come changes. */
+  readonly complete?: true;
+}
+
+type Scalars = Readonly<Record<string, number>>;
+export type RoleRow = readonly [string, number, Scalars, Scalars];
+
+export interface About {
+  readonly id: string;
+  /** `host:port` of the leading master. */
+  readonly leader: string;
+  readonly version: string;
+  readonly cluster: string;
+  readonly electedMs: number;
+  /** Rights that whoever reads this has over nothing at all. */
+  readonly lacks: readonly AclAction[];
+}
+
+export function lineText(line: ClusterLine): string {
+  return `${JSON.stringify(line)}\n`;
+}
+
+/** So many rows are a line: a browser parses it within a millisecond or two. */
+const rowsPerLine = 500;
+
+/** All that somebody may see of the cluster, line by line: what is running comes before what has ended. */
+export function* clusterLines(cluster: ClusterSnapshot, state: MasterState): Generator<string, void, undefined> {
+  const frameworks = [
+    ...cluster.frameworks.map(({ framework }) => frameworkRow(framework, 0, cluster.viewer)),
+    ...cluster.completedFrameworks.map(({ framework, unregisteredAtMs = 0 }) =>
+      frameworkRow(framework, unregisteredAtMs, cluster.viewer),
+    ),
+  ];
+  const seen = { state, viewer: cluster.viewer };
+  yield lineText({ about: aboutMaster(seen), frameworks, roles: roleRows(seen), machines: machineRows(seen) });
+  const all = [...cluster.frameworks, ...cluster.completedFrameworks];
+  yield* lines(cluster.agents, (rows) => ({ agents: rows.map(agentRow) }));
+  for (const { offers } of all) yield* lines(offers, (rows) => ({ offers: rows.map(offerRow) }));
+  const tasks = (rows: readonly TaskRecord[]): ClusterLine => ({ tasks: rows.map((task) => taskRow(toTask(task))) });
+  for (const { active } of all) yield* lines(active, tasks);
+  for (const { unreachable } of all) yield* lines(unreachable, tasks);
+  for (const { completed } of all) yield* lines(completed, tasks);
+  yield lineText({ complete: true });
+}
+
+function* lines<T>(records: readonly T[], lineOf: (rows: readonly T[]) => ClusterLine): Generator<string, void, undefined> {
+  for (let at = 0; at < records.length; at += rowsPerLine) yield lineText(lineOf(records.slice(at, at + rowsPerLine)));
+}
+
+function aboutMaster({ state: { masterInfo, flags, electedAtMs }, viewer }: Seen): About {
+  const { id, hostname = "", port, version = "" } = masterInfo;
+  return {
+    id,
+    leader: `${hostname}:${port}`,
+    version,
+    cluster: flags.cluster ?? "",
+    electedMs: electedAtMs,
+    lacks: viewer.lacks(),
+  };
+}
+
+type Seen = Pick<ApiContext, "state" | "viewer">;
+
+export function roleRows({ state: { quotas, weights }, viewer }: Seen): readonly RoleRow[] {
+  const roles = [...new Set([...quotas.keys(), ...weights.keys()])].filter((role) => viewer.may("view_roles", role));
+  return roles.map((role) => {
+    const { guarantees, limits } = (viewer.may("get_quotas", role) ? quotas.get(role) : undefined) ?? {};
+    return [role, weights.get(role) ?? 1, scalars(guarantees), scalars(limits)];
+  });
+}
+
+function scalars(amounts: Readonly<Record<string, { readonly value: number }>> = {}): Scalars {
+  return Object.fromEntries(Object.entries(amounts).map(([name, { value }]) => [name, value]));
+}
+
+export function machineRows({ state: { machines }, viewer }: Seen): readonly MachineRow[] {
+  return viewer.may("get_maintenance_schedules") ? [...machines.values()].map(machineRow) : [];
+}
+
+/** What an event tells of a task, or undefined: the rest is told by {@link ClusterWatch}. */
+export function eventLine({ task_added: added, task_updated: updated }: master.Event): string | undefined {
+  if (added) return lineText({ tasks: [taskRow(added.task satisfies Task)] });
+  if (!updated) return undefined;
+  const { framework_id, status, state } = updated;
+  return lineText({ taskStates: [taskStateRow(framework_id.value, status, state)] });
+}

@@ -1,0 +1,14 @@
+import { type ApiRequest, chunked } from "@mesolite/http-api";
+import { snapshotCluster } from "../../snapshots/cluster-snapshot.ts";
+import type { ApiAnswer } from "../../views/api-response.ts";
+import type { ApiContext } from "../../views/context.ts";
+import { clusterLines } from "./cluster-lines.ts";
+
+export const linesType = "application/x-ndjson";
+
+/** GET /cluster: the cluster of this moment; with `?follow=true` a stream that goes on with what changes. */
+export function clusterView({ query }: ApiRequest, { state, viewer }: ApiContext): ApiAnswer {
+  if (query.get("follow") === "true") return { kind: "subscribeToEvents", format: "lines" };
+  const body = chunked(clusterLines(snapshotCluster(state, viewer), state));
+  return { kind: "reply", status: 200, headers: { "Content-Type": linesType }, body };
+}

@@ -1,0 +1,136 @@
+import type { Viewer } from "@mesolite/http-api";
+import { type Resource, toMillis } from "@mesolite/resources";
+import type { Task, TaskStatus } from "@mesolite/wire";
+import { type AgentRecord, type FrameworkRecord, isActive, type MachineRecord, type OfferRecord } from "../../state/index.ts";
+
+/** `[cpus, gpus, mem, disk]`, memory and disk in MiB, whatever role they are reserved or allocated to. */
+export type Amounts = readonly [number, number, number, number];
+
+/** `[id, host, port, state, sinceMs, total, used, attributes]`; `sinceMs`: when it registered first. */
+export type AgentRow = readonly [string, string, number, AgentWord, number, Amounts, Amounts, Readonly<Record<string, string>>];
+export type AgentWord = "active" | "deactivated" | "disconnected" | "draining" | "drained";
+
+/** `[id, name, state, user, host, roles, web page, sinceMs, endedMs, mayEnd]`; `endedMs` is 0 while it has not ended; `mayEnd`: whether who reads this may tear it down. */
+export type FrameworkRow = readonly [
+  string,
+  string,
+  FrameworkRecord["phase"] | "completed",
+  string,
+  string,
+  readonly string[],
+  string,
+  number,
+  number,
+  boolean,
+];
+
+/**
+ * `[id, name, framework, agent, executor, state, sinceMs, amounts, role, health, message]`: `executor` is "" for a command task, `health` 1 or 0 as
+ * the last check said and -1 where nothing checks it; `message`: what was said of a state of trouble. A task of a group has "/" before its executor.
+ */
+export type TaskRow = readonly [string, string, string, string, string, string, number, Amounts, string, number, string];
+
+/** `[framework, task, state, sinceMs, health, message]` */
+export type TaskStateRow = readonly [string, string, string, number, number, string];
+
+/** `[id, framework, agent, role, sinceMs, amounts]` */
+export type OfferRow = readonly [string, string, string, string, number, Amounts];
+
+/** `[host, ip, mode, startMs, durationMs]` of a machine in the maintenance schedule; `durationMs` is 0 when nobody said how long. */
+export type MachineRow = readonly [string, string, MachineRecord["mode"], number, number];
+
+const places: Readonly<Record<string, number>> = { cpus: 0, gpus: 1, mem: 2, disk: 3 };
+
+export function amounts(resources: readonly Resource[]): Amounts {
+  const millis: [number, number, number, number] = [0, 0, 0, 0];
+  for (const { name, scalar } of resources) {
+    const place = places[name];
+    if (place !== undefined && scalar !== undefined) millis[place]! += toMillis(scalar.value);
+  }
+  return [millis[0] / 1000, millis[1] / 1000, millis[2] / 1000, millis[3] / 1000];
+}
+
+export function agentRow(agent: AgentRecord): AgentRow {
+  const { id, info, registeredAtMs, total, used } = agent;
+  const attributes = Object.fromEntries((info.attributes ?? []).map((attribute) => [attribute.name, attributeText(attribute)]));
+  return [id, info.hostname, info.port ?? 5051, agentWord(agent), registeredAtMs, amounts(total), amounts(used), attributes];
+}
+
+type Attribute = NonNullable<AgentRecord["info"]["attributes"]>[number];
+
+function attributeText({ text, scalar, ranges, set }: Attribute): string {
+  if (scalar) return String(scalar.value);
+  if (ranges) return (ranges.range ?? []).map(({ begin, end }) => `${begin}-${end}`).join(", ");
+  return set ? (set.item ?? []).join(", ") : (text?.value ?? "");
+}
+
+function agentWord(agent: AgentRecord): AgentWord {
+  if (isActive(agent)) return "active";
+  if (agent.drain) return agent.drain.state === "DRAINED" ? "drained" : "draining"; // Also of one that is away: it is why nothing comes when it is back.
+  return agent.deactivated ? "deactivated" : "disconnected";
+}
+
+/** @param endedMs 0 while it has not ended */
+export function frameworkRow(
+  { id, info, phase, roles, registeredAtMs }: FrameworkRecord,
+  endedMs: number,
+  viewer: Viewer,
+): FrameworkRow {
+  const state = endedMs > 0 ? "completed" : phase;
+  const mayEnd = viewer.may("teardown_frameworks", info.principal);
+  return [id, info.name, state, info.user, info.hostname ?? "", roles, info.webui_url ?? "", registeredAtMs, endedMs, mayEnd];
+}
+
+export function taskRow(task: Task): TaskRow {
+  const last = task.statuses?.at(-1);
+  const isInGroup = task.statuses?.some((status) => status.container_status?.container_id?.parent !== undefined) ?? false;
+  const resources = task.resources ?? [];
+  const state = task.state ?? "TASK_STAGING";
+  return [
+    task.task_id.value,
+    task.name,
+    task.framework_id.value,
+    task.agent_id.value,
+    (isInGroup ? "/" : "") + (task.executor_id?.value ?? ""),
+    state,
+    sinceMs(task.statuses ?? [], state),
+    amounts(resources),
+    resources[0]?.allocation_info?.role ?? "*",
+    health(last),
+    message(last),
+  ];
+}
+
+/** When a task came into its state: a later result of a check does not count. */
+function sinceMs(statuses: readonly TaskStatus[], state: string): number {
+  const since = statuses.findLast((status) => status.state === state) ?? statuses.at(-1);
+  return Math.round((since?.timestamp ?? 0) * 1000);
+}
+
+export function taskStateRow(frameworkId: string, status: TaskStatus, state: string): TaskStateRow {
+  const atMs = Math.round((status.timestamp ?? 0) * 1000);
+  return [frameworkId, status.task_id.value, state, atMs, health(status), message(status)];
+}
+
+function health(status: TaskStatus | undefined): number {
+  return status?.healthy === undefined ? -1 : Number(status.healthy);
+}
+
+/** Longer ones are for the log: there may be 100,000 of them. */
+const messageChars = 200;
+
+/** Of tasks that are well nobody reads it, but for the limit that holds one back. The lines after the first are statistics. */
+function message(status: TaskStatus | undefined): string {
+  if (status?.message === undefined || status.state === "TASK_FINISHED") return "";
+  const isWell = status.state === "TASK_RUNNING" && status.healthy !== false;
+  if (isWell && !status.reason?.startsWith("REASON_CONTAINER_LIMITATION")) return "";
+  return status.message.slice(0, messageChars).split("\n", 1)[0] ?? "";
+}
+
+export function offerRow({ id, frameworkId, agentId, role, madeAtMs, resources }: OfferRecord): OfferRow {
+  return [id, frameworkId, agentId, role, madeAtMs, amounts(resources)];
+}
+
+export function machineRow({ id, mode, unavailability: { start, duration } }: MachineRecord): MachineRow {
+  return [id.hostname ?? "", id.ip ?? "", mode, start.nanoseconds / 1e6, (duration?.nanoseconds ?? 0) / 1e6];
+}

@@ -1,2 +1,0 @@
-/** Full name and value. */
-export type MetricEntry = readonly [name: string, value: number];

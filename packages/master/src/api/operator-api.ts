@@ -1,0 +1,30 @@
+import { acceptedFormat, type ApiRequest, badRequest, decodeBody, methodNotAllowed, textReply } from "@mesolite/http-api";
+import { master } from "@mesolite/wire";
+import { operatorCallOf, operatorCallProblem } from "../operator-calls/table.ts";
+import { rightsProblem } from "../permissions/permission.ts";
+import type { ApiAnswer } from "../views/api-response.ts";
+import type { ApiContext } from "../views/context.ts";
+import { rejectUnlessLeading } from "./leader-redirect.ts";
+
+/** POST /api/v1: leader, method, content type, body, call and Accept are checked in this order; the first that fails answers. */
+export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer {
+  const rejected = rejectUnlessLeading(request, context);
+  if (rejected !== undefined) return rejected;
+  if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
+  const call = decodeBody(request, master.Call);
+  if (!call.ok) return call.error;
+  const problem = operatorCallProblem(call.value);
+  if (problem !== undefined) return badRequest(`Failed to validate master::Call: ${problem}`);
+  const format = acceptedFormat(request);
+  if (!format.ok) return format.error;
+  const { type, answer, needs, carried } = operatorCallOf(call.value);
+  const { state } = context;
+  const forbidden = answer && needs && rightsProblem(state.flags.acls, request.principal, needs(carried, state));
+  if (forbidden !== undefined) return textReply(403, forbidden);
+  return answer ? answer({ type, carried, format: format.value, context }) : operatorEvent(call.value, request);
+}
+
+/** Hands a valid write to the core. */
+export function operatorEvent(call: master.Call, request: ApiRequest): ApiAnswer {
+  return { kind: "event", event: { kind: "operatorCall", requestId: request.requestId, call, principal: request.principal } };
+}

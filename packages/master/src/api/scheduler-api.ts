@@ -1,0 +1,74 @@
+import {
+  acceptedFormat,
+  type ApiRequest,
+  badRequest,
+  decodeBody,
+  header,
+  type HttpReply,
+  methodNotAllowed,
+} from "@mesolite/http-api";
+import { scheduler } from "@mesolite/wire";
+import { schedulerCallProblem } from "../protocol/validate-call.ts";
+import type { ApiAnswer } from "../views/api-response.ts";
+import type { ApiContext } from "../views/context.ts";
+import { severalCalls } from "./batched-calls.ts";
+import { rejectUnlessLeading } from "./leader-redirect.ts";
+
+/**
+ * POST /api/v1/scheduler: leader, method, content type, body, call, then (where the answer is a stream) Accept. Whether the
+ * framework exists, is subscribed and sends the right stream id is the core's to check.
+ */
+export function schedulerApi(request: ApiRequest, context: ApiContext): ApiAnswer {
+  const rejected = rejectUnlessLeading(request, context);
+  if (rejected !== undefined) return rejected;
+  if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
+  const several = severalCalls(request);
+  if (several) return several.ok ? { kind: "events", events: several.value } : several.error;
+  const decoded = decodeBody(request, scheduler.Call);
+  if (!decoded.ok) return decoded.error;
+  const call = decoded.value;
+  const problem = schedulerCallProblem(call) ?? principalProblem(call, request.principal);
+  if (problem !== undefined) return badRequest(`Failed to validate scheduler::Call: ${problem}`);
+  if (call.type === "SUBSCRIBE" && call.subscribe !== undefined) return subscribe(call, call.subscribe, request);
+  return schedulerEvent(call, request);
+}
+
+/** A framework that names a principal must be authenticated as that one. */
+function principalProblem(call: scheduler.Call, principal: string | undefined): string | undefined {
+  const named = call.subscribe?.framework_info.principal;
+  if (call.type !== "SUBSCRIBE" || principal === undefined || named === undefined || named === principal) return undefined;
+  return `Authenticated principal '${principal}' does not match principal '${named}' set in \`FrameworkInfo\``;
+}
+
+function subscribe(call: scheduler.Call, asked: scheduler.Call_Subscribe, request: ApiRequest): ApiAnswer {
+  const format = acceptedFormat(request);
+  if (!format.ok) return format.error;
+  if (header(request, "mesos-stream-id") !== undefined) {
+    return badRequest("Subscribe calls should not include the 'Mesos-Stream-Id' header");
+  }
+  const info = asked.framework_info;
+  const framework_info = info.principal === undefined ? { ...info, principal: request.principal } : info;
+  return {
+    kind: "subscribe",
+    format: format.value,
+    subscribe: { ...asked, framework_info },
+    frameworkId: call.framework_id?.value,
+    principal: request.principal,
+  };
+}
+
+function schedulerEvent(call: scheduler.Call, request: ApiRequest): ApiAnswer {
+  const rejected = call.type === "RECONCILE_OPERATIONS" ? rejectFormat(request) : undefined;
+  if (rejected !== undefined) return rejected;
+  const streamId = header(request, "mesos-stream-id");
+  return {
+    kind: "event",
+    event: { kind: "schedulerCall", requestId: request.requestId, streamId, call, principal: request.principal },
+  };
+}
+
+/** This call checks Accept too, although its answer has no body. */
+function rejectFormat(request: ApiRequest): HttpReply | undefined {
+  const format = acceptedFormat(request);
+  return format.ok ? undefined : format.error;
+}

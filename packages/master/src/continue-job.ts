@@ -1,0 +1,36 @@
+import { markNextUnreachable } from "./agents/recovered-agents.ts";
+import { takeDownNext } from "./agents/take-down.ts";
+import { continueRemoval } from "./frameworks/remove.ts";
+import { continueAllocation } from "./offers/allocate.ts";
+import { continueGivingBack } from "./offers/give-back.ts";
+import { askNext } from "./offers/inverse-offers.ts";
+import { tellOperations } from "./operations/reconcile.ts";
+import { wakeForFirst } from "./outbox/job-queue.ts";
+import { continueAccepting } from "./schedulers/call-queue.ts";
+import { type Job, type JobId, jobKey, type JobOf } from "./state/job.ts";
+import { continueAnswering, tellLatest } from "./tasks/reconcile.ts";
+import type { Turn } from "./turn.ts";
+
+/** The next slice of each kind of job; what is left after it goes back into the queue (`goOnLater`). */
+const slices: { readonly [Kind in Job["kind"]]: (turn: Turn, job: JobOf<Kind>) => void } = {
+  allocate: continueAllocation,
+  markUnreachable: markNextUnreachable,
+  giveBack: continueGivingBack,
+  accept: continueAccepting,
+  reconcile: continueAnswering,
+  reconcileAll: tellLatest,
+  askAboutMaintenance: askNext,
+  takeDown: takeDownNext,
+  reconcileOperations: tellOperations,
+  removeFramework: continueRemoval,
+};
+
+/** A job's turn has come: it leaves the queue, a slice of it is done, and the next job's turn is near. */
+export function continueJob(turn: Turn, id: JobId): void {
+  const { jobs } = turn.state;
+  const job = jobs.get(jobKey(id));
+  jobs.delete(jobKey(id));
+  const othersWait = jobs.size > 0;
+  if (job) (slices[job.kind] as (turn: Turn, job: Job) => void)(turn, job);
+  if (othersWait) wakeForFirst(turn); // Otherwise `goOnLater` has done it, if anything is left.
+}

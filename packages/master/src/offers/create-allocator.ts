@@ -1,0 +1,30 @@
+import { Allocator } from "@mesolite/allocator";
+import { err, must, ok, type Result } from "@mesolite/base";
+import { parseResources, type Quantities, quantitiesOf } from "@mesolite/resources";
+import type { MasterInfo } from "@mesolite/wire";
+import type { MasterFlags } from "../state/flags.ts";
+
+/** The allocator as the master's flags want it. */
+export function makeAllocator(flags: MasterFlags, info: MasterInfo): Allocator {
+  const least = parseMinAllocatable(flags.minAllocatableResources);
+  return new Allocator({
+    minAllocatable: must(least.ok ? least.value : undefined, "valid --min_allocatable_resources"), // Whoever reads flags has checked it.
+    fairSharingExcluded: flags.fairSharingExcludedResourceNames,
+    filterGpuResources: flags.filterGpuResources,
+    allocationIntervalMs: flags.allocationIntervalMs,
+    ...(flags.drawnOrder && { drawn: flags.drawnOrder }),
+    region: info.domain?.fault_domain?.region.name,
+  });
+}
+
+/** --min_allocatable_resources: alternatives separated by "|", as in "cpus:0.01|mem:32"; none: anything may be offered. */
+export function parseMinAllocatable(text: string): Result<readonly Quantities[]> {
+  const alternatives: Quantities[] = [];
+  for (const alternative of text.split("|")) {
+    if (alternative.trim() === "") continue;
+    const parsed = parseResources(alternative);
+    if (!parsed.ok) return err(parsed.error);
+    alternatives.push(quantitiesOf(parsed.value));
+  }
+  return ok(alternatives);
+}

@@ -1,0 +1,78 @@
+import type { Allocation } from "@mesolite/allocator";
+import type { Offer } from "@mesolite/wire";
+import { executorsOnAgent } from "../accounting/executors.ts";
+import { enterOffer } from "../accounting/offers.ts";
+import { offerFor } from "../outbox/downgrade.ts";
+import { tell } from "../outbox/scheduler-events.ts";
+import { parsePid } from "../protocol/pid.ts";
+import { advertisedInfo } from "../state/agent-markers.ts";
+import type { AgentRecord } from "../state/agent.ts";
+import type { FrameworkRecord } from "../state/framework.ts";
+import type { OfferRecord } from "../state/offer.ts";
+import { setTimer, type Turn } from "../turn.ts";
+
+/** Makes offers of one run's allocations and tells each framework all of its own in one event. */
+export function makeOffers(turn: Turn, allocations: readonly Allocation[]): void {
+  const byFramework = new Map<string, Offer[]>();
+  for (const allocation of allocations) {
+    const offer = makeOffer(turn, allocation);
+    if (!offer) continue;
+    const offers = byFramework.get(allocation.frameworkId);
+    if (offers) offers.push(offer);
+    else byFramework.set(allocation.frameworkId, [offer]);
+  }
+  for (const [frameworkId, offers] of byFramework) tellOffers(turn, frameworkId, offers);
+}
+
+function tellOffers(turn: Turn, frameworkId: string, offers: readonly Offer[]): void {
+  const framework = turn.state.frameworks.get(frameworkId);
+  if (!framework) return;
+  framework.metrics.offersSent += offers.length;
+  const shown = offers.map((offer) => offerFor(framework.capabilities, offer));
+  tell(turn, framework, { type: "OFFERS", offers: { offers: shown } });
+}
+
+/** Undefined when framework or agent cannot take part any more: the resources go back. */
+function makeOffer(turn: Turn, allocation: Allocation): Offer | undefined {
+  const { state, allocator, nowMs } = turn;
+  const framework = state.frameworks.get(allocation.frameworkId);
+  const agent = state.agents.get(allocation.agentId);
+  if (framework?.phase !== "active" || !agent?.connected) {
+    allocator.recover(allocation, nowMs);
+    return undefined;
+  }
+  const id = `${state.masterInfo.id}-O${state.next.offer++}`;
+  const offer = describe(turn, id, framework, agent, allocation);
+  const { frameworkId, agentId, role, resources } = allocation;
+  keepOffer(turn, { id, frameworkId, agentId, role, resources, offer, madeAtMs: nowMs });
+  return offer;
+}
+
+function describe(turn: Turn, id: string, framework: FrameworkRecord, agent: AgentRecord, allocation: Allocation): Offer {
+  const executors = executorsOnAgent(turn.state, agent.id, framework.id);
+  return {
+    id: { value: id },
+    framework_id: { value: framework.id },
+    agent_id: { value: agent.id },
+    hostname: agent.info.hostname,
+    url: urlOf(agent),
+    domain: agent.info.domain,
+    resources: allocation.resources,
+    attributes: advertisedInfo(agent).attributes,
+    ...(executors.length > 0 ? { executor_ids: executors.map((executor) => ({ value: executor.id })) } : {}),
+    unavailability: agent.unavailability,
+    allocation_info: { role: allocation.role },
+  };
+}
+
+/** Where an agent's own API is. */
+export function urlOf({ pid: text, info: { hostname } }: AgentRecord): Offer["url"] {
+  const pid = parsePid(text);
+  return pid && { scheme: "http", address: { hostname, ip: pid.ip, port: pid.port }, path: `/${pid.id}` };
+}
+
+function keepOffer(turn: Turn, offer: OfferRecord): void {
+  enterOffer(turn, offer);
+  const timeoutMs = turn.state.flags.offerTimeoutMs;
+  if (timeoutMs !== undefined) setTimer(turn, timeoutMs, { kind: "offerTimedOut", offerId: offer.id });
+}

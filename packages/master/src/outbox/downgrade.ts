@@ -1,0 +1,34 @@
+import { toPreRefinement } from "@mesolite/resources";
+import type { Offer, Resource, TaskInfo } from "@mesolite/wire";
+import type { AgentRecord } from "../state/agent.ts";
+
+/** A task in the form that the agent understands: old agents know neither allocation roles nor refined reservations. */
+export function taskForAgent(agent: Pick<AgentRecord, "capabilities">, task: TaskInfo): TaskInfo {
+  if (agent.capabilities.has("MULTI_ROLE") && agent.capabilities.has("RESERVATION_REFINEMENT")) return task;
+  const resources = resourcesFor(agent.capabilities, task.resources ?? []);
+  const { executor } = task;
+  if (!executor) return { ...task, resources };
+  return { ...task, resources, executor: { ...executor, resources: resourcesFor(agent.capabilities, executor.resources ?? []) } };
+}
+
+/** Resources as a peer without MULTI_ROLE or RESERVATION_REFINEMENT knows them. Refined reservations never reach the latter. */
+function resourcesFor(capabilities: ReadonlySet<string>, resources: readonly Resource[]): readonly Resource[] {
+  const withRoles = capabilities.has("MULTI_ROLE") ? resources : withoutAllocation(resources);
+  if (capabilities.has("RESERVATION_REFINEMENT")) return withRoles;
+  return toPreRefinement(withRoles) ?? withRoles;
+}
+
+/** The offer as its framework is shown it. */
+export function offerFor(capabilities: ReadonlySet<string>, offer: Offer): Offer {
+  const shown = { ...offer, resources: resourcesFor(capabilities, offer.resources ?? []) };
+  if (capabilities.has("MULTI_ROLE")) return shown;
+  const { allocation_info: _, ...withoutRole } = shown;
+  return withoutRole;
+}
+
+function withoutAllocation(resources: readonly Resource[]): readonly Resource[] {
+  return resources.map((resource) => {
+    const { allocation_info: _, ...rest } = resource;
+    return rest;
+  });
+}

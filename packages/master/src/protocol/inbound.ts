@@ -1,0 +1,59 @@
+// Messages and calls from agents and schedulers. They are events of the core, but the state also queues them.
+import type { internal, scheduler } from "@mesolite/wire";
+import { type DriverMessage, driverMessageNames } from "./driver-messages.ts";
+
+/** The libprocess messages that the master understands, told apart by `name`. Others are dropped, and logged, by the driver. */
+export type MasterMessage =
+  | { readonly name: "mesos.internal.RegisterSlaveMessage"; readonly body: internal.RegisterSlaveMessage }
+  | { readonly name: "mesos.internal.ReregisterSlaveMessage"; readonly body: internal.ReregisterSlaveMessage }
+  | { readonly name: "mesos.internal.UnregisterSlaveMessage"; readonly body: internal.UnregisterSlaveMessage }
+  | { readonly name: "mesos.internal.UpdateSlaveMessage"; readonly body: internal.UpdateSlaveMessage }
+  | { readonly name: "mesos.internal.UpdateOperationStatusMessage"; readonly body: internal.UpdateOperationStatusMessage }
+  | { readonly name: "mesos.internal.StatusUpdateMessage"; readonly body: internal.StatusUpdateMessage }
+  | { readonly name: "mesos.internal.ExitedExecutorMessage"; readonly body: internal.ExitedExecutorMessage }
+  | { readonly name: "mesos.internal.ExecutorToFrameworkMessage"; readonly body: internal.ExecutorToFrameworkMessage }
+  | { readonly name: "mesos.internal.PongSlaveMessage"; readonly body: internal.PongSlaveMessage }
+  | DriverMessage;
+
+/** Names of {@link MasterMessage}, for whoever decodes messages for the master. */
+export const masterMessageNames: readonly MasterMessage["name"][] = [
+  "mesos.internal.RegisterSlaveMessage",
+  "mesos.internal.ReregisterSlaveMessage",
+  "mesos.internal.UnregisterSlaveMessage",
+  "mesos.internal.UpdateSlaveMessage",
+  "mesos.internal.UpdateOperationStatusMessage",
+  "mesos.internal.StatusUpdateMessage",
+  "mesos.internal.ExitedExecutorMessage",
+  "mesos.internal.ExecutorToFrameworkMessage",
+  "mesos.internal.PongSlaveMessage",
+  ...driverMessageNames,
+];
+
+export interface MessageReceived {
+  readonly kind: "messageReceived";
+  /** The sender's pid: `slave(1)@10.0.0.1:5051`. */
+  readonly from: string;
+  readonly message: MasterMessage;
+}
+
+export interface LinkBroken {
+  readonly kind: "linkBroken";
+  readonly pid: string;
+}
+
+/** A scheduler call other than SUBSCRIBE that passed `schedulerCallProblem`. Answered by exactly one reply effect. */
+export interface SchedulerCalled {
+  readonly kind: "schedulerCall";
+  readonly requestId: string;
+  /** The Mesos-Stream-Id header. */
+  readonly streamId?: string | undefined;
+  readonly call: scheduler.Call;
+  readonly principal?: string | undefined;
+}
+
+/** The same call, but SUBSCRIBE, from a scheduler's libprocess driver. Nothing answers it: what is wrong is logged. */
+export interface DriverCalled {
+  readonly kind: "driverCall";
+  readonly pid: string;
+  readonly call: scheduler.Call;
+}

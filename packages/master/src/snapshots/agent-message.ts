@@ -1,0 +1,60 @@
+import { seenResources, type Viewer } from "@mesolite/http-api";
+import { toEndpoint } from "@mesolite/resources";
+import { AgentInfo, type AgentInfo_Capability, master } from "@mesolite/wire";
+import { drainInfo } from "../state/agent.ts";
+import { type AgentRecord, isActive } from "../state/index.ts";
+import { timeInfo } from "../state/task-status.ts";
+
+type Agent = master.Response_GetAgents_Agent;
+
+/** An agent as GET_AGENTS shows it. */
+export function agentMessage(agent: AgentRecord): Agent {
+  return {
+    agent_info: agent.info,
+    active: isActive(agent),
+    deactivated: agent.deactivated,
+    version: agent.version,
+    pid: agent.pid,
+    registered_time: timeInfo(agent.registeredAtMs),
+    reregistered_time: agent.reregisteredAtMs === undefined ? undefined : timeInfo(agent.reregisteredAtMs),
+    total_resources: toEndpoint(agent.total),
+    allocated_resources: toEndpoint(agent.used),
+    offered_resources: toEndpoint(agent.offered),
+    capabilities: [...agent.capabilities].map((type) => ({ type: type as AgentInfo_Capability["type"] })),
+    drain_info: drainInfo(agent.drain),
+    estimated_drain_start_time: agent.drain?.startedAtMs === undefined ? undefined : timeInfo(agent.drain.startedAtMs),
+  };
+}
+
+/** An agent without what is reserved for, or allocated to, roles that somebody may not see. */
+export function seenAgent(viewer: Viewer, agent: Agent): Agent {
+  if (viewer.seesAll) return agent;
+  return {
+    ...agent,
+    agent_info: seenInfo(viewer, agent.agent_info),
+    total_resources: seenResources(viewer, agent.total_resources),
+    allocated_resources: seenResources(viewer, agent.allocated_resources),
+    offered_resources: seenResources(viewer, agent.offered_resources),
+  };
+}
+
+/** The same of what an agent says of itself. */
+export function seenInfo(viewer: Viewer, info: AgentInfo): AgentInfo {
+  return viewer.seesAll ? info : { ...info, resources: seenResources(viewer, info.resources) };
+}
+
+/**
+ * An agent's info as JSON inside the master's answers. These show `checkpoint`, which events to frameworks keep to the binary
+ * form, so the codec leaves it out.
+ */
+export function agentInfoText(info: AgentInfo): string {
+  const text = AgentInfo.toJsonText(info);
+  return info.checkpoint === undefined ? text : `${text.slice(0, -1)},"checkpoint":${info.checkpoint}}`;
+}
+
+/** JSON of {@link agentMessage}, its info as {@link agentInfoText} has it. */
+export function agentText(agent: Agent): string {
+  const text = master.Response_GetAgents_Agent.toJsonText(agent);
+  const plain = `{"agent_info":${AgentInfo.toJsonText(agent.agent_info)}`;
+  return text.startsWith(plain) ? `{"agent_info":${agentInfoText(agent.agent_info)}${text.slice(plain.length)}` : text;
+}

@@ -1,0 +1,29 @@
+/**
+ * An agent of the first Mesolite release ignores all operations, and runs a task that has a persistent volume in a plain sandbox. Its
+ * registration is the same as that of a Mesos 1.12.0 agent without reservations. The master therefore rejects reservations and volumes
+ * on both until the agent responds to a probe, which only Mesos does: see `volume-probe.ts`.
+ */
+import { checkpointedOf } from "@mesolite/resources";
+import type { Resource } from "@mesolite/wire";
+import type { AgentRecord } from "./agent.ts";
+
+const firstReleaseVersion = "1.12.0";
+
+/** The first release never lists operations or checkpointed resources in a registration, even after a downgrade. */
+export function mayBeFirstRelease(
+  agent: Pick<AgentRecord, "version" | "capabilities" | "checkpointed" | "listsOperations">,
+): boolean {
+  const { version, capabilities, checkpointed, listsOperations } = agent;
+  return (
+    version === firstReleaseVersion && capabilities.has("RESOURCE_PROVIDER") && !listsOperations && checkpointed.length === 0
+  );
+}
+
+/** Returns an error message if the resources include a dynamic reservation or a persistent volume that the agent would not store. */
+export function volumeSupportProblem(
+  { id, info, mayIgnoreVolumes }: AgentRecord,
+  resources: readonly Resource[] = [],
+): string | undefined {
+  if (!mayIgnoreVolumes || checkpointedOf(resources).length === 0) return undefined;
+  return `Agent ${id} (${info.hostname}) does not support reservations or persistent volumes: upgrade the agent`;
+}

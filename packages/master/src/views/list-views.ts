@@ -1,0 +1,46 @@
+import { arrayParts } from "@mesolite/http-api";
+import { snapshotFrameworks } from "../snapshots/cluster-snapshot.ts";
+import type { ApiContext } from "./context.ts";
+import { agentFullMembers, agentReservationMembers, agentMembers } from "./json/agent-json.ts";
+import { frameworksParts, recoveredAgentJson } from "./state-view.ts";
+
+type Query = ReadonlyMap<string, string>;
+
+/** GET /slaves: agents with whole resources besides their sums; `?slave_id=` picks one. `?view=reservations` leaves out most fields. */
+export function slavesParts(context: ApiContext, query: Query): Generator<string, void, undefined> {
+  const wanted = query.get("slave_id");
+  const picked = <T extends { readonly id: string }>(records: Iterable<T>): T[] =>
+    [...records].filter((record) => wanted === undefined || record.id === wanted);
+  const { viewer } = context;
+  const isBrief = query.get("view") === "reservations";
+  const agents = picked(context.state.agents.values());
+  const recovered = picked(context.state.recoveredAgents.values());
+  return (function* () {
+    yield '{"slaves":';
+    yield* arrayParts(agents, (agent) =>
+      isBrief
+        ? `{${agentReservationMembers(agent, viewer)}}`
+        : `{${agentMembers(agent, viewer)},${agentFullMembers(agent, viewer)}}`,
+    );
+    yield ',"recovered_slaves":';
+    yield* arrayParts(recovered, recoveredAgentJson);
+    yield "}";
+  })();
+}
+
+/** GET /frameworks; `?framework_id=` picks one. */
+export function frameworksListParts(context: ApiContext, query: Query): Generator<string, void, undefined> {
+  const wanted = query.get("framework_id");
+  const { frameworks, completedFrameworks } = snapshotFrameworks(
+    context.state,
+    context.viewer,
+    (id) => wanted === undefined || id === wanted,
+  );
+  return (function* () {
+    yield '{"frameworks":';
+    yield* frameworksParts(frameworks);
+    yield ',"completed_frameworks":';
+    yield* frameworksParts(completedFrameworks);
+    yield ',"unregistered_frameworks":[]}';
+  })();
+}

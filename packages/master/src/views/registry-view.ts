@@ -1,0 +1,89 @@
+import { arrayParts, quote, type Viewer } from "@mesolite/http-api";
+import { toPreRefinement } from "@mesolite/resources";
+import { type AgentInfo, DrainInfo, MachineInfo, maintenance, MasterInfo, quota, WeightInfo } from "@mesolite/wire";
+import { agentInfoText, seenInfo } from "../snapshots/agent-message.ts";
+import { drainInfo } from "../state/agent.ts";
+import type { AgentDrain, MasterState } from "../state/index.ts";
+import type { ApiContext } from "./context.ts";
+import { seenSchedule, seenWeights } from "./settings.ts";
+
+// GET /registrar(1)/registry: what a successor would recover, in the shape of the original's one registry message although it
+// is stored in many pieces here. Lists that are empty are left out.
+
+export function registryParts(context: ApiContext): Generator<string, void, undefined> {
+  const { state } = context;
+  const lists = registryLists(context);
+  return (function* () {
+    yield `{"master":{"info":${MasterInfo.toJsonText(state.masterInfo)}}`;
+    for (const [open, items, close] of lists) {
+      if (items.length === 0) continue;
+      yield `,${open}`;
+      yield* arrayParts(items, (write) => write());
+      yield close;
+    }
+    yield "}";
+  })();
+}
+
+/** What stands before a list, its items (written when their turn comes) and what stands after it. */
+type RegistryList = readonly [open: string, items: readonly (() => string)[], close: string];
+
+function registryLists(context: ApiContext): readonly RegistryList[] {
+  const { state, viewer } = context;
+  const admitted = [...state.agents.values(), ...state.recoveredAgents.values()];
+  const agents = admitted.map(
+    (agent) => () =>
+      `{"deactivated":${agent.deactivated}${drainMember(agent.drain)},"info":${agentInfoText(oldForm(agent.info, viewer))}}`,
+  );
+  const unreachable = [...state.unreachableAgents.values()].map(
+    (agent) => () =>
+      `{"deactivated":${agent.deactivated}${drainMember(agent.drain)},${identity(agent.id, agent.unreachableSinceMs)}}`,
+  );
+  const gone = [...state.goneAgents.values()].map((agent) => () => `{${identity(agent.id, agent.goneSinceMs)}}`);
+  const quotas = [...state.quotas.values()]
+    .filter(({ role }) => viewer.may("get_quotas", role))
+    .map((config) => () => quota.QuotaConfig.toJsonText(config));
+  const weights = seenWeights(context).map((info) => () => `{"info":${WeightInfo.toJsonText(info)}}`);
+  const known = viewer.may("get_maintenance_schedules") ? [...state.machines.values()] : [];
+  const machines = known.map(
+    ({ id, mode, unavailability }) =>
+      () =>
+        `{"info":${MachineInfo.toJsonText({ id, mode, unavailability })}}`,
+  );
+  const schedule = seenSchedule(context);
+  const schedules = schedule.windows ? [() => maintenance.Schedule.toJsonText(schedule)] : [];
+  return [
+    ['"machines":{"machines":', machines, "}"],
+    ['"schedules":', schedules, ""],
+    ['"minimum_capabilities":', minimumCapabilities(state).map((name) => () => `{"capability":"${name}"}`), ""],
+    ['"quota_configs":', quotas, ""],
+    ['"slaves":{"slaves":', agents, "}"],
+    ['"unreachable":{"slaves":', unreachable, "}"],
+    ['"gone":{"slaves":', gone, "}"],
+    ['"weights":', weights, ""],
+  ];
+}
+
+function drainMember(drain: AgentDrain | undefined): string {
+  const info = drainInfo(drain);
+  return info === undefined ? "" : `,"drain_info":${DrainInfo.toJsonText(info)}`;
+}
+
+/** The registry keeps resources in the form before refined reservations, as long as that can say them. */
+function oldForm(info: AgentInfo, viewer: Viewer): AgentInfo {
+  const { resources = [] } = seenInfo(viewer, info);
+  return { ...info, resources: toPreRefinement(resources) ?? resources };
+}
+
+function identity(id: string, sinceMs: number): string {
+  return `"id":{"value":${quote(id)}},"timestamp":{"nanoseconds":${sinceMs * 1e6}}`;
+}
+
+/** What a successor must be able to understand. */
+function minimumCapabilities(state: MasterState): string[] {
+  const needed: string[] = [];
+  const deactivated = [...state.agents.values(), ...state.recoveredAgents.values(), ...state.unreachableAgents.values()];
+  if (deactivated.some((agent) => agent.deactivated)) needed.push("AGENT_DRAINING");
+  if (state.quotas.size > 0) needed.push("QUOTA_V2");
+  return needed;
+}

@@ -1,0 +1,82 @@
+// Checks that the directories inside a package import in one direction.
+import { dirname, join } from "node:path/posix";
+
+/**
+ * The parts of each package's `src/`, lowest first. A file may import from its own part and from earlier parts. Type imports count.
+ *
+ * A part is a directory (with a trailing slash) or a file. A subdirectory belongs to its parent unless it is listed itself.
+ * @type {Record<string, readonly string[]>}
+ */
+export const directoryOrder = {
+  master: [
+    // Data, and pure functions of it.
+    "protocol/",
+    "state/",
+    "permissions/",
+    "snapshots/",
+    // The contract with the runtime.
+    "events.ts",
+    "effects.ts",
+    "turn.ts",
+    // What every handler uses: sending, persisting, and keeping the records and the allocator consistent.
+    "outbox/",
+    "registry/",
+    "accounting/",
+    "authentication/",
+    // Event handlers.
+    "offers/",
+    "frameworks/",
+    "agents/",
+    "tasks/",
+    "operations/",
+    "registration/",
+    "accept/operations/",
+    "accept/",
+    "schedulers/",
+    // HTTP.
+    "views/",
+    "operator-calls/",
+    "api/",
+    // Entry points.
+    "continue-job.ts",
+    "start.ts",
+    "master.ts",
+    "digest.ts",
+    "recorded-master.ts",
+    "index.ts",
+  ],
+};
+
+/**
+ * Returns one message for each import against the order, each file outside every part, and each part without files.
+ * @param {string} src the package's source directory, used in messages
+ * @param {readonly string[]} order
+ * @param {ReadonlyMap<string, readonly string[]>} importsByFile import specifiers by file path relative to `src`
+ * @returns {string[]}
+ */
+export function checkDirectoryOrder(src, order, importsByFile) {
+  const problems = [];
+  const usedParts = new Set();
+  for (const [file, specifiers] of importsByFile) {
+    const part = partOf(order, file);
+    if (part === undefined) {
+      problems.push(`${src}/${file}: is not in any part listed in scripts/directory-order.mjs; move it or list it there`);
+      continue;
+    }
+    usedParts.add(part);
+    for (const specifier of specifiers.filter((each) => each.startsWith("."))) {
+      const imported = partOf(order, join(dirname(file), specifier));
+      if (order.indexOf(imported) > order.indexOf(part))
+        problems.push(`${src}/${file}: imports ${specifier}, but ${imported} is above ${part} in scripts/directory-order.mjs`);
+    }
+  }
+  for (const part of order.filter((each) => !usedParts.has(each)))
+    problems.push(`${src}/${part}: has no source files; remove it from scripts/directory-order.mjs`);
+  return problems;
+}
+
+/** Returns the most specific part that contains the file. */
+function partOf(order, file) {
+  const matches = order.filter((part) => (part.endsWith("/") ? file.startsWith(part) : file === part));
+  return matches.sort((left, right) => right.length - left.length)[0];
+}
