@@ -45,6 +45,48 @@ export const directoryOrder = {
     "recorded-master.ts",
     "index.ts",
   ],
+  marathon: [
+    // Definitions, records, and pure functions of them.
+    "slices.ts",
+    "config.ts",
+    "store-keys.ts",
+    "runspec/",
+    "refusal.ts",
+    "model/",
+    // The contract with the runtime.
+    "events/",
+    "messages.ts",
+    "state/",
+    "turn.ts",
+    // Decisions that read the state.
+    "secrets/",
+    "rights/",
+    "matching/",
+    // Event handlers.
+    "outbox/",
+    "probes/",
+    "instances/",
+    "volumes/",
+    "health/",
+    "scaling/",
+    "versions/",
+    "every-agent/",
+    "launch-queue/",
+    "jobs/",
+    "deployments/",
+    "scheduler/",
+    // What is built on the state: diagnosis, migration and HTTP.
+    "explain/",
+    "dry-run/",
+    "takeover/",
+    "backup/",
+    "api/",
+    // Entry points.
+    "recover.ts",
+    "settle.ts",
+    "marathon.ts",
+    "index.ts",
+  ],
 };
 
 /**

@@ -27,19 +27,19 @@ function check(files: Record<string, string | null>): { status: number | null; p
 describe("the order of directories inside a package", () => {
   it("allows imports from the same part and from lower parts, and any import in a test", () => {
     const result = check({
-      "api/deep/b.ts": 'import { a } from "../a.ts";\nimport { b } from "../../state/a.ts";',
-      "accept/b.ts": 'import { a } from "./operations/a.ts";',
-      "state/a.test.ts": 'import { a } from "../master.ts";',
+      "api/deep/b.ts": "import { a } from '../a.ts';\nimport { b } from '../../state/a.ts';",
+      "accept/b.ts": "import { a } from './operations/a.ts';",
+      "state/a.test.ts": "import { a } from '../master.ts';",
     });
     expect(result).toEqual({ status: 0, problems: [] });
   });
 
   it.each([
-    ["an import", "state/b.ts", 'import { a } from "../api/a.ts";', "api/ is above state/"],
-    ["a type import", "state/b.ts", 'import type {\n  A,\n} from "../api/a.ts";', "api/ is above state/"],
-    ["an inline type import", "state/b.ts", 'type A = import("../api/a.ts").A;', "api/ is above state/"],
-    ["a re-export", "state/b.ts", 'export * from "../turn.ts";', "turn.ts is above state/"],
-    ["an import in a listed subdirectory", "accept/operations/b.ts", 'import "../a.ts";', "accept/ is above accept/operations/"],
+    ["an import", "state/b.ts", "import { a } from '../api/a.ts';", "api/ is above state/"],
+    ["a type import", "state/b.ts", "import type {\n  A,\n} from '../api/a.ts';", "api/ is above state/"],
+    ["an inline type import", "state/b.ts", "type A = import('../api/a.ts').A;", "api/ is above state/"],
+    ["a re-export", "state/b.ts", "export * from '../turn.ts';", "turn.ts is above state/"],
+    ["an import in a listed subdirectory", "accept/operations/b.ts", "import '../a.ts';", "accept/ is above accept/operations/"],
   ])("rejects %s from a higher part", (_, file, text, message) => {
     expect(check({ [file]: text })).toEqual({ status: 1, problems: [expect.stringContaining(message)] });
   });

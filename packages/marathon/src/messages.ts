@@ -1,8 +1,8 @@
 import type { CommonEffect } from "@mesolite/base";
 import type { FrameworkInfo, Resource, scheduler } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
-import type { PublishedEvent } from "./events/published-event.ts";
-import type { AgentInfo } from "./instances/instance.ts";
+import type { PublishedEvent } from "./events/event-types.ts";
+import type { AgentInfo } from "./model/instance.ts";
 
 /** What happens to Marathon. */
 export type MarathonEvent =

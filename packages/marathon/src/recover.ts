@@ -1,28 +1,28 @@
 import { Random } from "@mesolite/base";
 import { decodeUtf8 } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
+import { withDerivedHealth } from "./model/containers.ts";
+import { beginDeployment, type DeploymentPlan } from "./model/deployment.ts";
+import type { Instance } from "./model/instance.ts";
+import type { StoredSecret } from "./model/stored-secret.ts";
 import type { App } from "./runspec/app/app.ts";
 import { withNewFields } from "./runspec/field.ts";
 import { appFields } from "./runspec/fields.ts";
-import { podOf } from "./runspec/pod/pod.ts";
 import { podAsApp } from "./runspec/pod/pod-as-app.ts";
+import { podOf } from "./runspec/pod/pod.ts";
 import { savedPod } from "./runspec/pod/read-pod.ts";
 import { emptyRoot, type GroupNode, newRoot, type RootChange } from "./runspec/root.ts";
 import { timestampOf } from "./runspec/timestamp.ts";
-import { DeploymentIndex } from "./deployments/deployment-index.ts";
-import { beginDeployment, type DeploymentPlan } from "./deployments/deployment.ts";
-import { newHealthState } from "./health/health-state.ts";
-import { withDerivedHealth } from "./instances/containers.ts";
-import { InstanceIndex } from "./instances/instance-index.ts";
-import type { Instance } from "./instances/instance.ts";
-import { newKillState } from "./instances/kill-state.ts";
-import { recoverJobs } from "./jobs/job-state.ts";
-import { newCounters } from "./metrics.ts";
-import { newReviveState } from "./launch-queue/revive-state.ts";
-import type { StoredSecret } from "./secrets/stored-secret.ts";
-import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownFields } from "./state.ts";
+import { DeploymentIndex } from "./state/deployment-index.ts";
+import { newHealthState } from "./state/health-state.ts";
+import { InstanceIndex } from "./state/instance-index.ts";
+import { recoverJobs } from "./state/job-state.ts";
+import { newKillState } from "./state/kill-state.ts";
+import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownFields } from "./state/marathon-state.ts";
+import { newCounters } from "./state/metrics.ts";
+import { newReviveState } from "./state/revive-state.ts";
+import { newVolumeState } from "./state/volume-state.ts";
 import { storeKeys } from "./store-keys.ts";
-import { newVolumeState } from "./volumes/volume-state.ts";
 
 /** The state of a Marathon that has just started: what the store holds, and nothing else. */
 export function recoverState(

@@ -1,16 +1,16 @@
 import { assert } from "@mesolite/base";
+import { keepStableScale } from "./deployments/actions.ts";
 import { advance, deploymentBusyWith } from "./deployments/run-deployments.ts";
 import { followAgents, keepOnePerAgent, leaveOtherAgents } from "./every-agent/follow-agents.ts";
-import { giveUpAll, scaleTo } from "./instances/scale-app.ts";
 import { settleRuns } from "./jobs/settle-runs.ts";
-import { specOf } from "./runspec/spec-of.ts";
 import { processOffers } from "./launch-queue/process-offers.ts";
 import { refreshQueue } from "./launch-queue/refresh-queue.ts";
 import { settleOfferDemand } from "./launch-queue/revive.ts";
+import { giveUpAll, scaleTo } from "./scaling/scale-app.ts";
+import { specOf } from "./state/spec-of.ts";
 import { setTimer, type Turn } from "./turn.ts";
+import { recordIfSteady } from "./versions/version-health.ts";
 import { preferRetained } from "./volumes/reuse-retained.ts";
-import { keepStableScale } from "./deployments/actions.ts";
-import { recordIfSteady } from "./deployments/version-health.ts";
 
 /** Looking at an app may touch it again; a handful of rounds brings every app to rest. More would be two rules that undo each other. */
 const maxRounds = 50;

@@ -1,12 +1,12 @@
 import * as base from "@mesolite/base";
 import { encodeAllUtf8, type scheduler } from "@mesolite/wire";
-import { timestampOf } from "./runspec/timestamp.ts";
-import { jobPath } from "./jobs/run-spec.ts";
 import type { MarathonEventType } from "./events/event-types.ts";
-import { countCall } from "./metrics.ts";
 import type { MarathonEffect, MarathonTimer } from "./messages.ts";
+import { jobPath } from "./runspec/job/run-spec.ts";
+import { timestampOf } from "./runspec/timestamp.ts";
 import { appsPerSlice } from "./slices.ts";
-import type { MarathonState } from "./state.ts";
+import type { MarathonState } from "./state/marathon-state.ts";
+import { countCall } from "./state/metrics.ts";
 
 export { clearTimer, log } from "@mesolite/base";
 

@@ -1,11 +1,11 @@
 /** Whatever Ann, who has what is below /eng, sends among the requests of Olga, who has everything: the rest stays as it is. */
 import { parseAcls } from "@mesolite/http-api";
-import fc from "fast-check";
 import { expect, it } from "vitest";
-import { affectedApps } from "../src/deployments/deployment.ts";
+import { affectedApps } from "../src/model/deployment.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 import type { HttpAnswer } from "./http-answer.ts";
+import fc from "fast-check";
 
 const of = (name: string, ...values: string[]) => ({ principals: { values: [name] }, apps: { values } });
 const rules = [of("olga", "/", "/%"), of("ann", "/eng/%")];

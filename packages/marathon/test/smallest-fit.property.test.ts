@@ -1,14 +1,14 @@
 import { Random } from "@mesolite/base";
 import type { Offer, Resource } from "@mesolite/wire";
-import fc from "fast-check";
 import { expect, it } from "vitest";
 import { defaultConfig } from "../src/config.ts";
-import type { App } from "../src/runspec/app/app.ts";
-import { newApp, readRawApp } from "../src/runspec/app/read-app.ts";
-import type { Instance } from "../src/instances/instance.ts";
 import { amountOf, matchOffer, type ScalarName } from "../src/matching/match-offer.ts";
 import { OfferPool } from "../src/matching/offer-pool.ts";
 import { applyFit, type FitChange, smallestFit } from "../src/matching/smallest-fit.ts";
+import type { Instance } from "../src/model/instance.ts";
+import type { App } from "../src/runspec/app/app.ts";
+import { newApp, readRawApp } from "../src/runspec/app/read-app.ts";
+import fc from "fast-check";
 
 const context = { config: defaultConfig, nowMs: 1_000_000, homeRegion: "here" };
 

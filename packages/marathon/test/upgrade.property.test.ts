@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { capacityBounds, replaceMoves } from "../src/deployments/replace.ts";
+import { capacityBounds, replaceMoves } from "../src/model/replace.ts";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 
 const capacity = fc.constantFrom(0, 0.1, 0.25, 0.5, 0.75, 1);

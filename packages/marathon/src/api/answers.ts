@@ -1,5 +1,5 @@
-import type { DeploymentPlan } from "../deployments/deployment.ts";
 import type { Answer, Query } from "../messages.ts";
+import type { DeploymentPlan } from "../model/deployment.ts";
 import { type Refusal, wordsOf } from "../refusal.ts";
 
 export function json(value: unknown, status = 200, headers?: Readonly<Record<string, string>>): Answer {

@@ -1,7 +1,7 @@
-import type { App } from "../runspec/app/app.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
-import { shownApp } from "../every-agent/coverage.ts";
-import type { MarathonState } from "../state.ts";
+import type { App } from "../runspec/app/app.ts";
+import { shownApp } from "../state/coverage.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { tasksOf } from "./task-json.ts";
 import { countTasks, taskStats } from "./task-stats.ts";
 

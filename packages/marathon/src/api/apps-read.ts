@@ -1,10 +1,10 @@
-import type { App } from "../runspec/app/app.ts";
+import { viewOf, type Visitor } from "../rights/rights.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
+import type { App } from "../runspec/app/app.ts";
 import { appAt, appsOf, isPod, podAt } from "../runspec/kinds.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import { readVersion } from "../runspec/timestamp.ts";
-import { viewOf, type Visitor } from "../rights/rights.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { json, refusalAnswer, text } from "./answers.ts";
 import { appInfo, appInfoText, parseAppEmbed } from "./app-info.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";

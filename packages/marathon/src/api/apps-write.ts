@@ -1,15 +1,4 @@
 import { err, ok, type Result } from "@mesolite/base";
-import type { App } from "../runspec/app/app.ts";
-import { appToJson } from "../runspec/app/app-json.ts";
-import type { RawApp } from "../runspec/app/app-schema.ts";
-import { violation } from "../runspec/failure.ts";
-import { appAt, podAt } from "../runspec/kinds.ts";
-import { absoluteId } from "../runspec/path-id.ts";
-import { checkRawApp, newApp, readRawApp, updatedApp } from "../runspec/app/read-app.ts";
-import { readApps } from "../runspec/read-group.ts";
-import { putApp, type Root } from "../runspec/root.ts";
-import { readVersion } from "../runspec/timestamp.ts";
-import type { DeploymentPlan } from "../deployments/deployment.ts";
 import {
   type Edit,
   editAtOnce,
@@ -19,14 +8,25 @@ import {
   updateRoot,
   type UpdateOptions,
 } from "../deployments/update-root.ts";
-import type { ApiRequestEvent } from "../messages.ts";
-import { shownApp } from "../every-agent/coverage.ts";
 import { withoutInstances } from "../every-agent/sent-instances.ts";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
+import type { ApiRequestEvent } from "../messages.ts";
+import type { DeploymentPlan } from "../model/deployment.ts";
 import { invalid, type Refusal } from "../refusal.ts";
-import type { Sliced } from "../slices.ts";
 import { forbiddenIfHidden } from "../rights/conceal.ts";
 import { forbidden } from "../rights/rights.ts";
+import { appToJson } from "../runspec/app/app-json.ts";
+import type { RawApp } from "../runspec/app/app-schema.ts";
+import type { App } from "../runspec/app/app.ts";
+import { checkRawApp, newApp, readRawApp, updatedApp } from "../runspec/app/read-app.ts";
+import { violation } from "../runspec/failure.ts";
+import { appAt, podAt } from "../runspec/kinds.ts";
+import { absoluteId } from "../runspec/path-id.ts";
+import { readApps } from "../runspec/read-group.ts";
+import { putApp, type Root } from "../runspec/root.ts";
+import { readVersion } from "../runspec/timestamp.ts";
+import type { Sliced } from "../slices.ts";
+import { shownApp } from "../state/coverage.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Moment, Turn } from "../turn.ts";
 import { deploymentHeader, deploymentStarted, flag, json } from "./answers.ts";

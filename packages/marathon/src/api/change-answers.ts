@@ -1,7 +1,7 @@
 import { err } from "@mesolite/base";
-import type { DeploymentPlan } from "../deployments/deployment.ts";
 import type { RootUpdate } from "../deployments/update-root.ts";
 import type { Answer } from "../messages.ts";
+import type { DeploymentPlan } from "../model/deployment.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { Turn } from "../turn.ts";

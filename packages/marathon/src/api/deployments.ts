@@ -1,18 +1,18 @@
-import { actionJson, affectedApps, affectedPods, type Deployment, isPaused, stepJson } from "../deployments/deployment.ts";
 import { pauseSeconds } from "../deployments/deployment-times.ts";
-import { cancelDeployment } from "../deployments/run-deployments.ts";
 import { nextToPromote, promote } from "../deployments/promote.ts";
 import { rollBackDeployment } from "../deployments/roll-back.ts";
+import { cancelDeployment } from "../deployments/run-deployments.ts";
+import { actionJson, affectedApps, affectedPods, type Deployment, isPaused, stepJson } from "../model/deployment.ts";
+import type { Forbidden } from "../refusal.ts";
 import { forbiddenMember, type Requester } from "../rights/conceal.ts";
 import { forbidden, type Sees, viewOf } from "../rights/rights.ts";
-import type { Forbidden } from "../refusal.ts";
-import type { MarathonState } from "../state.ts";
+import { absoluteId } from "../runspec/path-id.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { deploymentStarted, flag, json, refusalAnswer } from "./answers.ts";
 import { readinessResults } from "./app-info.ts";
 import { answered, refused } from "./change-answers.ts";
 import type { Change, Read, Write } from "./request.ts";
 import { waitsFor } from "./waits-for.ts";
-import { absoluteId } from "../runspec/path-id.ts";
 
 /** `?embed=waitsFor` asks for what Marathon's own clients don't know: strict ones refuse unknown keys. */
 export const listDeployments: Read = (state, _params, request) => {

@@ -1,13 +1,13 @@
+import { helpFor } from "../explain/advice.ts";
+import type { Cause } from "../explain/causes.ts";
+import { causeText, fitText, mismatchText } from "../explain/explain-text.ts";
+import { type AgentMisfit, explain } from "../explain/explain.ts";
+import { forbidden, type Sees, viewOf } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
 import { absoluteId } from "../runspec/path-id.ts";
-import type { Cause } from "../explain/causes.ts";
-import { type AgentMisfit, explain } from "../explain/explain.ts";
-import { helpFor } from "../explain/advice.ts";
-import { causeText, fitText, mismatchText } from "../explain/explain-text.ts";
-import { forbidden, type Sees, viewOf } from "../rights/rights.ts";
-import type { MarathonState } from "../state.ts";
-import { getApp } from "./apps-read.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { json, refusalAnswer } from "./answers.ts";
+import { getApp } from "./apps-read.ts";
 import type { Read } from "./request.ts";
 
 /** Not of Marathon: why an app waits, as data and in words. An app that is itself called explain is shown as an app. */

@@ -1,5 +1,5 @@
 import type { Answer } from "../messages.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import type { Params } from "./request.ts";
 import { routes, type Route } from "./routes.ts";
 

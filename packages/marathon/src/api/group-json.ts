@@ -1,11 +1,11 @@
 import { must } from "@mesolite/base";
-import { appsWithin, byParent, type GroupNode, type Root } from "../runspec/root.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isPod, type PodAsApp } from "../runspec/kinds.ts";
-import type { MarathonState } from "../state.ts";
+import { appsWithin, byParent, type GroupNode, type Root } from "../runspec/root.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { type AppEmbed, appInfoText, parseAppEmbed } from "./app-info.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import { podStatus } from "./pod-status.ts";
-import { type AppEmbed, appInfoText, parseAppEmbed } from "./app-info.ts";
 
 export interface GroupEmbed {
   readonly apps: boolean;

@@ -1,12 +1,12 @@
 import { err, ok, type Result } from "@mesolite/base";
+import { rootAt } from "../deployments/old-root.ts";
+import type { Refusal } from "../refusal.ts";
+import { forbidden, seenOf, type Visitor } from "../rights/rights.ts";
 import { appsOf } from "../runspec/kinds.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
 import { readVersion } from "../runspec/timestamp.ts";
-import { rootAt } from "../deployments/old-root.ts";
-import type { Refusal } from "../refusal.ts";
-import { forbidden, seenOf, type Visitor } from "../rights/rights.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { json, refusalAnswer } from "./answers.ts";
 import { parseAppEmbed, appInfo } from "./app-info.ts";
 import { groupPieces, parseGroupEmbed } from "./group-json.ts";

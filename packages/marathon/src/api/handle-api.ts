@@ -1,7 +1,7 @@
 import { unreachable } from "@mesolite/base";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
-import type { MarathonState } from "../state.ts";
 import type { Sliced } from "../slices.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { flag, json } from "./answers.ts";
 import { findRoute, plainPath, withCommonHeaders } from "./find-route.ts";
 import { type DryRun, forecastChange } from "./forecast-change.ts";

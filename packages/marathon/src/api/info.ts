@@ -1,8 +1,8 @@
 import { accepts, groupsWithoutPolicy } from "@mesolite/http-api";
 import { readErrand } from "../backup/errand.ts";
-import type { MarathonState } from "../state.ts";
-import { storeKeys } from "../store-keys.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { storeKeys } from "../store-keys.ts";
 import { json, refusalAnswer } from "./answers.ts";
 import type { Read, Write } from "./request.ts";
 

@@ -1,12 +1,12 @@
+import { taskStateOf, type Condition } from "../model/condition.ts";
+import { hasLiveTask } from "../model/instance.ts";
+import type { FinishedRun, JobHistory } from "../model/job-history.ts";
+import type { ActiveRun, EndedTask } from "../model/job-run.ts";
+import type { Job, Schedule } from "../runspec/job/job.ts";
+import { nextAfter } from "../runspec/job/timetable.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import { taskStateOf, type Condition } from "../instances/condition.ts";
-import { hasLiveTask } from "../instances/instance.ts";
-import type { FinishedRun, JobHistory } from "../jobs/job-history.ts";
-import type { ActiveRun, EndedTask } from "../jobs/job-run.ts";
-import { historyOf, marksOf, wallMs } from "../jobs/job-state.ts";
-import type { Job, Schedule } from "../jobs/job.ts";
-import { nextAfter } from "../jobs/timetable.ts";
-import type { MarathonState } from "../state.ts";
+import { historyOf, marksOf, wallMs } from "../state/job-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /** What a job is shown with beside its definition. */
 export const embeds = ["activeRuns", "schedules", "history", "historySummary"] as const;

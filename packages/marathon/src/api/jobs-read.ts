@@ -1,12 +1,12 @@
 /** `/v1/jobs` as Metronome has it: what is there. */
 import { err, ok, type Result } from "@mesolite/base";
-import { jobPath } from "../jobs/run-spec.ts";
-import type { Job } from "../jobs/job.ts";
 import type { Answer, Query } from "../messages.ts";
-import type { OfferStats } from "../launch-queue/offer-stats.ts";
 import type { Refusal } from "../refusal.ts";
 import { viewOf } from "../rights/rights.ts";
-import type { MarathonState } from "../state.ts";
+import type { Job } from "../runspec/job/job.ts";
+import { jobPath } from "../runspec/job/run-spec.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import type { OfferStats } from "../state/offer-stats.ts";
 import { json, refusalAnswer } from "./answers.ts";
 import { type Embed, embeds, jobJson, runJson, scheduleJson } from "./job-json.ts";
 import { arrayPieces } from "./json-pieces.ts";

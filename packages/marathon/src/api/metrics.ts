@@ -1,7 +1,7 @@
 import { prometheusText, prometheusType } from "@mesolite/http-api";
-import { countersByName } from "../metrics.ts";
 import { podsOf } from "../runspec/kinds.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { countersByName } from "../state/metrics.ts";
 import { json, refusalAnswer } from "./answers.ts";
 import type { ProcessView, Read } from "./request.ts";
 

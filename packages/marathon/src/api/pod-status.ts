@@ -1,15 +1,15 @@
 /** What runs of a pod, as GET /v2/pods/{id}::status tells it. States, conditions and messages are those of Marathon. */
-import { isTerminal, taskStateOf } from "../instances/condition.ts";
-import { type ContainerRun, type Instance, isScheduled, type Task } from "../instances/instance.ts";
-import { instanceIdOfTask } from "../instances/task-id.ts";
-import { definitionOf } from "../runspec/definition-of.ts";
+import { isTerminal, taskStateOf } from "../model/condition.ts";
+import { type ContainerRun, type Instance, isScheduled, type Task } from "../model/instance.ts";
+import { instanceIdOfTask } from "../model/task-id.ts";
 import { podToJson } from "../runspec/definition-json.ts";
 import type { PodAsApp } from "../runspec/kinds.ts";
-import { podOf, type Pod } from "../runspec/pod/pod.ts";
 import type { PodContainer } from "../runspec/pod/parts.ts";
 import { sumOf } from "../runspec/pod/pod-as-app.ts";
+import { podOf, type Pod } from "../runspec/pod/pod.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import type { MarathonState, TaskFailure } from "../state.ts";
+import type { MarathonState, TaskFailure } from "../state/marathon-state.ts";
+import { definitionOf } from "../state/spec-of.ts";
 import { localVolumes } from "./task-json.ts";
 
 type InstanceState = "PENDING" | "STAGING" | "STABLE" | "DEGRADED" | "TERMINAL";

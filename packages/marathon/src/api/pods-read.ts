@@ -4,7 +4,7 @@ import { isPod, type PodAsApp, podAt, podsOf } from "../runspec/kinds.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
 import { readVersion } from "../runspec/timestamp.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { json, refusalAnswer } from "./answers.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import { podStatus } from "./pod-status.ts";

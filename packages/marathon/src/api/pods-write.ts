@@ -1,8 +1,8 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { z } from "zod";
 import { editAtOnce, nextVersion, updateRoot } from "../deployments/update-root.ts";
-import type { Instance } from "../instances/instance.ts";
 import type { ApiRequestEvent } from "../messages.ts";
+import type { Instance } from "../model/instance.ts";
 import type { Refusal } from "../refusal.ts";
 import { forbidden } from "../rights/rights.ts";
 import { type PodAsApp, podAt } from "../runspec/kinds.ts";

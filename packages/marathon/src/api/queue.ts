@@ -1,18 +1,18 @@
 import type { Attribute, Offer, Resource } from "@mesolite/wire";
+import { resetDelay } from "../launch-queue/delay-launches.ts";
+import { lastOffersFunnel, rejectFunnel } from "../launch-queue/reject-summary.ts";
+import { reservedRole } from "../matching/offer-pool.ts";
+import type { Mismatch, MismatchReason } from "../model/mismatch.ts";
+import { forbidden, viewOf } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
 import { definitionToJson } from "../runspec/definition-json.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import type { Mismatch, MismatchReason } from "../matching/mismatch.ts";
-import { reservedRole } from "../matching/offer-pool.ts";
-import { shownApp } from "../every-agent/coverage.ts";
-import { delayLeftMs } from "../launch-queue/backoff.ts";
-import { resetDelay } from "../launch-queue/delay-launches.ts";
-import type { QueueEntry } from "../launch-queue/queue-entry.ts";
-import { lastOffersFunnel, rejectFunnel } from "../launch-queue/reject-summary.ts";
-import type { OfferStats, UnusedOffer } from "../launch-queue/offer-stats.ts";
-import { forbidden, viewOf } from "../rights/rights.ts";
-import type { MarathonState } from "../state.ts";
+import { delayLeftMs } from "../scaling/launch-backoff.ts";
+import { shownApp } from "../state/coverage.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import type { OfferStats, UnusedOffer } from "../state/offer-stats.ts";
+import type { QueueEntry } from "../state/queue-entry.ts";
 import { json, refusalAnswer } from "./answers.ts";
 import type { Read, Write } from "./request.ts";
 

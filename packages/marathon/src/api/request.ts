@@ -1,9 +1,9 @@
 import type { Answer, ApiRequestEvent, Query } from "../messages.ts";
-import type { Finish } from "./change-state.ts";
+import type { SecretSeal } from "../model/stored-secret.ts";
 import type { Sliced } from "../slices.ts";
-import type { SecretSeal } from "../secrets/stored-secret.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import type { Moment, Turn } from "../turn.ts";
+import type { Finish } from "./change-state.ts";
 
 /** What the shell knows of the process that answers. */
 export interface ProcessView {

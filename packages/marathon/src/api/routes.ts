@@ -1,16 +1,17 @@
-import { jobPath } from "../jobs/run-spec.ts";
-import { absoluteId } from "../runspec/path-id.ts";
 import { forbidden, type MarathonAction } from "../rights/rights.ts";
-import { refusalAnswer } from "./answers.ts";
+import { jobPath } from "../runspec/job/run-spec.ts";
+import { absoluteId } from "../runspec/path-id.ts";
+import { json, refusalAnswer } from "./answers.ts";
+import { applyDefinitions } from "./apply.ts";
 import { getApp, getAppVersion, listApps, listAppTasks, listAppVersions } from "./apps-read.ts";
 import { createApp, deleteApp, patchApps, patchOneApp, putApps, putOneApp, restartApp, restartPod } from "./apps-write.ts";
 import { deleteDeployment, listDeployments, promoteDeployment } from "./deployments.ts";
-import { getGroup, getGroupVersion, listGroupApps, listGroupVersions } from "./groups-read.ts";
 import { addCallback, listCallbacks, removeCallback } from "./event-subscriptions.ts";
+import { explainApp } from "./explain-app.ts";
+import { explainJob } from "./explain-job.ts";
+import { getGroup, getGroupVersion, listGroupApps, listGroupVersions } from "./groups-read.ts";
 import { createGroup, deleteGroup, patchGroup, putGroup } from "./groups-write.ts";
 import { deleteLeader, getInfo, getLeader, getMetronomeInfo, listPlugins, ping } from "./info.ts";
-import { json } from "./answers.ts";
-import { openApi, type RoutePath } from "./openapi/openapi.ts";
 import { getJob, getRun, getSchedule, listJobs, listRuns, listSchedules, listWaitingRuns } from "./jobs-read.ts";
 import {
   createJob,
@@ -24,17 +25,15 @@ import {
   updateScheduledJob,
 } from "./jobs-write.ts";
 import { getMetrics, getPrometheusMetrics } from "./metrics.ts";
-import { explainJob } from "./explain-job.ts";
-import { explainApp } from "./explain-app.ts";
+import { openApi, type RoutePath } from "./openapi/openapi.ts";
 import { getPod, getPodStatus, getPodVersion, listPods, listPodStatuses, listPodVersions } from "./pods-read.ts";
 import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } from "./pods-write.ts";
 import { listQueue, resetQueueDelay } from "./queue.ts";
-import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
 import type { Change, Preview, Read, Write } from "./request.ts";
+import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
-import { deleteVolume, listVolumes } from "./volumes.ts";
 import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
-import { applyDefinitions } from "./apply.ts";
+import { deleteVolume, listVolumes } from "./volumes.ts";
 
 export type Route = RoutePath & { readonly pattern: RegExp } & (
     | { readonly read: Read }

@@ -2,24 +2,24 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { z } from "zod";
-import { jobPath, runSpecOf } from "../jobs/run-spec.ts";
+import { deadlineSeconds } from "../deployments/deployment-times.ts";
 import type { Answer } from "../messages.ts";
-import { wantRevive } from "../launch-queue/revive-state.ts";
+import { canOpen, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbidden, secretPath, viewOf, type Visitor } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
+import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
 import { readJson } from "../runspec/read-json.ts";
 import { namedSecrets, secretNameProblem } from "../runspec/secret-uses.ts";
-import { canOpen, type SecretSeal, type StoredSecret } from "../secrets/stored-secret.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { wantRevive } from "../state/revive-state.ts";
+import { definitionOf } from "../state/spec-of.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
+import { lastHealthy } from "../versions/version-health.ts";
 import { flag, json, refusalAnswer } from "./answers.ts";
 import type { Params, Read, Write } from "./request.ts";
-import { deadlineSeconds } from "../deployments/deployment-times.ts";
-import { lastHealthy } from "../deployments/version-health.ts";
-import { definitionOf } from "../runspec/definition-of.ts";
 
 export const secretSchema = z.object({ value: z.string().optional(), base64: z.string().optional() });
 

@@ -1,13 +1,13 @@
 import type { CheckStatusInfo } from "@mesolite/wire";
-import type { App } from "../runspec/app/app.ts";
+import { taskStateOf } from "../model/condition.ts";
+import { hasLiveTask, type Instance } from "../model/instance.ts";
+import { persistenceIdOf } from "../model/reservation.ts";
 import { servicePortsOf } from "../runspec/app/app-ports.ts";
-import { definitionOf } from "../runspec/definition-of.ts";
+import type { App } from "../runspec/app/app.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import type { HealthResult } from "../health/health-state.ts";
-import { taskStateOf } from "../instances/condition.ts";
-import { hasLiveTask, type Instance } from "../instances/instance.ts";
-import type { MarathonState } from "../state.ts";
-import { persistenceIdOf } from "../volumes/reservation.ts";
+import type { HealthResult } from "../state/health-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { definitionOf } from "../state/spec-of.ts";
 
 /** A task as the REST API shows it. Times, ports and version belong to a task that has not ended. */
 export function taskJson(state: MarathonState, instance: Instance): Record<string, unknown> | undefined {

@@ -1,7 +1,7 @@
+import { type Instance, isOnItsWay } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { taskJson } from "./task-json.ts";
-import { type Instance, isOnItsWay } from "../instances/instance.ts";
-import type { MarathonState } from "../state.ts";
 
 export interface TaskCounts {
   readonly staged: number;

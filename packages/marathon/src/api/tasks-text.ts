@@ -1,9 +1,9 @@
-import type { App } from "../runspec/app/app.ts";
+import { instanceAddress } from "../model/instance-address.ts";
+import type { Instance } from "../model/instance.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
+import type { App } from "../runspec/app/app.ts";
 import { underscoredId } from "../runspec/path-id.ts";
-import { instanceAddress } from "../instances/instance-address.ts";
-import type { Instance } from "../instances/instance.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /** The tab-separated list that load-balancer scripts read: app, service port, then host:port of every running task. */
 export function textTasks(state: MarathonState, apps: readonly App[]): string {

@@ -1,17 +1,18 @@
 import { z } from "zod";
-import { absoluteId } from "../runspec/path-id.ts";
-import { appAt } from "../runspec/kinds.ts";
-import { readJson } from "../runspec/read-json.ts";
-import { hasLiveTask, isOnItsWay, isSuspended, isUnreachable, type Instance } from "../instances/instance.ts";
 import { requestKill } from "../instances/kill-service.ts";
-import { instanceIdOfTask } from "../instances/task-id.ts";
 import { decommission } from "../instances/update-instance.ts";
-import { isRunSpecId } from "../jobs/run-spec.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
+import { hasLiveTask, isOnItsWay, isSuspended, isUnreachable, type Instance } from "../model/instance.ts";
+import { instanceIdOfTask } from "../model/task-id.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
+import { isRunSpecId } from "../runspec/job/run-spec.ts";
+import { appAt } from "../runspec/kinds.ts";
+import { absoluteId } from "../runspec/path-id.ts";
+import { readJson } from "../runspec/read-json.ts";
 import type { Sliced } from "../slices.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import type { Moment, Turn } from "../turn.ts";
+import { wipeInstance } from "../volumes/remove-volumes.ts";
 import { flag, json, text } from "./answers.ts";
 import { appsBelow } from "./apps-read.ts";
 import { scaleDown } from "./apps-write.ts";
@@ -21,7 +22,6 @@ import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Change, Read } from "./request.ts";
 import { taskJson } from "./task-json.ts";
 import { textTasks } from "./tasks-text.ts";
-import { wipeInstance } from "../volumes/remove-volumes.ts";
 
 export const listTasks: Read = (state, _params, request) => {
   const { query, headers } = request;

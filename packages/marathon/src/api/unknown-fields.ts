@@ -1,13 +1,13 @@
 /** Names the fields of a definition that nobody knows: `instance` or `memory`, which Marathon has always passed over in silence. */
 import { nearestNames } from "@mesolite/base";
 import { z } from "zod";
-import { jobSchema, scheduleSchema } from "../jobs/job.ts";
 import { rawAppSchema } from "../runspec/app/app-schema.ts";
-import { rawPodSchema } from "../runspec/pod/read-pod.ts";
+import { definitionKind } from "../runspec/definition-kind.ts";
 import { rawGroupShell } from "../runspec/group-schema.ts";
+import { jobSchema, scheduleSchema } from "../runspec/job/job.ts";
+import { rawPodSchema } from "../runspec/pod/read-pod.ts";
 import { embeds } from "./job-json.ts";
 import { secretSchema } from "./secrets.ts";
-import { definitionKind } from "../runspec/definition-kind.ts";
 
 /** What may stand somewhere in a document. Without `fields` and `items` anything may: values, and objects with names of the user's. */
 interface Known {

@@ -1,11 +1,11 @@
 /** The health of versions, and rollbacks of one app or pod. Apache Marathon has neither. */
 import { rollBackApp } from "../deployments/roll-back.ts";
-import { healthOf } from "../deployments/version-health.ts";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { forbidden } from "../rights/rights.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { readVersion } from "../runspec/timestamp.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { healthOf } from "../versions/version-health.ts";
 import { deploymentStarted } from "./answers.ts";
 import { answered, refused } from "./change-answers.ts";
 import type { Change } from "./request.ts";

@@ -1,16 +1,16 @@
 /** Persistent volumes over REST. Apache Marathon has no such routes. */
-import { absoluteId, isWithin } from "../runspec/path-id.ts";
+import { err, ok, type Result } from "@mesolite/base";
+import { recordDeletion } from "../instances/volume-records.ts";
+import type { KeptVolume } from "../model/reservation.ts";
+import type { Refusal } from "../refusal.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
+import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import type { Turn } from "../turn.ts";
 import { allVolumes, type VolumeInfo } from "../volumes/list-volumes.ts";
 import { wipeInstance } from "../volumes/remove-volumes.ts";
-import { recordDeletion } from "../volumes/volume-records.ts";
 import { json, refusalAnswer } from "./answers.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Preview, Read, Write } from "./request.ts";
-import { err, ok, type Result } from "@mesolite/base";
-import type { Refusal } from "../refusal.ts";
-import type { KeptVolume } from "../volumes/reservation.ts";
 
 /** `?app=` selects the volumes of one app or pod, or of all in a group. */
 export const listVolumes: Read = (state, _params, request) => {

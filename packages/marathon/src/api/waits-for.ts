@@ -1,11 +1,11 @@
-import type { App } from "../runspec/app/app.ts";
 import { isGood } from "../deployments/actions.ts";
-import type { Deployment, DeploymentAction } from "../deployments/deployment.ts";
-import { isAwaited } from "../health/readiness-checks.ts";
-import { hasLiveTask, type Instance, isLeaving, isNew, isScheduled, isSuspended, isUnreachable } from "../instances/instance.ts";
-import { instancesOf } from "../every-agent/coverage.ts";
+import type { Deployment, DeploymentAction } from "../model/deployment.ts";
+import { hasLiveTask, type Instance, isLeaving, isNew, isScheduled, isSuspended, isUnreachable } from "../model/instance.ts";
+import { isAwaited } from "../probes/readiness-checks.ts";
 import type { Sees } from "../rights/rights.ts";
-import type { MarathonState } from "../state.ts";
+import type { App } from "../runspec/app/app.ts";
+import { instancesOf } from "../state/coverage.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /**
  * What a deployment still waits for in one instance: an offer, its task's start, its health or readiness, its end (of one that was given

@@ -1,8 +1,8 @@
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
-import type { Instance } from "../instances/instance.ts";
+import type { Instance } from "../model/instance.ts";
+import { volumesExcept } from "../model/reservation.ts";
+import { retainedOf, type RetainedVolumes, type VolumeDeletion } from "../state/volume-state.ts";
 import { storeKeys } from "../store-keys.ts";
-import { volumesExcept } from "../volumes/reservation.ts";
-import { retainedOf, type RetainedVolumes, type VolumeDeletion } from "../volumes/volume-state.ts";
 
 type Contents = ReadonlyMap<string, Uint8Array>;
 

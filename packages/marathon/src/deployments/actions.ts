@@ -1,8 +1,6 @@
 import { unreachable } from "@mesolite/base";
-import type { App } from "../runspec/app/app.ts";
-import { isLookingAround, sized } from "../every-agent/coverage.ts";
 import { keepOnePerAgent } from "../every-agent/follow-agents.ts";
-import { isAwaited, isReady } from "../health/readiness-checks.ts";
+import type { DeploymentAction, DeploymentPlan } from "../model/deployment.ts";
 import {
   counts,
   hasLiveTask,
@@ -12,16 +10,18 @@ import {
   isSuspended,
   isUnreachable,
   type Instance,
-} from "../instances/instance.ts";
-import { inKillOrder } from "../instances/kill-selection.ts";
-import { isBeingKilled } from "../instances/kill-state.ts";
-import { awaitLostData, giveUp, giveUpAll, scaleTo, scheduleInstances } from "../instances/scale-app.ts";
+} from "../model/instance.ts";
+import { mostAtOnce, replaceMoves, strategyOf } from "../model/replace.ts";
+import { isAwaited, isReady } from "../probes/readiness-checks.ts";
+import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
+import { inKillOrder } from "../scaling/kill-selection.ts";
+import { awaitLostData, giveUp, giveUpAll, scaleTo, scheduleInstances } from "../scaling/scale-app.ts";
+import { isLookingAround, sized } from "../state/coverage.ts";
+import { isBeingKilled } from "../state/kill-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
-import type { DeploymentAction, DeploymentPlan } from "./deployment.ts";
-import { mostAtOnce, replaceMoves, strategyOf } from "./replace.ts";
-import { canariesOf, heldUpdateOf } from "./canaries.ts";
-import { recordDeployed, steadyMs } from "./version-health.ts";
+import { canariesOf, heldUpdateOf } from "../versions/canaries.ts";
+import { recordDeployed, steadyMs } from "../versions/version-health.ts";
 
 /** A paused action has its canaries, and replaces no more instances until its deployment is promoted. */
 type Progress = "done" | "underWay" | "paused";

@@ -1,7 +1,7 @@
 /** When a deployment has failed, and when one that is paused goes on by itself. A new leader counts both anew: it may have been missing for long. */
-import type { MarathonState } from "../state.ts";
+import { type Deployment, type DeploymentPlan, isPaused } from "../model/deployment.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { clearTimer, setTimer, type Turn } from "../turn.ts";
-import { type Deployment, type DeploymentPlan, isPaused } from "./deployment.ts";
 
 /** Sets the time by which a deployment has to be done: the shortest that one of its apps has. */
 export function watchDeadline(turn: Turn, plan: DeploymentPlan): void {

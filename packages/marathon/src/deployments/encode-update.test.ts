@@ -1,12 +1,12 @@
 import { decodeUtf8 } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { defaultConfig } from "../config.ts";
+import type { DeploymentPlan } from "../model/deployment.ts";
+import { planText } from "../outbox/deployment-events.ts";
+import { recoverState } from "../recover.ts";
 import type { App } from "../runspec/app/app.ts";
 import { newApp } from "../runspec/app/read-app.ts";
-import { recoverState } from "../recover.ts";
 import { storeKeys } from "../store-keys.ts";
-import type { DeploymentPlan } from "./deployment.ts";
-import { planText } from "./deployment-events.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
 
 function app(id: string, version: string): App {

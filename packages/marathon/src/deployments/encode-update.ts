@@ -1,10 +1,10 @@
 import type { Put } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
+import type { DeploymentPlan } from "../model/deployment.ts";
 import type { RootChange } from "../runspec/root.ts";
 import { appsPerSlice, type Sliced } from "../slices.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { storeKeys } from "../store-keys.ts";
-import type { MarathonState } from "../state.ts";
-import type { DeploymentPlan } from "./deployment.ts";
 
 /** What an update stores, as the store gets it. */
 export interface EncodedUpdate {

@@ -1,5 +1,5 @@
 import { draftOf, revertChange, type Root, rootOf } from "../runspec/root.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /** The root as it was at a version: the present one with every later change undone. `undefined` = not kept. */
 export function rootAt(state: MarathonState, version: string): Root | undefined {

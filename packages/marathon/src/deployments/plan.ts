@@ -1,7 +1,7 @@
-import { dependencyLayers } from "../runspec/dependency-graph.ts";
+import { actionOn, type DeploymentAction, type DeploymentPlan, type DeploymentStep } from "../model/deployment.ts";
 import type { App } from "../runspec/app/app.ts";
+import { dependencyLayers } from "../runspec/dependency-graph.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
-import { actionOn, type DeploymentAction, type DeploymentPlan, type DeploymentStep } from "./deployment.ts";
 
 /**
  * The steps from one root to another: stop what was removed; start what is new with no instance; then, dependencies first, scale or

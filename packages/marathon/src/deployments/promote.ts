@@ -1,7 +1,7 @@
+import { type Deployment, type DeploymentPlan, isPaused } from "../model/deployment.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
-import { isPromoted } from "./canaries.ts";
-import { type Deployment, type DeploymentPlan, isPaused } from "./deployment.ts";
+import { isPromoted } from "../versions/canaries.ts";
 import { notePause, watchPause } from "./deployment-times.ts";
 
 export function onPauseEnded(turn: Turn, deploymentId: string, appId: string): void {

@@ -1,15 +1,15 @@
 import { err, ok, type Result } from "@mesolite/base";
+import type { DeploymentPlan } from "../model/deployment.ts";
 import type { Refusal } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { putApp, revertChange, type RootChange } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
 import { log, type Moment, type Turn } from "../turn.ts";
-import type { DeploymentPlan } from "./deployment.ts";
+import { healthOf } from "../versions/version-health.ts";
 import { deadlineSeconds } from "./deployment-times.ts";
 import { asVersion, lastPromoted, lastWorking, previousWorking } from "./rollback-target.ts";
 import { cancelDeployment } from "./run-deployments.ts";
 import { type Edit, editAtOnce, nextVersion, type RootUpdate, type UpdateOptions, updateRoot } from "./update-root.ts";
-import { healthOf } from "./version-health.ts";
 
 type Requester = UpdateOptions["by"];
 

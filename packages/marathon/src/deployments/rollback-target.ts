@@ -1,9 +1,9 @@
 /** Chooses the definition that a rollback returns to. */
+import type { DeploymentPlan } from "../model/deployment.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isSameConfig } from "../runspec/app/same-config.ts";
 import type { Moment } from "../turn.ts";
-import type { DeploymentPlan } from "./deployment.ts";
-import { healthOf, healthyVersionsOf, isRunningWell } from "./version-health.ts";
+import { healthOf, healthyVersionsOf, isRunningWell } from "../versions/version-health.ts";
 
 /**
  * The last working definition of an app that a deployment updates. Usually this is the one from before the deployment. If that one never

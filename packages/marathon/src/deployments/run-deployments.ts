@@ -1,16 +1,16 @@
-import { msOfTimestamp } from "../runspec/timestamp.ts";
-import { awaitReadiness, forgetReadiness } from "../health/readiness-checks.ts";
-import { appsPerSlice } from "../slices.ts";
 import { forgetTraces } from "../launch-queue/remove-from-queue.ts";
+import { affectedApps, atStep, isBusyWith, isPaused, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
+import { isNew } from "../model/instance.ts";
+import { publishFailed, publishStep, publishSucceeded } from "../outbox/deployment-events.ts";
+import { awaitReadiness, forgetReadiness } from "../probes/readiness-checks.ts";
+import { msOfTimestamp } from "../runspec/timestamp.ts";
+import { appsPerSlice } from "../slices.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
-import { isNew } from "../instances/instance.ts";
+import { forgetHealthyVersions } from "../versions/version-health.ts";
 import { advanceAction } from "./actions.ts";
-import { affectedApps, atStep, isBusyWith, isPaused, type Deployment, type DeploymentPlan } from "./deployment.ts";
 import { forgetTimes, notePause, reviseDeadline, watchDeadline, watchPause } from "./deployment-times.ts";
-import { publishFailed, publishStep, publishSucceeded } from "./deployment-events.ts";
 import { deploymentOfApps } from "./split-plan.ts";
-import { forgetHealthyVersions } from "./version-health.ts";
 
 /** Begins to carry a plan out. It moves on at the end of this step, and of every later one that touches its apps. */
 export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uint8Array): void {

@@ -1,5 +1,5 @@
+import { atStep, beginDeployment, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
 import { ancestorsOf } from "../runspec/path-id.ts";
-import { atStep, beginDeployment, type Deployment, type DeploymentPlan } from "./deployment.ts";
 
 /** The part of a plan that concerns some of its apps, with the changes of the groups that contain them. */
 export function planOfApps(plan: DeploymentPlan, appIds: ReadonlySet<string>, id = plan.id): DeploymentPlan {

@@ -1,5 +1,5 @@
+import { isBusyWith, type Deployment } from "../model/deployment.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
-import { isBusyWith, type Deployment } from "./deployment.ts";
 
 /**
  * Apps of which a deployment that is about to be cancelled was replacing instances. The change that cancels it goes on with them: the

@@ -1,32 +1,32 @@
 import { err, ok, type Result } from "@mesolite/base";
-import type { App } from "../runspec/app/app.ts";
+import { encodeUtf8 } from "@mesolite/wire";
+import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
+import { planText } from "../outbox/deployment-events.ts";
+import { invalid, type Refusal, wordsOf } from "../refusal.ts";
+import type { Requester } from "../rights/conceal.ts";
+import { forbiddenChange } from "../rights/forbidden-change.ts";
+import { viewOf } from "../rights/rights.ts";
 import { servicePortsOf } from "../runspec/app/app-ports.ts";
-import { groupByPath, violation, type Violation } from "../runspec/failure.ts";
-import { changeOf, draftOf, type Root, type RootChange, type RootDraft, rootOf } from "../runspec/root.ts";
-import { tallyAfter } from "../runspec/root-tally.ts";
+import type { App } from "../runspec/app/app.ts";
 import { inTodaysForm } from "../runspec/app/read-app.ts";
 import { isSameConfig } from "../runspec/app/same-config.ts";
 import { assignServicePorts, type PortsInUse } from "../runspec/app/service-ports.ts";
+import { groupByPath, violation, type Violation } from "../runspec/failure.ts";
+import { tallyAfter } from "../runspec/root-tally.ts";
+import { changeOf, draftOf, type Root, type RootChange, type RootDraft, rootOf } from "../runspec/root.ts";
 import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import { validateRoot } from "../runspec/validate-root.ts";
-import { invalid, type Refusal, wordsOf } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
-import { forbiddenChange } from "../rights/forbidden-change.ts";
-import type { Requester } from "../rights/conceal.ts";
-import { viewOf } from "../rights/rights.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import type { Moment, Turn } from "../turn.ts";
-import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan } from "./deployment.ts";
-import { planText } from "./deployment-events.ts";
+import { inheritedRollouts } from "../versions/canaries.ts";
+import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
 import { planDeployment } from "./plan.ts";
-import { inheritedRollouts } from "./canaries.ts";
-import { planOfApps } from "./split-plan.ts";
-import { encodeUtf8 } from "@mesolite/wire";
 import { cancelDeployment, detachApps, startDeployment } from "./run-deployments.ts";
 import { saveRoot } from "./save-root.ts";
+import { planOfApps } from "./split-plan.ts";
 import { unfinishedRestarts, withApps } from "./unfinished-restarts.ts";
-import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
 
 export interface UpdateOptions {
   /** Who wants it, and needs the rights for it. Marathon itself needs none. */

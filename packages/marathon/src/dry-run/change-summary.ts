@@ -1,16 +1,16 @@
-import type { App } from "../runspec/app/app.ts";
-import type { DeploymentStep } from "../deployments/deployment.ts";
 import { conflictsOf, type PreparedUpdate } from "../deployments/update-root.ts";
-import { counts, hasLiveTask, isNew, type Instance } from "../instances/instance.ts";
-import type { Sliced } from "../slices.ts";
-import { type Difference, differencesBetween, differencesOf } from "./differences.ts";
-import { canariesOf } from "../deployments/canaries.ts";
-import { sized } from "../every-agent/coverage.ts";
-import type { Moment } from "../turn.ts";
-import { type VolumeChange, volumeChanges } from "./volume-changes.ts";
-import { warningsOf } from "./warnings.ts";
+import type { DeploymentStep } from "../model/deployment.ts";
+import { counts, hasLiveTask, isNew, type Instance } from "../model/instance.ts";
+import type { App } from "../runspec/app/app.ts";
 import { ancestorsOf } from "../runspec/path-id.ts";
 import type { GroupNode, RootChange } from "../runspec/root.ts";
+import type { Sliced } from "../slices.ts";
+import { sized } from "../state/coverage.ts";
+import type { Moment } from "../turn.ts";
+import { canariesOf } from "../versions/canaries.ts";
+import { type Difference, differencesBetween, differencesOf } from "./differences.ts";
+import { type VolumeChange, volumeChanges } from "./volume-changes.ts";
+import { warningsOf } from "./warnings.ts";
 
 /** What a change would do, as far as Marathon knows it by itself. */
 export interface Forecast {

@@ -1,13 +1,13 @@
-import type { App } from "../runspec/app/app.ts";
-import { matchOffer, scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import { coverageCause } from "../every-agent/coverage-causes.ts";
-import { isPassing } from "../matching/mismatch.ts";
-import { OfferPool } from "../matching/offer-pool.ts";
 import type { Cause } from "../explain/causes.ts";
 import { type AgentMisfit, inOrder, misfitOf } from "../explain/explain.ts";
+import { matchOffer, scalarNames, wantedAmount } from "../matching/match-offer.ts";
+import { OfferPool } from "../matching/offer-pool.ts";
+import { isPassing } from "../model/mismatch.ts";
+import type { App } from "../runspec/app/app.ts";
 import type { Sliced } from "../slices.ts";
-import type { Outcome } from "./placement-result.ts";
 import { offerOf, type Site } from "./available-capacity.ts";
+import type { Outcome } from "./placement-result.ts";
 import type { Stage } from "./simulated-cluster.ts";
 
 /** Why instances of an app find no place: as `explain` says it of those that wait already. */

@@ -1,8 +1,8 @@
-import type { App } from "../runspec/app/app.ts";
-import type { PlacedInstance } from "../matching/placed-instances.ts";
 import type { QuotaLack } from "../explain/causes.ts";
 import type { WaitsForData } from "../explain/data-causes.ts";
-import type { LackingSecrets } from "../secrets/stored-secret.ts";
+import type { PlacedInstance } from "../matching/placed-instances.ts";
+import type { LackingSecrets } from "../model/stored-secret.ts";
+import type { App } from "../runspec/app/app.ts";
 
 /** What becomes of the instances that an app is to launch. */
 export interface Outcome {

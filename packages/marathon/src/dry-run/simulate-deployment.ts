@@ -2,19 +2,19 @@
  * Goes through a deployment on what the agents have free now, with the functions that decide when it is real: which instances go first, how
  * many at once, and what fits where. It takes for granted that whatever is launched becomes healthy.
  */
+import type { DeploymentPlan } from "../model/deployment.ts";
+import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../model/instance.ts";
+import { replaceMoves, strategyOf } from "../model/replace.ts";
+import { lackingSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
-import type { DeploymentPlan } from "../deployments/deployment.ts";
-import { replaceMoves, strategyOf } from "../deployments/replace.ts";
-import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../instances/instance.ts";
-import { inKillOrder, selectForKill } from "../instances/kill-selection.ts";
-import { lackingSecrets } from "../secrets/stored-secret.ts";
+import { inKillOrder, selectForKill } from "../scaling/kill-selection.ts";
+import { dormantOf } from "../scaling/scale-app.ts";
 import type { Sliced } from "../slices.ts";
 import type { Moment } from "../turn.ts";
-import { newOutcome, type Outcome } from "./placement-result.ts";
 import type { Prospects } from "./available-capacity.ts";
+import { newOutcome, type Outcome } from "./placement-result.ts";
 import { Stage } from "./simulated-cluster.ts";
-import { dormantOf } from "../instances/scale-app.ts";
 
 /** An app in the step that is being rehearsed. */
 interface Actor {

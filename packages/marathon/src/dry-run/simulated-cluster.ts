@@ -1,8 +1,6 @@
 import { Random } from "@mesolite/base";
 import { fromMillis, toMillis } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
-import type { App } from "../runspec/app/app.ts";
-import type { Instance } from "../instances/instance.ts";
 import { placeOfOffer } from "../matching/constraint-value.ts";
 import { EvenChoice } from "../matching/even-choice.ts";
 import {
@@ -14,16 +12,18 @@ import {
   shortageOf,
   wantedAmount,
 } from "../matching/match-offer.ts";
-import { isPassing, type Mismatch } from "../matching/mismatch.ts";
 import { OfferPool, unreserved } from "../matching/offer-pool.ts";
+import { matchPorts } from "../matching/port-match.ts";
+import type { Instance } from "../model/instance.ts";
+import { isPassing, type Mismatch } from "../model/mismatch.ts";
+import { portsOf } from "../runspec/app/app-ports.ts";
+import type { App } from "../runspec/app/app.ts";
+import { localVolumesOf } from "../runspec/app/resident.ts";
 import type { Sliced } from "../slices.ts";
 import type { Moment } from "../turn.ts";
-import { type Budget, budgetOf, lackOf, spend } from "./quota-budget.ts";
-import type { Outcome } from "./placement-result.ts";
 import { giveBack, offerOf, type Prospects, type Site, sitesOf, take } from "./available-capacity.ts";
-import { matchPorts } from "../matching/port-match.ts";
-import { portsOf } from "../runspec/app/app-ports.ts";
-import { localVolumesOf } from "../runspec/app/resident.ts";
+import type { Outcome } from "./placement-result.ts";
+import { type Budget, budgetOf, lackOf, spend } from "./quota-budget.ts";
 
 /** Attempts to fit a task into an agent: half a second of work, in slices. What has not been looked at then is not foretold. */
 const maxAttempts = 100_000;

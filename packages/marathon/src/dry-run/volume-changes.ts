@@ -1,11 +1,11 @@
-import { counts } from "../instances/instance.ts";
-import { dormantOf } from "../instances/scale-app.ts";
+import { counts } from "../model/instance.ts";
+import { volumesExcept } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
+import { dormantOf } from "../scaling/scale-app.ts";
 import type { Moment } from "../turn.ts";
 import { ownedVolumes, retainedVolumes, type VolumeInfo } from "../volumes/list-volumes.ts";
 import { reusableVolumes, usableBy } from "../volumes/reuse-retained.ts";
-import { volumesExcept } from "../volumes/reservation.ts";
 
 /**
  * What a change does to a persistent volume. `delete`: it is destroyed. `retain`: it loses its owner and stays. `reuse`: an instance

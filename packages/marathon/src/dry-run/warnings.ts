@@ -1,7 +1,7 @@
-import { steadyMs } from "../deployments/version-health.ts";
 import type { App } from "../runspec/app/app.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import type { Root } from "../runspec/root.ts";
+import { steadyMs } from "../versions/version-health.ts";
 import type { VolumeChange } from "./volume-changes.ts";
 
 interface Planned {

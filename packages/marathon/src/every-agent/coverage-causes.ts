@@ -1,7 +1,7 @@
-import type { Mismatch } from "../matching/mismatch.ts";
+import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
-import type { MarathonState } from "../state.ts";
-import { instancesOf, isLookingAround } from "./coverage.ts";
+import { instancesOf, isLookingAround } from "../state/coverage.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /** What keeps an app with `onEveryAgent` from being on some agents, as far as these have to do with it. */
 export type CoverageCause =

@@ -1,13 +1,13 @@
-import type { App } from "../runspec/app/app.ts";
-import { hasLiveTask, isScheduled, type Instance } from "../instances/instance.ts";
 import { expungeInstance, retire } from "../instances/update-instance.ts";
 import { constraintMismatches } from "../matching/match-offer.ts";
-import { delayLeftMs } from "../launch-queue/backoff.ts";
-import { wantRevive } from "../launch-queue/revive-state.ts";
-import { lackingSecrets } from "../secrets/stored-secret.ts";
+import { hasLiveTask, isScheduled, type Instance } from "../model/instance.ts";
+import { lackingSecrets } from "../model/stored-secret.ts";
+import type { App } from "../runspec/app/app.ts";
+import { delayLeftMs } from "../scaling/launch-backoff.ts";
+import { type Coverage, patienceMs } from "../state/coverage.ts";
+import { wantRevive } from "../state/revive-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
-import { type Coverage, patienceMs } from "./coverage.ts";
-import { heldUpdateOf, nextSpec } from "../deployments/canaries.ts";
+import { heldUpdateOf, nextSpec } from "../versions/canaries.ts";
 
 /** Offers of all agents come within a second or two after they were asked for. */
 const lookMs = 3_000;

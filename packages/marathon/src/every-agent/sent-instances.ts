@@ -1,10 +1,10 @@
 import { err, ok, type Result } from "@mesolite/base";
-import type { App } from "../runspec/app/app.ts";
 import type { RawApp } from "../runspec/app/app-schema.ts";
+import type { App } from "../runspec/app/app.ts";
 import { notScalable } from "../runspec/app/validate-every-agent.ts";
 import type { Refused } from "../runspec/failure.ts";
-import type { MarathonState } from "../state.ts";
-import { instancesOf } from "./coverage.ts";
+import { instancesOf } from "../state/coverage.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /**
  * What a client says of `instances` where the agents decide. Whoever sends back what he was shown means nothing by it; every other number is

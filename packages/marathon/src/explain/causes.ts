@@ -1,21 +1,21 @@
 import { beforeKillFailed, beforeKillRuns } from "@mesolite/base";
-import type { App } from "../runspec/app/app.ts";
-import { isResident } from "../runspec/app/resident.ts";
 import { steadyInMs } from "../deployments/actions.ts";
-import { isBusyWith, type Deployment } from "../deployments/deployment.ts";
 import { pauseSeconds } from "../deployments/deployment-times.ts";
-import { mostAtOnce } from "../deployments/replace.ts";
-import { instancesOf } from "../every-agent/coverage.ts";
 import { coverageCauses, type CoverageCause } from "../every-agent/coverage-causes.ts";
 import { failureCause } from "../health/check-result.ts";
-import { isAwaited } from "../health/readiness-checks.ts";
 import { overdueAtMs } from "../instances/periodic-checks.ts";
-import { counts, isHealthy, isLeaving, isNew, isScheduled, isUnreachable, type Instance } from "../instances/instance.ts";
-import { type LackingSecrets, lackingSecrets } from "../secrets/stored-secret.ts";
-import type { MarathonState } from "../state.ts";
-import { delayLeftMs, validBackoff } from "../launch-queue/backoff.ts";
-import { dataCauses, type WaitsForData } from "./data-causes.ts";
 import { takesRoom } from "../launch-queue/launch-limit.ts";
+import { isBusyWith, type Deployment } from "../model/deployment.ts";
+import { counts, isHealthy, isLeaving, isNew, isScheduled, isUnreachable, type Instance } from "../model/instance.ts";
+import { mostAtOnce } from "../model/replace.ts";
+import { type LackingSecrets, lackingSecrets } from "../model/stored-secret.ts";
+import { isAwaited } from "../probes/readiness-checks.ts";
+import type { App } from "../runspec/app/app.ts";
+import { isResident } from "../runspec/app/resident.ts";
+import { delayLeftMs, validBackoff } from "../scaling/launch-backoff.ts";
+import { instancesOf } from "../state/coverage.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { dataCauses, type WaitsForData } from "./data-causes.ts";
 
 /** One reason why an app is not as it is wanted. Times in ms since the epoch. */
 export type Cause =

@@ -1,9 +1,9 @@
-import type { App } from "../runspec/app/app.ts";
-import { type Instance, isScheduled, isUnreachable } from "../instances/instance.ts";
 import { escalatesAtMs } from "../instances/periodic-checks.ts";
 import { volumeSupportMismatches } from "../matching/match-offer.ts";
-import { isForeignAgent, type Mismatch } from "../matching/mismatch.ts";
-import type { MarathonState } from "../state.ts";
+import { type Instance, isScheduled, isUnreachable } from "../model/instance.ts";
+import { isForeignAgent, type Mismatch } from "../model/mismatch.ts";
+import type { App } from "../runspec/app/app.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /** An instance cannot start, or cannot be reached, and stays where its data is. */
 export interface WaitsForData {

@@ -1,11 +1,11 @@
-import type { Patch } from "../matching/fitting-patch.ts";
-import { fieldOf } from "./patch-for-all.ts";
 import { spanText, unreachable } from "@mesolite/base";
-import { isForeignRoles, type Mismatch } from "../matching/mismatch.ts";
+import type { Patch } from "../matching/fitting-patch.ts";
 import type { FitChange } from "../matching/smallest-fit.ts";
+import { isForeignRoles, type Mismatch } from "../model/mismatch.ts";
+import type { LackingSecrets } from "../model/stored-secret.ts";
 import type { Cause, Ending } from "./causes.ts";
-import type { LackingSecrets } from "../secrets/stored-secret.ts";
 import type { WaitsForData } from "./data-causes.ts";
+import { fieldOf } from "./patch-for-all.ts";
 
 // The one place where Marathon's reasons become sentences.
 

@@ -1,17 +1,17 @@
 import type { Offer } from "@mesolite/wire";
-import type { App } from "../runspec/app/app.ts";
+import { lastOffersFunnel, rejectFunnel, type DeclinedStep } from "../launch-queue/reject-summary.ts";
 import { fittingPatch, type Patch } from "../matching/fitting-patch.ts";
 import type { MatchContext, ScalarName } from "../matching/match-offer.ts";
-import { isForeignRoles, isShortage, type Mismatch } from "../matching/mismatch.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
 import { type FitChange, smallestFit } from "../matching/smallest-fit.ts";
-import { instancesOf } from "../every-agent/coverage.ts";
-import { hasLiveTask } from "../instances/instance.ts";
-import type { MarathonState } from "../state.ts";
+import { hasLiveTask } from "../model/instance.ts";
+import { isForeignRoles, isShortage, type Mismatch } from "../model/mismatch.ts";
+import type { App } from "../runspec/app/app.ts";
+import { instancesOf } from "../state/coverage.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { type Cause, causesOf, waitingSpec } from "./causes.ts";
 import { isSearch } from "./explained.ts";
 import { patchForAll } from "./patch-for-all.ts";
-import { lastOffersFunnel, rejectFunnel, type DeclinedStep } from "../launch-queue/reject-summary.ts";
 
 /** Everything that keeps an app from being as it is wanted, as data. `explainText` puts it into words. */
 export interface Explanation {

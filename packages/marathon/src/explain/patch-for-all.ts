@@ -1,9 +1,9 @@
-import type { App } from "../runspec/app/app.ts";
-import { capacityBounds, strategyOf } from "../deployments/replace.ts";
 import type { Patch } from "../matching/fitting-patch.ts";
 import type { ScalarName } from "../matching/match-offer.ts";
 import type { PlacedInstance } from "../matching/placed-instances.ts";
 import type { FitChange } from "../matching/smallest-fit.ts";
+import { capacityBounds, strategyOf } from "../model/replace.ts";
+import type { App } from "../runspec/app/app.ts";
 
 /** An agent that lacks something for one more instance, and the definition with which it would not. */
 interface Misfit {

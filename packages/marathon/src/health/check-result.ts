@@ -1,9 +1,9 @@
+import type { Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isMesosLevel } from "../runspec/app/validate-checks.ts";
-import type { Instance } from "../instances/instance.ts";
-import type { MarathonState } from "../state.ts";
+import type { HealthResult } from "../state/health-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
-import type { HealthResult } from "./health-state.ts";
 
 /** What is known of a check after one more answer; `cause` is undefined for a good one. */
 export function nextResult(

@@ -1,13 +1,13 @@
-import type { HealthCheck } from "../runspec/app/app.ts";
-import { definitionOf } from "../runspec/definition-of.ts";
-import { instanceAddress } from "../instances/instance-address.ts";
 import type { ProbeResult } from "../messages.ts";
+import { instanceAddress } from "../model/instance-address.ts";
+import { requestProbe } from "../probes/probe-queue.ts";
+import { scheduleCheck } from "../probes/watch-health.ts";
+import type { HealthCheck } from "../runspec/app/app.ts";
+import type { HealthResult } from "../state/health-state.ts";
+import { definitionOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { applyHealth } from "./apply-health.ts";
 import { nextResult } from "./check-result.ts";
-import type { HealthResult } from "./health-state.ts";
-import { requestProbe } from "./probe-queue.ts";
-import { scheduleCheck } from "./watch-health.ts";
 
 /**
  * Within the grace period an instance is asked at least this often until its first success, so that a deployment does not wait a whole

@@ -1,10 +1,10 @@
 import type { TaskStatus } from "@mesolite/wire";
-import { definitionOf } from "../runspec/definition-of.ts";
+import type { Instance } from "../model/instance.ts";
 import { isMesosLevel } from "../runspec/app/validate-checks.ts";
-import type { Instance } from "../instances/instance.ts";
+import type { HealthResult } from "../state/health-state.ts";
+import { definitionOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { combinedHealth, nextResult, publishAlive } from "./check-result.ts";
-import type { HealthResult } from "./health-state.ts";
 
 /** Statuses that repeat what the executor has found before. */
 const repeating: ReadonlySet<string | undefined> = new Set(["REASON_RECONCILIATION", "REASON_TASK_CHECK_STATUS_UPDATED"]);

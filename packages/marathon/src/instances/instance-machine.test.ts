@@ -1,8 +1,8 @@
 import type { TaskState } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
-import { conditionOf, isTerminal, taskStateOf, type Condition } from "./condition.ts";
-import type { Instance } from "./instance.ts";
-import { withStatus } from "./status-update.ts";
+import { conditionOf, isTerminal, taskStateOf, type Condition } from "../model/condition.ts";
+import type { Instance } from "../model/instance.ts";
+import { withStatus } from "../scheduler/status-update.ts";
 
 const states: readonly TaskState[] = [
   "TASK_STAGING",

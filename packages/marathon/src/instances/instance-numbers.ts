@@ -2,8 +2,8 @@
  * Instances of an app with `instanceNumbers` are told apart by 0, 1, 2 …, as members of a database's cluster need it. A number outlives tasks, and
  * goes to whoever takes the place of an instance that is gone.
  */
+import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
-import { hasLiveTask, type Instance } from "./instance.ts";
 
 /** The lowest numbers that nobody has. One that is out of reach for long has been replaced: its number is its successor's. */
 export function* freeNumbers(instances: readonly Instance[]): Generator<number, never> {

@@ -1,6 +1,6 @@
+import { liveTasks } from "../model/containers.ts";
+import { hasLiveTask } from "../model/instance.ts";
 import { setTimer, type Turn } from "../turn.ts";
-import { liveTasks } from "./containers.ts";
-import { hasLiveTask } from "./instance.ts";
 
 const retryTimer = "kill-retry";
 

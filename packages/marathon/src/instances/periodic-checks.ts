@@ -1,9 +1,9 @@
 import type { MarathonConfig } from "../config.ts";
-import type { MarathonState } from "../state.ts";
+import { hasLiveTask, type Instance } from "../model/instance.ts";
+import { isBeingKilled } from "../state/kill-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
-import { hasLiveTask, type Instance } from "./instance.ts";
 import { requestKill } from "./kill-service.ts";
-import { isBeingKilled } from "./kill-state.ts";
 import { expungeInstance, putInstance, retire } from "./update-instance.ts";
 
 /** First after 30 s, then every 5 s. */

@@ -1,11 +1,11 @@
 import type { Offer } from "@mesolite/wire";
-import type { App } from "../runspec/app/app.ts";
 import type { Match } from "../matching/match-offer.ts";
+import type { AgentInfo, ContainerRun, Instance, Task } from "../model/instance.ts";
+import type { Reservation } from "../model/reservation.ts";
+import { containerTaskIdOf, executorIdOf, taskIdOf } from "../model/task-id.ts";
+import type { App } from "../runspec/app/app.ts";
 import { endpointsOf } from "../runspec/pod/pod.ts";
 import type { Turn } from "../turn.ts";
-import type { Reservation } from "../volumes/reservation.ts";
-import type { AgentInfo, ContainerRun, Instance, Task } from "./instance.ts";
-import { containerTaskIdOf, executorIdOf, taskIdOf } from "./task-id.ts";
 import { putInstance } from "./update-instance.ts";
 
 type Provisioned = Instance & { readonly task: Task };

@@ -1,6 +1,6 @@
+import { liveTasks } from "../model/containers.ts";
+import { hasLiveTask, type Instance } from "../model/instance.ts";
 import { setTimer, type Turn } from "../turn.ts";
-import { liveTasks } from "./containers.ts";
-import { hasLiveTask, type Instance } from "./instance.ts";
 
 /** Tasks asked about in one call: some 100 KB. */
 const tasksPerReconcile = 1_000;

@@ -1,9 +1,9 @@
-import { isRunSpecId } from "../jobs/run-spec.ts";
+import type { Instance } from "../model/instance.ts";
+import { isRunSpecId } from "../runspec/job/run-spec.ts";
 import { podAt } from "../runspec/kinds.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
-import type { Instance } from "./instance.ts";
 
 /** The failure of an instance's task is what its app's lastTaskFailure says from now on; the log has it too. */
 export function recordTaskFailure(turn: Turn, instance: Instance, state: string, message: string, agentId?: string): void {

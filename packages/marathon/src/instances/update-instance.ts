@@ -1,14 +1,14 @@
 /** The only functions that change the set of instances: they keep store, events, timers of health checks and kill queue in step. */
-import { awaitReadiness } from "../health/readiness-checks.ts";
-import { leaveVacant } from "../every-agent/leave-vacant.ts";
-import { forgetHealth, watchHealth } from "../health/watch-health.ts";
+import { isTerminal } from "../model/condition.ts";
+import { hasLiveTask, isUnreachable, type Instance } from "../model/instance.ts";
+import { publishHealthChanged, publishInstanceChanged } from "../outbox/instance-events.ts";
+import { awaitReadiness } from "../probes/readiness-checks.ts";
+import { forgetHealth, watchHealth } from "../probes/watch-health.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
-import { isTerminal } from "./condition.ts";
-import { publishHealthChanged, publishInstanceChanged } from "./instance-events.ts";
-import { hasLiveTask, isUnreachable, type Instance } from "./instance.ts";
 import { killFinished, requestKill } from "./kill-service.ts";
-import { releaseReservation } from "../volumes/volume-records.ts";
+import { leaveVacant } from "./leave-vacant.ts";
+import { releaseReservation } from "./volume-records.ts";
 
 /** Stores a new or changed instance. */
 export function putInstance(turn: Turn, next: Instance): void {

@@ -1,11 +1,11 @@
 /** Starts runs when their schedules say so. */
+import { mostRunsAtOnce } from "../model/job-run.ts";
+import type { Job, Schedule } from "../runspec/job/job.ts";
+import { nextAfter } from "../runspec/job/timetable.ts";
+import { marksOf, type SkipReason, wallMs } from "../state/job-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
-import { mostRunsAtOnce } from "./job-run.ts";
-import { marksOf, type SkipReason, wallMs } from "./job-state.ts";
-import type { Job, Schedule } from "./job.ts";
 import { saveMarks } from "./save-jobs.ts";
 import { startRun, watchStart } from "./start-run.ts";
-import { nextAfter } from "./timetable.ts";
 
 /** Runs that one step starts: some 5 ms. At midnight there may be ten thousand, and other events come between. */
 const mostPerStep = 20;

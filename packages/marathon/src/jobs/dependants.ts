@@ -1,7 +1,7 @@
+import { mostRunsAtOnce } from "../model/job-run.ts";
+import type { Job } from "../runspec/job/job.ts";
+import { historyOf, type JobState, marksOf } from "../state/job-state.ts";
 import type { Turn } from "../turn.ts";
-import { mostRunsAtOnce } from "./job-run.ts";
-import { historyOf, type JobState, marksOf } from "./job-state.ts";
-import type { Job } from "./job.ts";
 import { startRun } from "./start-run.ts";
 
 /** Starts the jobs that waited for nothing but this success of one that they depend on. */

@@ -1,13 +1,13 @@
-import { isTerminal } from "../instances/condition.ts";
-import { hasLiveTask, type Instance } from "../instances/instance.ts";
 import { requestKill } from "../instances/kill-service.ts";
 import { expungeInstance } from "../instances/update-instance.ts";
+import { isTerminal } from "../model/condition.ts";
+import { hasLiveTask, type Instance } from "../model/instance.ts";
+import { withFinished } from "../model/job-history.ts";
+import { type ActiveRun, type EndedTask, keptTasks, retryDeadlineMs } from "../model/job-run.ts";
+import { publishRun } from "../outbox/job-events.ts";
+import { historyOf } from "../state/job-state.ts";
 import { log, type Turn } from "../turn.ts";
 import { startDependants } from "./dependants.ts";
-import { publishRun } from "./job-events.ts";
-import { withFinished } from "./job-history.ts";
-import { type ActiveRun, type EndedTask, keptTasks, retryDeadlineMs } from "./job-run.ts";
-import { historyOf } from "./job-state.ts";
 import { forgetRun, saveHistory, saveRun } from "./save-jobs.ts";
 import { watchStart } from "./start-run.ts";
 

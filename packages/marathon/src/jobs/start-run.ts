@@ -1,10 +1,10 @@
-import { hasLiveTask } from "../instances/instance.ts";
+import { hasLiveTask } from "../model/instance.ts";
+import { type ActiveRun, type JobRun, retryDeadlineMs } from "../model/job-run.ts";
+import { publishRun } from "../outbox/job-events.ts";
+import type { Job } from "../runspec/job/job.ts";
+import { enforcedJobRole, runSpecId } from "../runspec/job/run-spec.ts";
+import { marksOf, specOfRun } from "../state/job-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
-import { publishRun } from "./job-events.ts";
-import { type ActiveRun, type JobRun, retryDeadlineMs } from "./job-run.ts";
-import { marksOf, specOfRun } from "./job-state.ts";
-import type { Job } from "./job.ts";
-import { enforcedJobRole, runSpecId } from "./run-spec.ts";
 import { saveMarks, saveRun } from "./save-jobs.ts";
 
 /** Begins a run: from now on it is looked after as an app of one instance is. */

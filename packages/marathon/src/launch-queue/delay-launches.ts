@@ -1,10 +1,10 @@
-import { heldUpdateOf } from "../deployments/canaries.ts";
-import { type Instance, isNew } from "../instances/instance.ts";
+import { type Instance, isNew } from "../model/instance.ts";
+import { nextDelayMs, queueEntry, validBackoff } from "../scaling/launch-backoff.ts";
+import type { Backoff } from "../state/queue-entry.ts";
+import { wantRevive } from "../state/revive-state.ts";
+import { specOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
-import { nextDelayMs, queueEntry, validBackoff } from "./backoff.ts";
-import type { Backoff } from "./queue-entry.ts";
-import { wantRevive } from "./revive-state.ts";
-import { specOf } from "../runspec/spec-of.ts";
+import { heldUpdateOf } from "../versions/canaries.ts";
 
 /** A task failed, so the next launch of its configuration waits. A configuration that is no longer launched is ignored. */
 export function addDelay(turn: Turn, instance: Instance): void {

@@ -1,6 +1,6 @@
 import type { FrameworkInfo } from "@mesolite/wire";
 import type { Root } from "../runspec/root.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /** The roles that apps and job runs ask for, the default role, and the roles of reservations that wait for a cleanup. */
 export function wantedRoles(state: MarathonState): readonly string[] {

@@ -1,7 +1,7 @@
+import { hasLiveTask, isUnreachable, type Instance } from "../model/instance.ts";
+import { mostAtOnce } from "../model/replace.ts";
 import type { App } from "../runspec/app/app.ts";
-import { mostAtOnce } from "../deployments/replace.ts";
-import { hasLiveTask, isUnreachable, type Instance } from "../instances/instance.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /**
  * How many of an app's scheduled instances may be launched without exceeding its over-capacity. Nearly always all of them; fewer when

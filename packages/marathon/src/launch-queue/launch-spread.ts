@@ -1,13 +1,13 @@
-import type { App } from "../runspec/app/app.ts";
-import { specOf } from "../runspec/spec-of.ts";
 import { placeOfOffer } from "../matching/constraint-value.ts";
 import { EvenChoice } from "../matching/even-choice.ts";
 import { matchOffer } from "../matching/match-offer.ts";
+import type { App } from "../runspec/app/app.ts";
+import { queueEntry } from "../scaling/launch-backoff.ts";
+import { recordUnused, recordUsed } from "../state/offer-stats.ts";
+import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
-import { queueEntry } from "./backoff.ts";
-import { recordUnused, recordUsed } from "./offer-stats.ts";
-import { hasTurn, launch, moveToEnd, placedOf, type Run, scheduledOf, useOf } from "./use-offer.ts";
 import { launchSpecs } from "./launchable-apps.ts";
+import { hasTurn, launch, moveToEnd, placedOf, type Run, scheduledOf, useOf } from "./use-offer.ts";
 
 /**
  * Launches what apps with `spread` wait for, before other apps look at the offers one by one: each instance goes to the best of all that there

@@ -1,5 +1,5 @@
+import { wantRevive } from "../state/revive-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
-import { wantRevive } from "./revive-state.ts";
 
 /** Launches are throttled: so many tokens at the start of each interval, one back for each task that gets going. */
 export function refreshLaunchTokens(turn: Turn): void {

@@ -1,13 +1,13 @@
+import { isScheduled } from "../model/instance.ts";
+import { retryDeadlineMs } from "../model/job-run.ts";
+import { lackingSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
-import { lackingSecrets } from "../secrets/stored-secret.ts";
+import { delayLeftMs } from "../scaling/launch-backoff.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import type { QueueEntry } from "../state/queue-entry.ts";
+import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
-import { delayLeftMs } from "./backoff.ts";
-import type { QueueEntry } from "./queue-entry.ts";
-import { specOf } from "../runspec/spec-of.ts";
-import { heldUpdateOf, launchedFrom } from "../deployments/canaries.ts";
-import { isScheduled } from "../instances/instance.ts";
-import { retryDeadlineMs } from "../jobs/job-run.ts";
-import type { MarathonState } from "../state.ts";
+import { heldUpdateOf, launchedFrom } from "../versions/canaries.ts";
 
 /** Apps that may launch now, longest untouched first. Those with `onEveryAgent` look at every offer anyway. */
 export function launchableApps(turn: Turn): string[] {

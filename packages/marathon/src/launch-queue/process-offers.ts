@@ -1,20 +1,20 @@
 import type { Offer } from "@mesolite/wire";
-import type { App } from "../runspec/app/app.ts";
-import { isResident } from "../runspec/app/resident.ts";
-import { coverAgent } from "../every-agent/cover-agent.ts";
 import { lookLonger } from "../every-agent/follow-agents.ts";
 import { matchOffer } from "../matching/match-offer.ts";
-import type { Mismatch } from "../matching/mismatch.ts";
+import type { Mismatch } from "../model/mismatch.ts";
+import type { App } from "../runspec/app/app.ts";
+import { isResident } from "../runspec/app/resident.ts";
+import { queueEntry } from "../scaling/launch-backoff.ts";
+import { recordUnused, recordUsed } from "../state/offer-stats.ts";
+import { specOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
-import { type Start, startsOnKept } from "../volumes/use-kept.ts";
-import { queueEntry } from "./backoff.ts";
-import { launchableApps, launchSpecs } from "./launchable-apps.ts";
-import { launchSpread } from "./launch-spread.ts";
-import { recordUnused, recordUsed } from "./offer-stats.ts";
-import { specOf } from "../runspec/spec-of.ts";
-import { hasTurn, launch, launchedOf, moveToEnd, placedOf, type Run, scheduledOf, type Use, useOf } from "./use-offer.ts";
+import { launchedFrom } from "../versions/canaries.ts";
 import { discoverInOffer } from "../volumes/unowned-reservations.ts";
-import { launchedFrom } from "../deployments/canaries.ts";
+import { type Start, startsOnKept } from "../volumes/use-kept.ts";
+import { coverAgent } from "./cover-agent.ts";
+import { launchSpread } from "./launch-spread.ts";
+import { launchableApps, launchSpecs } from "./launchable-apps.ts";
+import { hasTurn, launch, launchedOf, moveToEnd, placedOf, type Run, scheduledOf, type Use, useOf } from "./use-offer.ts";
 
 /** Attempts to match one app with one offer in one step: some 10 ms. The rest of the offers waits for the next step. */
 const maxAttemptsPerStep = 1_000;

@@ -1,12 +1,12 @@
-import { type Coverage, instancesOf } from "../every-agent/coverage.ts";
 import type { App } from "../runspec/app/app.ts";
-import { specOf } from "../runspec/spec-of.ts";
+import { delayLeftMs, queueEntry, validBackoff } from "../scaling/launch-backoff.ts";
+import { type Coverage, instancesOf } from "../state/coverage.ts";
+import { newOfferStats } from "../state/offer-stats.ts";
+import { wantRevive } from "../state/revive-state.ts";
+import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
-import { delayLeftMs, queueEntry, validBackoff } from "./backoff.ts";
+import { heldUpdateOf } from "../versions/canaries.ts";
 import { launchRoom } from "./launch-limit.ts";
-import { newOfferStats } from "./offer-stats.ts";
-import { wantRevive } from "./revive-state.ts";
-import { heldUpdateOf } from "../deployments/canaries.ts";
 import { waitingSpecs } from "./launchable-apps.ts";
 
 /**

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { mismatchReasons } from "../matching/mismatch.ts";
+import { mismatchReasons } from "../model/mismatch.ts";
 import { rejectFunnel } from "./reject-summary.ts";
 
 it("lets through at each step what the steps before have not stopped", () => {

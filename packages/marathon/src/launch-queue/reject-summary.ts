@@ -1,5 +1,5 @@
-import { mismatchReasons, type MismatchReason } from "../matching/mismatch.ts";
-import type { OfferStats } from "./offer-stats.ts";
+import { mismatchReasons, type MismatchReason } from "../model/mismatch.ts";
+import type { OfferStats } from "../state/offer-stats.ts";
 
 export interface DeclinedStep {
   readonly reason: MismatchReason;

@@ -2,10 +2,10 @@
  * Which roles want offers: REVIVE when there is something new to launch (seldom), SUPPRESS when there is nothing to launch. A role in which
  * apps run on every agent is never suppressed: agents that come later are to be offered. What comes is declined for long.
  */
+import { specOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { cleanupRoles, frameworkInfo, rolesOnEveryAgent, wantedRoles } from "./framework-info.ts";
 import { mayLaunch } from "./launchable-apps.ts";
-import { specOf } from "../runspec/spec-of.ts";
 
 /** Called at the end of a step in which the queue may have changed. */
 export function settleOfferDemand(turn: Turn): void {

@@ -1,9 +1,5 @@
 import { must } from "@mesolite/base";
 import type { Offer, Offer_Operation, TaskInfo } from "@mesolite/wire";
-import type { App } from "../runspec/app/app.ts";
-import { segmentsOf } from "../runspec/path-id.ts";
-import { isResident } from "../runspec/app/resident.ts";
-import type { Instance } from "../instances/instance.ts";
 import { numbered } from "../instances/instance-numbers.ts";
 import { provision } from "../instances/provision.ts";
 import type { Match } from "../matching/match-offer.ts";
@@ -11,12 +7,16 @@ import { OfferPool } from "../matching/offer-pool.ts";
 import { placedInstances } from "../matching/placed-instances.ts";
 import { launchGroup } from "../matching/task-group.ts";
 import { taskInfo } from "../matching/task-info.ts";
+import type { Instance } from "../model/instance.ts";
+import type { App } from "../runspec/app/app.ts";
+import { isResident } from "../runspec/app/resident.ts";
+import { segmentsOf } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
 import type { Turn } from "../turn.ts";
+import { launchedFrom } from "../versions/canaries.ts";
 import { releaseFrom } from "../volumes/unowned-reservations.ts";
 import { endUnreachable, homeOf, type Start } from "../volumes/use-kept.ts";
 import { launchRoom } from "./launch-limit.ts";
-import { launchedFrom } from "../deployments/canaries.ts";
 
 /** What the matching of one step shares. */
 export interface Run {

@@ -1,6 +1,6 @@
 import { formatScalar } from "@mesolite/resources";
 import type { Attribute, Offer } from "@mesolite/wire";
-import type { AgentInfo, Instance } from "../instances/instance.ts";
+import type { AgentInfo, Instance } from "../model/instance.ts";
 
 /** What constraints may look at: of an offer, or of the agent that an instance was placed on. */
 export type Place = Omit<AgentInfo, "agentId">;

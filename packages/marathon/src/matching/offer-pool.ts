@@ -10,10 +10,10 @@ import {
   toMillis,
 } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
-import { hasVolume, holderOf, type KeptVolume, volumeOf } from "../volumes/reservation.ts";
-import type { Disk } from "./disk-match.ts";
+import { hasVolume, holderOf, type KeptVolume, volumeOf } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { type LocalVolume, localVolumesOf } from "../runspec/app/resident.ts";
+import type { Disk } from "./disk-match.ts";
 
 /** One resource of an offer and what is left of it. Scalars in thousandths, as Mesos counts them. */
 interface Entry {

@@ -1,6 +1,6 @@
+import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
-import { hasLiveTask, type Instance } from "../instances/instance.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /** All that constraints ask of an instance that is there already. */
 export type PlacedInstance = Pick<Instance, "agent">;

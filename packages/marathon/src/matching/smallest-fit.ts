@@ -1,10 +1,17 @@
-import { fromMillis, fullDiskAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
 import { Random, unreachable } from "@mesolite/base";
+import { fromMillis, fullDiskAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
 import type { Attribute, Offer, Resource } from "@mesolite/wire";
+import {
+  type ForeignAgent,
+  type ForeignRoles,
+  isForeignAgent,
+  isForeignRoles,
+  isShortage,
+  type Mismatch,
+} from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { constraintValue, constraintValueOfInstance, placeOfOffer } from "./constraint-value.ts";
 import { matchOffer, type MatchContext, type ScalarName } from "./match-offer.ts";
-import { type ForeignAgent, type ForeignRoles, isForeignAgent, isForeignRoles, isShortage, type Mismatch } from "./mismatch.ts";
 import { OfferPool, reservedRole, unreserved } from "./offer-pool.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
 

@@ -12,12 +12,12 @@ import type {
   Volume,
 } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
-import type { Task } from "../instances/instance.ts";
+import type { Task } from "../model/instance.ts";
 import { policyLabels } from "../rights/app-policies.ts";
 import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
-import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";
 import type { PodContainer } from "../runspec/pod/parts.ts";
+import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";
 import { transportsOf } from "../runspec/pod/transports.ts";
 import { secretOf, secretVolume } from "./container-info.ts";
 import { wireEnvironment } from "./environment.ts";

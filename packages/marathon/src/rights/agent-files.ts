@@ -1,7 +1,7 @@
 /** Agents show Marathon what is in all sandboxes, and who asks by way of it sees that of his apps. */
-import { appIdOfTask, instanceIdOfImportedExecutor } from "../instances/task-id.ts";
+import { appIdOfTask, instanceIdOfImportedExecutor } from "../model/task-id.ts";
 import type { Forbidden } from "../refusal.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, ruledId, viewOf, type Visitor } from "./rights.ts";
 
 type Ruled = Pick<MarathonState, "config" | "frameworkId" | "instances">;

@@ -1,6 +1,6 @@
 /** Keeps the ids of apps, pods and groups that a caller may not view out of refusals. */
 import type { Forbidden } from "../refusal.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, type MarathonAction, viewOf, type Visitor } from "./rights.ts";
 
 type Ruled = Pick<MarathonState, "config">;

@@ -1,9 +1,9 @@
-import type { App } from "../runspec/app/app.ts";
-import type { GroupNode, RootChange } from "../runspec/root.ts";
-import { ancestorsOf, parentId } from "../runspec/path-id.ts";
-import { affectedApps, type Deployment } from "../deployments/deployment.ts";
+import { affectedApps, type Deployment } from "../model/deployment.ts";
 import type { Forbidden } from "../refusal.ts";
-import type { MarathonState } from "../state.ts";
+import type { App } from "../runspec/app/app.ts";
+import { ancestorsOf, parentId } from "../runspec/path-id.ts";
+import type { GroupNode, RootChange } from "../runspec/root.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { forbiddenByPolicy } from "./app-policies.ts";
 import { concealed, forbiddenMember, type Requester } from "./conceal.ts";
 import { forbiddenDependency } from "./forbidden-dependency.ts";

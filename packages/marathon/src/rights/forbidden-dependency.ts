@@ -1,5 +1,5 @@
 import type { Forbidden } from "../refusal.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, type Visitor } from "./rights.ts";
 
 /**

@@ -1,7 +1,7 @@
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { namedSecrets } from "../runspec/secret-uses.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, secretPath, type Visitor } from "./rights.ts";
 import { runsSameCode } from "./runs-same-code.ts";
 

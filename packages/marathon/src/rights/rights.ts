@@ -1,10 +1,10 @@
 /** Who may see and change which apps and groups, by their ids: the rules of `--acls`. */
 import { type AclAction, refusalSentence, refusalText, Viewer } from "@mesolite/http-api";
-import { isRunSpecId } from "../jobs/run-spec.ts";
+import type { Forbidden } from "../refusal.ts";
+import { isRunSpecId } from "../runspec/job/run-spec.ts";
 import { ancestorsOf, parentId } from "../runspec/path-id.ts";
 import { newRoot, type Root } from "../runspec/root.ts";
-import type { Forbidden } from "../refusal.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /** Who asks; nobody knows where nobody has to log in. */
 export interface Visitor {

@@ -1,5 +1,5 @@
 import { decodeBase64, type scheduler, type Secret, withOperationSecrets } from "@mesolite/wire";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 
 /** How a task names a secret until its launch is sent: the value is none of the core's business. */
 export function secretReference(name: string): Secret {

@@ -1,8 +1,8 @@
 import { marathonStorage } from "@mesolite/wire";
+import { planDeployment } from "../deployments/plan.ts";
+import type { DeploymentPlan } from "../model/deployment.ts";
 import { diffRoots, type Root } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import type { DeploymentPlan } from "../deployments/deployment.ts";
-import { planDeployment } from "../deployments/plan.ts";
 import type { OldNode } from "./old-storage.ts";
 import { msOfOldTime } from "./old-values.ts";
 import { messageOf, type Remark } from "./remark.ts";

@@ -1,7 +1,7 @@
 import { marathonStorage } from "@mesolite/wire";
 import { absoluteId } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
-import type { TaskFailure } from "../state.ts";
+import type { TaskFailure } from "../state/marathon-state.ts";
 import type { OldNode } from "./old-storage.ts";
 import { messageOf, type Remark } from "./remark.ts";
 

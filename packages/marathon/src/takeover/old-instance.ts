@@ -4,10 +4,10 @@
  */
 import { Attribute, decodeBase64, type MessageCodec, TaskStatus } from "@mesolite/wire";
 import { z } from "zod";
-import { type Condition, conditionOf, isTerminal } from "../instances/condition.ts";
-import type { AgentInfo, ContainerRun, Instance, Task } from "../instances/instance.ts";
+import { type Condition, conditionOf, isTerminal } from "../model/condition.ts";
+import type { AgentInfo, ContainerRun, Instance, Task } from "../model/instance.ts";
+import type { KeptVolume, Reservation } from "../model/reservation.ts";
 import type { Pod } from "../runspec/pod/pod.ts";
-import type { KeptVolume, Reservation } from "../volumes/reservation.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { msOfOldTime } from "./old-values.ts";
 

@@ -1,15 +1,15 @@
 import { decodeUtf8 } from "@mesolite/wire";
+import { hasLiveTask, type Instance } from "../model/instance.ts";
+import { appIdOfTask } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
 import { readJson } from "../runspec/read-json.ts";
 import type { Root } from "../runspec/root.ts";
 import { msOfTimestamp } from "../runspec/timestamp.ts";
-import { hasLiveTask, type Instance } from "../instances/instance.ts";
-import { appIdOfTask } from "../instances/task-id.ts";
+import { retainedOf, type RetainedVolumes } from "../state/volume-state.ts";
 import type { OldApps } from "./old-apps.ts";
 import { oldInstanceSchema, type TakenInstance, takenInstance } from "./old-instance.ts";
 import type { OldNode } from "./old-storage.ts";
 import { messageOf, type Remark } from "./remark.ts";
-import { retainedOf, type RetainedVolumes } from "../volumes/volume-state.ts";
 
 export interface InstanceContext {
   readonly root: Root;

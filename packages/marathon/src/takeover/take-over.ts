@@ -4,11 +4,12 @@
  */
 import { err, ok, type Result } from "@mesolite/base";
 import { FrameworkID } from "@mesolite/wire";
+import type { DeploymentPlan } from "../model/deployment.ts";
+import type { Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { diffRoots, emptyRoot, type Root } from "../runspec/root.ts";
-import type { DeploymentPlan } from "../deployments/deployment.ts";
-import type { Instance } from "../instances/instance.ts";
-import type { RootVersion, TaskFailure } from "../state.ts";
+import type { RootVersion, TaskFailure } from "../state/marathon-state.ts";
+import type { RetainedVolumes } from "../state/volume-state.ts";
 import type { OldDefaults } from "./old-app.ts";
 import { OldApps } from "./old-apps.ts";
 import { takeDeployments } from "./old-deployments.ts";
@@ -18,7 +19,6 @@ import { takeInstances } from "./old-instances.ts";
 import { groupNodes, type OldNode, type OldNodes, type OldVersion, readOldVersion } from "./old-storage.ts";
 import type { Remark } from "./remark.ts";
 import { remarkOnApps, remarkOnCategories } from "./remarks-on-apps.ts";
-import type { RetainedVolumes } from "../volumes/volume-state.ts";
 
 export interface Takeover {
   /**

@@ -1,6 +1,6 @@
 import type { TaskStatus } from "@mesolite/wire";
-import type { Condition } from "../instances/condition.ts";
-import type { Instance } from "../instances/instance.ts";
+import type { Condition } from "../model/condition.ts";
+import type { Instance } from "../model/instance.ts";
 
 /** An agent that has had such a task has had the reservation before it. */
 const seenByAgent: ReadonlySet<Condition> = new Set<Condition>(["Starting", "Running", "Killing", "Finished", "Failed"]);

@@ -1,9 +1,9 @@
-import { type Instance, isSuspended } from "../instances/instance.ts";
+import { type Instance, isSuspended } from "../model/instance.ts";
+import { hasVolume, type KeptVolume, persistenceIdOf, volumesExcept } from "../model/reservation.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
-import type { MarathonState } from "../state.ts";
-import { hasVolume, type KeptVolume, persistenceIdOf, volumesExcept } from "./reservation.ts";
-import { type InstanceVolumes, type RetainedVolumes, type RetentionReason, volumesOfInstance } from "./volume-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { type InstanceVolumes, type RetainedVolumes, type RetentionReason, volumesOfInstance } from "../state/volume-state.ts";
 
 /**
  * `in-use`: its instance runs or is about to. `suspended`: its app was scaled down. `retained`: it has no owner. `deleting`: a client

@@ -4,13 +4,13 @@
  * an agent with a pending cleanup is back, so that no role has to ask for offers in the meantime.
  */
 import { hasMarker, noVolumesAttribute } from "@mesolite/resources";
-import { type AgentInfo, hasLiveTask } from "../instances/instance.ts";
+import { minPollIntervalMs, putDeletion, removeDeletion, requestCleanup, schedulePoll } from "../instances/volume-records.ts";
 import type { AgentReservations } from "../messages.ts";
+import { type AgentInfo, hasLiveTask } from "../model/instance.ts";
+import { confirmedVolumes, hasVolume, volumeOf } from "../model/reservation.ts";
+import { type InstanceVolumes, volumesOfInstance } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
 import { discoverVolumes, ownReservations, unwantedResources } from "./unowned-reservations.ts";
-import { confirmedVolumes, hasVolume, volumeOf } from "./reservation.ts";
-import { minPollIntervalMs, putDeletion, removeDeletion, requestCleanup, schedulePoll } from "./volume-records.ts";
-import { type InstanceVolumes, volumesOfInstance } from "./volume-state.ts";
 
 /** How long a deletion is remembered. If its volumes appear after that, they are retained. */
 const doneDeletionTtlMs = 24 * 3600_000;

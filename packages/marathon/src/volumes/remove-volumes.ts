@@ -1,14 +1,14 @@
 /** What happens to persistent volumes when their instance or app is removed. */
-import type { Instance } from "../instances/instance.ts";
 import { decommission } from "../instances/update-instance.ts";
+import { recordDeletion } from "../instances/volume-records.ts";
+import type { Instance } from "../model/instance.ts";
+import type { KeptVolume } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import type { RootChange } from "../runspec/root.ts";
+import { volumesOfInstance } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
-import type { KeptVolume } from "./reservation.ts";
 import { reusableVolumes } from "./reuse-retained.ts";
-import { recordDeletion } from "./volume-records.ts";
-import { volumesOfInstance } from "./volume-state.ts";
 
 /**
  * Removes an instance at a client's request, and destroys its volumes.

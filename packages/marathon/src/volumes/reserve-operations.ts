@@ -1,9 +1,9 @@
 import type { Offer_Operation, Resource } from "@mesolite/wire";
+import type { Match } from "../matching/match-offer.ts";
+import type { OfferPool } from "../matching/offer-pool.ts";
+import { type Holder, holderOf, type KeptVolume, persistenceIdOf, reservationLabels } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { LocalVolume } from "../runspec/app/resident.ts";
-import type { OfferPool } from "../matching/offer-pool.ts";
-import { type Holder, holderOf, type KeptVolume, persistenceIdOf, reservationLabels } from "./reservation.ts";
-import type { Match } from "../matching/match-offer.ts";
 
 /** For whom something is reserved, and in whose name. */
 export interface Claim extends Holder {

@@ -1,12 +1,12 @@
-import type { Instance } from "../instances/instance.ts";
 import { endedTask } from "../instances/provision.ts";
 import { expungeInstance } from "../instances/update-instance.ts";
+import type { Instance } from "../model/instance.ts";
+import type { KeptVolume } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
-import type { MarathonState } from "../state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import type { RetainedVolumes } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
-import type { RetainedVolumes } from "./volume-state.ts";
-import type { KeptVolume } from "./reservation.ts";
 
 type Owners = Pick<MarathonState, "volumes" | "instances">;
 

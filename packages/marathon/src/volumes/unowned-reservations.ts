@@ -4,15 +4,15 @@
  */
 import { isPersistentVolume } from "@mesolite/resources";
 import type { Offer, Offer_Operation, Resource } from "@mesolite/wire";
-import type { AgentInfo } from "../instances/instance.ts";
 import { agentOfOffer } from "../instances/provision.ts";
-import { appIdOfTask } from "../instances/task-id.ts";
+import { putDeletion, putRetained, retain } from "../instances/volume-records.ts";
 import { reservedRole } from "../matching/offer-pool.ts";
-import type { MarathonState } from "../state.ts";
+import type { AgentInfo } from "../model/instance.ts";
+import { hasVolume, type Holder, holderOf, volumeOf, volumesExcept } from "../model/reservation.ts";
+import { appIdOfTask } from "../model/task-id.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { log, type Turn } from "../turn.ts";
-import { hasVolume, type Holder, holderOf, volumeOf, volumesExcept } from "./reservation.ts";
 import { releaseOperations } from "./reserve-operations.ts";
-import { putDeletion, putRetained, retain } from "./volume-records.ts";
 
 /** The resources on one agent that are reserved for one instance. */
 export interface HeldResources extends Holder {

@@ -1,12 +1,10 @@
-import type { Offer, Offer_Operation } from "@mesolite/wire";
 import { must, Random } from "@mesolite/base";
-import type { App } from "../runspec/app/app.ts";
-import { isScheduled, isUnreachable, type Instance } from "../instances/instance.ts";
+import type { Offer, Offer_Operation } from "@mesolite/wire";
 import { putInstance } from "../instances/update-instance.ts";
 import type { Match } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
-import type { MarathonState } from "../state.ts";
-import type { Turn } from "../turn.ts";
+import { matchPorts } from "../matching/port-match.ts";
+import { isScheduled, isUnreachable, type Instance } from "../model/instance.ts";
 import {
   confirmedVolumes,
   hasVolume,
@@ -15,10 +13,12 @@ import {
   type Reservation,
   volumeOf,
   volumesExcept,
-} from "./reservation.ts";
-import { addVolumes, newVolumes, refit, reserveFor } from "./reserve-operations.ts";
-import { matchPorts } from "../matching/port-match.ts";
+} from "../model/reservation.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
+import type { App } from "../runspec/app/app.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import type { Turn } from "../turn.ts";
+import { addVolumes, newVolumes, refit, reserveFor } from "./reserve-operations.ts";
 
 /** An instance that waits for a task, and what the task may use of an offer. */
 export interface Start {

@@ -1,8 +1,8 @@
 /** The REST API as an OpenAPI 3.1 document: its bodies are the schemas that requests are checked by. */
 import { z } from "zod";
-import { jobSchema, scheduleSchema } from "../../jobs/job.ts";
 import { rawAppSchema } from "../../runspec/app/app-schema.ts";
 import { rawGroupShell } from "../../runspec/group-schema.ts";
+import { jobSchema, scheduleSchema } from "../../runspec/job/job.ts";
 import { rawPodSchema } from "../../runspec/pod/read-pod.ts";
 import { secretSchema } from "../secrets.ts";
 import { type BodyName, describedRoutes, queries } from "./described-routes.ts";

@@ -1,13 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { defaultConfig } from "../../config.ts";
-import type { MarathonConfig } from "../../config.ts";
-import { mostAtOnce } from "../../deployments/replace.ts";
+import { defaultConfig, type MarathonConfig } from "../../config.ts";
+import { mostAtOnce } from "../../model/replace.ts";
+import type { Violation } from "../failure.ts";
 import { appToJson } from "./app-json.ts";
 import type { RawApp } from "./app-schema.ts";
-import type { Violation } from "../failure.ts";
+import type { App } from "./app.ts";
 import { newApp, readRawApp, updatedApp } from "./read-app.ts";
 import { validateApp } from "./validate-app.ts";
-import type { App } from "./app.ts";
 
 const version = "2026-01-31T08:05:09.250Z";
 

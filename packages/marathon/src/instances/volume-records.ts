@@ -1,0 +1,95 @@
+/** The only functions that change the records of retained and deleted volumes. They keep the store in step. */
+import type { Instance } from "../model/instance.ts";
+import { type KeptVolume, volumesExcept } from "../model/reservation.ts";
+import { wantRevive } from "../state/revive-state.ts";
+import { type InstanceVolumes, retainedOf, type RetainedVolumes, type VolumeDeletion } from "../state/volume-state.ts";
+import { storeKeys } from "../store-keys.ts";
+import { log, setTimer, type Turn } from "../turn.ts";
+
+/** Long enough for a REVIVE that waits for `--min_revive_offers_interval`, and for some other roles to get their offers first. */
+const cleanupWindowMs = 30_000;
+/** The shortest interval between two polls of the master's reservations. */
+export const minPollIntervalMs = 5_000;
+
+/** Stores a record. A record without volumes is removed. */
+export function putRetained(turn: Turn, record: RetainedVolumes): void {
+  const { retained } = turn.state.volumes;
+  const isEmpty = record.volumes.length === 0;
+  if (isEmpty) retained.delete(record.instanceId);
+  else retained.set(record.instanceId, record);
+  turn.persist(storeKeys.retainedVolumes(record.instanceId), isEmpty ? undefined : record);
+}
+
+/** Called when retained volumes get an owner again. */
+export function adoptRetained(turn: Turn, { id, reservation }: Instance): void {
+  const kept = turn.state.volumes.retained.get(id);
+  if (kept) putRetained(turn, { ...kept, volumes: volumesExcept(kept.volumes, reservation?.volumes) });
+}
+
+/** Adds volumes to those that are already retained for the same instance. */
+export function retain(turn: Turn, found: RetainedVolumes): void {
+  const known = turn.state.volumes.retained.get(found.instanceId);
+  const added = volumesExcept(found.volumes, known?.volumes);
+  const volumes = [...volumesExcept(known?.volumes ?? [], found.volumes), ...found.volumes];
+  // The record of an instance is newer than one that lists volumes which the instance did not use.
+  const base = known && found.reason === "discovered" ? known : found;
+  putRetained(turn, { ...base, agent: found.agent, role: found.role, volumes });
+  turn.touchedApps.add(found.appId);
+  for (const { uuid } of added) log(turn, "info", `Volume ${uuid} of ${found.appId} on ${found.agent.host} is retained`);
+}
+
+export function putDeletion(turn: Turn, deletion: VolumeDeletion): void {
+  turn.state.volumes.deletions.set(deletion.instanceId, deletion);
+  turn.persist(storeKeys.volumeDeletion(deletion.instanceId), deletion);
+}
+
+export function removeDeletion(turn: Turn, instanceId: string): void {
+  if (turn.state.volumes.deletions.delete(instanceId)) turn.persist(storeKeys.volumeDeletion(instanceId), undefined);
+}
+
+/** Records a client's request to destroy volumes. They are destroyed when no instance owns them and an offer contains them. */
+export function recordDeletion(turn: Turn, owner: InstanceVolumes, volumes: readonly KeptVolume[] = owner.volumes): void {
+  const { instanceId, appId, frameworkId, role, agent } = owner;
+  const { retained, deletions } = turn.state.volumes;
+  const all = [...volumesExcept(deletions.get(instanceId)?.volumes ?? [], volumes), ...volumes];
+  putDeletion(turn, { instanceId, appId, frameworkId, role, agent, volumes: all, sinceMs: turn.nowMs });
+  const kept = retained.get(instanceId);
+  if (!kept) return;
+  putRetained(turn, { ...kept, volumes: volumesExcept(kept.volumes, volumes) });
+  requestCleanup(turn, owner);
+  pollSoon(turn);
+}
+
+/**
+ * Called when an instance is removed. Its volumes are retained unless a client has deleted them. A reservation that no agent has
+ * confirmed gets no record: if it exists, the next offer or poll discovers it.
+ */
+export function releaseReservation(turn: Turn, instance: Instance): void {
+  const record = retainedOf(instance, "appRemoved", turn.nowMs);
+  if (!record) return;
+  const volumes = volumesExcept(record.volumes, turn.state.volumes.deletions.get(instance.id)?.volumes);
+  if (instance.reservation?.isConfirmed && volumes.length > 0) retain(turn, { ...record, volumes });
+  requestCleanup(turn, record);
+  pollSoon(turn);
+}
+
+/** Asks for offers in the role of a reservation, until one contains the reservation or the time is up. */
+export function requestCleanup(
+  turn: Turn,
+  { instanceId, role, agent }: Pick<InstanceVolumes, "instanceId" | "role" | "agent">,
+): void {
+  turn.state.volumes.cleanups.set(instanceId, { role, agentId: agent.agentId, untilMs: turn.nowMs + cleanupWindowMs });
+  wantRevive(turn, role);
+}
+
+/** Restarts the backoff between polls. */
+function pollSoon(turn: Turn): void {
+  const { volumes } = turn.state;
+  volumes.pollSinceMs = turn.nowMs;
+  schedulePoll(turn, Math.min(volumes.nextPollAtMs, turn.nowMs + minPollIntervalMs));
+}
+
+export function schedulePoll(turn: Turn, atMs: number): void {
+  turn.state.volumes.nextPollAtMs = atMs;
+  setTimer(turn, "reservations", atMs, { kind: "pollReservations" });
+}

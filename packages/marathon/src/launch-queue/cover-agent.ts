@@ -1,0 +1,82 @@
+import type { Offer } from "@mesolite/wire";
+import { isHeld } from "../every-agent/follow-agents.ts";
+import { askAbout } from "../instances/reconcile.ts";
+import { matchOffer } from "../matching/match-offer.ts";
+import { OfferPool } from "../matching/offer-pool.ts";
+import { hasLiveTask, type Instance, isUnreachable } from "../model/instance.ts";
+import { isPassing, type Mismatch } from "../model/mismatch.ts";
+import type { App } from "../runspec/app/app.ts";
+import { queueEntry } from "../scaling/launch-backoff.ts";
+import { newInstance } from "../scaling/scale-app.ts";
+import { type Coverage, instancesOf } from "../state/coverage.ts";
+import { recordUnused, recordUsed } from "../state/offer-stats.ts";
+import type { Turn } from "../turn.ts";
+import { nextSpec } from "../versions/canaries.ts";
+import { hasTurn, launch, placedOf, type Run, type Use } from "./use-offer.ts";
+
+/** Launches one instance of each app with `onEveryAgent` that belongs on the agent of an offer and has none there. */
+export function coverAgent(turn: Turn, run: Run, use: Use): void {
+  const { state } = turn;
+  for (const [appId, coverage] of state.coverage) {
+    const app = state.root.apps.get(appId);
+    const agentId = use.offer.agent_id.value;
+    if (!app || (use.offer.allocation_info?.role ?? app.role) !== app.role) continue;
+    const there = coveredOf(turn, run, appId).get(agentId);
+    if (!there) cover(turn, run, nextSpec(state, app), coverage, use);
+    else if (coverage.open.delete(agentId)) turn.touchedApps.add(appId); // It had more than one, and has one still.
+    // The agent is back. Whether its instance is there, too, a master that has begun meanwhile does not say by itself.
+    if (there && isUnreachable(there)) askAbout(turn, [there]);
+  }
+}
+
+/** By agent: its instance, which may still run where nobody can tell. */
+function coveredOf({ state }: Turn, run: Run, appId: string): Map<string, Instance> {
+  const known = run.covered.get(appId);
+  if (known) return known;
+  const live = state.instances.ofApp(appId).filter(hasLiveTask);
+  const covered = new Map(live.map((instance) => [instance.agent?.agentId ?? "", instance]));
+  run.covered.set(appId, covered);
+  return covered;
+}
+
+function cover(turn: Turn, run: Run, app: App, { open, full }: Coverage, use: Use): void {
+  const { state, nowMs } = turn;
+  const { config, random, homeRegion } = state;
+  const { offer } = use;
+  const agentId = offer.agent_id.value;
+  const mayLaunch = hasTurn(turn, use) && !isHeld(turn, app);
+  const pool = mayLaunch ? use.pool : new OfferPool(offer); // What is only tried takes nothing away.
+  run.attempts++;
+  turn.touchedApps.add(app.id);
+  const result = matchOffer(app, offer, pool, placedOf(turn, run, app), { config, random, nowMs, homeRegion });
+  if (!result.ok) return misfit(turn, app, { open, full }, offer, result.mismatches);
+  full.delete(agentId);
+  if (mayLaunch) {
+    open.delete(agentId);
+    const instance = newInstance(turn, app);
+    launch(turn, run, app, use, { instance, pool }, result.match);
+    coveredOf(turn, run, app.id).set(agentId, instance);
+    recordUsed(queueEntry(turn, app.id).stats, agentId, nowMs);
+  } else {
+    use.isWantedBack ||= !hasTurn(turn, use);
+    if (!open.has(agentId)) open.set(agentId, { host: offer.hostname, sinceMs: nowMs, isAskedFor: false, isSilent: false });
+  }
+}
+
+function misfit(
+  turn: Turn,
+  app: App,
+  { open, full }: Pick<Coverage, "open" | "full">,
+  offer: Offer,
+  mismatches: readonly Mismatch[],
+): void {
+  const agentId = offer.agent_id.value;
+  const { nowMs } = turn;
+  open.delete(agentId);
+  if (mismatches.every(isPassing))
+    full.set(agentId, { host: offer.hostname, sinceMs: full.get(agentId)?.sinceMs ?? nowMs, mismatches });
+  else full.delete(agentId);
+  // Where no agent matches somebody will want to know why.
+  if (full.has(agentId) || instancesOf(turn.state, app) === 0)
+    recordUnused(queueEntry(turn, app.id).stats, offer, mismatches, nowMs);
+}

@@ -1,0 +1,77 @@
+import type { Labels, Resource } from "@mesolite/wire";
+import { underscoredId } from "../runspec/path-id.ts";
+import { instanceIdOfTask } from "./task-id.ts";
+
+/** What one agent keeps for an instance from its first launch on: resources for its tasks, and volumes with their data. */
+export interface Reservation {
+  /** The framework in whose name it was made, which its labels tell. */
+  readonly frameworkId: string;
+  readonly volumes: readonly KeptVolume[];
+  /** Its agent has spoken of a task that has it. Before that the ACCEPT that makes it may have come to nothing. */
+  readonly isConfirmed: boolean;
+}
+
+export interface KeptVolume {
+  readonly containerPath: string;
+  readonly uuid: string;
+  /** Absent in records of older releases and of Apache Marathon. */
+  readonly sizeMiB?: number | undefined;
+  /** The volume was added to a confirmed reservation, and its agent has not reported a task with it yet. It may not exist. */
+  readonly isPending?: true | undefined;
+}
+
+export function confirmedVolumes(volumes: readonly KeptVolume[]): readonly KeptVolume[] {
+  return volumes.filter(({ isPending }) => !isPending);
+}
+
+export function hasVolume(volumes: readonly KeptVolume[], volume: KeptVolume | undefined): boolean {
+  return volumes.some(({ uuid }) => uuid === volume?.uuid);
+}
+
+export function volumesExcept(volumes: readonly KeptVolume[], excluded: readonly KeptVolume[] = []): readonly KeptVolume[] {
+  return volumes.filter((volume) => !hasVolume(excluded, volume));
+}
+
+/** The inverse of {@link persistenceIdOf}. Returns undefined for a resource that is not a volume of Marathon. */
+export function volumeOf({ disk, scalar }: Resource): KeptVolume | undefined {
+  const [, containerPath, uuid] = /^[^#]+#(.+)#([^#]+)$/s.exec(disk?.persistence?.id ?? "") ?? [];
+  return containerPath === undefined || uuid === undefined ? undefined : { containerPath, uuid, sizeMiB: scalar?.value };
+}
+
+/** "/db/pg", "data" -> "db_pg#data#<uuid>": the name of the volume's directory on the agent. */
+export function persistenceIdOf(appId: string, { containerPath, uuid }: KeptVolume): string {
+  return `${underscoredId(appId)}#${containerPath}#${uuid}`;
+}
+
+/** The keys of the original's. The second one's value is an instance's id; until 1.7 it was that of its first task. */
+const frameworkLabel = "marathon_framework_id";
+const instanceLabel = "marathon_task_id";
+
+/** Lets a volume go back to the same instance number when the store has lost its instance. */
+const numberLabel = "mesolite_instance_number";
+
+export function reservationLabels({ frameworkId, instanceId, number }: Holder): Labels {
+  return {
+    labels: [
+      { key: frameworkLabel, value: frameworkId },
+      { key: instanceLabel, value: instanceId },
+      ...(number === undefined ? [] : [{ key: numberLabel, value: String(number) }]),
+    ],
+  };
+}
+
+/** The Marathon and the instance that a resource is reserved for. */
+export interface Holder {
+  readonly frameworkId: string;
+  readonly instanceId: string;
+  readonly number?: number | undefined;
+}
+
+export function holderOf({ reservations }: Resource): Holder | undefined {
+  const labels = reservations?.at(-1)?.labels?.labels;
+  const value = (key: string): string | undefined => labels?.find((label) => label.key === key)?.value;
+  const [frameworkId, id] = [value(frameworkLabel), value(instanceLabel)];
+  if (frameworkId === undefined || id === undefined) return undefined;
+  const number = value(numberLabel) ?? "";
+  return { frameworkId, instanceId: instanceIdOfTask(id) ?? id, number: /^\d{1,9}$/.test(number) ? Number(number) : undefined };
+}

@@ -1,0 +1,86 @@
+import type { ProbeResult } from "../messages.ts";
+import { instanceAddress } from "../model/instance-address.ts";
+import type { Instance } from "../model/instance.ts";
+import type { ReadinessCheck } from "../runspec/app/app-parts.ts";
+import { portsOf } from "../runspec/app/app-ports.ts";
+import type { App } from "../runspec/app/app.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { definitionOf } from "../state/spec-of.ts";
+import { setTimer, type Turn } from "../turn.ts";
+import { requestProbe } from "./probe-queue.ts";
+
+/** Where a deployment waits for a running instance it is asked until it has been ready once, or the deployment has ended. */
+export function awaitReadiness(turn: Turn, instance: Instance, app = definitionOf(turn.state, instance)): void {
+  const { readiness } = turn.state.health;
+  if (!app?.readinessChecks.length || !turn.state.deployments.hasApp(instance.appId)) return;
+  if (!readiness.has(instance.id)) readiness.set(instance.id, new Map());
+  app.readinessChecks.forEach((_, index) => {
+    setTimer(turn, `readiness/${instance.id}/${index}`, turn.nowMs, { kind: "readinessCheck", instanceId: instance.id, index });
+  });
+}
+
+/** What was asked for a deployment that has ended says nothing to the next one, nor to load balancers, which drop what is "not ready". */
+export function forgetReadiness({ state }: Turn, isOver: (appId: string) => boolean): void {
+  const { readiness } = state.health;
+  for (const instanceId of readiness.keys()) {
+    const instance = state.instances.get(instanceId);
+    if (!instance || isOver(instance.appId)) readiness.delete(instanceId);
+  }
+}
+
+export function onReadinessCheckDue(turn: Turn, instanceId: string, index: number): void {
+  const { state } = turn;
+  const instance = state.instances.get(instanceId);
+  const app = instance && definitionOf(state, instance);
+  const check = app?.readinessChecks[index];
+  const results = state.health.readiness.get(instanceId);
+  if (!instance || !check || instance.condition !== "Running" || !results || results.get(index)?.ready) return;
+  const nextMs = turn.nowMs + Math.max(1, check.intervalSeconds) * 1000;
+  setTimer(turn, `readiness/${instanceId}/${index}`, nextMs, { kind: "readinessCheck", instanceId, index });
+  const portIndex = portsOf(app).findIndex((port) => port.name === check.portName);
+  const address = instanceAddress(app, instance, undefined, portIndex);
+  if (!address || !instance.task) return;
+  const effect = {
+    probeId: `readiness/${instance.task.id}/${index}`,
+    protocol: check.protocol === "HTTPS" ? ("https" as const) : ("http" as const),
+    ...address,
+    path: check.path,
+    timeoutMs: check.timeoutSeconds * 1000,
+    wantBody: check.preserveLastResponse,
+  };
+  requestProbe(turn, { purpose: "readiness", instanceId, taskId: instance.task.id, index, effect });
+}
+
+export function onReadinessProbed(turn: Turn, instanceId: string, index: number, result: ProbeResult): void {
+  const { state } = turn;
+  const instance = state.instances.get(instanceId);
+  const check = instance && definitionOf(state, instance)?.readinessChecks[index];
+  const results = state.health.readiness.get(instanceId);
+  if (!instance || !check || instance.condition !== "Running" || !results) return;
+  const isAnswer = result.kind === "http";
+  const ready = isAnswer && check.httpStatusCodesForReady.includes(result.status);
+  const lastResponse =
+    isAnswer && check.preserveLastResponse
+      ? { status: result.status, contentType: result.contentType ?? "application/octet-stream", body: result.body ?? "" }
+      : undefined;
+  results.set(index, { name: check.name, ready, lastResponse, problem: ready ? undefined : problemOf(check, result) });
+  turn.touchedApps.add(instance.appId);
+}
+
+function problemOf({ path }: ReadinessCheck, result: ProbeResult): string | undefined {
+  if (result.kind === "failed") return result.message;
+  return result.kind === "http" ? `HTTP status ${result.status} for ${path}` : undefined;
+}
+
+/** True when every readiness check of the app has succeeded once. */
+export function isReady(state: MarathonState, app: App, instance: Instance): boolean {
+  const results = state.health.readiness.get(instance.id);
+  return app.readinessChecks.every((_, index) => results?.get(index)?.ready === true);
+}
+
+/** Asked for the running deployment, and not ready by its own definition. Those of former deployments are not asked, and do not hold this one. */
+export function isAwaited(state: MarathonState, instance: Instance): boolean {
+  if (!state.health.readiness.has(instance.id)) return false;
+  const app = definitionOf(state, instance);
+  return app !== undefined && !isReady(state, app, instance);
+}

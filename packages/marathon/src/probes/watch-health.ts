@@ -1,0 +1,28 @@
+import type { Instance } from "../model/instance.ts";
+import { isMesosLevel } from "../runspec/app/validate-checks.ts";
+import { definitionOf } from "../state/spec-of.ts";
+import { setTimer, type Turn } from "../turn.ts";
+
+/** An instance runs: its Marathon-level checks begin. */
+export function watchHealth(turn: Turn, instance: Instance): void {
+  const app = definitionOf(turn.state, instance);
+  if (!app) return;
+  turn.state.health.watchedSinceMs.set(instance.id, turn.nowMs);
+  app.healthChecks.forEach((check, index) => {
+    if (!isMesosLevel(check)) scheduleCheck(turn, instance.id, index, turn.nowMs);
+  });
+}
+
+/** An instance no longer runs: nothing of its health is kept. A probe under way is answered into the void. */
+export function forgetHealth(turn: Turn, instanceId: string): void {
+  const { health } = turn.state;
+  health.watchedSinceMs.delete(instanceId);
+  health.results.delete(instanceId);
+  health.excused.delete(instanceId);
+  health.readiness.delete(instanceId);
+  for (const [id, probe] of health.waiting) if (probe.instanceId === instanceId) health.waiting.delete(id);
+}
+
+export function scheduleCheck(turn: Turn, instanceId: string, index: number, atMs: number): void {
+  setTimer(turn, `health/${instanceId}/${index}`, atMs, { kind: "healthCheck", instanceId, index });
+}

@@ -1,0 +1,81 @@
+import { err, ok, type Result } from "@mesolite/base";
+import type { z } from "zod";
+import type { MarathonConfig } from "../../config.ts";
+import { validateApp } from "../app/validate-app.ts";
+import { groupByPath, type Refused, type Violation, violation } from "../failure.ts";
+import { readDefinition } from "../read-json.ts";
+import { timestampOf } from "../timestamp.ts";
+import { type Job, jobSchema, type Schedule, scheduleSchema } from "./job.ts";
+import { runSpecOf } from "./run-spec.ts";
+import { timetableProblem } from "./timetable.ts";
+
+/** A job from its JSON, by all rules that need nothing but itself. */
+export function readJob(value: unknown, config: MarathonConfig, nowMs: number): Result<Job, Refused> {
+  return checked(jobSchema, value, (job) => [
+    ...scheduleViolations(job, nowMs),
+    ...dependencyViolations(job),
+    ...runViolations(job, config, nowMs),
+  ]);
+}
+
+export function readSchedule(value: unknown, nowMs: number): Result<Schedule, Refused> {
+  return checked(scheduleSchema, value, (schedule) => timetableViolations(schedule, nowMs));
+}
+
+function checked<T>(schema: z.ZodType<T>, value: unknown, validate: (read: T) => readonly Violation[]): Result<T, Refused> {
+  const read = readDefinition(schema, value);
+  if (!read.ok) return read;
+  const violations = validate(read.value);
+  return violations.length > 0 ? err({ kind: "invalid", violations: groupByPath(violations) }) : ok(read.value);
+}
+
+function timetableViolations(schedule: Schedule, nowMs: number, prefix = ""): Violation[] {
+  return Object.entries(timetableProblem(schedule, nowMs)).map(([field, sentence]) => violation(`${prefix}/${field}`, sentence));
+}
+
+function scheduleViolations({ schedules, dependencies }: Job, nowMs: number): Violation[] {
+  const found = schedules.flatMap((schedule, i) => timetableViolations(schedule, nowMs, `/schedules(${i})`));
+  if (new Set(schedules.map(({ id }) => id)).size < schedules.length) found.push(violation("/schedules", "two have the same id"));
+  if (schedules.length > 0 && dependencies.length > 0)
+    found.push(violation("/", "a job runs by schedules or after its dependencies: it cannot have both"));
+  return found;
+}
+
+function dependencyViolations({ id, dependencies }: Job): Violation[] {
+  const ids = dependencies.map((dependency) => dependency.id);
+  const found = new Set(ids).size < ids.length ? [violation("/dependencies", "one is named twice")] : [];
+  return ids.includes(id) ? [...found, violation("/dependencies", "a job cannot wait for itself")] : found;
+}
+
+function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violation[] {
+  const { cmd, args = [], docker, ucr } = job.run;
+  if (docker && ucr) return [violation("/run", "has docker and ucr: an image is run by one of them")];
+  if (ucr && ucr.image.kind !== "docker") return [violation("/run/ucr/image/kind", "only docker images can be run")];
+  if (cmd === undefined && args.length === 0 && !docker && !ucr)
+    return [violation("/run", "has nothing to run: give it a cmd, or an image in docker or ucr")];
+  // The rules of apps: what a task could not be given is refused here as well.
+  const app = runSpecOf(job, "/job", config, timestampOf(nowMs));
+  const rules = { enableFeatures: config.enableFeatures, defaultRole: config.mesosRole };
+  // Unlike an app, a job may have both cmd and args.
+  return validateApp(args.length > 0 ? { ...app, cmd: undefined } : app, rules).map(({ path, errors }) => ({
+    path: pathInJob(path, ucr !== undefined),
+    errors,
+  }));
+}
+
+/** Where jobs write what apps have elsewhere. */
+const moved = [
+  ["/fetch", "/run/artifacts"],
+  ["/constraints", "/run/placement/constraints"],
+  ["/container/volumes", "/run/volumes"],
+] as const;
+
+/** Translates the path of a field in the app of a run to its path in the job. */
+export function pathInJob(path: string, isUcr: boolean): string {
+  if (path === "/") return "/run";
+  const [from, to] = moved.find(([prefix]) => path.startsWith(prefix)) ?? [
+    "/container/docker",
+    isUcr ? "/run/ucr/image" : "/run/docker",
+  ];
+  return path.startsWith(from) ? to + path.slice(from.length) : `/run${path}`;
+}

@@ -1,0 +1,72 @@
+import { must } from "@mesolite/base";
+import type { MarathonConfig } from "../../config.ts";
+import type { RawApp } from "../app/app-schema.ts";
+import type { App } from "../app/app.ts";
+import { enforcedRole, type Groups, newApp } from "../app/read-app.ts";
+import type { Job } from "./job.ts";
+
+/**
+ * What a run asks of Mesos, as an app of one instance: so it is matched with offers, launched, killed and explained as apps are.
+ * @param id see `runSpecId`
+ */
+export function runSpecOf(job: Job, id: string, config: MarathonConfig, version: string): App {
+  const { run, labels } = job;
+  const raw: RawApp = {
+    id,
+    labels,
+    role: config.mesosRole,
+    instances: 1,
+    cmd: run.cmd,
+    args: run.args,
+    cpus: run.cpus,
+    mem: run.mem,
+    disk: run.disk,
+    gpus: run.gpus,
+    user: run.user,
+    env: run.env,
+    secrets: run.secrets,
+    // Metronome has always taken a constraint without a value, and done nothing with it.
+    constraints: run.placement.constraints.flatMap(({ attribute, operator, value }) =>
+      value === undefined ? [] : [[attribute, operator, value]],
+    ),
+    fetch: run.artifacts,
+    container: containerOf(job),
+    networks: run.networks,
+    portDefinitions: [],
+    taskKillGracePeriodSeconds: run.taskKillGracePeriodSeconds,
+    backoffSeconds: 1,
+    backoffFactor: 2,
+    maxLaunchDelaySeconds: run.maxLaunchDelay,
+  };
+  const app = newApp(raw, "/", config, version, new Map());
+  return must(app.ok ? app.value : undefined, "the app of a run");
+}
+
+function containerOf({ run: { docker, ucr, volumes, networks } }: Job): RawApp["container"] {
+  const common = { volumes, portMappings: [] };
+  if (docker) return { ...common, type: "DOCKER", docker };
+  if (ucr) {
+    const { id, forcePull, pullConfig } = ucr.image;
+    return { ...common, type: "MESOS", docker: { image: id, forcePullImage: forcePull, pullConfig } };
+  }
+  return volumes.length > 0 || networks.some(({ mode }) => mode !== "host") ? { ...common, type: "MESOS" } : undefined;
+}
+
+/** Apps have no upper-case letters in their ids, and each run has one: no app is called the same. */
+export function runSpecId(jobId: string, runId: string): string {
+  return `${jobPath(jobId)}/${runId}`;
+}
+
+/** Where a job would be if it were an app: `prod.report` at `/prod/report`. Rules for apps speak of jobs by it. */
+export function jobPath(jobId: string): string {
+  return `/${jobId.replaceAll(".", "/")}`;
+}
+
+/** The role that a job's top-level group enforces, if any: `eng.report` belongs to the group `/eng`. */
+export function enforcedJobRole(jobId: string, groups: Groups, config: MarathonConfig): string | undefined {
+  return enforcedRole(jobPath(jobId), groups, config);
+}
+
+export function isRunSpecId(id: string): boolean {
+  return /[A-Z]/.test(id);
+}

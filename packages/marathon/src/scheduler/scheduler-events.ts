@@ -1,0 +1,163 @@
+import type { scheduler } from "@mesolite/wire";
+import { lookAgain } from "../every-agent/follow-agents.ts";
+import { resumeKills } from "../instances/kill-service.ts";
+import { askAbout, askAboutAgent, reconcileUnconfirmed } from "../instances/reconcile.ts";
+import { expungeInstance, putInstance } from "../instances/update-instance.ts";
+import { frameworkInfo, wantedRoles } from "../launch-queue/framework-info.ts";
+import { addOffers } from "../launch-queue/process-offers.ts";
+import { suppressedAtStart } from "../launch-queue/revive.ts";
+import type { SchedulerCallFailedEvent } from "../messages.ts";
+import { withOnly } from "../model/containers.ts";
+import { hasLiveTask, type Instance } from "../model/instance.ts";
+import { instanceIdOfTask } from "../model/task-id.ts";
+import { publishStep } from "../outbox/deployment-events.ts";
+import { forgetAgent } from "../state/coverage.ts";
+import { storeKeys } from "../store-keys.ts";
+import { log, type Turn } from "../turn.ts";
+import { pollReservations } from "../volumes/poll-reservations.ts";
+import { onFrameworkMessage, onStatusUpdate } from "./status-update.ts";
+
+/** One event of the master's stream. Kinds that Marathon does not use are ignored. */
+export function onSchedulerEvent(turn: Turn, event: scheduler.Event): void {
+  switch (event.type) {
+    case "SUBSCRIBED":
+      if (event.subscribed) onSubscribed(turn, event.subscribed);
+      return;
+    case "OFFERS":
+      return addOffers(turn, event.offers?.offers ?? []);
+    case "RESCIND":
+      turn.state.offers.delete(event.rescind?.offer_id.value ?? "");
+      return;
+    case "UPDATE":
+      if (event.update) onStatusUpdate(turn, event.update.status);
+      return;
+    case "FAILURE":
+      return onFailure(turn, event.failure);
+    case "MESSAGE":
+      if (event.message)
+        onFrameworkMessage(turn, event.message.executor_id.value, event.message.agent_id.value, event.message.data);
+      return;
+    case "ERROR":
+      return onError(turn, event.error?.message ?? "");
+    case "INVERSE_OFFERS":
+      return declineInverse(turn, event.inverse_offers?.inverse_offers ?? []);
+    default:
+      return;
+  }
+}
+
+/** The master tells of an agent's loss, and of the end of an executor there: that is no concern of ours. */
+function onFailure(turn: Turn, failure: scheduler.Event_Failure | undefined): void {
+  if (!failure?.agent_id || failure.executor_id) return;
+  for (const appId of forgetAgent(turn.state, failure.agent_id.value)) turn.touchedApps.add(appId);
+  askAboutAgent(turn, failure.agent_id.value);
+}
+
+function onSubscribed(turn: Turn, subscribed: scheduler.Event_Subscribed): void {
+  const { state } = turn;
+  const frameworkId = subscribed.framework_id.value;
+  const master = subscribed.master_info;
+  const address = master?.address?.hostname ?? master?.address?.ip ?? master?.hostname;
+  state.masterUrl = address === undefined ? undefined : `${address}:${master?.address?.port ?? master?.port ?? 5050}`;
+  state.homeRegion = master?.domain?.fault_domain?.region?.name;
+  if (state.frameworkId !== frameworkId) turn.persist(storeKeys.frameworkId, frameworkId);
+  const isNew = state.frameworkId === undefined;
+  state.frameworkId = frameworkId;
+  state.isSubscribed = true;
+  log(turn, "info", `Connected to master ${state.masterUrl ?? "at an unknown address"} as framework ${frameworkId}`);
+  if (isNew) turn.publish("scheduler_registered_event", { frameworkId, master: state.masterUrl });
+  else turn.publish("scheduler_reregistered_event", { master: state.masterUrl });
+  if (!state.hasRegistered) {
+    for (const deployment of state.deployments.values()) publishStep(turn, "deployment_info", deployment);
+  }
+  // A client connects again without waiting for the disk, and so perhaps with the roles of before: the master is told the present ones.
+  else state.subscribedRoles = [];
+  state.hasRegistered = true;
+  resumeKills(turn);
+  reconcileUnconfirmed(turn);
+  lookAgain(turn);
+  state.volumes.pollSinceMs = turn.nowMs;
+  pollReservations(turn);
+}
+
+/** Opens the stream (again): the first call of a life and after each loss. */
+export function subscribe(turn: Turn): void {
+  const { state } = turn;
+  const roles = wantedRoles(state);
+  state.subscribedRoles = roles;
+  turn.effects.push({
+    kind: "subscribe",
+    frameworkInfo: frameworkInfo(state, roles),
+    suppressedRoles: suppressedAtStart(turn, roles),
+  });
+}
+
+/** Offers end with the connection. */
+export function onDisconnected(turn: Turn): void {
+  const { state } = turn;
+  if (state.isSubscribed) turn.publish("scheduler_disconnected_event", {});
+  state.isSubscribed = false;
+  state.offers.clear();
+  subscribe(turn);
+}
+
+/**
+ * Errors of the master end the framework. One that was removed has lost its tasks with its id: the next start is a new framework that
+ * launches everything again, instances with data where that is.
+ */
+function onError(turn: Turn, message: string): void {
+  const isRemoved = /removed|completed/i.test(message);
+  if (isRemoved) {
+    for (const instance of [...turn.state.instances.all()]) {
+      const isKept = instance.reservation?.isConfirmed && instance.goal !== "Decommissioned";
+      if (!isKept) expungeInstance(turn, instance);
+      else if (hasLiveTask(instance)) putInstance(turn, { ...instance, condition: "Gone", sinceMs: turn.nowMs });
+    }
+    turn.persist(storeKeys.frameworkId, undefined);
+  }
+  turn.effects.push({ kind: "exit", code: isRemoved ? 110 : 106, message: `Mesos refused this framework: ${message}` });
+}
+
+function declineInverse(turn: Turn, offers: readonly { readonly id: { readonly value: string } }[]): void {
+  if (offers.length === 0) return;
+  turn.call({
+    type: "DECLINE_INVERSE_OFFERS",
+    decline_inverse_offers: { inverse_offer_ids: offers.map((offer) => ({ value: offer.id.value })) },
+  });
+}
+
+/**
+ * The tasks of a refused ACCEPT never existed: their instances are launched again. Those of one that may have arrived may be running:
+ * the master is asked, here or when there is a connection again; an answer that never comes is what --task_launch_confirm_timeout is for.
+ */
+export function onCallFailed(turn: Turn, { call, outcome, message }: SchedulerCallFailedEvent): void {
+  const isRefused = outcome === "refused";
+  // An agent repeats what nobody has acknowledged, and thousands of them may have gone together.
+  if (call.type === "ACKNOWLEDGE" && !isRefused) return;
+  log(turn, "warn", `${call.type ?? "call"} ${isRefused ? "was refused by" : "may not have reached"} the master: ${message}`);
+  const unconfirmed = unconfirmedOf(turn, call);
+  if (!isRefused) {
+    if (turn.state.isSubscribed) askAbout(turn, unconfirmed);
+    return;
+  }
+  for (const instance of unconfirmed) {
+    if (instance.goal !== "Running") expungeInstance(turn, instance);
+    else {
+      // What the call was to reserve for it is not there either.
+      const reservation = instance.reservation?.isConfirmed ? instance.reservation : undefined;
+      putInstance(turn, { ...instance, condition: "Dropped", sinceMs: turn.nowMs, reservation });
+    }
+  }
+}
+
+/** The instances that a call was to launch and of whose tasks nothing was heard. */
+function unconfirmedOf(turn: Turn, call: scheduler.Call): readonly Instance[] {
+  const launched = (call.accept?.operations ?? []).flatMap(({ launch, launch_group }) => [
+    ...(launch?.task_infos ?? []),
+    ...(launch_group?.task_group.tasks?.slice(0, 1) ?? []), // All or none of them.
+  ]);
+  return launched.flatMap(({ task_id: { value: id } }) => {
+    const instance = turn.state.instances.get(instanceIdOfTask(id) ?? "");
+    return instance?.condition === "Provisioned" && withOnly(instance, id) ? [instance] : [];
+  });
+}

@@ -1,0 +1,45 @@
+import { affectedApps, type Deployment } from "../model/deployment.ts";
+
+/** Deployments under way, by id and by the apps that they change: there may be thousands of both, and every change of an app asks who holds it. */
+export class DeploymentIndex extends Map<string, Deployment> {
+  readonly #byApp = new Map<string, Set<string>>();
+
+  /** Also the next step of one that is there: its apps stay the same. */
+  override set(id: string, deployment: Deployment): this {
+    if (!this.has(id)) {
+      for (const appId of affectedApps(deployment.plan)) {
+        const ids = this.#byApp.get(appId);
+        if (ids) ids.add(id);
+        else this.#byApp.set(appId, new Set([id]));
+      }
+    }
+    return super.set(id, deployment);
+  }
+
+  override delete(id: string): boolean {
+    const deployment = this.get(id);
+    if (!deployment) return false;
+    for (const appId of affectedApps(deployment.plan)) {
+      const ids = this.#byApp.get(appId);
+      ids?.delete(id);
+      if (ids?.size === 0) this.#byApp.delete(appId);
+    }
+    return super.delete(id);
+  }
+
+  hasApp(appId: string): boolean {
+    return this.#byApp.has(appId);
+  }
+
+  /** Those that change this app, oldest first. Mostly there is none, and every list of apps asks for each of them. */
+  ofApp(appId: string): readonly Deployment[] {
+    return this.hasApp(appId) ? this.ofApps([appId]) : [];
+  }
+
+  /** Those that change any of these apps, oldest first. */
+  ofApps(appIds: readonly string[]): readonly Deployment[] {
+    const ids = new Set(appIds.flatMap((appId) => [...(this.#byApp.get(appId) ?? [])]));
+    const found = [...ids].flatMap((id) => this.get(id) ?? []);
+    return found.length < 2 ? found : found.sort((a, b) => (a.plan.version < b.plan.version ? -1 : 1));
+  }
+}

@@ -1,0 +1,47 @@
+import type { Offer } from "@mesolite/wire";
+import type { Mismatch, MismatchReason } from "../model/mismatch.ts";
+
+/** An offer that an app could not use, and everything that was wrong with it. */
+export interface UnusedOffer {
+  readonly offer: Offer;
+  readonly mismatches: readonly Mismatch[];
+  readonly atMs: number;
+}
+
+/** What became of the offers looked at since the last launch attempt began. Mutable: it changes with every offer. */
+export interface OfferStats {
+  processed: number;
+  unused: number;
+  lastUnusedAtMs?: number;
+  lastUsedAtMs?: number;
+  /** First reason of each unused offer. */
+  readonly declined: Map<MismatchReason, number>;
+  /** The last unused offer of each agent, newest last; bounded. */
+  readonly lastOffers: Map<string, UnusedOffer>;
+}
+
+export function newOfferStats(): OfferStats {
+  return { processed: 0, unused: 0, declined: new Map(), lastOffers: new Map() };
+}
+
+/** Agents of which the last unused offer is kept for each app; the oldest goes first. */
+const maxUnusedOffers = 32;
+
+export function recordUnused(stats: OfferStats, offer: Offer, mismatches: readonly Mismatch[], nowMs: number): void {
+  stats.processed++;
+  stats.unused++;
+  stats.lastUnusedAtMs = nowMs;
+  const first = mismatches[0]?.reason;
+  if (first) stats.declined.set(first, (stats.declined.get(first) ?? 0) + 1);
+  const agentId = offer.agent_id.value;
+  stats.lastOffers.delete(agentId);
+  stats.lastOffers.set(agentId, { offer, mismatches, atMs: nowMs });
+  const oldest = stats.lastOffers.keys().next();
+  if (stats.lastOffers.size > maxUnusedOffers && !oldest.done) stats.lastOffers.delete(oldest.value);
+}
+
+export function recordUsed(stats: OfferStats, agentId: string, nowMs: number): void {
+  stats.processed++;
+  stats.lastUsedAtMs = nowMs;
+  stats.lastOffers.delete(agentId);
+}

@@ -1,0 +1,115 @@
+import type { AgentInfo, Instance } from "../model/instance.ts";
+import { confirmedVolumes, type KeptVolume } from "../model/reservation.ts";
+
+/** Persistent volumes that were created for one instance. The labels of their reservation name that instance. */
+export interface InstanceVolumes {
+  readonly instanceId: string;
+  readonly appId: string;
+  readonly frameworkId: string;
+  readonly role: string;
+  readonly agent: AgentInfo;
+  readonly volumes: readonly KeptVolume[];
+  /** When the record was created. */
+  readonly sinceMs: number;
+}
+
+/**
+ * Why volumes have no owner. `appRemoved`: a group update or a rollback removed their app. `restored`: the restored backup does not
+ * contain their instance. `imported`: the import could not take over their instance. `discovered`: an agent has them, and the store has
+ * no record of them.
+ */
+export type RetentionReason = "appRemoved" | "restored" | "imported" | "discovered";
+
+/** Volumes without an owner. They stay until a client deletes them, or until their app needs another instance. */
+export interface RetainedVolumes extends InstanceVolumes {
+  readonly reason: RetentionReason;
+  /** The instance number, if the app numbered its instances. */
+  readonly number?: number | undefined;
+  /** At least the incarnation of the last task, so that the next task gets a new id. */
+  readonly incarnation: number;
+  /** When the data was last in use. 0 if that is unknown, so that data of a known age is reused first. */
+  readonly stoppedAtMs: number;
+  /** The CPU, memory and ports of the instance have been unreserved. */
+  readonly isTrimmed?: boolean;
+}
+
+/** A client's request to destroy volumes. Marathon destroys no volume without this record. */
+export interface VolumeDeletion extends InstanceVolumes {
+  /** The volumes are believed to be destroyed. The record stays for a while, in case the operation did not reach the agent. */
+  readonly isDone?: boolean;
+}
+
+/** Retained volumes by instance id and by app. */
+export class RetainedIndex extends Map<string, RetainedVolumes> {
+  readonly #byApp = new Map<string, Map<string, RetainedVolumes>>();
+
+  override set(instanceId: string, retained: RetainedVolumes): this {
+    const siblings = this.#byApp.get(retained.appId) ?? new Map<string, RetainedVolumes>();
+    this.#byApp.set(retained.appId, siblings.set(instanceId, retained));
+    return super.set(instanceId, retained);
+  }
+
+  override delete(instanceId: string): boolean {
+    const appId = this.get(instanceId)?.appId ?? "";
+    const siblings = this.#byApp.get(appId);
+    siblings?.delete(instanceId);
+    if (siblings?.size === 0) this.#byApp.delete(appId);
+    return super.delete(instanceId);
+  }
+
+  ofApp(appId: string): readonly RetainedVolumes[] {
+    return [...(this.#byApp.get(appId)?.values() ?? [])];
+  }
+}
+
+/** Everything about persistent volumes that is not part of an instance. All maps are keyed by instance id. */
+export interface VolumeState {
+  readonly retained: RetainedIndex;
+  readonly deletions: Map<string, VolumeDeletion>;
+  /**
+   * Reservations that wait for an offer in order to be unreserved or destroyed. A role that asks for offers delays the launches of all
+   * other roles, so each entry expires. Not stored.
+   */
+  readonly cleanups: Map<string, { readonly role: string; readonly agentId: string; readonly untilMs: number }>;
+  /** Reservations that were given back after the last poll was sent. Its result may still list them. */
+  readonly releasedSincePoll: Set<string>;
+  /** UUIDs of volumes that the master did not list although their agent was connected. Only reported, never acted on. Not stored. */
+  readonly missing: Set<string>;
+  /** The master is polled often after this time, and then less and less often. */
+  pollSinceMs: number;
+  /** When the last poll was sent. */
+  polledAtMs: number;
+  nextPollAtMs: number;
+}
+
+export function newVolumeState(retained: readonly RetainedVolumes[], deletions: readonly VolumeDeletion[]): VolumeState {
+  const index = new RetainedIndex();
+  for (const one of retained) index.set(one.instanceId, one);
+  return {
+    retained: index,
+    deletions: new Map(deletions.map((deletion) => [deletion.instanceId, deletion])),
+    cleanups: new Map(),
+    releasedSincePoll: new Set(),
+    missing: new Set(),
+    pollSinceMs: 0,
+    polledAtMs: 0,
+    nextPollAtMs: Number.POSITIVE_INFINITY,
+  };
+}
+
+/** Returns undefined for an instance without a reservation. */
+export function volumesOfInstance(instance: Instance, nowMs: number): InstanceVolumes | undefined {
+  const { id: instanceId, appId, role, reservation } = instance;
+  if (!reservation) return undefined;
+  const agent = instance.agent ?? { agentId: "", host: "", attributes: [] };
+  return { instanceId, appId, frameworkId: reservation.frameworkId, role, agent, volumes: reservation.volumes, sinceMs: nowMs };
+}
+
+/** The record that retains the volumes of an instance. Returns undefined for an instance without a reservation. */
+export function retainedOf(instance: Instance, reason: RetentionReason, nowMs: number): RetainedVolumes | undefined {
+  const owned = volumesOfInstance(instance, nowMs);
+  const { number, task, goal, stoppedAtMs = instance.sinceMs } = instance;
+  const lastUseMs = goal === "Running" ? nowMs : stoppedAtMs;
+  const incarnation = task?.incarnation ?? 0;
+  return owned && { ...owned, volumes: confirmedVolumes(owned.volumes), reason, number, incarnation, stoppedAtMs: lastUseMs };
+}

@@ -1,0 +1,94 @@
+/**
+ * While the canaries of an app are not promoted, or while the app waits for an earlier step of its deployment, all of its other
+ * instances are launched from the previous definition. That definition is called the stable one here.
+ */
+import { type Deployment, type DeploymentPlan, isBusyWith } from "../model/deployment.ts";
+import { counts, type Instance, isNew } from "../model/instance.ts";
+import type { App } from "../runspec/app/app.ts";
+import type { RootChange } from "../runspec/root.ts";
+import { sized } from "../state/coverage.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { healthOf, lastHealthy } from "./version-health.ts";
+
+export function isPromoted({ isPromoted: all, promoted, isReturn }: DeploymentPlan, appId: string): boolean {
+  return (all ?? isReturn ?? promoted?.[appId]) === true;
+}
+
+/** How many instances are replaced before the deployment pauses. Returns undefined if all are replaced without a pause. */
+export function canariesOf(plan: DeploymentPlan, { id, instances, upgradeStrategy, versionInfo }: App): number | undefined {
+  const canaries = upgradeStrategy.canary?.instances;
+  if (canaries === undefined || isPromoted(plan, id)) return undefined;
+  if (canaries < instances) return canaries;
+  // Scaling down must not leave unpromoted canaries as the only instances.
+  const isScaled = plan.change.apps[id]?.before?.versionInfo.lastConfigChangeAt === versionInfo.lastConfigChangeAt;
+  return isScaled && plan.proven?.[id] ? Math.max(0, instances - 1) : undefined;
+}
+
+/** A rolling update that is limited to a number of instances for now. */
+export interface HeldUpdate {
+  readonly stable: App;
+  /** How many instances may run the new definition. 0 while the app waits for an earlier step. */
+  readonly canaries: number;
+}
+
+export function heldUpdateOf(state: MarathonState, appId: string): HeldUpdate | undefined {
+  const deployment = state.deployments.ofApp(appId).find((one) => isBusyWith(one, appId));
+  const app = deployment && state.root.apps.get(appId);
+  if (!app || deployment.plan.isReturn) return undefined;
+  const { plan, open } = deployment;
+  const stable = plan.proven?.[appId] ?? plan.change.apps[appId]?.before;
+  if (!stable?.instances || !app.instances || !stable.onEveryAgent !== !app.onEveryAgent) return undefined;
+  if (stable.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt) return undefined;
+  const canaries = open.has(appId) ? canariesOf(plan, sized(state, app)) : 0;
+  if (canaries === undefined) return undefined;
+  // Marathon receives offers only in the current role of an app.
+  const { role, acceptedResourceRoles } = app;
+  return { canaries, stable: stable.role === role ? stable : { ...stable, role, acceptedResourceRoles } };
+}
+
+/** Selects the instances that are launched from `spec`, which is the current or the stable definition of an app. */
+export function launchedFrom(state: MarathonState, spec: App): (instance: Instance) => boolean {
+  const app = state.root.apps.get(spec.id);
+  if (!app || !heldUpdateOf(state, spec.id)) return () => true;
+  return (instance) => isNew(app, instance) === (spec === app);
+}
+
+/** The definition of the next instance of an app with `onEveryAgent`. Such an app has no scheduled instances. */
+export function nextSpec(state: MarathonState, app: App): App {
+  const held = heldUpdateOf(state, app.id);
+  const isCanary = (instance: Instance): boolean => counts(instance) && isNew(app, instance);
+  return held && state.instances.countWhere(app.id, isCanary) >= held.canaries ? held.stable : app;
+}
+
+/** What a new plan inherits from the deployments that it cancels, so that a forced change neither promotes canaries nor undoes a promotion. */
+export function inheritedRollouts(
+  state: MarathonState,
+  cancelled: readonly Deployment[],
+  { apps }: RootChange,
+): Pick<DeploymentPlan, "proven" | "promoted"> {
+  const proven: Record<string, App> = {};
+  const promoted: Record<string, true> = {};
+  for (const [id, { before }] of Object.entries(apps)) {
+    const running = before && healthOf(state, before) === "never" ? runningHealthyVersion(state, id) : undefined;
+    if (running) proven[id] = running;
+  }
+  for (const deployment of cancelled) {
+    const { plan } = deployment;
+    for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
+      const next = apps[id]?.after;
+      if (!next || !after || !isBusyWith(deployment, id)) continue;
+      const stable = plan.proven?.[id] ?? before;
+      const configVersion = after.versionInfo.lastConfigChangeAt;
+      if (isPromoted(plan, id)) {
+        if (next.versionInfo.lastConfigChangeAt === configVersion) promoted[id] = true;
+      } else if (stable && stable.versionInfo.lastConfigChangeAt !== configVersion) proven[id] = stable;
+    }
+  }
+  return { ...(Object.keys(proven).length > 0 && { proven }), ...(Object.keys(promoted).length > 0 && { promoted }) };
+}
+
+/** The last healthy version, if instances still run it. A deployment that was cancelled without a rollback leaves such instances. */
+function runningHealthyVersion(state: MarathonState, appId: string): App | undefined {
+  const healthy = lastHealthy(state, appId);
+  return healthy && state.instances.countWhere(appId, (instance) => isNew(healthy, instance)) > 0 ? healthy : undefined;
+}
