@@ -116,7 +116,7 @@ test("no secret is in a log, in /flags or in /state", async () => {
 test("a recording replays without the secrets, and has none", async () => {
   await cluster.master.stop();
   const { output, status } = await runProgram("mesolite", ["replay", records]);
-  expect(output).toContain("The state is the recorded one");
+  expect(output).toContain("The state matches the recording");
   expect(status).toBe(0);
   const lines: string[] = [];
   for (const name of listRecordings(records))

@@ -47,7 +47,7 @@ describe("mesolite drain", () => {
     const { slaves } = await json<Slaves>(`${master}/slaves`);
     const ask = (...args: string[]) => runProgram("mesolite", [...args, "--master", master, "--marathon", marathon]);
     const { status, output } = await ask("drain", drained ?? "", "--grace", "2secs");
-    expect(output).toMatch(/is being drained.*within 2secs[^]*is empty/);
+    expect(output).toMatch(/Draining .*within 2secs[^]*is drained/);
     expect(status).toBe(0);
     const others = slaves.filter(({ id }) => id !== drained).map(({ id }) => id);
     expect([...(await places())]).toEqual(others);
@@ -59,7 +59,7 @@ describe("mesolite drain", () => {
       const { output: text } = await ask("explain", "/big");
       return text.includes("an operator drained it");
     });
-    expect((await ask("undrain", drained ?? "")).output).toContain("gets tasks again");
+    expect((await ask("undrain", drained ?? "")).output).toContain("is active again");
     await eventually("the task runs", async () => {
       const { tasks } = (await json<AppAnswer>(`${marathon}/v2/apps//big`)).app;
       return tasks.some(({ state }) => state === "TASK_RUNNING");

@@ -80,8 +80,8 @@ test("-it is a shell on a terminal", async () => {
 });
 
 test.each([
-  [["nobody", "--", "true"], "No task is called nobody"],
-  [["-it", "place", "--", "sh"], "-t needs a terminal"],
+  [["nobody", "--", "true"], "Task nobody not found"],
+  [["-it", "place", "--", "sh"], "-t requires standard input to be a terminal"],
   [["place"], "missing required argument"],
   [["place", "--"], "mesolite exec -it place -- sh"],
   [["--master=127.0.0.1:1", "--marathon=127.0.0.1:1", "place", "true"], "--master"],

@@ -48,9 +48,9 @@ async function apply(id: string, cmd: string, run: Record<string, unknown> = {})
 }
 
 test("one that succeeds: its output and its history are one command away", async () => {
-  expect(await apply("prod.report", "echo all is well")).toMatch(/prod\.report is saved/);
+  expect(await apply("prod.report", "echo all is well")).toMatch(/Job prod\.report saved/);
   const run = await typed("job", "run", "prod.report");
-  expect([run.status, run.output]).toEqual([0, expect.stringMatching(/It succeeded after/)]);
+  expect([run.status, run.output]).toEqual([0, expect.stringMatching(/The run succeeded after/)]);
   expect((await typed("logs", "prod.report")).output).toMatch(/^all is well\n/);
   expect((await typed("job", "prod.report")).output).toMatch(/ succeeded .* Command exited with status 0/);
   expect((await typed("ps", "-a")).output).toMatch(/marathon +prod\.report .* finished/);
@@ -96,7 +96,7 @@ test("one that fails says why, and so does its exit status", async () => {
   await apply("broken", "echo no database >&2; exit 3");
   const { status, output } = await typed("job", "run", "broken");
   expect(status).toBe(1);
-  expect(output).toMatch(/It failed: Command exited with status 3[^]*no database/);
+  expect(output).toMatch(/The run failed: Command exited with status 3[^]*no database/);
   expect((await typed("explain", "broken")).output).toMatch(
     /its last run, .*, failed .* ago on .*: Command exited with status 3/,
   );
@@ -109,7 +109,7 @@ test("one that is stopped may clean up, and is over when its task is", async () 
   expect((await typed("job", "run", "endless", "--no-wait")).status).toBe(0);
   await eventually("the task runs", async () => (await typed("ps")).output.includes("running"));
   await eventually("it has begun", async () => (await runProgram("/bin/cat", [marks])).output === "begun\n");
-  expect((await typed("job", "stop", "endless")).output).toMatch(/is being stopped/);
+  expect((await typed("job", "stop", "endless")).output).toMatch(/Stopping run /);
   const { history } = await eventually("the run is over", async () => {
     const job = await json<{ activeRuns: unknown[]; history: object }>(`${jobs}/endless?embed=activeRuns&embed=history`);
     return job.activeRuns.length === 0 && job;

@@ -91,9 +91,13 @@ test("the audit log names the principal of a token, and nothing that is written 
 const wrong = { MESOLITE_PRINCIPAL: "ann", MESOLITE_SECRET: "wrong" };
 
 test.each([
-  ["nobody", {}, "wants a [^\n]* MESOLITE_PRINCIPAL and MESOLITE_SECRET"],
-  ["a wrong password", wrong, "wants a [^\n]* MESOLITE_PRINCIPAL and MESOLITE_SECRET"],
-  ["a wrong token", { MESOLITE_TOKEN: "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhbm4ifQ.x" }, "refuses you: The token is not signed"],
+  ["nobody", {}, "requires valid credentials[^\n]* MESOLITE_PRINCIPAL and MESOLITE_SECRET"],
+  ["a wrong password", wrong, "requires valid credentials[^\n]* MESOLITE_PRINCIPAL and MESOLITE_SECRET"],
+  [
+    "a wrong token",
+    { MESOLITE_TOKEN: "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJhbm4ifQ.x" },
+    "rejected the token: The token is not signed",
+  ],
 ])("%s is told what is missing, in one sentence", async (_, login, sentence) => {
   const master = `--master=${new URL(cluster.masterUrl).host}`;
   for (const [program, ...args] of [

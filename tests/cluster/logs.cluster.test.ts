@@ -56,7 +56,7 @@ test("Marathon is enough where the master can't be reached", async () => {
   const logs = await runProgram("mesolite", ["logs", "/crash"], { env: noMaster });
   expect(logs.output).toMatch(/no database\nmesolite: .* of \/crash failed .* ago: Command exited with status 3\n/);
   const { output } = await runProgram("mesolite", ["ps"], { env: noMaster });
-  expect(output).toMatch(/^Nobody answers at .*--master.*\nThese are only Marathon's tasks\.\nFRAMEWORK[^]* \/crash /);
+  expect(output).toMatch(/^No response from .*--master.*\nShowing only Marathon's tasks\.\nFRAMEWORK[^]* \/crash /);
 });
 
 test("-f goes on with the next task when one ends, and ends on Ctrl-C", async () => {
@@ -98,11 +98,11 @@ test("the variables of a pod set the rotation of its containers", async () => {
 test("where there is nothing to print that is said, with what helps", async () => {
   await deploy({ id: "/large", cmd: "sleep 1", cpus: 1000 });
   const large = await runProgram("mesolite", ["logs", "/large"], { env });
-  expect(large).toEqual({ status: 1, output: "/large has had no task yet. mesolite explain /large says why\n" });
+  expect(large).toEqual({ status: 1, output: '/large has not had any tasks yet. Run "mesolite explain /large" to see why\n' });
   expect(await runProgram("mesolite", ["logs", "/nobody"], { env })).toEqual({
     status: 1,
-    output: "No app, job or task is called /nobody. mesolite ps -a lists what there is.\n",
+    output: 'App, job or task /nobody not found. Run "mesolite ps -a" to list all tasks.\n',
   });
   await deploy({ id: "/quiet", cmd: "sleep 1000" });
-  await says(["logs", "/quiet"], /^mesolite: \/quiet has printed nothing yet; -f waits for it$/m);
+  await says(["logs", "/quiet"], /^mesolite: \/quiet has printed nothing so far; use -f to wait for output$/m);
 });

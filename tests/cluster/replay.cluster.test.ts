@@ -38,13 +38,13 @@ describe("a recorded master", () => {
     await cluster.master.stop();
     const whole = await runProgram("mesolite", ["replay", records]);
     expect(whole.output).toMatch(/\d+ events from \S+Z to \S+Z\n/);
-    expect(whole.output).toContain("The state is the recorded one at the one moment whose hash was recorded");
+    expect(whole.output).toContain("The state matches the recording at the only checkpoint");
     expect(whole.status).toBe(0);
     const moment = await runProgram("mesolite", ["replay", records, "--until", new Date(atMs).toISOString()]);
-    expect(moment.output).toContain("(there are more)");
+    expect(moment.output).toContain("(more events follow)");
     expect(moment.output).toMatch(/Agents: 1\n.*active {2}used cpus 0\.25/);
     expect(moment.output).toMatch(new RegExp(`Tasks of recorded: 1\n  ${taskId}  TASK_RUNNING  on `));
-    expect(moment.output).toMatch(/Why no \(more\) offers:\nFramework recorded/);
+    expect(moment.output).toMatch(/Why offers are not made:\nFramework recorded/);
     expect(moment.status).toBe(0);
   });
 
@@ -53,11 +53,11 @@ describe("a recorded master", () => {
     await new Promise((resolve) => setTimeout(resolve, 500)); // Lines are gathered for 200 ms.
     await cluster.master.stop("SIGKILL");
     const { output, status } = await runProgram("mesolite", ["replay", records]);
-    expect(output).toContain("the master ended without closing the recording");
-    expect(output).toContain("nothing to compare with");
+    expect(output).toContain("the master exited without closing the recording");
+    expect(output).toContain("no recorded hash to compare with");
     expect(status).toBe(0);
     const late = await runProgram("mesolite", ["replay", records, "--until", "+10mins"]);
-    expect(late.output).toMatch(/Tasks of recorded: 0; 1 ended before/);
+    expect(late.output).toMatch(/Tasks of recorded: 0; 1 completed/);
   });
 
   test("of which more was recorded than is kept replays from a snapshot on", async () => {
@@ -79,13 +79,11 @@ describe("a recorded master", () => {
     expect(rotated()).toBe(true);
     await cluster.master.stop();
     const { output, status } = await runProgram("mesolite", ["replay", records.path]);
-    expect(output).toMatch(/^Recording \S+\n\d+ events from \S+ to \S+, after a snapshot that stands for \d+\n/);
-    expect(output).toMatch(/The state is the recorded one at all \d+ moments whose hash was recorded/);
+    expect(output).toMatch(/^Recording \S+\n\d+ events from \S+ to \S+, after a snapshot that covers \d+\n/);
+    expect(output).toMatch(/The state matches the recording at all \d+ checkpoints/);
     expect(status).toBe(0);
     const early = await runProgram("mesolite", ["replay", records.path, "--until", "+0secs"]);
-    expect(early.output).toMatch(
-      /the recording begins at \S+; what the master was told before \(since \S+\) was removed: see --record_max_size/,
-    );
+    expect(early.output).toMatch(/the recording begins at \S+; earlier events \(since \S+\) were deleted, see --record_max_size/);
   });
 
   test("asked for what it never recorded is refused in a sentence", async () => {

@@ -86,7 +86,7 @@ test("apps, pods and jobs wait for a secret, and run with it", async () => {
   await json(`${url.marathon}/v1/jobs/job/runs`, { method: "POST", body: {} });
   expect(await mesolite("explain", "web")).toContain("mesolite secret set shop/db");
   writeFileSync(`${scratch.path}/value`, `${value}\n`);
-  expect(await mesolite("secret", "set", "shop/db", `${scratch.path}/value`)).toBe("0 Secret shop/db is set\n");
+  expect(await mesolite("secret", "set", "shop/db", `${scratch.path}/value`)).toBe("0 Secret shop/db created\n");
   for (const name of ["web", "pod", "job"]) {
     await eventually(`${name} has its secret`, async () => (await mesolite("logs", name)).includes("same"));
   }
@@ -144,6 +144,6 @@ test("a cluster that comes back still checks with it, and forgets it with the ta
   for (const path of ["apps/web", "pods/pod"]) await fetch(`${url.marathon}/v2/${path}`, { method: "DELETE" });
   await fetch(`${url.marathon}/v1/jobs/job?stopCurrentJobRuns=true`, { method: "DELETE" });
   await eventually("all files with it are gone", () => filesWithValue().length === 0);
-  expect(await mesolite("secret", "remove", "shop/db")).toBe("0 Secret shop/db is removed\n");
+  expect(await mesolite("secret", "remove", "shop/db")).toBe("0 Secret shop/db removed\n");
   await eventually("all processes with it have ended", () => processesWith("environ").length === 0);
 });

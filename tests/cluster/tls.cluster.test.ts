@@ -64,7 +64,7 @@ test("a cluster that speaks nothing but TLS runs apps, and shows them to people 
   expect(stranger).toMatchObject({
     status: 1,
     output: expect.stringMatching(
-      /^https:\/\/\S+ can't be asked: its certificate is signed by nobody whom .*MESOLITE_CA_FILE.*\n$/,
+      /^TLS connection to https:\/\/\S+ failed: its certificate is signed by nobody whom .*MESOLITE_CA_FILE.*\n$/,
     ),
   });
 });

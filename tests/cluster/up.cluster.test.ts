@@ -152,7 +152,7 @@ describe("mesolite up", () => {
     const pids = taskPids(dir);
     expect(pids.length).toBeGreaterThan(0);
     const down = await runProgram("mesolite", ["down", "--dir", dir]);
-    expect(down).toMatchObject({ status: 0, output: "1 task was ended.\n" });
+    expect(down).toMatchObject({ status: 0, output: "Stopped 1 task.\n" });
     await eventually("the processes are gone", () => pids.every((pid) => !isAlive(pid)));
   });
 });

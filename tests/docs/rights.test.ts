@@ -171,7 +171,7 @@ test("mesolite ps names the rights without which tasks are left out", async () =
     return (await runProgram("mesolite", ["ps"], { env })).output;
   };
   expect(await seen("eve")).toMatch(
-    /^Tasks may be hidden from you: at http:\S+ you are not authorized for view_frameworks and view_tasks of all\n/,
+    /^Some tasks may be hidden: at http:\S+ you are not authorized for view_frameworks and view_tasks on all objects\n/,
   );
   const all = await seen("ann");
   expect(all).toContain(`/${secret}-app`);

@@ -75,6 +75,6 @@ test("an ordinary user runs tasks, is told what is missing, and ends them", asyn
   } finally {
     await up.stop("SIGINT");
     const down = await runProgram(setpriv, typed("down"), options);
-    expect(down.output).toBe("1 task was ended.\n");
+    expect(down.output).toBe("Stopped 1 task.\n");
   }
 }, 120_000);

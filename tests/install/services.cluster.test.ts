@@ -95,5 +95,7 @@ test("why a daemon did not start is in its log: its output may have gone to /dev
 test("`start mesos-master`, as upstart had it, is told what starts a service", async () => {
   const { status, output } = await runProgram("start", ["mesos-master"]);
   expect(status).toBe(112);
-  expect(output).toBe("start is Marathon's program here. To start the service: systemctl start mesos-master\n");
+  expect(output).toBe(
+    'On this system, "start" is the Marathon launcher. To start the service, run: systemctl start mesos-master\n',
+  );
 });

@@ -26,9 +26,9 @@ const nobody = ["--master", "http://127.0.0.1:1", "--marathon", "http://127.0.0.
 test.each([
   ["--version", ["--version"], 5, /^mesolite \d/],
   ["--help", ["--help"], 5, /^Usage: mesolite COMMAND/],
-  ["explain", ["explain", "/web", ...nobody], 26, /^Nobody answers at/],
-  ["logs", ["logs", "/web", ...nobody], 26, /^Nobody answers at/],
-  ["ps", ["ps", ...nobody], 26, /^Nobody answers at/],
+  ["explain", ["explain", "/web", ...nobody], 26, /^No response from/],
+  ["logs", ["logs", "/web", ...nobody], 26, /^No response from/],
+  ["ps", ["ps", ...nobody], 26, /^No response from/],
 ])("mesolite %s loads few files, and none of a daemon", async (_, args, most, says) => {
   const { output, files } = await loadedBy("mesolite", args);
   expect(output).toMatch(says);
@@ -60,7 +60,7 @@ test.each(["mesos-master", "mesos-agent", "marathon", "mesos-local"])(
 
 test.each([
   ["mesos-resolve", ["127.0.0.1:1"], /^127\.0\.0\.1:1$/m],
-  ["mesos-ps", ["--master=127.0.0.1:1"], /^Nobody answers at/],
+  ["mesos-ps", ["--master=127.0.0.1:1"], /^No response from/],
 ])("%s loads none of a daemon, and no ZooKeeper client for a master's own address", async (program, args, says) => {
   const { output, files } = await loadedBy(program, args);
   expect(output).toMatch(says);

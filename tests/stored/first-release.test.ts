@@ -66,10 +66,10 @@ test("every app can be scaled, which restarts no task", async () => {
 // With six of its seven events for the next slice of long work; the snapshot was taken while a framework was being removed.
 test.each([
   ["its first event", undefined, "552 events"],
-  ["its snapshot", "+1hrs", "after a snapshot that stands for 335"],
+  ["its snapshot", "+1hrs", "after a snapshot that covers 335"],
 ])("a master's recording leads to the recorded states, from %s on", (_, until, beginning) => {
   const { text, exitStatus } = replay(fileURLToPath(new URL("first-release/master", import.meta.url)), { until });
   expect(text).toContain(beginning);
-  expect(text).toMatch(/The state is the recorded one at all \d moments/);
+  expect(text).toMatch(/The state matches the recording at all \d checkpoints/);
   expect(exitStatus).toBe(0);
 });

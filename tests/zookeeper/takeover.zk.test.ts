@@ -122,10 +122,10 @@ test.for<Release>(["1.4", "1.11"])(
     expect((await zk.getChildren(`${path}/state`)).filter((name) => /^[0-9a-f]{2}$/.test(name))).toEqual([]);
 
     const done = await run();
-    expect(done).toMatchObject({ status: 0, output: expect.stringContaining("Taken over") });
+    expect(done).toMatchObject({ status: 0, output: expect.stringContaining("Import complete") });
     expect(await untouched(`${path}/state`)).toEqual(before);
     expect((await run()).output).toContain("has the state of a Mesolite Marathon already");
-    expect((await run("--replace")).output).toContain("Taken over");
+    expect((await run("--replace")).output).toContain("Import complete");
 
     const [port = 0] = await freePorts(1);
     // Nor do both act at once, when the original is started again.
@@ -195,7 +195,7 @@ test("a Marathon that finds an original's state beside nothing of its own says h
   });
   await marathon.stop();
   const done = await runProgram("mesolite", ["import", "marathon", `--zk=${address}`]);
-  expect(done).toMatchObject({ status: 0, output: expect.stringContaining("Taken over") });
+  expect(done).toMatchObject({ status: 0, output: expect.stringContaining("Import complete") });
 });
 
 test("the state may go to the folder of a Marathon without ZooKeeper", async () => {
@@ -210,7 +210,7 @@ test("the state may go to the folder of a Marathon without ZooKeeper", async () 
     `--zk=zk://${ensemble.connectString}${path}`,
     `--to=${folder}`,
   ]);
-  expect(done.output).toContain(`Taken over. Now start Marathon with --data_dir=${folder}`);
+  expect(done.output).toContain(`Import complete. Now start Marathon with --data_dir=${folder}`);
   const [port = 0] = await freePorts(1);
   const listens = ["--http_address=127.0.0.1", `--http_port=${port}`, "--hostname=127.0.0.1"];
   const marathon = start("marathon", [`--master=${cluster.masterAddress}`, ...listens, `--data_dir=${folder}`]);
@@ -237,7 +237,7 @@ test("where the original has locked its nodes, its user and password are needed"
   expect(stranger.status).toBe(1);
   expect(stranger.output).toMatch(/access list .* does not allow/);
   const known = await run("ann:secret@");
-  expect(known).toMatchObject({ status: 0, output: expect.stringContaining("Taken over") });
+  expect(known).toMatchObject({ status: 0, output: expect.stringContaining("Import complete") });
   expect(known.output).not.toContain("secret");
   for (const node of ["writes", "intent", "00"])
     await expect(zk.getData(`${path}/state/${node}`)).rejects.toMatchObject({ code: "NoAuth" });

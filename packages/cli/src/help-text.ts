@@ -2,65 +2,65 @@
 
 export const manual = `Usage: mesolite COMMAND [options]
 
-Apache Mesos and Marathon, in TypeScript: a cluster on this machine, and answers about any cluster.
+Apache Mesos and Marathon in TypeScript. Run a local cluster, or manage any cluster.
 
-Run a cluster
-  up                  a master, agents and Marathon in one process, on 127.0.0.1
-  down                end the tasks that a stopped "up" left running
+Local cluster
+  up                  run a master, agents and Marathon in one process, on 127.0.0.1
+  down                stop the tasks that are still running after "up" has exited
 
-Run apps
-  apply FILE          start or update the apps of a file or folder (JSON or YAML), and wait until they run
-  plan FILE           what apply would do: differences, steps, where it would run, and what would wait
-  diff FILE           how the apps that Marathon has differ from their files
-  rollback APP        return one app to its last healthy version; --to VERSION picks another
-  versions APP        the versions of an app, and whether each was ever healthy
-  scale APP COUNT     run another number of instances
-  restart APP         replace all instances by new ones
-  remove APP          delete an app, a pod or a job, with its persistent volumes; -r a whole group
-  promote APP         replace all instances, once those of a canary deployment have proved themselves
+Apps
+  apply FILE          create or update apps from a JSON or YAML file or directory, and wait until they are running
+  plan FILE           preview an apply: changes, steps, placement, and instances that would not fit
+  diff FILE           show the differences between definition files and the apps in Marathon
+  rollback APP        roll back an app to its last healthy version, or to --to VERSION
+  versions APP        list the versions of an app, and whether each was ever healthy
+  scale APP COUNT     change the number of instances
+  restart APP         replace all instances
+  remove APP          delete an app, pod or job with its persistent volumes; -r deletes a group
+  promote APP         promote a canary deployment, replacing the remaining instances
 
-Manage persistent volumes
+Persistent volumes
   volumes [APP]       list volumes with their owner, agent, size and state
   volumes delete ID   destroy a volume that is not in use
 
-Keep passwords and keys for apps and jobs
-  secret set NAME     set one to what is typed, or comes by a pipe: nobody is shown it again
-  secret              the names of all, and what uses them
+Secrets
+  secret set NAME     set a secret from a prompt, standard input or a file; it cannot be read back
+  secret              list secrets and the apps and jobs that use them
 
-Run jobs: apply FILE makes them, too
-  job [JOB]           all jobs, or the runs of one
-  job run JOB         run it now, and wait until it is over
-  job stop JOB        end the runs that are under way
+Jobs (create them with apply)
+  job [JOB]           list all jobs, or the runs of one job
+  job run JOB         run a job now and wait for it to finish
+  job stop JOB        stop the active runs of a job
   job schedule JOB "30 2 * * *"
-                      run it at 2:30 every night
+                      run a job on a cron schedule, here at 2:30 every night
 
-See what happens
-  ps [NAME]           tasks: where they run, since when, and why the last one ended
-  logs APP|JOB|TASK   what a task printed; -f follows it, also over restarts
+Monitoring and troubleshooting
+  ps [NAME]           list tasks with their host, age and last exit reason
+  logs APP|JOB|TASK   print task logs; -f follows them across restarts
   exec TASK -- COMMAND
-                      run a command where a task runs; -it for a shell: exec -it web -- sh
-  explain NAME        why an app does not run or a framework gets no offers, and what would help
+                      run a command in a task's container; for a shell: exec -it web -- sh
+  explain NAME        show why an app is not running or a framework gets no offers, and how to fix it
 
-Take machines out of service
-  drain AGENT         end its tasks, give it no new ones, and wait until it is empty
-  undrain AGENT       give it tasks again
+Maintenance
+  drain AGENT         stop all tasks on an agent, prevent new ones, and wait until the agent is empty
+  undrain AGENT       reactivate a drained agent
 
-Say who may do what
+Security
   doctor              check authentication, ACLs and TLS of a cluster, and show how to enable them
   can PRINCIPAL ACTION OBJECT --acls=FILE
-                      whether the rules of a file allow it, and which of them decides
+                      check whether an ACL file allows an action, and show the rule that applies
   token PRINCIPAL --key=FILE
-                      a token that somebody shows in place of a password, until it expires
-  certs DIR           make certificates for a lab, so that its daemons speak TLS
+                      create an expiring token that can be used instead of a password
+  certs DIR           create a certificate authority and TLS certificates for a test cluster
 
-Come from Apache Marathon
-  import marathon     take over its apps and running tasks from ZooKeeper; --dry-run first
+Migration
+  import marathon     import apps and running tasks from Apache Marathon's ZooKeeper state; try --dry-run first
 
-Run frameworks made for Mesos
-  spark-driver        where the driver is that Spark, or another framework on the JVM, uses in place of libmesos
+Mesos frameworks
+  spark-driver        print the path of the driver JAR that replaces libmesos for Spark and other JVM frameworks
 
-For developers of Mesolite
-  replay DIR          run a recorded master again
+Mesolite development
+  replay DIR          replay a master's recording
 
 Examples
   mesolite apply web.json
@@ -69,9 +69,10 @@ Examples
   mesolite logs /shop/web -f
   mesolite ps --master http://10.0.0.5:5050
 
-All but up, down, can, token, certs, import, spark-driver and replay ask the master at --master (or MESOLITE_MASTER; http://127.0.0.1:5050) and
-Marathon at --marathon (or MESOLITE_MARATHON; http://127.0.0.1:8080). Where only Marathon is named, its own master is asked. For https://
-addresses MESOLITE_CA_FILE names who signs their certificates, besides those whom this machine trusts.
+Commands connect to the master at --master (or MESOLITE_MASTER; default http://127.0.0.1:5050) and to Marathon at --marathon
+(or MESOLITE_MARATHON; default http://127.0.0.1:8080). If only Marathon is specified, they use the master that Marathon uses.
+This does not apply to up, down, can, token, certs, import, spark-driver and replay. For https:// addresses, set
+MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
 
-mesolite COMMAND --help shows all options of a command, mesolite --version the version.
+Run "mesolite COMMAND --help" for the options of a command, and "mesolite --version" for the version.
 `;

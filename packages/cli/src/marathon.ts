@@ -14,7 +14,7 @@ if (
   basename(process.argv[1] ?? "") === "start" &&
   /^(mesos-(master|slave|agent)|marathon|zookeeper|docker)$/.test(args[0] ?? "")
 ) {
-  writeErr(`start is Marathon's program here. To start the service: systemctl start ${args[0]}\n`);
+  writeErr(`On this system, "start" is the Marathon launcher. To start the service, run: systemctl start ${args[0]}\n`);
   process.exit(112);
 }
 await runDaemon(marathon, args.length === 0 ? readSettings(marathonSettings) : undefined);

@@ -7,7 +7,7 @@ import { runTool } from "./tools/tool-options.ts";
 
 endWithReader();
 await runTool<SandboxFileOptions>(
-  { name: "mesos-cat", about: "Prints a file of a task's sandbox.", required: sandboxFileOptions },
+  { name: "mesos-cat", about: "Prints a file from a task's sandbox.", required: sandboxFileOptions },
   async (options) => {
     const file = await sandboxFile("mesos-cat", options);
     const { start, chunks } = await file.download();

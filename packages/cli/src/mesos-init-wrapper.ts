@@ -6,18 +6,18 @@ import { writeErr, writeOut } from "./terminal/print.ts";
 
 const usage = `Usage: mesos-init-wrapper master|slave|agent [flags]
 
-Starts mesos-master, mesos-slave or mesos-agent with the flags that these files hold:
+Starts mesos-master, mesos-slave or mesos-agent with flags from these files:
 
   /etc/mesos/zk                     address of the masters' ZooKeeper: zk://HOST:2181/mesos
   /etc/default/mesos                variables for both: LOGS, ULIMIT, IP, MESOS_*
   /etc/default/mesos-master         variables for the master: ZK, PORT, CLUSTER
   /etc/default/mesos-slave          variables for the agent: MASTER, ISOLATION
-  /etc/mesos-master/FLAG            one flag a file, its content the value: quorum, hostname …
+  /etc/mesos-master/FLAG            one file per flag, which contains the value: quorum, hostname …
   /etc/mesos-slave/FLAG
-  /etc/mesos-slave/?FLAG, ?no-FLAG  a switch: the file's name is all
-  /etc/mesos-slave/attributes/NAME  one attribute a file; likewise resources/NAME
+  /etc/mesos-slave/?FLAG, ?no-FLAG  a boolean flag; the content of the file is ignored
+  /etc/mesos-slave/attributes/NAME  one file per attribute; likewise resources/NAME
 
-Flags that are typed count more than files. MESOLITE_ETC=DIR has another folder read than /etc.
+Flags on the command line override the files. Set MESOLITE_ETC=DIR to read from DIR instead of /etc.
 `;
 
 const [daemon = "", ...typed] = process.argv.slice(2);

@@ -15,12 +15,12 @@ endWithReader();
 await runTool<Options>(
   {
     name: "mesos-ps",
-    about: "Lists the running tasks of all frameworks, with what they use.",
+    about: "Lists the running tasks of all frameworks with their resource usage.",
     required: { master: "host:port, zk://… or file://…" },
     add: (command) =>
       command
         .option("--timeout <seconds>", "how long to wait for the master, and for each agent", "5.0")
-        .option("--verbose [yes]", "name the agents that do not answer"),
+        .option("--verbose [yes]", "list the agents that do not respond"),
   },
   async ({ master, timeout, verbose }) => {
     const timeoutMs = Number(timeout) * 1_000;

@@ -10,13 +10,13 @@ const program = "mesos-resolve";
 const specs = [
   flag("help", "bool", "false", "Print this text and exit"),
   flag("version", "bool", "false", "Print the version and exit"),
-  flag("timeout", "duration", "5secs", "How long to wait for a master that leads"),
-  flag("verbose", "bool", "false", "Say what ZooKeeper does meanwhile"),
+  flag("timeout", "duration", "5secs", "How long to wait for a leading master"),
+  flag("verbose", "bool", "false", "Log ZooKeeper connection events"),
 ];
 
 const usage = `Usage: ${program} [options] MASTER
 
-Prints IP:port of the leading master. MASTER is host:port, zk://host1:2181,host2:2181/mesos, or file://PATH of a file that holds one of these.`;
+Prints IP:port of the leading master. MASTER is host:port, zk://host1:2181,host2:2181/mesos, or file://PATH of a file that contains one of these.`;
 
 await report(async () => {
   const argv = process.argv.slice(2);
@@ -26,7 +26,9 @@ await report(async () => {
   const { flags } = parsed;
   const [master, ...more] = argv.filter((word) => !word.startsWith("--"));
   if (master === undefined || more.length > 0)
-    throw new CommandError(`${program} takes one master, not ${more.length + (master === undefined ? 0 : 1)}\n\n${usage}`);
+    throw new CommandError(
+      `${program} expects exactly one master, got ${more.length + (master === undefined ? 0 : 1)}\n\n${usage}`,
+    );
   const tell = flags.bool("verbose") ? (line: string) => writeErr(`${line}\n`) : undefined;
   const found = await leadingMaster(master, { program, timeoutMs: flags.mustNumber("timeout"), ...(tell && { tell }) });
   writeOut(`${found}\n`, () => process.exit(0)); // A session with ZooKeeper would go on.

@@ -12,7 +12,7 @@ endWithReader();
 await runTool<SandboxFileOptions>(
   {
     name: "mesos-tail",
-    about: "Prints a file of a task's sandbox, and what is added to it, until it is stopped.",
+    about: "Prints a file from a task's sandbox and follows it until interrupted.",
     required: sandboxFileOptions,
   },
   async (options) => {

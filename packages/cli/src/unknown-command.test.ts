@@ -4,9 +4,9 @@ import { unknownCommand } from "./unknown-command.ts";
 const commands = ["up", "apply", "can", "explain", "ps"];
 
 test.for([
-  ["run", "apply FILE starts an app, and job run JOB a job."],
+  ["run", 'use "apply FILE" to start an app, or "job run JOB" to start a job.'],
   ["aply", "did you mean apply?"],
-  ["constructor", "it has up, apply, can, explain, ps."],
+  ["constructor", "available commands are up, apply, can, explain, ps."],
 ])("%s: %s", ([name, hint]) => {
-  expect(unknownCommand(name!, commands)).toBe(`mesolite has no command "${name}": ${hint} See mesolite --help`);
+  expect(unknownCommand(name!, commands)).toBe(`Unknown command "${name}": ${hint} See mesolite --help`);
 });

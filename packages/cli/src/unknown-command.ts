@@ -2,25 +2,25 @@ import { nearestNames } from "@mesolite/base";
 
 /** What other programs of the kind call it, and what does it here. */
 const elsewhere: Readonly<Record<string, string>> = {
-  run: "apply FILE starts an app, and job run JOB a job",
-  start: "apply FILE starts an app, and job run JOB a job",
-  deploy: "apply FILE starts or updates apps",
-  create: "apply FILE starts or updates apps",
-  update: "apply FILE starts or updates apps",
-  stop: "scale APP 0 ends an app's instances, remove APP forgets it, and job stop JOB ends a job's runs",
-  kill: "scale APP 0 ends an app's instances, restart APP replaces them, and job stop JOB ends a job's runs",
-  destroy: "remove APP ends an app and forgets it",
-  jobs: "job lists all jobs",
-  apps: "ps lists what runs",
-  tasks: "ps lists what runs",
-  list: "ps lists what runs",
-  ls: "ps lists what runs",
-  status: "ps lists what runs, and explain NAME says why something does not",
-  describe: "explain NAME says why something does not run",
-  why: "explain NAME says why something does not run",
-  top: "ps lists what runs",
-  shell: "exec -it TASK -- sh opens a shell where a task runs",
-  ssh: "exec -it TASK -- sh opens a shell where a task runs",
+  run: 'use "apply FILE" to start an app, or "job run JOB" to start a job',
+  start: 'use "apply FILE" to start an app, or "job run JOB" to start a job',
+  deploy: 'use "apply FILE" to create or update apps',
+  create: 'use "apply FILE" to create or update apps',
+  update: 'use "apply FILE" to create or update apps',
+  stop: 'use "scale APP 0" to stop an app, "remove APP" to delete it, or "job stop JOB" to stop a job',
+  kill: 'use "scale APP 0" to stop an app, "restart APP" to replace its instances, or "job stop JOB" to stop a job',
+  destroy: 'use "remove APP" to stop and delete an app',
+  jobs: 'use "job" to list jobs',
+  apps: 'use "ps" to list running tasks',
+  tasks: 'use "ps" to list running tasks',
+  list: 'use "ps" to list running tasks',
+  ls: 'use "ps" to list running tasks',
+  status: 'use "ps" to list running tasks, or "explain NAME" to see why an app is not running',
+  describe: 'use "explain NAME" to see why an app is not running',
+  why: 'use "explain NAME" to see why an app is not running',
+  top: 'use "ps" to list running tasks',
+  shell: `use "exec -it TASK -- sh" to open a shell in a task's container`,
+  ssh: `use "exec -it TASK -- sh" to open a shell in a task's container`,
 };
 
 /** What to answer who typed a command that does not exist. */
@@ -30,6 +30,6 @@ export function unknownCommand(name: string, commands: readonly string[]): strin
     ? `${elsewhere[name]}.`
     : near.length > 0
       ? `did you mean ${near.join(" or ")}?`
-      : `it has ${commands.join(", ")}.`;
-  return `mesolite has no command "${name}": ${hint} See mesolite --help`;
+      : `available commands are ${commands.join(", ")}.`;
+  return `Unknown command "${name}": ${hint} See mesolite --help`;
 }

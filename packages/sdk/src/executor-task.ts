@@ -122,11 +122,11 @@ export class TaskRun implements ExecutorTask {
    */
   kill(policy?: KillPolicy, longestMs = longestTimerMs): void {
     if (this.isOver || (this.signal.aborted && !policy)) return;
-    if (this.#state === undefined) return this.update({ state: "TASK_KILLED", message: "killed before it began" });
+    if (this.#state === undefined) return this.update({ state: "TASK_KILLED", message: "killed before it started" });
     const grace = policy?.grace_period ?? this.info.kill_policy?.grace_period;
     const graceMs = Math.min(grace === undefined ? usualGraceMs : grace.nanoseconds / 1e6, longestMs);
     clearTimeout(this.#force);
-    this.#force = setTimeout(() => this.failed(`it did not stop within ${graceMs / 1_000} s`), graceMs);
+    this.#force = setTimeout(() => this.failed(`the task did not stop within ${graceMs / 1_000} s`), graceMs);
     if (this.signal.aborted) return;
     if (this.#surroundings.isKillingKnown) this.update({ state: "TASK_KILLING" });
     this.#controller.abort();

@@ -103,7 +103,7 @@ test("a task that does not heed its signal counts as killed after its grace peri
   stubborn.kill();
   await stubborn.reaches("TASK_KILLING");
   stubborn.kill(20); // Whoever has lost their patience may say so.
-  expect(await stubborn.reaches("TASK_KILLED")).toMatchObject({ message: "it did not stop within 0.02 s" });
+  expect(await stubborn.reaches("TASK_KILLED")).toMatchObject({ message: "the task did not stop within 0.02 s" });
 });
 
 test("a test's fake timers are for the tasks, and leave the connection alone", async () => {
@@ -114,7 +114,7 @@ test("a test's fake timers are for the tasks, and leave the connection alone", a
   stubborn.kill();
   await stubborn.reaches("TASK_KILLING");
   vi.advanceTimersByTime(600_000);
-  expect(await stubborn.reaches("TASK_KILLED")).toMatchObject({ message: "it did not stop within 600 s" });
+  expect(await stubborn.reaches("TASK_KILLED")).toMatchObject({ message: "the task did not stop within 600 s" });
   await agent.restart();
 });
 

@@ -44,7 +44,7 @@ export function runExecutor(handlers: ExecutorHandlers): void {
     process.exit(1);
   }
   void new Executor(handlers, settings.value).ended.then((end) => {
-    if (end.kind === "agentLost") console.error(`The executor ends: ${end.reason}`);
+    if (end.kind === "agentLost") console.error(`The executor is exiting: ${end.reason}`);
     process.exit(end.kind === "stopped" ? 0 : 1);
   });
 }
@@ -78,7 +78,7 @@ export class Executor {
       onEvent: (event) => this.#received(event),
       onGivenUp: (reason) => void this.#end({ kind: "agentLost", reason }),
       onUpdateRefused: ({ task_id, state }, reason) =>
-        console.error(`task ${task_id.value}: the agent refuses ${state}: ${reason}`),
+        console.error(`task ${task_id.value}: the agent rejected ${state}: ${reason}`),
     });
     this.#client.start();
   }

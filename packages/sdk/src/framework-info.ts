@@ -47,6 +47,6 @@ export function frameworkInfo(options: FrameworkOptions): FrameworkInfo {
 function rolesOf(roles: readonly string[], isMultiRole: boolean): Pick<FrameworkInfo, "role" | "roles"> {
   if (isMultiRole) return { roles };
   if (roles.length !== 1)
-    throw new TypeError(`a framework without the capability MULTI_ROLE has exactly one role, not ${roles.length}`);
+    throw new TypeError(`a framework without the MULTI_ROLE capability must have exactly one role, got ${roles.length}`);
   return { role: roles[0] };
 }

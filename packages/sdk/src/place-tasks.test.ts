@@ -59,10 +59,10 @@ test("the first task that does not fit is named, with all that it lacks", () => 
   const placed = placeTasks([offer("cpus:2.5;mem:138")], [small, big, small]);
   if (placed.ok) throw new Error("fits");
   expect(placed.error.task).toBe(big);
-  expect(describeShortfalls(placed.error.shortfalls)).toBe("cpus: 2 wanted, 1.5 offered; mem: 500 wanted, 74 offered");
+  expect(describeShortfalls(placed.error.shortfalls)).toBe("cpus: 2 required, 1.5 offered; mem: 500 required, 74 offered");
 });
 
 test("offers of several agents are a mistake, and so is no offer", () => {
-  expect(() => placeTasks([offer("cpus:1"), offer("cpus:1", "S2")], [small])).toThrow(/one agent/);
+  expect(() => placeTasks([offer("cpus:1"), offer("cpus:1", "S2")], [small])).toThrow(/the same agent/);
   expect(() => placeTasks([], [small])).toThrow(/at least one offer/);
 });

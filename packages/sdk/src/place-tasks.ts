@@ -23,9 +23,9 @@ export interface Misfit {
  */
 export function placeTasks(offers: readonly Offer[], tasks: readonly UnplacedTask[]): Result<Placement, Misfit> {
   const agent_id = offers[0]?.agent_id;
-  if (agent_id === undefined) throw new TypeError("tasks are placed on at least one offer");
+  if (agent_id === undefined) throw new TypeError("placing tasks requires at least one offer");
   if (offers.some((offer) => offer.agent_id.value !== agent_id.value))
-    throw new TypeError("offers that are used together must be of one agent");
+    throw new TypeError("offers that are used together must come from the same agent");
   let rest = normalize(toPostRefinement(offers.flatMap((offer) => offer.resources ?? [])));
   const placed: TaskInfo[] = [];
   const executors = new Map<string, ExecutorInfo>();
@@ -49,5 +49,5 @@ export function placeTasks(offers: readonly Offer[], tasks: readonly UnplacedTas
 
 /** `cpus: 2 wanted, 1 offered; mem: 512 wanted, 100 offered` */
 export function describeShortfalls(shortfalls: readonly Shortfall[]): string {
-  return shortfalls.map(({ name, wanted, offered }) => `${name}: ${wanted} wanted, ${offered} offered`).join("; ");
+  return shortfalls.map(({ name, wanted, offered }) => `${name}: ${wanted} required, ${offered} offered`).join("; ");
 }

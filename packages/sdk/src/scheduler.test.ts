@@ -195,7 +195,7 @@ test("what does not fit is not sent, and says what is missing", async () => {
   const wanted = [task({ name: "a", id: "a", cpus: 1.5 }), task({ name: "b", id: "b", cpus: 1, memMiB: 4096 })];
   expect(await scheduler.launch(offer, wanted)).toEqual({
     kind: "failed",
-    message: "not sent: task 'b' does not fit the offer: cpus: 1 wanted, 0.5 offered; mem: 4096 wanted, 480 offered",
+    message: "not sent: task 'b' does not fit the offer: cpus: 1 required, 0.5 offered; mem: 4096 required, 480 offered",
   });
   expect(master.calls).toHaveLength(1);
   expect(failed.splice(0)).toEqual([expect.stringMatching(/^ACCEPT not sent: task 'b' does not fit/)]);
@@ -274,7 +274,7 @@ test("one that was stopped says so when it is started again", async () => {
   const { scheduler } = await rig({});
   await scheduler.start();
   scheduler.stop();
-  await expect(scheduler.start()).rejects.toThrow("this scheduler was stopped: make a new Scheduler");
+  await expect(scheduler.start()).rejects.toThrow("this scheduler was stopped: create a new Scheduler");
 });
 
 test("finds the master that ZooKeeper's group has elected", async () => {

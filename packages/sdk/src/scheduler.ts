@@ -109,7 +109,7 @@ export class Scheduler {
    * @throws when the master says ERROR, or when `stop` is called, before that; and afterwards: a new Scheduler takes the framework over by its id
    */
   start(): Promise<string> {
-    if (this.#end !== undefined) return Promise.reject(new Error(`${this.#end}: make a new Scheduler`));
+    if (this.#end !== undefined) return Promise.reject(new Error(`${this.#end}: create a new Scheduler`));
     if (this.#started) return this.#started;
     this.#started = new Promise((resolve, reject) => (this.#settle = { resolve, reject }));
     this.#started.catch(() => {}); // Those who don't wait for it hear of errors through onError.
@@ -293,8 +293,8 @@ export class Scheduler {
   }
 
   #refused(message: string): void {
-    this.#end ??= `the master refuses this framework: ${message}`;
-    const error = new Error(`the master refuses this framework: ${message}`);
+    this.#end ??= `the master rejected this framework: ${message}`;
+    const error = new Error(`the master rejected this framework: ${message}`);
     const { onError } = this.#options;
     if (onError) run(() => onError(message));
     else if (!this.#settle) run(() => Promise.reject(error));

@@ -99,8 +99,8 @@ test.each([
   [{ cpus: Number.NaN }, "task 'x': cpus: NaN: expected a number of at least 0"],
   [{ memMiB: -5 }, "task 'x': memMiB: -5: expected a number of at least 0"],
   [{ diskMiB: "abc" }, "task 'x': diskMiB: abc: expected a number of at least 0"],
-  [{ env: { PORT: 8080 } }, "task 'x': env.PORT: 8080: expected a text"],
-  [{ executor: { labels: { tier: 1 } } }, "task 'x': its executor: labels.tier: 1: expected a text"],
+  [{ env: { PORT: 8080 } }, "task 'x': env.PORT: 8080: expected a string"],
+  [{ executor: { labels: { tier: 1 } } }, "task 'x': its executor: labels.tier: 1: expected a string"],
 ])("%o is refused: without it the task would run otherwise than meant", (wrong, message) => {
   expect(() => task({ name: "x", ...(wrong as object) })).toThrow(message);
 });
@@ -119,5 +119,7 @@ test("a label needs no value", () => {
 });
 
 test.each([{ command: "true" }, { dockerImage: "nginx" }])("%o beside an executor is one thing too many", (more) => {
-  expect(() => task({ name: "x", executor: { command: "node x.mjs" }, ...more })).toThrow(/^task 'x': its command and image/);
+  expect(() => task({ name: "x", executor: { command: "node x.mjs" }, ...more })).toThrow(
+    /^task 'x': a task with an executor cannot have a command or image/,
+  );
 });

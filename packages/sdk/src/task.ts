@@ -74,7 +74,9 @@ export function task(options: TaskOptions): UnplacedTask {
   checkValues(`task '${options.name}'`, options);
   if (executor) checkValues(`task '${options.name}': its executor`, executor);
   if (executor && (options.command !== undefined || options.dockerImage !== undefined))
-    throw new TypeError(`task '${options.name}': its command and image are those of its executor: give them there`);
+    throw new TypeError(
+      `task '${options.name}': a task with an executor cannot have a command or image; set them on the executor`,
+    );
   return {
     name: options.name,
     task_id: { value: options.id ?? `${options.name}.${crypto.randomUUID()}` },
@@ -101,7 +103,8 @@ function checkValues(whose: string, options: Omit<TaskOptions, "name">): void {
   }
   for (const list of ["env", "labels"] as const)
     for (const [name, value] of Object.entries<unknown>(options[list] ?? {}))
-      if (typeof (value ?? "") !== "string") throw new TypeError(`${whose}: ${list}.${name}: ${String(value)}: expected a text`);
+      if (typeof (value ?? "") !== "string")
+        throw new TypeError(`${whose}: ${list}.${name}: ${String(value)}: expected a string`);
 }
 
 function executorOf({ id = "default", memMiB = 128, labels, data, ...options }: ExecutorOptions): ExecutorInfo {

@@ -11,13 +11,14 @@ export function addApplyCommand(program: Command): void {
   const command = program
     .command("apply")
     .argument("[file...]", filesHelp)
-    .description("Start or update apps of Marathon, and wait until they run")
-    .option("-f, --file <file...>", "the same, for hands that are used to it");
+    .description("Create or update Marathon apps, and wait until they are running")
+    .option("-f, --file <file...>", "same as the positional argument");
   addAddresses(addWaitOptions(addForceOption(command)))
     .addHelpText(
       "after",
       `
-The files are what POST /v2/apps and /v2/groups take. While something does not start it says why; Ctrl-C ends only the waiting.`,
+Files use the format of POST /v2/apps, /v2/pods, /v2/groups and /v1/jobs. If an app does not start, the reason is printed.
+Ctrl-C stops waiting, but does not cancel the deployment.`,
     )
     .action((files: readonly string[], options: WaitOptions & Addresses & { readonly file?: readonly string[] }) => {
       endWithReader();

@@ -107,7 +107,7 @@ test("a deployment that somebody gave up is no success", async () => {
   });
   output("stdout");
   await expect(apply([file(web)], { ...options, marathon: url })).rejects.toThrow(
-    '/web does not run as wanted. "mesolite explain /web" says why.',
+    '/web is not running as defined. Run "mesolite explain /web" to see why.',
   );
 });
 
@@ -124,7 +124,7 @@ test("instances that still run an earlier definition are no success", async () =
     "GET /v2/apps/web/explain": () => [200, { running: 2, wanted: 2, causes }],
   });
   const printed = output("stdout");
-  await expect(apply([file(web)], { ...options, marathon: url })).rejects.toThrow("/web does not run as wanted");
+  await expect(apply([file(web)], { ...options, marathon: url })).rejects.toThrow("/web is not running as defined");
   expect(printed()).toContain("/web: 1 instance runs another version");
 });
 
@@ -139,7 +139,7 @@ test("of several files all mistakes are told, and nothing is sent", async () => 
   const told = output("stdout");
   const files = ["web", "a", "b"].map((id) => file(JSON.stringify({ id: `/${id}` })));
   await expect(apply(files, { ...options, marathon: url })).rejects.toThrow(
-    /app\.json: first\n.*app\.json: second\nNothing has been changed, also not by the other files\.$/,
+    /app\.json: first\n.*app\.json: second\nNone of the files were applied\.$/,
   );
   expect([told(), asked.filter((question) => !question.includes("dryRun"))]).toEqual(["", []]);
 });
@@ -150,7 +150,7 @@ test("it waits as long as it was told to, and the deployment goes on", async () 
     "GET /v2/deployments?embed=waitsFor": () => [200, [{ id: "d", affectedApps: ["/web"], currentActions: [] }]],
   });
   await expect(apply([file(web)], { ...options, marathon: url, timeout: 600 })).rejects.toThrow(
-    /^Not done after 0\.6 s\. The deployment continues: "mesolite explain \/web"/,
+    /^Timed out after 0\.6 s\. The deployment continues\. Run "mesolite explain \/web"/,
   );
   expect(asked.filter((question) => question.startsWith("DELETE"))).toEqual([]);
 });
@@ -183,7 +183,7 @@ test.each<[string, string, string, Answer, RegExp]>([
     [400, { message: "Invalid JSON", details: "line 1, column 7: it ends too early" }],
     /app\.json: Invalid JSON: line 1, column 7/,
   ],
-  ["another deployment is in the way", web, put, [409, { message: "App is locked" }], /--force replaces it/],
+  ["another deployment is in the way", web, put, [409, { message: "App is locked" }], /--force to replace it/],
   ["Marathon wants credentials", web, put, [401, {}], /--marathon http:\/\/NAME:PASSWORD@HOST:PORT/],
 ])("%s", async (_what, text, question, answer, sentence) => {
   const { url } = await marathon({ [question]: () => answer });
@@ -199,7 +199,7 @@ test("of several files nothing is sent when another deployment holds the apps of
   });
   const files = [file(web), file('{"id":"/db","cmd":"sleep 1"}')];
   await expect(apply(files, { ...options, marathon: url })).rejects.toThrow(
-    /another deployment changes these apps.*\nNothing has been changed/,
+    /another deployment is changing these apps.*\nNone of the files were applied/,
   );
   expect(asked.every((question) => question.endsWith("dryRun=true"))).toBe(true);
 });
@@ -211,15 +211,15 @@ test("a file that Windows wrote is read, and one in an older encoding is not sen
   await apply([file(Buffer.from(`\uFEFF${json}`, "utf16le"))], { ...options, wait: false, marathon: url });
   expect(asked).toEqual([probe, put]);
   const old = apply([file(Buffer.from(json, "latin1"))], { ...options, marathon: url });
-  await expect(old).rejects.toThrow(/app\.json can't be read: line 1, column 35: a letter here is not written in UTF-8/);
+  await expect(old).rejects.toThrow(/Cannot read .*app\.json: line 1, column 35: a letter here is not written in UTF-8/);
   expect(asked).toEqual([probe, put]);
 });
 
 test("a file that isn't there, and a Marathon that isn't, are named", async () => {
   const url = "http://127.0.0.1:1"; // Nothing listens there.
   const gone = { ...options, marathon: url };
-  await expect(apply(["/nowhere.json"], gone)).rejects.toThrow("/nowhere.json can't be read: ENOENT");
-  await expect(apply([file(web)], gone)).rejects.toThrow(`Nobody answers at ${url}. Name the right address`);
+  await expect(apply(["/nowhere.json"], gone)).rejects.toThrow("Cannot read /nowhere.json: ENOENT");
+  await expect(apply([file(web)], gone)).rejects.toThrow(`No response from ${url}. Set the address`);
 });
 
 test("a deployment that was taken back is no success, although as much runs as before", async () => {
@@ -238,7 +238,7 @@ test("a deployment that was taken back is no success, although as much runs as b
   });
   output("stdout");
   const applied = apply([file(web)], { ...options, marathon: url });
-  await expect(applied).rejects.toThrow(/app\.json is not what runs: it was not done within 60 s$/);
+  await expect(applied).rejects.toThrow(/app\.json is not the deployed definition: it was not done within 60 s$/);
 });
 
 test("shows what all files would change before any of them is sent; one that is refused then keeps the others back", async () => {
@@ -251,7 +251,7 @@ test("shows what all files would change before any of them is sent; one that is 
   const { url, asked } = await marathon({ ...plans, [put]: () => [200, { deploymentId: "d" }] });
   const told = output("stdout");
   await apply([file(web)], { ...options, wait: false, marathon: url });
-  expect(told()).toMatch(/^\/web: new, 1 instance started\n\n.*deployment d has begun\n$/s);
+  expect(told()).toMatch(/^\/web: new, 1 instance started\n\n.*deployment d started\n$/s);
   await expect(apply([file(web), file('{"id":"/bad"}')], { ...options, marathon: url })).rejects.toThrow("unknown");
   expect(asked.filter((question) => question === put)).toHaveLength(1);
 });

@@ -54,7 +54,7 @@ export async function apply(files: readonly string[], options: WaitOptions & Add
   if (missing.length > 0) {
     const apps = missing.length === 1 ? missing[0] : `${missing.length} apps`;
     throw new CommandError(
-      `${apps} ${missing.length === 1 ? "does" : "do"} not run as wanted. "mesolite explain ${missing[0]}" says why.`,
+      `${apps} ${missing.length === 1 ? "is" : "are"} not running as defined. Run "mesolite explain ${missing[0]}" to see why.`,
     );
   }
 }
@@ -69,7 +69,7 @@ async function follow(
     const definitions = parts.flatMap(({ definition, deploymentId }) => (deploymentId === id ? definition : []));
     const isOurs = (appId: string): boolean => definitions.some(({ route }) => route?.isOurs(appId));
     if (wait && definitions.some(({ route }) => route)) missing.push(...(await waitForApps(marathon, id, { isOurs }, timeout)));
-    else if (id !== undefined) for (const { file } of definitions) await print(`${file}: deployment ${id} has begun\n`);
+    else if (id !== undefined) for (const { file } of definitions) await print(`${file}: deployment ${id} started\n`);
   }
   return missing;
 }
@@ -85,9 +85,9 @@ function savedText({ id, schedules, dependencies = [] }: SavedJob): string {
   const [next] = schedules
     .flatMap(({ nextRunAt }) => (nextRunAt === undefined ? [] : [Date.parse(nextRunAt)]))
     .toSorted((a, b) => a - b);
-  if (next !== undefined) return `${id} is saved: it runs next in ${spanText(next - Date.now())}`;
+  if (next !== undefined) return `Job ${id} saved. Next run in ${spanText(next - Date.now())}`;
   const others = dependencies.map((one) => one.id).join(" and ");
-  return `${id} is saved: ${others === "" ? `"mesolite job run ${id}" runs it` : `it runs after ${others}`}`;
+  return `Job ${id} saved. ${others === "" ? `Start it with "mesolite job run ${id}"` : `It runs after ${others}`}`;
 }
 
 /** Fails if a deployment missed its deadline or was rolled back, so that the definitions are no longer the current ones. */
@@ -97,8 +97,8 @@ async function requireLasting(request: Definition, parts: readonly Started[], ma
   if (reverted.length === 0) return;
   const messages: string[] = [];
   for (const { definition, deploymentId } of reverted) {
-    const reason = (await failureOf(marathon, deploymentId)) ?? "another client has changed the same apps since";
-    messages.push(`${definition.file} is not what runs: ${reason}`);
+    const reason = (await failureOf(marathon, deploymentId)) ?? "another client has changed the same apps in the meantime";
+    messages.push(`${definition.file} is not the deployed definition: ${reason}`);
   }
   throw new CommandError(messages.join("\n"));
 }
@@ -112,7 +112,7 @@ async function printPlans(
   const { requests, refusals } = await forecastAll(definitions, marathon);
   const locked = requests.filter(({ forecast }) => forecast.deployments.length > 0 && !isForced);
   const errors = [...refusals, ...locked.map(({ definition }) => lockedText(definition.file))];
-  const rest = definitions.length > 1 ? ["Nothing has been changed, also not by the other files."] : [];
+  const rest = definitions.length > 1 ? ["None of the files were applied."] : [];
   if (errors.length > 0) throw new CommandError([...errors, ...rest].join("\n"));
   for (const { definition, parts = [definition], forecast } of requests) {
     const changed = [...forecast.apps, ...(forecast.groups ?? [])];

@@ -20,7 +20,7 @@ test("a job that neither the files nor Marathon have is missed", async () => {
     response.writeHead(request.url === "/v1/jobs/there" ? 200 : 404).end("{}");
   });
   expect(await jobProblems([app, job("a", "b", "there", "nobody"), job("b")], url)).toEqual([
-    "a.json: there is no job nobody, for which it waits",
+    "a.json: the job depends on job nobody, which does not exist",
   ]);
 });
 

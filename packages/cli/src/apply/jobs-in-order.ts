@@ -51,7 +51,8 @@ export async function jobProblems(definitions: readonly Definition[], marathon: 
       if (!jobs.has(id)) jobs.set(id, await known<Job>(`${marathon}/v1/jobs/${encodeURIComponent(id)}`, "--marathon"));
       for (const next of dependenciesOf(jobs.get(id) ?? {})) needed.add(next);
     }
-    for (const id of dependenciesOf(job)) if (!jobs.get(id)) messages.push(`${file}: there is no job ${id}, for which it waits`);
+    for (const id of dependenciesOf(job))
+      if (!jobs.get(id)) messages.push(`${file}: the job depends on job ${id}, which does not exist`);
     if (needed.has(job.id ?? "")) messages.push(`${file}: the dependencies of job ${job.id} form a cycle`);
   }
   return messages;

@@ -42,11 +42,11 @@ test("YAML, several documents in a file too, goes where the same in JSON goes", 
 const laughs = Array.from({ length: 9 }, (_, i) => `a${i + 1}: &a${i + 1} [${Array(10).fill(`*a${i}`).join(",")}]`).join("\n");
 
 test.each([
-  ["no file", undefined, /^Name a file or folder/],
-  ["an empty folder", {}, /has no \.json, \.yaml or \.yml file$/],
+  ["no file", undefined, /^Specify a file or directory/],
+  ["an empty folder", {}, /contains no \.json, \.yaml or \.yml files$/],
   ["a mistake in YAML", { "x.yaml": "id: web\n cmd: x" }, /x\.yaml, line 1: invalid YAML: /],
-  ["a sentence", { "x.yaml": "start the web" }, /x\.yaml has "start the web" where an app should be$/],
-  ["only a remark", { "x.yaml": "# later" }, /x\.yaml has no definition$/],
+  ["a sentence", { "x.yaml": "start the web" }, /x\.yaml: expected a definition, got "start the web"$/],
+  ["only a remark", { "x.yaml": "# later" }, /x\.yaml contains no definitions$/],
   ["aliases of aliases", { "x.yaml": `a0: &a0 [x]\n${laughs}` }, /x\.yaml, line \d+: aliases expand to more than/],
 ])("%s is refused with a sentence", async (_what, files, sentence) => {
   await expect(readDefinitions(files === undefined ? [] : [folder(files)])).rejects.toThrow(sentence);
@@ -59,7 +59,7 @@ test("a list of jobs is as many jobs; an id of an app's kind is none of a job", 
     "/v0/scheduled-jobs/b?mayCreate=true",
   ]);
   const wrong = folder({ "job.json": '{"id":"/shop/clean","run":{"cmd":"x"}}' });
-  await expect(readDefinitions([wrong])).rejects.toThrow("/shop/clean is no id of a job: write shop.clean");
+  await expect(readDefinitions([wrong])).rejects.toThrow("/shop/clean is not a valid job ID; use shop.clean");
 });
 
 async function valueOf(text: string, name = "x.yaml"): Promise<unknown> {

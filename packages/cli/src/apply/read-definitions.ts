@@ -17,12 +17,13 @@ export interface Definition {
 }
 
 /** How the commands that take definitions describe their argument. */
-export const filesHelp = "files or folders with apps, groups, lists of apps or jobs, in JSON or YAML; - for the standard input";
+export const filesHelp =
+  "JSON or YAML files that define apps, pods, groups or jobs, or directories of such files; - reads standard input";
 
 /** @throws CommandError when there are none, or one can't be read: then nothing has been sent yet */
 export async function readDefinitions(names: readonly string[]): Promise<readonly Definition[]> {
   if (names.length === 0)
-    throw new CommandError("Name a file or folder with an app, a group or a list of apps; - is the standard input.");
+    throw new CommandError("Specify a file or directory that defines apps, pods, groups or jobs, or - to read standard input.");
   const definitions: Definition[] = [];
   for (const file of names.flatMap(filesOf)) definitions.push(...(await definitionsIn(file)));
   return definitions;
@@ -43,7 +44,7 @@ function filesOf(name: string): readonly string[] {
         return endings.test(entry.name) && !isFolder(path) ? [path] : [];
       });
   const files = found(name);
-  if (files.length === 0) throw new CommandError(`${name} has no .json, .yaml or .yml file`);
+  if (files.length === 0) throw new CommandError(`${name} contains no .json, .yaml or .yml files`);
   return files;
 }
 
@@ -89,7 +90,7 @@ function definitionOf(file: string, value: object, text = JSON.stringify(value))
   if (!route && kind !== "app") throw new CommandError(`${file}: a ${kind} needs an "id" that is a string`);
   // An app's id has slashes, a job's dots.
   const { id } = value as { readonly id: string };
-  if (kind === "job" && id.includes("/")) throw new CommandError(`${file}: ${id} is no id of a job: write ${dotted(id)}`);
+  if (kind === "job" && id.includes("/")) throw new CommandError(`${file}: ${id} is not a valid job ID; use ${dotted(id)}`);
   return { file, text, route };
 }
 
@@ -101,7 +102,7 @@ function textOf(file: string): string {
   try {
     return readTextFile(file === "-" ? 0 : file);
   } catch (error) {
-    throw new CommandError(`${file} can't be read: ${(error as Error).message}`);
+    throw new CommandError(`Cannot read ${file}: ${(error as Error).message}`);
   }
 }
 
@@ -120,9 +121,9 @@ async function documentsIn(file: string, text: string): Promise<readonly object[
   const values: object[] = [];
   for (const value of readYaml(file, text)) {
     if (value === null || value === undefined) continue;
-    if (typeof value !== "object") throw new CommandError(`${file} has ${JSON.stringify(value)} where an app should be`);
+    if (typeof value !== "object") throw new CommandError(`${file}: expected a definition, got ${JSON.stringify(value)}`);
     values.push(value);
   }
-  if (values.length === 0) throw new CommandError(`${file} has no definition`);
+  if (values.length === 0) throw new CommandError(`${file} contains no definitions`);
   return values;
 }

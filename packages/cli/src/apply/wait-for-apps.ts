@@ -105,7 +105,7 @@ function lateText(deployment: Deployment, limitMs: number): string {
     ...unfinishedIn(deployment).filter((id) => !deployment.pausedApps?.includes(id)),
     ...affectedBy(deployment),
   ];
-  return `Not done after ${spanText(limitMs)}. The deployment continues: "mesolite explain ${app}" shows what it waits for, and "mesolite rollback ${app}" rolls back that app.`;
+  return `Timed out after ${spanText(limitMs)}. The deployment continues. Run "mesolite explain ${app}" to see what it is waiting for, or "mesolite rollback ${app}" to roll back that app.`;
 }
 
 function isWhole(app: App): boolean {
@@ -113,7 +113,7 @@ function isWhole(app: App): boolean {
 }
 
 function canariesRun(app: string): string {
-  return `its canaries run. "mesolite promote ${app}" replaces the remaining instances, and "mesolite rollback ${app}" rolls the canaries back`;
+  return `the canaries are running. Run "mesolite promote ${app}" to replace the remaining instances, or "mesolite rollback ${app}" to roll back`;
 }
 
 /** Why an app is not as it is wanted, in the words of `explain`; `about` stays the same while they only count seconds. */
@@ -123,7 +123,7 @@ async function reasonOf(marathon: string, app: string): Promise<{ readonly about
   if (!explained || !cause) return { about: "", text: `${app} is being ${explained ? "changed" : "removed"}` };
   const { running, wanted } = explained;
   const text = [
-    `${app}: ${running} of ${wanted} ${wanted === 1 ? "instance runs" : "instances run"}; ${cause.text}`,
+    `${app}: ${running} of ${wanted} ${wanted === 1 ? "instance" : "instances"} running; ${cause.text}`,
     ...stderrLines(cause, app),
   ];
   return { about: `${running} ${cause.kind} ${cause.taskId}`, text: text.join("\n") };
@@ -146,7 +146,7 @@ function runningOf({ tasks }: App): App["tasks"] {
 function placesOf(app: App): string {
   const running = runningOf(app);
   if (running.length === 0 && app.instances === 0)
-    return `${app.id}: ${app.onEveryAgent ? "no agent matches; it starts on the first one that does" : "no instance is wanted"}`;
-  if (running.length === 0) return `${app.id}: nothing runs`;
+    return `${app.id}: ${app.onEveryAgent ? "no agent matches; the app will start on any agent that does" : "scaled to 0 instances"}`;
+  if (running.length === 0) return `${app.id}: no instances are running`;
   return `${app.id} runs at ${running.map(({ host, ports = [] }) => [host, ports.join()].filter((part) => part !== "").join(":")).join(" ")}`;
 }

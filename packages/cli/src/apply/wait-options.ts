@@ -10,14 +10,14 @@ export interface WaitOptions {
 }
 
 export function addForceOption(command: Command): Command {
-  return command.option("--force", "also while another deployment changes them: that one is given up");
+  return command.option("--force", "cancel any deployment in progress for these apps");
 }
 
 export function addWaitOptions(command: Command): Command {
   return command
-    .option("--no-wait", "end as soon as Marathon has accepted it")
+    .option("--no-wait", "exit as soon as Marathon has accepted the request")
     .addOption(
-      new Option("--timeout <duration>", "wait no longer, and fail; the deployment goes on")
+      new Option("--timeout <duration>", "fail if the deployment takes longer than this; the deployment itself continues")
         .default(600_000, "10mins")
         .argParser(toMs),
     );

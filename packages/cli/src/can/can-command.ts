@@ -7,11 +7,11 @@ import { writeOut } from "../terminal/print.ts";
 export function addCanCommand(program: Command): void {
   program
     .command("can")
-    .argument("<principal>", "who asks, or his token; ANY for somebody whom nobody authenticated")
-    .argument("<action>", "one of the actions below")
-    .argument("[object]", "a role, a user, a path…: what the action's rules are about", "ANY")
-    .description("Say whether a file of ACLs allows something, and which of its rules decides")
-    .requiredOption("--acls <file>", "the file that --acls of masters and agents names")
+    .argument("<principal>", "principal name or token; ANY for an unauthenticated client")
+    .argument("<action>", "one of the actions listed below")
+    .argument("[object]", "the object of the action, such as a role, a user or a path", "ANY")
+    .description("Check whether an ACL file allows an action, and show the rule that applies")
+    .requiredOption("--acls <file>", "ACL file, in the format of --acls of the master and agents")
     .addHelpText("after", () => more())
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : mistakeStatus))
     .action((principal: string, action: string, object: string, { acls }: { readonly acls: string }) =>
@@ -25,13 +25,14 @@ export function addCanCommand(program: Command): void {
 
 function more(): string {
   return `
-No cluster is asked. The exit status is 0 for yes, 1 for no, and 2 when the question or the file has a mistake.
+This command does not contact a cluster. The exit status is 0 if the action is allowed, 1 if it is denied, and 2 if the
+arguments or the file are invalid.
 
 Examples
   mesolite can marathon run_tasks root --acls=acls.json
   mesolite can ann register_frameworks eng/web --acls=acls.json
   mesolite can ANY drain_agents --acls=acls.json
 
-Actions, and what their objects are
+Actions and their object types
 ${actionList()}`;
 }

@@ -40,15 +40,15 @@ test.each([
     'yes: rule 1 of run_tasks, {"principals":{"values":["marathon"]},"users":{"values":["alice"]}}\n',
   ],
   ["marathon run_tasks root", 1, 'no: rule 2 of run_tasks, {"principals":{"type":"NONE"},"users":{"values":["root"]}}\n'],
-  ["ann run_tasks alice", 1, 'no: no rule of run_tasks speaks of it, and "permissive" is false\n'],
+  ["ann run_tasks alice", 1, 'no: no run_tasks rule matches, and "permissive" is false\n'],
   ["ANY drain_agents", 0, 'yes: rule 1 of drain_agents, {"principals":{"type":"ANY"},"agents":{"type":"ANY"}}\n'],
 ])("%s: %d", (question, exitStatus, text) => {
   expect(ask(question)).toEqual({ text, exitStatus });
 });
 
 test.each([
-  ["ann run_task alice", "{}", 'mesolite can: there is no action "run_task": did you mean run_tasks?'],
-  ["ann fly moon", "{}", 'mesolite can: there is no action "fly": mesolite can --help lists them'],
+  ["ann run_task alice", "{}", 'mesolite can: unknown action "run_task": did you mean run_tasks?'],
+  ["ann fly moon", "{}", 'mesolite can: unknown action "fly": see mesolite can --help for a list of actions'],
   ["ann update_apps eng/web", "{}", 'mesolite can: no app or group has the id "eng/web": expected one such as /eng/web'],
   ["ann get_endpoints /state", "{}", 'mesolite can: no rule can be about the path "/state"'],
   ["ann run_tasks alice", '{"run_task":[]}', 'acls.json: there is no action "run_task": did you mean run_tasks?'],
@@ -60,5 +60,5 @@ test.each([
 
 test("a file that is not there is named", () => {
   const question = { principal: "ann", action: "run_tasks", object: "alice", acls: "/no/acls.json" };
-  expect(() => can(question)).toThrow(/^mesolite can: --acls=\/no\/acls\.json: it can't be read: ENOENT/);
+  expect(() => can(question)).toThrow(/^mesolite can: --acls=\/no\/acls\.json: cannot read the file: ENOENT/);
 });

@@ -35,7 +35,7 @@ export function can({ principal, action, object, acls: file }: CanQuestion): {
   readonly text: string;
   readonly exitStatus: 0 | 1;
 } {
-  if (!isAclAction(action)) throw mistake(`there is no action "${action}": ${nearActions(action)}`);
+  if (!isAclAction(action)) throw mistake(`unknown action "${action}": ${nearActions(action)}`);
   const asked = { principal: principalOfToken(principal) ?? nameOf(principal), action, object: nameOf(object) };
   const problem = asked.object === undefined ? undefined : aclObjectProblem(action, asked.object);
   if (problem !== undefined) throw mistake(problem);
@@ -46,7 +46,7 @@ export function can({ principal, action, object, acls: file }: CanQuestion): {
 
 function reason({ rules, permissive }: Acls, action: AclAction, place: number | undefined): string {
   const rule = place === undefined ? undefined : rules[action]?.[place];
-  if (place === undefined || rule === undefined) return `no rule of ${action} speaks of it, and "permissive" is ${permissive}`;
+  if (place === undefined || rule === undefined) return `no ${action} rule matches, and "permissive" is ${permissive}`;
   return `rule ${place + 1} of ${action}, ${aclRuleText(action, rule)}`;
 }
 
@@ -55,7 +55,7 @@ function read(file: string): Acls {
   try {
     text = readTextFile(file);
   } catch (error) {
-    throw mistake(`--acls=${file}: it can't be read: ${(error as Error).message}`);
+    throw mistake(`--acls=${file}: cannot read the file: ${(error as Error).message}`);
   }
   const acls = parseAcls(text);
   if (!acls.ok) throw mistake(`--acls=${file}: ${acls.error}`);
@@ -68,7 +68,7 @@ function nameOf(typed: string): string | undefined {
 
 function nearActions(action: string): string {
   const near = nearestNames(action, aclActionNames);
-  return near.length > 0 ? `did you mean ${near.join(" or ")}?` : "mesolite can --help lists them";
+  return near.length > 0 ? `did you mean ${near.join(" or ")}?` : "see mesolite can --help for a list of actions";
 }
 
 function mistake(sentence: string): CommandError {

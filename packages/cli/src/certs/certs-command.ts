@@ -11,15 +11,15 @@ interface Typed {
 export function addCertsCommand(program: Command): void {
   program
     .command("certs")
-    .argument("<dir>", "where to write them")
-    .description("Make certificates for a lab: an authority, and one for each daemon and for you")
-    .option("--host <name...>", "names and addresses that daemons are reached by, besides those of this machine")
-    .option("--days <number>", "how long they are valid", wholeDays, 365)
+    .argument("<dir>", "output directory")
+    .description("Create a certificate authority (CA) and TLS certificates for a test cluster")
+    .option("--host <name...>", "host names and IP addresses to include, in addition to those of this machine")
+    .option("--days <number>", "validity period in days", wholeDays, 365)
     .addHelpText(
       "after",
       `
-Once more in the same folder it renews them, signed by the same authority; daemons that run take them over.
-The authority's key is as good as a password of the cluster. For more than a lab use your company's authority.
+Run the command again on the same directory to renew the certificates with the same CA. Running daemons reload them.
+Protect the CA key like a cluster password. In production, use your organization's CA.
 
 Example
   mesolite certs tls --host node1.lab node2.lab 10.0.0.5`,

@@ -38,7 +38,7 @@ test("once more it renews certificates, and keeps the authority", () => {
   const read = (name: string) => readFileSync(join(dir, name), "utf8");
   const [authority, master] = [read("ca.pem"), read("master.pem")];
   expect(writeCertificates({ dir, hosts: ["a"], days: 60 }, now)).toMatch(
-    /^Renewed in .* until 2026-07-03\. Daemons .* no restart/,
+    /^Renewed the certificates in .* until 2026-07-03\. Running daemons .* without a restart/,
   );
   expect(read("ca.pem")).toBe(authority);
   expect(read("master.pem")).not.toBe(master);
@@ -47,13 +47,13 @@ test("once more it renews certificates, and keeps the authority", () => {
 test("other people's files stay, and a host has no port", () => {
   const dir = emptyFolder();
   expect(() => writeCertificates({ dir, hosts: ["a:5050"], days: 1 }, now)).toThrow(
-    /^--host a:5050: expected a name or an address/,
+    /^--host a:5050: expected a host name or IP address/,
   );
   writeFileSync(join(dir, "master.pem"), "mine");
   expect(() => writeCertificates({ dir, hosts: [], days: 1 }, now)).toThrow(
-    /has a file master\.pem that this command did not make/,
+    /contains master\.pem, which this command did not create/,
   );
-  expect(() => writeCertificates({ dir: "/proc/nowhere", hosts: [], days: 1 }, now)).toThrow(/^Certificates can't be written to/);
+  expect(() => writeCertificates({ dir: "/proc/nowhere", hosts: [], days: 1 }, now)).toThrow(/^Cannot write certificates to/);
   expect(readdirSync(dir)).toEqual(["master.pem"]);
 });
 

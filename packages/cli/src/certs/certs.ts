@@ -30,7 +30,9 @@ export function writeCertificates({ dir, hosts, days }: CertsOptions, nowMs: num
   const folder = resolve(dir);
   const wrongHost = hosts.find((host) => isIP(host) === 0 && !/^(\*\.)?[\w.-]+$/.test(host));
   if (wrongHost !== undefined)
-    throw new CommandError(`--host ${wrongHost}: expected a name or an address, such as node1.lab or 10.0.0.5, without a port`);
+    throw new CommandError(
+      `--host ${wrongHost}: expected a host name or IP address without a port, such as node1.lab or 10.0.0.5`,
+    );
   const own = [hostname(), "localhost", ...addressesOfMachine()];
   const all = [...new Set([...hosts, ...own])];
   // Clocks differ: who is a little behind takes them too.
@@ -43,7 +45,7 @@ export function writeCertificates({ dir, hosts, days }: CertsOptions, nowMs: num
     }
     const { authority, isNew } = authorityIn(folder, from, new Date(nowMs + authorityDays * dayMs));
     for (const owner of owners) {
-      const name = owner === "you" ? `whoever has ${folder}` : `${owner} of the lab`;
+      const name = owner === "you" ? `client of ${folder}` : `${owner} of the lab`;
       const { certificate, key } = makeCertificate(authority, {
         name,
         hosts: owner === "you" ? [] : [...all, ...loopbacks()],
@@ -58,7 +60,7 @@ export function writeCertificates({ dir, hosts, days }: CertsOptions, nowMs: num
     return textOf(folder, all, until, isNew);
   } catch (error) {
     if (error instanceof CommandError) throw error;
-    throw new CommandError(`Certificates can't be written to ${folder}: ${(error as Error).message}`);
+    throw new CommandError(`Cannot write certificates to ${folder}: ${(error as Error).message}`);
   }
 }
 
@@ -70,7 +72,7 @@ function authorityIn(folder: string, from: Date, until: Date): { readonly author
   }
   const strange = ["ca.pem", "ca.key", ...owners.map((owner) => `${owner}.pem`)].find((name) => existsSync(join(folder, name)));
   if (strange !== undefined)
-    throw new CommandError(`${folder} has a file ${strange} that this command did not make: name an empty folder`);
+    throw new CommandError(`${folder} contains ${strange}, which this command did not create. Use an empty directory`);
   const authority = makeAuthority({ name: `Mesolite lab of ${hostname()}`, from, until });
   write(certificate, authority.certificate);
   write(key, authority.key);
@@ -102,19 +104,19 @@ function environmentOf(owner: (typeof owners)[number], folder: string): string {
 }
 
 function textOf(folder: string, hosts: readonly string[], until: Date, isNew: boolean): string {
-  const rest = `for ${hosts.join(", ")}, until ${until.toISOString().slice(0, 10)}`;
-  if (!isNew) return `Renewed in ${folder}, ${rest}. Daemons that use them need no restart.\n`;
+  const rest = `for ${hosts.join(", ")}, valid until ${until.toISOString().slice(0, 10)}`;
+  if (!isNew) return `Renewed the certificates in ${folder}, ${rest}. Running daemons reload them without a restart.\n`;
   const line = (owner: string, command: string): string => `  (set -a; . ${join(folder, `${owner}.env`)}; ${command})\n`;
-  return `An authority and its certificates are in ${folder}, ${rest}.
-Only you can read them. Other machines need ca.pem and the files of their daemons; ca.key stays here.
+  return `Created a CA and certificates in ${folder}, ${rest}.
+Only you can read them. Other machines need ca.pem and the files of their daemons. Do not copy ca.key.
 
-Each daemon is started with the variables of its own file:
+Start each daemon with the variables from its environment file:
 
 ${line("master", "mesos-master …")}${line("agent", "mesos-agent --master=HOST:5050 …")}${line("marathon", "marathon --master HOST:5050 …")}
-and so are commands, or a whole cluster on this machine:
+Do the same for commands, or for a local cluster:
 
 ${line("you", "mesolite ps --master https://HOST:5050")}${line("marathon", "mesolite up")}
-systemd takes the same files as EnvironmentFile=. More hosts: the same command with all of them.
+systemd can read these files with EnvironmentFile=. To add hosts, run this command again with the full list.
 `;
 }
 

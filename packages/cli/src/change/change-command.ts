@@ -10,14 +10,14 @@ type Options = WaitOptions & Addresses;
 
 /** Adds `scale`, `restart` and `remove`. */
 export function addChangeCommands(program: Command): void {
-  add(program, "scale <app> <instances>", "Run another number of instances of an app or pod").action(
+  add(program, "scale <app> <instances>", "Change the number of instances of an app or pod").action(
     (app: string, instances: string, options: Options) => act(() => scale(app, countOf(instances), options)),
   );
-  add(program, "restart <app>", "Replace all instances of an app or pod by new ones, within its upgrade strategy").action(
+  add(program, "restart <app>", "Replace all instances of an app or pod, following its upgrade strategy").action(
     (app: string, options: Options) => act(() => restart(app, options)),
   );
   addYesOption(add(program, "remove <name>", "Delete an app or pod with its persistent volumes, or a job with its schedules"))
-    .option("-r, --recursive", "also a group, with all that is in it")
+    .option("-r, --recursive", "delete a group and everything in it")
     .action((name: string, options: Parameters<typeof remove>[1]) => act(() => remove(name, options)));
 }
 
@@ -31,6 +31,6 @@ function act(run: () => Promise<void>): Promise<void> {
 }
 
 function countOf(text: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw new CommandError(`${text} is no number of instances`);
+  if (!/^\d{1,9}$/.test(text)) throw new CommandError(`${text} is not a valid number of instances`);
   return Number(text);
 }

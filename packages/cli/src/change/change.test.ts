@@ -46,7 +46,9 @@ test("apps and pods are scaled and restarted, each at its own address", async ()
 test("apps, pods and jobs are removed, and groups on demand", async () => {
   const { asked, options } = await marathon(there());
   for (const name of ["/web", "pod", "report"]) await remove(name, options);
-  await expect(remove("shop", options)).rejects.toThrow("/shop is a group of 3 apps: --recursive removes it with them");
+  await expect(remove("shop", options)).rejects.toThrow(
+    "/shop is a group that contains 3 apps. Use --recursive to remove the group and its apps",
+  );
   await remove("shop", { ...options, recursive: true });
   expect(asked).toEqual([
     "DELETE /v2/apps/web",
@@ -58,10 +60,10 @@ test("apps, pods and jobs are removed, and groups on demand", async () => {
 
 test("what is not there, or not meant, is refused in a sentence", async () => {
   const { asked, options } = await marathon(there());
-  await expect(scale("nothing", 3, options)).rejects.toThrow("Marathon has no app nothing.");
-  await expect(restart("shop", options)).rejects.toThrow("/shop is a group: name one of its apps");
-  await expect(remove("/", options)).rejects.toThrow("Name an app");
-  await expect(remove("nothing", options)).rejects.toThrow("Marathon has no app or job nothing");
-  await expect(remove("/shop/no", options)).rejects.toThrow("Marathon has no app /shop/no");
+  await expect(scale("nothing", 3, options)).rejects.toThrow("App nothing not found.");
+  await expect(restart("shop", options)).rejects.toThrow("/shop is a group. Specify one of its apps");
+  await expect(remove("/", options)).rejects.toThrow("Specify an app ID");
+  await expect(remove("nothing", options)).rejects.toThrow("App or job nothing not found");
+  await expect(remove("/shop/no", options)).rejects.toThrow("App /shop/no not found");
   expect(asked).toEqual([]);
 });

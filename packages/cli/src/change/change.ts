@@ -27,20 +27,22 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
   const found = await find(name, options.marathon);
   if (!found) {
     const job = name.includes("/") ? undefined : await known(`${options.marathon}/v1/jobs/${name}`, "--marathon");
-    if (!job) throw new CommandError(`Marathon has no app${name.includes("/") ? "" : " or job"} ${name}`);
+    if (!job) throw new CommandError(`App${name.includes("/") ? "" : " or job"} ${name} not found`);
     await removeJob(options, name);
-    return print(`${name} is removed, with its schedules and history\n`);
+    return print(`Removed job ${name} with its schedules and history\n`);
   }
   const { kind, id } = found;
   const count = kind === "groups" ? sizeOf(found.definition) : 0;
   if (count > 0 && !options.recursive)
-    throw new CommandError(`${id} is a group of ${count} ${count === 1 ? "app" : "apps"}: --recursive removes it with them`);
+    throw new CommandError(
+      `${id} is a group that contains ${count} ${count === 1 ? "app" : "apps"}. Use --recursive to remove the group and its apps`,
+    );
   await confirmDataLoss(found, options);
   await carryOut({ method: "DELETE", path: `${kind}${id}`, id, isGroup: kind === "groups" }, options);
   if (!options.wait) return;
   if (await known(`${options.marathon}/v2/${kind}${id}`, "--marathon"))
-    throw new CommandError(`${id} is still there: somebody has taken its removal back`);
-  await print(`${id} is removed\n`);
+    throw new CommandError(`${id} still exists: another client rolled back its removal`);
+  await print(`Removed ${id}\n`);
 }
 
 /** Names the persistent volumes that a delete destroys, and asks for confirmation if there are any. */

@@ -42,11 +42,11 @@ export async function follow(
   { id, isGroup }: Subject,
   { marathon, wait, timeout }: Options,
 ): Promise<void> {
-  if (!wait) return print(`${id}: deployment ${deploymentId} has begun\n`);
+  if (!wait) return print(`${id}: deployment ${deploymentId} started\n`);
   const route = routeOf(isGroup ? { id, apps: [] } : { id });
   const missing = route ? await waitForApps(marathon, deploymentId, route, timeout) : [];
   const failure = await failureOf(marathon, deploymentId);
   if (failure !== undefined) throw new CommandError(`The deployment of ${id} failed: ${failure}.`);
   if (missing.length > 0)
-    throw new CommandError(`${missing[0]} does not run as wanted. "mesolite explain ${missing[0]}" says why.`);
+    throw new CommandError(`${missing[0]} is not running as defined. Run "mesolite explain ${missing[0]}" to see why.`);
 }

@@ -22,7 +22,7 @@ export interface Found {
 /** The id of what somebody names with or without the slash before it. */
 export function idOf(name: string): string {
   const id = `/${name.replace(/^\/+|\/+$/g, "")}`;
-  if (id === "/") throw new CommandError("Name an app, such as /shop/web");
+  if (id === "/") throw new CommandError("Specify an app ID, such as /shop/web");
   return id;
 }
 
@@ -39,7 +39,7 @@ export async function find(name: string, marathon: string): Promise<Found | unde
 /** @throws CommandError for what is no app or pod */
 export async function findApp(name: string, marathon: string): Promise<Found> {
   const found = await find(name, marathon);
-  if (!found) throw new CommandError(`Marathon has no app ${name}. "mesolite ps" lists what runs`);
-  if (found.kind === "groups") throw new CommandError(`${found.id} is a group: name one of its apps`);
+  if (!found) throw new CommandError(`App ${name} not found. Run "mesolite ps" to list running apps`);
+  if (found.kind === "groups") throw new CommandError(`${found.id} is a group. Specify one of its apps`);
   return found;
 }

@@ -49,7 +49,7 @@ test("a Marathon that has no master yet, or names no URL, leaves it open", async
 });
 
 test("a Marathon that does not answer is told as such", async () => {
-  await expect(masterOf("http://127.0.0.1:1")).rejects.toThrow("Nobody answers at http://127.0.0.1:1. Name");
+  await expect(masterOf("http://127.0.0.1:1")).rejects.toThrow("No response from http://127.0.0.1:1. Set");
 });
 
 test("a token comes before the password of the environment, not before one that is typed", async () => {

@@ -21,25 +21,26 @@ interface TypedLogin {
 export function addAddresses(command: Command): Command {
   return command
     .addOption(
-      new Option("--marathon <url>", "where Marathon is; http://NAME:PASSWORD@HOST:PORT where it asks for them")
+      new Option("--marathon <url>", "URL of Marathon; may include credentials, as in http://NAME:PASSWORD@HOST:PORT")
         .default("127.0.0.1:8080", '"http://127.0.0.1:8080"')
         .env("MESOLITE_MARATHON")
         .argParser(plain),
     )
     .addOption(
-      new Option("--master <url>", "where the Mesos master is; where only Marathon is named, its master")
+      new Option("--master <url>", "URL of the Mesos master; if only --marathon is set, the master that Marathon uses")
         .default("127.0.0.1:5050", '"http://127.0.0.1:5050"')
         .env("MESOLITE_MASTER")
         .argParser(plain),
     )
-    .addOption(new Option("--principal <name>", "who asks, where master and Marathon want to know").env("MESOLITE_PRINCIPAL"))
+    .addOption(new Option("--principal <name>", "user name for authentication").env("MESOLITE_PRINCIPAL"))
     .addOption(
-      new Option("--secret <secret>", "the principal's; other users see what is typed, but not the variable").env(
-        "MESOLITE_SECRET",
-      ),
+      new Option(
+        "--secret <secret>",
+        "password for authentication; prefer the environment variable, because other users can see command lines",
+      ).env("MESOLITE_SECRET"),
     )
     .addOption(
-      new Option("--token <token>", "in place of both, where servers take tokens; see mesolite token --help").env(
+      new Option("--token <token>", "token to use instead of --principal and --secret; see mesolite token --help").env(
         "MESOLITE_TOKEN",
       ),
     )
@@ -64,7 +65,9 @@ function loginOf({ principal, secret, token }: TypedLogin, isPasswordTyped: bool
   if (token && !isPasswordTyped) return loginByToken(token);
   if (principal === undefined && secret === undefined) return undefined;
   if (principal !== undefined && secret !== undefined) return { principal, secret };
-  throw new CommandError(`--${principal === undefined ? "principal" : "secret"} is missing: a server wants both`);
+  throw new CommandError(
+    `--${principal === undefined ? "principal" : "secret"} is missing: --principal and --secret must be used together`,
+  );
 }
 
 /** Who names only Marathon means its master, not one that happens to run on this machine. */

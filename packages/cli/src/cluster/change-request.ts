@@ -18,7 +18,7 @@ export class MissingRouteError extends CommandError {}
 export class ForbiddenError extends CommandError {}
 
 export function lockedText(about: string): string {
-  return `${about}: another deployment changes these apps. --force replaces it with this change; canaries that are not promoted stay paused`;
+  return `${about}: another deployment is changing these apps. Use --force to replace it with this change; canaries that are not promoted stay paused`;
 }
 
 /** Asks Marathon for a change of apps. @throws CommandError with what it says against it */

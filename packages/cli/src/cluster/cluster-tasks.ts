@@ -25,7 +25,7 @@ export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> 
   const problem =
     asked.kind === "failed"
       ? asked.message
-      : `${shownUrl(addresses.master)} is no Mesos master: name one with --master http://HOST:PORT`;
+      : `${shownUrl(addresses.master)} is not a Mesos master. Set the address with --master http://HOST:PORT`;
   const marathon = await marathonTasks(addresses);
   if (marathon === undefined) throw new CommandError(problem);
   return { tasks: marathon.tasks, problem };
@@ -33,5 +33,5 @@ export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> 
 
 function hiddenText(lacked: string, master: string): string {
   const rights = oneLine(lacked, 100).replace(", ", " and ");
-  return `Tasks may be hidden from you: at ${shownUrl(master)} you are not authorized for ${rights} of all`;
+  return `Some tasks may be hidden: at ${shownUrl(master)} you are not authorized for ${rights} on all objects`;
 }

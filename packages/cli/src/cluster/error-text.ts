@@ -12,12 +12,12 @@ const words: Readonly<Record<string, string>> = {
   "error.expected.jsboolean": "must be true or false",
   "error.expected.jsarray": "must be a list",
   "error.expected.jsobject": "must be an object",
-  "error.expected.value": "has a value that is not allowed",
+  "error.expected.value": "has an invalid value",
   "error.min": "is too small",
   "error.max": "is too large",
   "error.minLength": "is too short",
   "error.maxLength": "is too long",
-  "error.pattern": "has a form that is not allowed",
+  "error.pattern": "has an invalid format",
 };
 
 function inWords(errors: readonly string[]): string {

@@ -5,7 +5,7 @@ import { ask } from "./request.ts";
 test.each([
   [403, "{\"message\":\"Principal 'ann' is not authorized for view_apps of '/ops'\"}", "Principal 'ann' is not authorized for"],
   [403, "Principal 'ann' is not authorized for view_flags\n", "Principal 'ann' is not authorized for view_flags"],
-  [500, "disk full", "answered 500: disk full"],
+  [500, "disk full", "returned 500: disk full"],
 ])("an answer of %i with %s is one sentence", async (status, body, sentence) => {
   const url = await serve((_, response) => response.writeHead(status).end(body));
   const asked = await ask(`${url}/x`, "--master");

@@ -19,7 +19,7 @@ export type Answer<T> =
  */
 export async function ask<T>(url: string, option: string, send?: unknown, silenceMs?: number): Promise<Answer<T>> {
   const failed = (message: string): Answer<T> => ({ kind: "failed", message });
-  if (url.startsWith("/")) return failed(`It is not known where to ask: name the address with ${option} http://HOST:PORT`);
+  if (url.startsWith("/")) return failed(`The address of the server is unknown. Set it with ${option} http://HOST:PORT`);
   const where = shownUrl(url);
   let status: number;
   let text: string;
@@ -36,13 +36,13 @@ export async function ask<T>(url: string, option: string, send?: unknown, silenc
   if (status === 404) return { kind: "unknown" };
   if (status === 401) return failed(wantsLogin(where, option, text));
   if (status === 403) return { kind: "failed", message: `${where}: ${problemText(text)}`, lacksRight: true };
-  if (status < 200 || status > 299) return failed(`${where} answered ${status}: ${text.slice(0, 300)}`);
+  if (status < 200 || status > 299) return failed(`${where} returned ${status}: ${text.slice(0, 300)}`);
   try {
     const lacked = headers[lackedRightsHeader.toLowerCase()];
     return { kind: "found", answer: JSON.parse(text) as T, ...(typeof lacked === "string" && { lacked }) };
   } catch {
     return failed(
-      `${where} answered no JSON: another program listens there. Name the right address with ${option} http://HOST:PORT`,
+      `${where} did not return JSON; another program may be listening there. Set the address with ${option} http://HOST:PORT`,
     );
   }
 }
@@ -50,15 +50,15 @@ export async function ask<T>(url: string, option: string, send?: unknown, silenc
 /** What helps where no answer came, whatever was asked there. @param url without a name and password */
 export function noAnswer(error: unknown, url: string, option: string): string {
   const server = url.replace(/^(\w+:\/\/[^/]+).*/s, "$1");
-  if (isTlsProblem(error)) return `${server} can't be asked: ${error.message}`;
+  if (isTlsProblem(error)) return `TLS connection to ${server} failed: ${error.message}`;
   const isHere = /\/\/(127\.0\.0\.1|localhost)[:/]/.test(`${server}/`);
-  return `Nobody answers at ${server}. Name the right address with ${option} http://HOST:PORT${isHere ? ', or start a cluster here: "mesolite up"' : ""}`;
+  return `No response from ${server}. Set the address with ${option} http://HOST:PORT${isHere ? ', or start a local cluster with "mesolite up"' : ""}`;
 }
 
 /** What helps where a server answers 401. @param where without the name and password that it refused @param said by the server */
 export function wantsLogin(where: string, option: string, said: string): string {
-  if (said.startsWith("The token ")) return `${where} refuses you: ${oneLine(said.trim(), 300)}`;
-  return `${where} wants a name and a password that it knows: set MESOLITE_PRINCIPAL and MESOLITE_SECRET, or MESOLITE_TOKEN, or give ${option} http://NAME:PASSWORD@HOST:PORT`;
+  if (said.startsWith("The token ")) return `${where} rejected the token: ${oneLine(said.trim(), 300)}`;
+  return `${where} requires valid credentials. Set MESOLITE_PRINCIPAL and MESOLITE_SECRET, or MESOLITE_TOKEN, or use ${option} http://NAME:PASSWORD@HOST:PORT`;
 }
 
 /** The answer, or undefined for 404. @throws CommandError for anything else */

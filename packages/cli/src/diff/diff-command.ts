@@ -10,10 +10,10 @@ export function addDiffCommand(program: Command): void {
   const command = program
     .command("diff")
     .argument("[file...]", filesHelp)
-    .description("Show how the apps that Marathon has differ from their files")
-    .option("-f, --file <file...>", "the same, for hands that are used to it");
+    .description("Show the differences between definition files and the apps in Marathon")
+    .option("-f, --file <file...>", "same as the positional argument");
   addAddresses(command)
-    .addHelpText("after", "\nThe exit status is 0 when nothing differs, 1 when something does, and 2 when that can't be said.")
+    .addHelpText("after", "\nThe exit status is 0 if there are no differences, 1 if there are differences, and 2 on an error.")
     .action((files: readonly string[], options: Addresses & { readonly file?: readonly string[] }) => {
       endWithReader();
       return report(async () => {

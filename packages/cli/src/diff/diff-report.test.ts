@@ -16,13 +16,13 @@ test("differences are shown as diff does, and nothing where there are none", () 
     { ...app, id: "/old", change: "remove" },
   ] as const;
   expect(diffReport({ ...nothing, apps })).toBe(`\
-+ /new: Marathon has no such app
++ /new: this app does not exist in Marathon
   /web
 -   cpus: 0.1
 +   cpus: 2
 -   env/A: "1"
 +   cmd: "x"
-- /old: its group's definition does not have it
+- /old: not in the definition of its group
 `);
   expect(diffReport(nothing)).toBe("");
 });

@@ -12,9 +12,9 @@ export function diffReport({ apps, groups = [] }: Forecast): string {
 function linesOf({ id, change, differences }: GroupForecast, kind: string): readonly string[] {
   switch (change) {
     case "create":
-      return [`+ ${id}: Marathon has no such ${kind}`];
+      return [`+ ${id}: this ${kind} does not exist in Marathon`];
     case "remove":
-      return [`- ${id}: its group's definition does not have it`];
+      return [`- ${id}: not in the definition of its group`];
     case "update":
       return [
         `  ${id}`,

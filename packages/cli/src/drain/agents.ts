@@ -38,9 +38,9 @@ export async function findAgent(url: string, name: string): Promise<Agent> {
     return [...names, ...(some.length > mostNamed ? [`  and ${some.length - mostNamed} more`] : [])].join("\n");
   };
   if (found.length > 1)
-    throw new CommandError(`${found.length} agents are called ${name}: name one by its id or port\n${list(found)}`);
+    throw new CommandError(`${found.length} agents match ${name}. Specify one by its ID or HOST:PORT:\n${list(found)}`);
   if (agents.length === 0) throw new CommandError(`No agent is registered at ${shownUrl(url)}`);
-  throw new CommandError(`No agent is called ${name} at ${shownUrl(url)}. Its agents:\n${list(agents)}`);
+  throw new CommandError(`Agent ${name} not found at ${shownUrl(url)}. Registered agents:\n${list(agents)}`);
 }
 
 /** An agent as it is now; undefined while it is out of reach, or gone. */
@@ -51,7 +51,7 @@ export async function lookAt(url: string, id: string): Promise<Agent | undefined
 async function agentsOf(url: string, query = ""): Promise<readonly Agent[]> {
   const answer = await known<Slaves>(`${url}/slaves${query}`, "--master");
   if (answer === undefined)
-    throw new CommandError(`${shownUrl(url)} is no Mesos master: name one with --master http://HOST:PORT`);
+    throw new CommandError(`${shownUrl(url)} is not a Mesos master. Set the address with --master http://HOST:PORT`);
   return [...answer.slaves, ...(answer.recovered_slaves ?? [])];
 }
 
@@ -66,7 +66,7 @@ export async function operate(url: string, call: master.Call): Promise<string | 
   try {
     const { status, text } = await askUrl(`${url}/api/v1`, { json: JSON.stringify(call), trustsRedirects: true });
     if (status === 401) return wantsLogin(shownUrl(url), "--master", text);
-    return status >= 200 && status <= 299 ? undefined : text.trim() || `the master answered ${status}`;
+    return status >= 200 && status <= 299 ? undefined : text.trim() || `the master returned ${status}`;
   } catch (error) {
     throw new CommandError(noAnswer(error, shownUrl(url), "--master"));
   }

@@ -4,25 +4,25 @@ import { endWithReader } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { drain, type DrainOptions, undrain } from "./drain.ts";
 
-const agent = "an agent's host, HOST:PORT, its id, or the end of that (S3)";
+const agent = "the agent's host name, HOST:PORT, ID, or ID suffix (such as S3)";
 
 /** Adds `drain` and `undrain`. */
 export function addDrainCommands(program: Command): void {
   const command = program
     .command("drain")
     .argument("<agent>", agent)
-    .description("End the tasks of an agent and give it no new ones, and wait until it is empty")
-    .option("--grace <time>", "how long a task may take to end at most, such as 5mins; else as long as it says itself")
-    .option("--gone", "the machine never comes back: when it is empty, forget it and the data on it");
+    .description("Stop all tasks on an agent, prevent new ones, and wait until the agent is empty")
+    .option("--grace <time>", "maximum time for a task to stop, such as 5mins; default: each task's own grace period")
+    .option("--gone", "mark the agent as permanently gone once it is empty; its persistent volumes are lost");
   addAddresses(command)
     .addHelpText(
       "after",
       `
-Frameworks start their tasks elsewhere; Marathon does so at once. Ctrl-C ends the waiting, not the drain.
+Frameworks restart their tasks on other agents; Marathon does so immediately. Ctrl-C stops waiting, but does not cancel the drain.
 
 Examples
-  mesolite drain node-a --grace 5mins    before its machine is restarted
-  mesolite undrain node-a                when that is done`,
+  mesolite drain node-a --grace 5mins    before a reboot
+  mesolite undrain node-a                after the reboot`,
     )
     .action((name: string, options: DrainOptions) => {
       endWithReader();
@@ -32,7 +32,7 @@ Examples
     program
       .command("undrain")
       .argument("<agent>", agent)
-      .description("Give an agent tasks again that was drained, or deactivated"),
+      .description("Reactivate a drained or deactivated agent, so that it accepts tasks again"),
   ).action((name: string, options: Addresses) => {
     endWithReader();
     return report(() => undrain(name, options));

@@ -65,9 +65,9 @@ test("a drain says what it waits for, and ends when the agent is empty", async (
     },
   ]);
   expect(lines).toEqual([
-    "node-a is being drained: its tasks are ended, within 1.5mins, and it gets no new ones\n",
+    "Draining node-a: stopping its tasks within 1.5mins; no new tasks will start there\n",
     "  waiting for 1 task: web (t, running)\n",
-    'node-a is empty. "mesolite undrain node-a" gives it tasks again\n',
+    'node-a is drained. Run "mesolite undrain node-a" to reactivate it\n',
   ]);
 });
 
@@ -75,34 +75,34 @@ test("one that is to be gone is done with when the master does not know it any m
   const { addresses } = await masterWith([{}, undefined], (nth) => (nth > 2 ? "Unknown agent" : undefined));
   await drain("S0", { ...addresses, gone: true });
   expect(lines.slice(1)).toEqual([
-    "  it is out of reach: its tasks are ended when it is back\n",
-    "node-a is empty, and gone for good\n",
+    "  the agent is unreachable; its tasks will be stopped when it reconnects\n",
+    "node-a is drained and marked as gone\n",
   ]);
 });
 
 test("what the master says against it is passed on", async () => {
   const { addresses } = await masterWith([{}], () => "Agent is not capable of draining");
-  await expect(drain("node-a", addresses)).rejects.toThrow("node-a is not drained: Agent is not capable of draining");
+  await expect(drain("node-a", addresses)).rejects.toThrow("Cannot drain node-a: Agent is not capable of draining");
 });
 
 test("who is active, and away, gets tasks when it is back", async () => {
   const { addresses } = await masterWith([{ deactivated: false, active: false }]);
   await undrain("node-a", addresses);
-  expect(lines).toEqual(["node-a is not connected: it gets tasks when it is back\n"]);
+  expect(lines).toEqual(["node-a is disconnected; it will accept tasks when it reconnects\n"]);
 });
 
-test("who is drained already gets tasks again; who is active needs nothing", async () => {
+test("who is drained already is active again; who is active needs nothing", async () => {
   const { calls, addresses } = await masterWith([draining, drained]);
   await undrain(id, addresses);
   await undrain("node-b:5051", addresses);
   expect(calls.map(({ type }) => type)).toEqual(["REACTIVATE_AGENT"]);
-  expect(lines.at(-2)).toBe("node-a gets tasks again\n");
-  expect(lines.at(-1)).toBe("node-b is active: it gets tasks already\n");
+  expect(lines.at(-2)).toBe("node-a is active again\n");
+  expect(lines.at(-1)).toBe("node-b is already active\n");
 });
 
 test("a name that nobody has, or a grace that is none, is named", async () => {
   const { calls, addresses } = await masterWith([{}]);
-  await expect(drain("node-x", addresses)).rejects.toThrow(/No agent is called node-x.*\n.*node-a:5051/);
+  await expect(drain("node-x", addresses)).rejects.toThrow(/Agent node-x not found.*\n.*node-a:5051/);
   await expect(drain("node-a", { ...addresses, grace: "soon" })).rejects.toThrow(/--grace: expected a duration/);
   expect(calls).toEqual([]);
 });

@@ -29,15 +29,15 @@ export async function drain(name: string, { grace, gone, ...addresses }: DrainOp
     drain_agent: { agent_id: { value: agent.id }, max_grace_period, mark_gone: gone === true },
   };
   const problem = await operate(url, call);
-  if (problem !== undefined) throw new CommandError(`${agent.hostname} is not drained: ${problem}`);
-  const within = grace === undefined ? "" : `, within ${grace}`;
-  await print(`${agent.hostname} is being drained: its tasks are ended${within}, and it gets no new ones\n`);
+  if (problem !== undefined) throw new CommandError(`Cannot drain ${agent.hostname}: ${problem}`);
+  const within = grace === undefined ? "" : ` within ${grace}`;
+  await print(`Draining ${agent.hostname}: stopping its tasks${within}; no new tasks will start there\n`);
   const isStillKnown = async (): Promise<boolean> => (await operate(url, call)) === undefined;
   await untilDrained(agent, addresses, isStillKnown);
   await print(
     gone
-      ? `${agent.hostname} is empty, and gone for good\n`
-      : `${agent.hostname} is empty. "mesolite undrain ${name}" gives it tasks again\n`,
+      ? `${agent.hostname} is drained and marked as gone\n`
+      : `${agent.hostname} is drained. Run "mesolite undrain ${name}" to reactivate it\n`,
   );
 }
 
@@ -47,24 +47,22 @@ export async function undrain(name: string, addresses: Addresses): Promise<void>
   const agent = await findAgent(url, name);
   if (agent.deactivated === false) {
     const isAway = agent.active === false;
-    return print(
-      `${agent.hostname} is ${isAway ? "not connected: it gets tasks when it is back" : "active: it gets tasks already"}\n`,
-    );
+    return print(`${agent.hostname} is ${isAway ? "disconnected; it will accept tasks when it reconnects" : "already active"}\n`);
   }
   if (agent.drain_info?.state === "DRAINING") {
-    await print(`${agent.hostname} is still being drained, which can't be stopped: waiting until it is empty\n`);
+    await print(`${agent.hostname} is still draining, and a drain cannot be cancelled. Waiting for it to finish\n`);
     await untilDrained(agent, addresses, () => Promise.resolve(true));
   }
   const problem = await operate(url, { type: "REACTIVATE_AGENT", reactivate_agent: { agent_id: { value: agent.id } } });
-  if (problem !== undefined) throw new CommandError(`${agent.hostname} is not activated: ${problem}`);
-  await print(`${agent.hostname} gets tasks again\n`);
+  if (problem !== undefined) throw new CommandError(`Cannot reactivate ${agent.hostname}: ${problem}`);
+  await print(`${agent.hostname} is active again\n`);
 }
 
 /** As the protocol wants it. @throws CommandError */
 function graceOf(text: string): { readonly seconds: number; readonly nanos: number } {
   const parsed = typedDurationMs(text);
   if (!parsed.ok) throw new CommandError(`--grace: ${parsed.error}`);
-  if (parsed.value < 0) throw new CommandError(`--grace: ${text} is less than nothing`);
+  if (parsed.value < 0) throw new CommandError(`--grace: ${text} must not be negative`);
   const seconds = Math.floor(parsed.value / 1000);
   return { seconds, nanos: Math.round((parsed.value - seconds * 1000) * 1e6) };
 }
@@ -81,9 +79,9 @@ async function untilDrained(agent: Agent, addresses: Addresses, isStillKnown: ()
     if (now?.drain_info?.state === "DRAINED") return;
     if (!now) {
       if (!(await isStillKnown())) return;
-      await say("it is out of reach: its tasks are ended when it is back");
+      await say("the agent is unreachable; its tasks will be stopped when it reconnects");
     } else if (!now.drain_info && now.deactivated !== undefined) {
-      throw new CommandError(`${agent.hostname} is not being drained any more: somebody has activated it`);
+      throw new CommandError(`${agent.hostname} is no longer draining: another client reactivated it`);
     } else if (Date.now() >= tasksAtMs) {
       const startedAtMs = Date.now();
       const { tasks } = await clusterTasks(addresses);

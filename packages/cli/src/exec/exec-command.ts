@@ -12,17 +12,17 @@ export function addExecCommand(program: Command): void {
     .passThroughOptions()
     .argument(
       "<task>",
-      "a task's id, a part of it that no other task has, the id of an app with one instance, or of a container that stands alone",
+      "a task ID or a unique part of one, the ID of an app with one instance, or the ID of a standalone container",
     )
-    .argument("<command...>", "a program and its arguments; sh -c '…' for shell text")
-    .description("Run a command where a task runs: in its container, as its user, with its variables")
-    .option("-i, --interactive", "pass on what is typed, or comes from a pipe")
-    .option("-t, --tty", "give the command a terminal, as shells and editors want it");
+    .argument("<command...>", "the program and its arguments; use sh -c '…' for a shell command")
+    .description("Run a command in a task's container, with the task's user and environment")
+    .option("-i, --interactive", "forward standard input to the command")
+    .option("-t, --tty", "allocate a terminal, for shells and editors");
   addAddresses(command)
     .addHelpText(
       "after",
       `
-The exit status is the command's. It ends when this program does, and with its task.
+The exit status is that of the command. The command is killed when mesolite exits or when the task terminates.
 
 Examples
   mesolite exec -it web -- sh

@@ -20,9 +20,9 @@ export interface ExecOptions extends Addresses {
 /** `mesolite exec`: ends the program with the command's exit status. @throws CommandError */
 export async function exec(name: string, words: readonly string[], options: ExecOptions): Promise<void> {
   const [value] = words;
-  if (value === undefined) throw new CommandError(`What should run there? For a shell: mesolite exec -it ${name} -- sh`);
+  if (value === undefined) throw new CommandError(`Specify a command. To open a shell: mesolite exec -it ${name} -- sh`);
   if (options.tty && options.interactive && !process.stdin.isTTY)
-    throw new CommandError("-t needs a terminal to type on, and the input is none: leave it out, and keep -i");
+    throw new CommandError("-t requires standard input to be a terminal. Use -i without -t");
   const { tasks, problem, hidden } = await clusterTasks(options);
   // Agents are asked only where nobody else knows the name: it may be a container that stands alone.
   const isTask = problem !== undefined || targetOf(tasks, name) !== undefined;
@@ -30,7 +30,7 @@ export async function exec(name: string, words: readonly string[], options: Exec
   if (typeof task === "string") throw new CommandError(hidden === undefined ? task : `${task}. ${hidden}`);
   const { container, agentAddress } = task;
   if (!container || agentAddress === undefined)
-    throw new CommandError(problem ?? `The master does not say in which container ${shortId(task)} runs`);
+    throw new CommandError(problem ?? `The master does not report a container for task ${shortId(task)}`);
   const { TERM = "xterm" } = process.env;
   const opened = await openRemoteSession(agentUrl(options.master, agentAddress), randomUUID(), container, {
     command: {
@@ -64,14 +64,14 @@ async function talk(session: RemoteSession, { interactive, tty }: ExecOptions, a
     for await (const { stream, bytes } of session.output) await print(bytes, process[stream]);
   } catch (error) {
     throw new CommandError(
-      `\nThe connection to the agent at ${agentAddress} broke (${(error as Error).message}), and with it the command ended`,
+      `\nLost the connection to the agent at ${agentAddress} (${(error as Error).message}), which terminated the command`,
     );
   } finally {
     stdout.off("resize", resize);
     if (isRaw) stdin.setRawMode(false);
   }
   const status = await session.status;
-  if (status === undefined) throw new CommandError("The command has ended, and its agent does not say how");
+  if (status === undefined) throw new CommandError("The command exited, but the agent did not report its exit status");
   return status;
 }
 
@@ -90,9 +90,9 @@ async function passOn(session: RemoteSession): Promise<void> {
 function problemText(task: Task, agentAddress: string, problem: SessionProblem): string {
   const name = shortId(task);
   if (problem.kind === "unreachable")
-    return `${name} runs on ${task.host}, whose agent can't be reached from here at ${agentAddress}: ${problem.message}`;
-  if (problem.status === 404) return `${name} has just ended: its agent knows its container no more`;
+    return `${name} runs on ${task.host}, but the agent at ${agentAddress} is unreachable from this machine: ${problem.message}`;
+  if (problem.status === 404) return `${name} has just terminated: its container no longer exists`;
   if (problem.status === 401) return wantsLogin(`The agent at ${agentAddress}`, "--master", problem.message);
-  if (problem.status === 403) return `The agent at ${agentAddress} does not let you run commands there: ${problem.message}`;
-  return `The agent at ${agentAddress} runs no command for ${name}: ${problem.message}`;
+  if (problem.status === 403) return `The agent at ${agentAddress} denied permission to run the command: ${problem.message}`;
+  return `The agent at ${agentAddress} could not run the command in ${name}: ${problem.message}`;
 }

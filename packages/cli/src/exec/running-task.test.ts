@@ -29,9 +29,9 @@ test("the running task of an app is meant, whatever ran there before", () => {
 });
 
 test.each([
-  ["web", "/web has 2 running tasks. Name one of them:\n  a1  on host-of-a1\n  a2  on host-of-a2"],
-  ["b", "b does not run: it is failed"],
-  ["none", "No task is called none. mesolite ps lists them"],
+  ["web", "/web has 2 running tasks. Specify one of them:\n  a1  on host-of-a1\n  a2  on host-of-a2"],
+  ["b", "b is not running: its state is failed"],
+  ["none", 'Task none not found. Run "mesolite ps" to list tasks'],
 ])("%s: %s", (name, sentence) => {
   expect(runningTask(tasks, name)).toBe(sentence);
 });

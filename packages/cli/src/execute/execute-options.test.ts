@@ -34,7 +34,7 @@ describe("refused in one sentence that names the flag", () => {
   test.each<[readonly string[], RegExp]>([
     [[], /^--name is missing/],
     [["--name=x"], /^--command is missing/],
-    [["--name=x", "--no-shell"], /^--command is missing: with --no-shell/],
+    [["--name=x", "--no-shell"], /^--command is missing: --no-shell requires/],
     [[...named, "--resources=cpus"], /^--resources: expected name:value/],
     [[...named, "--env=[1]"], /^--env: expected a JSON object/],
     [[...named, "--env={"], /^--env: expected a JSON object/],
@@ -47,9 +47,9 @@ describe("refused in one sentence that names the flag", () => {
     [[...named, "--framework_capabilities=GPU_RESOURCES,FLY"], /^--framework_capabilities: .*"FLY"/],
     [[...named, "--kill_after=-1secs"], /^--kill_after: /],
     [[...named, "--kill_after=soon"], /^--kill_after: expected a duration/],
-    [[...named, "--secret=s"], /^--secret: whose\?/],
+    [[...named, "--secret=s"], /^--secret requires --principal/],
     [["--task_group={}"], /^--task_group is not supported yet/],
-    [["--task={", "--name=x"], /^--name and --task exclude each other/],
+    [["--task={", "--name=x"], /^--name cannot be combined with --task/],
     [["--task={"], /^--task: expected a TaskInfo as JSON/],
     [["--task=[]"], /^--task: expected a TaskInfo as JSON.*got \[\]/],
     [[`--task={"name": "x"}`], /^--task: expected a TaskInfo as JSON.*task_id/],
@@ -88,7 +88,7 @@ test("a token says who the framework is, and comes before a password", () => {
     credential: undefined,
     framework: { principal: "ann" },
   });
-  expect(parse([...named, "--token=s3cret"])).toMatch(/^--token: it names no principal/);
+  expect(parse([...named, "--token=s3cret"])).toMatch(/^--token: the token contains no principal/);
 });
 
 test("the plain task", () => {

@@ -42,13 +42,14 @@ export function executeOptions(flags: Flags, sources: OptionSources): Result<Exe
   const token = login === undefined ? flags.string("token")?.trim() : login.principal === "" ? login.secret : undefined;
   const [principal = login?.principal, secret = login?.secret] =
     token === undefined ? [flags.string("principal"), flags.string("secret")] : [principalOfToken(token)];
-  if (token !== undefined && principal === undefined) return err("--token: it names no principal: see mesolite token --help");
-  if (secret !== undefined && principal === undefined) return err("--secret: whose? Name the principal with --principal");
+  if (token !== undefined && principal === undefined)
+    return err("--token: the token contains no principal; see mesolite token --help");
+  if (secret !== undefined && principal === undefined) return err("--secret requires --principal");
   const framework = frameworkOf(flags, sources.user, principal);
   if (!framework.ok) return framework;
   const killAfterMs = flags.number("kill_after");
   if (killAfterMs !== undefined && killAfterMs < 0)
-    return err(`--kill_after: expected a time that is not negative, got ${killAfterMs}ms`);
+    return err(`--kill_after: expected a non-negative duration, got ${killAfterMs}ms`);
   const { readFile, masters } = sources;
   const locator = masterLocator(address, { readFile, ...(masters ? { watchOf: () => masters } : {}) });
   if (!locator.ok) return err(`--master: ${locator.error}`);
@@ -73,7 +74,7 @@ function taskOf(flags: Flags): Result<UnplacedTask> {
   const json = flags.string("task");
   if (json === undefined) return taskFromFlags(flags);
   const part = taskParts.find((name) => flags.isSet(name));
-  if (part !== undefined) return err(`--${part} and --task exclude each other: put it into the JSON of --task`);
+  if (part !== undefined) return err(`--${part} cannot be combined with --task; put the value into the JSON of --task`);
   return taskFromJson(json);
 }
 
@@ -92,7 +93,7 @@ function frameworkOf(flags: Flags, user: string, principal: string | undefined):
   for (const capability of new Set(flags.list("framework_capabilities"))) {
     // The others would bring offers and updates that one plain task does not need and that are not handled here.
     if (capability !== "GPU_RESOURCES")
-      return err(`--framework_capabilities: expected nothing but GPU_RESOURCES, got "${capability}"`);
+      return err(`--framework_capabilities: only GPU_RESOURCES is supported, got "${capability}"`);
     capabilities.push(capability);
   }
   return ok({

@@ -136,7 +136,7 @@ test("a master that wants to know who asks is told of at once", async () => {
   const { master, err, exitCode } = await run(hi, { prepare: (locked) => locked.refuse("SUBSCRIBE", 401, "who are you?") });
   expect(await exitCode).toBe(1);
   expect(err).toEqual([
-    `The master at --master=${master.address} wants a principal and a secret that it knows: give --principal and --secret, or set MESOLITE_PRINCIPAL and MESOLITE_SECRET`,
+    `The master at --master=${master.address} requires valid credentials. Use --principal and --secret, or set MESOLITE_PRINCIPAL and MESOLITE_SECRET`,
   ]);
 });
 
@@ -184,7 +184,7 @@ test("a second interrupt, or a task that does not end, tears the framework down"
   const stubborn = await launched([`--task=${json}`], { times: { killMs: 5 } });
   stubborn.interrupt();
   expect(await stubborn.exitCode).toBe(130);
-  expect(stubborn.err).toEqual([expect.stringContaining("does not end")]);
+  expect(stubborn.err).toEqual([expect.stringContaining("did not stop in time")]);
 });
 
 test("an interrupt before any launch ends the run at once", async () => {
@@ -208,7 +208,7 @@ test("an absent master gives one sentence", async () => {
   const { err, exitCode } = await run(hi, { address: "127.0.0.1:1", times: { unreachableMs: 250 } });
   expect(await exitCode).toBe(1);
   expect(err).toEqual([
-    expect.stringMatching(/^Can't subscribe to the master at --master=127\.0\.0\.1:1: .*ECONNREFUSED.*right\?$/),
+    expect.stringMatching(/^Cannot subscribe to the master at --master=127\.0\.0\.1:1: .*ECONNREFUSED.*address is correct$/),
   ]);
 });
 
@@ -227,17 +227,17 @@ test("says why no offer fits, and goes on waiting", async () => {
   });
   await offered(master, offer("S1", 8), offer("S2", 2));
   const sentence =
-    "Still waiting: no offer fits (wanted: cpus:3; mem:64; gpus:1). On host-S1, the closest of 2 agents that made offers: gpus: 1 wanted, none offered.";
+    "Still waiting: no offer fits (required: cpus:3; mem:64; gpus:1). On host-S1, the best match of 2 agents that made offers: gpus: 1 required, none offered.";
   await vi.waitFor(() => expect(err).toContain(sentence));
   await vi.waitFor(() => expect(master.calls.filter(({ type }) => type === "DECLINE")).toHaveLength(2));
   master.send({ type: "ERROR", error: { message: "enough" } });
   expect(await exitCode).toBe(1);
-  expect(err.at(-1)).toBe("The master ended the framework: enough");
+  expect(err.at(-1)).toBe("The master terminated the framework: enough");
 });
 
 test("says that no offer came", async () => {
   const { err, exitCode, interrupt } = await run(hi, { times: { noFitMs: 5 } });
-  await vi.waitFor(() => expect(err[0]).toMatch(/no offer has come \(wanted: cpus:1; mem:128\)/));
+  await vi.waitFor(() => expect(err[0]).toMatch(/no offers received \(required: cpus:1; mem:128\)/));
   interrupt();
   await exitCode;
 });
@@ -249,14 +249,14 @@ test("a lost master is found again, and the task asked for", async () => {
   expect(reconcile).toEqual({ tasks: [{ task_id: { value: "hi" }, agent_id: { value: "S1" } }] });
   update(master, "TASK_FINISHED", { uuid: undefined });
   expect(await exitCode).toBe(0);
-  expect(err).toEqual(["Lost the master (the master closed the stream): trying to reach it again"]);
+  expect(err).toEqual(["Lost the connection to the master (the master closed the stream); reconnecting"]);
 });
 
 test("a master that stays lost ends the run", async () => {
   const { master, err, exitCode } = await launched(hi, { times: { lostMs: 30 } });
   await master.close();
   expect(await exitCode).toBe(1);
-  expect(err.at(-1)).toMatch(/^Can't subscribe to the master at --master=/);
+  expect(err.at(-1)).toMatch(/^Cannot subscribe to the master at --master=/);
 });
 
 test("a refused launch ends the run with the master's words", async () => {
@@ -265,5 +265,5 @@ test("a refused launch ends the run with the master's words", async () => {
   });
   await offered(master, offer("S1"));
   expect(await exitCode).toBe(1);
-  expect(err).toEqual(["The master refuses the launch: 400 Failed to validate scheduler::Call"]);
+  expect(err).toEqual(["The master rejected the launch: 400 Failed to validate scheduler::Call"]);
 });

@@ -58,7 +58,7 @@ class Execution {
   readonly #timers = new Set<NodeJS.Timeout>();
   #end: (exitCode: number) => void = () => {};
   /** Why there is no subscription. */
-  #lastReason = "no answer";
+  #lastReason = "no response";
   #masterDeadline: NodeJS.Timeout | undefined;
   #wasSubscribed = false;
   #agentId: AgentID | undefined;
@@ -82,7 +82,7 @@ class Execution {
       onDisconnected: (reason, wasSubscribed) => this.#disconnected(reason, wasSubscribed),
       onOffers: (offers) => this.#offered(offers),
       onUpdate: (status) => this.#updated(status),
-      onError: (message) => this.#fail(`The master ended the framework: ${message}`),
+      onError: (message) => this.#fail(`The master terminated the framework: ${message}`),
     });
   }
 
@@ -123,21 +123,21 @@ class Execution {
     this.#lastReason = reason;
     if (reason.includes(": 401 ")) return this.#fail(this.#refusal(reason));
     if (!wasSubscribed) return;
-    this.#io.err(`Lost the master (${reason}): trying to reach it again`);
+    this.#io.err(`Lost the connection to the master (${reason}); reconnecting`);
     this.#masterDeadline = this.#after(this.#times.lostMs, () => this.#masterMissing());
   }
 
   #refusal(reason: string): string {
     const where = `The master at --master=${this.#options.master}`;
     const [, problem] = /: 401 (The token .*)/.exec(reason) ?? [];
-    if (problem !== undefined) return `${where} refuses you: ${problem}`;
-    return `${where} wants a principal and a secret that it knows: give --principal and --secret, or set MESOLITE_PRINCIPAL and MESOLITE_SECRET`;
+    if (problem !== undefined) return `${where} rejected the token: ${problem}`;
+    return `${where} requires valid credentials. Use --principal and --secret, or set MESOLITE_PRINCIPAL and MESOLITE_SECRET`;
   }
 
   #masterMissing(): void {
     const { master } = this.#options;
     this.#fail(
-      `Can't subscribe to the master at --master=${master}: ${this.#lastReason}. Is a master running there, and is the address right?`,
+      `Cannot subscribe to the master at --master=${master}: ${this.#lastReason}. Check that the master is running and that the address is correct`,
     );
   }
 
@@ -161,9 +161,9 @@ class Execution {
   }
 
   #launchAnswered(outcome: CallOutcome): void {
-    if (outcome.kind === "refused") this.#fail(`The master refuses the launch: ${outcome.status} ${outcome.message}`);
+    if (outcome.kind === "refused") this.#fail(`The master rejected the launch: ${outcome.status} ${outcome.message}`);
     if (outcome.kind !== "failed" || this.#hasEnded) return;
-    this.#io.err(`The launch may not have arrived: ${outcome.message}`);
+    this.#io.err(`The launch request may not have reached the master: ${outcome.message}`);
     if (this.#scheduler.masterUrl !== undefined) this.#reconcile();
   }
 
@@ -194,7 +194,7 @@ class Execution {
     this.#isKillWanted = true;
     this.#io.out(`Asked to kill task '${task_id.value}' on agent '${this.#agentId?.value}'`);
     void this.#scheduler.kill(task_id, { agentId: this.#agentId }).then((outcome) => {
-      if (outcome.kind !== "accepted" && !this.#hasEnded) this.#io.err(`The kill did not get through: ${outcome.message}`);
+      if (outcome.kind !== "accepted" && !this.#hasEnded) this.#io.err(`The kill request failed: ${outcome.message}`);
     });
   }
 
@@ -204,7 +204,7 @@ class Execution {
     this.#kill();
     const graceMs = (this.#options.task.kill_policy?.grace_period?.nanoseconds ?? agentGraceMs * 1e6) / 1e6;
     this.#after(graceMs + this.#times.killMs, () => {
-      this.#io.err("The task does not end: leaving, which tears it down with its framework");
+      this.#io.err("The task did not stop in time; tearing down the framework and its task");
       this.#end(exitCode);
     });
   }

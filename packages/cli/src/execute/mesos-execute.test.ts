@@ -47,7 +47,7 @@ test("flags come from the environment too, and those without effect are told", a
   expect(exitCode).toBe(1);
   expect(err).toEqual([
     "--overwrite is accepted, but has no effect yet",
-    expect.stringMatching(/^Can't subscribe to the master at --master=127\.0\.0\.1:1/),
+    expect.stringMatching(/^Cannot subscribe to the master at --master=127\.0\.0\.1:1/),
   ]);
 });
 
@@ -62,7 +62,7 @@ test("--master=zk://… follows the leading master, and a bad one is one sentenc
   };
   // Long enough for the refused connection to be told.
   expect((await run(argv, {}, async () => ok(watch), 2_000)).err).toEqual([
-    expect.stringMatching(/^Can't subscribe to the master at --master=zk:\/\/h:2181\/mesos: .*127\.0\.0\.1:1/),
+    expect.stringMatching(/^Cannot subscribe to the master at --master=zk:\/\/h:2181\/mesos: .*127\.0\.0\.1:1/),
   ]);
   const refused = await run(argv, {}, async () => err("mesos-execute: --master: no such place"));
   expect(refused).toEqual({ exitCode: 1, out: [], err: ["mesos-execute: --master: no such place. See mesos-execute --help"] });

@@ -7,7 +7,7 @@ import type { CommandInfo, ContainerInfo, Environment } from "@mesolite/wire";
 /** The task that `--name`, `--command` and the flags around them describe. The task's id is its name. */
 export function taskFromFlags(flags: Flags): Result<UnplacedTask> {
   const name = flags.string("name");
-  if (name === undefined) return err("--name is missing: give the task a name, or the whole task with --task");
+  if (name === undefined) return err("--name is missing: specify a task name, or a complete task with --task");
   const command = commandFrom(flags);
   if (!command.ok) return command;
   const container = containerFrom(flags);
@@ -27,13 +27,13 @@ function commandFrom(flags: Flags): Result<CommandInfo> {
   if (flags.bool("shell")) {
     if (command === undefined)
       return err(
-        "--command is missing: say what to run, or run what the image starts by itself with --no-shell and --docker_image",
+        "--command is missing: specify a command, or use --no-shell with --docker_image to run the image's default command",
       );
     return ok({ shell: true, value: command, environment: environment.value });
   }
   if (command === undefined) {
     if (flags.isSet("docker_image")) return ok({ shell: false, environment: environment.value });
-    return err("--command is missing: with --no-shell and without --docker_image there is nothing to run");
+    return err("--command is missing: --no-shell requires --command or --docker_image");
   }
   const parts = command.split(",");
   return ok({ shell: false, value: parts[0], arguments: parts, environment: environment.value });
@@ -41,7 +41,7 @@ function commandFrom(flags: Flags): Result<CommandInfo> {
 
 function environmentFrom(text: string | undefined): Result<Environment | undefined> {
   if (text === undefined) return ok(undefined);
-  const expected = `--env: expected a JSON object of texts such as {"NAME": "value"}`;
+  const expected = `--env: expected a JSON object with string values, such as {"NAME": "value"}`;
   let value: unknown;
   try {
     value = JSON.parse(text);
@@ -64,7 +64,7 @@ function containerFrom(flags: Flags): Result<ContainerInfo | undefined> {
         image === undefined ? undefined : { type: "MESOS", mesos: { image: { type: "DOCKER", docker: { name: image } } } },
       );
     case "docker":
-      if (image === undefined) return err("--containerizer=docker needs an image: give it with --docker_image");
+      if (image === undefined) return err("--containerizer=docker requires --docker_image");
       return ok({ type: "DOCKER", docker: { image } });
     default:
       return err(`--containerizer: expected mesos or docker, got "${containerizer}"`);

@@ -5,7 +5,7 @@ import { TaskInfo } from "@mesolite/wire";
 
 /** The TaskInfo that `--task` gives as JSON. Its agent is chosen later, so `agent_id` may be absent and does not count. */
 export function taskFromJson(text: string): Result<UnplacedTask> {
-  const expected = "--task: expected a TaskInfo as JSON, or the absolute path of a file that holds it";
+  const expected = "--task: expected a TaskInfo as JSON, or the absolute path of a file that contains one";
   let value: unknown;
   try {
     value = JSON.parse(text);

@@ -38,7 +38,7 @@ describe("a framework is explained though Marathon's port", () => {
 it("a name that nobody has says what was wrong with Marathon", async () => {
   const addresses = { marathon: `http://${await serverOf(() => [503, "no leader"])}`, master: `http://${await master()}` };
   await expect(findExplanation("flink", addresses)).rejects.toThrow(
-    /No framework or role is called flink.*answered 503: no leader/,
+    /No framework or role is called flink.*returned 503: no leader/,
   );
 });
 
@@ -54,7 +54,7 @@ it("a framework that is hidden names the right that is missing; one that is not 
 
 it("an app needs Marathon", async () => {
   const addresses = { marathon: `http://${await serverOf(() => [200, "<html>other"])}`, master: `http://${await master()}` };
-  await expect(findExplanation("/web", addresses)).rejects.toThrow("answered no JSON");
+  await expect(findExplanation("/web", addresses)).rejects.toThrow("did not return JSON");
 });
 
 it("sends the address's name and password, and never shows them", async () => {
@@ -65,6 +65,6 @@ it("sends the address's name and password, and never shows them", async () => {
   const at = (user: string) => ({ marathon: `http://${user}@${marathon}`, master: "http://127.0.0.1:1" });
   expect(await findExplanation("/web", at("me:p%40ss"))).toEqual({ kind: "app", explanation: { appId: "/web" } });
   await expect(findExplanation("/web", at("me:wrong"))).rejects.toThrow(
-    `http://${marathon}/v2/apps/web/explain wants a name and a password that it knows: set MESOLITE_PRINCIPAL and MESOLITE_SECRET, or MESOLITE_TOKEN, or give --marathon http://NAME:PASSWORD@HOST:PORT`,
+    `http://${marathon}/v2/apps/web/explain requires valid credentials. Set MESOLITE_PRINCIPAL and MESOLITE_SECRET, or MESOLITE_TOKEN, or use --marathon http://NAME:PASSWORD@HOST:PORT`,
   );
 });

@@ -7,21 +7,21 @@ import { importMarathon, type ImportTyped } from "./import.ts";
 export function addImportCommand(program: Command): void {
   program
     .command("import")
-    .description("Take over what another program keeps")
+    .description("Import state from another system")
     .command("marathon")
-    .description("Take over the state of Apache Marathon 1.4 to 1.11 from ZooKeeper: its apps, and the tasks that run")
-    .requiredOption("--zk <url>", "what --zk of that Marathon is, such as zk://h1:2181,h2:2181/marathon")
-    .option("--dry-run", "say what would be taken over and what not, and write nothing")
-    .option("--to <where>", "another place for it: what --zk, or --data_dir, of the new Marathon will be")
-    .option("--mesos_role <role>", "what --mesos_role of that Marathon is; before 1.9 its apps do not say", "*")
-    .option("--default_network_name <name>", "what --default_network_name of that Marathon is")
-    .option("--replace", "in place of what a Mesolite Marathon has there, as after an earlier import")
-    .option("--force", "also when tasks would end, or lack something when they are started again, as --dry-run tells")
+    .description("Import the apps and running tasks of Apache Marathon 1.4 to 1.11 from ZooKeeper")
+    .requiredOption("--zk <url>", "the --zk value of the old Marathon, such as zk://h1:2181,h2:2181/marathon")
+    .option("--dry-run", "show what would and would not be imported, without writing anything")
+    .option("--to <where>", "write to another location: the --zk or --data_dir value of the new Marathon")
+    .option("--mesos_role <role>", "the --mesos_role value of the old Marathon; before 1.9, apps do not store their role", "*")
+    .option("--default_network_name <name>", "the --default_network_name value of the old Marathon")
+    .option("--replace", "overwrite existing Mesolite state, for example from an earlier import")
+    .option("--force", "import even if --dry-run reports tasks that would be killed or would lose settings on restart")
     .addHelpText(
       "after",
       `
-Stop every Marathon there first; their tasks go on. What they have stored is only read, so that they can be started again instead.
-docs/operations/migration.md has all steps, with the way back.
+Stop all old Marathon instances first; their tasks keep running. Their state is not modified, so you can roll back by
+starting them again. See docs/operations/migration.md for the full procedure.
 
 Examples
   mesolite import marathon --zk=zk://10.0.0.1:2181/marathon --dry-run

@@ -21,26 +21,26 @@ test("the report of an import: numbers first, then what it would cost, then what
   const hindrances = ["a Marathon still runs there: 10.0.0.1:8080"];
   const found = { takeover: { ...takeover.value, remarks }, hindrances };
   expect(importReport("zk://10.0.0.1:2181/marathon", found)).toBe(
-    `zk://10.0.0.1:2181/marathon has the state of Marathon 1.9 (storage 19.300.0)
+    `zk://10.0.0.1:2181/marathon contains the state of Marathon 1.9 (storage 19.300.0)
   framework     8d1c-0000
   apps          2
   pods          0
   groups        1
   versions      2
   instances     2, 2 of them running
-  deployments   0 under way
+  deployments   0 in progress
   last failures 0
 
 Tasks that would be killed
   /batch: 1 task, of no app that is taken over
 
-Tasks that go on, but would lack something when they are started again
+Tasks that keep running, but would lose settings on restart
   /shop/pay: /env/KEY: there is no such secret
 
-What is not taken over
+Not imported
   /batch: its definition can't be read: missing
 
-Before it can be written
+Problems that block the import
   a Marathon still runs there: 10.0.0.1:8080
 `,
   );

@@ -5,10 +5,10 @@ import { joined } from "../explain/layout.ts";
 /** In the order of what hurts most. */
 const headings: Readonly<Record<Remark["kind"], string>> = {
   ends: "Tasks that would be killed",
-  lacks: "Tasks that go on, but would lack something when they are started again",
+  lacks: "Tasks that keep running, but would lose settings on restart",
   orphans: "Persistent volumes that lose their owner",
-  lost: "What is not taken over",
-  differs: "What will be different",
+  lost: "Not imported",
+  differs: "Differences in behavior",
 };
 
 /** What an import finds, and what it would cost. */
@@ -19,10 +19,10 @@ export function importReport(zk: string, { takeover, hindrances }: Found): strin
     return own.length === 0 ? [] : ["", headings[kind], ...own.map(({ about, text }) => `  ${about}: ${oneLine(text)}`)];
   });
   return joined([
-    `${zk} has the state of Marathon ${from.release} (storage ${from.text})`,
+    `${zk} contains the state of Marathon ${from.release} (storage ${from.text})`,
     ...countLines(takeover),
     ...sections,
-    ...(hindrances.length === 0 ? [] : ["", "Before it can be written", ...hindrances.map((text) => `  ${text}`)]),
+    ...(hindrances.length === 0 ? [] : ["", "Problems that block the import", ...hindrances.map((text) => `  ${text}`)]),
   ]);
 }
 
@@ -37,7 +37,7 @@ function countLines({ frameworkId, root, versions, instances, deployments, failu
     ["groups", root.groups.size - 1], // The root group is always there.
     ["versions", versions.length],
     ["instances", `${instances.length}, ${running} of them running`],
-    ["deployments", `${deployments.length} under way`],
+    ["deployments", `${deployments.length} in progress`],
     ["last failures", failures.length],
   ];
   return rows.map(([name, value]) => `  ${name.padEnd(14)}${value}`);

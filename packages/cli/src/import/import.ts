@@ -21,8 +21,8 @@ export async function importMarathon(typed: ImportTyped): Promise<void> {
   const where = takeover.withoutCredentials(to ?? zk);
   // A Marathon that finds its masters in ZooKeeper keeps its state there as well.
   const flags = where.startsWith("zk://")
-    ? `--zk=${where} and the other flags that it had`
-    : `--data_dir=${where}, without --zk, and with HOST:PORT of the master as --master`;
+    ? `--zk=${where} and its other existing flags`
+    : `--data_dir=${where} and --master=HOST:PORT, and without --zk`;
   let isWritten = false;
   await takeover.importMarathon(
     { zk, to, defaults: { role, defaultNetworkName }, replace, log: { debug: () => {}, info: say, warn: say, error: say } },
@@ -35,7 +35,9 @@ export async function importMarathon(typed: ImportTyped): Promise<void> {
     },
   );
   await print(
-    isWritten ? `\nTaken over. Now start Marathon with ${flags}\n` : "\nNothing was written. Without --dry-run it is\n",
+    isWritten
+      ? `\nImport complete. Now start Marathon with ${flags}\n`
+      : "\nNothing was written. Run the command without --dry-run to import\n",
   );
 }
 
@@ -44,5 +46,5 @@ function refuse({ hindrances, takeover: { remarks } }: takeover.Found, isForced:
   if (hindrance !== undefined) throw new CommandError(`Nothing was written: ${hindrance}`);
   const harms = remarks.some(({ kind }) => kind === "ends" || kind === "lacks" || kind === "orphans");
   if (harms && !isForced)
-    throw new CommandError("Nothing was written, because of what is said above. --force does it all the same");
+    throw new CommandError("Nothing was written because of the problems listed above. Use --force to import anyway");
 }

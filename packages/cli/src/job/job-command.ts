@@ -18,26 +18,23 @@ export function addJobCommand(program: Command): void {
   const job = program
     .command("job")
     .usage("[JOB] | run JOB | stop JOB [RUN] | schedule JOB [CRON]")
-    .description("Jobs run to completion, by hand or by schedule. Without more, list them; with a job's id, show its runs")
-    .addHelpText(
-      "after",
-      "\nmesolite apply FILE makes a job of a JSON file or changes it, mesolite logs JOB shows what it printed.\n",
-    );
+    .description("List, run, stop and schedule jobs. A job is a task that runs to completion, on demand or on a schedule")
+    .addHelpText("after", '\nUse "mesolite apply FILE" to create or update a job, and "mesolite logs JOB" to see its output.\n');
 
-  command(job, "show [job]", "list all jobs, or show one with its runs", { isDefault: true })
-    .option("--json", "print everything, as data")
+  command(job, "show [job]", "list all jobs, or show one job with its runs", { isDefault: true })
+    .option("--json", "print the result as JSON")
     .action((id: string | undefined, options: Addresses & { readonly json?: true }) => act(() => show(id, options)));
-  command(job, "run <job>", "run a job now, and wait until it is over: the exit status tells how")
-    .option("--no-wait", "end as soon as it has begun")
+  command(job, "run <job>", "run a job now and wait for it to finish; the exit status is 1 if the run fails")
+    .option("--no-wait", "exit as soon as the run has started")
     .action((id: string, options: Addresses & { readonly wait: boolean }) => act(() => runJob(id, options)));
-  command(job, "stop <job> [run]", "end the runs of a job that are under way, or one of them").action(
+  command(job, "stop <job> [run]", "stop all active runs of a job, or one run").action(
     (id: string, run: string | undefined, options: Addresses) => act(() => stop(id, run, options)),
   );
-  command(job, "schedule <job> [cron]", 'say when a job runs: mesolite job schedule report "30 2 * * 1-5"')
-    .option("--timezone <name>", "whose clocks count, such as Europe/Berlin; UTC for a new schedule")
-    .option("--schedule <id>", "which schedule, of a job with several; one that is new is added")
-    .option("--off", "disable it")
-    .option("--on", "enable it again")
+  command(job, "schedule <job> [cron]", 'show or set the schedule of a job, as in: mesolite job schedule report "30 2 * * 1-5"')
+    .option("--timezone <name>", "time zone of the schedule, such as Europe/Berlin; a new schedule defaults to UTC")
+    .option("--schedule <id>", "ID of the schedule, if the job has several; an unknown ID adds a schedule")
+    .option("--off", "disable the schedule")
+    .option("--on", "enable the schedule")
     .action((id: string, cron: string | undefined, options: Addresses & ScheduleOptions) =>
       act(() => schedule(id, cron, options)),
     );
@@ -59,7 +56,7 @@ async function show(id: string | undefined, { json, ...addresses }: Addresses & 
   const width = process.stdout.isTTY ? process.stdout.columns : undefined;
   if (!Array.isArray(found)) return print(jobReport(found as Job, Date.now(), width));
   if (found.length > 0) return print(jobTable(found as Job[], Date.now(), width));
-  writeErr("There are no jobs. mesolite apply FILE makes one of a JSON file\n");
+  writeErr('There are no jobs. Create one with "mesolite apply FILE"\n');
 }
 
 async function stop(id: string, run: string | undefined, addresses: Addresses): Promise<void> {
@@ -67,18 +64,18 @@ async function stop(id: string, run: string | undefined, addresses: Addresses): 
   const runs = run === undefined ? (await askJobs<readonly ActiveRun[]>(addresses, path)).map((active) => active.id) : [run];
   for (const runId of runs) {
     await askJobs(addresses, `${path}/${encodeURIComponent(runId)}/actions/stop`, { method: "POST" });
-    await print(`Run ${runId} of ${id} is being stopped\n`);
+    await print(`Stopping run ${runId} of ${id}\n`);
   }
-  if (runs.length === 0) writeErr(`No run of ${id} is under way\n`);
+  if (runs.length === 0) writeErr(`${id} has no active runs\n`);
 }
 
 async function schedule(id: string, cron: string | undefined, options: Addresses & ScheduleOptions): Promise<void> {
   const { schedules } = await findJob(options, id);
   const { timezone, on, off } = options;
-  if (on && off) throw new CommandError("--on and --off: say one of them");
+  if (on && off) throw new CommandError("--on and --off cannot be combined");
   if (options.schedule === undefined && schedules.length > 1 && (cron ?? timezone ?? on ?? off) !== undefined)
     throw new CommandError(
-      `${id} has several schedules: name one with --schedule ${schedules.map((one) => one.id).join(" or ")}`,
+      `${id} has several schedules. Select one with --schedule ${schedules.map((one) => one.id).join(" or ")}`,
     );
   const name = options.schedule ?? schedules[0]?.id ?? "default";
   const before = schedules.find((one) => one.id === name);
@@ -90,11 +87,11 @@ async function schedule(id: string, cron: string | undefined, options: Addresses
   };
   if (Object.keys(changes).length === 0) {
     for (const one of schedules) await print(`${scheduleText(one, Date.now())}\n`);
-    if (schedules.length === 0) writeErr(`${id} has no schedule. mesolite job schedule ${id} "30 2 * * *" gives it one\n`);
+    if (schedules.length === 0) writeErr(`${id} has no schedule. To add one, run: mesolite job schedule ${id} "30 2 * * *"\n`);
     return;
   }
   if (!before && cron === undefined)
-    throw new CommandError(`${id} has no schedule ${name}: say when it runs, as in "30 2 * * *"`);
+    throw new CommandError(`${id} has no schedule ${name}. To create it, add a cron expression such as "30 2 * * *"`);
   const path = `/${encodeURIComponent(id)}/schedules`;
   const body = { ...before, id: name, ...changes };
   const saved = await askJobs<Schedule>(options, before ? `${path}/${name}` : path, { method: before ? "PUT" : "POST", body });

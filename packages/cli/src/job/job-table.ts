@@ -8,7 +8,7 @@ export function jobTable(jobs: readonly Job[], nowMs: number, width?: number): s
   const rows = [...jobs]
     .sort((a, b) => (a.id < b.id ? -1 : 1))
     .map((job) => [job.id, lastText(job, nowMs), activeText(job), nextText(job, nowMs)]);
-  return columns([["JOB", "LAST RUN", "NOW", "NEXT RUN"], ...rows.map((row) => row.map(cleanText))], width);
+  return columns([["JOB", "LAST RUN", "ACTIVE", "NEXT RUN"], ...rows.map((row) => row.map(cleanText))], width);
 }
 
 function activeText({ activeRuns }: Job): string {
@@ -45,17 +45,17 @@ export function jobReport(job: Job, nowMs: number, width?: number): string {
     ...job.activeRuns.toReversed().map((run) => activeRow(run, nowMs)),
     ...finishedRuns(job).map(({ run, isSuccess }) => finishedRow(run, isSuccess, nowMs)),
   ].map((row) => row.map(cleanText));
-  const table = columns([["RUN", "STATE", "BEGAN", "TOOK", "TASKS", "HOST", "LAST END"], ...runs], width);
+  const table = columns([["RUN", "STATE", "STARTED", "DURATION", "TASKS", "HOST", "LAST EXIT"], ...runs], width);
   return [
     head,
     ...job.schedules.map((schedule) => `  ${scheduleText(schedule, nowMs)}`),
     "",
-    runs.length > 0 ? table : "It has not run yet.\n",
+    runs.length > 0 ? table : "The job has not run yet.\n",
   ].join("\n");
 }
 
 export function scheduleText({ id, cron, timezone, nextRunAt, enabled }: Schedule, nowMs: number): string {
-  const next = nextRunAt === undefined ? "never due again" : `due in ${spanText(Date.parse(nextRunAt) - nowMs)}`;
+  const next = nextRunAt === undefined ? "no future runs" : `next run in ${spanText(Date.parse(nextRunAt) - nowMs)}`;
   return `schedule ${id}: ${cleanText(cron)} in ${timezone}, ${enabled ? next : "disabled"}`;
 }
 
@@ -66,7 +66,7 @@ function activeRow({ id, status, createdAt, tasks, isStopping }: ActiveRun, nowM
   return [id, state, agoText(createdAt, nowMs), "-", String(tasks.length), task?.host ?? "-", before ?? "-"];
 }
 
-const reasons = { stopped: "somebody stopped it", startedTooLate: "it found no place in time" } as const;
+const reasons = { stopped: "stopped on request", startedTooLate: "not started before its deadline" } as const;
 
 function finishedRow(
   { id, createdAt, finishedAt, taskCount, lastTask, reason }: FinishedRun,

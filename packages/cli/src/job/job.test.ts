@@ -45,7 +45,7 @@ test("a table of jobs says how the last run ended, what runs, and what comes nex
     job("off", { schedules: [{ ...nightly, enabled: false, nextRunAt: undefined }] }),
   ];
   expect(jobTable(jobs, nowMs)).toBe(
-    `JOB     LAST RUN           NOW        NEXT RUN
+    `JOB     LAST RUN           ACTIVE     NEXT RUN
 off     -                  -          never: disabled
 report  failed 50 min ago  1 running  in 14 h 30 min
 sum     -                  -          after report
@@ -60,13 +60,13 @@ test("a job is shown with its schedules and runs, the newest first", () => {
   };
   expect(jobReport(job("report", { description: "sums", schedules: [nightly], activeRuns: [active], history }), nowMs)).toBe(
     `report: sums
-  schedule nightly: 30 2 * * * in Europe/Berlin, due in 14 h 30 min
+  schedule nightly: 30 2 * * * in Europe/Berlin, next run in 14 h 30 min
 
-RUN  STATE      BEGAN     TOOK    TASKS  HOST    LAST END
-r2   running    60 s ago  -       1      node-b  -
-r3   failed     1 h ago   20 min  2      node-a  somebody stopped it
-r1   failed     1 h ago   10 min  2      node-a  Command exited with status 3
-r0   succeeded  1 h ago   30 s    1      node-a  Command exited with status 3
+RUN  STATE      STARTED   DURATION  TASKS  HOST    LAST EXIT
+r2   running    60 s ago  -         1      node-b  -
+r3   failed     1 h ago   20 min    2      node-a  stopped on request
+r1   failed     1 h ago   10 min    2      node-a  Command exited with status 3
+r0   succeeded  1 h ago   30 s      1      node-a  Command exited with status 3
 `,
   );
 });
@@ -114,13 +114,13 @@ test("run waits until the run is over, and the exit status tells how", async () 
   const answers = { "POST /j/runs": [run], [`GET /j${whole}`]: [job("j"), over({ successfulFinishedRuns: [failed] })] };
   expect(await typed(answers, "run", "j")).toMatchObject({
     status: 0,
-    printed: expect.stringMatching("It succeeded after 10 min"),
+    printed: expect.stringMatching("The run succeeded after 10 min"),
   });
   const explained = { causes: [{ kind: "tasksFail", text: "", taskId: "t", stderr: { lines: ["oh no"] } }] };
   const bad = { ...answers, [`GET /j${whole}`]: [over({ failedFinishedRuns: [failed] })], "GET /j/explain": [explained] };
   expect(await typed(bad, "run", "j")).toMatchObject({
     status: "exit 1",
-    printed: expect.stringMatching(/It failed: Command exited[^]*oh no/),
+    printed: expect.stringMatching(/The run failed: Command exited[^]*oh no/),
   });
 });
 
@@ -150,6 +150,6 @@ test("schedule changes the one that there is, or adds the first", async () => {
 test("a job that is not there is told as such", async () => {
   expect(await typed({}, "x")).toMatchObject({
     status: "exit 1",
-    printed: "Job 'x' does not exist. mesolite job lists all jobs\n",
+    printed: `Job 'x' does not exist. Run "mesolite job" to list jobs\n`,
   });
 });

@@ -68,8 +68,8 @@ export async function askJobs<T>(
   const { status, text } = await asked;
   if (status === 401) throw new CommandError(wantsLogin(shownUrl(marathon), "--marathon", text));
   if (status === 404 && !text.includes("does not exist"))
-    throw new CommandError(`${shownUrl(marathon)} has no jobs: it is no Marathon of Mesolite, or an old one`);
-  if (status === 404) throw new CommandError(`${problemText(text)}. mesolite job lists all jobs`);
+    throw new CommandError(`${shownUrl(marathon)} does not support jobs: it is Apache Marathon, or an older release of Mesolite`);
+  if (status === 404) throw new CommandError(`${problemText(text)}. Run "mesolite job" to list jobs`);
   if (status < 200 || status > 299) throw new CommandError(problemText(text));
   return (text === "" ? undefined : JSON.parse(text)) as T;
 }

@@ -17,7 +17,7 @@ const laterMs = 10_000;
 /** Starts a run, and waits until it is over. @throws CommandError when it fails */
 export async function runJob(id: string, { wait, ...addresses }: Addresses & { readonly wait: boolean }): Promise<void> {
   const run = await askJobs<ActiveRun>(addresses, `/${encodeURIComponent(id)}/runs`, { method: "POST" });
-  await print(`Run ${run.id} of ${id} has begun\n`);
+  await print(`Started run ${run.id} of ${id}\n`);
   if (!wait) return;
   let told = "";
   let askAtMs = performance.now() + patienceMs;
@@ -28,7 +28,7 @@ export async function runJob(id: string, { wait, ...addresses }: Addresses & { r
     const done = history.successfulFinishedRuns.find(isIt);
     if (done)
       return print(
-        `It succeeded after ${spanText(Date.parse(done.finishedAt) - Date.parse(done.createdAt))}. mesolite logs ${id} shows its output\n`,
+        `The run succeeded after ${spanText(Date.parse(done.finishedAt) - Date.parse(done.createdAt))}. Run "mesolite logs ${id}" to see its output\n`,
       );
     const failed = history.failedFinishedRuns.find(isIt);
     if (failed) throw new CommandError(await failureText(id, failed, addresses));
@@ -41,9 +41,9 @@ export async function runJob(id: string, { wait, ...addresses }: Addresses & { r
 }
 
 async function failureText(id: string, { reason, lastTask }: FinishedRun, addresses: Addresses): Promise<string> {
-  if (reason === "stopped") return "It was stopped";
+  if (reason === "stopped") return "The run was stopped";
   const cause = (await explained(id, addresses))?.causes.find((one) => one.taskId === lastTask?.id);
-  return [`It failed: ${lastTask?.message ?? "no message"}`, ...(cause ? stderrLines(cause, id) : [])].join("\n");
+  return [`The run failed: ${lastTask?.message ?? "no message"}`, ...(cause ? stderrLines(cause, id) : [])].join("\n");
 }
 
 async function explained(id: string, { marathon }: Addresses): Promise<AppExplanation | undefined> {

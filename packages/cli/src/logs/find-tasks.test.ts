@@ -33,7 +33,7 @@ test.each([
 });
 
 test("a part that several have is told with what to choose from; one that nobody has is nobody's", () => {
-  expect(present("ca")).toBe(`ca is part of the ids of 2 tasks. Say more of it:
+  expect(present("ca")).toBe(`ca matches the IDs of 2 tasks. Specify one of them:
   ca76825c.1  /shop/web, failed
   ca000000.1  /shop/web, running`);
   expect(present("nobody")).toBeUndefined();

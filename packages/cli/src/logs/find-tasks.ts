@@ -33,7 +33,7 @@ export function targetOf(tasks: readonly Task[], name: string): Target | string 
 function severalText(name: string, tasks: readonly Task[]): string {
   const named = tasks.slice(0, maxNamed).map((task) => `  ${shortId(task)}  ${task.app}, ${task.state}`);
   const more = tasks.length > maxNamed ? [`  and ${tasks.length - maxNamed} more`] : [];
-  return [`${name} is part of the ids of ${tasks.length} tasks. Say more of it:`, ...named, ...more].join("\n");
+  return [`${name} matches the IDs of ${tasks.length} tasks. Specify one of them:`, ...named, ...more].join("\n");
 }
 
 /** Those that have not ended; where there are none the one that ended last. */

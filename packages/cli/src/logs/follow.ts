@@ -66,7 +66,7 @@ async function* listings(options: LogChoice): AsyncGenerator<readonly Task[]> {
     const askedAtMs = performance.now();
     const answer = await clusterTasks(options).catch((error: Error) => error.message);
     if (typeof answer !== "string") yield answer.tasks;
-    else if (answer !== problem) note(`${answer}. Trying on`);
+    else if (answer !== problem) note(`${answer}. Retrying`);
     problem = typeof answer === "string" ? answer : undefined;
     await delay(Math.max(pollMs, (performance.now() - askedAtMs) * listShare));
   }

@@ -121,5 +121,5 @@ test("where the master has no such path the agent is asked; where nobody answers
   const agentAddress = (await agentWith({ bytes: Buffer.from("of the agent") })).replace("http://", "");
   const file = logFile({ ...task, agentAddress }, "stdout", { master: other, marathon: nobody });
   expect(await textFrom(file, 0)).toBe("of the agent");
-  await expect(logFile(task, "stdout", { master: nobody, marathon: nobody }).size()).rejects.toThrow("Nobody answers at");
+  await expect(logFile(task, "stdout", { master: nobody, marathon: nobody }).size()).rejects.toThrow("No response from");
 });

@@ -95,7 +95,7 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
         const response = await openUrl(`${door}/files/download?path=${path}&offset=0`).catch((error: Error) => error.message);
         if (typeof response === "string" || response.statusCode === 200) return response;
         response.resume();
-        return response.statusCode === 404 ? undefined : `${shownUrl(door)} answered ${response.statusCode}`;
+        return response.statusCode === 404 ? undefined : `${shownUrl(door)} returned ${response.statusCode}`;
       });
       return { start: Number(body?.headers["x-start-offset"] ?? 0), chunks: (body ?? []) as IncomingMessage };
     },

@@ -8,18 +8,18 @@ import { logs, type LogsOptions } from "./logs.ts";
 export function addLogsCommand(program: Command): void {
   const command = program
     .command("logs")
-    .argument("<name>", "an app's id (/web), a job's, a task's id, or a part of it that no other task has")
-    .description("Print what an app's tasks printed: of those that run, else of the one that ended last")
-    .option("-f, --follow", "print on what comes, also of tasks that start later, until Ctrl-C")
-    .option("-n, --tail <lines>", 'only the last lines of each file; "all" for all of them', linesOf)
-    .option("--stderr", "only stderr, and on this program's stdout")
-    .option("--stdout", "only stdout");
+    .argument("<name>", "an app ID (such as /web), a job ID, a task ID, or a unique part of a task ID")
+    .description("Print the logs of an app's running tasks, or of its last task if none is running")
+    .option("-f, --follow", "keep printing new output, including that of tasks that start later, until Ctrl-C")
+    .option("-n, --tail <lines>", 'number of lines to print from the end of each log, or "all"', linesOf)
+    .option("--stderr", "print only the task's stderr, to standard output")
+    .option("--stdout", "print only the task's stdout");
   addAddresses(command)
     .addHelpText(
       "after",
       `
-Without --stderr or --stdout a task's stdout comes on stdout and its stderr on stderr (red on a terminal).
-Of several instances the last 10 lines of each are printed, with the short id that "mesolite ps" shows before each line.`,
+By default, a task's stdout is printed to standard output and its stderr to standard error (in red on a terminal).
+For several instances, the last 10 lines of each are printed, prefixed with the short task ID that "mesolite ps" shows.`,
     )
     .action((name: string, options: LogsOptions & Addresses) => {
       endWithReader();

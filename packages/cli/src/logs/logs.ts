@@ -23,10 +23,10 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
   const all = presentTasks(tasks, target);
   const present = all.slice(0, maxTasks);
   if (all.length > maxTasks)
-    note(`only ${maxTasks} of ${all.length} instances are shown: name a task to see another one (mesolite ps lists them)`);
+    note(`showing only ${maxTasks} of ${all.length} instances; specify a task to see another one ("mesolite ps" lists them)`);
   const tail = options.tail ?? (present.length > 1 ? linesOfSeveral : Number.POSITIVE_INFINITY);
   if (options.tail === undefined && present.length > 1)
-    note(`${present.length} instances, the last ${linesOfSeveral} lines of each (-n LINES for more)`);
+    note(`showing the last ${linesOfSeveral} lines of each of ${present.length} instances (use -n LINES for more)`);
   const followed = present.map((task) => openTask(task, options));
   let isSilent = tail > 0;
   for (const one of followed) {
@@ -41,7 +41,7 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
     return;
   }
   if (present.length === 0)
-    note(`no task of ${target.name} runs yet: waiting for the first (mesolite explain ${target.name} says why)`);
+    note(`${target.name} has no running tasks yet; waiting for the first one (run "mesolite explain ${target.name}" to see why)`);
   await follow(target, tasks, followed, options);
 }
 
@@ -54,17 +54,17 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
   const none = (sentence: string): CommandError => new CommandError(hidden === undefined ? sentence : `${sentence}. ${hidden}`);
   const job = await ask<{ readonly id?: unknown }>(`${marathon}/v1/jobs/${encodeURIComponent(name)}`, "--marathon");
   if (job.kind === "found" && job.answer.id === name) {
-    if (follow !== true) throw none(`${name} has had no task yet. mesolite job run ${name} starts it`);
+    if (follow !== true) throw none(`${name} has not had any tasks yet. Start it with "mesolite job run ${name}"`);
     return { kind: "app", name, includes: ({ app }) => app === name };
   }
   const appId = `/${name.replace(/^\/+|\/+$/g, "")}`;
   const path = appId.split("/").map(encodeURIComponent).join("/");
   const asked = await ask<{ readonly app?: unknown }>(`${marathon}/v2/apps${path}`, "--marathon");
   if (asked.kind !== "found" || asked.answer.app === undefined) {
-    const unsure = asked.kind === "failed" ? ` Whether an app without tasks is called so is not known: ${asked.message}` : "";
-    throw none(`No app, job or task is called ${name}. mesolite ps -a lists what there is.${unsure}`);
+    const unsure = asked.kind === "failed" ? ` Could not check for an app without tasks: ${asked.message}` : "";
+    throw none(`App, job or task ${name} not found. Run "mesolite ps -a" to list all tasks.${unsure}`);
   }
-  if (follow !== true) throw none(`${appId} has had no task yet. mesolite explain ${appId} says why`);
+  if (follow !== true) throw none(`${appId} has not had any tasks yet. Run "mesolite explain ${appId}" to see why`);
   return { kind: "app", name: appId, includes: ({ app }) => app === appId };
 }
 
@@ -72,11 +72,11 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
 function beforeText({ kind, includes }: Target, tasks: readonly Task[]): string {
   const ended = tasks.filter((task) => task.hasEnded && includes(task)).toSorted((a, b) => b.sinceMs - a.sinceMs);
   const [last] = kind === "task" ? [] : ended;
-  return last ? `. Before it ${endText(last, Date.now())}. "mesolite logs ${shortId(last)}" shows what that one said` : "";
+  return last ? `. The previous task ${endText(last, Date.now())}. Run "mesolite logs ${shortId(last)}" to see its output` : "";
 }
 
 function nothingText({ name }: Target, [task]: readonly Task[], { stdout, stderr }: LogsOptions): string {
   const what = stdout === stderr ? "nothing" : `nothing to ${stderr ? "stderr" : "stdout"}`;
-  if (task?.state === "staging" || task?.state === "starting") return `${name} is being started and has printed ${what} yet`;
-  return `${name} has printed ${what}${task?.hasEnded ? "" : " yet; -f waits for it"}`;
+  if (task?.state === "staging" || task?.state === "starting") return `${name} is starting and has printed ${what} so far`;
+  return `${name} has printed ${what}${task?.hasEnded ? "" : " so far; use -f to wait for output"}`;
 }

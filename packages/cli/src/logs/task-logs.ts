@@ -54,7 +54,7 @@ export async function printEnd({ task, readings }: OpenedTask, tail: number, lab
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       isSilent = false;
-      note(`${file.name} of ${shortId(task)} can't be read: ${error.message}`);
+      note(`cannot read ${file.name} of ${shortId(task)}: ${error.message}`);
     }
   }
   return !isSilent;

@@ -17,16 +17,17 @@ interface Options extends Addresses {
 export function addPsCommand(program: Command): void {
   const command = program
     .command("ps")
-    .argument("[name]", "only tasks of this app (/web), group or framework, or this task")
-    .description("List the cluster's tasks, and of apps that failed a moment ago the last one")
-    .option("-a, --all", "also tasks that ended, as far as the master remembers them");
-  command.option("--standalone", "also containers that operators run beside all tasks, as each agent tells them");
+    .argument("[name]", "show only the tasks of this app (such as /web), group or framework, or this one task")
+    .description("List running tasks, and the last task of each app that failed recently")
+    .option("-a, --all", "include terminated tasks that the master still has a record of");
+  command.option("--standalone", "include standalone containers, which belong to no task; this queries every agent");
   addAddresses(command)
-    .option("--json", "print everything, as data")
+    .option("--json", "print the list as JSON")
     .addHelpText(
       "after",
       `
-LAST END tells why the task ended that this one replaced, or this one itself. TASK is what "mesolite logs" takes.`,
+LAST EXIT shows why a task terminated; for a running task, it refers to the task that was replaced.
+Pass the value of TASK to "mesolite logs".`,
     )
     .action((name: string | undefined, options: Options) => {
       endWithReader();
@@ -40,8 +41,8 @@ async function ps(name: string | undefined, { json, all, standalone, ...addresse
     marathonTasks(addresses, 2_000),
     standalone && aloneContainers(addresses),
   ]);
-  if (alone && alone.silent.length > 0) writeErr(`These agents do not answer: ${alone.silent.join(", ")}\n`);
-  if (problem !== undefined) writeErr(`${problem}\nThese are only Marathon's tasks.\n`);
+  if (alone && alone.silent.length > 0) writeErr(`These agents did not respond: ${alone.silent.join(", ")}\n`);
+  if (problem !== undefined) writeErr(`${problem}\nShowing only Marathon's tasks.\n`);
   if (hidden !== undefined) writeErr(`${hidden}\n`);
   const isChosen = name !== undefined || all === true;
   const told = marathon === undefined ? known : withMarathon(known, marathon);
@@ -63,5 +64,5 @@ async function ps(name: string | undefined, { json, all, standalone, ...addresse
 function nothing(name: string | undefined, all: boolean | undefined, known: number): string {
   const what = name === undefined ? "No task" : `No task of ${name}`;
   if (all === true || known === 0) return `${what} is known to the master.`;
-  return `${what} runs. mesolite ps -a shows those that ended; mesolite explain ${name ?? "APP"} says why an app does not run.`;
+  return `${what} is running. Run "mesolite ps -a" to include terminated tasks, or "mesolite explain ${name ?? "APP"}" to see why an app is not running.`;
 }

@@ -60,7 +60,7 @@ const cluster = tasksOf(
 
 test("what runs with the end of the task before it, and the last task of an app that fails again and again", () => {
   expect(taskTable(rowsOf(cluster, {}, nowMs), nowMs)).toBe(
-    `FRAMEWORK  APP        TASK        STATE    FOR    HEALTH     ADDRESS             LAST END
+    `FRAMEWORK  APP        TASK        STATE    FOR    HEALTH     ADDRESS             LAST EXIT
 marathon   /shop/web  aaaaaaaa.2  running  60 s   unhealthy  node-a:31000,31001  failed 70 s ago: Command exited with status 3
 marathon   job        job-1       running  3 min  -          node-a:31000,31001  -
 marathon   loop       loop-2      failed   10 s   -          node-a:31000,31001  Command exited with status 3
@@ -97,7 +97,7 @@ test("a task that its agent holds back is marked", () => {
     ...task("job-1", "job"),
     statuses: [{ state: "TASK_RUNNING", reason: "REASON_CONTAINER_LIMITATION", message: "held" }],
   };
-  expect(taskTable(rowsOf(tasksOf(state({ tasks: [held] })), {}, nowMs), nowMs)).toMatch(/ held back +node-a/);
+  expect(taskTable(rowsOf(tasksOf(state({ tasks: [held] })), {}, nowMs), nowMs)).toMatch(/ throttled +node-a/);
 });
 
 test("Marathon knows why it killed a task, and which apps there are no more", () => {

@@ -75,7 +75,7 @@ function compare(a: string, b: string): number {
   return a < b ? -1 : 1;
 }
 
-const heads = ["FRAMEWORK", "APP", "TASK", "STATE", "FOR", "HEALTH", "ADDRESS", "LAST END"] as const;
+const heads = ["FRAMEWORK", "APP", "TASK", "STATE", "FOR", "HEALTH", "ADDRESS", "LAST EXIT"] as const;
 
 /** @param width of the terminal */
 export function taskTable(rows: readonly Row[], nowMs: number, width?: number): string {
@@ -84,7 +84,7 @@ export function taskTable(rows: readonly Row[], nowMs: number, width?: number): 
 
 function cellsOf({ task, before }: Row, nowMs: number): string[] {
   const { framework, app, state, sinceMs, host, ports } = task;
-  const health = [task.health, task.heldBack === undefined ? undefined : "held back"].filter((word) => word !== undefined);
+  const health = [task.health, task.heldBack === undefined ? undefined : "throttled"].filter((word) => word !== undefined);
   return [
     framework,
     app,
@@ -94,7 +94,7 @@ function cellsOf({ task, before }: Row, nowMs: number): string[] {
     health.join(", ") || "-",
     ports.length === 0 ? host : `${host}:${ports.join(",")}`,
     task.idle
-      ? `${task.idle === "waiting" ? "waits for its volume" : "keeps its volume"}; ${endText(task, nowMs)}`
+      ? `${task.idle === "waiting" ? "waiting for its volume" : "keeps its volume"}; ${endText(task, nowMs)}`
       : task.hasEnded
         ? (firstPart(task.message) ?? "-")
         : endText(before, nowMs),

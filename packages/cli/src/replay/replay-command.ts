@@ -7,10 +7,17 @@ import { writeOut } from "../terminal/print.ts";
 export function addReplayCommand(program: Command): void {
   program
     .command("replay")
-    .argument("<dir>", "the directory that `mesos-master --record=DIR` named")
-    .description("Run a recorded master again: does it reach the same state, and what did it know at a moment?")
-    .addOption(new Option("--until <time>", "stop there and print the state: 2026-11-22T17:30:05Z, or +90s after the start"))
-    .addOption(new Option("--recording <name>", "which one, when a master recorded several terms; default: the newest"))
+    .argument("<dir>", "the directory that `mesos-master --record=DIR` wrote to")
+    .description("Replay a master's recording, to check that it reaches the same state or to inspect its state at a given time")
+    .addOption(
+      new Option(
+        "--until <time>",
+        "stop at this time and print the state, such as 2026-11-22T17:30:05Z, or +90s after the start",
+      ),
+    )
+    .addOption(
+      new Option("--recording <name>", "the recording to replay, if the master recorded several terms; default: the newest"),
+    )
     .action((dir: string, options: ReplayOptions) =>
       report(async () => {
         const { text, exitStatus } = replay(dir, options);

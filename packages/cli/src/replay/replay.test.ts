@@ -50,7 +50,7 @@ test("a busy master reaches the recorded state again", async () => {
   await record(false);
   const { text, exitStatus } = replay(dir, {});
   expect(text).toMatch(/\d{4,} events from 2026-01-01T00:00:00\.000Z to 2026-01-01T00:1[12]:/);
-  expect(text).toContain("The state is the recorded one at the one moment");
+  expect(text).toContain("The state matches the recording at the only checkpoint");
   expect(exitStatus).toBe(0);
 });
 
@@ -61,18 +61,18 @@ test("the state at a moment has the lost agent and the reasons for no offers", a
   expect(text).toMatch(/Agents: 2\n {2}host-\d {2}\S+ {2}active {2}used /);
   expect(text).toMatch(/Unreachable agents: 2\n/);
   expect(text).toMatch(/Frameworks: 1\n {2}busy {2}\S+-0000 {2}active {2}roles a, b/);
-  expect(text).toMatch(/Tasks of busy: \d+; \d+ ended before\n {2}t\d+ {2}TASK_/);
-  expect(text).toMatch(/Why no \(more\) offers:\nFramework busy/);
+  expect(text).toMatch(/Tasks of busy: \d+; \d+ completed\n {2}t\d+ {2}TASK_/);
+  expect(text).toMatch(/Why offers are not made:\nFramework busy/);
 });
 
 test("each life of a master is a recording of its own", async () => {
   await record(true);
   const newest = replay(dir, {});
   expect(newest.exitStatus).toBe(0);
-  const others = /\(2 recordings are there; .*: (\S+), (\S+)\)/.exec(newest.text);
+  const others = /\(2 recordings found; .*: (\S+), (\S+)\)/.exec(newest.text);
   expect(newest.text).toContain(`Recording ${others?.[2]}`);
   const first = replay(dir, { recording: others?.[1] });
-  expect(first.text).toContain("The state is the recorded one");
+  expect(first.text).toContain("The state matches the recording");
   expect(() => replay(dir, { recording: "other" })).toThrow("--recording other:");
 });
 

@@ -28,14 +28,17 @@ export function replay(dir: string, options: ReplayOptions): { readonly text: st
 function run(dir: string, options: ReplayOptions): { readonly text: string; readonly exitStatus: number } {
   const names = listRecordings(dir);
   const name = options.recording ?? names.at(-1) ?? "";
-  if (!names.includes(name)) throw new StartError(`mesolite replay: --recording ${name}: ${dir} holds ${names.join(", ")}`);
+  if (!names.includes(name))
+    throw new StartError(`mesolite replay: --recording ${name}: not found; ${dir} contains ${names.join(", ")}`);
   const recording = openRecording(join(dir, name));
   if (recording.head.core !== "master")
-    throw new StartError(`mesolite replay: ${name} is of a ${recording.head.core}; recordings of masters can be replayed`);
+    throw new StartError(
+      `mesolite replay: ${name} is a recording of a ${recording.head.core}; only master recordings can be replayed`,
+    );
   const until = options.until === undefined ? undefined : momentOf(options.until, recording);
   const { core, ...replayed } = replayCore({ recordable: recordedMaster, recording, untilMs: until?.ms, from: until?.from });
   const older =
-    names.length === 1 ? [] : [`(${names.length} recordings are there; --recording NAME replays another: ${names.join(", ")})`];
+    names.length === 1 ? [] : [`(${names.length} recordings found; select another with --recording NAME: ${names.join(", ")})`];
   const lines = [`Recording ${name}`, ...older, ...outcome(replayed)];
   if (until) lines.push("", `State at ${iso(until.ms)}`, "", stateReport(core, until.ms));
   const isAsRecorded = replayed.differing.length === 0 && replayed.end !== "broken";
@@ -50,8 +53,7 @@ function momentOf(text: string, recording: RecordingReader): { readonly ms: numb
   const from = starts.findLast(({ fromMs }) => fromMs <= moment.ms);
   if (from) return { ms: moment.ms, from: from.segment };
   const { firstMs = 0, fromMs = 0 } = starts[0] ?? {};
-  const removed =
-    firstMs < fromMs ? `; what the master was told before (since ${iso(firstMs)}) was removed: see --record_max_size` : "";
+  const removed = firstMs < fromMs ? `; earlier events (since ${iso(firstMs)}) were deleted, see --record_max_size` : "";
   throw new StartError(`mesolite replay: --until ${text}: the recording begins at ${iso(fromMs)}${removed}`);
 }
 
@@ -69,12 +71,12 @@ function beginningOf(recording: RecordingReader, segment: number): { readonly fi
 
 function outcome(replay: Omit<Replay<unknown>, "core">): string[] {
   const { events, replayed, fromMs, lastMs, compared, differing, hash, end, failure } = replay;
-  const before = events === replayed ? "" : `, after a snapshot that stands for ${events - replayed}`;
+  const before = events === replayed ? "" : `, after a snapshot that covers ${events - replayed}`;
   return [
     `${replayed} events from ${iso(fromMs)} to ${iso(lastMs)}${before}${endings[end]}`,
     ...(failure === undefined
       ? []
-      : [`The last event broke the core: ${failure instanceof Error ? (failure.stack ?? failure.message) : String(failure)}`]),
+      : [`The last event crashed the core: ${failure instanceof Error ? (failure.stack ?? failure.message) : String(failure)}`]),
     `State hash ${hash}`,
     comparison(compared, differing),
   ];
@@ -82,15 +84,15 @@ function outcome(replay: Omit<Replay<unknown>, "core">): string[] {
 
 const endings: Readonly<Record<Replay<unknown>["end"], string>> = {
   closed: "",
-  stopped: " (there are more)",
-  cut: "; the master ended without closing the recording, the last moment may be missing",
+  stopped: " (more events follow)",
+  cut: "; the master exited without closing the recording, so the last events may be missing",
   broken: "",
 };
 
 function comparison(compared: number, differing: readonly number[]): string {
   if (differing.length > 0)
-    return `The state is NOT the recorded one after ${differing.slice(0, 10).join(", ")} events: another version of the program recorded this, or the core is not deterministic`;
-  if (compared === 0) return "No recorded hash lies in what was replayed: nothing to compare with";
-  const moments = compared === 1 ? "at the one moment" : `at all ${compared} moments`;
-  return `The state is the recorded one ${moments} whose hash was recorded`;
+    return `The state DIFFERS from the recording after ${differing.slice(0, 10).join(", ")} events: another version made the recording, or the core is not deterministic`;
+  if (compared === 0) return "The replayed events contain no recorded hash to compare with";
+  const moments = compared === 1 ? "at the only checkpoint" : `at all ${compared} checkpoints`;
+  return `The state matches the recording ${moments}`;
 }

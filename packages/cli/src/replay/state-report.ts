@@ -18,7 +18,7 @@ export function stateReport(master: Master, nowMs: number): string {
       [agent.info.hostname, agent.id, activity(agent), `used ${amounts(agent.used)} of ${amounts(agent.total)}`].join("  "),
     ),
     section(
-      "Recovered agents (not back since the election)",
+      "Recovered agents (not reregistered since the election)",
       state.recoveredAgents.size,
       [...state.recoveredAgents.values()],
       ({ id, info }) => `${info.hostname}  ${id}`,
@@ -33,9 +33,9 @@ export function stateReport(master: Master, nowMs: number): string {
       [framework.info.name, framework.id, framework.phase, `roles ${framework.roles.join(", ")}`].join("  "),
     ),
     ...[...state.tasks].flatMap(([frameworkId, { active, unreachable, completed }]) => {
-      const name = state.frameworks.get(frameworkId)?.info.name ?? `${frameworkId}, which has ended`;
+      const name = state.frameworks.get(frameworkId)?.info.name ?? `${frameworkId} (completed)`;
       const tasks = [...active.values(), ...unreachable.values()];
-      const ended = completed.size === 0 ? "" : `; ${completed.size} ended before`;
+      const ended = completed.size === 0 ? "" : `; ${completed.size} completed`;
       return tasks.length + completed.size === 0
         ? []
         : [
@@ -87,7 +87,7 @@ function amountOf({ scalar, ranges, set }: Resource): number {
 function explanations(master: Master, nowMs: number): string[] {
   return [...master.state.frameworks.keys()].slice(0, maxRows).map((id) => {
     const explanation = get(master, nowMs, "/explain", new Map([["framework_id", id]]));
-    return explanation === undefined ? "" : `Why no (more) offers:\n${frameworksReport(explanation as ClusterExplanation)}`;
+    return explanation === undefined ? "" : `Why offers are not made:\n${frameworksReport(explanation as ClusterExplanation)}`;
   });
 }
 

@@ -9,7 +9,7 @@ import { listVersions, promote, rollBack } from "./rollout.ts";
 export function addRolloutCommands(program: Command): void {
   const add = <Options>(name: string, description: string, run: (app: string, options: Options) => Promise<void>): Command =>
     addAddresses(
-      program.command(name).argument("<app>", "the id of an app or pod, such as /shop/web").description(description),
+      program.command(name).argument("<app>", "the ID of an app or pod, such as /shop/web").description(description),
     ).action((app: string, options: Options) => {
       endWithReader();
       return report(() => run(app, options));

@@ -39,7 +39,7 @@ test("promote has the deployment go on that is paused, and refuses where none is
   const { asked, options } = await marathon([[{ ...deployment, isPaused: true }], []]);
   await promote("web", options);
   expect(asked).toEqual(["POST /v2/deployments/d/promote?app=/web {}"]);
-  await expect(promote("/web", options)).rejects.toThrow("/web has no canaries that wait for a promotion.");
+  await expect(promote("/web", options)).rejects.toThrow("/web has no canaries waiting for promotion.");
 });
 
 test("a command fails if its deployment misses the deadline, although the previous version runs again", async () => {
@@ -65,8 +65,8 @@ test("a pod goes back, too: to the whole of what it was", async () => {
 test("who does not want to wait, or only so long, does not", async () => {
   const { write, options } = await marathon([[{ ...deployment, isPaused: true }], [deployment]]);
   await promote("web", { ...options, wait: false });
-  expect(write).toHaveBeenLastCalledWith("/web: deployment d has begun\n");
-  await expect(rollBack("web", { ...options, timeout: 1 })).rejects.toThrow("Not done after");
+  expect(write).toHaveBeenLastCalledWith("/web: deployment d started\n");
+  await expect(rollBack("web", { ...options, timeout: 1 })).rejects.toThrow("Timed out after");
 });
 
 test("what ran before needs no canaries", async () => {

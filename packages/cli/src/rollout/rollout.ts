@@ -15,7 +15,7 @@ export async function promote(name: string, options: Options): Promise<void> {
   const id = idOf(name);
   const deployment = await deploymentOf(options.marathon, id);
   if (!deployment || !(deployment.pausedApps?.includes(id) ?? deployment.isPaused))
-    throw new CommandError(`${id} has no canaries that wait for a promotion. "mesolite explain ${id}" shows its state.`);
+    throw new CommandError(`${id} has no canaries waiting for promotion. Run "mesolite explain ${id}" to see its state.`);
   const url = `${options.marathon}/v2/deployments/${deployment.id}/promote?app=${id}`;
   await askToChange(url, { method: "POST", json: "{}", about: id });
   await print(`${id}: replacing its remaining instances\n`);

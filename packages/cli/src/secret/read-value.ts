@@ -9,9 +9,9 @@ const mostBytes = 2 ** 20;
 
 /** The value of a secret: of a file, or what is typed or comes by a pipe. */
 export async function readValue(name: string, file: string | undefined): Promise<Buffer> {
-  if (file === undefined && process.stdin.isTTY) return readHidden(`Value of ${name} (it is not shown): `, process.stdin);
+  if (file === undefined && process.stdin.isTTY) return readHidden(`Value of ${name} (input is hidden): `, process.stdin);
   const value = await readAll(file === undefined ? process.stdin : createReadStream(file)).catch((error: Error) => {
-    throw new CommandError(`${file ?? "The standard input"} can't be read: ${error.message}`);
+    throw new CommandError(`Cannot read ${file ?? "standard input"}: ${error.message}`);
   });
   return withoutBreak(value);
 }
@@ -44,7 +44,7 @@ async function readHidden(question: string, terminal: ReadStream): Promise<Buffe
   try {
     for await (const text of terminal as AsyncIterable<string>) {
       for (const letter of text) {
-        if (letter === interrupt) throw new CommandError("Nothing was set", 130);
+        if (letter === interrupt) throw new CommandError("Cancelled. The secret was not set.", 130);
         if (letter === enter || letter === newLine || letter === endOfInput) return Buffer.from(typed.join(""));
         if (letter === erase || letter === backspace) typed = typed.slice(0, -1);
         else typed.push(letter);

@@ -9,19 +9,19 @@ export function addSecretCommand(program: Command): void {
   const secret = program
     .command("secret")
     .usage("[list] | set NAME [FILE] | remove NAME")
-    .description("Passwords and keys that Marathon keeps for apps, pods and jobs. Nobody is shown a value");
+    .description("Manage the passwords and keys that Marathon stores for apps, pods and jobs. Values cannot be read back");
 
-  command(secret, "list", "the names of all secrets, and what uses them", { isDefault: true }).action((addresses: Addresses) =>
-    act(() => listSecrets(addresses)),
+  command(secret, "list", "list all secrets and the apps and jobs that use them", { isDefault: true }).action(
+    (addresses: Addresses) => act(() => listSecrets(addresses)),
   );
-  command(secret, "set <name> [file]", "set a secret to what is typed, comes by a pipe, or stands in a file")
+  command(secret, "set <name> [file]", "set a secret from a prompt, standard input or a file")
     .addHelpText(
       "after",
-      "\nA single line is taken without its line break. No option takes a value: others see the words of a command.\n",
+      "\nThe line break after a single-line value is removed. The value cannot be passed as an argument, because other users can see command lines.\n",
     )
     .action((name: string, file: string | undefined, addresses: Addresses) => act(() => setSecret(name, file, addresses)));
   command(secret, "remove <name>", "remove a secret")
-    .option("--force", "also while apps or jobs use it: their next tasks wait until it is set again")
+    .option("--force", "remove it even if apps or jobs use it; their new tasks wait until it is set again")
     .action((name: string, options: Addresses & { readonly force?: true }) => act(() => removeSecret(name, options)));
 }
 

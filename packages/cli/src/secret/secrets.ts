@@ -19,7 +19,7 @@ interface Secret {
 export async function listSecrets(addresses: Addresses): Promise<void> {
   const { secrets } = JSON.parse((await askSecrets(addresses, "")).text) as { readonly secrets: readonly Secret[] };
   if (secrets.length === 0) {
-    writeErr("There are no secrets. mesolite secret set NAME sets one\n");
+    writeErr('There are no secrets. Create one with "mesolite secret set NAME"\n');
     return;
   }
   const rows = secrets.map(({ name, changedAt, apps, jobs, problem }) => {
@@ -32,17 +32,17 @@ export async function setSecret(name: string, file: string | undefined, addresse
   const value = await readValue(name, file);
   const { status, text } = await askSecrets(addresses, pathOf(name), { method: "PUT", json: JSON.stringify(bodyOf(value)) });
   const { apps } = JSON.parse(text) as Secret;
-  await print(`Secret ${name} is ${status === 201 ? "set" : "changed"}\n`);
+  await print(`Secret ${name} ${status === 201 ? "created" : "updated"}\n`);
   if (status === 201 || apps.length === 0) return;
   const restarts = apps.map((id) => `  curl -X POST ${shownUrl(addresses.marathon)}/v2/apps${id}/restart\n`).join("");
   await print(
-    `Tasks that run keep the value that they started with. New tasks get this one, and all of an app after a restart:\n${restarts}`,
+    `Running tasks keep the old value, and new tasks get the new one. To update all tasks of an app, restart it:\n${restarts}`,
   );
 }
 
 export async function removeSecret(name: string, { force, ...addresses }: Addresses & { readonly force?: true }): Promise<void> {
   await askSecrets(addresses, `${pathOf(name)}${force ? "?force=true" : ""}`, { method: "DELETE" });
-  await print(`Secret ${name} is removed\n`);
+  await print(`Secret ${name} removed\n`);
 }
 
 function bodyOf(value: Buffer): object {
@@ -68,7 +68,7 @@ async function askSecrets(
   const { status, text } = answer;
   if (status === 401) throw new CommandError(wantsLogin(where, "--marathon", text));
   if (status === 404 && !text.includes("does not exist"))
-    throw new CommandError(`${where} keeps no secrets: it is no Marathon of Mesolite, or an old one`);
+    throw new CommandError(`${where} does not support secrets: it is Apache Marathon, or an older release of Mesolite`);
   if (status < 200 || status > 299) throw new CommandError(problemText(text).replace("with '?force=true'", "with --force"));
   return answer;
 }

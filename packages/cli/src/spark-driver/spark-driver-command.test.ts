@@ -15,5 +15,7 @@ test("the path alone goes to standard output, and how to use it to standard erro
 });
 
 test("a driver that was not built is missed by name, with what brings it", () => {
-  expect(() => sayWhereDriverIs("/no/driver.jar")).toThrow(/^\/no\/driver\.jar is missing: there was no JDK[^]*npm run build/);
+  expect(() => sayWhereDriverIs("/no/driver.jar")).toThrow(
+    /^\/no\/driver\.jar is missing: no JDK was available[^]*npm run build/,
+  );
 });

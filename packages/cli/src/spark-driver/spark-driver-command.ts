@@ -5,18 +5,18 @@ import { CommandError, report } from "../report.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 
 const more = `
-Only the path goes to standard output, so that a command line can ask for it:
+Only the path is printed to standard output, so it can be used in a command line:
 
   spark-submit --master mesos://127.0.0.1:5050 --driver-class-path "$(mesolite spark-driver)" app.py
 
-Any other framework in Java or Scala has the jar before its own Mesos jar on its class path.
+For other Java or Scala frameworks, put the JAR on the class path before the framework's Mesos JAR.
 `;
 
 /** Adds `spark-driver`. */
 export function addSparkDriverCommand(program: Command): void {
   program
     .command("spark-driver")
-    .description("Say where the driver is that Spark, or another framework on the JVM, uses in place of libmesos")
+    .description("Print the path of the driver JAR that replaces libmesos for Spark and other JVM frameworks")
     .addHelpText("after", more)
     .action(() => report(async () => sayWhereDriverIs(releasedFile("mesolite-driver.jar"))));
 }
@@ -30,6 +30,6 @@ export function sayWhereDriverIs(jar: string): void {
 }
 
 function missing(jar: string): string {
-  return `${jar} is missing: there was no JDK where this Mesolite was built. Install one (on Debian: apt-get install default-jdk-headless)
-and build again: npm run build in a checkout; where the package came from a git URL, npm install it once more.`;
+  return `${jar} is missing: no JDK was available when Mesolite was built. Install one (on Debian: apt-get install default-jdk-headless)
+and rebuild: run "npm run build" in a checkout, or repeat "npm install" if you installed from a git URL.`;
 }

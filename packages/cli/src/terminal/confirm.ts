@@ -7,7 +7,7 @@ export interface ConfirmOptions {
 }
 
 export function addYesOption(command: Command): Command {
-  return command.option("-y, --yes", "delete data without asking; the question is asked only on a terminal");
+  return command.option("-y, --yes", "delete data without confirmation; the prompt appears only on a terminal");
 }
 
 /**

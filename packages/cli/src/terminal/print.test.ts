@@ -31,7 +31,7 @@ test("commands write only through print.ts, apart from the usage and version tex
   const files = readdirSync(source, { recursive: true, encoding: "utf8" }).filter((name) => /(?<!\.test)\.ts$/.test(name));
   const writes = /\bstd(out|err)\.write\(|\bto\.write\(|\bconsole\./;
   expect(files.filter((name) => writes.test(readFileSync(join(source, name), "utf8"))).toSorted()).toEqual([
-    "ask/print.ts",
     "mesolite.ts",
+    "terminal/print.ts",
   ]);
 });

@@ -26,7 +26,7 @@ export function endWithReader(): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.setMaxListeners(0); // Many logs may wait for one reader.
     stream.on("error", (error: NodeJS.ErrnoException) => {
-      if (error.code !== "EPIPE") process.stderr.write(`The output can't be written: ${error.message}\n`);
+      if (error.code !== "EPIPE") process.stderr.write(`Cannot write the output: ${error.message}\n`);
       process.exit(error.code === "EPIPE" ? 0 : 1);
     });
   }

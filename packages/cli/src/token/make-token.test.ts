@@ -32,10 +32,10 @@ test.each([
 });
 
 test.each([
-  ["", usual, /^Whose token\?/],
-  ["ann", { ...usual, expires: "8" }, /^--expires=8: expected how long it is good, such as 8h/],
+  ["", usual, /^Specify the principal/],
+  ["ann", { ...usual, expires: "8" }, /^--expires=8: expected a positive duration, such as 8h/],
   ["ann", { ...usual, expires: "-1h" }, /^--expires=-1h: expected/],
-  ["ann", { ...usual, key: "/nowhere" }, /^--key=\/nowhere: it can't be read: ENOENT/],
+  ["ann", { ...usual, key: "/nowhere" }, /^--key=\/nowhere: cannot read the file: ENOENT/],
   ["ann", { ...usual, key: "/dev/null" }, /^--key=\/dev\/null: it is empty\. `head -c 32/],
 ])("no token for %j with %j", (principal, options, sentence) => {
   expect(() => makeToken(principal, options, nowMs)).toThrow(sentence);

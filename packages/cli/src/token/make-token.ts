@@ -14,10 +14,10 @@ export interface TokenOptions {
 
 /** @throws CommandError without a word of the key */
 export function makeToken(principal: string, { expires, key, audience }: TokenOptions, nowMs: number): string {
-  if (principal === "") throw new CommandError("Whose token? Name the principal");
+  if (principal === "") throw new CommandError("Specify the principal for the token");
   const lifetime = typedDurationMs(expires);
   if (!lifetime.ok || !(lifetime.value > 0))
-    throw new CommandError(`--expires=${expires}: expected how long it is good, such as 8h, 30mins or 90d`);
+    throw new CommandError(`--expires=${expires}: expected a positive duration, such as 8h, 30mins or 90d`);
   const signer = parseTokenSigner(readKey(key));
   if (!signer.ok) throw new CommandError(`--key=${key}: ${signer.error}`);
   const endSec = Math.floor((nowMs + lifetime.value) / 1_000);
@@ -28,6 +28,6 @@ function readKey(path: string): Buffer {
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new CommandError(`--key=${path}: it can't be read: ${(error as Error).message}`);
+    throw new CommandError(`--key=${path}: cannot read the file: ${(error as Error).message}`);
   }
 }

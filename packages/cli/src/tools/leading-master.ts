@@ -30,7 +30,7 @@ export async function leadingMaster(master: string, look: LookForMaster): Promis
     const { address, family } = await lookup(hostname.replace(/^\[|\]$/g, ""), { order: "ipv4first" });
     return `${family === 6 ? `[${address}]` : address}:${port === "" ? "80" : port}`;
   } catch {
-    throw new CommandError(`${look.program}: the host ${hostname} of "${text}" has no address: no name server knows it`);
+    throw new CommandError(`${look.program}: cannot resolve the host name ${hostname} in "${text}"`);
   }
 }
 
@@ -48,7 +48,7 @@ function readAddress(master: string): string {
   try {
     return readTextFile(path).trim();
   } catch (error) {
-    throw new CommandError(`The master's address can't be read from ${path}: ${(error as Error).message}`);
+    throw new CommandError(`Cannot read the master's address from ${path}: ${(error as Error).message}`);
   }
 }
 
@@ -61,7 +61,7 @@ async function electedMaster(url: string, { program, timeoutMs, tell = () => {} 
   const shown = url.replace(/^zk:\/\/[^/@]*@/, "zk://");
   const waited = `within ${timeoutMs / 1_000} s`;
   throw new CommandError(
-    `No master leads at ${shown}, or no ZooKeeper answered ${waited}: look whether both run (--timeout=30secs waits longer)`,
+    `No leading master found at ${shown} ${waited}. Check that ZooKeeper and a master are running, or wait longer with --timeout=30secs`,
     nobodyLeadsStatus,
   );
 }

@@ -8,8 +8,8 @@ import { leadingMasterUrl } from "./leading-master.ts";
 /** What `mesos-cat` and `mesos-tail` are asked for. */
 export const sandboxFileOptions = {
   master: "host:port, zk://… or file://…",
-  framework: "the framework's id",
-  task: "the task's id",
+  framework: "framework ID",
+  task: "task ID",
   file: "path in the sandbox, such as stdout",
 } as const;
 
@@ -20,10 +20,9 @@ export async function sandboxFile(program: string, { master, framework, task, fi
   const url = await leadingMasterUrl(master, { program, timeoutMs: 5_000 });
   const asked = await ask<ClusterState>(`${url}/api/v1`, "--master", { type: "GET_STATE" });
   if (asked.kind !== "found")
-    throw new CommandError(asked.kind === "failed" ? asked.message : `${shownUrl(url)} is no Mesos master`);
+    throw new CommandError(asked.kind === "failed" ? asked.message : `${shownUrl(url)} is not a Mesos master`);
   const found = tasksOf(asked.answer).find(({ id, frameworkId }) => id === task && frameworkId === framework);
-  if (!found)
-    throw new CommandError(`The master knows no task ${task} of framework ${framework}: mesolite ps -a lists what there is`);
+  if (!found) throw new CommandError(`Task ${task} of framework ${framework} not found. Run "mesolite ps -a" to list all tasks`);
   const opened = logFile(found, file, { master: url });
   if (!(await opened.exists())) throw new CommandError(`${file}: No such file or directory in the sandbox of ${task}`);
   return opened;

@@ -55,7 +55,7 @@ export async function taskUsages(
   const url = await leadingMasterUrl(master, look);
   const asked = await ask<WireState>(`${url}/master/state`, "--master", undefined, timeoutMs);
   if (asked.kind !== "found")
-    throw new CommandError(asked.kind === "failed" ? asked.message : `${shownUrl(url)} is no Mesos master`);
+    throw new CommandError(asked.kind === "failed" ? asked.message : `${shownUrl(url)} is not a Mesos master`);
   const { frameworks, slaves } = asked.answer;
   const all = frameworks.flatMap((framework) => framework.tasks.map((task) => ({ framework, task })));
   const busy = slaves.flatMap((agent) => {
@@ -85,7 +85,7 @@ async function measuredBy(
 ): Promise<ReadonlyMap<string, Statistics>> {
   const asked = await ask<readonly Measured[]>(`${url}/monitor/statistics`, "--master", undefined, timeoutMs);
   if (asked.kind !== "found") {
-    tell(`The agent at ${shownUrl(url)} does not say what its tasks use`);
+    tell(`The agent at ${shownUrl(url)} did not report resource usage`);
     return new Map();
   }
   return new Map(asked.answer.map((one) => [`${one.framework_id} ${one.executor_id}`, one.statistics]));

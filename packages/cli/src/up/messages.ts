@@ -28,7 +28,7 @@ export function farewell(running: number | undefined, dir: string): string {
   const tasks = running === undefined ? "Its tasks keep" : running === 1 ? "1 task keeps" : `${running} tasks keep`;
   const own = dir === defaultUpOptions.dir ? [] : ["--dir", dir];
   const [up, down] = [commandLine("up", process.argv.slice(3)), commandLine("down", own)];
-  return `\nMesolite is down. ${tasks} running.\n  ${up}   finds what runs again\n  ${down}   ends it\n`;
+  return `\nMesolite is down. ${tasks} running.\n  ${up}   restarts the cluster and recovers running tasks\n  ${down}   stops all tasks\n`;
 }
 
 function commandLine(command: string, words: readonly string[]): string {

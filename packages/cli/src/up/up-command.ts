@@ -14,8 +14,9 @@ type Typed = Pick<UpOptions, "dir" | "masterPort" | "agentPort" | "marathonPort"
 };
 
 const moreHelp = `
-Any flag of mesos-master, mesos-agent and marathon may follow, as --name=value. It goes to every daemon that has it; --master.NAME,
---agent.NAME and --marathon.NAME go to one. Their own --help lists them. "up" sets the directories and ports itself.
+You can add any flag of mesos-master, mesos-agent or marathon as --name=value; see the --help of those programs. A flag is
+passed to every daemon that supports it. To pass it to one daemon only, use --master.NAME, --agent.NAME or --marathon.NAME.
+"up" sets the directories and ports itself.
 
   mesolite up --resources="cpus:4;mem:4096" --attributes=rack:a
   mesolite up -- --offer_timeout=5secs --max_instances_per_offer=20
@@ -26,7 +27,7 @@ Any flag of mesos-master, mesos-agent and marathon may follow, as --name=value. 
 export function addUpCommands(program: Command): void {
   const up = program
     .command("up")
-    .usage("[options] [--] [flags of the daemons]")
+    .usage("[options] [--] [daemon flags]")
     .description("Run a whole cluster on this machine: a master, agents and Marathon in one process, on 127.0.0.1")
     .addHelpText("after", moreHelp)
     // Flags of the daemons. `--` before them is taken and not needed: npm keeps the first one for itself.
@@ -34,17 +35,17 @@ export function addUpCommands(program: Command): void {
     .allowExcessArguments();
   for (const option of [...options, ...agentOptions]) up.addOption(option);
   up.action((typed: Typed) => report(() => runUp({ ...defaultUpOptions, ...typed, flags: flagsOf(typed, up.args) })));
-  const down = program.command("down").description("End the tasks that a stopped `up` left running");
+  const down = program.command("down").description("Stop the tasks that are still running after `up` has exited");
   down.addOption(options[0] as Option);
   down.action((typed: Pick<Typed, "dir">) => report(() => runDown({ ...defaultUpOptions, ...typed })));
 }
 
 const options: readonly Option[] = [
-  new Option("--dir <path>", "what the cluster remembers and writes").default(defaultUpOptions.dir).env("MESOLITE_DIR"),
+  new Option("--dir <path>", "directory for the cluster's state and logs").default(defaultUpOptions.dir).env("MESOLITE_DIR"),
   portOption("--master-port <port>", "port of the master", defaultUpOptions.masterPort, "MESOLITE_MASTER_PORT"),
   portOption("--agent-port <port>", "port of the first agent", defaultUpOptions.agentPort, "MESOLITE_AGENT_PORT"),
   portOption("--marathon-port <port>", "port of Marathon", defaultUpOptions.marathonPort, "MESOLITE_MARATHON_PORT"),
-  new Option("--agents <count>", "how many agents share this machine")
+  new Option("--agents <count>", "number of agents on this machine")
     .default(defaultUpOptions.agents)
     .env("MESOLITE_AGENTS")
     .argParser(wholeNumber(1, maxUpAgents)),
@@ -52,9 +53,9 @@ const options: readonly Option[] = [
 
 /** Flags of the agents that are asked for often enough to stand in the help. */
 const agentOptions: readonly Option[] = [
-  new Option("--resources <list>", "what each agent has, such as cpus:4;mem:4096; the machine's by default"),
+  new Option("--resources <list>", "resources of each agent, such as cpus:4;mem:4096; default: those of the machine"),
   new Option("--attributes <list>", "attributes of the agents, such as rack:a;ssd:yes"),
-  new Option("--cgroups_root <name>", "cgroup below which tasks are limited"),
+  new Option("--cgroups_root <name>", "parent cgroup for the resource limits of tasks"),
 ];
 
 function flagsOf(typed: Typed, rest: readonly string[]): readonly string[] {
@@ -101,6 +102,6 @@ async function runUp(options: UpOptions): Promise<void> {
 async function runDown(options: UpOptions): Promise<void> {
   const { endTasks } = await import("@mesolite/cluster/stop-tasks");
   const ended = await endTasks(options);
-  writeOut(ended === 1 ? "1 task was ended.\n" : `${ended} tasks were ended.\n`);
+  writeOut(ended === 1 ? "Stopped 1 task.\n" : `Stopped ${ended} tasks.\n`);
   process.exit(0);
 }

@@ -27,7 +27,7 @@ States:
     .option("--json", "print the list as JSON")
     .action((app: string | undefined, options: Parameters<typeof listVolumes>[1]) => report(() => listVolumes(app, options)));
   addAddresses(addYesOption(volumes.command("delete <id...>").aliases(["remove", "rm"])))
-    .description("destroy volumes and their data; a unique prefix of an id is enough")
+    .description("destroy volumes and their data; a unique ID prefix is enough")
     .option("--no-wait", "exit as soon as Marathon has accepted the request")
     .action((ids: readonly string[], options: Parameters<typeof deleteVolumes>[1]) => report(() => deleteVolumes(ids, options)));
 }

@@ -68,7 +68,7 @@ export async function deleteVolumes(
 function volumeNamed(name: string, volumes: readonly Volume[]): Volume {
   const isPrefix = (id: string): boolean => name.length >= minPrefixLength && id.startsWith(name);
   const [found, ...others] = volumes.filter(({ id, persistenceId }) => persistenceId === name || id === name || isPrefix(id));
-  if (!found) throw new CommandError(`There is no volume ${name}. "mesolite volumes" lists their ids.`);
-  if (others.length > 0) throw new CommandError(`${others.length + 1} volume ids begin with ${name}. Give the whole id.`);
+  if (!found) throw new CommandError(`Volume ${name} not found. Run "mesolite volumes" to list volume IDs.`);
+  if (others.length > 0) throw new CommandError(`${others.length + 1} volume IDs begin with ${name}. Specify the full ID.`);
   return found;
 }

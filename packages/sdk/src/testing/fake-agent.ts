@@ -243,7 +243,7 @@ function callProblem({ executor_id, framework_id, type, update }: executor.Call)
   if (framework_id.value !== ids.framework_id.value) return "Framework cannot be found";
   if (executor_id.value !== ids.executor_id.value) return "Executor cannot be found";
   if (type !== "UPDATE") return undefined;
-  if (update?.status.uuid?.length !== 16) return "an update needs a status with a uuid of 16 bytes";
-  if (update.status.source !== "SOURCE_EXECUTOR") return "an executor's update has the source SOURCE_EXECUTOR";
-  return update.status.state === "TASK_STAGING" ? "TASK_STAGING is not for executors to say" : undefined;
+  if (update?.status.uuid?.length !== 16) return "an update requires a status with a 16-byte uuid";
+  if (update.status.source !== "SOURCE_EXECUTOR") return "an update from an executor must have the source SOURCE_EXECUTOR";
+  return update.status.state === "TASK_STAGING" ? "an executor must not send TASK_STAGING" : undefined;
 }

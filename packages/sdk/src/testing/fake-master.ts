@@ -61,7 +61,7 @@ class RecordingMaster implements FakeMaster {
   }
 
   send(event: scheduler.Event): void {
-    if (!this.#stream) throw new Error("nobody is subscribed to the fake master");
+    if (!this.#stream) throw new Error("no scheduler is subscribed to the fake master");
     const { response, isJson } = this.#stream;
     writeChunks(response, [encodeRecord(isJson ? encodeUtf8(scheduler.Event.toJsonText(event)) : scheduler.Event.encode(event))]);
   }

@@ -60,7 +60,7 @@ export class InProcessClient implements SchedulerClient {
     const problem = schedulerCallProblem(sent);
     if (problem !== undefined) return { kind: "refused", status: 400, message: problem };
     const reply = await this.#master.ask({ kind: "schedulerCall", requestId: this.#master.newId(), streamId, call: sent });
-    if (!reply) return { kind: "failed", message: "the master ended before it answered" };
+    if (!reply) return { kind: "failed", message: "the master stopped before it responded" };
     if (reply.status < 300) return { kind: "accepted" };
     return { kind: "refused", status: reply.status, message: reply.body ?? `HTTP ${reply.status}` };
   }
@@ -92,7 +92,7 @@ export class InProcessClient implements SchedulerClient {
       closed: () => this.#later(() => this.#disconnected(streamId, "the master closed the stream")),
     };
     if (!this.#master.subscribe(end, { streamId, frameworkId: call.framework_id?.value, subscribe: call.subscribe }))
-      this.#later(() => this.#disconnected(streamId, "nobody leads"));
+      this.#later(() => this.#disconnected(streamId, "no master is leading"));
   }
 
   /** The master is in the middle of a step: handlers, which may call it, run after that, in order. */

@@ -70,7 +70,7 @@ test("its agents are registered when it is there", async () => {
 });
 
 test("several masters are refused in a sentence", async () => {
-  await expect(testCluster({ masters: 3 as 1 })).rejects.toThrow("masters: 3: test clusters have exactly one master so far");
+  await expect(testCluster({ masters: 3 as 1 })).rejects.toThrow("masters: 3: only one master is supported");
   await expect(testCluster({ agents: -1 })).rejects.toThrow("agents: -1: expected a whole number from 0 to 1000");
 });
 
@@ -257,7 +257,7 @@ test("a cluster that can't start closes what it had opened", async () => {
 test("time can't pass twice at once", async () => {
   const cluster = await open();
   const first = cluster.advance("1s");
-  await expect(cluster.advance("1s")).rejects.toThrow("virtual time passes already");
+  await expect(cluster.advance("1s")).rejects.toThrow("virtual time is already advancing");
   await first;
 });
 
@@ -281,7 +281,7 @@ test("says what did not come true, and when it gave up", async () => {
   const cluster = await open();
   const beforeMs = cluster.nowMs;
   await expect(cluster.until(() => cluster.agents.length === 2, "30s")).rejects.toThrow(
-    /within 30s .*cluster\.agents\.length === 2/,
+    /timed out after 30s .*cluster\.agents\.length === 2/,
   );
   expect(cluster.nowMs).toBe(beforeMs + 30_000);
 });

@@ -56,9 +56,7 @@ const noteBound = 60;
 export async function testCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   const masters: number = options.masters ?? 1;
   if (masters !== 1)
-    throw new RangeError(
-      `testCluster: masters: ${masters}: test clusters have exactly one master so far; leave it out or give 1`,
-    );
+    throw new RangeError(`testCluster: masters: ${masters}: only one master is supported; omit the option or set it to 1`);
   const cluster = new TestCluster(options);
   await cluster.open();
   return cluster;
@@ -174,7 +172,7 @@ export class TestCluster {
     if (await this.#run(endMs, condition)) return;
     const last = this.#notes.slice(-12).join("\n  ");
     throw new Error(
-      `within ${within} of virtual time this did not come true: ${String(condition)}\nThe cluster's last lines:\n  ${last}`,
+      `timed out after ${within} of virtual time waiting for: ${String(condition)}\nLast lines of the cluster log:\n  ${last}`,
     );
   }
 
@@ -193,7 +191,7 @@ export class TestCluster {
     const request = { method: "GET", path: pathname, url: pathname + search, query: new Map(searchParams), headers: {} };
     const answer = found && answerRoute(found, { ...request, body: new Uint8Array(0), requestId: "" }, this.#master.context());
     if (answer?.kind !== "reply" || answer.status !== 200 || answer.body instanceof Uint8Array)
-      throw new Error(`GET ${path}: the master answers no JSON to this`);
+      throw new Error(`GET ${path}: the master's response is not JSON`);
     return JSON.parse([...(answer.body as Iterable<string>)].join(""));
   }
 
@@ -253,7 +251,7 @@ export class TestCluster {
 
   /** @returns whether the condition came true by `endMs`; else it is `endMs` now */
   async #run(endMs: number, condition: () => boolean | Promise<boolean>): Promise<boolean> {
-    if (this.#isAdvancing) throw new Error("virtual time passes already: await the advance() or until() before the next");
+    if (this.#isAdvancing) throw new Error("virtual time is already advancing: await the previous advance() or until() first");
     this.#isAdvancing = true;
     try {
       let { said } = this.#quiescence;
@@ -293,7 +291,7 @@ export class TestCluster {
 
   #machineOf(agent: TestAgent): Machine {
     const machine = this.#machines.find((candidate) => candidate === agent);
-    if (!machine) throw new TypeError("this is no agent of this cluster: take one of cluster.agents");
+    if (!machine) throw new TypeError("this agent does not belong to this cluster: use one of cluster.agents");
     return machine;
   }
 

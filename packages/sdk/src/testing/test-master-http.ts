@@ -66,7 +66,7 @@ async function perform(
     case "subscribe":
       return subscribe(master, quiescence, request, result);
     case "subscribeToEvents":
-      if (result.format === "lines") throw new HttpError(501, "A test cluster has no web pages");
+      if (result.format === "lines") throw new HttpError(501, "A test cluster has no web UI");
       return subscribeToEvents(master, request, result.format);
     case "setLoggingLevel":
     case "files":

@@ -213,14 +213,14 @@ export class TestMaster {
       case "logPeer":
         return note(`master warn: ${effect.message}`);
       case "exit":
-        throw new Error(`the master of the test cluster ended: ${effect.message}`);
+        throw new Error(`the master of the test cluster exited: ${effect.message}`);
       case "authenticate":
       case "endAuthentication":
         throw new InvariantError(`${effect.kind}: the test cluster has no credentials`);
       case "persist":
       case "setTimer":
       case "clearTimer":
-        throw new InvariantError(`${effect.kind} is the driver's`);
+        throw new InvariantError(`${effect.kind} must be handled by the driver`);
       default:
         return unreachable(effect);
     }

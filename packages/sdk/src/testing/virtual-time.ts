@@ -8,12 +8,12 @@ const shortUnits: Readonly<Record<string, string>> = { s: "secs", m: "mins", min
 /** @throws TypeError when it is no duration, or less than nothing */
 export function virtualMs(time: VirtualTime): number {
   const ms = typeof time === "number" ? time : textMs(time);
-  if (!Number.isFinite(ms) || ms < 0) throw new TypeError(`expected a time of at least 0 ms, got ${time}`);
+  if (!Number.isFinite(ms) || ms < 0) throw new TypeError(`expected a duration of at least 0 ms, got ${time}`);
   return Math.round(ms);
 }
 
 function textMs(text: string): number {
   const parsed = parseDurationMs(text.replace(/[a-z]+\s*$/, (unit) => shortUnits[unit.trim()] ?? unit));
-  if (!parsed.ok) throw new TypeError(`expected milliseconds, or a text such as "75s", "5m" or "10mins", got "${text}"`);
+  if (!parsed.ok) throw new TypeError(`expected milliseconds, or a string such as "75s", "5m" or "10mins", got "${text}"`);
   return parsed.value;
 }
