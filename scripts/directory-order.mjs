@@ -87,6 +87,26 @@ export const directoryOrder = {
     "marathon.ts",
     "index.ts",
   ],
+  sim: [
+    "violation.ts",
+    // Simulated infrastructure: clock, network, disks, ZooKeeper and containers.
+    "platform/",
+    "coordinator/",
+    "containers/",
+    "coverage/",
+    // The cluster: its checks, its daemons and their clients.
+    "invariants/",
+    "nodes/",
+    "workloads/",
+    "invariant-watch.ts",
+    "world.ts",
+    // A run of one seed, and of many.
+    "faults/",
+    "final-checks.ts",
+    "run-seed.ts",
+    "batch.ts",
+    "index.ts",
+  ],
 };
 
 /**

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type Batch, mergeBatches, rareCells, summarise } from "./batch.ts";
 import { machines, reachableCells, shareOfCells } from "./coverage/reachable-cells.ts";
-import { faultKinds } from "./faults.ts";
+import { faultKinds } from "./faults/fault-phase.ts";
 
 const cells = reachableCells();
 

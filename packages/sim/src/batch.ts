@@ -1,5 +1,5 @@
 import { reachableCells, shareOfCells } from "./coverage/reachable-cells.ts";
-import { type Fault, faultKinds } from "./faults.ts";
+import { type Fault, faultKinds } from "./faults/fault-phase.ts";
 import { runSeed, SeedFailure, type SeedReport } from "./run-seed.ts";
 
 /** What many seeds did together. Plain data: it goes between processes. */

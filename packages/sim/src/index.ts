@@ -2,8 +2,8 @@ export { type Batch, mergeBatches, rareCells, runSeeds, summarise } from "./batc
 export { runSeed, SeedFailure, type SeedReport } from "./run-seed.ts";
 export { type Shape, World } from "./world.ts";
 // What test clusters of the SDK are made of.
-export { AgentNode } from "./agent-node.ts";
-export { EventQueue } from "./event-queue.ts";
-export type { ScriptOf } from "./scripted-host.ts";
-export { addressOf, SimulatedNetwork } from "./simulated-network.ts";
-export { SimulatedProcess } from "./simulated-process.ts";
+export { AgentNode } from "./nodes/agent-node.ts";
+export { EventQueue } from "./platform/event-queue.ts";
+export type { ScriptOf } from "./containers/scripted-host.ts";
+export { addressOf, SimulatedNetwork } from "./platform/simulated-network.ts";
+export { SimulatedProcess } from "./platform/simulated-process.ts";

@@ -1,37 +1,30 @@
-import type { AgentNode } from "./agent-node.ts";
-import { AcknowledgedEnds } from "./acknowledged-writes.ts";
-import type { Amounts } from "./amounts.ts";
-import { AnnouncedDeployments } from "./announced-deployments.ts";
-import { checkMachine, checkOnce, checkResources, type Free, UpdateHistory } from "./invariants.ts";
-import { checkExecutors } from "./executors/executor-invariants.ts";
-import { StoredUpdates } from "./executors/stored-updates.ts";
-import { checkReservations, isHeldAgain } from "./kept-volumes.ts";
-import { checkDrains, checkUncheckpointed, checkInverseOffers } from "./machine-operator.ts";
-import type { MarathonNode } from "./marathon-node.ts";
-import { checkOnePerAgent } from "./covered-agents.ts";
-import type { MarathonOperator } from "./marathon-operator.ts";
-import type { MasterNode } from "./master-node.ts";
-import type { MasterOperator } from "./master-operator.ts";
-import { checkOfferBans } from "./offer-bans.ts";
-import { OperationHistory } from "./operation-history.ts";
-import { OverdueDeployments } from "./overdue-deployments.ts";
-import { OverbookedAgents } from "./overbooked-agents.ts";
-import { checkOverCapacity, liveTaskIds, taskIds } from "./over-capacity.ts";
-import { RegistryWrites } from "./registry-writes.ts";
-import { checkRoleLimits } from "./role-limits.ts";
 import type { MarathonEvent, MarathonState } from "@mesolite/marathon";
 import type { Master, MasterEvent } from "@mesolite/master";
 import type { Resources } from "@mesolite/resources";
 import type { TaskID } from "@mesolite/wire";
-import { AutomaticRollbacks, PausedCanaries } from "./rollout-invariants.ts";
+import { AcknowledgedEnds } from "./invariants/acknowledged-writes.ts";
+import type { Amounts } from "./invariants/amounts.ts";
+import { AnnouncedDeployments } from "./invariants/announced-deployments.ts";
+import { checkOnePerAgent } from "./invariants/covered-agents.ts";
+import { checkExecutors } from "./invariants/executor-invariants.ts";
+import { checkReservations, isHeldAgain } from "./invariants/kept-volumes.ts";
+import { checkOfferBans } from "./invariants/offer-bans.ts";
+import { OperationHistory } from "./invariants/operation-history.ts";
+import { checkOverCapacity, liveTaskIds, taskIds } from "./invariants/over-capacity.ts";
+import { OverbookedAgents } from "./invariants/overbooked-agents.ts";
+import { OverdueDeployments } from "./invariants/overdue-deployments.ts";
+import { RegistryWrites } from "./invariants/registry-writes.ts";
+import { checkRoleLimits } from "./invariants/role-limits.ts";
+import { AutomaticRollbacks, PausedCanaries } from "./invariants/rollout-invariants.ts";
+import { StoredUpdates } from "./invariants/stored-updates.ts";
+import { checkMachine, checkOnce, checkResources, type Free, UpdateHistory } from "./invariants/tasks-and-resources.ts";
+import type { AgentNode } from "./nodes/agent-node.ts";
+import type { MarathonNode } from "./nodes/marathon-node.ts";
+import type { MasterNode } from "./nodes/master-node.ts";
+import { checkDrains, checkUncheckpointed, checkInverseOffers } from "./workloads/machine-operator.ts";
+import type { Operators } from "./workloads/operators.ts";
 
 const nothing: Resources = [];
-
-/** Those whose writes must be there after any crash. */
-export interface Operators {
-  readonly master: MasterOperator;
-  readonly marathon: MarathonOperator;
-}
 
 /** Looks at a world after every step of its daemons, with what it has to remember for that. @throws Violation from everything that it is told */
 export class InvariantWatch {

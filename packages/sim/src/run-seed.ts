@@ -1,11 +1,11 @@
 import { type ContainerSpec, Random } from "@mesolite/base";
 import { appIdOfTask } from "@mesolite/marathon";
-import { checkExecutorsKept } from "./executors/executor-invariants.ts";
-import { beRough, type Fault, faultKinds } from "./faults.ts";
-import type { MarathonOperator } from "./marathon-operator.ts";
-import type { MasterOperator } from "./master-operator.ts";
-import { checkSettled, resolveLostData, countInVain } from "./settled.ts";
-import { checkKept, heldUpApps } from "./wanted-apps.ts";
+import { beRough, type Fault, faultKinds } from "./faults/fault-phase.ts";
+import { checkSettled, resolveLostData, countInVain } from "./final-checks.ts";
+import { checkExecutorsKept } from "./invariants/executor-invariants.ts";
+import { checkKept, heldUpApps } from "./invariants/wanted-apps.ts";
+import type { MarathonOperator } from "./workloads/marathon-operator.ts";
+import type { MasterOperator } from "./workloads/master-operator.ts";
 import { type Shape, World } from "./world.ts";
 
 /** What one seed did. */

@@ -1,14 +1,14 @@
 import { type Random, sameBytes } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
-import type { EventQueue } from "../event-queue.ts";
-import { ProcessClock } from "../process-clock.ts";
-import type { Term } from "../simulated-process.ts";
+import type { EventQueue } from "../platform/event-queue.ts";
+import { ProcessClock } from "../platform/process-clock.ts";
+import type { Term } from "../platform/simulated-process.ts";
+import { Stoppable } from "../platform/stoppable.ts";
 import { checkLeads, leadingNodeOf } from "./leads.ts";
 import { SimCandidacy } from "./sim-candidacy.ts";
 import type { SimEnsemble } from "./sim-ensemble.ts";
 import { type SessionFaults, SimSession } from "./sim-session.ts";
 import { SimStore } from "./sim-store.ts";
-import { Stoppable } from "./stoppable.ts";
 
 /** A place in the ensemble for the daemons of one kind. */
 export interface Group {

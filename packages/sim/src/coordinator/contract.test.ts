@@ -8,8 +8,9 @@ import {
   type StoreWorld,
 } from "@mesolite/coordination";
 import { describe, expect, test } from "vitest";
-import { EventQueue } from "../event-queue.ts";
-import { ProcessClock } from "../process-clock.ts";
+import { EventQueue } from "../platform/event-queue.ts";
+import { ProcessClock } from "../platform/process-clock.ts";
+import { Stoppable } from "../platform/stoppable.ts";
 import { type Group, newGroup } from "./contender.ts";
 import { checkLeads } from "./leads.ts";
 import { SimCandidacy } from "./sim-candidacy.ts";
@@ -17,7 +18,6 @@ import { SimEnsemble } from "./sim-ensemble.ts";
 import { watchLeader } from "./sim-membership.ts";
 import { SimSession } from "./sim-session.ts";
 import { SimStore } from "./sim-store.ts";
-import { Stoppable } from "./stoppable.ts";
 
 /** Some requests break their connection: the contract holds all the same. */
 const resetRates = [0, 0.2];

@@ -1,10 +1,10 @@
 import type { Random } from "@mesolite/base";
-import type { EventQueue } from "../event-queue.ts";
-import { ProcessClock } from "../process-clock.ts";
+import type { EventQueue } from "../platform/event-queue.ts";
+import { ProcessClock } from "../platform/process-clock.ts";
+import { Stoppable } from "../platform/stoppable.ts";
 import type { Group } from "./contender.ts";
 import { watchLeader } from "./sim-membership.ts";
 import { SimSession } from "./sim-session.ts";
-import { Stoppable } from "./stoppable.ts";
 
 export interface FollowerParts {
   readonly group: Group;

@@ -1,5 +1,5 @@
 import { FakeTree } from "@mesolite/zookeeper/testing";
-import type { EventQueue } from "../event-queue.ts";
+import type { EventQueue } from "../platform/event-queue.ts";
 
 /** What a multi did: all of it, or nothing; then the error number of each change. */
 export type Committed = ReturnType<FakeTree["commit"]>;

@@ -1,9 +1,9 @@
 import type { Random } from "@mesolite/base";
 import { Heartbeat } from "@mesolite/zookeeper";
-import type { EventQueue } from "../event-queue.ts";
-import type { ProcessClock } from "../process-clock.ts";
+import type { EventQueue } from "../platform/event-queue.ts";
+import type { ProcessClock } from "../platform/process-clock.ts";
+import type { Stoppable } from "../platform/stoppable.ts";
 import type { SimEnsemble } from "./sim-ensemble.ts";
-import type { Stoppable } from "./stoppable.ts";
 
 /** `unknown`: the connection broke after it was sent. `ended`: the session is over; a new one begins by itself. */
 export type Outcome<T> =

@@ -1,0 +1,100 @@
+import { type Exit, Random } from "@mesolite/base";
+import { encodeUtf8, type TaskStatus } from "@mesolite/wire";
+import { expect, test } from "vitest";
+import { EventQueue } from "../platform/event-queue.ts";
+import type { ExecutorManners } from "./executor-manners.ts";
+import { ExecutorProcess, recoveryTimeoutMs, type Unacknowledged } from "./executor-process.ts";
+
+const good: ExecutorManners = {
+  registersAfterMs: 10,
+  diesAfterMs: undefined,
+  diesTelling: undefined,
+  idleMs: undefined,
+  leavesEveryMs: undefined,
+  claimsOthers: false,
+  ignoresKills: false,
+  hangsInShutdown: false,
+};
+
+/** An executor that has subscribed, and all that it said and did. */
+function start(manners: Partial<ExecutorManners> = {}) {
+  const queue = new EventQueue(0);
+  const said: string[] = [];
+  const statuses: TaskStatus[] = [];
+  const subscriptions: Unacknowledged[] = [];
+  const exits: Exit[] = [];
+  const process: ExecutorProcess = new ExecutorProcess(
+    {
+      queue,
+      random: new Random(1),
+      manners: { ...good, ...manners },
+      exit: (exit) => {
+        exits.push(exit);
+        process.ended();
+      },
+      neighbours: () => ["other"],
+      acknowledged: () => {},
+    },
+    () => ({
+      subscribe: (unacknowledged) => void subscriptions.push(unacknowledged),
+      update: (status) => {
+        statuses.push(status);
+        said.push(`${status.task_id.value} ${status.state}`);
+      },
+      speak: () => {},
+      leave: () => {},
+      end: () => {},
+    }),
+  );
+  const run = (ms: number): void => {
+    const untilMs = queue.nowMs + ms;
+    while (queue.runNext(untilMs));
+  };
+  const launch = (id: string, script: string): void =>
+    process.hear({
+      type: "LAUNCH",
+      launch: { task: { name: id, task_id: { value: id }, agent_id: { value: "s" }, data: encodeUtf8(script) } },
+    });
+  run(10);
+  process.hear({ type: "SUBSCRIBED" });
+  return { process, said, statuses, subscriptions, exits, run, launch };
+}
+
+test("it tells of its tasks until it is acknowledged", () => {
+  const { process, said, statuses, run, launch } = start();
+  launch("a", "finish 1000");
+  run(15_000);
+  expect(said).toEqual(["a TASK_RUNNING", "a TASK_FINISHED", "a TASK_RUNNING", "a TASK_FINISHED"]);
+  for (const { task_id, uuid = new Uint8Array() } of statuses.slice(0, 2))
+    process.hear({ type: "ACKNOWLEDGED", acknowledged: { task_id, uuid } });
+  run(30_000);
+  expect(said).toHaveLength(4);
+});
+
+test("it comes back with what was not acknowledged, or gives its agent up", () => {
+  const { process, subscriptions, exits, run, launch } = start();
+  launch("a", "run");
+  process.disconnected();
+  run(2_000);
+  expect(subscriptions.at(-1)).toMatchObject({ tasks: [{ name: "a" }], updates: [{ state: "TASK_RUNNING" }] });
+  run(recoveryTimeoutMs);
+  expect(exits).toEqual([{ kind: "exited", code: 1 }]);
+});
+
+test("its manners decide what goes wrong", () => {
+  const liar = start({ claimsOthers: true });
+  liar.run(11_000);
+  expect(new Set(liar.said)).toEqual(new Set(["other TASK_FAILED"]));
+  const fragile = start({ diesTelling: "before" });
+  fragile.launch("a", "finish 5");
+  fragile.run(10);
+  expect(fragile.said).toEqual(["a TASK_RUNNING"]);
+  expect(fragile.exits).toHaveLength(1);
+  const deaf = start({ hangsInShutdown: true, ignoresKills: true });
+  deaf.launch("a", "run");
+  deaf.process.hear({ type: "KILL", kill: { task_id: { value: "a" } } });
+  deaf.process.hear({ type: "SHUTDOWN" });
+  deaf.run(10_000);
+  expect(deaf.process.running).toEqual(["a"]);
+  expect(deaf.exits).toEqual([]);
+});

@@ -1,0 +1,56 @@
+import { type ContainerSpec, Random } from "@mesolite/base";
+import { expect, test } from "vitest";
+import { EventQueue } from "../platform/event-queue.ts";
+import { ScriptedHost } from "./scripted-host.ts";
+
+const group = { containerId: "group", command: { kind: "none" } } as ContainerSpec;
+const member = (containerId: string, value = "run", parent = "group") =>
+  ({ containerId, parent, command: { kind: "shell", value } }) as ContainerSpec;
+
+/** A machine with these containers, each launched when the one before it runs, and what its agent hears. */
+function machine(...specs: readonly ContainerSpec[]) {
+  const queue = new EventQueue(0);
+  const heard: string[] = [];
+  const host = new ScriptedHost(queue, new Random(1), {
+    started: (id) => void heard.push(`${id} started`),
+    exited: (id, exit) => void heard.push(`${id} ${exit.kind}`),
+    launchFailed: (id) => void heard.push(`${id} failed`),
+  });
+  const run = (): void => {
+    while (queue.runNext(queue.nowMs + 60_000));
+  };
+  for (const spec of specs) {
+    host.launch(spec);
+    run();
+  }
+  return { host, heard, run };
+}
+
+test("what is nested ends before the container around it, whoever ends that", () => {
+  for (const end of ["kill", "destroy"] as const) {
+    const { host, heard, run } = machine(group, member("a"), member("b"));
+    if (end === "kill") host.kill("group", "SIGTERM");
+    else host.destroy("group");
+    run();
+    expect(heard.slice(3).sort()).toEqual(["a signaled", "b signaled", "group signaled"]);
+    expect(heard.at(-1)).toBe("group signaled");
+    expect(host.alive()).toEqual([]);
+  }
+});
+
+test("a container without a command goes on without the nested ones, and takes no more when it is over", () => {
+  const { host, heard, run } = machine(group, member("a", "finish 5"));
+  expect(host.alive()).toEqual([group]);
+  host.kill("group", "SIGKILL");
+  host.launch(member("late"));
+  run();
+  expect(heard).toEqual(["group started", "a started", "a exited", "group signaled", "late failed"]);
+});
+
+test("a restarted agent finds what it knows, and the rest is ended with all that is nested in it", () => {
+  const { host } = machine(group, member("a"), { ...member("b"), parent: undefined } as unknown as ContainerSpec);
+  expect(host.recover([member("a")])).toEqual([
+    { containerId: "a", state: { kind: "exited", exit: { kind: "signaled", signal: 9 } } },
+  ]);
+  expect(host.alive()).toEqual([]);
+});

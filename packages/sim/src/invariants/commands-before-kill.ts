@@ -1,0 +1,42 @@
+import type { ExecutorRecord, TaskRun } from "@mesolite/agent";
+import { beforeKillLabel, type CheckProbe, type CheckResult, type Random } from "@mesolite/base";
+import { Violation } from "../violation.ts";
+
+/** What apps of some worlds have for their end: a command that takes so many ms and ends with this status, or of which nobody ever hears again. */
+export function drawBeforeKill(random: Random): { readonly cmd: string; readonly timeoutSeconds: number } {
+  const cmd = random.chance(0.2) ? "vanish" : `leave ${random.int(40_000)} ${random.pick([0, 0, 1])}`;
+  return { cmd, timeoutSeconds: 1 + random.int(45) };
+}
+
+/** Of one machine: which containers' commands before the kill have begun. They outlive the agent, and so does this. */
+export class CommandsBeforeKill {
+  readonly #begun = new Set<string>();
+
+  /** @returns when it ends, and how; undefined: it is no such command, or nobody ever tells */
+  begin(
+    containerId: string,
+    probe: CheckProbe,
+    timeoutMs: number,
+  ): { readonly inMs: number; readonly result: CheckResult } | undefined {
+    if (!isBeforeKill(probe) || probe.command.kind !== "shell") return undefined;
+    this.#begun.add(containerId);
+    const [word, ms = "0", code = "0"] = probe.command.value.split(" ");
+    if (word !== "leave") return undefined;
+    if (Number(ms) > timeoutMs) return { inMs: timeoutMs, result: { kind: "failed", message: "it takes too long" } };
+    return { inMs: Number(ms), result: { kind: "command", exitCode: Number(code) } };
+  }
+
+  /** Its agent sends SIGTERM to a container. @throws Violation where its command should have run first, and nobody says why it has not */
+  checkTerminated(owner: TaskRun | ExecutorRecord | undefined, isDraining: boolean): void {
+    if (!owner || !("task" in owner) || !owner.kill || owner.startedAtMs === undefined) return;
+    const { kill, containerId, startedAtMs, task } = owner;
+    const hasCommand = task.info.labels?.labels?.some(({ key }) => key === beforeKillLabel) ?? false;
+    const isOrderly = (kill.cause === "requested" || kill.cause === "unhealthy") && kill.startedAtMs > startedAtMs;
+    if (!hasCommand || !isOrderly || isDraining || kill.commandProblem !== undefined || this.#begun.has(containerId)) return;
+    throw new Violation("before the kill", `task ${task.info.task_id.value} is killed without the command that it has for this`);
+  }
+}
+
+export function isBeforeKill(probe: CheckProbe): probe is Extract<CheckProbe, { kind: "command" }> {
+  return probe.kind === "command" && probe.keepsOutput === true;
+}

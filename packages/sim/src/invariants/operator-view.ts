@@ -1,0 +1,150 @@
+import type { MasterState } from "@mesolite/master";
+import { type master, isTerminal, type TaskState } from "@mesolite/wire";
+import { Violation } from "../violation.ts";
+
+type Framework = master.Response_GetFrameworks_Framework;
+type FrameworkTasks = NonNullable<ReturnType<MasterState["tasks"]["get"]>>;
+type TaskRecord = NonNullable<ReturnType<FrameworkTasks["active"]["get"]>>;
+
+/** What a subscriber of the operator API pieces together: the state that it began with, and every event since. */
+export class OperatorView {
+  readonly #agents = new Set<string>();
+  readonly #recovered = new Set<string>();
+  readonly #frameworks = new Map<string, string>();
+  /** By framework, task and agent: an id may come again elsewhere. */
+  readonly #tasks = new Map<string, TaskState>();
+  /** Keys of those that run, or will. */
+  readonly #open = new Set<string>();
+  readonly #sees: (framework: { readonly user: string }) => boolean;
+
+  /** @param sees which frameworks he may see: he must hear of these, and of no others */
+  constructor(sees: (framework: { readonly user: string }) => boolean = () => true) {
+    this.#sees = sees;
+  }
+
+  hear(event: master.Event): void {
+    const { subscribed, agent_added, agent_removed, framework_added, framework_updated, framework_removed } = event;
+    if (subscribed?.get_state) this.#begin(subscribed.get_state);
+    if (agent_added) this.#agentAdded(agent_added.agent.agent_info.id?.value ?? "");
+    if (agent_removed) this.#agentRemoved(agent_removed.agent_id.value);
+    for (const { framework } of [framework_added, framework_updated].flatMap((change) => change ?? []))
+      this.#frameworks.set(idOf(framework), phaseOf(framework));
+    if (framework_removed) this.#frameworkRemoved(framework_removed.framework_info.id?.value ?? "");
+    const { task_added, task_updated } = event;
+    if (task_added) {
+      const { framework_id, task_id, agent_id, state } = task_added.task;
+      this.#heardTask(`${framework_id.value}/${task_id.value}/${agent_id.value}`, state);
+    }
+    if (!task_updated) return;
+    const { framework_id, status, state } = task_updated;
+    const key = `${framework_id.value}/${status.task_id.value}/${status.agent_id?.value}`;
+    if (!this.#tasks.has(key)) throw new Violation("events", `an update of task ${key} comes before the task`);
+    this.#heardTask(key, state);
+  }
+
+  #heardTask(key: string, state: TaskState): void {
+    this.#tasks.set(key, state);
+    if (isTerminal(state) || state === "TASK_UNREACHABLE") this.#open.delete(key);
+    else this.#open.add(key);
+  }
+
+  /**
+   * @param state of the same moment: all that was published is heard
+   * @throws Violation where GET_STATE would say something else
+   */
+  check(state: MasterState): void {
+    same("agents", this.#agents, state.agents);
+    same("recovered agents", this.#recovered, state.recoveredAgents);
+    for (const framework of state.frameworks.values()) {
+      const [heard, phase] = [this.#frameworks.get(framework.id), this.#sees(framework.info) ? framework.phase : undefined];
+      if (heard !== phase) throw new Violation("events", `framework ${framework.id} is ${phase}, a subscriber heard ${heard}`);
+    }
+    for (const id of this.#frameworks.keys())
+      if (!state.frameworks.has(id) && !state.leavingFrameworks.has(id))
+        throw new Violation("events", `framework ${id} is gone, and no subscriber heard it`);
+    this.#checkTasks(state);
+  }
+
+  #checkTasks({ tasks, frameworks, completedFrameworks }: MasterState): void {
+    let open = 0;
+    for (const [id, { active, unreachable }] of tasks) {
+      const framework = frameworks.get(id) ?? completedFrameworks.get(id)?.framework;
+      if (framework && !this.#sees(framework.info)) continue;
+      for (const task of active.values()) {
+        this.#checkTask(task);
+        if (!isTerminal(task.state)) open++;
+      }
+      for (const task of unreachable.values()) this.#checkTask(task);
+    }
+    if (this.#open.size !== open)
+      throw new Violation("events", `${open} tasks are open, a subscriber knows ${[...this.#open].join(", ")}`);
+  }
+
+  #checkTask(task: TaskRecord): void {
+    const heard = this.#tasks.get(keyOf(task));
+    if (heard !== task.state) throw new Violation("events", `task ${task.id} is ${task.state}, a subscriber heard ${heard}`);
+  }
+
+  #begin({ get_agents, get_frameworks, get_tasks }: master.Response_GetState): void {
+    for (const { agent_info } of get_agents?.agents ?? []) this.#agents.add(agent_info.id?.value ?? "");
+    for (const { id } of get_agents?.recovered_agents ?? []) this.#recovered.add(id?.value ?? "");
+    for (const framework of get_frameworks?.frameworks ?? []) this.#frameworks.set(idOf(framework), phaseOf(framework));
+    for (const task of [...(get_tasks?.tasks ?? []), ...(get_tasks?.unreachable_tasks ?? [])])
+      this.hear({ type: "TASK_ADDED", task_added: { task } });
+  }
+
+  #agentAdded(id: string): void {
+    this.#recovered.delete(id);
+    if (this.#agents.has(id)) throw new Violation("events", `agent ${id} is added twice`);
+    this.#agents.add(id);
+  }
+
+  #agentRemoved(id: string): void {
+    if (!this.#agents.delete(id) && !this.#recovered.delete(id))
+      throw new Violation("events", `agent ${id} is removed, and was not there`);
+  }
+
+  #frameworkRemoved(id: string): void {
+    this.#frameworks.delete(id);
+    for (const [key, state] of this.#tasks) {
+      if (!key.startsWith(`${id}/`)) continue;
+      if (!isTerminal(state)) throw new Violation("events", `framework ${id} is removed, and its task ${key} is ${state} still`);
+      this.#tasks.delete(key);
+      this.#open.delete(key);
+    }
+  }
+}
+
+const keys = new WeakMap<TaskRecord, string>();
+
+/** Made once for each record: all are looked at after every step. */
+function keyOf(task: TaskRecord): string {
+  const known = keys.get(task);
+  if (known !== undefined) return known;
+  const key = `${task.frameworkId}/${task.id}/${task.agentId}`;
+  keys.set(task, key);
+  return key;
+}
+
+function idOf({ framework_info }: Framework): string {
+  return framework_info.id?.value ?? "";
+}
+
+function phaseOf({ active, connected, recovered }: Framework): string {
+  if (active) return "active";
+  if (connected) return "inactive";
+  return recovered ? "recovered" : "disconnected";
+}
+
+function same(what: string, heard: ReadonlySet<string>, there: ReadonlyMap<string, unknown>): void {
+  if (isSame(heard, there)) return;
+  const missed = [...there.keys()].find((id) => !heard.has(id));
+  const wrong = [...heard].find((id) => !there.has(id));
+  throw new Violation("events", `of the ${what} a subscriber ${missed ? `has not heard of ${missed}` : `still knows ${wrong}`}`);
+}
+
+function isSame(heard: ReadonlySet<string>, there: ReadonlyMap<string, unknown>): boolean {
+  if (heard.size !== there.size) return false;
+  for (const id of there.keys()) if (!heard.has(id)) return false;
+  return true;
+}

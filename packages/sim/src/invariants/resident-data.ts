@@ -1,0 +1,107 @@
+import type { AgentState } from "@mesolite/agent";
+import type { ContainerSpec } from "@mesolite/base";
+import {
+  agentOfOffer,
+  type AgentReservations,
+  allVolumes,
+  holderOf,
+  type MarathonEvent,
+  type MarathonState,
+} from "@mesolite/marathon";
+import type { MasterState } from "@mesolite/master";
+import { Violation } from "../violation.ts";
+
+/** What the checks read of Marathon's state. */
+export type ResidentView = Pick<MarathonState, "root" | "instances" | "volumes">;
+
+interface KeptBy {
+  readonly name: string;
+  readonly agentId: string;
+  readonly resources: AgentState["kept"]["resources"];
+}
+
+/** The volumes of Marathon's apps. No volume may be destroyed unless a client has deleted it, deleted its app, or wiped its instance. */
+export class ResidentData {
+  /** By instance, the directory that its tasks are launched on. */
+  readonly #homes = new Map<string, string>();
+  /** The persistence ids of the volumes that a request has covered. */
+  readonly #deleted = new Set<string>();
+
+  /** A request covers only the volumes that exist when it arrives, not those of a later app with the same id. */
+  beforeStep(view: ResidentView, event: MarathonEvent): void {
+    if (event.kind !== "apiRequest" || event.method !== "DELETE") return;
+    const [, kind, name, rest] = /^\/v2\/(apps|pods|volumes)\/([^/:]+)(.*)$/.exec(event.path) ?? [];
+    const isWipe = event.query["wipe"] !== undefined;
+    for (const { id, persistenceId, appId, instanceId } of allVolumes(view)) {
+      const isOfApp = appId === `/${name}` && (rest === "" || (isWipe && view.instances.get(instanceId) !== undefined));
+      if (kind === "volumes" ? id === name : isOfApp) this.#deleted.add(persistenceId);
+    }
+  }
+
+  /** An instance has one home as long as it lives, and starts nowhere else. */
+  launched({ taskId, volumes }: ContainerSpec): void {
+    const [path] = volumes.flatMap(({ isPersistent, hostPath }) => (isPersistent && hostPath?.includes("#") ? hostPath : []));
+    const instanceId = instanceOf(taskId);
+    const home = this.#homes.get(instanceId);
+    if (home !== undefined && home !== path)
+      throw new Violation("data", `${taskId} starts on ${path ?? "no volume"}, and its data is in ${home}`);
+    if (path === undefined) return;
+    this.#homes.set(instanceId, path);
+  }
+
+  /** @param path of a volume that is destroyed */
+  isDeleted(path: string): boolean {
+    return this.#deleted.has(path.slice(path.lastIndexOf("/") + 1));
+  }
+}
+
+function instanceOf(taskId: string): string {
+  return taskId.replace(/\._app\.\d+$/, "");
+}
+
+/** What Marathon's shell reads from the master's GET /slaves. */
+export function reservationsAt(master: Pick<MasterState, "agents"> | undefined): readonly AgentReservations[] | undefined {
+  if (!master) return undefined;
+  return [...master.agents.values()].map(({ id, info, connected, deactivated, total }) => ({
+    agent: agentOfOffer({ ...info, agent_id: { value: id } }),
+    isActive: connected && !deactivated,
+    resources: total.filter(holderOf),
+  }));
+}
+
+/**
+ * In calm: each instance of a resident app has its reservation with its volumes on one agent, the one that Marathon believes, and agents keep
+ * nothing for other instances but volumes that Marathon lists as retained.
+ * @param isGone whether an agent will not come back under this id, with which its reservations went
+ */
+export function checkHomes(
+  { instances, volumes: { retained } }: ResidentView,
+  machines: readonly KeptBy[],
+  isGone: (agentId: string) => boolean,
+): void {
+  const homes = new Map<string, KeptBy>();
+  for (const machine of machines) {
+    for (const instanceId of new Set(machine.resources.flatMap((resource) => holderOf(resource)?.instanceId ?? []))) {
+      const other = homes.get(instanceId);
+      if (other) throw new Violation("data", `${other.name} and ${machine.name} both keep something for ${instanceId}`);
+      const isRetained = ({ disk }: KeptBy["resources"][number]): boolean =>
+        retained.get(instanceId)?.volumes.some(({ uuid }) => disk?.persistence?.id.endsWith(uuid)) === true;
+      const held = machine.resources.filter((resource) => holderOf(resource)?.instanceId === instanceId);
+      if (!instances.get(instanceId)?.reservation && !held.every(isRetained))
+        throw new Violation("data", `${machine.name} keeps something for ${instanceId}, which is no more`);
+      homes.set(instanceId, machine);
+    }
+  }
+  for (const { id, reservation, agent } of instances.all()) {
+    if (!reservation || isGone(agent?.agentId ?? "")) continue;
+    const home = homes.get(id);
+    if (home?.agentId !== agent?.agentId)
+      throw new Violation(
+        "data",
+        `the data of ${id} is on ${home?.name ?? "no machine"}, and Marathon believes it on ${agent?.agentId}`,
+      );
+    const volumes = home?.resources.filter((one) => one.disk?.persistence && holderOf(one)?.instanceId === id) ?? [];
+    if (volumes.length !== reservation.volumes.length)
+      throw new Violation("data", `${id} has ${volumes.length} volumes of ${reservation.volumes.length}`);
+  }
+}

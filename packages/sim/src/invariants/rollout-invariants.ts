@@ -1,0 +1,73 @@
+import type { App, MarathonEvent, MarathonState } from "@mesolite/marathon";
+import { Violation } from "../violation.ts";
+import { isLive } from "./over-capacity.ts";
+
+/** What these checks read of Marathon's state. */
+export type RolloutView = Pick<MarathonState, "root" | "instances" | "deployments">;
+
+/** A paused canary never grows: until a promotion, no launch raises the number of instances that run the new definition. */
+export class PausedCanaries {
+  /** By app: the definition that was paused, and how many instances may run it. */
+  readonly #paused = new Map<string, { readonly configVersion: string; readonly max: number }>();
+
+  /** @param known the ids of the tasks that existed before this step */
+  stepped({ root, instances, deployments }: RolloutView, event: MarathonEvent, known: ReadonlySet<string>): void {
+    for (const appId of promotedBy(event, [...this.#paused.keys()])) this.#paused.delete(appId);
+    const running = (appId: string, configVersion: string): readonly string[] =>
+      instances.ofApp(appId).flatMap((one) => {
+        const counts = isLive(one) && one.goal === "Running" && !one.condition.startsWith("Unreachable");
+        return counts && one.configVersion === configVersion ? (one.task?.id ?? []) : [];
+      });
+    for (const [appId, { configVersion, max }] of this.#paused) {
+      const isSameUpdate = root.apps.get(appId)?.versionInfo.lastConfigChangeAt === configVersion && deployments.hasApp(appId);
+      const tasks = isSameUpdate ? running(appId, configVersion) : [];
+      if (!isSameUpdate) this.#paused.delete(appId);
+      if (tasks.length > max && tasks.some((id) => !known.has(id)))
+        throw new Violation("canary", `${appId} was paused with ${max} canaries, and a launch makes it ${tasks.length}`);
+    }
+    for (const appId of [...deployments.values()].flatMap(({ paused }) => [...paused])) {
+      const app = root.apps.get(appId);
+      if (!app || this.#paused.has(appId)) continue;
+      const configVersion = app.versionInfo.lastConfigChangeAt;
+      // An app that is scaled up from 0 by its update has no old instances to keep.
+      const hasOld = instances.ofApp(appId).some((one) => one.goal === "Running" && one.configVersion !== configVersion);
+      if (hasOld) this.#paused.set(appId, { configVersion, max: app.upgradeStrategy.canary?.instances ?? 0 });
+    }
+  }
+
+  /** A restored store may be from before the pause. */
+  restored(): void {
+    this.#paused.clear();
+  }
+}
+
+function promotedBy(event: MarathonEvent, paused: readonly string[]): readonly string[] {
+  if (event.kind === "timer" && event.timer.kind === "pauseEnded") return [event.timer.appId];
+  return event.kind === "apiRequest" && event.path.endsWith("/promote") ? (event.query["app"] ?? paused) : [];
+}
+
+/** An automatic rollback ends on a version that was healthy: some instance has run it and passed its health checks. */
+export class AutomaticRollbacks {
+  /** App ids with configuration versions. */
+  readonly #healthy = new Set<string>();
+  #deploymentIds: ReadonlySet<string> = new Set();
+
+  stepped({ instances, deployments, versions }: RolloutView & Pick<MarathonState, "versions">, event: MarathonEvent): void {
+    for (const { appId, runSpecVersion, configVersion, condition, healthy } of instances.all()) {
+      const hasChecks = (versions.get(appId)?.get(runSpecVersion)?.healthChecks.length ?? 0) > 0;
+      if (condition === "Running" && (healthy ?? !hasChecks)) this.#healthy.add(`${appId} ${configVersion}`);
+    }
+    // The changes of clients are small, so they are applied in the step of their request. Only Marathon's own are applied in a later step.
+    const isAutomatic = event.kind === "timer" && event.timer.kind === "changeContinued";
+    for (const { plan } of isAutomatic ? deployments.values() : []) {
+      if (!plan.isReturn || this.#deploymentIds.has(plan.id)) continue;
+      for (const { before, after } of Object.values(plan.change.apps)) if (before && after) this.#check(after);
+    }
+    this.#deploymentIds = new Set(deployments.keys());
+  }
+
+  #check({ id, instances, version, versionInfo }: App): void {
+    if (instances > 0 && !this.#healthy.has(`${id} ${versionInfo.lastConfigChangeAt}`))
+      throw new Violation("rollback", `${id} is rolled back to version ${version}, which was never healthy`);
+  }
+}

@@ -1,0 +1,100 @@
+import type { MarathonState } from "@mesolite/marathon";
+import { Violation } from "../violation.ts";
+
+/** What the check reads of a Marathon's state. */
+export type RunsView = Pick<MarathonState, "jobs">;
+
+/** What is read of the events of jobs. */
+export interface JobEvent {
+  readonly eventType: string;
+  readonly jobId?: string;
+  readonly runId?: string;
+  readonly dueAt?: string;
+}
+
+interface RunSeen {
+  readonly dueAtMs: number | undefined;
+  /** How it ended, once listeners have heard that. */
+  end?: "job_run_finished" | "job_run_failed";
+}
+
+/**
+ * Runs of jobs, as they are known outside of Marathon: from its events, and from what its next leader finds in the store, where an event was
+ * lost with the one before. Each time that a schedule is due begins one run, whoever leads then, and each run ends once.
+ */
+export class ScheduledRuns {
+  readonly #runs = new Map<string, Map<string, RunSeen>>();
+
+  heard({ eventType, jobId, runId, dueAt }: JobEvent): void {
+    if (jobId === undefined || runId === undefined) return;
+    if (eventType === "job_run_started") this.began(jobId, runId, dueAt === undefined ? undefined : Date.parse(dueAt));
+    if (eventType === "job_run_finished" || eventType === "job_run_failed") this.ended(jobId, runId, eventType);
+  }
+
+  /** @param dueAtMs absent of a run that somebody has started */
+  began(jobId: string, runId: string, dueAtMs: number | undefined): void {
+    const runs = this.#ofJob(jobId);
+    if (runs.has(runId)) return;
+    for (const [otherId, other] of runs)
+      if (dueAtMs !== undefined && other.dueAtMs === dueAtMs)
+        throw new Violation("jobs", `${jobId} was due at ${textOf(dueAtMs)}, and has run twice: ${otherId} and ${runId}`);
+    runs.set(runId, { dueAtMs });
+  }
+
+  ended(jobId: string, runId: string, end: NonNullable<RunSeen["end"]>): void {
+    const run = this.#ofJob(jobId).get(runId);
+    if (!run) throw new Violation("jobs", `run ${runId} of ${jobId} has ended, and never begun`);
+    if (run.end) throw new Violation("jobs", `run ${runId} of ${jobId} has ended twice: ${run.end}, then ${end}`);
+    run.end = end;
+  }
+
+  /**
+   * After a step of a Marathon: no run has launched a retry at or after its `activeDeadlineSeconds`.
+   * Both times are from Marathon's clock, which is the one that decides.
+   */
+  checkStepped({ jobs, instances }: Pick<MarathonState, "jobs" | "instances">): void {
+    for (const { run, spec } of jobs.runs.all()) {
+      const { activeDeadlineSeconds = Infinity } = run.job.run.restart;
+      const stagedAtMs = instances.ofApp(spec.id)[0]?.task?.stagedAtMs ?? -Infinity;
+      if (run.taskCount > 0 && stagedAtMs >= run.createdAtMs + activeDeadlineSeconds * 1000)
+        throw new Violation("jobs", `run ${run.id} of ${run.job.id} launched a retry after its deadline`);
+    }
+  }
+
+  /** A Marathon has come back from its store. */
+  checkRecovered({ jobs }: RunsView): void {
+    for (const { run } of jobs.runs.all()) {
+      this.began(run.job.id, run.id, run.due?.atMs);
+      if (this.#ofJob(run.job.id).get(run.id)?.end)
+        throw new Violation("jobs", `run ${run.id} of ${run.job.id} had ended, and goes on after a crash`);
+    }
+    for (const { jobId, successful, failed } of jobs.histories.values())
+      for (const run of [...successful, ...failed]) this.began(jobId, run.id, run.due?.atMs);
+  }
+
+  /**
+   * In calm, when nothing is due any more: no run is under way, each has been counted once, and none is missing.
+   * @param due when the job must have run
+   */
+  checkSettled({ jobs }: RunsView, jobId: string, due: readonly number[]): void {
+    const runs = this.#ofJob(jobId);
+    const [active] = jobs.runs.ofJob(jobId);
+    if (active) throw new Violation("jobs", `run ${active.run.id} of ${jobId} never came to an end`);
+    const times = new Set([...runs.values()].map(({ dueAtMs }) => dueAtMs));
+    const missing = due.find((atMs) => !times.has(atMs));
+    if (missing !== undefined) throw new Violation("jobs", `${jobId} was due at ${textOf(missing)}, and has not run`);
+    const { successCount = 0, failureCount = 0 } = jobs.histories.get(jobId) ?? {};
+    if (successCount + failureCount !== runs.size)
+      throw new Violation("jobs", `${jobId} has run ${runs.size} times: ${successCount} succeeded and ${failureCount} failed`);
+  }
+
+  #ofJob(jobId: string): Map<string, RunSeen> {
+    const known = this.#runs.get(jobId) ?? new Map<string, RunSeen>();
+    this.#runs.set(jobId, known);
+    return known;
+  }
+}
+
+function textOf(ms: number): string {
+  return new Date(ms).toISOString();
+}

@@ -1,0 +1,305 @@
+import { Agent, type AgentEffect, type AgentEvent, type AgentInbound, defaultAgentConfig } from "@mesolite/agent";
+import { type CheckProbe, InvariantError, type Random, unreachable } from "@mesolite/base";
+import { AuthenticationClient, type AuthenticatorMessage, isAuthenticationClient } from "@mesolite/http-api";
+import { parseResources } from "@mesolite/resources";
+import type { TaskStatus } from "@mesolite/wire";
+import { isExecutor } from "../containers/executor-container.ts";
+import { ExecutorHost } from "../containers/executor-host.ts";
+import { recoveryTimeoutMs } from "../containers/executor-process.ts";
+import { type HostListener, ScriptedHost, type ScriptOf } from "../containers/scripted-host.ts";
+import { CommandsBeforeKill, isBeforeKill } from "../invariants/commands-before-kill.ts";
+import type { KeptVolumes } from "../invariants/kept-volumes.ts";
+import type { EventQueue } from "../platform/event-queue.ts";
+import type { SimulatedNetwork } from "../platform/simulated-network.ts";
+import { SimulatedProcess } from "../platform/simulated-process.ts";
+import type { SlowKind } from "../platform/slowness.ts";
+import { plainDigest, secret } from "./secrets.ts";
+
+export interface AgentNodeParts {
+  readonly queue: EventQueue;
+  readonly random: Random;
+  readonly network: SimulatedNetwork;
+  readonly index: number;
+  readonly resources: string;
+  /** It has a secret, and proves it to masters. */
+  readonly authenticates?: boolean | undefined;
+  /** Pid of the master that leads now; undefined: none does. */
+  readonly leader: () => string | undefined;
+  /** What containers do; by default what their command says. */
+  readonly scriptOf?: ScriptOf;
+  readonly observe: (node: AgentNode) => void;
+  readonly note: (text: string) => void;
+  /** The agent ended itself; absent: that must not happen. */
+  readonly exited?: ((node: AgentNode) => void) | undefined;
+  /** See {@link SimulatedProcess}. */
+  readonly clockRate?: number | undefined;
+  readonly before?: ((event: AgentEvent, node: AgentNode) => void) | undefined;
+  /** See `Slowness`; absent: nothing ever is slow. */
+  readonly extraMs?: ((kind: SlowKind) => number) | undefined;
+  /** On its disk. */
+  readonly volumes?: KeptVolumes;
+  /** An executor was told that this agent has stored what it said of its own task. */
+  readonly acknowledged?: ((frameworkId: string, status: TaskStatus) => void) | undefined;
+}
+
+/** The original's defaults. */
+const authentication = { backoffFactorMs: 1_000, timeoutMinMs: 5_000, timeoutMaxMs: 60_000 };
+
+/** The command of a health check that often fails: its agent kills the task, whoever can reach it. */
+export const sickCheck = "sick";
+
+/** One machine of the simulated cluster: an agent and the containers that outlive it. */
+export class AgentNode {
+  readonly address: string;
+  readonly hostname: string;
+  readonly pid: string;
+  readonly process: SimulatedProcess<AgentEvent, AgentEffect>;
+  readonly host: ScriptedHost;
+  readonly executors: ExecutorHost;
+  /** Brings an attempt to register that it made before it had an id, however late. */
+  lateAttempt: () => void = () => {};
+  /** Set while the disk is full and the store commits to its reserve. */
+  diskShortage: string | undefined;
+  readonly #parts: AgentNodeParts;
+  readonly #beforeKill = new CommandsBeforeKill();
+  /** Of one life of the process. */
+  #authentication: AuthenticationClient;
+  #downMs = 0;
+  #boots = 1;
+
+  constructor(parts: AgentNodeParts) {
+    this.#parts = parts;
+    this.#authentication = this.#newAuthentication();
+    this.address = `127.0.0.1:${5051 + parts.index}`;
+    this.hostname = `host-${parts.index}`;
+    this.pid = `slave(1)@${this.address}`;
+    this.process = new SimulatedProcess(
+      {
+        name: `agent-${parts.index}`,
+        boot: (recovered) => ({ core: new Agent(), first: this.#firstEvent(recovered) }),
+        perform: (effect) => this.#perform(effect),
+        observe: () => parts.observe(this),
+        before: (event) => parts.before?.(event, this),
+        clockRate: parts.clockRate,
+        extraCommitMs: () => this.#extraMs("slowCommit"),
+        crashed: () => {
+          this.ended();
+          parts.queue.after(this.#downMs, () => this.process.start());
+        },
+      },
+      parts.queue,
+      parts.random,
+    );
+    const listener: HostListener = {
+      started: (containerId) => {
+        parts.observe(this);
+        this.process.deliver({ kind: "containerStarted", containerId });
+      },
+      exited: (containerId, exit, limitation) => this.process.deliver({ kind: "containerExited", containerId, exit, limitation }),
+      launchFailed: (containerId, message) => this.process.deliver({ kind: "containerLaunchFailed", containerId, message }),
+    };
+    this.executors = new ExecutorHost({
+      queue: parts.queue,
+      random: parts.random,
+      network: parts.network,
+      hostname: this.hostname,
+      agentPid: this.pid,
+      agent: {
+        incarnation: () => (this.process.up ? this.process.incarnation : undefined),
+        state: () => this.agent?.state,
+        deliver: (event) => this.process.deliver(event),
+      },
+      neighbours: () => this.host.tasks().map(({ taskId }) => taskId),
+      acknowledged: (frameworkId, status) => parts.acknowledged?.(frameworkId, status),
+    });
+    this.host = new ScriptedHost(parts.queue, parts.random, listener, {
+      scriptOf: parts.scriptOf,
+      extraLaunchMs: () => this.#extraMs("slowLaunch"),
+      // Where all is meant to be ideal, none does.
+      failsToStart: (spec) => parts.clockRate !== undefined && isExecutor(spec) && parts.random.chance(0.05),
+      programOf: (spec, script, exit) => this.executors.start(spec, script, exit),
+    });
+    parts.network.listen(this.address, {
+      machine: this.hostname,
+      incarnation: () => (this.process.up ? this.process.incarnation : undefined),
+      receive: (from, message, to) => {
+        const id = to.slice(0, to.indexOf("@"));
+        if (isAuthenticationClient(id)) this.#authentication.hear(from, id, message as AuthenticatorMessage);
+        else this.process.deliver({ kind: "messageReceived", from, message: message as AgentInbound });
+      },
+      linkBroken: (pid) => this.process.deliver({ kind: "linkBroken", pid }),
+    });
+  }
+
+  get agent(): Agent | undefined {
+    return this.process.core as Agent | undefined;
+  }
+
+  get volumes(): KeptVolumes | undefined {
+    return this.#parts.volumes;
+  }
+
+  start(): void {
+    this.process.start();
+  }
+
+  crash(): void {
+    this.process.crash();
+    this.ended();
+  }
+
+  /** Another master leads, or none: the agent hears of it in its time. */
+  leaderChanged(): void {
+    this.#detectAfter(this.#detectionMs());
+  }
+
+  /** The whole machine goes down; its disk stays. */
+  reboot(): void {
+    this.#boots++;
+    this.host.reboot();
+    this.crash();
+  }
+
+  /** Crashes among the effects of its next batch, and starts again `downMs` later. */
+  crashMidBatch(downMs: number): void {
+    this.#downMs = downMs;
+    this.process.crashMidBatch();
+  }
+
+  /** After the process ended by whatever means. */
+  ended(): void {
+    this.host.agentCrashed();
+    this.#authentication = this.#newAuthentication();
+    this.executors.streams.breakAll();
+    this.#parts.network.processEnded(this.address);
+  }
+
+  #newAuthentication(): AuthenticationClient {
+    return new AuthenticationClient({
+      proof: { credential: secret, hmacMd5: plainDigest },
+      pid: () => this.pid,
+      send: (from, to, message) => this.#parts.network.send(`${from}@${this.address}`, to, message),
+      ended: (outcome) => this.process.deliver({ kind: "authenticationEnded", ...outcome }),
+    });
+  }
+
+  #firstEvent(recovered: ReadonlyMap<string, Uint8Array>): AgentEvent {
+    const { random, index, resources } = this.#parts;
+    const parsed = parseResources(resources);
+    if (!parsed.ok) throw new InvariantError(`bad resources in a scenario: ${resources}`);
+    return {
+      kind: "started",
+      seed: random.uint32(),
+      recovered,
+      agentInfo: { hostname: this.hostname, port: 5051 + index, resources: parsed.value },
+      config: { ...defaultAgentConfig, workDir: "/sim", recoveryTimeoutMs, ...(this.#parts.authenticates && { authentication }) },
+      pid: this.pid,
+      bootId: `boot-${this.#boots}`,
+    };
+  }
+
+  /** A check whose command says so fails every other time. */
+  #isSick(probe: CheckProbe): boolean {
+    const isSickly = probe.kind === "command" && probe.command.kind === "shell" && probe.command.value === sickCheck;
+    return isSickly && this.#parts.random.chance(0.5);
+  }
+
+  #checkMs(): number {
+    return this.#parts.clockRate === undefined ? 5 : 5 + this.#parts.random.int(5_000);
+  }
+
+  /** Asking a coordinator takes its time, where time is not meant to be ideal. */
+  #detectionMs(): number {
+    return this.#parts.clockRate === undefined ? 1 : 1 + this.#parts.random.int(5_000) + this.#extraMs("slowNews");
+  }
+
+  #extraMs(kind: SlowKind): number {
+    return this.#parts.extraMs?.(kind) ?? 0;
+  }
+
+  #detectAfter(delayMs: number): void {
+    const { queue, leader } = this.#parts;
+    const { incarnation } = this.process;
+    queue.after(delayMs, () => {
+      if (this.process.incarnation === incarnation) this.process.deliver({ kind: "masterDetected", pid: leader() });
+    });
+  }
+
+  #perform(effect: AgentEffect): void {
+    const { network, queue } = this.#parts;
+    const { process, host } = this;
+    switch (effect.kind) {
+      case "send":
+        if (effect.message.name === "mesos.internal.RegisterSlaveMessage")
+          this.lateAttempt = network.straggler(this.pid, effect.to, effect.message);
+        return network.send(this.pid, effect.to, effect.message);
+      case "link":
+        return network.link(this.address, effect.to);
+      case "unlink":
+        return network.unlink(this.address, effect.to);
+      case "detectMaster":
+        return this.#detectAfter(this.#detectionMs());
+      case "launchContainer":
+        this.#parts.volumes?.launched(effect.spec);
+        return host.launch(effect.spec);
+      case "killContainer":
+        if (effect.signal === "SIGTERM")
+          this.#beforeKill.checkTerminated(
+            this.agent?.state.containers.get(effect.containerId),
+            this.agent?.state.drain !== undefined,
+          );
+        return host.kill(effect.containerId, effect.signal);
+      case "destroyContainer":
+        return host.destroy(effect.containerId);
+      case "recoverContainers": {
+        // Looked at now, and watched from now on: one that ends before the last has been looked at is told as any other that ends.
+        const containers = host.recover(effect.containers);
+        const recoveryMs = 1 + this.#extraMs("slowRecovery");
+        process.deliverAfter(recoveryMs, { kind: "containersRecovered", containers });
+        return this.#detectAfter(recoveryMs + this.#detectionMs());
+      }
+      case "runCheck": {
+        if (isBeforeKill(effect.probe)) {
+          const ended = this.#beforeKill.begin(effect.containerId, effect.probe, effect.timeoutMs);
+          if (ended) process.deliverAfter(ended.inMs, { kind: "checkFinished", checkId: effect.checkId, result: ended.result });
+          return;
+        }
+        return process.deliverAfter(this.#checkMs(), {
+          kind: "checkFinished",
+          checkId: effect.checkId,
+          result: { kind: "command", exitCode: this.#isSick(effect.probe) ? 1 : 0 },
+        });
+      }
+      case "resizeContainer":
+        return host.resize(effect.containerId, effect);
+      case "sendToExecutor":
+        return this.executors.streams.send(effect.streamId, effect.event);
+      case "closeExecutorStream":
+        return this.executors.streams.close(effect.streamId);
+      case "showIdentity":
+      case "noteInSandbox":
+        return; // Nobody looks.
+      case "arrangeVolumes":
+        this.#parts.volumes?.arrange(effect.steps);
+        return process.deliverAfter(1, { kind: "volumesArranged", done: effect.steps.map(({ id }) => id), problems: [] });
+      case "removePath":
+        return process.deliverAfter(5, { kind: "pathRemoved", path: effect.path });
+      case "measureDisk":
+        return process.deliverAfter(5, { kind: "diskUsage", fraction: 0.1, shortage: this.diskShortage });
+      case "exit":
+        if (!this.#parts.exited) throw new InvariantError(`${process.name} wants to end: ${effect.message} (at ${queue.nowMs})`);
+        this.#parts.note(`${process.name} ends: ${effect.message}`);
+        return this.#parts.exited(this);
+      case "log":
+        return this.#parts.note(`${process.name} ${effect.level}: ${effect.message}`);
+      case "authenticate":
+        return this.#authentication.begin(effect);
+      case "persist":
+      case "setTimer":
+      case "clearTimer":
+        throw new InvariantError(`${effect.kind} is the driver's`);
+      default:
+        return unreachable(effect);
+    }
+  }
+}

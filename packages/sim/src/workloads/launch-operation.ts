@@ -1,0 +1,57 @@
+import type { Random } from "@mesolite/base";
+import { encodeUtf8, type ExecutorInfo, type Offer_Operation, type Resource, type TaskInfo } from "@mesolite/wire";
+import { executorCommand } from "../containers/executor-container.ts";
+
+/** Who runs the tasks of a launch: the agent, an executor that the framework brings (of either connection), or the default executor. */
+export const launchKinds = ["commands", "stream", "driver", "streamGroup", "defaultGroup"] as const;
+export type LaunchKind = (typeof launchKinds)[number];
+
+/** What an executor takes for itself. */
+export const executorSize = { cpus: 0.1, memMiB: 32, diskMiB: 10 } as const;
+
+/** One operation that launches all of these command tasks. An executor reads the command of its task from `data`. */
+export function launchOperation(kind: LaunchKind, tasks: readonly TaskInfo[], role: string, random: Random): Offer_Operation {
+  switch (kind) {
+    case "commands":
+      return { type: "LAUNCH", launch: { task_infos: tasks } };
+    case "stream":
+    case "driver": {
+      const executor = ownExecutor(kind, role);
+      return { type: "LAUNCH", launch: { task_infos: tasks.map((task) => ({ ...withData(task), executor })) } };
+    }
+    case "streamGroup":
+      return group(ownExecutor("stream", role), tasks.map(withData));
+    case "defaultGroup":
+      return group(defaultExecutor(`group-${random.int(3)}`, role), tasks);
+  }
+}
+
+function group(executor: ExecutorInfo, tasks: readonly TaskInfo[]): Offer_Operation {
+  return { type: "LAUNCH_GROUP", launch_group: { executor, task_group: { tasks } } };
+}
+
+function withData({ command, ...task }: TaskInfo): TaskInfo {
+  return { ...task, data: encodeUtf8(command?.value ?? "") };
+}
+
+/** Always the same for an id, as masters demand while it runs. */
+function ownExecutor(connection: "stream" | "driver", role: string): ExecutorInfo {
+  const command = { value: `${executorCommand} ${connection}` };
+  // One of them is quicker than its agent's flag expects.
+  const grace = connection === "stream" ? { shutdown_grace_period: { nanoseconds: 2e9 } } : {};
+  return { type: "CUSTOM", executor_id: { value: `by-${connection}` }, command, resources: resources(role), ...grace };
+}
+
+function defaultExecutor(id: string, role: string): ExecutorInfo {
+  return { type: "DEFAULT", executor_id: { value: id }, resources: resources(role) };
+}
+
+function resources(role: string): readonly Resource[] {
+  const { cpus, memMiB, diskMiB } = executorSize;
+  return Object.entries({ cpus, mem: memMiB, disk: diskMiB }).map(([name, value]) => ({
+    name,
+    type: "SCALAR",
+    scalar: { value },
+    allocation_info: { role },
+  }));
+}

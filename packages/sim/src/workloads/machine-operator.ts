@@ -1,0 +1,166 @@
+import type { Random } from "@mesolite/base";
+import type { AgentRecord, MasterState } from "@mesolite/master";
+import type { AgentNode } from "../nodes/agent-node.ts";
+import type { EventQueue } from "../platform/event-queue.ts";
+import { Violation } from "../violation.ts";
+import type { MasterOperator } from "./master-operator.ts";
+
+interface MachineOperatorParts {
+  readonly queue: EventQueue;
+  readonly random: Random;
+  readonly agents: readonly AgentNode[];
+  readonly operator: MasterOperator;
+  readonly frameworks: readonly { readonly name: string; readonly inverseOffers: ReadonlySet<string> }[];
+  /** What the master that leads knows; undefined while none does. */
+  readonly leading: () => MasterState | undefined;
+}
+
+/** How often it looks after a drain. */
+const lookMs = 10_000;
+
+/** Longer than the updates take that were asked for last. */
+const calmDrainMs = 100_000;
+
+/**
+ * A person who empties machines before they are serviced, and throws some away. It draws from a generator of its own: where there is none, a
+ * seed does what it did before.
+ */
+export class MachineOperator {
+  readonly #parts: MachineOperatorParts;
+  #isCalm = false;
+
+  constructor(parts: MachineOperatorParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    const { queue, random } = this.#parts;
+    queue.after(10_000 + random.int(100_000), () => {
+      if (this.#isCalm) return;
+      this.#act();
+      this.start();
+    });
+  }
+
+  /** Puts all machines back to service, and empties the busiest when Marathon has done what it was asked: see `checkSettled`. */
+  settle(): void {
+    this.#isCalm = true;
+    this.#parts.queue.after(calmDrainMs, () => this.#drainBusiest());
+    this.#finish();
+  }
+
+  #drainBusiest(): void {
+    const tasksOn = (id: string): number =>
+      [...(this.#parts.leading()?.tasksByAgent.get(id)?.values() ?? [])].reduce((sum, ids) => sum + ids.size, 0);
+    const agents = this.#registered(({ deactivated }) => !deactivated);
+    const [agent] = agents.sort((a, b) => tasksOn(b.id) - tasksOn(a.id));
+    if (agent) this.#parts.operator.drain(agent.id, {});
+  }
+
+  /** In calm: every drain has come to an end, and every inverse offer was answered or taken back. */
+  checkSettled(): void {
+    const open = this.#parts.frameworks.find(({ inverseOffers }) => inverseOffers.size > 0);
+    if (open) throw new Violation("maintenance", `${open.name} holds an inverse offer, and no maintenance is scheduled`);
+    const [agent] = this.#registered(({ drain }) => drain !== undefined);
+    if (agent) throw new Violation("drain", `agent ${agent.id} is still ${agent.drain?.state} in calm`);
+  }
+
+  #act(): void {
+    const { random, operator } = this.#parts;
+    if (random.chance(0.4)) return this.#maintain();
+    const agents = this.#registered(({ deactivated }) => !deactivated);
+    const drained = this.#registered(({ drain }) => drain?.state === "DRAINED");
+    if (drained.length > 0 && random.chance(0.6)) return operator.reactivate(random.pick(drained).id);
+    if (agents.length < 3) return; // Some have to do the work.
+    const agent = random.pick(agents);
+    if (random.chance(0.15)) return this.#throwAway(agent);
+    const max_grace_period = random.chance(0.5) ? { seconds: random.int(20) } : undefined;
+    const mark_gone = random.chance(0.2);
+    operator.drain(agent.id, { max_grace_period, mark_gone });
+  }
+
+  /** Schedules machines, takes one of them down, or brings one up again. */
+  #maintain(): void {
+    const { random, operator, agents, queue, leading } = this.#parts;
+    const machines = [...(leading()?.machines.values() ?? [])];
+    const down = machines.filter(({ mode }) => mode === "DOWN").map(({ id }) => id);
+    const draining = machines.filter(({ mode }) => mode === "DRAINING").map(({ id }) => id);
+    if (down.length > 0) return operator.bringUp(random.pick(down));
+    if (draining.length > 0 && random.chance(0.5)) return operator.takeDown(random.pick(draining));
+    const names = random.shuffle(agents.map(({ hostname }) => hostname)).slice(0, random.int(3));
+    const start = { nanoseconds: 1e6 * (queue.nowMs + random.int(600_000)) };
+    operator.schedule({ windows: names.map((hostname) => ({ machine_ids: [{ hostname }], unavailability: { start } })) });
+  }
+
+  /** The machine is off when its agent is marked gone. Somebody uses it again: as a new agent, whatever it remembers. */
+  #throwAway({ id, pid }: AgentRecord): void {
+    const { queue, random, operator, agents } = this.#parts;
+    const node = agents.find((one) => one.pid === pid);
+    if (!node) return;
+    node.reboot();
+    queue.after(random.int(5_000), () => operator.markGone(id));
+    queue.after(5_000 + random.int(60_000), () => node.start());
+  }
+
+  #finish(): void {
+    const { queue, operator, leading } = this.#parts;
+    queue.after(lookMs, () => {
+      for (const agent of this.#registered(({ drain, connected }) => drain?.state === "DRAINED" && connected)) {
+        this.#checkEmpty(agent);
+        operator.reactivate(agent.id);
+      }
+      const machines = [...(leading()?.machines.values() ?? [])];
+      const down = machines.filter(({ mode }) => mode === "DOWN");
+      for (const { id } of down) operator.bringUp(id);
+      if (machines.length > 0 && down.length === 0) operator.schedule({});
+      this.#finish();
+    });
+  }
+
+  #checkEmpty({ id, pid }: AgentRecord): void {
+    const frameworks = this.#parts.leading()?.frameworks;
+    const tasks = this.#parts.agents.find((node) => node.pid === pid)?.host.tasks() ?? [];
+    // Those of removed frameworks have a grace to end in, of which the master does not hear.
+    const left = tasks.find(({ frameworkId }) => frameworks?.has(frameworkId));
+    if (left) throw new Violation("drain", `agent ${id} is drained, and runs task ${left.taskId}`);
+  }
+
+  #registered(isWanted: (agent: AgentRecord) => boolean): AgentRecord[] {
+    return [...(this.#parts.leading()?.agents.values() ?? [])].filter(isWanted);
+  }
+}
+
+/** After every event of a master: an agent that is drained has no task and no offer; one that is being drained has no offer. */
+export function checkDrains({ agents, tasksByAgent, offersByAgent }: MasterState): void {
+  for (const { id, drain } of agents.values()) {
+    if (!drain) continue;
+    if (offersByAgent.has(id)) throw new Violation("drain", `agent ${id} is ${drain.state}, and offered`);
+    if (drain.state === "DRAINED" && tasksByAgent.has(id)) throw new Violation("drain", `agent ${id} is drained, and has tasks`);
+  }
+}
+
+/** After every event of a master: a disconnected agent has only tasks of frameworks that use checkpointing. */
+export function checkUncheckpointed({ agents, frameworks, tasksByAgent }: MasterState): void {
+  for (const { id, connected } of agents.values()) {
+    for (const frameworkId of (connected ? undefined : tasksByAgent.get(id)?.keys()) ?? []) {
+      const framework = frameworks.get(frameworkId);
+      if (framework && !framework.info.checkpoint)
+        throw new Violation(
+          "checkpointing",
+          `the disconnected agent ${id} has tasks of ${frameworkId}, which does not use checkpointing`,
+        );
+    }
+  }
+}
+
+/** After every event of a master: who is asked about maintenance can answer, and it is about an agent that takes tasks. */
+export function checkInverseOffers({ inverseOffers, agents, frameworks }: MasterState): void {
+  for (const { id, agent_id, framework_id } of inverseOffers.values()) {
+    const agent = agents.get(agent_id?.value ?? "");
+    const isMeant = agent?.unavailability !== undefined && agent.connected && !agent.deactivated;
+    if (!isMeant)
+      throw new Violation("maintenance", `inverse offer ${id.value} is about agent ${agent_id?.value}, which has none ahead`);
+    if (frameworks.get(framework_id.value)?.phase !== "active")
+      throw new Violation("maintenance", `inverse offer ${id.value} is to framework ${framework_id.value}, which is not there`);
+  }
+}

@@ -1,0 +1,489 @@
+import type { Random } from "@mesolite/base";
+import { allVolumes, type App, type MarathonState } from "@mesolite/marathon";
+import { AcknowledgedWrites, type Contents } from "../invariants/acknowledged-writes.ts";
+import { drawBeforeKill } from "../invariants/commands-before-kill.ts";
+import { sickCheck } from "../nodes/agent-node.ts";
+import type { MarathonBackups } from "../nodes/marathon-backups.ts";
+import type { MarathonNode, MarathonRequest } from "../nodes/marathon-node.ts";
+import { drawHistoryRequest } from "./history-operator.ts";
+import type { SecretKeeper } from "./secret-operator.ts";
+
+/** Few and small, so that every app fits into the smallest cluster next to the batch frameworks: a full cluster never comes to rest. */
+const maxApps = 3;
+const maxInstances = 3;
+/** An app that wants distinct hosts may want no more than there are in the smallest cluster. */
+const maxDistinct = 2;
+
+interface AppScript {
+  readonly id: string;
+  readonly distinctHosts: boolean;
+  readonly keepsData: boolean;
+  /** The body that created it. */
+  readonly definition: unknown;
+  /** It is a pod, and was last asked to be this. */
+  pod?: PodScript | undefined;
+}
+
+/** Some worlds have rollbacks, group updates that drop apps, and backups. */
+interface HistoryScript {
+  readonly random: Random;
+  readonly backups: MarathonBackups | undefined;
+}
+
+interface PodScript {
+  readonly id: string;
+  readonly instances: number;
+  /** One for each container. */
+  readonly commands: readonly string[];
+  /** The last one fails its health check. */
+  readonly isSickly: boolean;
+  /** A deadline and canaries. */
+  readonly upgrade?: Record<string, unknown>;
+}
+
+function podBody({ id, instances, commands, isSickly, upgrade }: PodScript): unknown {
+  const check = { exec: { command: { shell: sickCheck } }, gracePeriodSeconds: 5, intervalSeconds: 5, maxConsecutiveFailures: 2 };
+  const containers = commands.map((shell, i) => ({
+    name: `c${i}`,
+    exec: { command: { shell } },
+    resources: { cpus: 0.01, mem: 8 }, // Its executor takes as much as an app.
+    endpoints: [{ name: `e${i}`, hostPort: 0 }],
+    volumeMounts: [{ name: "shared", mountPath: "shared" }],
+    ...(isSickly && i === commands.length - 1 && { healthCheck: check }),
+  }));
+  const scheduling = { backoff: { maxLaunchDelay: 60 }, upgrade };
+  return { id, containers, scheduling, volumes: [{ name: "shared" }], scaling: { kind: "fixed", instances } };
+}
+
+interface OfSomeWorlds {
+  readonly data?: Random | undefined;
+  readonly history?: HistoryScript | undefined;
+  readonly releases?: Random | undefined;
+  readonly pods?: Random | undefined;
+  readonly secrets?: SecretKeeper | undefined;
+  readonly beforeKill?: Random | undefined;
+  readonly covering?: Random | undefined;
+}
+
+/** The app that is to be on every agent, where there is one. */
+const coveringId = "/all";
+
+/** A person who creates, scales, changes, restarts and deletes apps over REST, seldom waiting for the last deployment to finish. */
+export class MarathonOperator {
+  /** Requests that were accepted, by kind. */
+  readonly counts = {
+    create: 0,
+    scale: 0,
+    update: 0,
+    restart: 0,
+    remove: 0,
+    killTasks: 0,
+    cancel: 0,
+    rollBack: 0,
+    dropApps: 0,
+    reapply: 0,
+    deleteVolume: 0,
+    backUp: 0,
+    restore: 0,
+  };
+  readonly writes = new AcknowledgedWrites("Marathon");
+  readonly #leader: () => MarathonNode;
+  readonly #random: Random;
+  /**
+   * Which commands the apps get, and how long they wait for unreachable instances: each seed has its own bent. What is stubborn is killed by
+   * its agent, whoever can reach that, and takes its time to end.
+   */
+  readonly #bent: { readonly isBrief: boolean; readonly isPatient: boolean; readonly isStubborn: boolean };
+  readonly #apps = new Map<string, AppScript>();
+  /** All apps that were ever created: a rollback or a restore may bring one back. */
+  readonly #scripts = new Map<string, AppScript>();
+  readonly #history: HistoryScript | undefined;
+  /** Some worlds have apps with persistent volumes. They draw from a generator of their own, so that other worlds are not affected. */
+  readonly #data: Random | undefined;
+  /** In some worlds deployments have deadlines and canaries, drawn by a generator of their own for the same reason. */
+  readonly #releases: Random | undefined;
+  /** Some worlds have pods, likewise. */
+  readonly #pods: Random | undefined;
+  /** In some worlds apps name a secret that comes and goes. */
+  readonly #secrets: SecretKeeper | undefined;
+  /** In some worlds apps have a command for their end. */
+  readonly #beforeKill: Random | undefined;
+  /** Some worlds have an app on every agent, likewise. */
+  readonly #covering: Random | undefined;
+  #created = 0;
+
+  constructor(
+    leader: () => MarathonNode,
+    random: Random,
+    { data, history, releases, pods, secrets, beforeKill, covering }: OfSomeWorlds = {},
+  ) {
+    this.#covering = covering;
+    this.#secrets = secrets;
+    this.#beforeKill = beforeKill;
+    this.#releases = releases;
+    this.#data = data;
+    this.#history = history;
+    this.#pods = pods;
+    this.#leader = leader;
+    this.#random = random;
+    this.#bent = { isBrief: random.chance(0.4), isPatient: random.chance(0.55), isStubborn: random.chance(0.25) };
+  }
+
+  act(): void {
+    if (this.#history?.random.chance(0.25)) return this.#actOnHistory(this.#history);
+    if (this.#releases?.chance(0.2)) return this.#promote();
+    if (this.#secrets?.random.chance(0.15)) return this.#secrets.act();
+    if (this.#covering?.chance(0.25)) return this.#actOnCovering(this.#covering);
+    const apps = [...this.#apps.values()];
+    if (apps.length === 0 || (apps.length < maxApps && this.#random.chance(0.5))) return this.#create();
+    const app = this.#random.pick(apps);
+    if (app.pod && this.#pods) return this.#actOnPod(app, app.pod, this.#pods);
+    const path = `/v2/apps${app.id}`;
+    switch (this.#random.int(10)) {
+      case 0:
+      case 1:
+      case 2:
+        return this.#write("scale", app.id, {
+          method: "PUT",
+          path,
+          body: { instances: this.#instances(app) },
+          query: this.#force(),
+        });
+      case 3:
+      case 4:
+        return this.#write("update", app.id, { method: "PUT", path, body: this.#change(), query: this.#force() });
+      case 5:
+        return this.#write("restart", app.id, { method: "POST", path: `${path}/restart`, query: this.#force() });
+      case 6:
+        return this.#remove(app);
+      case 7:
+        return this.#killTasks(app);
+      case 8:
+        return this.#cancel();
+      default:
+        return this.#look(app);
+    }
+  }
+
+  /** Of an app that has some on this host; rather of one that has just been launched there. */
+  killTasksOn(host: string): void {
+    const there = [...(this.#leader().marathon?.state.instances.all() ?? [])].filter(({ agent }) => agent?.host === host);
+    const { appId } = there.find(({ condition }) => condition === "Provisioned") ?? there[0] ?? {};
+    const app = this.#apps.get(appId ?? "");
+    if (app && !app.pod) this.#killTasks(app);
+  }
+
+  /** Called when Marathon has come back from its store. */
+  recovered(state: MarathonState): void {
+    this.writes.checkRecovered(contentsOf(state));
+  }
+
+  /** An operator has restored a backup, which undoes acknowledged writes on purpose. */
+  restored(): void {
+    this.writes.asked("*");
+  }
+
+  /** After a restore, instances may wait for volumes that were destroyed since. Only an operator can decide to start them empty. */
+  deleteMissingVolumes(): void {
+    const { marathon } = this.#leader();
+    const missing = marathon ? [...allVolumes(marathon.state)].filter(({ state }) => state === "missing") : [];
+    for (const { id } of missing) this.#write("deleteVolume", "*", { method: "DELETE", path: `/v2/volumes/${id}` });
+  }
+
+  /** An instance waits indefinitely for a volume that no machine has, if its agent has left for good. The manual says to wipe it. */
+  wipeLostInstances(isLost: (instanceId: string, agentId: string) => boolean): void {
+    for (const { id, appId, goal, condition, task, agent, reservation } of this.#leader().marathon?.state.instances.all() ?? []) {
+      const isWaiting = reservation && task && goal === "Running" && !condition.startsWith("Unreachable");
+      if (!isWaiting || !isLost(id, agent?.agentId ?? "")) continue;
+      const query = { wipe: ["true"], force: ["true"] };
+      this.#write("killTasks", appId, { method: "DELETE", path: `/v2/apps${appId}/tasks/${task.id}`, query });
+    }
+  }
+
+  #actOnHistory({ random, backups }: HistoryScript): void {
+    const state = this.#leader().marathon?.state;
+    if (!state) return;
+    this.#apps.clear();
+    for (const [id, script] of this.#scripts) if (state.root.apps.has(id)) this.#apps.set(id, script);
+    const absent = [...this.#scripts.values()].filter(({ id }) => !this.#apps.has(id)).reverse();
+    const applied = [...this.#apps.values(), ...absent].slice(0, maxApps);
+    const drawn = drawHistoryRequest(random, state, new Map(applied.map(({ id, definition }) => [id, definition])), backups);
+    if (drawn?.kind === "reapply") for (const script of applied) this.#apps.set(script.id, script);
+    if (drawn) this.#write(drawn.kind, "*", drawn.request);
+  }
+
+  #remember(app: AppScript): void {
+    this.#apps.set(app.id, app);
+    this.#scripts.set(app.id, app);
+  }
+
+  /**
+   * Ends the flapping, so that everything can come to rest: apps whose command ends by itself, or is killed by its agent, get one that does not. Of the others some
+   * are restarted.
+   * @returns the apps whose instances will all be replaced. Elsewhere a cancelled deployment may leave some at an older definition.
+   */
+  settle(): ReadonlySet<string> {
+    this.#secrets?.set();
+    const replaced = new Set<string>();
+    for (const app of this.#leader().marathon?.state.root.apps.values() ?? []) {
+      const query = { force: ["true"] };
+      if (app.pod) {
+        const body = podBody({
+          id: app.id,
+          instances: app.instances,
+          commands: app.pod.containers.map(() => "run"),
+          isSickly: false,
+        });
+        this.#write("update", app.id, { method: "PUT", path: `/v2/pods${app.id}`, body, query });
+        continue;
+      }
+      const path = `/v2/apps${app.id}`;
+      const isSickly = JSON.stringify(app.healthChecks).includes(sickCheck);
+      const isFlapping = isSickly || (app.cmd !== "run" && app.cmd !== "stubborn");
+      const { deadlineSeconds, canary, ...upgradeStrategy } = app.upgradeStrategy;
+      const isCautious = deadlineSeconds !== undefined || canary !== undefined;
+      const body = { cmd: "run", ...(isSickly && { healthChecks: [] }), ...(isCautious && { upgradeStrategy }) };
+      if (isFlapping || isCautious) this.#write("update", app.id, { method: "PUT", path, body, query });
+      else if (this.#random.chance(0.5)) this.#write("restart", app.id, { method: "POST", path: `${path}/restart`, query });
+      else continue;
+      replaced.add(app.id);
+    }
+    return replaced;
+  }
+
+  /** A pod is always sent whole: to scale it is to send the same with another number. */
+  #actOnPod(app: AppScript, pod: PodScript, random: Random): void {
+    const path = `/v2/pods${app.id}`;
+    const kind = random.pick(["scale", "scale", "update", "update", "remove", "killTasks", "look"] as const);
+    if (kind === "remove") return this.#remove(app, path);
+    if (kind === "look") return ["", "::status", "::versions"].forEach((part) => this.#get(`${path}${part}`));
+    if (kind === "killTasks") {
+      const instances = this.#leader().marathon?.state.instances.ofApp(app.id) ?? [];
+      const ids = instances.filter(() => random.chance(0.5)).map(({ id }) => id);
+      return this.#write(kind, app.id, { method: "DELETE", path: `${path}::instances`, body: ids });
+    }
+    const next = { ...pod, ...(kind === "scale" ? { instances: random.int(maxInstances + 1) } : this.#containers(random)) };
+    this.#write(kind, app.id, { method: "PUT", path, body: podBody(next), query: this.#force() }, (status) => {
+      if (status !== undefined && status < 300) app.pod = next;
+    });
+  }
+
+  /** Two or three, of which mostly some end by themselves, well or badly. */
+  #containers(random: Random): Pick<PodScript, "commands" | "isSickly"> {
+    const isSickly = random.chance(0.2);
+    const ending = (): string =>
+      random.pick([`finish ${random.int(60_000)}`, `fail ${random.int(60_000)} 3`, `oom ${random.int(60_000)}`]);
+    const command = (): string => (random.chance(0.6) ? "run" : random.pick([ending(), ending(), "stubborn", "broken"]));
+    return { isSickly, commands: Array.from({ length: 2 + random.int(2) }, command) };
+  }
+
+  #createPod(random: Random): void {
+    const id = `/pod-${this.#created++}`;
+    const pod = { id, instances: random.int(maxInstances + 1), ...this.#containers(random), upgrade: this.#caution() };
+    this.#write("create", id, { method: "POST", path: "/v2/pods", body: podBody(pod) }, (status) => {
+      if (status === undefined || status < 300)
+        this.#remember({ id, distinctHosts: false, keepsData: false, definition: podBody(pod), pod });
+    });
+  }
+
+  #actOnCovering(random: Random): void {
+    const path = `/v2/apps${coveringId}`;
+    const ending = [`finish ${random.int(60_000)}`, `fail ${random.int(60_000)} 3`, `drain ${random.int(60_000)}`];
+    const change = {
+      cmd: random.chance(0.6) ? "run" : random.pick(ending),
+      constraints: random.chance(0.3) ? [["hostname", "UNLIKE", `.*${random.int(4)}`]] : [],
+      upgradeStrategy: { minimumHealthCapacity: random.pick([0, 0.5, 1]) },
+    };
+    const query: MarathonRequest["query"] = random.chance(0.5) ? { force: ["true"] } : {};
+    if (!this.#leader().marathon?.state.root.apps.has(coveringId)) {
+      const body = {
+        id: coveringId,
+        cpus: 0.1,
+        mem: 32,
+        backoffSeconds: 1,
+        maxLaunchDelaySeconds: 60,
+        onEveryAgent: true,
+        ...change,
+      };
+      return this.#write("create", coveringId, { method: "POST", path: "/v2/apps", body });
+    }
+    const kind = random.pick(["update", "update", "update", "restart", "killTasks", "remove"] as const);
+    if (kind === "update") return this.#write(kind, coveringId, { method: "PUT", path, body: change, query });
+    if (kind === "restart") return this.#write(kind, coveringId, { method: "POST", path: `${path}/restart`, query });
+    this.#write(kind, coveringId, { method: "DELETE", path: kind === "remove" ? path : `${path}/tasks` });
+  }
+
+  #create(): void {
+    if (this.#pods?.chance(0.5)) return this.#createPod(this.#pods);
+    const keepsData = this.#data?.chance(0.6) ?? false;
+    const app = { id: `/app-${this.#created++}`, distinctHosts: this.#random.chance(0.2), keepsData };
+    const random = this.#random;
+    const body = {
+      id: app.id,
+      instances: this.#instances(app),
+      backoffSeconds: 1,
+      maxLaunchDelaySeconds: 60,
+      taskKillGracePeriodSeconds: random.chance(this.#bent.isStubborn ? 0.8 : 0.3) ? 120 : 1 + random.int(60),
+      upgradeStrategy: {
+        minimumHealthCapacity: random.pick([0, 0.5, 1]),
+        maximumOverCapacity: random.pick([0, 0.5, 1]),
+        ...this.#caution(),
+      },
+      unreachableStrategy: this.#unreachableStrategy(),
+      constraints: app.distinctHosts ? [["hostname", "UNIQUE"]] : [],
+      ...(this.#releases?.chance(0.4) && { instanceNumbers: true }),
+      ...(this.#beforeKill?.chance(0.6) && { beforeKill: drawBeforeKill(this.#beforeKill) }),
+      ...(this.#secrets?.random.chance(0.6) && this.#secrets.named),
+      ...this.#change(),
+      ...(keepsData && {
+        container: { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 32 } }] },
+        upgradeStrategy: { minimumHealthCapacity: this.#data?.pick([0, 0.5, 1]), ...this.#caution() },
+        unreachableStrategy: "disabled",
+      }),
+    };
+    this.#write("create", app.id, { method: "POST", path: "/v2/apps", body }, (status) => {
+      // A Marathon that crashed over the request may have stored it.
+      if (status === undefined || status < 300) this.#remember({ ...app, definition: body });
+    });
+  }
+
+  #caution(): Record<string, unknown> {
+    const draw = this.#releases;
+    if (!draw) return {};
+    const pause = draw.chance(0.5) ? { pauseSeconds: draw.int(90) } : {};
+    return {
+      ...(draw.chance(0.7) && { deadlineSeconds: 20 + draw.int(120) }),
+      ...(draw.chance(0.4) && { canary: { instances: 1, ...pause } }),
+    };
+  }
+
+  /** Has a deployment go on that may be paused, or not. */
+  #promote(): void {
+    const leader = this.#leader();
+    const [deployment] = leader.marathon?.state.deployments.values() ?? [];
+    const [app] = deployment?.paused ?? [];
+    const query: MarathonRequest["query"] = app !== undefined && this.#releases?.chance(0.5) ? { app: [app] } : {};
+    if (deployment) leader.request({ method: "POST", path: `/v2/deployments/${deployment.plan.id}/promote`, query });
+  }
+
+  /** Marathon takes a deployment back by itself: nobody knows when exactly that is stored. */
+  overdue(): void {
+    this.writes.asked("*");
+  }
+
+  takenBack(state: MarathonState): void {
+    this.writes.answered("*", contentsOf(state));
+  }
+
+  #unreachableStrategy(): unknown {
+    const patient = { inactiveAfterSeconds: this.#random.int(20), expungeAfterSeconds: 400 };
+    if (this.#bent.isPatient) return patient;
+    return this.#random.pick([{ inactiveAfterSeconds: 0, expungeAfterSeconds: 0 }, patient, "disabled"]);
+  }
+
+  #remove(app: AppScript, path = `/v2/apps${app.id}`): void {
+    this.#write("remove", app.id, { method: "DELETE", path }, (status) => {
+      if (status === 200 || status === 202 || status === 404) this.#apps.delete(app.id);
+    });
+  }
+
+  #killTasks(app: AppScript): void {
+    const isScaled = this.#random.chance(0.3);
+    const isWiped = app.keepsData && !isScaled && (this.#data?.chance(0.3) ?? false);
+    const query: MarathonRequest["query"] = isScaled ? { scale: ["true"] } : isWiped ? { wipe: ["true"] } : {};
+    this.#write("killTasks", app.id, { method: "DELETE", path: `/v2/apps${app.id}/tasks`, query });
+  }
+
+  /** Takes a deployment back, or just stops it. */
+  #cancel(): void {
+    const [id] = this.#leader().marathon?.state.deployments.keys() ?? [];
+    const query: MarathonRequest["query"] = this.#random.chance(0.5) ? { force: ["true"] } : {};
+    if (id !== undefined) this.#write("cancel", "*", { method: "DELETE", path: `/v2/deployments/${id}`, query });
+  }
+
+  #look(app: AppScript): void {
+    for (const path of [
+      `/v2/apps${app.id}`,
+      `/v2/apps${app.id}/explain`,
+      "/v2/queue",
+      "/v2/deployments",
+      "/v2/tasks",
+      "/v2/groups",
+    ])
+      this.#get(path);
+  }
+
+  #get(path: string): void {
+    this.#leader().request({ method: "GET", path });
+  }
+
+  #instances(app: Pick<AppScript, "distinctHosts">): number {
+    return this.#random.int((app.distinctHosts ? maxDistinct : maxInstances) + 1);
+  }
+
+  #change(): Record<string, unknown> {
+    const healthChecks = this.#healthChecks();
+    const isSickly = JSON.stringify(healthChecks).includes(sickCheck);
+    const mem = 32 * (1 + (this.#data?.int(3) ?? 0));
+    return { cpus: 0.1, mem, cmd: this.#command(isSickly), healthChecks };
+  }
+
+  /** What is sick often hangs when it is to end, too. */
+  #command(isSickly: boolean): string {
+    const random = this.#random;
+    if ((isSickly && random.chance(0.5)) || (this.#bent.isStubborn && random.chance(0.6)))
+      return random.pick(["stubborn", `drain ${random.int(120_000)}`]);
+    if (random.chance(this.#bent.isBrief ? 0.1 : 0.4)) return "run";
+    const mostMs = this.#bent.isBrief ? 10_000 : 60_000;
+    const ending = [`finish ${random.int(mostMs)}`, `fail ${random.int(mostMs)} 3`, `oom ${random.int(mostMs)}`];
+    const lasting = ["stubborn", `drain ${random.int(120_000)}`, `burst ${random.int(60_000)}`, "hang", "broken"];
+    return random.pick(random.chance(0.6) ? ending : lasting);
+  }
+
+  #healthChecks(): unknown[] {
+    const times = { gracePeriodSeconds: 20, intervalSeconds: 15, maxConsecutiveFailures: 3 };
+    const soon = { gracePeriodSeconds: 5, intervalSeconds: 5, maxConsecutiveFailures: 2 };
+    const sickly = { protocol: "COMMAND", command: { value: sickCheck }, ...soon };
+    const kinds = [
+      undefined,
+      undefined,
+      { protocol: "HTTP", path: "/" },
+      { protocol: "TCP" },
+      { protocol: "COMMAND", command: { value: "true" } },
+      sickly,
+      sickly,
+    ];
+    const kind = this.#bent.isStubborn && this.#random.chance(0.6) ? sickly : this.#random.pick(kinds);
+    return kind ? [{ ...times, ...kind }] : [];
+  }
+
+  #force(): Record<string, string[]> {
+    return this.#random.chance(0.5) ? { force: ["true"] } : {};
+  }
+
+  /** @param key the app that it may change; "*": any */
+  #write(
+    kind: keyof MarathonOperator["counts"],
+    key: string,
+    request: MarathonRequest,
+    answered: (status: number | undefined) => void = () => {},
+  ): void {
+    const node = this.#leader();
+    if (node.marathon) this.writes.asked(key);
+    node.request(request, (status) => {
+      const { marathon } = node;
+      if (status === 503) return this.writes.turnedAway(key);
+      if (status !== undefined && status < 300) this.counts[kind]++;
+      if (status !== undefined && marathon) this.writes.answered(key, contentsOf(marathon.state));
+      answered(status);
+    });
+  }
+}
+
+/** What operators wrote: the definitions as a whole. */
+export function contentsOf({ root }: Pick<MarathonState, "root">): Contents {
+  // The version and the scale of a pod are those of the app that stands for it. Its own copies of them are not read.
+  const text = (app: App): string =>
+    JSON.stringify({ ...app, pod: app.pod && { ...app.pod, version: undefined, scaling: undefined } });
+  return new Map([...root.apps.values()].map((app) => [app.id, text(app)]));
+}

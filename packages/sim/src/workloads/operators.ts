@@ -1,0 +1,111 @@
+import { Random } from "@mesolite/base";
+import type { MasterState } from "@mesolite/master";
+import type { AgentNode } from "../nodes/agent-node.ts";
+import type { MarathonBackups } from "../nodes/marathon-backups.ts";
+import type { MarathonNode } from "../nodes/marathon-node.ts";
+import type { MasterNode } from "../nodes/master-node.ts";
+import type { EventQueue } from "../platform/event-queue.ts";
+import { guest } from "./guest.ts";
+import { JobOperator } from "./job-operator.ts";
+import { MachineOperator } from "./machine-operator.ts";
+import { MarathonOperator } from "./marathon-operator.ts";
+import { MasterOperator } from "./master-operator.ts";
+import { OperatorSubscriber } from "./operator-subscriber.ts";
+import type { ScriptedFramework } from "./scripted-framework.ts";
+import { SecretKeeper } from "./secret-operator.ts";
+import { Whitelister } from "./whitelist-operator.ts";
+
+/** The operators whose acknowledged writes must survive any crash. */
+export interface Operators {
+  readonly master: MasterOperator;
+  readonly marathon: MarathonOperator;
+}
+
+/** Those who ask something of a cluster and are no frameworks. In many worlds some of them are missing. */
+export interface People {
+  readonly operators: Operators;
+  readonly machines: MachineOperator | undefined;
+  readonly jobs: JobOperator | undefined;
+  readonly secrets: SecretKeeper | undefined;
+  readonly whitelister: Whitelister | undefined;
+  /** Of the operator API's events. */
+  readonly subscribers: readonly OperatorSubscriber[];
+}
+
+/** What they come to. */
+interface Cluster {
+  readonly queue: EventQueue;
+  readonly random: Random;
+  readonly masters: readonly MasterNode[];
+  readonly leadingMaster: MasterNode | undefined;
+  readonly agents: readonly AgentNode[];
+  readonly frameworks: readonly ScriptedFramework[];
+  readonly marathons: readonly MarathonNode[];
+  readonly leadingMarathon: MarathonNode | undefined;
+  readonly backups: MarathonBackups;
+}
+
+interface Chances {
+  /** What --acls and the other rare flags were drawn from. */
+  readonly ofRules: Random;
+  /** --acls is given. */
+  readonly hasRules: boolean;
+  /** Absent: nobody runs pods. */
+  readonly ofPods: Random | undefined;
+}
+
+/** Each is drawn from a sequence of its own: who comes to a world changes nothing for the others. */
+export function drawPeople(seed: number, cluster: Cluster, { ofRules, hasRules, ofPods }: Chances): People {
+  const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
+  const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);
+  const whitelister = ofRules.chance(0.2) ? new Whitelister(queue, ofRules, masters, agents) : undefined;
+  const subscribers = drawSubscribers(seed, cluster, hasRules);
+  const ofData = new Random(seed ^ 0x0da7a524);
+  const ofReleases = new Random(seed ^ 0x0ca4a41e);
+  const ofEnds = new Random(seed ^ 0x0f1a1e11);
+  const ofCovering = new Random(seed ^ 0x0e7e1a6);
+  const ofSecrets = new Random(seed ^ 0x05ec2e7);
+  const secrets = ofSecrets.chance(0.3) ? new SecretKeeper(ofSecrets, leader) : undefined;
+  const ofHistory = new Random(seed ^ 0x0b4c2b05);
+  const ofJobs = new Random(seed ^ 0x109f79);
+  const hasJobs = ofJobs.chance(0.4);
+  const roles = frameworks.map(({ name }) => name);
+  const operators = {
+    master: new MasterOperator(() => cluster.leadingMaster ?? random.pick(masters), new Random(seed ^ 0x0bea7e11), roles),
+    marathon: new MarathonOperator(leader, new Random(seed ^ 0x09e7a708), {
+      data: ofData.chance(0.4) ? ofData : undefined,
+      history: ofHistory.chance(0.5) ? { random: ofHistory, backups: hasJobs ? undefined : backups } : undefined,
+      releases: ofReleases.chance(0.4) ? ofReleases : undefined,
+      pods: ofPods,
+      secrets,
+      beforeKill: ofEnds.chance(0.3) ? ofEnds : undefined,
+      covering: ofCovering.chance(0.3) ? ofCovering : undefined,
+    }),
+  };
+  return {
+    operators,
+    secrets,
+    whitelister,
+    subscribers,
+    machines: drawMachineOperator(seed, cluster, operators.master),
+    jobs: hasJobs ? new JobOperator(queue, ofJobs, leader) : undefined,
+  };
+}
+
+function drawSubscribers(seed: number, cluster: Cluster, hasRules: boolean): readonly OperatorSubscriber[] {
+  const random = new Random(seed ^ 0x0e7e4755);
+  const count = random.chance(0.3) ? 1 + random.int(2) : 0;
+  const master = (): MasterNode | undefined => cluster.leadingMaster ?? cluster.masters[0];
+  return Array.from(
+    { length: count },
+    (_, i) => new OperatorSubscriber(cluster.queue, random, master, hasRules && i === 0 ? guest : undefined),
+  );
+}
+
+function drawMachineOperator(seed: number, cluster: Cluster, operator: MasterOperator): MachineOperator | undefined {
+  const random = new Random(seed ^ 0x0d7a1175);
+  if (!random.chance(0.5)) return undefined;
+  const { queue, agents, frameworks } = cluster;
+  const leading = (): MasterState | undefined => cluster.leadingMaster?.master?.state;
+  return new MachineOperator({ queue, random, agents, frameworks, operator, leading });
+}
