@@ -104,7 +104,7 @@ describe("a program that can't start says why in one sentence, and leaves nothin
       "secrets that nobody can read",
       "mesos-agent",
       [...agent, `--http_credentials=${scratch.path}/none`],
-      /--http_credentials=.*: it can't be read/,
+      /--http_credentials=.*: cannot read the file/,
     ],
     ["a foreign address", "mesos-master", ["--ip=192.0.2.1", "--port=0", work], /--ip/],
     ["an unknown flag of Marathon", "marathon", [...marathon, "--framwork_name", "x"], /framwork_name.*framework_name/s],

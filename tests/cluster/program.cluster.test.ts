@@ -62,7 +62,7 @@ test("a daemon that no terminal belongs to outlives the one that is closed, as u
   running.push(program);
   await program.says("leads at");
   program.child.kill("SIGHUP");
-  await program.says("SIGHUP changes nothing");
+  await program.says("SIGHUP is ignored");
   expect(await program.stop()).toBe(0);
 });
 

@@ -5,7 +5,7 @@ import { openApi } from "../../packages/marathon/src/api/openapi/openapi.ts";
 import { findRoute, plainPath } from "../../packages/marathon/src/api/find-route.ts";
 import { routes } from "../../packages/marathon/src/api/routes.ts";
 import { eventTypes } from "../../packages/marathon/src/index.ts";
-import { marathonFlags } from "../../packages/runtime/src/index.ts";
+import { marathonFlags } from "../../packages/marathon-server/src/flags.ts";
 import { compatibilityTables, repeated, type Row, testRows } from "./compatibility-tables.ts";
 
 const tables = compatibilityTables("compatibility-marathon.md");

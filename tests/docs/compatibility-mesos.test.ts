@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { routes as agentRoutes } from "../../packages/agent/src/api/index.ts";
 import { routes as masterRoutes } from "../../packages/master/src/api/index.ts";
 import { operatorCallOf } from "../../packages/master/src/operator-calls/table.ts";
-import { agentFlags, masterFlags } from "../../packages/runtime/src/index.ts";
+import { agentFlags } from "../../packages/agent-server/src/flags.ts";
+import { masterFlags } from "../../packages/master-server/src/flags.ts";
 import { compatibilityTables, repeated, testRows } from "./compatibility-tables.ts";
 
 const sections = compatibilityTables("compatibility-mesos.md");

@@ -1,7 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { agentFlags, createLogger, parseStoutFlags } from "@mesolite/runtime";
+import { createLogger, parseStoutFlags } from "@mesolite/runtime";
+import { agentFlags } from "./flags.ts";
 import { afterAll, expect, test } from "vitest";
 import { agentOptionsFromFlags } from "./agent-options-from-flags.ts";
 import { runtimeDirectory } from "./runtime-directory.ts";
@@ -76,9 +77,9 @@ test("an ordinary user's agent keeps its runtime data where that user can write"
 });
 
 test.each([
-  ["--work_dir=", "agent: --work_dir is empty: give a directory"],
-  ["--gc_disk_headroom=10", "expected a share of the disk from 0.0 to 1.0"],
-  ["--gc_disk_headroom=-0.1", "expected a share of the disk from 0.0 to 1.0"],
+  ["--work_dir=", "agent: --work_dir is empty: specify a directory"],
+  ["--gc_disk_headroom=10", "expected a fraction from 0.0 to 1.0"],
+  ["--gc_disk_headroom=-0.1", "expected a fraction from 0.0 to 1.0"],
   ["--disk_watch_interval=0secs", "expected 1secs or more"],
   ["--container_disk_watch_interval=10ms", "agent: --container_disk_watch_interval=10ms: expected 1secs or more"],
   ["--cgroups_pids_limit=many", "expected how many processes a container may have, such as 4096, or a share"],
@@ -104,12 +105,14 @@ test("a runtime directory may be named from here; those who use it are elsewhere
   expect(options.runtimeDir).toBe(`${place}/run`);
 });
 
-test("the rates of containers are bytes a second, or follow the link's speed", async () => {
+test("the rates of containers are bytes per second, or follow the link's speed", async () => {
   const flags = ["--egress_rate_per_cpu=auto", "--ingress_rate_per_cpu=1MB", "--egress_ceil_limit=2MB", "--eth0_name=eth1"];
   const { name, rules } = (await optionsOf(...flags, "--no-ingress_isolate_existing_containers")).isolation.link;
   expect([name, rules.egress.perCpu, rules.egress.ceiling, rules.ingress.perCpu]).toEqual(["eth1", "auto", 2 ** 21, 2 ** 20]);
   expect(rules.holdsExisting).toBe(false);
-  await expect(optionsOf("--ingress_rate_per_cpu=much")).rejects.toThrow("--ingress_rate_per_cpu=much: expected bytes a second");
+  await expect(optionsOf("--ingress_rate_per_cpu=much")).rejects.toThrow(
+    "--ingress_rate_per_cpu=much: expected bytes per second",
+  );
 });
 
 function loggerModule(parameters: Readonly<Record<string, string>>): string {

@@ -3,8 +3,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "@mesolite/base";
 import { type LoggerSettings, loggerSettingsOf } from "@mesolite/containers";
-import type { Flags, Logger } from "@mesolite/runtime";
+import type { Logger } from "@mesolite/runtime";
 import { StartError } from "@mesolite/service";
+import type { AgentServerFlags } from "./flags.ts";
 
 const logrotateModule = "org_apache_mesos_LogrotateContainerLogger";
 
@@ -25,18 +26,18 @@ interface Module {
 }
 
 /** @throws StartError naming the flag */
-export function containerLoggerFlag(flags: Flags, log: Logger): LoggerSettings | "sandbox" {
+export function containerLoggerFlag(flags: AgentServerFlags, log: Logger): LoggerSettings | "sandbox" {
   const modules = (["modules", "modules_dir"] as const).flatMap((flag) => {
     const found = modulesOf(flag, flags);
     if (found.ok) return found.value;
     // Unless the module is named, the flag is probably meant for native modules, which are ignored.
-    if (flags.string("container_logger") === logrotateModule) throw new StartError(`agent: ${found.error}`);
+    if (flags.container_logger === logrotateModule) throw new StartError(`agent: ${found.error}`);
     log.warn(`${found.error}; ignoring the flag`);
     return [];
   });
   for (const { flag, name } of modules)
     if (name !== logrotateModule) log.warn(`--${flag}: ignoring ${name}, because native modules are not supported`);
-  const chosen = flags.string("container_logger") ?? logrotateModule;
+  const chosen = flags.container_logger ?? logrotateModule;
   if (chosen === "sandbox") return chosen;
   if (chosen !== logrotateModule)
     log.warn(`--container_logger=${chosen}: native modules are not supported; task output is rotated in the sandbox`);
@@ -47,8 +48,8 @@ export function containerLoggerFlag(flags: Flags, log: Logger): LoggerSettings |
   return settings.value.value;
 }
 
-function modulesOf(flag: "modules" | "modules_dir", flags: Flags): Result<readonly Module[]> {
-  const value = flags.string(flag);
+function modulesOf(flag: "modules" | "modules_dir", flags: AgentServerFlags): Result<readonly Module[]> {
+  const value = flags[flag];
   if (!value) return ok([]);
   try {
     const texts = flag === "modules" ? [value] : readdirSync(value).map((name) => readFileSync(join(value, name), "utf8"));

@@ -1,7 +1,9 @@
 import { mkdtempSync, readlinkSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { agentFlags, createLogger, type FlagSpec, type Flags, masterFlags, parseStoutFlags } from "@mesolite/runtime";
+import { createLogger, type FlagSpec, type Flags, parseStoutFlags } from "@mesolite/runtime";
+import { agentFlags } from "./flags.ts";
+import { masterFlags } from "@mesolite/master-server/flags";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { masterOptionsFromFlags } from "../../master-server/src/master-options-from-flags.ts";
 import { startMaster } from "../../master-server/src/server.ts";

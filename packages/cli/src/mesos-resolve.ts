@@ -8,7 +8,7 @@ import { writeErr, writeOut } from "./terminal/print.ts";
 const program = "mesos-resolve";
 
 const specs = [
-  flag("help", "bool", "false", "Print this text and exit"),
+  flag("help", "bool", "false", "Print this help and exit"),
   flag("version", "bool", "false", "Print the version and exit"),
   flag("timeout", "duration", "5secs", "How long to wait for a leading master"),
   flag("verbose", "bool", "false", "Log ZooKeeper connection events"),
@@ -29,7 +29,7 @@ await report(async () => {
     throw new CommandError(
       `${program} expects exactly one master, got ${more.length + (master === undefined ? 0 : 1)}\n\n${usage}`,
     );
-  const tell = flags.bool("verbose") ? (line: string) => writeErr(`${line}\n`) : undefined;
-  const found = await leadingMaster(master, { program, timeoutMs: flags.mustNumber("timeout"), ...(tell && { tell }) });
+  const tell = flags.verbose ? (line: string) => writeErr(`${line}\n`) : undefined;
+  const found = await leadingMaster(master, { program, timeoutMs: flags.timeout, ...(tell && { tell }) });
   writeOut(`${found}\n`, () => process.exit(0)); // A session with ZooKeeper would go on.
 });

@@ -86,7 +86,7 @@ test("rules for somebody who need not prove who he is are warned of", async () =
   expect(lines).toEqual([]);
   await start.masterOptions([flagOf({ run_tasks: [{ principals: ann, users: any }] })], log);
   expect(lines).toEqual([
-    expect.stringMatching(/^--acls: frameworks are believed/),
-    expect.stringMatching(/^--acls: rules that name principals speak of nobody/),
+    expect.stringMatching(/^--acls: frameworks can claim any principal/),
+    expect.stringMatching(/^--acls: ACLs that name principals never match/),
   ]);
 });

@@ -131,10 +131,10 @@ test.each([
   [["--authenticate_http"], /^master: --authenticate_http_readwrite: there are no credentials .* --credentials=PATH$/],
   [
     ["--credentials=/nowhere"],
-    /^master: --credentials=\/nowhere: it can't be read: ENOENT.* Expected a file with a line PRINCIPAL/,
+    /^master: --credentials=\/nowhere: cannot read the file: ENOENT.* Expected a file with one line PRINCIPAL/,
   ],
-  [[`--credentials=${dir}`], /^master: --credentials=.*: it can't be read: EISDIR/],
-  [[`--credentials=${secrets}`, "--authenticate_http_readonly", "--http_authenticators=basic,ldap"], /"ldap" is not here/],
+  [[`--credentials=${dir}`], /^master: --credentials=.*: cannot read the file: EISDIR/],
+  [[`--credentials=${secrets}`, "--authenticate_http_readonly", "--http_authenticators=basic,ldap"], /"ldap" is not supported/],
 ])("a master with %j does not start half locked", async (argv, sentence) => {
   await expect(start.masterOptions(argv)).rejects.toThrow(sentence);
 });
@@ -188,8 +188,10 @@ test("keys without a door that asks for tokens, and keys that are none, are told
   writeFileSync(file, "0123456789abcdef0123456789abcdef", { mode: 0o644 });
   await start.masterOptions([`--http_token_keys=${file}`], listening);
   expect(lines).toEqual([
-    expect.stringMatching(/^--http_token_keys=\S+: every user of this machine can read the secrets in it/),
-    expect.stringMatching(/^--http_token_keys: nobody is asked for a token: see --authenticate_http_readonly, /),
+    expect.stringMatching(/^--http_token_keys=\S+: the file contains secrets and is readable by all users/),
+    expect.stringMatching(
+      /^--http_token_keys: tokens are not checked while authentication is disabled: see --authenticate_http_readonly, /,
+    ),
   ]);
   writeFileSync(file, "short");
   await expect(start.masterOptions([`--http_token_keys=${file}`])).rejects.toThrow(
@@ -218,6 +220,6 @@ test("secrets that others can read are named in a warning, without a word of the
   onTestFinished(() => chmodSync(secrets, 0o600));
   await start.masterOptions([`--credentials=${secrets}`], listening);
   expect(lines).toEqual([
-    `--credentials=${secrets}: every user of this machine can read the secrets in it; \`chmod o= ${secrets}\` ends that`,
+    `--credentials=${secrets}: the file contains secrets and is readable by all users; restrict it with \`chmod o= ${secrets}\``,
   ]);
 });

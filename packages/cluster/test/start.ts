@@ -4,16 +4,17 @@ import { type AgentOptions, agentOptionsFromFlags, startAgent } from "@mesolite/
 import { marathonOptionsFromFlags, startMarathon } from "@mesolite/marathon-server";
 import { type MasterOptions, masterOptionsFromFlags, startMaster } from "@mesolite/master-server";
 import {
-  agentFlags,
   createLogger,
   type Flags,
   type FlagsOutcome,
+  type FlagTable,
   type Logger,
-  marathonFlags,
-  masterFlags,
   parseMarathonFlags,
   parseStoutFlags,
 } from "@mesolite/runtime";
+import { agentFlags } from "@mesolite/agent-server/flags";
+import { marathonFlags } from "@mesolite/marathon-server/flags";
+import { masterFlags } from "@mesolite/master-server/flags";
 import type { Daemon } from "@mesolite/service";
 import type { MarathonOptions } from "../../marathon-server/src/marathon-options.ts";
 
@@ -21,7 +22,7 @@ const quiet = createLogger({ program: "test", quiet: true });
 const here = ["--ip=127.0.0.1", "--no-hostname_lookup", "--port=0"];
 const rest = { program: "test", env: {}, readFile: () => "", version: "1" };
 
-function given(outcome: FlagsOutcome): Flags {
+function given<Table extends FlagTable>(outcome: FlagsOutcome<Table>): Flags<Table> {
   if (outcome.kind !== "flags") throw new Error(JSON.stringify(outcome));
   return outcome.flags;
 }

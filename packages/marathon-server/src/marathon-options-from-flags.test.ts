@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createLogger, type Flags, marathonFlags, parseMarathonFlags } from "@mesolite/runtime";
+import { createLogger, type Flags, parseMarathonFlags } from "@mesolite/runtime";
+import { marathonFlags } from "./flags.ts";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { marathonOptionsFromFlags } from "./marathon-options-from-flags.ts";
@@ -42,7 +43,7 @@ test("an empty --hostname counts as none", () => {
 });
 
 test("--disable_http alone is refused: nothing would answer", () => {
-  expect(() => optionsOf("--disable_http")).toThrow(/--disable_http: nothing would answer; name the certificate/);
+  expect(() => optionsOf("--disable_http")).toThrow(/--disable_http: Marathon would have no listener; enable HTTPS/);
 });
 
 test("--disable_ha is told of where it has no effect, and shown", () => {
@@ -84,7 +85,9 @@ test("who it is for the master: a secret is enough, one that is asked for has to
   expect(optionsOf(...principal).masterCredential).toBeUndefined();
   expect(() => optionsOf("--mesos_authentication", ...principal)).toThrow(/--mesos_authentication_secret_file=PATH is missing/);
   expect(() => optionsOf(...secret)).toThrow(/--mesos_authentication_principal=NAME is missing/);
-  expect(() => optionsOf("--mesos_authentication_secret_file", `${dir}/none`)).toThrow(/secret_file=.*none: it can't be read/);
+  expect(() => optionsOf("--mesos_authentication_secret_file", `${dir}/none`)).toThrow(
+    /secret_file=.*none: cannot read the file/,
+  );
 });
 
 test("a secret's file may end with a line break; the log names one that others can read", () => {
@@ -92,7 +95,7 @@ test("a secret's file may end with a line break; the log names one that others c
   writeFileSync(file, "s3cret\n", { mode: 0o644 });
   const options = optionsOf("--mesos_authentication_principal", "m", "--mesos_authentication_secret_file", file);
   expect(options.masterCredential).toEqual({ principal: "m", secret: "s3cret" });
-  expect(lines).toContain(`--mesos_authentication_secret_file=${file}: every user of this machine can read the secrets in it`);
+  expect(lines).toContain(`--mesos_authentication_secret_file=${file}: the file contains secrets and is readable by all users`);
   expect(lines).not.toContain("s3cret");
 });
 
@@ -102,9 +105,11 @@ test("who may log in is on the command line, in a file, or in both", () => {
   const principals = (...argv: string[]) => [...(optionsOf(...argv).credentials?.principals.keys() ?? [])];
   expect(principals("--http_credentials", "web:a:b")).toEqual(["web"]);
   expect(principals("--http_credentials", "web:pw", "--http_credentials_file", file)).toEqual(["web", "ann", "bob"]);
-  expect(() => principals("--http_credentials", "ann:pw", "--http_credentials_file", file)).toThrow(/"ann" is in --http_cred/);
+  expect(() => principals("--http_credentials", "ann:pw", "--http_credentials_file", file)).toThrow(
+    /"ann" is also defined in --http_cred/,
+  );
   expect(() => principals("--http_credentials_file", `${dir}/none`)).toThrow(
-    /^marathon: --http_credentials_file=.* can't be read/,
+    /^marathon: --http_credentials_file=.* cannot read the file/,
   );
 });
 
@@ -122,9 +127,9 @@ test("--acls is checked as the master's, and says when nobody can be named", () 
   expect(optionsOf("--acls", rules, "--http_credentials", "a:b").core.acls).toEqual(read);
   expect(lines).not.toContain("--acls");
   optionsOf("--acls", rules);
-  expect(lines).toContain("where nobody has to say who he is: see --http_credentials_file");
+  expect(lines).toContain("while authentication is disabled: see --http_credentials_file");
   expect(() => optionsOf("--acls", '{"view_app":[]}')).toThrow(/^marathon: --acls: there is no action "view_app": did you mean/);
-  expect(() => optionsOf("--acls", "acls.json")).toThrow(/^marathon: --acls=acls.json: expected JSON, or the whole path/);
+  expect(() => optionsOf("--acls", "acls.json")).toThrow(/^marathon: --acls=acls.json: expected JSON, or the absolute path/);
 });
 
 test.each([

@@ -3,13 +3,12 @@ import type { Credentials } from "@mesolite/http-api";
 import { defaultConfig, type MarathonConfig, pathOfUri } from "@mesolite/marathon";
 import { masterLocator, ownUser } from "@mesolite/net";
 import { hostname } from "node:os";
-import { type Flags, type Logger, readTextFile } from "@mesolite/runtime";
+import { type Logger, readTextFile } from "@mesolite/runtime";
 import {
   aclsFlag,
   canOthersRead,
   credentialsFlag,
   makeDir,
-  oneOf,
   openDoorsNote,
   openSecrets,
   operatorTokens,
@@ -24,33 +23,34 @@ import {
   zookeeperSecurity,
 } from "@mesolite/service";
 import type { MarathonOptions } from "./marathon-options.ts";
+import type { MarathonServerFlags } from "./flags.ts";
 
 const invalidFlag = 112;
 
 /** What Marathon's flags mean. @throws StartError naming the flag */
-export function marathonOptionsFromFlags(flags: Flags, log: Logger): MarathonOptions {
-  const master = flags.mustString("master");
+export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger): MarathonOptions {
+  const master = flags.master;
   checkMaster(master);
   const zk = zookeeperOf(flags, master, log);
-  if (zk !== undefined && !flags.bool("ha")) log.warn("--disable_ha has no effect: with state in ZooKeeper a leader is elected");
-  const dataDir = flags.mustString("data_dir");
+  if (zk !== undefined && !flags.ha) log.warn("--disable_ha has no effect: with state in ZooKeeper, a leader is always elected");
+  const dataDir = flags.data_dir;
   if (zk === undefined) {
     makeDir("marathon", "data_dir", dataDir);
-    log.info(`No --zk: state is kept in the embedded store in ${dataDir} (--data_dir)`);
+    log.info(`--zk is not set: storing state in the embedded store in ${dataDir} (--data_dir)`);
   }
   const usesZooKeeper = zk !== undefined || master.startsWith("zk://");
   const security = usesZooKeeper ? zookeeperSecurity("marathon", flags, log, invalidFlag) : {};
-  const session = { sessionTimeoutMs: flags.mustNumber("zk_session_timeout"), security };
-  const port = flags.mustNumber("http_port");
+  const session = { sessionTimeoutMs: flags.zk_session_timeout, security };
+  const port = flags.http_port;
   const https = httpsOf(flags);
-  const httpAddress = flags.string("http_address");
+  const httpAddress = flags.http_address;
   const credentials = credentialsOf(flags, log);
   const [address, first] = https?.isOnly ? [https.address, https.port] : [httpAddress, port];
   const missingTls = https?.isOnly ? undefined : https ? "--disable_http" : "--ssl_keystore_path";
   const strangers = openDoorsNote("marathon", address, first, credentials ? [] : ["http_credentials"], missingTls);
   const secrets = secretsOf(flags, zk === undefined ? dataDir : undefined, log);
   const options: MarathonOptions = {
-    auditLog: flags.string("audit_log"),
+    auditLog: flags.audit_log,
     httpAddress,
     httpPort: port,
     https,
@@ -68,21 +68,21 @@ export function marathonOptionsFromFlags(flags: Flags, log: Logger): MarathonOpt
     },
     secrets,
     proxyTimeouts: {
-      connectTimeoutMs: flags.mustNumber("leader_proxy_connection_timeout"),
-      readTimeoutMs: flags.mustNumber("leader_proxy_read_timeout"),
+      connectTimeoutMs: flags.leader_proxy_connection_timeout,
+      readTimeoutMs: flags.leader_proxy_read_timeout,
     },
-    maxRequests: flags.number("http_max_concurrent_requests"),
+    maxRequests: flags.http_max_concurrent_requests,
     artifactStore: artifactStoreOf(flags, log),
-    gzip: flags.bool("http_compression"),
+    gzip: flags.http_compression,
     credentials,
     masterCredential: masterCredentialOf(flags, log),
-    allowOrigins: (flags.string("access_control_allow_origin") ?? "")
+    allowOrigins: (flags.access_control_allow_origin ?? "")
       .split(",")
       .map((origin) => origin.trim())
       .filter((origin) => origin !== ""),
-    heartbeatsMissed: heartbeatsOf(flags),
+    heartbeatsMissed: flags.mesos_heartbeat_failure_threshold,
     callbacks: callbacksOf(flags),
-    eventStreamFrames: flags.mustNumber("event_stream_max_outstanding_messages"),
+    eventStreamFrames: flags.event_stream_max_outstanding_messages,
     pagesDir: pagesDir(),
     log,
   };
@@ -96,16 +96,15 @@ function withAcls(config: MarathonConfig, acls: Acls | undefined): MarathonConfi
   return { ...config, acls, info: { ...config.info, marathon: { ...config.info.marathon, acls_limit_groups: true } } };
 }
 
-function callbacksOf(flags: Flags): MarathonOptions["callbacks"] {
-  if (flags.string("event_subscriber") === undefined) return undefined;
-  oneOf(flags, "marathon", "event_subscriber", ["http_callback"], invalidFlag);
-  return { urls: flags.list("http_endpoints"), slowMs: flags.mustNumber("http_event_callback_slow_consumer_timeout") };
+function callbacksOf(flags: MarathonServerFlags): MarathonOptions["callbacks"] {
+  if (flags.event_subscriber === undefined) return undefined;
+  return { urls: flags.http_endpoints, slowMs: flags.http_event_callback_slow_consumer_timeout };
 }
 
 /** Here rather than when a term begins: by then it listens, leads and would have to end. Addresses of ZooKeeper are looked at below. */
 function checkMaster(master: string): void {
   if (master === "local") {
-    const advice = "there is no master inside of Marathon; give host:port, or run mesolite up";
+    const advice = "an embedded master is not supported; specify host:port, or run mesolite up";
     throw new StartError(`marathon: --master=local: ${advice}`, invalidFlag);
   }
   if (master.startsWith("zk://")) return;
@@ -114,42 +113,36 @@ function checkMaster(master: string): void {
 }
 
 /** --zk, or, when masters are found in ZooKeeper, the same ensemble's /marathon. Undefined: this Marathon stands alone. */
-function zookeeperOf(flags: Flags, master: string, log: Logger): string | undefined {
-  if (flags.isSet("zk")) return zookeeperAddress("marathon", "zk", flags.mustString("zk"), invalidFlag);
+function zookeeperOf(flags: MarathonServerFlags, master: string, log: Logger): string | undefined {
+  if (flags.isSet("zk")) return zookeeperAddress("marathon", "zk", flags.zk, invalidFlag);
   if (!master.startsWith("zk://")) return undefined;
   const derived = `${zookeeperAddress("marathon", "master", master, invalidFlag).replace(/^(zk:\/\/[^/]+).*$/, "$1")}/marathon`;
-  log.info(`No --zk: state and election are in ${withoutCredentials(derived)}, derived from --master`);
+  log.info(`--zk is not set: using ${withoutCredentials(derived)} for state and leader election, derived from --master`);
   return derived;
 }
 
 /** Both spellings of the original's environment are the flags'. */
-function httpsOf(flags: Flags): MarathonOptions["https"] {
-  const path = flags.string("ssl_keystore_path");
-  const isOnly = flags.bool("disable_http");
+function httpsOf(flags: MarathonServerFlags): MarathonOptions["https"] {
+  const path = flags.ssl_keystore_path;
+  const isOnly = flags.disable_http;
   if (!path) {
     if (!isOnly) return undefined;
-    const advice = "name the certificate for HTTPS by --ssl_keystore_path, or leave it out";
-    throw new StartError(`marathon: --disable_http: nothing would answer; ${advice}`, invalidFlag);
+    const advice = "enable HTTPS with --ssl_keystore_path, or remove --disable_http";
+    throw new StartError(`marathon: --disable_http: Marathon would have no listener; ${advice}`, invalidFlag);
   }
   const file = { option: "--ssl_keystore_path", path };
   return {
-    address: flags.string("https_address"),
-    port: flags.mustNumber("https_port"),
-    identity: { certificate: file, key: file, password: flags.string("ssl_keystore_password"), isTrusted: true },
+    address: flags.https_address,
+    port: flags.https_port,
+    identity: { certificate: file, key: file, password: flags.ssl_keystore_password, isTrusted: true },
     isOnly,
-    ignoresLeaderName: flags.bool("leader_proxy_ssl_ignore_hostname"),
+    ignoresLeaderName: flags.leader_proxy_ssl_ignore_hostname,
   };
 }
 
-function heartbeatsOf(flags: Flags): number {
-  const missed = flags.mustNumber("mesos_heartbeat_failure_threshold");
-  if (missed < 1) throw new StartError("marathon: --mesos_heartbeat_failure_threshold: expected 1 or more", invalidFlag);
-  return missed;
-}
-
 /** One from the command line, as the original has it, those of a file, who has a token, or all of them. */
-function credentialsOf(flags: Flags, log: Logger): MarathonOptions["credentials"] {
-  const text = flags.string("http_credentials");
+function credentialsOf(flags: MarathonServerFlags, log: Logger): MarathonOptions["credentials"] {
+  const text = flags.http_credentials;
   const listed = credentialsFlag("marathon", "http_credentials_file", flags, log, invalidFlag);
   const principalOf = operatorTokens("marathon", flags, log, invalidFlag);
   if (text === undefined && listed === undefined && principalOf === undefined) return undefined;
@@ -158,73 +151,73 @@ function credentialsOf(flags: Flags, log: Logger): MarathonOptions["credentials"
   const own: Credentials = new Map(text === undefined ? [] : [[text.slice(0, colon), text.slice(colon + 1)]]);
   const twice = [...own.keys()].find((user) => listed?.has(user));
   if (twice !== undefined)
-    throw new StartError(`marathon: --http_credentials: "${twice}" is in --http_credentials_file as well`, invalidFlag);
-  return { principals: new Map([...own, ...(listed ?? [])]), principalOf, realm: flags.mustString("http_realm") };
+    throw new StartError(`marathon: --http_credentials: "${twice}" is also defined in --http_credentials_file`, invalidFlag);
+  return { principals: new Map([...own, ...(listed ?? [])]), principalOf, realm: flags.http_realm };
 }
 
 /** @param dataDir of a Marathon that stands alone: it makes a key itself where it is given none */
-function secretsOf(flags: Flags, dataDir: string | undefined, log: Logger): SecretBox | undefined {
-  const given = flags.string("secret_key_file");
+function secretsOf(flags: MarathonServerFlags, dataDir: string | undefined, log: Logger): SecretBox | undefined {
+  const given = flags.secret_key_file;
   if (given === undefined && dataDir === undefined) return undefined;
   try {
     return given === undefined ? ownSecretKey(`${dataDir}/secret.key`, log) : readSecretKey(given, log);
   } catch (error) {
-    const source = given === undefined ? `--data_dir=${dataDir}: secret.key there` : `--secret_key_file=${given}`;
+    const source = given === undefined ? `--data_dir=${dataDir}: secret.key` : `--secret_key_file=${given}`;
     throw new StartError(`marathon: ${source}: ${(error as Error).message}`, invalidFlag);
   }
 }
 
 /** Who this Marathon is for the master. Old ones have no --mesos_authentication: their secret is enough. */
-function masterCredentialOf(flags: Flags, log: Logger): MarathonOptions["masterCredential"] {
-  const principal = flags.string("mesos_authentication_principal");
+function masterCredentialOf(flags: MarathonServerFlags, log: Logger): MarathonOptions["masterCredential"] {
+  const principal = flags.mesos_authentication_principal;
   const secret = masterSecretOf(flags, log);
-  const isWanted = flags.isSet("mesos_authentication") ? flags.bool("mesos_authentication") : secret !== undefined;
+  const isWanted = flags.isSet("mesos_authentication") ? flags.mesos_authentication : secret !== undefined;
   if (!isWanted) return undefined;
   if (principal !== undefined && secret !== undefined) return { principal, secret };
   const missing = principal === undefined ? "principal=NAME" : "secret_file=PATH";
   throw new StartError(`marathon: --mesos_authentication: --mesos_authentication_${missing} is missing`, invalidFlag);
 }
 
-function masterSecretOf(flags: Flags, log: Logger): string | undefined {
-  const [given, path] = [flags.string("mesos_authentication_secret"), flags.string("mesos_authentication_secret_file")];
+function masterSecretOf(flags: MarathonServerFlags, log: Logger): string | undefined {
+  const [given, path] = [flags.mesos_authentication_secret, flags.mesos_authentication_secret_file];
   if (given !== undefined || path === undefined) return given;
   try {
     const secret = readSecretFile(path).replace(/\r?\n$/, ""); // Which editors leave behind.
     if (canOthersRead(path)) log.warn(openSecrets("mesos_authentication_secret_file", path));
     return secret;
   } catch (error) {
-    const problem = `it can't be read: ${(error as Error).message}`;
+    const problem = `cannot read the file: ${(error as Error).message}`;
     throw new StartError(`marathon: --mesos_authentication_secret_file=${path}: ${problem}`, invalidFlag);
   }
 }
 
-function hostnameOf(flags: Flags): string {
-  return flags.string("hostname") || hostname();
+function hostnameOf(flags: MarathonServerFlags): string {
+  return flags.hostname || hostname();
 }
 
 /** @param url where this Marathon is reached */
-function backupLocationOf(flags: Flags): string | undefined {
-  const uri = flags.string("backup_location");
+function backupLocationOf(flags: MarathonServerFlags): string | undefined {
+  const uri = flags.backup_location;
   const path = uri === undefined ? undefined : pathOfUri(uri);
   if (path?.ok === false) throw new StartError(`marathon: --backup_location: ${path.error}`, invalidFlag);
   return path?.value;
 }
 
 /** The original's could be in HDFS, too: who has that in an old start script goes on without. */
-function artifactStoreOf(flags: Flags, log: Logger): string | undefined {
-  const address = flags.string("artifact_store");
+function artifactStoreOf(flags: MarathonServerFlags, log: Logger): string | undefined {
+  const address = flags.artifact_store;
   if (address === undefined) return undefined;
   const path = pathOfUri(address.startsWith("/") ? `file://${address}` : address);
   if (path.ok) return path.value;
-  log.warn(`--artifact_store=${address} is no folder of this machine, as file:///FOLDER: nothing can be uploaded`);
+  log.warn(`--artifact_store=${address} is not a local directory (file:///DIRECTORY); artifact uploads are disabled`);
   return undefined;
 }
 
-function coreConfig(flags: Flags, master: string, url: string, zk: string | undefined): MarathonConfig {
-  const maxApps = flags.number("max_apps");
-  const defaultNetworkName = flags.string("default_network_name");
-  const envVarsPrefix = flags.string("env_vars_prefix");
-  const principal = flags.string("mesos_authentication_principal");
+function coreConfig(flags: MarathonServerFlags, master: string, url: string, zk: string | undefined): MarathonConfig {
+  const maxApps = flags.max_apps;
+  const defaultNetworkName = flags.default_network_name;
+  const envVarsPrefix = flags.env_vars_prefix;
+  const principal = flags.mesos_authentication_principal;
   const backupLocation = backupLocationOf(flags);
   const base: MarathonConfig = {
     ...defaultConfig,
@@ -232,64 +225,64 @@ function coreConfig(flags: Flags, master: string, url: string, zk: string | unde
     leaderUrl: url,
     master,
     hostname: hostnameOf(flags),
-    webuiUrl: flags.string("webui_url") ?? url,
-    mesosUser: flags.string("mesos_user") ?? ownUser(),
-    mesosRole: flags.mustString("mesos_role"),
-    frameworkName: flags.mustString("framework_name"),
-    failoverTimeoutSeconds: flags.mustNumber("failover_timeout"),
-    checkpoint: flags.bool("checkpoint"),
-    ha: flags.bool("ha"),
-    executor: flags.mustString("executor"),
-    localPortMin: flags.mustNumber("local_port_min"),
-    localPortMax: flags.mustNumber("local_port_max"),
+    webuiUrl: flags.webui_url ?? url,
+    mesosUser: flags.mesos_user ?? ownUser(),
+    mesosRole: flags.mesos_role,
+    frameworkName: flags.framework_name,
+    failoverTimeoutSeconds: flags.failover_timeout,
+    checkpoint: flags.checkpoint,
+    ha: flags.ha,
+    executor: flags.executor,
+    localPortMin: flags.local_port_min,
+    localPortMax: flags.local_port_max,
     ...(envVarsPrefix === undefined ? {} : { envVarsPrefix }),
     ...(principal === undefined ? {} : { principal }),
     ...(maxApps === undefined ? {} : { maxApps }),
     ...(backupLocation === undefined ? {} : { backupLocation }),
-    taskLaunchConfirmTimeoutMs: flags.mustNumber("task_launch_confirm_timeout"),
-    taskLaunchTimeoutMs: flags.mustNumber("task_launch_timeout"),
-    reconciliationInitialDelayMs: flags.mustNumber("reconciliation_initial_delay"),
-    reconciliationIntervalMs: flags.mustNumber("reconciliation_interval"),
-    scaleAppsInitialDelayMs: flags.mustNumber("scale_apps_initial_delay"),
-    scaleAppsIntervalMs: flags.mustNumber("scale_apps_interval"),
-    taskLostExpungeInitialDelayMs: flags.mustNumber("task_lost_expunge_initial_delay"),
-    taskLostExpungeIntervalMs: flags.mustNumber("task_lost_expunge_interval"),
-    declineOfferDurationMs: flags.mustNumber("decline_offer_duration"),
-    minReviveOffersIntervalMs: flags.mustNumber("min_revive_offers_interval"),
-    suppressOffers: flags.bool("suppress_offers"),
-    launchTokens: flags.mustNumber("launch_tokens"),
-    launchTokenRefreshIntervalMs: flags.mustNumber("launch_token_refresh_interval"),
-    maxInstancesPerOffer: flags.mustNumber("max_instances_per_offer"),
-    maxRunningDeployments: flags.mustNumber("max_running_deployments"),
-    killChunkSize: flags.mustNumber("kill_chunk_size"),
-    killRetryTimeoutMs: flags.mustNumber("kill_retry_timeout"),
-    zkMaxVersions: flags.mustNumber("zk_max_versions"),
-    maxConcurrentHealthChecks: flags.mustNumber("max_concurrent_marathon_health_checks"),
+    taskLaunchConfirmTimeoutMs: flags.task_launch_confirm_timeout,
+    taskLaunchTimeoutMs: flags.task_launch_timeout,
+    reconciliationInitialDelayMs: flags.reconciliation_initial_delay,
+    reconciliationIntervalMs: flags.reconciliation_interval,
+    scaleAppsInitialDelayMs: flags.scale_apps_initial_delay,
+    scaleAppsIntervalMs: flags.scale_apps_interval,
+    taskLostExpungeInitialDelayMs: flags.task_lost_expunge_initial_delay,
+    taskLostExpungeIntervalMs: flags.task_lost_expunge_interval,
+    declineOfferDurationMs: flags.decline_offer_duration,
+    minReviveOffersIntervalMs: flags.min_revive_offers_interval,
+    suppressOffers: flags.suppress_offers,
+    launchTokens: flags.launch_tokens,
+    launchTokenRefreshIntervalMs: flags.launch_token_refresh_interval,
+    maxInstancesPerOffer: flags.max_instances_per_offer,
+    maxRunningDeployments: flags.max_running_deployments,
+    killChunkSize: flags.kill_chunk_size,
+    killRetryTimeoutMs: flags.kill_retry_timeout,
+    zkMaxVersions: flags.zk_max_versions,
+    maxConcurrentHealthChecks: flags.max_concurrent_marathon_health_checks,
     takesCallbacks: callbacksOf(flags) !== undefined,
     ...(defaultNetworkName === undefined ? {} : { defaultNetworkName }),
-    mesosBridgeName: flags.mustString("mesos_bridge_name"),
-    enableFeatures: flags.list("enable_features"),
-    newGroupEnforceRole: oneOf(flags, "marathon", "new_group_enforce_role", ["off", "top"], invalidFlag),
+    mesosBridgeName: flags.mesos_bridge_name,
+    enableFeatures: flags.enable_features,
+    newGroupEnforceRole: flags.new_group_enforce_role,
     acceptedResourceRolesDefaultBehavior: acceptedByDefault(flags),
-    gpuSchedulingBehavior: oneOf(flags, "marathon", "gpu_scheduling_behavior", ["restricted", "unrestricted"], invalidFlag),
-    metricsPrometheus: flags.bool("metrics_prometheus"),
-    maintenanceMode: flags.bool("maintenance_mode"),
-    drainingSeconds: flags.mustNumber("draining_seconds"),
+    gpuSchedulingBehavior: flags.gpu_scheduling_behavior,
+    metricsPrometheus: flags.metrics_prometheus,
+    maintenanceMode: flags.maintenance_mode,
+    drainingSeconds: flags.draining_seconds,
   };
   if (base.localPortMin >= base.localPortMax)
-    throw new StartError("marathon: --local_port_min: expected less than --local_port_max", invalidFlag);
+    throw new StartError("marathon: --local_port_min: expected a value less than --local_port_max", invalidFlag);
   return { ...base, info: infoOf(flags, base.info, zk) };
 }
 
 /** Before Marathon 1.10 the flag named the roles themselves: `*`, and the one of --mesos_role. */
-function acceptedByDefault(flags: Flags): MarathonConfig["acceptedResourceRolesDefaultBehavior"] {
-  const [name, former] = ["accepted_resource_roles_default_behavior", "default_accepted_resource_roles"];
-  const behaviour = oneOf(flags, "marathon", name, ["any", "unreserved", "reserved"], invalidFlag);
-  const roles = flags.list(former);
+function acceptedByDefault(flags: MarathonServerFlags): MarathonConfig["acceptedResourceRolesDefaultBehavior"] {
+  const [name, former] = ["accepted_resource_roles_default_behavior", "default_accepted_resource_roles"] as const;
+  const behaviour = flags[name];
+  const roles = flags[former];
   if (roles.length === 0) return behaviour;
-  const own = flags.mustString("mesos_role");
+  const own = flags.mesos_role;
   const stranger = roles.find((role) => role !== "*" && role !== own);
-  if (flags.isSet(name)) throw new StartError(`marathon: --${former} contradicts --${name}: keep the second`, invalidFlag);
+  if (flags.isSet(name)) throw new StartError(`marathon: --${former} contradicts --${name}: remove --${former}`, invalidFlag);
   if (stranger !== undefined)
     throw new StartError(`marathon: --${former}=${stranger}: expected * or the role of --mesos_role, ${own}`, invalidFlag);
   if (own !== "*" && roles.includes(own)) return roles.includes("*") ? "any" : "reserved";
@@ -297,21 +290,21 @@ function acceptedByDefault(flags: Flags): MarathonConfig["acceptedResourceRolesD
 }
 
 /** What /v2/info shows of flags that the core does nothing with. */
-function infoOf(flags: Flags, info: MarathonConfig["info"], zk: string | undefined): MarathonConfig["info"] {
-  const leaderUi = flags.string("mesos_leader_ui_url");
-  const origins = flags.string("access_control_allow_origin");
+function infoOf(flags: MarathonServerFlags, info: MarathonConfig["info"], zk: string | undefined): MarathonConfig["info"] {
+  const leaderUi = flags.mesos_leader_ui_url;
+  const origins = flags.access_control_allow_origin;
   return {
     marathon: {
       ...info.marathon,
-      mesos_heartbeat_failure_threshold: heartbeatsOf(flags),
+      mesos_heartbeat_failure_threshold: flags.mesos_heartbeat_failure_threshold,
       ...(leaderUi === undefined ? {} : { mesos_leader_ui_url: leaderUi }),
       ...(origins === undefined ? {} : { access_control_allow_origin: origins.split(",").map((origin) => origin.trim()) }),
     },
     zookeeper: {
       ...info.zookeeper,
-      zk_session_timeout: flags.mustNumber("zk_session_timeout"),
+      zk_session_timeout: flags.zk_session_timeout,
       ...(zk === undefined ? {} : { zk }),
     },
-    http: { http_port: flags.mustNumber("http_port"), https_port: flags.mustNumber("https_port") },
+    http: { http_port: flags.http_port, https_port: flags.https_port },
   };
 }

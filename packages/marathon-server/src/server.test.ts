@@ -1,7 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createLogger, marathonFlags, parseMarathonFlags } from "@mesolite/runtime";
+import { createLogger, parseMarathonFlags } from "@mesolite/runtime";
+import { marathonFlags } from "./flags.ts";
 import type { Daemon } from "@mesolite/service";
 import { afterAll, expect, test } from "vitest";
 import { marathonOptionsFromFlags } from "./marathon-options-from-flags.ts";

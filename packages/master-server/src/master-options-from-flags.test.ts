@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { createLogger, masterFlags, parseStoutFlags } from "@mesolite/runtime";
+import { createLogger, parseStoutFlags } from "@mesolite/runtime";
+import { masterFlags } from "./flags.ts";
 import { afterAll, describe, expect, test } from "vitest";
 import type { MasterOptions } from "./master-options.ts";
 import { masterOptionsFromFlags } from "./master-options-from-flags.ts";
@@ -25,16 +26,18 @@ test.each([
   ["registry_gc_interval", "0secs", "more than 0secs"],
   ["authentication_v0_timeout", "0secs", "more than 0secs"],
   ["max_executors_per_agent", "-1", "0 or more"],
-  ["agent_removal_rate_limit", "0/10mins", "agents in a time, such as 1/10mins"],
-  ["agent_removal_rate_limit", "10mins", "agents in a time, such as 1/10mins"],
+  ["agent_removal_rate_limit", "0/10mins", "a number of agents per duration, such as 1/10mins"],
+  ["agent_removal_rate_limit", "10mins", "a number of agents per duration, such as 1/10mins"],
   ["role_sorter", "fair", "drf or random"],
   ["rate_limits", '{"aggregate_default_qps":0}', "more than 0"],
 ])("--%s=%s is refused in a sentence", async (name, value, expected) => {
-  await expect(optionsOf(`--${name}=${value}`)).rejects.toThrow(new RegExp(`^master: --${name}.*: expected ${expected}$`));
+  await expect(optionsOf(`--${name}=${value}`)).rejects.toThrow(
+    new RegExp(`^(mesos-)?master: --${name}.*: expected ${expected}$`),
+  );
 });
 
 test("--registry_strict=true is refused, as its help says", async () => {
-  await expect(optionsOf("--registry_strict=true")).rejects.toThrow(/^master: --registry_strict=true: .*leave it out$/);
+  await expect(optionsOf("--registry_strict=true")).rejects.toThrow(/^master: --registry_strict=true: .*remove it$/);
   await optionsOf("--registry_strict=false");
 });
 
@@ -46,7 +49,7 @@ test("the address of a master is no --zk: it is said what is, and that a master 
 });
 
 test("an empty --work_dir is said to be empty", async () => {
-  await expect(optionsOf("--work_dir=")).rejects.toThrow("master: --work_dir is empty: give a directory");
+  await expect(optionsOf("--work_dir=")).rejects.toThrow("master: --work_dir is empty: specify a directory");
 });
 
 test("an empty --hostname counts as none, an empty --ip does not open the daemon to the network", async () => {
@@ -109,7 +112,7 @@ describe("credentials", () => {
   test.each(["authenticate_frameworks", "authenticate_agents"])(
     "are needed for --%s, which would let nobody in",
     async (flag) => {
-      await expect(optionsOf(`--${flag}`)).rejects.toThrow(new RegExp(`^master: --${flag}: there are no credentials`));
+      await expect(optionsOf(`--${flag}`)).rejects.toThrow(new RegExp(`^master: --${flag}: no credentials are configured`));
     },
   );
 });

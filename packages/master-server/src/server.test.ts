@@ -1,7 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createLogger, masterFlags, parseStoutFlags } from "@mesolite/runtime";
+import { createLogger, parseStoutFlags } from "@mesolite/runtime";
+import { masterFlags } from "./flags.ts";
 import { StartError } from "@mesolite/service";
 import { ZooKeeper } from "@mesolite/zookeeper";
 import { FakeZooKeeper } from "@mesolite/zookeeper/testing";

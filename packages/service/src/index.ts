@@ -21,7 +21,6 @@ export { flagTexts } from "./flags/flag-texts.ts";
 export { hostAddress } from "./flags/host-address.ts";
 export { jsonFlag } from "./flags/json-flag.ts";
 export { makeDir } from "./flags/make-dir.ts";
-export { oneOf } from "./flags/one-of.ts";
 export { agentFilesProxy } from "./http/agent-files-proxy.ts";
 export { decodePath } from "./http/decode-path.ts";
 export { EventStreams } from "./http/event-streams.ts";
@@ -41,7 +40,7 @@ export { type Daemon, type Failure, failureSwitch, StartError, stopInTime } from
 export { portHolderText } from "./lifecycle/process-info.ts";
 export { logUncaughtErrors, whatNow } from "./lifecycle/uncaught-errors.ts";
 export { LoggingToggle } from "./logging/logging-toggle.ts";
-export { openLog } from "./logging/open-log.ts";
+export { type LogFlags, openLog } from "./logging/open-log.ts";
 export { OutageLog } from "./logging/outage-log.ts";
 export { hostOfPid, ThrottledLog } from "./logging/throttled-log.ts";
 export { buildInfo } from "./release/build-info.ts";

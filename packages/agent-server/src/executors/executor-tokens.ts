@@ -1,8 +1,9 @@
 import { createHmac, createSecretKey } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { type ExecutorIdentity, executorToken, type Locks, readExecutorToken, type Realm, refusalsOf } from "@mesolite/http-api";
-import type { Flags, Log } from "@mesolite/runtime";
+import type { Log } from "@mesolite/runtime";
 import { canOthersRead, openSecrets, StartError } from "@mesolite/service";
+import type { AgentServerFlags } from "../flags.ts";
 
 /** Who has a token can try keys at home: shorter ones are found (RFC 7518, 3.2). */
 const leastKeyBytes = 32;
@@ -15,9 +16,9 @@ export interface ExecutorTokens {
 }
 
 /** Undefined: no key is given, and executors get no tokens. @throws StartError without a word of the key */
-export function executorTokens(flags: Flags, log: Log): ExecutorTokens | undefined {
+export function executorTokens(flags: AgentServerFlags, log: Log): ExecutorTokens | undefined {
   const flag = "jwt_secret_key";
-  const path = flags.string(flag)?.replace(/^file:\/\//, "");
+  const path = flags[flag]?.replace(/^file:\/\//, "");
   if (path === undefined) return undefined;
   const key = readKey(path);
   if (key.length === 0) throw new StartError(`agent: --${flag}=${path}: it is empty. ${example}`);
@@ -45,13 +46,17 @@ function readKey(path: string): Buffer {
 const ofExecutors: readonly Realm[] = ["executor", "resource-provider"];
 
 /** `--authenticate_http_executors`, beside what else is locked. */
-export function lockExecutors(flags: Flags, locks: Locks | undefined, tokens: ExecutorTokens | undefined): Locks | undefined {
-  if (!flags.bool("authenticate_http_executors")) return locks;
+export function lockExecutors(
+  flags: AgentServerFlags,
+  locks: Locks | undefined,
+  tokens: ExecutorTokens | undefined,
+): Locks | undefined {
+  if (!flags.authenticate_http_executors) return locks;
   if (!tokens)
     throw new StartError(
       "agent: --authenticate_http_executors: there is no key to sign their tokens with: name a file that holds one, by --jwt_secret_key=PATH",
     );
-  const authenticators = flags.list("http_authenticators");
+  const authenticators = flags.http_authenticators;
   const isOperatorsToo = authenticators.length === 0 || authenticators.includes("jwt");
   return {
     realms: new Set([...(locks?.realms ?? []), ...ofExecutors]),

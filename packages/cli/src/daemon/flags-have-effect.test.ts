@@ -1,6 +1,10 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { agentFlags, executeFlags, type FlagSpec, marathonFlags, masterFlags } from "@mesolite/runtime";
+import { type FlagSpec } from "@mesolite/runtime";
+import { agentFlags } from "@mesolite/agent-server/flags";
+import { executeFlags } from "../execute/flags.ts";
+import { marathonFlags } from "@mesolite/marathon-server/flags";
+import { masterFlags } from "@mesolite/master-server/flags";
 import { expect, test } from "vitest";
 
 const packages = join(import.meta.dirname, "../../..");
@@ -20,7 +24,7 @@ function sources(...folders: readonly string[]): string {
     .flatMap((folder) =>
       readdirSync(join(packages, folder), { recursive: true, encoding: "utf8" }).map((name) => join(folder, name)),
     )
-    .filter((name) => name.endsWith(".ts") && !name.endsWith(".test.ts"))
+    .filter((name) => name.endsWith(".ts") && !/(\.test|\/(common-|ignored-)?flags)\.ts$/.test(name))
     .map((name) => readFileSync(join(packages, name), "utf8"))
     .join("\n");
 }
@@ -32,10 +36,11 @@ test.each<[string, readonly FlagSpec[], readonly string[]]>([
   ["mesos-execute", executeFlags, ["cli/src/execute"]],
 ])("%s reads the flags that its table says have an effect, and no others", (_program, table, folders) => {
   const text = sources(...folders);
-  const inAnswers = sources("master/src/api", "agent/src/api"); // Which are given the flags as a map.
+  const inAnswers = sources("master/src", "agent/src"); // Which are given the flags as a map.
   const flags = table.filter(({ name }) => !exceptions.has(name));
   const isRead = ({ name }: FlagSpec): boolean =>
     text.includes(`"${name}"`) ||
+    new RegExp(`[fF]lags\\.${name}\\b`).test(text) ||
     text.includes(`\`${name.replace(/egress|ingress/, "${direction}")}\``) || // The same for both.
     inAnswers.includes(`flags.get("${name}")`);
   const names = (wrong: readonly FlagSpec[]): readonly string[] => wrong.map(({ name }) => name);

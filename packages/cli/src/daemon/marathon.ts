@@ -1,7 +1,7 @@
-import { marathonFlags } from "@mesolite/runtime";
+import { marathonFlags } from "@mesolite/marathon-server/flags";
 import type { DaemonProgram } from "./daemon-program.ts";
 
-export const marathon: DaemonProgram = {
+export const marathon: DaemonProgram<typeof marathonFlags> = {
   names: ["marathon"],
   specs: marathonFlags,
   style: "marathon",

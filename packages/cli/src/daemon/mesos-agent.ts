@@ -1,8 +1,8 @@
-import { agentFlags } from "@mesolite/runtime";
+import { agentFlags } from "@mesolite/agent-server/flags";
 import { mesosVersionText } from "./run-daemon.ts";
 import type { DaemonProgram } from "./daemon-program.ts";
 
-export const mesosAgent: DaemonProgram = {
+export const mesosAgent: DaemonProgram<typeof agentFlags> = {
   names: ["mesos-agent", "mesos-slave"],
   specs: agentFlags,
   style: "stout",

@@ -1,8 +1,8 @@
-import { masterFlags } from "@mesolite/runtime";
+import { masterFlags } from "@mesolite/master-server/flags";
 import { mesosVersionText } from "./run-daemon.ts";
 import type { DaemonProgram } from "./daemon-program.ts";
 
-export const mesosMaster: DaemonProgram = {
+export const mesosMaster: DaemonProgram<typeof masterFlags> = {
   names: ["mesos-master"],
   specs: masterFlags,
   style: "stout",

@@ -14,5 +14,5 @@ export function outliveOutput(): void {
  */
 export function outliveHangup(tell: (line: string) => void): void {
   if (![0, 1, 2].some((descriptor) => isatty(descriptor)))
-    process.on("SIGHUP", () => tell("SIGHUP changes nothing: flags and files are read at the start"));
+    process.on("SIGHUP", () => tell("SIGHUP is ignored: flags and configuration files are read only at startup"));
 }

@@ -1,4 +1,11 @@
-import { type FlagsOutcome, mesosVersion, parseMarathonFlags, parseStoutFlags, readTextFile } from "@mesolite/runtime";
+import {
+  type FlagsOutcome,
+  type FlagTable,
+  mesosVersion,
+  parseMarathonFlags,
+  parseStoutFlags,
+  readTextFile,
+} from "@mesolite/runtime";
 import type { DaemonProgram, ReadBefore } from "./daemon-program.ts";
 import { nameStartedBy, showProcessName } from "./program-name.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
@@ -7,7 +14,7 @@ import { writeErr, writeOut } from "../terminal/print.ts";
 export const mesosVersionText = `mesos ${mesosVersion}`;
 
 /** A daemon's program from its arguments to its end. What goes wrong is one sentence on stderr and an exit status that is not 0. */
-export async function runDaemon(program: DaemonProgram, before?: ReadBefore): Promise<void> {
+export async function runDaemon<Table extends FlagTable>(program: DaemonProgram<Table>, before?: ReadBefore): Promise<void> {
   const name = nameStartedBy(program.names);
   showProcessName(name);
   const outcome = parse(name, program);
@@ -24,7 +31,7 @@ function linesOf(before: ReadBefore | undefined): readonly string[] {
   return before === undefined ? [] : [`(${before.line})`, ...before.warnings];
 }
 
-function parse(program: string, { specs, style, version }: DaemonProgram): FlagsOutcome {
+function parse<Table extends FlagTable>(program: string, { specs, style, version }: DaemonProgram<Table>): FlagsOutcome<Table> {
   const input = {
     program,
     specs,

@@ -1,15 +1,21 @@
-import { type Daemon, openLog, StartError, stopInTime, logUncaughtErrors } from "@mesolite/service";
-import type { Flags, Logger } from "@mesolite/runtime";
+import { type Daemon, type LogFlags, openLog, StartError, stopInTime, logUncaughtErrors } from "@mesolite/service";
+import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
 import { outliveHangup, outliveOutput } from "./outlive-output.ts";
 import type { DaemonProgram, ReadBefore } from "./daemon-program.ts";
 import { writeErr } from "../terminal/print.ts";
 
 /** A daemon from its log's first line to its end. SIGINT and SIGTERM end it cleanly, SIGUSR1 takes an agent out of its cluster. */
-export async function serveDaemon(name: string, program: DaemonProgram, flags: Flags, before?: ReadBefore): Promise<void> {
+export async function serveDaemon<Table extends FlagTable>(
+  name: string,
+  program: DaemonProgram<Table>,
+  flags: Flags<Table>,
+  before?: ReadBefore,
+): Promise<void> {
   outliveOutput();
+  const logFlags = flags as Flags & LogFlags; // Every daemon's table has the logging flags.
   let opened: Logger | undefined;
   try {
-    const log = openLog(name, program.specs, flags);
+    const log = openLog(name, logFlags);
     opened = log;
     logUncaughtErrors(name, log, () => process.exit(program.brokenStatus));
     outliveHangup((line) => log.info(line));
@@ -25,10 +31,7 @@ export async function serveDaemon(name: string, program: DaemonProgram, flags: F
     if (!(error instanceof StartError)) throw error;
     if (opened?.file === undefined) return fail(error.message, error.exitStatus);
     opened.error(error.message); // Services are looked into by their logs.
-    return fail(
-      program.specs.some((spec) => spec.name === "quiet") && flags.bool("quiet") ? error.message : "",
-      error.exitStatus,
-    );
+    return fail(logFlags.quiet ? error.message : "", error.exitStatus);
   }
 }
 

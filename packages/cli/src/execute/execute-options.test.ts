@@ -1,4 +1,5 @@
-import { executeFlags, parseStoutFlags } from "@mesolite/runtime";
+import { parseStoutFlags } from "@mesolite/runtime";
+import { executeFlags } from "./flags.ts";
 import { describe, expect, test } from "vitest";
 import { type ExecuteOptions, executeOptions } from "./execute-options.ts";
 

@@ -2,12 +2,12 @@ import { err, ok, type Result } from "@mesolite/base";
 import { principalOfToken } from "@mesolite/http-api";
 import { type LeaderWatch, masterLocator, shownUrl } from "@mesolite/net";
 import { validateRole } from "@mesolite/resources";
-import type { Flags } from "@mesolite/runtime";
 import type { ContentKind, FrameworkOptions, MasterLocator, UnplacedTask } from "@mesolite/sdk";
 import type { FrameworkInfo_Capability_Type } from "@mesolite/wire";
 import { type Login, splitLogin } from "../cluster/credentials.ts";
 import { taskFromFlags } from "./task-from-flags.ts";
 import { taskFromJson } from "./task-from-json.ts";
+import type { ExecuteFlags } from "./flags.ts";
 
 /** What one run of mesos-execute is to do. */
 export interface ExecuteOptions {
@@ -33,21 +33,21 @@ export interface OptionSources {
 }
 
 /** Checks all flags before anything is sent. The error is one sentence that names the flag. */
-export function executeOptions(flags: Flags, sources: OptionSources): Result<ExecuteOptions> {
+export function executeOptions(flags: ExecuteFlags, sources: OptionSources): Result<ExecuteOptions> {
   const task = taskOf(flags);
   if (!task.ok) return task;
-  const contentKind = contentKindOf(flags.mustString("content_type"));
+  const contentKind = contentKindOf(flags.content_type);
   if (!contentKind.ok) return contentKind;
-  const { address, login } = splitLogin(flags.mustString("master"));
-  const token = login === undefined ? flags.string("token")?.trim() : login.principal === "" ? login.secret : undefined;
+  const { address, login } = splitLogin(flags.master);
+  const token = login === undefined ? flags.token?.trim() : login.principal === "" ? login.secret : undefined;
   const [principal = login?.principal, secret = login?.secret] =
-    token === undefined ? [flags.string("principal"), flags.string("secret")] : [principalOfToken(token)];
+    token === undefined ? [flags.principal, flags.secret] : [principalOfToken(token)];
   if (token !== undefined && principal === undefined)
     return err("--token: the token contains no principal; see mesolite token --help");
   if (secret !== undefined && principal === undefined) return err("--secret requires --principal");
   const framework = frameworkOf(flags, sources.user, principal);
   if (!framework.ok) return framework;
-  const killAfterMs = flags.number("kill_after");
+  const killAfterMs = flags.kill_after;
   if (killAfterMs !== undefined && killAfterMs < 0)
     return err(`--kill_after: expected a non-negative duration, got ${killAfterMs}ms`);
   const { readFile, masters } = sources;
@@ -66,12 +66,12 @@ export function executeOptions(flags: Flags, sources: OptionSources): Result<Exe
 }
 
 /** Flags that describe the task which `--task` gives as a whole. */
-const taskParts = ["name", "command", "env", "docker_image"];
+const taskParts = ["name", "command", "env", "docker_image"] as const;
 
-function taskOf(flags: Flags): Result<UnplacedTask> {
+function taskOf(flags: ExecuteFlags): Result<UnplacedTask> {
   if (flags.isSet("task_group"))
     return err("--task_group is not supported yet: launch a single task with --task, or with --name and --command");
-  const json = flags.string("task");
+  const json = flags.task;
   if (json === undefined) return taskFromFlags(flags);
   const part = taskParts.find((name) => flags.isSet(name));
   if (part !== undefined) return err(`--${part} cannot be combined with --task; put the value into the JSON of --task`);
@@ -84,13 +84,13 @@ function contentKindOf(text: string): Result<ContentKind> {
   return err(`--content_type: expected protobuf or json, got "${text}"`);
 }
 
-function frameworkOf(flags: Flags, user: string, principal: string | undefined): Result<FrameworkOptions> {
-  const role = flags.mustString("role");
+function frameworkOf(flags: ExecuteFlags, user: string, principal: string | undefined): Result<FrameworkOptions> {
+  const role = flags.role;
   const wrongRole = validateRole(role);
   if (wrongRole !== undefined) return err(`--role: ${wrongRole}`);
   const capabilities: FrameworkInfo_Capability_Type[] = ["RESERVATION_REFINEMENT", "TASK_KILLING_STATE"];
-  if (flags.bool("partition_aware")) capabilities.push("PARTITION_AWARE");
-  for (const capability of new Set(flags.list("framework_capabilities"))) {
+  if (flags.partition_aware) capabilities.push("PARTITION_AWARE");
+  for (const capability of new Set(flags.framework_capabilities)) {
     // The others would bring offers and updates that one plain task does not need and that are not handled here.
     if (capability !== "GPU_RESOURCES")
       return err(`--framework_capabilities: only GPU_RESOURCES is supported, got "${capability}"`);
@@ -100,7 +100,7 @@ function frameworkOf(flags: Flags, user: string, principal: string | undefined):
     name: "mesos-execute instance",
     user,
     roles: [role],
-    checkpoint: flags.bool("checkpoint"),
+    checkpoint: flags.checkpoint,
     principal,
     capabilities,
   });

@@ -1,6 +1,7 @@
 import type { Result } from "@mesolite/base";
 import type { LeaderWatch } from "@mesolite/net";
-import { executeFlags, type FlagsInput, mesosVersion, parseStoutFlags } from "@mesolite/runtime";
+import { type FlagsInput, mesosVersion, parseStoutFlags } from "@mesolite/runtime";
+import { executeFlags } from "./flags.ts";
 import { executeOptions } from "./execute-options.ts";
 import { type ExecuteIo, type ExecuteTimes, executeTask } from "./execute-task.ts";
 
@@ -31,7 +32,7 @@ export async function mesosExecute({ argv, env, readFile, io, user, times, watch
       io.err(parsed.message);
       return parsed.exitCode;
     case "flags": {
-      const master = parsed.flags.string("master") ?? "";
+      const master = parsed.flags.master;
       const watch = master.startsWith("zk://") ? await watchMasters(master) : undefined;
       if (watch && !watch.ok) {
         io.err(`${watch.error}. See mesos-execute --help`);

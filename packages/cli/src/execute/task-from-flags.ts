@@ -1,30 +1,28 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { parseResources } from "@mesolite/resources";
-import type { Flags } from "@mesolite/runtime";
 import { environmentOf, type UnplacedTask } from "@mesolite/sdk";
 import type { CommandInfo, ContainerInfo, Environment } from "@mesolite/wire";
+import type { ExecuteFlags } from "./flags.ts";
 
 /** The task that `--name`, `--command` and the flags around them describe. The task's id is its name. */
 export function taskFromFlags(flags: Flags): Result<UnplacedTask> {
-  const name = flags.string("name");
+  const name = flags.name;
   if (name === undefined) return err("--name is missing: specify a task name, or a complete task with --task");
   const command = commandFrom(flags);
   if (!command.ok) return command;
   const container = containerFrom(flags);
   if (!container.ok) return container;
-  const resources = parseResources(flags.mustString("resources"));
+  const resources = parseResources(flags.resources);
   if (!resources.ok) return err(`--resources: ${resources.error}`);
-  const onTerminal: ContainerInfo | undefined = flags.bool("tty")
-    ? { type: "MESOS", ...container.value, tty_info: {} }
-    : container.value;
+  const onTerminal: ContainerInfo | undefined = flags.tty ? { type: "MESOS", ...container.value, tty_info: {} } : container.value;
   return ok({ name, task_id: { value: name }, command: command.value, container: onTerminal, resources: resources.value });
 }
 
-function commandFrom(flags: Flags): Result<CommandInfo> {
-  const command = flags.string("command");
-  const environment = environmentFrom(flags.string("env"));
+function commandFrom(flags: ExecuteFlags): Result<CommandInfo> {
+  const command = flags.command;
+  const environment = environmentFrom(flags.env);
   if (!environment.ok) return environment;
-  if (flags.bool("shell")) {
+  if (flags.shell) {
     if (command === undefined)
       return err(
         "--command is missing: specify a command, or use --no-shell with --docker_image to run the image's default command",
@@ -55,9 +53,9 @@ function environmentFrom(text: string | undefined): Result<Environment | undefin
   return ok(environmentOf(value as Record<string, string>));
 }
 
-function containerFrom(flags: Flags): Result<ContainerInfo | undefined> {
-  const image = flags.string("docker_image");
-  const containerizer = flags.mustString("containerizer");
+function containerFrom(flags: ExecuteFlags): Result<ContainerInfo | undefined> {
+  const image = flags.docker_image;
+  const containerizer = flags.containerizer;
   switch (containerizer) {
     case "mesos":
       return ok(

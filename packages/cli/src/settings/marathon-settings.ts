@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { marathonFlags } from "@mesolite/runtime";
+import { marathonFlags } from "@mesolite/marathon-server/flags";
 import { readSetting, settingFiles } from "./setting-files.ts";
 import { hasVariable, type Settings } from "./settings.ts";
 import { shellVariables } from "./shell-variables.ts";

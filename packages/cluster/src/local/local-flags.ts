@@ -1,22 +1,28 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { agentFlags, flag, type Flags, type FlagSpec, masterFlags } from "@mesolite/runtime";
+import { flag, type Flags, type FlagSpec } from "@mesolite/runtime";
+import { agentFlags } from "@mesolite/agent-server/flags";
+import type { loggingFlags } from "@mesolite/service/common-flags";
+import { masterFlags } from "@mesolite/master-server/flags";
 
 /** What `mesos-local` sets for its daemons itself. */
 const decided: ReadonlySet<string> = new Set(["zk", "master", "runtime_dir", "fetcher_cache_dir", "advertise_port"]);
 
-const ownFlags: readonly FlagSpec[] = [
-  flag("num_slaves", "int", "1", "How many agents to start"),
-  flag("ip", "string", "127.0.0.1", "Address to listen on", { extraEnv: "LIBPROCESS_IP" }),
-  flag("port", "int", "5050", "Port of the master; the agents have the next ones"),
-  flag("work_dir", "path", join(tmpdir(), "mesos/work"), "Directory for all that master and agents must remember"),
-];
+const ownFlags = [
+  flag("num_slaves", "int", "1", "Number of agents to start"),
+  flag("ip", "string", "127.0.0.1", "IP address to listen on", { extraEnv: "LIBPROCESS_IP" }),
+  flag("port", "int", "5050", "Port of the master. The agents use the following ports"),
+  flag("work_dir", "path", join(tmpdir(), "mesos/work"), "Directory for the persistent state of the master and the agents"),
+] as const;
 
 /** Flags of `mesos-local`: its own, and whatever master and agents have besides. */
-export const localFlags: readonly FlagSpec[] = [ownFlags, masterFlags, agentFlags].reduce((all, table) => [
-  ...all,
-  ...table.filter(({ name }) => !decided.has(name) && !all.some((known) => known.name === name)),
-]);
+export const localFlags = [ownFlags, masterFlags, agentFlags].reduce<readonly FlagSpec[]>(
+  (all, table) => [...all, ...table.filter(({ name }) => !decided.has(name) && !all.some((known) => known.name === name))],
+  [],
+) as readonly (typeof ownFlags | typeof loggingFlags)[number][];
+
+/** The type lists only the flags that `mesos-local` reads itself. It passes the others on to the daemons as text. */
+export type LocalFlags = Flags<typeof localFlags>;
 
 const own: ReadonlySet<string> = new Set(ownFlags.map(({ name }) => name));
 

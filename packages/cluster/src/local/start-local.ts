@@ -1,18 +1,12 @@
 import { resolve } from "node:path";
 import { agentOptionsFromFlags, startAgent } from "@mesolite/agent-server";
 import { masterOptionsFromFlags, startMaster } from "@mesolite/master-server";
-import {
-  agentFlags,
-  type Flags,
-  type FlagSpec,
-  type Logger,
-  masterFlags,
-  parseStoutFlags,
-  readTextFile,
-} from "@mesolite/runtime";
+import { type Flags, type FlagTable, type Logger, parseStoutFlags, readTextFile } from "@mesolite/runtime";
+import { agentFlags } from "@mesolite/agent-server/flags";
+import { masterFlags } from "@mesolite/master-server/flags";
 import { Cleanup, type Daemon, StartError } from "@mesolite/service";
 import { agentShare } from "../agent-share.ts";
-import { environmentFrom } from "./local-flags.ts";
+import { environmentFrom, type LocalFlags } from "./local-flags.ts";
 
 /** As many as `up` takes: each has a port, and a process that starts its tasks. */
 const maxAgents = 64;
@@ -20,18 +14,18 @@ const maxAgents = 64;
 const lastPort = 65_535;
 
 /** `mesos-local`: a master and some agents in this process. @throws StartError naming the flag */
-export function startLocal(flags: Flags, log: Logger): Promise<Daemon> {
+export function startLocal(flags: LocalFlags, log: Logger): Promise<Daemon> {
   const cleanup = new Cleanup();
   return cleanup.guard(() => start(flags, log, cleanup));
 }
 
-async function start(flags: Flags, log: Logger, cleanup: Cleanup): Promise<Daemon> {
-  const count = flags.mustNumber("num_slaves");
+async function start(flags: LocalFlags, log: Logger, cleanup: Cleanup): Promise<Daemon> {
+  const count = flags.num_slaves;
   if (count < 0 || count > maxAgents)
     throw new StartError(`mesos-local: --num_slaves=${count}: expected a number from 0 to ${maxAgents}`);
-  const dir = resolve(flags.mustString("work_dir"));
-  const ip = flags.mustString("ip");
-  const port = flags.mustNumber("port");
+  const dir = resolve(flags.work_dir);
+  const ip = flags.ip;
+  const port = flags.port;
   if (port < 0 || port + count > lastPort)
     throw new StartError(
       `mesos-local: --port=${port}: expected a number up to ${lastPort - count}, as the agents have the next ports`,
@@ -68,7 +62,12 @@ async function start(flags: Flags, log: Logger, cleanup: Cleanup): Promise<Daemo
 }
 
 /** The flags of one daemon: what the person gave wins over what is only usual here. */
-function daemonFlags(given: Flags, daemon: string, specs: readonly FlagSpec[], usual: Readonly<Record<string, string>>): Flags {
+function daemonFlags<Table extends FlagTable>(
+  given: Flags,
+  daemon: string,
+  specs: Table,
+  usual: Readonly<Record<string, string>>,
+): Flags<Table> {
   const env = {
     ...Object.fromEntries(Object.entries(usual).map(([name, text]) => [`MESOS_${name.toUpperCase()}`, text])),
     ...environmentFrom(given, specs),

@@ -1,4 +1,7 @@
-import { agentFlags, didYouMean, type FlagSpec, marathonFlags, masterFlags } from "@mesolite/runtime";
+import { didYouMean, type FlagSpec } from "@mesolite/runtime";
+import { agentFlags } from "@mesolite/agent-server/flags";
+import { marathonFlags } from "@mesolite/marathon-server/flags";
+import { masterFlags } from "@mesolite/master-server/flags";
 import { StartError } from "@mesolite/service";
 import type { PartFlags, PartName } from "./up-options.ts";
 

@@ -1,63 +1,124 @@
-/**
- * `content`: text given directly, or as the path of a file (`/path`, `file:///path`) that holds it. `path`: stays a path. `address`: stays
- * as it is, also `file:///path`.
- * `bool`: Mesos's `--x` / `--no-x` / `--x=true`, Marathon's bare `--x`. `toggle`: Marathon's `--x` / `--disable_x`.
- */
-export type FlagType =
-  | "string"
-  | "bool"
-  | "toggle"
-  | "int"
-  | "double"
-  | "duration"
-  | "bytes"
-  | "path"
-  | "address"
-  | "content"
-  | "list";
+/** The rows of a flag table. One row defines a flag's command-line option, environment variable, help, reference entry and type. */
 
-/** One flag; the same row gives the command line, the environment variable, `/flags` and `--help`. */
-export interface FlagSpec {
-  readonly name: string;
-  /** Deprecated spellings: still accepted, with a warning. */
+/** The flag types, and the value that each one parses to. */
+interface ParsedValues {
+  string: string;
+  /** `--x`, `--no-x` or `--x=true` in Mesos, and a bare `--x` in Marathon. */
+  bool: boolean;
+  /** Marathon's `--x` and `--disable_x`. */
+  toggle: boolean;
+  int: number;
+  double: number;
+  /** In milliseconds. */
+  duration: number;
+  bytes: number;
+  /** A `file://` prefix is removed, and the file is not read. */
+  path: string;
+  /** A URL that is kept as it is, even if it starts with `file://`. */
+  address: string;
+  /** Text that is given inline, or as the path (`/path`, `file:///path`) of a file that contains it. */
+  content: string;
+  list: readonly string[];
+}
+
+export type FlagType = keyof ParsedValues;
+
+/** Validates a parsed value and converts it to the value that the program uses. */
+export interface FlagMeaning<Parsed, Value> {
+  /** Completes "expected …" in the error message. The reference shows it too. */
+  readonly expected: string;
+  /** Returns undefined if the value is invalid. */
+  readonly convert: (parsed: Parsed) => Value | undefined;
+}
+
+interface RowOptions {
+  /** Deprecated names, which are accepted with a warning. */
   readonly alias?: readonly string[];
-  readonly type: FlagType;
-  /** As text, as `/flags` prints it. Absent: unset. */
-  readonly default?: string;
   readonly required?: boolean;
-  readonly help: string;
-  /** "none yet": it parses, and setting it gives one warning line. */
-  readonly effect: "yes" | "none yet";
-  /** Of a flag without effect: what happens whatever its value, as a clause for that line and for `--help`. */
-  readonly instead?: string | undefined;
-  /** The original has it only in special builds: `/flags` shows it only when it is set. */
+  /** For an ignored flag: what happens regardless of its value, as a clause for the warning and for `--help`. */
+  readonly instead?: string;
+  /** Lists the flag as rejected in the reference. The program that reads the flag must refuse to start if it is used. */
+  readonly rejected?: boolean;
+  /** Apache Mesos has the flag only in special builds, so `/flags` shows it only when it is set. */
   readonly optionalBuild?: boolean;
-  /** A variable of the environment that counts when the flag's own is not set. */
+  /** An environment variable that is used if the flag's own variable is not set. */
   readonly extraEnv?: string;
-  /** Not shown by `--help`. */
+  /** Omits the flag from `--help`. */
   readonly hidden?: boolean;
 }
 
-type RowOptions = Partial<Pick<FlagSpec, "alias" | "required" | "optionalBuild" | "hidden" | "extraEnv">>;
+/** Any row, for code that treats all flags alike. */
+export interface FlagSpec extends RowOptions {
+  readonly name: string;
+  readonly type: FlagType;
+  /** As text, in the form that `/flags` prints. */
+  readonly default?: string;
+  readonly help: string;
+  /** A flag with "none yet" is parsed and then ignored. Setting it logs a warning. */
+  readonly effect: "yes" | "none yet";
+  readonly meaning?: FlagMeaning<never, unknown>;
+}
 
-/** A row of a table whose flag does something. */
-export function flag(
-  name: string,
-  type: FlagType,
-  defaultText: string | undefined,
+export type FlagTable = readonly FlagSpec[];
+
+/** A row that the program can read as `flags[Name]`. */
+export interface Flag<Name extends string, Value> extends FlagSpec {
+  readonly name: Name;
+  readonly effect: "yes";
+  /** Carries the type of the value for the compiler. It is never set. */
+  readonly valueType?: { readonly value: Value };
+}
+
+export interface IgnoredFlag<Name extends string> extends FlagSpec {
+  readonly name: Name;
+  readonly effect: "none yet";
+}
+
+/** Adds undefined if the flag can be unset. An unset switch reads as false, and an unset list as empty. */
+type OrUnset<Value, Type, Default, Required> = Type extends "bool" | "toggle" | "list"
+  ? Value
+  : [Default, Required] extends [string, unknown] | [unknown, true]
+    ? Value
+    : Value | undefined;
+
+/** Defines a flag that the program reads. */
+export function flag<
+  Name extends string,
+  Type extends FlagType,
+  Default extends string | undefined,
+  Required extends boolean = false,
+  Value = ParsedValues[Type],
+>(
+  name: Name,
+  type: Type,
+  defaultText: Default,
   help: string,
-  options: RowOptions = {},
-): FlagSpec {
+  options: RowOptions & { readonly required?: Required; readonly meaning?: FlagMeaning<ParsedValues[Type], Value> } = {},
+): Flag<Name, NoInfer<OrUnset<Value, Type, Default, Required>>> {
   return { name, type, default: defaultText, help, effect: "yes", ...options };
 }
 
-/** A row of a table whose flag is accepted, but does nothing yet. */
-export function laterFlag(
-  name: string,
+/** Defines a flag that is accepted for compatibility and has no effect. Reading it is a compile error. */
+export function ignoredFlag<Name extends string>(
+  name: Name,
   type: FlagType,
   defaultText: string | undefined,
   help: string,
   options: RowOptions = {},
-): FlagSpec {
+): IgnoredFlag<Name> {
   return { name, type, default: defaultText, help, effect: "none yet", ...options };
 }
+
+/** Accepts only the given words, and narrows the flag's type to them. */
+export function oneOf<const Choice extends string>(...choices: readonly Choice[]): FlagMeaning<string, Choice> {
+  return { expected: choices.join(" or "), convert: (text) => choices.find((choice) => choice === text) };
+}
+
+/** Accepts numbers from `min` to `max` inclusive. Durations are compared in milliseconds, and sizes in bytes. */
+export function inRange(min: number, max: number, expected: string): FlagMeaning<number, number> {
+  return { expected, convert: (value) => (value >= min && value <= max ? value : undefined) };
+}
+
+export const notNegative = inRange(0, Infinity, "0 or more");
+
+export const positiveDuration = inRange(Number.MIN_VALUE, Infinity, "more than 0secs");

@@ -57,6 +57,6 @@ export function resolveFileValue(
   try {
     return ok({ text: readFile(path).trim(), fromFile: true });
   } catch (error) {
-    return err(`can't read the file ${path}: ${error instanceof Error ? error.message : String(error)}`);
+    return err(`cannot read the file ${path}: ${error instanceof Error ? error.message : String(error)}`);
   }
 }

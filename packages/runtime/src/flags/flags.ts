@@ -1,105 +1,155 @@
-import { assert, must } from "@mesolite/base";
-import type { FlagSpec } from "./flag-spec.ts";
-import type { FlagValue } from "./flag-value.ts";
+/** Turns the texts that a parser has collected into typed flags. This part is the same for Mesos and Marathon syntax. */
+import { assert } from "@mesolite/base";
+import { StartError } from "../start-error.ts";
+import type { Flag, FlagSpec, FlagTable } from "./flag-spec.ts";
+import { type FlagValue, parseFlagValue, resolveFileValue } from "./flag-value.ts";
 
-/** How a value was given: the text as typed, under which spelling. */
-export interface GivenFlag {
+export interface FlagsInput<Table extends FlagTable = FlagTable> {
+  /** The name that the program was started with, such as `mesos-master`. */
+  readonly program: string;
+  readonly specs: Table;
+  /** The arguments after the script name. */
+  readonly argv: readonly string[];
+  readonly env: Readonly<Record<string, string | undefined>>;
+  readonly readFile: (path: string) => string;
+  /** The text that `--version` prints. */
+  readonly version: string;
+}
+
+/** The result of parsing: flags to run with, a text to print (help or version), or an error. */
+export type FlagsOutcome<Table extends FlagTable = FlagTable> =
+  | { readonly kind: "flags"; readonly flags: Flags<Table> }
+  | { readonly kind: "print"; readonly text: string }
+  | { readonly kind: "refused"; readonly message: string; readonly exitCode: number };
+
+/**
+ * One property for each flag of the table that has an effect.
+ *
+ * A row's `meaning` is applied when the property is read, and throws a StartError if the value is invalid. By then the daemon's log is
+ * open, so the error is logged there. The flags of a disabled feature are never read and therefore cannot prevent a start.
+ */
+export type FlagValues<Table extends FlagTable> = {
+  readonly [Row in Extract<Table[number], { effect: "yes" }> as Row["name"]]: Row extends Flag<string, infer Value>
+    ? Value
+    : never;
+};
+
+interface FlagSources<Name extends string> {
+  /** Whether the flag was given on the command line or in the environment. */
+  isSet(name: Name): boolean;
+  /**
+   * Returns what `/flags` shows: the text of every flag that has a value, sorted, under the name that the operator used. A value that
+   * was read from a file is shown as the file's path, so that secrets are not exposed.
+   */
+  effective(): Readonly<Record<string, string>>;
+  /** Warnings to log at startup, about deprecated names and ignored flags. */
+  readonly warnings: readonly string[];
+}
+
+/** The flags of one run of a program. */
+export type Flags<Table extends FlagTable = FlagTable> = FlagValues<Table> & FlagSources<Table[number]["name"]>;
+
+/** A value as it appeared on the command line or in the environment. */
+export interface RawFlag {
+  readonly spec: FlagSpec;
+  /** The flag's name or one of its aliases. */
+  readonly spelling: string;
+  readonly text: string;
+  /** `--name` or `MESOS_NAME`, for messages. */
+  readonly typedAs: string;
+}
+
+interface GivenFlag {
   readonly spelling: string;
   readonly text: string;
   readonly value: FlagValue;
 }
 
-/** The flags of one run. Asking for a name that the table lacks, or as another type, is a bug and throws InvariantError. */
-export class Flags {
-  readonly #specs: ReadonlyMap<string, FlagSpec>;
-  readonly #given: ReadonlyMap<string, GivenFlag>;
-  readonly #defaults: ReadonlyMap<string, FlagValue>;
-  /** One line each, to be logged at start: deprecated spellings, flags without effect yet. */
-  readonly warnings: readonly string[];
-
-  constructor(
-    specs: readonly FlagSpec[],
-    given: ReadonlyMap<string, GivenFlag>,
-    defaults: ReadonlyMap<string, FlagValue>,
-    warnings: readonly string[],
-  ) {
-    this.#specs = new Map(specs.map((spec) => [spec.name, spec]));
-    this.#given = given;
-    this.#defaults = defaults;
-    this.warnings = warnings;
-  }
-
-  /** Given on the command line or in the environment. */
-  isSet(name: string): boolean {
-    must(this.#specs.get(name), `flag --${name}`);
-    return this.#given.has(name);
-  }
-
-  /** Strings, paths, contents. Undefined when unset and without default. */
-  string(name: string): string | undefined {
-    return this.#typed(name, (value) => typeof value === "string");
-  }
-
-  /** A string that has a default or is required. */
-  mustString(name: string): string {
-    return must(this.string(name), `flag --${name}`);
-  }
-
-  bool(name: string): boolean {
-    return this.#typed<boolean>(name, (value) => typeof value === "boolean") ?? false;
-  }
-
-  /** Whole numbers, numbers, durations (milliseconds), sizes (bytes). */
-  number(name: string): number | undefined {
-    return this.#typed(name, (value) => typeof value === "number");
-  }
-
-  mustNumber(name: string): number {
-    return must(this.number(name), `flag --${name}`);
-  }
-
-  list(name: string): readonly string[] {
-    return this.#typed<readonly string[]>(name, Array.isArray) ?? [];
-  }
-
-  /**
-   * What `/flags` shows: every flag that has a value, as text, in alphabetical order, under the spelling that was used. A value
-   * that came from a file shows as the file's name, so that secrets don't.
-   */
-  effective(): Readonly<Record<string, string>> {
-    const shown: [string, string][] = [];
-    for (const spec of this.#specs.values()) {
-      const given = this.#given.get(spec.name);
-      // A switch may be given as 0 or 1 too: whoever reads its text need not know.
-      if (given) shown.push([given.spelling, typeof given.value === "boolean" ? String(given.value) : given.text]);
-      else if (spec.default !== undefined && !spec.optionalBuild) shown.push([spec.name, spec.default]);
-    }
-    return Object.fromEntries(shown.sort(([a], [b]) => (a < b ? -1 : 1)));
-  }
-
-  #typed<Value extends FlagValue>(name: string, isType: (value: FlagValue) => boolean): Value | undefined {
-    must(this.#specs.get(name), `flag --${name}`);
-    const value = this.#given.get(name)?.value ?? this.#defaults.get(name);
-    if (value === undefined) return undefined;
-    assert(isType(value), `flag --${name} is asked for as a type that it does not have`);
-    return value as Value;
-  }
+export function refuse(exitCode: number, message: string): Extract<FlagsOutcome, { kind: "refused" }> {
+  return { kind: "refused", message, exitCode };
 }
 
-/** What parsing comes to: flags to run with, a text to print (help, version), or a refusal. */
-export type FlagsOutcome =
-  | { readonly kind: "flags"; readonly flags: Flags }
-  | { readonly kind: "print"; readonly text: string }
-  | { readonly kind: "refused"; readonly message: string; readonly exitCode: number };
+/**
+ * Parses the values and checks that all required flags are present. Whitespace and byte-order marks around a value are removed, because
+ * they come from the file or template that the value was copied from.
+ * @param exitCode the exit status for an invalid flag
+ */
+export function finishFlags<Table extends FlagTable>(
+  input: FlagsInput<Table>,
+  raws: Iterable<RawFlag>,
+  exitCode: number,
+): FlagsOutcome<Table> {
+  const { program, specs } = input;
+  const given = new Map<string, GivenFlag>();
+  const warnings: string[] = [];
+  for (const { spec, spelling, typedAs, text } of raws) {
+    const resolved = resolveFileValue(spec, text.trim(), input.readFile);
+    if (!resolved.ok) return refuse(exitCode, `${typedAs}: ${resolved.error}`);
+    const parsed = parseFlagValue(spec.type, resolved.value.text);
+    if (!parsed.ok) return refuse(exitCode, `${typedAs}: ${parsed.error}`);
+    given.set(spec.name, { spelling, text: resolved.value.fromFile ? text.trim() : resolved.value.text, value: parsed.value });
+    if (spelling !== spec.name) warnings.push(`${typedAs} is a deprecated name: use --${spec.name}`);
+    if (spec.effect === "none yet") warnings.push(`${typedAs} ${ignoredClause(spec)}`);
+  }
+  const missing = specs.find((spec) => spec.required && !given.has(spec.name));
+  if (missing) return refuse(exitCode, `--${missing.name} is missing. ${missing.help}. See ${program} --help`);
 
-export interface FlagsInput {
-  /** As typed: `mesos-master`. */
-  readonly program: string;
-  readonly specs: readonly FlagSpec[];
-  /** Without node and script. */
-  readonly argv: readonly string[];
-  readonly env: Readonly<Record<string, string | undefined>>;
-  readonly readFile: (path: string) => string;
-  /** Printed by --version. */
-  readonly version: string;
+  const flags: FlagSources<string> = {
+    isSet: (name) => given.has(name),
+    effective: () => effectiveTexts(specs, given),
+    warnings,
+  };
+  for (const spec of specs) {
+    const { text, value } = given.get(spec.name) ?? { text: spec.default, value: defaultValue(spec) };
+    const get = (): unknown => {
+      if (value === undefined || spec.meaning === undefined) return value;
+      const converted = spec.meaning.convert(value as never);
+      if (converted !== undefined) return converted;
+      throw new StartError(`${program}: --${spec.name}=${text}: expected ${spec.meaning.expected}`, exitCode);
+    };
+    if (spec.effect === "yes") Object.defineProperty(flags, spec.name, { get });
+  }
+  return { kind: "flags", flags: flags as Flags<Table> };
+}
+
+function ignoredClause({ instead }: FlagSpec): string {
+  return instead === undefined ? "is accepted, but has no effect yet" : `has no effect: ${instead}`;
+}
+
+function defaultValue({ name, type, default: text }: FlagSpec): FlagValue | undefined {
+  if (text === undefined) return type === "list" ? [] : type === "bool" || type === "toggle" ? false : undefined;
+  const parsed = parseFlagValue(type, text);
+  assert(parsed.ok, `the default of --${name} is invalid`);
+  return parsed.value;
+}
+
+function effectiveTexts(specs: FlagTable, given: ReadonlyMap<string, GivenFlag>): Readonly<Record<string, string>> {
+  const shown: [string, string][] = [];
+  for (const spec of specs) {
+    const flag = given.get(spec.name);
+    // A switch that was given as 0 or 1 is shown as false or true.
+    if (flag) shown.push([flag.spelling, typeof flag.value === "boolean" ? String(flag.value) : flag.text]);
+    else if (spec.default !== undefined && !spec.optionalBuild) shown.push([spec.name, spec.default]);
+  }
+  return Object.fromEntries(shown.sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+interface Variable {
+  /** The name as it appears in the environment, for messages. */
+  readonly key: string;
+  readonly value: string;
+}
+
+/**
+ * Returns the environment variables that start with a prefix, keyed by their uppercase names. Mesos reads `MESOS_work_dir` like
+ * `MESOS_WORK_DIR`, and its own templates use the lowercase form. If both are set, the uppercase one wins.
+ */
+export function environmentVariables(env: FlagsInput["env"], prefix: string): ReadonlyMap<string, Variable> {
+  const variables = new Map<string, Variable>();
+  for (const [key, value] of Object.entries(env)) {
+    const name = key.toUpperCase();
+    if (value === undefined || !name.startsWith(prefix) || (name !== key && env[name] !== undefined)) continue;
+    variables.set(name, { key, value: value.trim() });
+  }
+  return variables;
 }

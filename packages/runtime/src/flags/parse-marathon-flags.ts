@@ -1,10 +1,7 @@
 import { err, ok, type Result } from "@mesolite/base";
-import { environmentVariables } from "./environment-variables.ts";
-import { finishFlags, refuse, type RawFlag } from "./finish-flags.ts";
-import type { FlagSpec } from "./flag-spec.ts";
-import type { FlagsInput, FlagsOutcome } from "./flags.ts";
-import { didYouMean } from "./did-you-mean.ts";
-import { usageText } from "./usage.ts";
+import type { FlagSpec, FlagTable } from "./flag-spec.ts";
+import { environmentVariables, finishFlags, type FlagsInput, type FlagsOutcome, type RawFlag, refuse } from "./flags.ts";
+import { didYouMean, usageText } from "./usage.ts";
 
 /** Marathon's exit code for a command line that it can't read. */
 const badFlagExit = 112;
@@ -14,7 +11,7 @@ const badFlagExit = 112;
  * environment (an empty value is a bare flag; MARATHON_APP… is what Marathon gives its own tasks and is passed over). Java's own
  * options (`-Dk=v`, `--jvm-debug port`), which its start script takes, are passed over.
  */
-export function parseMarathonFlags(input: FlagsInput): FlagsOutcome {
+export function parseMarathonFlags<Table extends FlagTable>(input: FlagsInput<Table>): FlagsOutcome<Table> {
   const spellings = spellingsOf(input.specs);
   const fromEnv = readEnvironment(input, spellings);
   if (!fromEnv.ok) return refuse(badFlagExit, fromEnv.error);
@@ -59,11 +56,11 @@ function readEnvironment(input: FlagsInput, spellings: ReadonlyMap<string, Spell
     if (variable === undefined || variable.key.toUpperCase().startsWith("MARATHON_APP")) continue;
     const { key, value } = variable;
     const first = raws.get(spec.name);
-    if (first) return err(`${key} contradicts ${first.typedAs}: keep one`);
+    if (first) return err(`${key} contradicts ${first.typedAs}: remove one`);
     if (bareText === undefined) raws.set(spec.name, { spec, spelling, text: value, typedAs: key });
     else if (value === "" || value === "true") raws.set(spec.name, { spec, spelling, text: bareText, typedAs: key });
     else if (value === "false") raws.set(spec.name, { spec, spelling, text: oppositeOf(bareText), typedAs: key });
-    else return err(`${key}: expected nothing, true or false, got "${value}"`);
+    else return err(`${key}: expected an empty value, true or false, got "${value}"`);
   }
   for (const spec of input.specs) {
     const value = spec.extraEnv === undefined ? undefined : input.env[spec.extraEnv];
@@ -84,7 +81,7 @@ function readArguments(input: FlagsInput, spellings: ReadonlyMap<string, Spellin
     const argument = input.argv[i] as string;
     if (argument.startsWith("-D")) continue; // A Java property.
     if (argument.trim() === "") continue; // What a script that Windows saved has at the end of each line.
-    if (!argument.startsWith("--")) return err(`"${argument}" belongs to no flag. See ${input.program} --help`);
+    if (!argument.startsWith("--")) return err(`Unexpected argument "${argument}". See ${input.program} --help`);
     const at = argument.indexOf("=");
     const typedAs = (at === -1 ? argument : argument.slice(0, at)).trim();
     if (typedAs === "--jvm-debug") {
@@ -101,7 +98,7 @@ function readArguments(input: FlagsInput, spellings: ReadonlyMap<string, Spellin
     if (value.value.usedNext) i++;
     const { spec } = spelling;
     if (raws.has(spec.name))
-      return err(`${typedAs} is given twice (first as ${raws.get(spec.name)?.typedAs}): keep one. See ${input.program} --help`);
+      return err(`${typedAs} is given twice (first as ${raws.get(spec.name)?.typedAs}): remove one. See ${input.program} --help`);
     raws.set(spec.name, { spec, spelling: spelling.spelling, text: value.value.text, typedAs });
   }
   return ok(raws);

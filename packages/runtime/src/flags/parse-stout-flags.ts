@@ -1,17 +1,14 @@
 import { err, ok, type Result } from "@mesolite/base";
-import { environmentVariables } from "./environment-variables.ts";
-import { finishFlags, refuse, type RawFlag } from "./finish-flags.ts";
-import type { FlagSpec } from "./flag-spec.ts";
-import type { FlagsInput, FlagsOutcome } from "./flags.ts";
-import { didYouMean } from "./did-you-mean.ts";
-import { usageText } from "./usage.ts";
+import type { FlagSpec, FlagTable } from "./flag-spec.ts";
+import { environmentVariables, finishFlags, type FlagsInput, type FlagsOutcome, type RawFlag, refuse } from "./flags.ts";
+import { didYouMean, usageText } from "./usage.ts";
 
 /**
  * Flags as Mesos's programs read them: `--name=value`, `--name`, `--no-name`, `MESOS_NAME`; the command line wins over the
  * environment. Arguments that don't start with `--` are passed over and `--` ends the flags, as in the original.
  * A refusal's exit code is 1.
  */
-export function parseStoutFlags(input: FlagsInput): FlagsOutcome {
+export function parseStoutFlags<Table extends FlagTable>(input: FlagsInput<Table>): FlagsOutcome<Table> {
   const spellings = spellingsOf(input.specs);
   const fromEnv = readEnvironment(input, spellings);
   if (!fromEnv.ok) return refuse(1, fromEnv.error);
@@ -96,13 +93,12 @@ function readArgument(input: FlagsInput, spellings: ReadonlyMap<string, FlagSpec
       `There is no flag ${typedAs}.${didYouMean(positive ?? spelling, [...spellings.keys()])} See ${input.program} --help`,
     );
   }
-  if (negated.type !== "bool")
-    return err(`${typedAs}: only flags that are true or false can be negated, and --${positive} takes a value`);
+  if (negated.type !== "bool") return err(`${typedAs}: only boolean flags can be negated, and --${positive} takes a value`);
   if (value !== undefined) return err(`${typedAs} takes no value: write ${typedAs}, or --${positive}=${value}`);
   return ok({ spec: negated, spelling: positive, text: "false", typedAs });
 }
 
 function twice(input: FlagsInput, first: RawFlag, second: RawFlag): string {
   const both = first.typedAs === second.typedAs ? first.typedAs : `${second.typedAs} (first given as ${first.typedAs})`;
-  return `${both} is given twice: keep one. See ${input.program} --help`;
+  return `${both} is given twice: remove one. See ${input.program} --help`;
 }

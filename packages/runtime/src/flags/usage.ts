@@ -1,3 +1,4 @@
+import { nearestNames } from "@mesolite/base";
 import type { FlagSpec } from "./flag-spec.ts";
 
 const column = 34;
@@ -15,12 +16,21 @@ export function usageText(program: string, specs: readonly FlagSpec[], spell: (s
   return `Usage: ${program} [flags]\n\n${lines.join("\n")}\n`;
 }
 
+/** Returns ` Did you mean --x or --y?`, or an empty string if no known name is similar. */
+export function didYouMean(name: string, known: readonly string[]): string {
+  const names = nearestNames(name, known);
+  return names.length === 0 ? "" : ` Did you mean ${names.map((near) => `--${near}`).join(" or ")}?`;
+}
+
 function note(spec: FlagSpec): string {
   const notes = [
     ...(spec.required ? ["required"] : []),
+    ...(spec.meaning ? [`must be ${spec.meaning.expected}`] : []),
     ...(spec.default !== undefined && spec.default !== "" ? [`default ${spec.default}`] : []),
     ...(spec.alias ?? []).map((alias) => `formerly --${alias}`),
-    ...(spec.effect === "none yet" ? [spec.instead === undefined ? "no effect yet" : `no effect: ${spec.instead}`] : []),
+    ...(spec.effect === "none yet" && !spec.rejected
+      ? [spec.instead === undefined ? "no effect yet" : `no effect: ${spec.instead}`]
+      : []),
   ];
   return notes.length === 0 ? "" : ` (${notes.join("; ")})`;
 }

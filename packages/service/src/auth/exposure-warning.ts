@@ -1,5 +1,4 @@
 import { isIP } from "node:net";
-import type { Flags } from "@mesolite/runtime";
 
 /** What a daemon that is not locked lets everybody do who reaches it. */
 const risk = {
@@ -32,8 +31,11 @@ export function openDoorsNote(
 }
 
 /** Those of the flags that are off. */
-export function unlocked(flags: Flags, names: readonly string[]): readonly string[] {
-  return names.filter((name) => !flags.bool(name));
+export function unlocked<Name extends string>(
+  flags: Readonly<Record<NoInfer<Name>, boolean>>,
+  names: readonly Name[],
+): readonly string[] {
+  return names.filter((name) => !flags[name]);
 }
 
 function isOfThisMachine(address: string): boolean {

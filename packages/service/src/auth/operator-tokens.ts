@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import type { Result } from "@mesolite/base";
 import { type KnownSigners, type Locks, readOperatorToken } from "@mesolite/http-api";
 import { FromFiles, isPublic, parseTokenKeys } from "@mesolite/net";
-import type { Flags, Log } from "@mesolite/runtime";
+import type { FlagValues, Log } from "@mesolite/runtime";
+import type { tokenFlags } from "../flags/common-flags.ts";
 import { canOthersRead, openSecrets } from "../flags/credentials-flag.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 
@@ -11,16 +12,16 @@ const flag = "http_token_keys";
 /** Whose principal's a token is, by the keys of `--http_token_keys`, which may change while this program runs. @throws StartError without a word of a key */
 export function operatorTokens(
   program: "master" | "agent" | "marathon",
-  flags: Flags,
+  flags: FlagValues<typeof tokenFlags>,
   log: Log,
   exitStatus?: number,
 ): Locks["principalOf"] {
-  const path = flags.string(flag)?.replace(/^file:\/\//, "");
+  const path = flags[flag]?.replace(/^file:\/\//, "");
   if (path === undefined) return undefined;
   const wrong = (problem: string): Error => new StartError(`${program}: --${flag}=${path}: ${problem}`, exitStatus);
   const keys = new FromFiles({ files: [path], make: () => readKeys(path, wrong), log });
   if (!isPublic(keys.current) && canOthersRead(path)) log.warn(openSecrets(flag, path));
-  const audience = flags.mustString("http_token_audience");
+  const audience = flags.http_token_audience;
   return forAMoment((token) => readOperatorToken(token, keys.current, audience, Date.now() / 1000));
 }
 

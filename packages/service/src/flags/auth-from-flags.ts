@@ -1,13 +1,22 @@
 import { type Credentials, type Locks, type Realm, refusalsOf, secretsOf } from "@mesolite/http-api";
-import type { Flags, Log } from "@mesolite/runtime";
+import type { Log } from "@mesolite/runtime";
 import { missingCredentials } from "./credentials-flag.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 
+interface HttpAuthFlags {
+  readonly authenticate_http_readonly: boolean;
+  readonly authenticate_http_readwrite: boolean;
+  readonly http_authenticators: readonly string[];
+  // Only the master has these two.
+  readonly authenticate_http_frameworks?: boolean;
+  readonly http_framework_authenticators?: readonly string[];
+}
+
 interface Lock {
-  readonly flag: string;
+  readonly flag: Extract<keyof HttpAuthFlags, `authenticate_${string}`>;
   readonly realm: Realm;
   /** The flag that names who may check logins there. */
-  readonly authenticators: string;
+  readonly authenticators: Extract<keyof HttpAuthFlags, `${string}_authenticators`>;
 }
 
 const ofPeople: readonly Lock[] = [
@@ -35,23 +44,25 @@ const programs = {
  */
 export function locksFromFlags(
   program: keyof typeof programs,
-  flags: Flags,
+  flags: HttpAuthFlags,
   credentials: Credentials | undefined,
   principalOf: Locks["principalOf"],
   log: Log,
 ): Locks | undefined {
   const { source, known, locks } = programs[program];
-  const locked = locks.filter(({ flag }) => flags.bool(flag));
+  const locked = locks.filter(({ flag }) => flags[flag]);
   const [first] = locked;
   if (first === undefined) {
     if (principalOf)
-      log.warn(`--http_token_keys: nobody is asked for a token: see ${locks.map(({ flag }) => `--${flag}`).join(", ")}`);
+      log.warn(
+        `--http_token_keys: tokens are not checked while authentication is disabled: see ${locks.map(({ flag }) => `--${flag}`).join(", ")}`,
+      );
     return undefined;
   }
   for (const { authenticators } of locked) {
-    const unknown = flags.list(authenticators).find((name) => !(known as readonly string[]).includes(name));
+    const unknown = flags[authenticators]?.find((name) => !(known as readonly string[]).includes(name));
     if (unknown !== undefined)
-      throw new StartError(`${program}: --${authenticators}: expected ${known.join(" or ")}; "${unknown}" is not here`);
+      throw new StartError(`${program}: --${authenticators}: expected ${known.join(" or ")}; "${unknown}" is not supported`);
   }
   if (credentials === undefined && principalOf === undefined)
     throw new StartError(missingCredentials(program, first.flag, source));

@@ -1,42 +1,41 @@
 import { statSync } from "node:fs";
 import type { Result } from "@mesolite/base";
 import { type Credential, type Credentials, parseCredential, parseCredentials } from "@mesolite/http-api";
-import type { Flags, Log } from "@mesolite/runtime";
+import type { Log } from "@mesolite/runtime";
 import { StartError } from "../lifecycle/daemon.ts";
 import { readSecretFile } from "../secrets/read-secret-file.ts";
 
 /** The file with principals and secrets that a flag names; undefined when it names none. @throws StartError without a word of the secrets */
-export function credentialsFlag(
+export function credentialsFlag<Name extends string>(
   program: string,
-  name: string,
-  flags: Pick<Flags, "string">,
+  name: Name,
+  flags: Readonly<Record<NoInfer<Name>, string | undefined>>,
   log: Pick<Log, "warn">,
   exitStatus?: number,
 ): Credentials | undefined {
-  return secretsIn(program, name, flags, log, parseCredentials, "a line PRINCIPAL SECRET for each", exitStatus);
+  return secretsIn(program, name, flags[name], log, parseCredentials, "one line PRINCIPAL SECRET per principal", exitStatus);
 }
 
 /** Likewise, of a file with the one credential of this program. */
-export function credentialFlag(
+export function credentialFlag<Name extends string>(
   program: string,
-  name: string,
-  flags: Pick<Flags, "string">,
+  name: Name,
+  flags: Readonly<Record<NoInfer<Name>, string | undefined>>,
   log: Pick<Log, "warn">,
   exitStatus?: number,
 ): Credential | undefined {
-  return secretsIn(program, name, flags, log, parseCredential, "one line PRINCIPAL SECRET", exitStatus);
+  return secretsIn(program, name, flags[name], log, parseCredential, "one line PRINCIPAL SECRET", exitStatus);
 }
 
 function secretsIn<T>(
   program: string,
   name: string,
-  flags: Pick<Flags, "string">,
+  given: string | undefined,
   log: Pick<Log, "warn">,
   parse: (text: string) => Result<T>,
   expected: string,
   exitStatus?: number,
 ): T | undefined {
-  const given = flags.string(name);
   if (given === undefined) return undefined;
   const path = given.replace(/^file:\/\//, "");
   const wrong = (problem: string): StartError =>
@@ -47,7 +46,7 @@ function secretsIn<T>(
     text = readSecretFile(path);
     isOpen = canOthersRead(path);
   } catch (error) {
-    throw wrong(`it can't be read: ${(error as Error).message}`);
+    throw wrong(`cannot read the file: ${(error as Error).message}`);
   }
   const parsed = parse(text);
   if (!parsed.ok) throw wrong(parsed.error);
@@ -57,12 +56,12 @@ function secretsIn<T>(
 
 /** Why a program does not start that is to let in only whom it knows. @param lock the flag that says so @param source the one that names whom */
 export function missingCredentials(program: string, lock: string, source: string): string {
-  return `${program}: --${lock}: there are no credentials to check: name a file with a line PRINCIPAL SECRET for each, by --${source}=PATH`;
+  return `${program}: --${lock}: no credentials are configured: set --${source}=PATH to a file with one line PRINCIPAL SECRET per principal`;
 }
 
 /** The warning for a flag whose file holds secrets for everybody. */
 export function openSecrets(flag: string, path: string): string {
-  return `--${flag}=${path}: every user of this machine can read the secrets in it; \`chmod o= ${path}\` ends that`;
+  return `--${flag}=${path}: the file contains secrets and is readable by all users; restrict it with \`chmod o= ${path}\``;
 }
 
 export function canOthersRead(path: string): boolean {

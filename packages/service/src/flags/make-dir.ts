@@ -4,7 +4,7 @@ import { StartError } from "../lifecycle/daemon.ts";
 
 /** Creates the directory that a flag names. @throws StartError naming flag, path and remedy when it can't be written */
 export function makeDir(program: string, flag: string, path: string): void {
-  if (path === "") throw new StartError(`${program}: --${flag} is empty: give a directory`);
+  if (path === "") throw new StartError(`${program}: --${flag} is empty: specify a directory`);
   try {
     makeDirectory(path);
     accessSync(path, constants.W_OK | constants.X_OK);

@@ -1,3 +1,5 @@
+export { StartError } from "@mesolite/runtime";
+
 /** A running daemon, as its program holds it. */
 export interface Daemon {
   /** Where people and programs reach it: `http://127.0.0.1:5050`. */
@@ -13,17 +15,6 @@ export interface Daemon {
 export interface Failure {
   readonly message: string;
   readonly exitStatus: number;
-}
-
-/** A daemon could not start: one sentence that names the flag and the remedy. Nothing was left half-started. */
-export class StartError extends Error {
-  override readonly name = "StartError";
-  readonly exitStatus: number;
-
-  constructor(message: string, exitStatus = 1) {
-    super(message);
-    this.exitStatus = exitStatus;
-  }
 }
 
 /** The one promise of a daemon's failure, and its switch. */

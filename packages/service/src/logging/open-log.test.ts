@@ -1,13 +1,14 @@
-import { marathonFlags, masterFlags, parseMarathonFlags, parseStoutFlags } from "@mesolite/runtime";
+import { parseMarathonFlags, parseStoutFlags } from "@mesolite/runtime";
 import { expect, test } from "vitest";
+import { loggingFlags } from "../flags/common-flags.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 import { openLog } from "./open-log.ts";
 
 test("a log that can't be written is one sentence with its flag, and status 1", () => {
   const argv = ["--log_dir=/proc/nope"];
-  const outcome = parseStoutFlags({ program: "m", specs: masterFlags, argv, env: {}, readFile: () => "", version: "1" });
+  const outcome = parseStoutFlags({ program: "m", specs: loggingFlags, argv, env: {}, readFile: () => "", version: "1" });
   if (outcome.kind !== "flags") throw new Error(JSON.stringify(outcome));
-  const open = () => openLog("mesos-master", masterFlags, outcome.flags);
+  const open = () => openLog("mesos-master", outcome.flags);
   expect(open).toThrow(StartError);
   expect(open).toThrow(expect.objectContaining({ exitStatus: 1 }));
   expect(open).toThrow(/^mesos-master: --log_dir=\/proc\/nope: ENOENT.*; choose a directory that this user can write$/);
@@ -15,10 +16,10 @@ test("a log that can't be written is one sentence with its flag, and status 1", 
 
 test("--logging_level is the least that is logged, in one of its names", () => {
   const levelOf = (level: string) => {
-    const input = { program: "m", specs: marathonFlags, env: {}, readFile: () => "", version: "1" };
-    const outcome = parseMarathonFlags({ ...input, argv: ["--master", "m", "--logging_level", level] });
+    const input = { program: "m", specs: loggingFlags, env: {}, readFile: () => "", version: "1" };
+    const outcome = parseMarathonFlags({ ...input, argv: ["--logging_level", level] });
     if (outcome.kind !== "flags") throw new Error(JSON.stringify(outcome));
-    return openLog("marathon", marathonFlags, outcome.flags, { quiet: true }).level;
+    return openLog("marathon", outcome.flags, { quiet: true }).level;
   };
   expect([levelOf("debug"), levelOf("warn")]).toEqual(["debug", "warn"]);
   expect(() => levelOf("loud")).toThrow(/^marathon: --logging_level=loud: expected one of /);

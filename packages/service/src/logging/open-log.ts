@@ -1,5 +1,12 @@
-import { createLogger, type Flags, type FlagSpec, type Logger, type LogLevel } from "@mesolite/runtime";
+import { createLogger, type Logger, type LogLevel } from "@mesolite/runtime";
 import { StartError } from "../lifecycle/daemon.ts";
+
+/** Marathon has only `--logging_level`. */
+export interface LogFlags {
+  readonly logging_level: string | undefined;
+  readonly log_dir?: string | undefined;
+  readonly quiet?: boolean;
+}
 
 const levels: Readonly<Record<string, LogLevel>> = {
   INFO: "info",
@@ -22,17 +29,15 @@ const levels: Readonly<Record<string, LogLevel>> = {
  */
 export function openLog(
   program: string,
-  specs: readonly FlagSpec[],
-  flags: Flags,
+  flags: LogFlags,
   fixed: { readonly logDir?: string; readonly quiet?: boolean } = {},
 ): Logger {
-  const has = (name: string): boolean => specs.some((spec) => spec.name === name);
-  const logDir = fixed.logDir ?? (has("log_dir") ? flags.string("log_dir") || undefined : undefined);
-  const levelText = flags.string("logging_level") ?? "info";
+  const logDir = fixed.logDir ?? (flags.log_dir || undefined);
+  const levelText = flags.logging_level ?? "info";
   const level = levels[levelText];
   if (level === undefined)
     throw new StartError(`${program}: --logging_level=${levelText}: expected one of ${Object.keys(levels).join(", ")}`);
-  const quiet = fixed.quiet ?? (has("quiet") && flags.bool("quiet"));
+  const quiet = fixed.quiet ?? flags.quiet ?? false;
   try {
     return createLogger({ program, level, quiet, ...(logDir === undefined ? {} : { logDir }) });
   } catch (error) {

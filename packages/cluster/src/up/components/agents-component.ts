@@ -2,7 +2,8 @@ import { writeFileSync } from "node:fs";
 import { type AgentDaemon, type AgentOptions, agentOptionsFromFlags, startAgent } from "@mesolite/agent-server";
 import { must } from "@mesolite/base";
 import { parseResources } from "@mesolite/resources";
-import { agentFlags, type Flags, type Logger, parseStoutFlags, readTextFile } from "@mesolite/runtime";
+import { type Logger, parseStoutFlags, readTextFile } from "@mesolite/runtime";
+import { agentFlags, type AgentServerFlags } from "@mesolite/agent-server/flags";
 import { Cleanup } from "@mesolite/service";
 import { agentIp, masterIp, type UpOptions } from "../up-options.ts";
 import { agentShare } from "../../agent-share.ts";
@@ -19,7 +20,7 @@ export async function startPart(start: PartStart): Promise<RunningPart> {
   // One after the other: each starts a launch helper, which costs in proportion to the heap.
   for (let index = 0; index < options.agents; index++) {
     const flags = readAgentFlags(options, index, noDocker === undefined, start.flags);
-    const log = openPartLog(`mesos-agent-${index + 1}`, agentFlags, flags, start);
+    const log = openPartLog(`mesos-agent-${index + 1}`, flags, start);
     if (index === 0) endInWords("mesos-agent", log, start);
     const agent = await startAgent(await agentOptionsOfUp(options, index, flags, log));
     cleanup.add(() => agent.stop());
@@ -47,7 +48,7 @@ export async function startPart(start: PartStart): Promise<RunningPart> {
 export const flagsFile = (dir: string): string => `${dir}/agent-flags.json`;
 
 /** @param docker whether an engine answers */
-export function readAgentFlags(options: UpOptions, index: number, docker: boolean, argv: readonly string[]): Flags {
+export function readAgentFlags(options: UpOptions, index: number, docker: boolean, argv: readonly string[]): AgentServerFlags {
   const ip = agentIp(index);
   const env = {
     MESOS_IP: ip,
@@ -71,9 +72,14 @@ export function readAgentFlags(options: UpOptions, index: number, docker: boolea
   return readFlags("mesos-agent", agentFlags, parseStoutFlags, env, argv, readTextFile);
 }
 
-export async function agentOptionsOfUp(options: UpOptions, index: number, flags: Flags, log: Logger): Promise<AgentOptions> {
+export async function agentOptionsOfUp(
+  options: UpOptions,
+  index: number,
+  flags: AgentServerFlags,
+  log: Logger,
+): Promise<AgentOptions> {
   const agent = await agentOptionsFromFlags(flags, log);
-  const given = parseResources(flags.string("resources") ?? "");
+  const given = parseResources(flags.resources ?? "");
   const named = new Set(given.ok ? given.value.map(({ name }) => name) : []);
   const whole = must(agent.info.resources, "an agent's resources");
   return {

@@ -1,5 +1,6 @@
 import { marathonOptionsFromFlags, startMarathon } from "@mesolite/marathon-server";
-import { marathonFlags, parseMarathonFlags, readTextFile } from "@mesolite/runtime";
+import { parseMarathonFlags, readTextFile } from "@mesolite/runtime";
+import { marathonFlags } from "@mesolite/marathon-server/flags";
 import { masterIp } from "../up-options.ts";
 import { endInWords, guardOf, openPartLog, type PartStart, readFlags, type RunningPart } from "./running-component.ts";
 
@@ -21,7 +22,7 @@ export async function startPart(start: PartStart): Promise<RunningPart> {
     MARATHON_MIN_REVIVE_OFFERS_INTERVAL: "100",
   };
   const flags = readFlags(program, marathonFlags, parseMarathonFlags, env, start.flags, readTextFile);
-  const log = openPartLog(program, marathonFlags, flags, start);
+  const log = openPartLog(program, flags, start);
   endInWords(program, log, start);
   const marathon = await startMarathon({ ...marathonOptionsFromFlags(flags, log), guardOrigin: guardOf(options) });
   return {

@@ -1,5 +1,6 @@
 import { masterOptionsFromFlags, startMaster } from "@mesolite/master-server";
-import { masterFlags, parseStoutFlags, readTextFile } from "@mesolite/runtime";
+import { parseStoutFlags, readTextFile } from "@mesolite/runtime";
+import { masterFlags } from "@mesolite/master-server/flags";
 import { masterIp } from "../up-options.ts";
 import { endInWords, guardOf, openPartLog, type PartStart, readFlags, type RunningPart } from "./running-component.ts";
 
@@ -15,7 +16,7 @@ export async function startPart(start: PartStart): Promise<RunningPart> {
     MESOS_WORK_DIR: `${options.dir}/master`,
   };
   const flags = readFlags(program, masterFlags, parseStoutFlags, env, start.flags, readTextFile);
-  const log = openPartLog(program, masterFlags, flags, start);
+  const log = openPartLog(program, flags, start);
   endInWords(program, log, start);
   const master = await startMaster({ ...(await masterOptionsFromFlags(flags, log)), guardOrigin: guardOf(options) });
   return {

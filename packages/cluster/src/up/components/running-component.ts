@@ -1,6 +1,6 @@
 import type { MasterOptions } from "@mesolite/master-server";
-import type { Flags, FlagsInput, FlagsOutcome, FlagSpec, Logger } from "@mesolite/runtime";
-import { type Failure, logUncaughtErrors, openLog, StartError } from "@mesolite/service";
+import type { Flags, FlagsInput, FlagsOutcome, FlagTable, Logger } from "@mesolite/runtime";
+import { type Failure, logUncaughtErrors, openLog, StartError, type LogFlags } from "@mesolite/service";
 import { agentIp, masterIp, type PartData, type PartReady, type UpOptions } from "../up-options.ts";
 
 /** One part of `mesolite up`, as the program of its thread holds it. */
@@ -30,22 +30,22 @@ export function guardOf(options: UpOptions): NonNullable<MasterOptions["guardOri
 }
 
 /** Reads the flags of a daemon. What `up` sets stands in for the environment: the person's own flags win. @throws StartError */
-export function readFlags(
+export function readFlags<Table extends FlagTable>(
   program: string,
-  specs: readonly FlagSpec[],
-  parse: (input: FlagsInput) => FlagsOutcome,
+  specs: Table,
+  parse: (input: FlagsInput<Table>) => FlagsOutcome<Table>,
   env: Readonly<Record<string, string>>,
   argv: readonly string[],
   readFile: (path: string) => string,
-): Flags {
+): Flags<Table> {
   const outcome = parse({ program, specs, argv, env, readFile, version: "" });
   if (outcome.kind === "flags") return outcome.flags;
   throw new StartError(outcome.kind === "refused" ? outcome.message : outcome.text);
 }
 
 /** Opens a daemon's log below the cluster's folder; the screen is the supervisor's. */
-export function openPartLog(program: string, specs: readonly FlagSpec[], flags: Flags, start: PartStart): Logger {
-  const log = openLog(program, specs, flags, { logDir: `${start.options.dir}/log`, quiet: true });
+export function openPartLog(program: string, flags: Flags & LogFlags, start: PartStart): Logger {
+  const log = openLog(program, flags, { logDir: `${start.options.dir}/log`, quiet: true });
   for (const warning of flags.warnings) log.warn(warning);
   if (start.lastEnd !== undefined) log.warn(`started again: ${start.lastEnd}`);
   return log;

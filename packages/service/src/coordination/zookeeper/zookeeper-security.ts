@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import type { ZkSecurity } from "@mesolite/coordination";
-import type { Flags, Log } from "@mesolite/runtime";
+import type { FlagValues, Log } from "@mesolite/runtime";
+import { zookeeperFlags } from "../../flags/common-flags.ts";
 import { credentialFlag } from "../../flags/credentials-flag.ts";
 import { StartError } from "../../lifecycle/daemon.ts";
 
@@ -9,20 +10,21 @@ const files = { ca: "zk_ssl_ca_file", cert: "zk_ssl_cert_file", key: "zk_ssl_key
 
 /** For programs that have no flags for it: the variables of the daemons' flags count, such as MESOS_ZK_SSL_CA_FILE. @throws StartError */
 export function zookeeperSecurityOfTools(program: string, log: Pick<Log, "warn">): ZkSecurity {
-  return zookeeperSecurity(program, { string: (name) => process.env[`MESOS_${name.toUpperCase()}`] }, log);
+  const values = Object.fromEntries(zookeeperFlags.map(({ name }) => [name, process.env[`MESOS_${name.toUpperCase()}`]]));
+  return zookeeperSecurity(program, values as FlagValues<typeof zookeeperFlags>, log);
 }
 
 /** How ZooKeeper's servers and a program prove to each other who they are: `--zk_ssl_…` and `--zk_sasl_credential`. @throws StartError */
 export function zookeeperSecurity(
   program: string,
-  flags: Pick<Flags, "string">,
+  flags: FlagValues<typeof zookeeperFlags>,
   log: Pick<Log, "warn">,
   exitStatus = 1,
 ): ZkSecurity {
   const login = credentialFlag(program, "zk_sasl_credential", flags, log, exitStatus);
   const sasl = login && { user: login.principal, password: login.secret };
   const given = Object.entries(files).flatMap(([part, flag]) => {
-    const path = flags.string(flag)?.replace(/^file:\/\//, "");
+    const path = flags[flag]?.replace(/^file:\/\//, "");
     return path === undefined ? [] : [{ part, flag, path }];
   });
   if (given.length === 0) return { sasl };

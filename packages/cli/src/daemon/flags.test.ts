@@ -1,13 +1,19 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { flag, type FlagSpec, laterFlag } from "./flag-spec.ts";
-import type { Flags, FlagsInput, FlagsOutcome } from "./flags.ts";
-import { parseMarathonFlags } from "./parse-marathon-flags.ts";
-import { parseStoutFlags } from "./parse-stout-flags.ts";
-import { agentFlags } from "./tables/agent-flags.ts";
-import { executeFlags } from "./tables/execute-flags.ts";
-import { marathonFlags } from "./tables/marathon-flags.ts";
-import { masterFlags } from "./tables/master-flags.ts";
+import { agentFlags } from "@mesolite/agent-server/flags";
+import { marathonFlags } from "@mesolite/marathon-server/flags";
+import { masterFlags } from "@mesolite/master-server/flags";
+import {
+  flag,
+  type Flags,
+  type FlagsInput,
+  type FlagsOutcome,
+  type FlagSpec,
+  ignoredFlag,
+  parseMarathonFlags,
+  parseStoutFlags,
+} from "@mesolite/runtime";
+import { executeFlags } from "../execute/flags.ts";
 
 const files: Readonly<Record<string, string>> = {
   "/etc/mesos/zk": "10.0.0.1:5050\n",
@@ -41,22 +47,16 @@ describe("Mesos's style", () => {
 
   test("the tutorial's command lines parse", () => {
     const m = flagsOf(master(["--work_dir=/d", "--log_dir=/l", "--no-hostname_lookup", "--ip=0.0.0.0"]));
-    expect([m.string("work_dir"), m.string("log_dir"), m.bool("hostname_lookup"), m.string("ip"), m.mustNumber("port")]).toEqual([
-      "/d",
-      "/l",
-      false,
-      "0.0.0.0",
-      5050,
-    ]);
+    expect([m.work_dir, m.log_dir, m.hostname_lookup, m.ip, m.port]).toEqual(["/d", "/l", false, "0.0.0.0", 5050]);
     const a = flagsOf(agent(["--containerizers=mesos,docker", "--work_dir=/d", "--master=h:5050", "--no-hostname_lookup"]));
-    expect(a.list("containerizers")).toEqual(["mesos", "docker"]);
+    expect(a.containerizers).toEqual(["mesos", "docker"]);
     expect([m.warnings, a.warnings]).toEqual([[], []]);
   });
 
   test.each([
     [["--ip", "0.0.0.0"], /^1 --ip needs a value: write --ip=VALUE/],
     [["--worc_dir=/d"], /^1 There is no flag --worc_dir\. Did you mean --work_dir\?.*prog --help/],
-    [["--no-hostname"], /^1 --no-hostname: only flags that are true or false/],
+    [["--no-hostname"], /^1 --no-hostname: only boolean flags/],
     [["--no-quiet=true"], /^1 --no-quiet takes no value/],
     [["--no-such"], /^1 There is no flag --no-such\./],
     [["--port=1", "--port=2"], /^1 --port is given twice/],
@@ -69,27 +69,25 @@ describe("Mesos's style", () => {
     [["--port="], /^1 --port: expected a whole number/],
     [["--quiet=yes"], /^1 --quiet: expected true or false/],
     [["--allocation_interval=1"], /^1 --allocation_interval: expected a duration such as/],
-    [["--acls=file:///nowhere"], /^1 --acls: can't read the file \/nowhere: ENOENT/],
+    [["--acls=file:///nowhere"], /^1 --acls: cannot read the file \/nowhere: ENOENT/],
   ])("%j is refused", (argv, message) => {
     expect(refusalOf(master(argv))).toMatch(message);
   });
 
   test("what is required is named with its purpose", () => {
-    expect(refusalOf(agent(["--work_dir=/d"]))).toMatch(
-      /^1 --master is missing, and prog can't run without it: The master: host:port/,
-    );
+    expect(refusalOf(agent(["--work_dir=/d"]))).toMatch(/^1 --master is missing\. Master to register with: host:port/);
   });
 
   test("names in any case; what does not start with -- is passed over; -- ends the flags", () => {
     const flags = flagsOf(master(["stray", "-x", "--PORT=1", "--", "--nonsense"]));
-    expect(flags.number("port")).toBe(1);
+    expect(flags.port).toBe(1);
   });
 
   test("the command line wins over the environment, but not under another spelling", () => {
-    expect(flagsOf(master(["--port=1"], { MESOS_PORT: "2", MESOS_NOT_A_FLAG: "x" })).number("port")).toBe(1);
-    expect(flagsOf(master([], { MESOS_PORT: "2" })).number("port")).toBe(2);
-    expect(flagsOf(master([], { MESOS_NO_HOSTNAME_LOOKUP: "" })).bool("hostname_lookup")).toBe(false);
-    expect(flagsOf(master([], { MESOS_QUIET: "" })).bool("quiet")).toBe(true);
+    expect(flagsOf(master(["--port=1"], { MESOS_PORT: "2", MESOS_NOT_A_FLAG: "x" })).port).toBe(1);
+    expect(flagsOf(master([], { MESOS_PORT: "2" })).port).toBe(2);
+    expect(flagsOf(master([], { MESOS_NO_HOSTNAME_LOOKUP: "" })).hostname_lookup).toBe(false);
+    expect(flagsOf(master([], { MESOS_QUIET: "" })).quiet).toBe(true);
     expect(refusalOf(master(["--agent_ping_timeout=1secs"], { MESOS_SLAVE_PING_TIMEOUT: "2secs" }))).toMatch(
       /^1 --agent_ping_timeout \(first given as MESOS_SLAVE_PING_TIMEOUT\) is given twice/,
     );
@@ -107,51 +105,38 @@ describe("Mesos's style", () => {
       const read = (argv: string[], more = {}): Flags =>
         flagsOf(program(program === agent ? ["--work_dir=/d", "--master=h:1", ...argv] : argv, { ...env, ...more }));
       const flags = read([]);
-      expect([flags.string("ip"), flags.string("advertise_ip"), flags.number("advertise_port")]).toEqual([
-        "127.0.0.1",
-        "10.0.0.1",
-        9000,
-      ]);
-      expect([5050, 5051]).toContain(flags.number("port"));
-      expect(read(["--ip=0.0.0.0"]).string("ip")).toBe("0.0.0.0");
-      expect(read([], { MESOS_ADVERTISE_PORT: "5050" }).number("advertise_port")).toBe(5050);
+      expect([flags.ip, flags.advertise_ip, flags.advertise_port]).toEqual(["127.0.0.1", "10.0.0.1", 9000]);
+      expect([5050, 5051]).toContain(flags.port);
+      expect(read(["--ip=0.0.0.0"]).ip).toBe("0.0.0.0");
+      expect(read([], { MESOS_ADVERTISE_PORT: "5050" }).advertise_port).toBe(5050);
     }
   });
 
   test("variables in small letters count like capitals, which win", () => {
     const flags = flagsOf(master([], { MESOS_work_dir: "/d", MESOS_port: "1", MESOS_PORT: "2", MESOS_no_hostname_lookup: "" }));
-    expect([flags.string("work_dir"), flags.number("port"), flags.bool("hostname_lookup")]).toEqual(["/d", 2, false]);
+    expect([flags.work_dir, flags.port, flags.hostname_lookup]).toEqual(["/d", 2, false]);
   });
 
   test("blanks and line ends around a value are no part of it, typed, from the environment or from a file", () => {
     const flags = flagsOf(master(["--ip=127.0.0.1 ", "--acls=/dos.json"], { MESOS_PORT: "5051\r", MESOS_QUIET: "true\r\n" }));
-    expect([flags.string("ip"), flags.number("port"), flags.bool("quiet"), flags.string("acls")]).toEqual([
-      "127.0.0.1",
-      5051,
-      true,
-      "{}",
-    ]);
+    expect([flags.ip, flags.port, flags.quiet, flags.acls]).toEqual(["127.0.0.1", 5051, true, "{}"]);
     expect(flags.effective()["ip"]).toBe("127.0.0.1");
   });
 
   test("a script that Windows saved has a carriage return at the end of each line, also where no value is", () => {
     const flags = flagsOf(master(["--work_dir=/d", "--no-hostname_lookup\r", "\r", "--quiet\r"]));
-    expect([flags.bool("hostname_lookup"), flags.bool("quiet")]).toEqual([false, true]);
+    expect([flags.hostname_lookup, flags.quiet]).toEqual([false, true]);
   });
 
   test("file:// gives any value, a bare path gives contents; paths stay paths; /flags does not show what came from a file", () => {
-    expect(flagsOf(agent(["--work_dir=/d", "--master=file:///etc/mesos/zk"])).string("master")).toBe("10.0.0.1:5050");
+    expect(flagsOf(agent(["--work_dir=/d", "--master=file:///etc/mesos/zk"])).master).toBe("10.0.0.1:5050");
     const flags = flagsOf(master(["--acls=/acls.json", "--credentials=file:///c"]));
-    expect([flags.string("acls"), flags.string("credentials"), flags.effective()["acls"]]).toEqual([
-      '{"permissive":true}',
-      "/c",
-      "/acls.json",
-    ]);
+    expect([flags.acls, flags.credentials, flags.effective()["acls"]]).toEqual(['{"permissive":true}', "/c", "/acls.json"]);
   });
 
   test("a deprecated spelling works, warns, and is what /flags shows", () => {
     const flags = flagsOf(master(["--slave_ping_timeout=20secs"]));
-    expect(flags.number("agent_ping_timeout")).toBe(20_000);
+    expect(flags.agent_ping_timeout).toBe(20_000);
     expect(flags.warnings).toEqual(["--slave_ping_timeout is a deprecated name: use --agent_ping_timeout"]);
     expect(flags.effective()).toMatchObject({ slave_ping_timeout: "20secs", max_agent_ping_timeouts: "5" });
     expect(flags.effective()).not.toHaveProperty("agent_ping_timeout");
@@ -191,32 +176,27 @@ describe("Marathon's style", () => {
 
   test.each(["backup_location", "artifact_store"])("--%s is an address, also one of a file", (name) => {
     const flags = flagsOf(marathon(["--master", "m", `--${name}`, "file:///nowhere/backup.tar"]));
-    expect(flags.string(name)).toBe("file:///nowhere/backup.tar");
+    expect(flags[name]).toBe("file:///nowhere/backup.tar");
   });
 
   test("the tutorial's command line parses, with spaces or equals signs", () => {
     const flags = flagsOf(marathon(["--hostname", "h", "--master=h:5050", "--http_address", "0.0.0.0", "--killsPerBatch", "3"]));
-    expect([flags.string("hostname"), flags.string("master"), flags.string("http_address"), flags.number("http_port")]).toEqual([
-      "h",
-      "h:5050",
-      "0.0.0.0",
-      8080,
-    ]);
+    expect([flags.hostname, flags.master, flags.http_address, flags.http_port]).toEqual(["h", "h:5050", "0.0.0.0", 8080]);
   });
 
   test("a carriage return at the end of a script's line is no part of it", () => {
     const flags = flagsOf(marathon(["--master", "m\r", "--disable_ha\r", "\r", "--http_port", "1\r"]));
-    expect([flags.string("master"), flags.bool("ha"), flags.number("http_port")]).toEqual(["m", false, 1]);
+    expect([flags.master, flags.ha, flags.http_port]).toEqual(["m", false, 1]);
   });
 
   test("toggles switch on and off, bare flags on", () => {
     const flags = flagsOf(marathon(["--master", "m", "--disable_checkpoint", "--disable_http", "--metrics_statsd"]));
-    expect([
-      flags.bool("checkpoint"),
-      flags.bool("disable_http"),
-      flags.bool("metrics_statsd"),
-      flags.bool("suppress_offers"),
-    ]).toEqual([false, true, true, true]);
+    expect([flags.checkpoint, flags.disable_http, flags.effective()["metrics_statsd"], flags.suppress_offers]).toEqual([
+      false,
+      true,
+      "true",
+      true,
+    ]);
   });
 
   test.each([
@@ -227,7 +207,7 @@ describe("Marathon's style", () => {
     [["--master", "m", "--ha", "--disable_ha"], /^112 --disable_ha is given twice \(first as --ha\)/],
     [["--master", "m", "--ha=true"], /^112 --ha=true: --ha takes no value/],
     [["--master", "m", "--http_port", "x"], /^112 --http_port: expected a whole number/],
-    [["--master", "m", "stray"], /^112 "stray" belongs to no flag/],
+    [["--master", "m", "stray"], /^112 Unexpected argument "stray"/],
   ])("%j is refused", (argv, message) => {
     expect(refusalOf(marathon(argv))).toMatch(message);
   });
@@ -242,13 +222,13 @@ describe("Marathon's style", () => {
       MESOSPHERE_HTTP_CREDENTIALS: "u:p",
     };
     const flags = flagsOf(marathon(["--http_port", "2"], env));
-    expect([
-      flags.string("master"),
-      flags.bool("ha"),
-      flags.number("http_port"),
-      flags.number("killsPerBatch"),
-      flags.string("http_credentials"),
-    ]).toEqual(["m", false, 2, 7, "u:p"]);
+    expect([flags.master, flags.ha, flags.http_port, flags.effective()["killsPerBatch"], flags.http_credentials]).toEqual([
+      "m",
+      false,
+      2,
+      "7",
+      "u:p",
+    ]);
     expect(refusalOf(marathon([], { MARATHON_MASTER: "m", MARATHON_HA: "", MARATHON_DISABLE_HA: "" }))).toMatch(
       /^112 MARATHON_DISABLE_HA contradicts MARATHON_HA/,
     );
@@ -261,7 +241,7 @@ describe("Marathon's style", () => {
     [{ MARATHON_DISABLE_HTTP: "false" }, "disable_http", false],
     [{ MARATHON_disable_checkpoint: "true\r" }, "checkpoint", false],
   ])("%j in the environment counts", (env, name, value) => {
-    expect(flagsOf(marathon([], { MARATHON_MASTER: "m", ...env })).bool(name)).toBe(value);
+    expect(flagsOf(marathon([], { MARATHON_MASTER: "m", ...env }))[name]).toBe(value);
   });
 
   test("the start script's Java options are passed over; flags of Marathon 0.15 warn", () => {
@@ -279,7 +259,7 @@ describe("Marathon's style", () => {
       ]),
     );
     expect(flags.warnings).toEqual([
-      "--reporter_graphite has no effect: nothing is sent: let a collector read /metrics or /metrics/prometheus",
+      "--reporter_graphite has no effect: metrics are not pushed; scrape /metrics or /metrics/prometheus instead",
     ]);
   });
 
@@ -302,7 +282,7 @@ describe("Marathon's style", () => {
 
   test("a flag of Marathon 0.15 that has another name now counts under it", () => {
     const flags = flagsOf(marathon(["--master", "m", "--max_tasks_per_offer", "7"]));
-    expect([flags.number("max_instances_per_offer"), flags.warnings]).toEqual([
+    expect([flags.max_instances_per_offer, flags.warnings]).toEqual([
       7,
       ["--max_tasks_per_offer is a deprecated name: use --max_instances_per_offer"],
     ]);
@@ -319,14 +299,29 @@ test.each([
   expect(new Set(names).size).toBe(names.length);
   expect(specs).toHaveLength(count);
   const optional = specs.map((spec) => ({ ...spec, required: false }));
-  flagsOf(parseStoutFlags(input(optional, [])));
+  const flags = flagsOf(parseStoutFlags(input(optional, [])));
+  for (const { name } of specs) expect(() => Reflect.get(flags, name), name).not.toThrow();
+});
+
+test("only the help of --docker_config describes docker login", () => {
+  expect(agentFlags.filter(({ help }) => help.includes("docker login")).map(({ name }) => name)).toEqual(["docker_config"]);
+});
+
+test("a row's meaning converts the value, and rejects an invalid one only when the flag is read", () => {
+  const master = flagsOf(parseStoutFlags(input(masterFlags, ["--recovery_agent_removal_limit=25%", "--role_sorter=fifo"])));
+  expect(master.recovery_agent_removal_limit).toBe(0.25);
+  expect(() => master.role_sorter).toThrow(
+    expect.objectContaining({ name: "StartError", exitStatus: 1, message: "prog: --role_sorter=fifo: expected drf or random" }),
+  );
+  const marathon = flagsOf(parseMarathonFlags(input(marathonFlags, ["--master=m", "--new_group_enforce_role=all"])));
+  expect(() => marathon.new_group_enforce_role).toThrow(expect.objectContaining({ exitStatus: 112 }));
 });
 
 test("whatever is typed is answered: flags, a text or a refusal that names something typed", () => {
   const specs = [
     flag("size", "bytes", "1MB", "Size"),
     flag("on", "bool", "false", "On"),
-    laterFlag("where", "path", undefined, "Where"),
+    ignoredFlag("where", "path", undefined, "Where"),
   ];
   const word = fc.oneof(
     fc.constantFrom("--size", "--on", "--no-on", "--where", "--size=2GB", "--on=true", "--", "--no-size"),

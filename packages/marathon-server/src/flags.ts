@@ -1,0 +1,284 @@
+/** The flags of `marathon`. Names and defaults are those of Marathon 1.11 and 0.15. This module must not load daemon code. */
+import { flag, type Flags, inRange, oneOf } from "@mesolite/runtime";
+import { auditLogFlag, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import { ignoredFlags } from "./ignored-flags.ts";
+
+export const marathonFlags = [
+  auditLogFlag,
+  ...tokenFlags,
+  ...zookeeperFlags,
+  flag("help", "bool", undefined, "Print this help and exit"),
+  flag("version", "bool", undefined, "Print the version and exit"),
+  flag("logging_level", "string", undefined, "Minimum severity to log: error, warn, info or debug"),
+
+  // Mesos
+  flag("master", "string", undefined, "Mesos master to register with: host:port, http://host:port or zk://host1:2181/mesos", {
+    required: true,
+  }),
+  flag("framework_name", "string", "marathon", "Framework name under which Marathon registers with Mesos"),
+  flag("mesos_role", "string", "*", "Mesos role whose resources Marathon uses"),
+  flag("mesos_user", "string", undefined, "User that tasks run as. The default is the user that runs Marathon"),
+  flag(
+    "failover_timeout",
+    "int",
+    "604800",
+    "Time in seconds for which Mesos keeps Marathon's tasks running while no Marathon instance is connected",
+  ),
+  flag("checkpoint", "toggle", "true", "Enable checkpointing, so that tasks survive a restart of their agent"),
+  flag("webui_url", "string", undefined, "URL of Marathon's web UI, to which the master's web UI links"),
+  flag("mesos_leader_ui_url", "string", undefined, "URL of the master's web UI, used for links to sandboxes"),
+  flag("mesos_authentication", "toggle", "false", "Authenticate with the master. Specifying a secret also enables this"),
+  flag(
+    "mesos_authentication_principal",
+    "string",
+    undefined,
+    "Principal for authenticating with the master and for reserving resources",
+  ),
+  flag("mesos_authentication_secret_file", "path", undefined, "File with the secret for authenticating with the master"),
+  flag("mesos_authentication_secret", "string", undefined, "Secret for authenticating with the master"),
+  flag(
+    "mesos_heartbeat_failure_threshold",
+    "int",
+    "5",
+    "Number of missed heartbeats after which Marathon closes its connection to the master",
+    { hidden: true, meaning: inRange(1, Infinity, "1 or more") },
+  ),
+
+  // HTTP server
+  flag("hostname", "string", undefined, "Host name that this Marathon instance advertises. The default is the name of the host"),
+  flag("http_address", "string", undefined, "IP address to listen on for HTTP. The default is all interfaces"),
+  flag("http_port", "int", "8080", "Port to listen on for HTTP"),
+  flag("disable_http", "bool", undefined, "Disable plain HTTP. Requires --ssl_keystore_path"),
+  flag("https_address", "string", undefined, "IP address to listen on for HTTPS. The default is all interfaces"),
+  flag("https_port", "int", "8443", "Port to listen on for HTTPS. Requires --ssl_keystore_path"),
+  flag("ssl_keystore_path", "path", undefined, "PEM or PKCS12 file with the certificate and private key. Enables HTTPS", {
+    extraEnv: "MESOSPHERE_KEYSTORE_PATH",
+  }),
+  flag("ssl_keystore_password", "string", undefined, "Password of the file in --ssl_keystore_path", {
+    extraEnv: "MESOSPHERE_KEYSTORE_PASS",
+  }),
+  flag("http_compression", "toggle", "true", "Compress responses with gzip for clients that accept it"),
+  flag(
+    "http_max_concurrent_requests",
+    "int",
+    undefined,
+    "Maximum number of concurrent HTTP requests. Additional requests get status 503",
+  ),
+  flag(
+    "access_control_allow_origin",
+    "string",
+    undefined,
+    "Comma-separated list of origins that may call the API from a browser (CORS), or * for all",
+  ),
+  flag("metrics_prometheus", "toggle", "true", "Serve metrics in Prometheus format at /metrics/prometheus"),
+  flag(
+    "artifact_store",
+    "address",
+    undefined,
+    "Directory for artifacts uploaded to /v2/artifacts, as file:///DIRECTORY. Uploads are disabled without it",
+  ),
+
+  // Security
+  flag(
+    "http_credentials",
+    "string",
+    undefined,
+    "Credential for HTTP basic authentication, as user:password. Enables authentication",
+    { extraEnv: "MESOSPHERE_HTTP_CREDENTIALS" },
+  ),
+  flag(
+    "http_credentials_file",
+    "path",
+    undefined,
+    "File with the accepted credentials, as JSON or as one line NAME PASSWORD per user. Enables authentication",
+  ),
+  flag("http_realm", "string", "Mesosphere", "Realm for HTTP basic authentication"),
+  flag("acls", "content", undefined, "Access control lists (ACLs) for authorization, as JSON or the path of a JSON file"),
+  flag(
+    "secret_key_file",
+    "path",
+    undefined,
+    "File with the 32-byte key that encrypts secrets. All Marathon instances that share a ZooKeeper path need the same key",
+  ),
+
+  // Storage and high availability
+  flag(
+    "data_dir",
+    "path",
+    "marathon-data",
+    "Directory of the embedded store, which is used when Marathon runs without ZooKeeper",
+  ),
+  flag(
+    "zk",
+    "string",
+    "zk://localhost:2181/marathon",
+    "ZooKeeper URL for state and leader election. If it is not set, Marathon uses /marathon on the ensemble of a zk:// --master, or otherwise the embedded store in --data_dir",
+  ),
+  flag("zk_session_timeout", "int", "10000", "ZooKeeper session timeout in milliseconds"),
+  flag("zk_max_versions", "int", "50", "Maximum number of versions kept per app"),
+  flag(
+    "ha",
+    "toggle",
+    "true",
+    "Run in high availability mode with leader election. With ZooKeeper, a leader is elected even if this is disabled",
+  ),
+  flag(
+    "backup_location",
+    "address",
+    undefined,
+    "Backup file, as file:///DIRECTORY/FILE, to which the state is saved before a different build of Marathon uses it. DELETE /v2/leader saves and restores backups in the same directory",
+  ),
+  flag(
+    "leader_proxy_connection_timeout",
+    "int",
+    "5000",
+    "Timeout in milliseconds for connecting to the leader when proxying a request",
+  ),
+  flag("leader_proxy_read_timeout", "int", "10000", "Timeout in milliseconds for the leader's response to a proxied request"),
+  flag(
+    "leader_proxy_ssl_ignore_hostname",
+    "bool",
+    undefined,
+    "Do not verify the host name in the leader's certificate when proxying requests",
+  ),
+
+  // Apps
+  flag("executor", "string", "//cmd", "Default executor for apps that do not specify one"),
+  flag("local_port_min", "int", "10000", "Lowest port that is assigned to apps as a service port"),
+  flag("local_port_max", "int", "20000", "Highest port that is assigned to apps as a service port"),
+  flag(
+    "env_vars_prefix",
+    "string",
+    undefined,
+    "Prefix for the names of the environment variables that Marathon generates for tasks, except those that start with MARATHON_ or MESOS_",
+  ),
+  flag(
+    "accepted_resource_roles_default_behavior",
+    "string",
+    "any",
+    "Resources that an app accepts if it does not specify acceptedResourceRoles",
+    { meaning: oneOf("any", "unreserved", "reserved") },
+  ),
+  flag(
+    "default_accepted_resource_roles",
+    "list",
+    undefined,
+    "Resource roles that apps accept by default. Deprecated: use --accepted_resource_roles_default_behavior",
+    { hidden: true },
+  ),
+  flag(
+    "new_group_enforce_role",
+    "string",
+    "off",
+    "Whether new top-level groups enforce their role on their apps (top) or not (off)",
+    { meaning: oneOf("off", "top") },
+  ),
+  flag("max_apps", "int", undefined, "Maximum number of apps"),
+  flag(
+    "enable_features",
+    "list",
+    undefined,
+    "Comma-separated list of optional features to enable: vips, task_killing, external_volumes, secrets, gpu_resources",
+  ),
+  flag(
+    "gpu_scheduling_behavior",
+    "string",
+    "restricted",
+    "Whether agents with GPUs run only apps that request GPUs (restricted) or any app (unrestricted)",
+    { meaning: oneOf("restricted", "unrestricted") },
+  ),
+  flag(
+    "mesos_bridge_name",
+    "string",
+    "mesos-bridge",
+    "Name of the network for bridge-mode containers of the mesos containerizer",
+  ),
+  flag("default_network_name", "string", undefined, "Default network for apps in container networking mode that do not name one"),
+  flag("max_running_deployments", "int", "100", "Maximum number of concurrent deployments"),
+  flag(
+    "max_concurrent_marathon_health_checks",
+    "int",
+    "256",
+    "Maximum number of health checks that Marathon itself runs concurrently",
+  ),
+
+  // Offers and tasks
+  flag("maintenance_mode", "toggle", "true", "Decline offers from agents that are in a maintenance window"),
+  flag(
+    "draining_seconds",
+    "int",
+    "0",
+    "Number of seconds before an agent's maintenance window at which Marathon starts to decline its offers",
+  ),
+  flag("decline_offer_duration", "int", "120000", "Time in milliseconds for which Mesos does not offer declined resources again"),
+  flag("min_revive_offers_interval", "int", "5000", "Minimum interval in milliseconds between requests to revive offers"),
+  flag("suppress_offers", "toggle", "true", "Suppress offers while there is nothing to launch"),
+  flag("max_instances_per_offer", "int", "5", "Maximum number of instances launched from one offer", {
+    alias: ["max_tasks_per_offer"],
+  }),
+  flag(
+    "launch_tokens",
+    "int",
+    "100",
+    "Number of launch tokens per --launch_token_refresh_interval. A launch takes a token, and a task that starts successfully returns it",
+  ),
+  flag("launch_token_refresh_interval", "int", "30000", "Interval in milliseconds at which the launch tokens are refreshed"),
+  flag(
+    "task_launch_confirm_timeout",
+    "int",
+    "300000",
+    "Time in milliseconds after which a task that Mesos has not confirmed is launched again",
+  ),
+  flag("task_launch_timeout", "int", "300000", "Time in milliseconds after which a task that is not yet running is killed"),
+  flag("kill_chunk_size", "int", "100", "Maximum number of concurrent task kills", { hidden: true }),
+  flag("kill_retry_timeout", "int", "30000", "Time in milliseconds after which a task kill is retried", { hidden: true }),
+  flag("reconciliation_initial_delay", "int", "15000", "Delay in milliseconds before the first task reconciliation"),
+  flag("reconciliation_interval", "int", "600000", "Interval in milliseconds between task reconciliations"),
+  flag(
+    "scale_apps_initial_delay",
+    "int",
+    "15000",
+    "Delay in milliseconds before the first check that each app has its requested number of instances",
+  ),
+  flag(
+    "scale_apps_interval",
+    "int",
+    "300000",
+    "Interval in milliseconds between checks that each app has its requested number of instances",
+  ),
+  flag("task_lost_expunge_initial_delay", "int", "300000", "Delay in milliseconds before lost tasks are first expunged"),
+  flag("task_lost_expunge_interval", "int", "30000", "Interval in milliseconds at which lost tasks are expunged"),
+
+  // Events
+  flag(
+    "event_stream_max_outstanding_messages",
+    "int",
+    "1024",
+    "Maximum number of events buffered for an event stream client. A client that falls further behind is disconnected",
+  ),
+  flag(
+    "event_subscriber",
+    "string",
+    undefined,
+    "Enables webhooks: events are posted to registered callback URLs and to --http_endpoints",
+    { hidden: true, meaning: oneOf("http_callback") },
+  ),
+  flag(
+    "http_endpoints",
+    "list",
+    undefined,
+    "Comma-separated list of URLs to which events are posted. Requires --event_subscriber",
+    { hidden: true },
+  ),
+  flag(
+    "http_event_callback_slow_consumer_timeout",
+    "int",
+    "10000",
+    "Response time in milliseconds above which delivery to a callback URL is paused",
+    { hidden: true },
+  ),
+
+  ...ignoredFlags,
+] as const;
+
+export type MarathonServerFlags = Flags<typeof marathonFlags>;

@@ -1,0 +1,61 @@
+/** Flags that several daemons share. This module loads no daemon code, so that `--help` stays fast. */
+import { flag, ignoredFlag } from "@mesolite/runtime";
+
+/** The logging flags of the master and the agent, with `--help` and `--version`. */
+export const loggingFlags = [
+  flag("help", "bool", "false", "Print this help and exit"),
+  flag("version", "bool", "false", "Print the version and exit"),
+  flag("quiet", "bool", "false", "Do not log to the terminal. Log files in --log_dir are still written"),
+  flag("logging_level", "string", "INFO", "Minimum severity to log: INFO, WARNING or ERROR"),
+  flag(
+    "log_dir",
+    "path",
+    undefined,
+    "Directory for log files, which are named after the program, such as mesos-master.INFO and mesos-master.WARNING",
+  ),
+  flag(
+    "external_log_file",
+    "path",
+    undefined,
+    "Log file written by another program, such as a process supervisor, to show as this daemon's log",
+  ),
+  ignoredFlag("logbufsecs", "int", "0", "Maximum number of seconds to buffer log messages. Mesolite never buffers them"),
+  ignoredFlag("initialize_driver_logging", "bool", "true", "Let scheduler and executor drivers initialize logging"),
+] as const;
+
+/** Specific to Mesolite. */
+export const auditLogFlag = flag(
+  "audit_log",
+  "path",
+  undefined,
+  "Audit log file. One JSON line is appended for each HTTP request that changes state or is denied",
+);
+
+/** Bearer tokens of users, specific to Mesolite. Executor tokens use the agent's `--jwt_secret_key`. */
+export const tokenFlags = [
+  flag(
+    "http_token_keys",
+    "path",
+    undefined,
+    "File with the keys that verify bearer tokens (JWT): a shared secret, PEM public keys or a JSON Web Key Set",
+  ),
+  flag("http_token_audience", "string", "mesolite", "Audience that a bearer token must list in its aud claim"),
+] as const;
+
+/** TLS and SASL for connections to ZooKeeper, specific to Mesolite. */
+export const zookeeperFlags = [
+  flag(
+    "zk_ssl_ca_file",
+    "path",
+    undefined,
+    "PEM file with the CA certificates that verify the ZooKeeper servers. Enables TLS to ZooKeeper",
+  ),
+  flag("zk_ssl_cert_file", "path", undefined, "PEM file with the client certificate for ZooKeeper. Enables TLS to ZooKeeper"),
+  flag("zk_ssl_key_file", "path", undefined, "PEM file with the private key for --zk_ssl_cert_file"),
+  flag(
+    "zk_sasl_credential",
+    "path",
+    undefined,
+    "File with the user name and password for ZooKeeper SASL authentication, as JSON or as one line USER PASSWORD",
+  ),
+] as const;
