@@ -11,7 +11,7 @@ const root = resolve(process.argv[2] ?? thisRepository);
 
 /** Lower floors first. A package may import packages of lower floors, and of its own floor only where `sideways` says so. */
 const floors = [
-  ["base", "wire", "resources", "http-api", "allocator"],
+  ["base", "api", "wire", "resources", "http-api", "allocator"],
   ["master", "agent", "marathon"],
   ["runtime", "net", "coordination", "zookeeper", "containers"],
   ["service"],
@@ -21,6 +21,7 @@ const floors = [
   ["cli", "ui"],
 ];
 const sideways = new Set([
+  "api>base",
   "wire>base",
   "http-api>base",
   "http-api>resources",

@@ -1,0 +1,103 @@
+/** Apps with their runtime state, and their versions. */
+import { appDefinitionSchema } from "./app-definition.ts";
+import { timestamp } from "./definition-parts.ts";
+import { array, boolean, enumOf, type Infer, integer, number, object, string } from "./schema.ts";
+import { readinessCheckResults, taskFailureSchema, taskSchema } from "./tasks.ts";
+
+export const deploymentRefs = array(object({ id: string("The ID of the deployment.") }), "The deployments in progress.");
+
+const taskCounts = object(
+  {
+    staged: integer("The number of tasks that are launched and not running yet."),
+    running: integer("The number of running tasks."),
+    healthy: integer("The number of tasks that pass their health checks. 0 for an app without health checks."),
+    unhealthy: integer("The number of tasks that fail a health check."),
+  },
+  "Task counts.",
+);
+
+const taskGroupStats = object(
+  {
+    stats: object(
+      {
+        counts: taskCounts,
+        lifeTime: object(
+          { averageSeconds: number("The mean."), medianSeconds: number("The median.") },
+          "How long the started tasks have been running.",
+        ).optional(),
+      },
+      "The statistics.",
+    ),
+  },
+  "Statistics of some tasks of an app.",
+).named("TaskGroupStats");
+
+const taskStats = object(
+  {
+    startedAfterLastScaling: taskGroupStats.describe("Tasks that were launched since the last change.").optional(),
+    withLatestConfig: taskGroupStats.describe("Tasks with the current configuration.").optional(),
+    withOutdatedConfig: taskGroupStats.describe("Tasks with an older configuration.").optional(),
+    totalSummary: taskGroupStats.describe("All tasks.").optional(),
+  },
+  "Task statistics by version. Categories without tasks are omitted.",
+).named("TaskStats");
+
+/** The fields that `?embed=` adds to a definition. Marathon's strict clients reject unknown keys, so additions need their own embed. */
+export const appStatusSchema = object({
+  tasksStaged: taskCounts.fields.staged.optional(),
+  tasksRunning: taskCounts.fields.running.optional(),
+  tasksHealthy: taskCounts.fields.healthy.optional(),
+  tasksUnhealthy: taskCounts.fields.unhealthy.optional(),
+  tasksUnreachable: integer("The number of tasks on unreachable agents. Mesolite only.").optional(),
+  deployments: deploymentRefs.optional(),
+  readinessCheckResults: readinessCheckResults.optional(),
+  lastTaskFailure: taskFailureSchema.optional(),
+  tasks: array(taskSchema, "The tasks.").optional(),
+  taskStats: taskStats.optional(),
+  tasksStats: taskStats.describe("The same as `taskStats`, under the name that Marathon has used since 1.9.").optional(),
+});
+
+export const appSchema = appDefinitionSchema
+  .extend(appStatusSchema.fields, "The definition of an app, with the runtime state that the route and `embed` select.")
+  .named("App");
+
+export const appListSchema = object({ apps: array(appSchema, "The apps.") }, "A list of apps.").named("AppList");
+
+export const appResponseSchema = object({ app: appSchema }, "One app.").named("AppResponse");
+
+export const appWildcardSchema = object(
+  { "*": array(appSchema, "The apps.") },
+  "The apps below a group, for an ID that ends with `/*`.",
+).named("AppWildcardResponse");
+
+const versionRecord = object(
+  {
+    version: timestamp("The version."),
+    isCurrent: boolean("Whether this is the current version."),
+    health: enumOf(["healthy", "never", "unknown"], "Whether this configuration has ever been healthy."),
+    instances: integer("The number of instances. Absent with `onEveryAgent`.").optional(),
+    lastConfigChangeAt: timestamp("The version that introduced this configuration."),
+  },
+  "A stored version of an app or pod.",
+).named("VersionRecord");
+
+export const versionsSchema = array(string(), "The stored versions, newest first.");
+
+export const versionListSchema = object(
+  {
+    versions: versionsSchema,
+    history: array(versionRecord, "Details of each version, with `embed=history`. Mesolite only.").optional(),
+  },
+  "The stored versions of an app or pod.",
+).named("VersionList");
+
+export type TaskCounts = Infer<typeof taskCounts>;
+export type TaskGroupStats = Infer<typeof taskGroupStats>;
+export type TaskStats = Infer<typeof taskStats>;
+export type AppStatus = Infer<typeof appStatusSchema>;
+export type App = Infer<typeof appSchema>;
+export type AppList = Infer<typeof appListSchema>;
+export type AppResponse = Infer<typeof appResponseSchema>;
+export type AppWildcardResponse = Infer<typeof appWildcardSchema>;
+export type VersionRecord = Infer<typeof versionRecord>;
+export type VersionList = Infer<typeof versionListSchema>;

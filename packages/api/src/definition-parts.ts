@@ -1,0 +1,271 @@
+/** The parts that the definitions of apps, pods and jobs share. */
+import { array, boolean, enumOf, type Infer, integer, number, object, record, type Schema, string, union } from "./schema.ts";
+
+/** Marathon accepts its enumerations in any case: `"protocol":"http"`, `"type":"docker"`. */
+export const anyCase = { ignoresCase: true } as const;
+
+export const dnsLabel = { pattern: /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/ } as const;
+
+export function text(description?: string): Schema<string> {
+  return string(description).min(1);
+}
+
+export function path(description: string): Schema<string> {
+  return text(description).max(1024);
+}
+
+export function natural(description: string): Schema<number> {
+  return integer(description).min(0);
+}
+
+export function port(description?: string): Schema<number> {
+  return integer(description).min(0).max(65_535);
+}
+
+export function labels(description: string): Schema<Labels> {
+  return record(string(), description);
+}
+
+export function timestamp(description: string): Schema<string> {
+  return string(`${description} ISO 8601, UTC.`);
+}
+
+export type Labels = Readonly<Record<string, string>>;
+
+export const scheme = enumOf(["HTTP", "HTTPS"], "The URL scheme of the request.", anyCase);
+
+function limit(description: string): Schema<"unlimited" | number | undefined> {
+  return union([enumOf(["unlimited"], undefined, anyCase), number()], description).optional();
+}
+
+export const resourceLimits = object(
+  {
+    cpus: limit("The CPU limit. It must be at least the requested `cpus`."),
+    mem: limit("The memory limit in MiB. It must be at least the requested `mem`."),
+  },
+  "Limits that let a task use more than it requested while the agent has spare capacity.",
+).named("ResourceLimits");
+
+export const executorResources = object(
+  {
+    cpus: number("CPUs for the executor.").min(0.1).lateDefault(0.1),
+    mem: number("Memory for the executor, in MiB.").min(32).lateDefault(32),
+    disk: number("Disk space for the executor, in MiB.").min(10).lateDefault(10),
+  },
+  "Resources that each instance takes for its executor, in addition to those of its tasks.",
+).named("ExecutorResources");
+
+export const artifactDescriptions = {
+  uri: "The URL or absolute path of the file.",
+  extract: "Whether to unpack the file if it is an archive.",
+  executable: "Whether to make the file executable. An executable file is not unpacked.",
+  cache: "Whether to use the agent's fetcher cache.",
+} as const;
+
+export const artifact = object(
+  {
+    uri: path(artifactDescriptions.uri),
+    extract: boolean(artifactDescriptions.extract).lateDefault(true),
+    executable: boolean(artifactDescriptions.executable).lateDefault(false),
+    cache: boolean(artifactDescriptions.cache).lateDefault(false),
+    destPath: path("The file name, relative to the sandbox.").optional("the last segment of `uri`"),
+  },
+  "A file that the agent downloads into the sandbox before the task starts.",
+).named("Artifact");
+
+export const networkModes = ["container", "container/bridge", "host"] as const;
+
+export const networkDescriptions = {
+  mode: "`host` shares the agent's network. `container/bridge` uses a bridge with port mappings. `container` joins the network `name`.",
+  name: "The name of the network, for the mode `container`.",
+  labels: "Labels that are passed to the network provider.",
+} as const;
+
+export const network = object(
+  {
+    mode: enumOf(networkModes, networkDescriptions.mode, anyCase).lateDefault("container"),
+    name: string(networkDescriptions.name, { pattern: /^[a-z0-9]([-a-z0-9_]*[a-z0-9])?$/ })
+      .max(63)
+      .optional("`--default_network_name`"),
+    labels: labels(networkDescriptions.labels).optional(),
+  },
+  "A network that the tasks join.",
+).named("Network");
+
+export const secrets = record(
+  object({ source: text("The name of the stored secret, as in `mesolite secret set NAME`.") }),
+  "The secrets that this definition uses. Environment variables, volumes and `pullConfig` refer to the keys of this map.",
+);
+
+export const secretKey = "A key of `secrets`.";
+
+export const envValue = union(
+  [string(), object({ secret: string(`${secretKey} The variable gets the value of that secret.`) })],
+  "The value of an environment variable, or a reference to a secret.",
+).named("EnvValue");
+
+export const pullConfig = object(
+  { secret: text(`${secretKey} The secret holds a Docker \`config.json\`.`) },
+  "Credentials for a private registry.",
+);
+
+export const dockerParameters = array(
+  object({
+    key: text("The option name without dashes, such as `ulimit`."),
+    value: string('The option value, or "true" for an option without a value.'),
+  }),
+  "Additional options of `docker run`. `restart`, `name` and `detach` are not allowed.",
+);
+
+export const forcePullDescription = "Whether to pull the image before every launch, even if the agent already has it.";
+
+export const killSelection = enumOf(
+  ["YOUNGEST_FIRST", "OLDEST_FIRST"],
+  "Which instances to kill first when scaling down.",
+  anyCase,
+);
+
+export const unreachableStrategy = union(
+  [
+    enumOf(["disabled"], undefined, anyCase),
+    object({
+      inactiveAfterSeconds: natural(
+        "How long an instance may be unreachable before Marathon launches a replacement. At most `expungeAfterSeconds`.",
+      ).lateDefault(0),
+      expungeAfterSeconds: natural(
+        "How long an instance may be unreachable before Marathon forgets it. A forgotten instance is killed if it returns.",
+      ).lateDefault(0),
+    }),
+  ],
+  'What to do with instances on an unreachable agent. With "disabled" they are never replaced, which persistent volumes require.',
+).named("UnreachableStrategy");
+
+function fraction(description: string): Schema<number> {
+  return number(description).min(0).max(1);
+}
+
+export const upgradeStrategy = object(
+  {
+    minimumHealthCapacity: fraction("The fraction of the instances that must stay healthy during an update.").computedDefault(
+      "1; 0.5 with a persistent or external volume; 0 for an app with the label `MARATHON_SINGLE_INSTANCE_APP`",
+    ),
+    maximumOverCapacity: fraction("The fraction of additional instances that may run during an update.").computedDefault(
+      "1; 0 with a persistent or external volume, and for an app with the label `MARATHON_SINGLE_INSTANCE_APP`",
+    ),
+    deadlineSeconds: integer("A deployment that takes longer than this fails and is rolled back. Mesolite only.")
+      .min(1)
+      .max(30 * 24 * 3600)
+      .optional("no deadline"),
+    canary: object(
+      {
+        instances: integer("The number of instances to replace first.").min(1),
+        pauseSeconds: natural("How long the canaries run before they are promoted automatically.").optional(
+          "wait for a manual promotion",
+        ),
+      },
+      "Replaces a few instances first, and pauses the deployment until it is promoted. Mesolite only.",
+    ).optional(),
+  },
+  "How a rolling update replaces instances.",
+).named("UpgradeStrategy");
+
+export const linuxInfo = object(
+  {
+    seccomp: object(
+      {
+        profileName: text("The name of a seccomp profile on the agent.").optional(),
+        unconfined: boolean("Whether to run without a seccomp filter.").default(false),
+      },
+      "The system call filter. Set either `profileName` or `unconfined`.",
+    ).optional(),
+    ipcInfo: object(
+      {
+        mode: enumOf(
+          ["PRIVATE", "SHARE_PARENT"],
+          "Whether the container has its own IPC namespace or shares its parent's.",
+          anyCase,
+        ),
+        shmSize: integer("The size of `/dev/shm` in MiB, for the mode `PRIVATE`.").min(1).optional(),
+      },
+      "The IPC namespace and shared memory.",
+    ).optional(),
+  },
+  "Linux settings of a container.",
+).named("LinuxInfo");
+
+export const persistentVolume = object(
+  {
+    type: enumOf(
+      ["root", "path", "mount"],
+      "`root` takes a part of the agent's main disk, `path` a part of an additional disk, and `mount` a whole additional disk.",
+      anyCase,
+    ).lateDefault("root"),
+    size: natural("The size in MiB. It must be greater than 0."),
+    maxSize: natural("The size in MiB of the largest disk to accept, for the type `mount`.").optional(),
+    profileName: text("The profile that the disk must have.").optional(),
+    constraints: array(
+      array(string()),
+      'Constraints on the mount point of the disk, each `["path", "LIKE" or "UNLIKE", regular expression]`. Not for the type `root`.',
+    ).lateDefault([]),
+  },
+  "Disk space that is reserved for one instance. The instance always restarts on the same agent and keeps its data.",
+).named("PersistentVolume");
+
+export const command = object(
+  {
+    shell: text("A shell command.").optional(),
+    argv: array(string(), "A program and its arguments, run without a shell.").min(1).optional(),
+  },
+  "The command. Set either `shell` or `argv`.",
+).named("Command");
+
+export const checkDescriptions = {
+  intervalSeconds: "The time between two checks.",
+  timeoutSeconds: "The time after which a check counts as failed.",
+  delaySeconds: "The time between the start of the task and the first check that the agent runs.",
+  gracePeriodSeconds: "Failures are ignored for this long after the task starts, or until the first success.",
+  maxConsecutiveFailures: "The task is killed after this many consecutive failures. With 0 it is never killed.",
+} as const;
+
+export const constraintOperators = ["UNIQUE", "CLUSTER", "GROUP_BY", "LIKE", "UNLIKE", "MAX_PER", "IS"] as const;
+
+/** The meaning of each placement constraint operator, with an example in the syntax of apps. */
+export const constraintOperatorDescriptions: Readonly<
+  Record<(typeof constraintOperators)[number], { readonly description: string; readonly example: readonly string[] }>
+> = {
+  UNIQUE: { description: "No two instances share a value of the field. Takes no value.", example: ["hostname", "UNIQUE"] },
+  CLUSTER: {
+    description: "The field must equal the value. Without a value, all instances share the value of the first one.",
+    example: ["rack", "CLUSTER", "rack-1"],
+  },
+  GROUP_BY: {
+    description:
+      "Distributes instances evenly over the values of the field. The optional value is the number of groups: no group gets a second instance until that many are in use.",
+    example: ["@zone", "GROUP_BY", "3"],
+  },
+  LIKE: { description: "The whole field must match the regular expression.", example: ["rack", "LIKE", "rack-[1-3]"] },
+  UNLIKE: {
+    description:
+      "The field must not match the regular expression. This is the only operator that accepts agents without the field.",
+    example: ["rack", "UNLIKE", "rack-[7-9]"],
+  },
+  MAX_PER: { description: "At most this many instances share a value of the field.", example: ["rack", "MAX_PER", "2"] },
+  IS: { description: "The field must equal the value. Numbers are compared numerically.", example: ["disk", "IS", "ssd"] },
+};
+
+export const constraintFieldDescription = "`hostname` (or `@hostname`), `@region`, `@zone`, or the name of an agent attribute";
+
+export const roleDefault =
+  "the top-level group's name if that group sets `enforceRole`, otherwise `--mesos_role`; with a persistent volume, the first segment of the ID instead of `*`";
+
+export const acceptedRolesDescription =
+  "Which resources to accept: `*` for unreserved resources, and the own `role` for resources that are reserved for it.";
+
+export type EnvValue = Infer<typeof envValue>;
+export type ResourceAmounts = Infer<typeof executorResources>;
+export type Artifact = Infer<typeof artifact>;
+export type Network = Infer<typeof network>;
+export type UnreachableStrategy = Infer<typeof unreachableStrategy>;
+export type UpgradeStrategy = Infer<typeof upgradeStrategy>;
+export type LinuxInfo = Infer<typeof linuxInfo>;
+export type PersistentVolume = Infer<typeof persistentVolume>;

@@ -1,0 +1,162 @@
+/** The events of `/v2/events` and of HTTP callbacks. */
+import { appDefinitionSchema, healthCheck } from "./app-definition.ts";
+import { timestamp } from "./definition-parts.ts";
+import { deploymentSteps, deploymentStepSchema } from "./deployments.ts";
+import { array, boolean, type Fields, type Infer, integer, literal, object, type Schema, string, union } from "./schema.ts";
+import { conditionSchema, ipAddresses, taskState } from "./tasks.ts";
+
+const appId = string("The ID of the app or pod.");
+const instanceId = string("The instance ID.");
+const taskId = string("The task ID.").optional();
+const version = string("The version of the app or pod.");
+const host = string("The host name of the agent.");
+const agentId = string("The ID of the agent.");
+const clientIp = string("The address of the client.");
+const master = string("The address of the leading master.").optional();
+const jobId = string("The ID of the job.");
+const runId = string("The ID of the run.");
+const dueAt = timestamp("The time at which the schedule was due.");
+const deploymentId = string("The ID of the deployment.");
+const plan = object({ id: deploymentId, steps: deploymentSteps, version }, "The plan of a deployment.").named("DeploymentPlan");
+
+const request = { clientIp, uri: string("The path of the request.") };
+const callback = { clientIp, callbackUrl: string("The callback URL.") };
+const groupChange = { groupId: string("Always `/`."), version: string("The version of the root group.") };
+const step = { plan, currentStep: deploymentStepSchema };
+const run = {
+  jobId,
+  runId,
+  dueAt: dueAt.optional(),
+  reason: string("`stopped` or `startedTooLate`, if the run was canceled.").optional(),
+  message: string("The message of the last task's terminal status update.").optional(),
+};
+
+/** The fields of each event type, other than `eventType` and `timestamp`. */
+const eventFields = {
+  api_post_event: object({ ...request, appDefinition: appDefinitionSchema }, "An app was created or updated."),
+  pod_created_event: object(request, "A pod was created."),
+  pod_updated_event: object(request, "A pod was updated."),
+  pod_deleted_event: object(request, "A pod was deleted."),
+  subscribe_event: object(callback, "A callback URL was added."),
+  unsubscribe_event: object(callback, "A callback URL was removed."),
+  scheduler_registered_event: object(
+    { frameworkId: string("The framework ID."), master },
+    "Marathon registered with the master.",
+  ),
+  scheduler_reregistered_event: object({ master }, "Marathon registered with the master again."),
+  scheduler_disconnected_event: object({}, "Marathon lost its connection to the master."),
+  event_stream_attached: object({ remoteAddress: clientIp }, "A client opened the event stream."),
+  event_stream_detached: object({ remoteAddress: clientIp }, "A client closed the event stream."),
+  add_health_check_event: object({ appId, version: version.optional(), healthCheck }, "A health check was added."),
+  remove_health_check_event: object({ appId }, "The health checks of an app were removed."),
+  failed_health_check_event: object({ appId, taskId, instanceId, healthCheck }, "A task failed a health check."),
+  health_status_changed_event: object(
+    { appId, instanceId, version, alive: boolean("Whether the check passes now.") },
+    "The result of a health check changed.",
+  ),
+  unhealthy_instance_kill_event: object(
+    {
+      appId,
+      taskId,
+      instanceId,
+      version,
+      reason: string("Why the check failed."),
+      host: host.optional(),
+      slaveId: agentId.optional(),
+    },
+    "A task is killed because it failed its health checks.",
+  ),
+  group_change_success: object(groupChange, "A change was accepted."),
+  group_change_failed: object({ ...groupChange, reason: string("The error message.") }, "A change was rejected."),
+  deployment_success: object({ id: deploymentId, plan }, "A deployment finished."),
+  deployment_failed: object(
+    { id: deploymentId, plan, reason: string("Why it stopped.") },
+    "A deployment failed or was canceled.",
+  ),
+  deployment_info: object(step, "A step of a deployment started."),
+  deployment_step_success: object(step, "A step of a deployment finished."),
+  deployment_step_failure: object(
+    step,
+    "A step of a deployment failed. Mesolite accepts this type as a filter and never sends it.",
+  ),
+  app_terminated_event: object({ appId }, "An app was removed and its tasks have terminated."),
+  status_update_event: object(
+    {
+      slaveId: agentId,
+      taskId,
+      taskStatus: taskState,
+      message: string("The message of the status update."),
+      appId,
+      host,
+      ipAddresses,
+      ports: array(integer(), "The host ports."),
+      version,
+    },
+    "The state of a task changed.",
+  ),
+  instance_changed_event: object(
+    {
+      instanceId,
+      condition: conditionSchema,
+      runSpecId: appId,
+      agentId: agentId.optional(),
+      host: host.optional(),
+      runSpecVersion: version,
+    },
+    "The state of an instance changed.",
+  ),
+  unknown_instance_terminated_event: object(
+    { instanceId, runSpecId: appId, condition: conditionSchema },
+    "An instance that Marathon does not know terminated.",
+  ),
+  instance_health_changed_event: object(
+    { instanceId, runSpecId: appId, healthy: boolean("The new health, if it is known.").optional(), runSpecVersion: version },
+    "The health of an instance changed.",
+  ),
+  framework_message_event: object(
+    { executorId: string("The ID of the executor."), slaveId: agentId, message: string("The message, in Base64.") },
+    "An executor sent a message.",
+  ),
+  job_created: object({ jobId }, "A job was created."),
+  job_updated: object({ jobId }, "A job was updated."),
+  job_deleted: object({ jobId }, "A job was deleted."),
+  job_run_started: object(run, "A run was created."),
+  job_run_updated: object(
+    { jobId, runId, condition: conditionSchema, host: host.optional() },
+    "The state of a run's task changed.",
+  ),
+  job_run_finished: object(run, "A run succeeded."),
+  job_run_failed: object(run, "A run failed or was canceled."),
+  job_run_skipped: object(
+    { jobId, scheduleId: string("The ID of the schedule."), dueAt, reason: string("`missed`, `forbidden` or `tooMany`.") },
+    "A scheduled run was skipped.",
+  ),
+};
+
+export type EventType = keyof typeof eventFields;
+export type EventFields<T extends EventType> = Infer<(typeof eventFields)[T]>;
+
+/** An event of one type, or of any type. */
+export type ApiEvent<T extends EventType = EventType> = T extends EventType
+  ? EventFields<T> & { readonly eventType: T; readonly timestamp: string }
+  : never;
+
+/** Returns the schema of one event type, named `StatusUpdateEvent` for `status_update_event`. */
+export function eventSchemaOf<T extends EventType>(type: T): Schema<ApiEvent<T>> {
+  const { fields, annotations } = eventFields[type];
+  const name = type.replace(/_event$/, "").replace(/(?:^|_)(.)/g, (_, letter: string) => letter.toUpperCase());
+  const all: Fields = { ...fields, eventType: literal(type), timestamp: timestamp("The time of the event.") };
+  return object(all, annotations.description).named(`${name}Event`) as unknown as Schema<ApiEvent<T>>;
+}
+
+export const eventSchema: Schema<ApiEvent> = union(
+  (Object.keys(eventFields) as EventType[]).map(eventSchemaOf),
+  "An event. `eventType` determines its other fields.",
+).named("Event");
+
+export const callbackListSchema = object(
+  { callbackUrls: array(string(), "The URLs.") },
+  "The URLs that events are posted to.",
+).named("CallbackList");
+
+export type CallbackList = Infer<typeof callbackListSchema>;

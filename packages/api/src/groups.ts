@@ -1,0 +1,86 @@
+/** Groups, and `POST /v2/apply`. */
+import { appFields } from "./app-definition.ts";
+import { appSchema } from "./apps.ts";
+import { text, timestamp } from "./definition-parts.ts";
+import { podFields } from "./pod-definition.ts";
+import { podStatusSchema } from "./pods.ts";
+import { array, boolean, type Infer, type Input, lazy, number, object, type Schema, string, union } from "./schema.ts";
+
+const enforceRole = boolean("Whether new apps and pods in this top-level group must use the group's name as their role.");
+const dependencies = array(text(), "The IDs of apps and groups that are deployed before this group when they change together.");
+
+const groupWithoutSubgroups = object({
+  id: string("The ID of the group."),
+  apps: array(appSchema, "The apps directly in the group, unless `embed` excludes them.").optional(),
+  pods: array(podStatusSchema, "The pods directly in the group, unless `embed` excludes them.").optional(),
+  dependencies,
+  version: timestamp("The time of the last change."),
+  enforceRole: enforceRole.optional(),
+});
+
+export interface Group extends Infer<typeof groupWithoutSubgroups> {
+  readonly groups?: readonly Group[] | undefined;
+}
+
+export const groupSchema: Schema<Group, unknown, unknown> = groupWithoutSubgroups
+  .extend(
+    {
+      groups: array(
+        lazy<Group>(() => groupSchema),
+        "The subgroups, unless `embed` excludes them.",
+      ).optional(),
+    },
+    "A group of apps, pods and other groups.",
+  )
+  .named("Group");
+
+/** The fields of a group update other than its members, which Marathon parses one at a time. */
+export const groupSettingsSchema = object({
+  id: text("The ID, absolute or relative to the parent group.").optional("the ID in the URL"),
+  dependencies: dependencies.optional(),
+  scaleBy: number("Multiplies the instance count of every app in the group, rounding up.").min(0).optional(),
+  version: string("Rolls the group back to this version.").optional(),
+  enforceRole: enforceRole.optional(),
+});
+
+const groupUpdateWithoutSubgroups = groupSettingsSchema.extend({
+  apps: array(appFields, "The apps of the group. Existing apps that are not listed are removed.").optional(),
+  pods: array(podFields, "The pods of the group. Existing pods that are not listed are removed. Mesolite only.").optional(),
+});
+
+export interface GroupInput extends Input<typeof groupUpdateWithoutSubgroups> {
+  readonly groups?: readonly GroupInput[] | undefined;
+}
+
+export const groupUpdateSchema: Schema<unknown, unknown, GroupInput> = groupUpdateWithoutSubgroups
+  .extend(
+    {
+      groups: array(
+        lazy<GroupInput>(() => groupUpdateSchema),
+        "The subgroups. Existing subgroups that are not listed are removed.",
+      ).optional(),
+    },
+    "A new group or a change of a group. Omitted fields keep their values.",
+  )
+  .named("Group");
+
+export const groupPatchSchema = object(
+  { enforceRole: enforceRole.optional() },
+  "A change of a top-level group's settings.",
+).named("GroupPatch");
+
+export const definitionsSchema = array(
+  union([appFields, podFields, groupUpdateSchema, array(appFields)]),
+  "Apps, pods, groups and lists of apps. An object with `containers` is a pod, and one with `apps`, `pods` or `groups` is a group.",
+).named("Definitions");
+
+export const applyResultSchema = object(
+  {
+    version: timestamp("The new version of the root group."),
+    deploymentIds: array(string().nullable(), "For each definition, the ID of its deployment, or null if nothing changed."),
+  },
+  "The deployments that were started.",
+).named("ApplyResult");
+
+export type Definitions = Input<typeof definitionsSchema>;
+export type ApplyResult = Infer<typeof applyResultSchema>;

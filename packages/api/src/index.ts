@@ -1,0 +1,35 @@
+export * from "./errors.ts";
+export type { AnySchema, Fields, Infer, Input, ObjectSchema, Parsed, Schema } from "./schema.ts";
+export { toJsonSchema } from "./json-schema.ts";
+export { openApiDocument } from "./openapi.ts";
+export { errorsOf, type Operation, pathParameters, pathPatternOf } from "./operation.ts";
+export * from "./operations.ts";
+
+export type {
+  Artifact,
+  EnvValue,
+  Labels,
+  LinuxInfo,
+  Network,
+  PersistentVolume,
+  ResourceAmounts,
+  UnreachableStrategy,
+  UpgradeStrategy,
+} from "./definition-parts.ts";
+export { constraintOperatorDescriptions, constraintOperators } from "./definition-parts.ts";
+export * from "./app-definition.ts";
+export * from "./pod-definition.ts";
+export * from "./job-definition.ts";
+
+export * from "./apps.ts";
+export * from "./deployments.ts";
+export * from "./events.ts";
+export * from "./explain.ts";
+export * from "./groups.ts";
+export * from "./jobs.ts";
+export * from "./plan.ts";
+export * from "./pods.ts";
+export * from "./queue.ts";
+export * from "./secrets.ts";
+export * from "./server-info.ts";
+export * from "./tasks.ts";

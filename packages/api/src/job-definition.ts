@@ -1,0 +1,172 @@
+/** Every field of a job, as in Metronome's REST API. All defaults are applied at parse time. */
+import {
+  artifactDescriptions,
+  constraintFieldDescription,
+  dockerParameters,
+  envValue,
+  forcePullDescription,
+  labels,
+  natural,
+  networkDescriptions,
+  networkModes,
+  path,
+  pullConfig,
+  secretKey,
+  secrets,
+  text,
+} from "./definition-parts.ts";
+import {
+  array,
+  boolean,
+  enumOf,
+  type Infer,
+  type Input,
+  integer,
+  number,
+  object,
+  record,
+  type Schema,
+  string,
+} from "./schema.ts";
+
+/** Task IDs and directory names are built from this ID. */
+function id(description: string): Schema<string> {
+  return string(description, { pattern: /^[a-z0-9]+(?:-+[a-z0-9]+)*(?:\.[a-z0-9]+(?:-+[a-z0-9]+)*)*$/ })
+    .min(1)
+    .max(160);
+}
+
+export const scheduleFields = object(
+  {
+    id: id("The ID of the schedule, unique in the job."),
+    cron: string("A cron expression: minute, hour, day of month, month and day of week."),
+    timezone: string("The IANA time zone of `cron`, such as `Europe/Berlin`.").default("UTC"),
+    startingDeadlineSeconds: integer("A run that has not started this long after it was due is canceled.")
+      .min(1)
+      .max(31_536_000)
+      .default(900),
+    concurrencyPolicy: enumOf(["ALLOW", "FORBID"], "`FORBID` skips a run while another run of the job is active.").default(
+      "ALLOW",
+    ),
+    enabled: boolean("Whether the schedule starts runs.").default(true),
+  },
+  "A cron schedule that starts runs of a job.",
+).named("Schedule");
+
+const constraint = object({
+  attribute: string(`The field: ${constraintFieldDescription}.`),
+  operator: enumOf(["IS", "LIKE", "UNLIKE"], "The constraint operator. `EQ` is an older name of `IS`.", {
+    aliases: { EQ: "IS" },
+  }),
+  value: string("The operand. A constraint without a value is ignored.").optional(),
+});
+
+const artifact = object({
+  uri: path(artifactDescriptions.uri),
+  extract: boolean(artifactDescriptions.extract).default(true),
+  executable: boolean(artifactDescriptions.executable).default(false),
+  cache: boolean(artifactDescriptions.cache).default(false),
+});
+
+const docker = object(
+  {
+    image: text("The image name, such as `postgres:17`."),
+    pullConfig: pullConfig.optional(),
+    forcePullImage: boolean(forcePullDescription).default(false),
+    privileged: boolean("Whether to run a privileged container.").default(false),
+    parameters: dockerParameters.default([]),
+  },
+  "Runs an image with the Docker containerizer. It cannot be combined with `ucr`.",
+);
+
+const ucr = object(
+  {
+    image: object(
+      {
+        id: text("The image name, such as `postgres:17`."),
+        kind: enumOf(["docker", "appc"], "The image format. Validation rejects `appc`.").default("docker"),
+        forcePull: boolean(forcePullDescription).default(false),
+        pullConfig: pullConfig.optional(),
+      },
+      "The image.",
+    ),
+    privileged: boolean("Ignored.").default(false),
+  },
+  "Runs an image with the Mesos containerizer. It cannot be combined with `docker`.",
+);
+
+const volume = object({
+  containerPath: text("The path in the container."),
+  hostPath: text("The path on the agent to mount.").optional(),
+  mode: enumOf(["RO", "RW"], "Read-only or read-write.").optional("`RW`"),
+  secret: text(`${secretKey} The value of that secret appears as the file \`containerPath\`.`).optional(),
+});
+
+const network = object({
+  mode: enumOf(networkModes, networkDescriptions.mode),
+  name: string(networkDescriptions.name).optional("`--default_network_name`"),
+  labels: labels(networkDescriptions.labels).optional(),
+});
+
+const run = object(
+  {
+    cmd: text("The shell command to run. A job needs `cmd`, `args` or an image.").optional(),
+    args: array(string(), "The program and its arguments. With an image, the arguments of its entrypoint.").optional(),
+    cpus: number("CPUs per run. Fractions are allowed.").min(0.01).default(1),
+    mem: number("Memory per run, in MiB.").min(32).default(128),
+    disk: number("Sandbox disk space per run, in MiB.").min(0).default(0),
+    gpus: natural("GPUs per run. Requires `--enable_features gpu_resources`.").default(0),
+    user: string("The user that runs the task.").optional("`--mesos_user`"),
+    env: record(envValue, "Environment variables.").default({}),
+    secrets: secrets.default({}),
+    placement: object(
+      { constraints: array(constraint, "Placement constraints.").default([]) },
+      "Which agents may run the job.",
+    ).default({}),
+    artifacts: array(artifact, "Files to download into the sandbox before the task starts.").default([]),
+    docker: docker.optional(),
+    ucr: ucr.optional(),
+    networks: array(network, "The networks that the task joins. Without any, it uses the host network.").default([]),
+    volumes: array(volume, "The volumes. Each has either `hostPath` or `secret`.").default([]),
+    maxLaunchDelay: integer("The maximum delay in seconds between two attempts.").min(1).default(3600),
+    taskKillGracePeriodSeconds: number("The time between SIGTERM and SIGKILL when a run is stopped.")
+      .min(0)
+      .optional("set by the agent"),
+    restart: object(
+      {
+        policy: enumOf(["NEVER", "ON_FAILURE"], "`ON_FAILURE` retries a failed task with exponential backoff.").default("NEVER"),
+        activeDeadlineSeconds: natural("No retry starts later than this after the run was created.").optional("no deadline"),
+      },
+      "What to do when the task fails.",
+    ).default({}),
+  },
+  "What each run of the job executes.",
+).named("JobTask");
+
+/** More than a crontab usually has for one program. */
+const maxSchedules = 10;
+
+export const jobFields = object(
+  {
+    id: id("The unique ID, such as `shop.export`: lowercase letters, digits and hyphens. Dots separate groups."),
+    description: string("A description for people.").optional(),
+    labels: labels("Metadata, also set on the job's tasks.").default({}),
+    dependencies: array(
+      object({ id: id("The ID of another job.") }),
+      "The job runs whenever all of these jobs have succeeded. It cannot be combined with `schedules`.",
+    ).default([]),
+    schedules: array(
+      scheduleFields,
+      "Cron schedules. `PUT /v1/jobs/{jobId}` ignores this field and keeps the existing schedules.",
+    )
+      .max(maxSchedules)
+      .default([]),
+    run,
+  },
+  "The definition of a job: a task that runs to completion on demand, on a schedule or after other jobs.",
+).named("Job");
+
+export type JobInput = Input<typeof jobFields>;
+export type JobDefinition = Infer<typeof jobFields>;
+export type ScheduleInput = Input<typeof scheduleFields>;
+export type ScheduleDefinition = Infer<typeof scheduleFields>;

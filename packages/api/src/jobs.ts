@@ -1,0 +1,118 @@
+/** Jobs with their runs and history, as in Metronome's REST API. */
+import { jobFields, scheduleFields } from "./job-definition.ts";
+import { offersSummary } from "./queue.ts";
+import { array, enumOf, type Infer, integer, literal, object, type Schema, string } from "./schema.ts";
+
+/** Metronome's clients parse times with a pattern that does not accept `Z`. */
+function time(description: string): Schema<string> {
+  return string(`${description} ISO 8601 with the offset \`+0000\`.`);
+}
+
+const dueAt = time("The time at which the schedule was due. Absent for other runs.").optional();
+
+/** The values of `?embed=`. */
+export const jobEmbeds = ["activeRuns", "schedules", "history", "historySummary"] as const;
+
+export const scheduleSchema = scheduleFields
+  .extend({ nextRunAt: time("The next due time. Absent if the schedule is disabled or never due again.").optional() })
+  .named("Schedule");
+
+const runTask = object(
+  {
+    id: string("The task ID."),
+    status: string("`TASK_STAGING`, `TASK_STARTING`, `TASK_RUNNING`, `TASK_FINISHED`, `TASK_KILLED` or `TASK_FAILED`."),
+    startedAt: time("The start time."),
+    completedAt: time("The time of termination, or null.").nullable(),
+    message: string("The message of the terminal status update.").optional(),
+    agentId: string("The ID of the agent.").optional(),
+    host: string("The host name of the agent.").optional(),
+  },
+  "One attempt of a run.",
+).named("JobRunTask");
+
+export const jobRunSchema = object(
+  {
+    id: string("The ID of the run."),
+    jobId: string("The ID of the job."),
+    status: enumOf(["STARTING", "ACTIVE"], "`STARTING` until the first task is reported."),
+    createdAt: time("The time at which the run was created."),
+    completedAt: literal(null, "Always null: finished runs are in the job's `history`."),
+    tasks: array(runTask, "The most recent failed tasks, followed by the current task."),
+    dueAt,
+    isStopping: literal(true, "Present while the run is being stopped.").optional(),
+  },
+  "An active run of a job.",
+).named("JobRun");
+
+const finishedRun = object(
+  {
+    id: string("The ID of the run."),
+    createdAt: time("The time at which the run was created."),
+    finishedAt: time("The time at which the run finished."),
+    tasks: array(string(), "The IDs of the most recent tasks."),
+    taskCount: integer("The total number of tasks."),
+    lastTask: runTask.describe("The last task.").optional(),
+    dueAt,
+    reason: enumOf(["stopped", "startedTooLate"], "Why the run was canceled, if it was.").optional(),
+  },
+  "A finished run of a job.",
+).named("FinishedJobRun");
+
+const historySummary = object(
+  {
+    successCount: integer("The number of successful runs."),
+    failureCount: integer("The number of failed runs."),
+    lastSuccessAt: time("The time of the last success, or null.").nullable(),
+    lastFailureAt: time("The time of the last failure, or null.").nullable(),
+  },
+  "The run counts, with `embed=historySummary`.",
+).named("JobHistorySummary");
+
+const history = historySummary
+  .extend(
+    {
+      successfulFinishedRuns: array(finishedRun, "The last 20 successful runs, newest first."),
+      failedFinishedRuns: array(finishedRun, "The last 20 failed runs, newest first."),
+    },
+    "The finished runs, with `embed=history`.",
+  )
+  .named("JobHistory");
+
+export const jobSchema = jobFields
+  .extend(
+    {
+      schedules: array(scheduleSchema, "The cron schedules."),
+      activeRuns: array(jobRunSchema, "The active runs, with `embed=activeRuns`.").optional(),
+      history: history.optional(),
+      historySummary: historySummary.optional(),
+      lastSkipped: object(
+        {
+          dueAt: time("The time at which the run was due."),
+          reason: enumOf(
+            ["missed", "forbidden", "tooMany"],
+            "`missed`: there was no leader until the starting deadline. `forbidden`: by `concurrencyPolicy`. `tooMany`: the job had too many active runs.",
+          ),
+        },
+        "The last scheduled run that was skipped. Mesolite only.",
+      ).optional(),
+    },
+    "The definition of a job, with the runtime state that `embed` selects.",
+  )
+  .named("Job");
+
+export const jobQueueItemSchema = object(
+  {
+    jobId: string("The ID of the job."),
+    runs: array(object({ runId: string("The ID of the run."), processedOffersSummary: offersSummary }), "The waiting runs."),
+  },
+  "A job with runs that wait for an offer.",
+).named("JobQueueItem");
+
+export type Schedule = Infer<typeof scheduleSchema>;
+export type JobRunTask = Infer<typeof runTask>;
+export type JobRun = Infer<typeof jobRunSchema>;
+export type FinishedJobRun = Infer<typeof finishedRun>;
+export type JobHistorySummary = Infer<typeof historySummary>;
+export type JobHistory = Infer<typeof history>;
+export type Job = Infer<typeof jobSchema>;
+export type JobQueueItem = Infer<typeof jobQueueItemSchema>;

@@ -1,0 +1,107 @@
+/** Converts schemas to JSON Schema 2020-12, the dialect of OpenAPI 3.1. */
+import { assert, unreachable } from "@mesolite/base";
+import type { Annotations, AnySchema, Fields } from "./schema.ts";
+
+export type JsonSchema = Readonly<Record<string, unknown>>;
+
+/**
+ * A request has limits and deprecated fields, and may omit fields with defaults. A response has every default filled in, and has no limits,
+ * because definitions that were imported from Apache Marathon may exceed them. `parsed` is a response without late defaults.
+ */
+export type Direction = "request" | "response" | "parsed";
+
+/** Collects the named schemas that were referred to. Without it, named schemas are inlined. */
+export type Components = Map<string, { readonly shape: AnySchema["shape"]; json: JsonSchema }>;
+
+const suffixes: Readonly<Record<Direction, string>> = { request: "Input", response: "", parsed: "AsSent" };
+
+export function toJsonSchema(schema: AnySchema, direction: Direction, components?: Components): JsonSchema {
+  const { shape, annotations } = schema;
+  const inner = direction === "response" && annotations.isStoredAsParsed ? "parsed" : direction;
+  const isRequest = direction === "request";
+  const json =
+    components && annotations.component
+      ? referenceTo(schema, annotations.component, inner, components)
+      : shapeJson(schema, inner, components);
+  const { description, defaultText, presence, isNullable } = annotations;
+  const text = isRequest && defaultText !== undefined ? `${description} Default: ${defaultText}.` : description;
+  return {
+    ...(isNullable ? { anyOf: [json, { type: "null" }] } : json),
+    ...(isRequest && limitsOf(shape.type, annotations)),
+    ...(text !== undefined && { description: text }),
+    ...(isRequest && annotations.default !== undefined && { default: annotations.default }),
+    ...(presence === "deprecated" && { deprecated: true }),
+  };
+}
+
+function referenceTo(
+  schema: AnySchema,
+  { name, description }: NonNullable<Annotations["component"]>,
+  direction: Direction,
+  components: Components,
+): JsonSchema {
+  const key = name + suffixes[direction];
+  const known = components.get(key);
+  assert(known === undefined || known.shape === schema.shape, `two schemas are named ${key}`);
+  if (!known) {
+    // Registered before it is converted, because a schema may contain itself.
+    const entry = { shape: schema.shape, json: {} };
+    components.set(key, entry);
+    entry.json = { description, ...shapeJson(schema, direction, components) };
+  }
+  return { $ref: `#/components/schemas/${key}` };
+}
+
+function shapeJson({ shape }: AnySchema, direction: Direction, components: Components | undefined): JsonSchema {
+  const convert = (schema: AnySchema): JsonSchema => toJsonSchema(schema, direction, components);
+  const isRequest = direction === "request";
+  switch (shape.type) {
+    case "string":
+      return { type: "string", format: shape.format, pattern: isRequest ? shape.pattern?.source : undefined };
+    case "number":
+    case "integer":
+    case "boolean":
+      return { type: shape.type };
+    case "unknown":
+      return {};
+    case "enum": {
+      const [first] = shape.values;
+      const aliases = isRequest ? Object.keys(shape.aliases ?? {}) : [];
+      return { type: first === null ? "null" : typeof first, enum: [...shape.values, ...aliases] };
+    }
+    case "array":
+      return { type: "array", items: convert(shape.items) };
+    case "record": {
+      const propertyNames = isRequest && shape.keyPattern ? { pattern: shape.keyPattern.source } : undefined;
+      return { type: "object", propertyNames, additionalProperties: convert(shape.values) };
+    }
+    case "object":
+      return objectJson(shape.fields, direction, convert);
+    case "union":
+      return { anyOf: shape.options.map(convert) };
+    case "lazy":
+      return convert(shape.resolve());
+    default:
+      return unreachable(shape);
+  }
+}
+
+function objectJson(all: Fields, direction: Direction, convert: (schema: AnySchema) => JsonSchema): JsonSchema {
+  const fields = Object.entries(all).filter(
+    ([, { annotations }]) => direction === "request" || annotations.presence !== "deprecated",
+  );
+  const required = fields.filter(([, field]) => isRequired(field, direction)).map(([name]) => name);
+  const properties = Object.fromEntries(fields.map(([name, field]) => [name, convert(field)]));
+  return { type: "object", properties, required: required.length > 0 ? required : undefined };
+}
+
+export function isRequired({ annotations: { presence = "required" } }: AnySchema, direction: Direction): boolean {
+  if (presence === "default") return direction !== "request";
+  if (presence === "lateDefault") return direction === "response";
+  return presence === "required" || presence === "lateRequired";
+}
+
+function limitsOf(type: AnySchema["shape"]["type"], { min, max }: Annotations): JsonSchema {
+  if (type === "string") return { minLength: min, maxLength: max };
+  return type === "array" ? { minItems: min, maxItems: max } : { minimum: min, maximum: max };
+}

@@ -1,0 +1,91 @@
+/** Builds the OpenAPI 3.1 document from the route table. */
+import { errorCodes } from "./errors.ts";
+import { type Components, type Direction, isRequired, type JsonSchema, toJsonSchema } from "./json-schema.ts";
+import { errorsOf, type Operation, parameterNamesOf, pathParameters, type Response, responseHeaders } from "./operation.ts";
+import { operations } from "./operations.ts";
+import type { AnySchema } from "./schema.ts";
+import { errorSchema } from "./server-info.ts";
+
+const description = `The REST API for the apps, pods and jobs of a Mesolite cluster. It is compatible with Marathon and Metronome.
+
+- IDs may contain slashes, which a path may have either literally or percent-encoded.
+- In a request, \`null\` counts as absent. Unknown fields are ignored and listed in a \`Warning\` header.
+- Every GET route except the event, logging and agent routes also supports HEAD.
+- An unknown path returns 404 with the code \`routeNotFound\`, and an unsupported method returns 405 with \`methodNotAllowed\`.
+- A standby Marathon forwards requests to the leader.`;
+
+/** @param version the version of Marathon whose API the server implements */
+export function openApiDocument(version: string): JsonSchema {
+  const components: Components = new Map();
+  const paths: Record<string, Record<string, JsonSchema>> = {};
+  for (const [operationId, operation] of Object.entries(operations))
+    (paths[operation.path] ??= {})[operation.method.toLowerCase()] = { operationId, ...operationJson(operation, components) };
+  return {
+    openapi: "3.1.0",
+    info: { title: "Marathon", version, description },
+    // The empty alternative: authentication is optional unless the operator enables it.
+    security: [{}, { basic: [] }],
+    paths,
+    components: {
+      schemas: Object.fromEntries([...components].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, { json }]) => [name, json])),
+      securitySchemes: { basic: { type: "http", scheme: "basic" } },
+    },
+  };
+}
+
+function operationJson(operation: Operation, components: Components): JsonSchema {
+  const { path, summary, query = {}, body, responses } = operation;
+  const inPath = parameterNamesOf(path).map((name) => ({
+    name,
+    in: "path",
+    required: true,
+    description: pathParameters[name]?.description,
+    schema: { type: "string" },
+  }));
+  const inQuery = Object.entries(query).map(([name, parameter]) => {
+    const { description: text, ...schema } = toJsonSchema(parameter, "request", components);
+    return { name, in: "query", required: isRequired(parameter, "request"), description: text, schema };
+  });
+  const successes = Object.entries(responses).map(([status, response]) => [status, responseJson(response, components)]);
+  const errors = Object.entries(errorsOf(operation)).map(([status, codes]) => [
+    status,
+    {
+      description: codes.map((code) => `- \`${code}\`: ${errorCodes[code]}`).join("\n"),
+      content: { "application/json": { schema: toJsonSchema(errorSchema, "response", components) } },
+    },
+  ]);
+  return {
+    summary,
+    tags: [tagOf(path)],
+    parameters: [...inPath, ...inQuery],
+    requestBody: body && {
+      description: Object.values(body)[0]?.annotations.description,
+      required: true,
+      content: contentJson(body, "request", components),
+    },
+    responses: Object.fromEntries([...successes, ...errors]),
+  };
+}
+
+function responseJson({ description: text, content, headers }: Response, components: Components): JsonSchema {
+  return {
+    description: text,
+    headers:
+      headers &&
+      Object.fromEntries(headers.map((name) => [name, { description: responseHeaders[name], schema: { type: "string" } }])),
+    content: content && contentJson(content, "response", components),
+  };
+}
+
+function contentJson(content: Readonly<Record<string, AnySchema>>, direction: Direction, components: Components): JsonSchema {
+  return Object.fromEntries(
+    Object.entries(content).map(([type, schema]) => [type, { schema: toJsonSchema(schema, direction, components) }]),
+  );
+}
+
+/** Generators group the operations of a client by tag. */
+function tagOf(path: string): string {
+  if (/^\/v[01]\/(?!metrics)/.test(path)) return "jobs";
+  if (path.startsWith("/v2/event")) return "events";
+  return /^\/v2\/(apps|pods|groups|tasks|deployments|secrets|volumes|queue|artifacts|apply)\b/.exec(path)?.[1] ?? "server";
+}

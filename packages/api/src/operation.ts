@@ -1,0 +1,101 @@
+/** The description of one route, and the parameters and errors that routes share. */
+import type { ErrorCode } from "./errors.ts";
+import { type AnySchema, array, boolean, enumOf, string } from "./schema.ts";
+
+export interface Response {
+  readonly description: string;
+  /** The schema of the body by media type. Absent if there is no body. */
+  readonly content?: Readonly<Record<string, AnySchema>> | undefined;
+  readonly headers?: readonly (keyof typeof responseHeaders)[];
+}
+
+export type Errors = Readonly<Record<number, readonly ErrorCode[]>>;
+
+export interface Operation {
+  readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
+  /** An OpenAPI path template. Its parameters are keys of `pathParameters`. */
+  readonly path: string;
+  readonly summary: string;
+  readonly query?: Readonly<Record<string, AnySchema>>;
+  /** The schema of the request body by media type. */
+  readonly body?: Readonly<Record<string, AnySchema>>;
+  readonly responses: Readonly<Record<number, Response>>;
+  /** In addition to those that {@link errorsOf} adds. */
+  readonly errors?: Errors;
+}
+
+/** `hasSlashes`: the value may span several path segments. */
+export const pathParameters: Readonly<Record<string, { readonly description: string; readonly hasSlashes?: true }>> = {
+  appId: { description: "The ID of the app.", hasSlashes: true },
+  podId: { description: "The ID of the pod.", hasSlashes: true },
+  groupId: { description: "The ID of the group.", hasSlashes: true },
+  name: { description: "The name of the secret.", hasSlashes: true },
+  path: { description: "The path of the file.", hasSlashes: true },
+  version: { description: "A stored version, which is an ISO 8601 timestamp." },
+  taskId: { description: "A task ID or an instance ID." },
+  instanceId: { description: "The instance ID." },
+  deploymentId: { description: "The ID of the deployment." },
+  volumeId: { description: "The ID or the persistence ID of the volume." },
+  jobId: { description: "The ID of the job." },
+  scheduleId: { description: "The ID of the schedule." },
+  runId: { description: "The ID of the run." },
+  agentId: { description: "The ID of the agent." },
+  operation: { description: "The endpoint of the agent's files API: `browse`, `read` or `download`." },
+};
+
+export const responseHeaders = {
+  "Marathon-Deployment-Id": "The ID of the deployment that carries out the change.",
+  Location: "The URL of the resource.",
+  Warning: "Lists up to five unknown fields of the request, which were ignored.",
+} as const;
+
+export const force = boolean("Cancels deployments in progress that change the same apps, instead of failing with 409.").default(
+  false,
+);
+export const dryRun = boolean("Changes nothing and returns a plan with status 200.").default(false);
+
+export function embed(values: readonly string[], description = "Additional data to include."): AnySchema {
+  return array(enumOf(values), description).optional();
+}
+
+export function optionalText(description: string): AnySchema {
+  return string(description).optional();
+}
+
+/** Authentication, the proxy to the leader and the limits of the server apply to every route. */
+const errorsOfAllRoutes: Errors = {
+  400: ["badRequest"],
+  401: ["unauthenticated"],
+  403: ["forbidden"],
+  429: ["tooManyRequests"],
+  500: ["internalError"],
+  502: ["badGateway"],
+  503: ["unavailable", "tooManyRequests"],
+};
+
+const errorsOfWrites: Errors = { 400: ["invalidJson"], 413: ["payloadTooLarge"], 503: ["diskFull"] };
+
+export function mergeErrors(...all: readonly Errors[]): Errors {
+  const merged: Record<string, readonly ErrorCode[]> = {};
+  for (const [status, codes] of all.flatMap((errors) => Object.entries(errors)))
+    merged[status] = [...new Set([...(merged[status] ?? []), ...codes])];
+  return merged;
+}
+
+/** Returns every error status of an operation with its codes. */
+export function errorsOf({ method, errors = {} }: Operation): Errors {
+  return mergeErrors(errors, method === "GET" ? {} : errorsOfWrites, errorsOfAllRoutes);
+}
+
+/** Returns the names of the parameters of a path template, in order. */
+export function parameterNamesOf(path: string): readonly string[] {
+  return [...path.matchAll(/\{(\w+)\}/g)].map(([, name = ""]) => name);
+}
+
+/** Returns a pattern that matches the decoded paths of a template and captures its parameters. */
+export function pathPatternOf(path: string): RegExp {
+  const source = path
+    .replaceAll(".", "\\.")
+    .replace(/\{(\w+)\}/g, (_, name: string) => (pathParameters[name]?.hasSlashes ? "(.+)" : "([^/]+)"));
+  return new RegExp(`^${source}$`);
+}

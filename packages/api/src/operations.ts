@@ -1,0 +1,962 @@
+/** The route table: every route that Marathon serves. The keys are the operation IDs of the OpenAPI document. */
+import { appDefinitionSchema, appFields } from "./app-definition.ts";
+import { appListSchema, appResponseSchema, appSchema, appWildcardSchema, versionListSchema, versionsSchema } from "./apps.ts";
+import { deploymentResultSchema, deploymentSchema } from "./deployments.ts";
+import type { ErrorCode } from "./errors.ts";
+import { callbackListSchema, eventSchema, eventSchemaOf } from "./events.ts";
+import { appExplanationSchema } from "./explain.ts";
+import { applyResultSchema, definitionsSchema, groupPatchSchema, groupSchema, groupUpdateSchema } from "./groups.ts";
+import { jobFields, scheduleFields } from "./job-definition.ts";
+import { jobEmbeds, jobQueueItemSchema, jobRunSchema, jobSchema, scheduleSchema } from "./jobs.ts";
+import { dryRun, embed, type Errors, force, type Operation, optionalText, type Response } from "./operation.ts";
+import { planSchema } from "./plan.ts";
+import { podDefinitionSchema, podFields } from "./pod-definition.ts";
+import { instanceIdsSchema, podInstanceSchema, podStatusSchema } from "./pods.ts";
+import { queueSchema } from "./queue.ts";
+import { type AnySchema, array, boolean, enumOf, integer, literal, object, record, string, union, unknown } from "./schema.ts";
+import { secretListSchema, secretSchema, secretValueSchema } from "./secrets.ts";
+import {
+  infoSchema,
+  leaderSchema,
+  logLevelChangeSchema,
+  logLevelsSchema,
+  messageSchema,
+  metricsSchema,
+  metronomeInfoSchema,
+  pluginListSchema,
+} from "./server-info.ts";
+import { killedTaskSchema, taskIdsSchema, taskListSchema, volumeListSchema, volumeResponseSchema } from "./tasks.ts";
+
+function json(schema: AnySchema): Readonly<Record<string, AnySchema>> {
+  return { "application/json": schema };
+}
+
+function returns(schema: AnySchema, description = schema.annotations.description ?? ""): Response {
+  return { description, content: json(schema) };
+}
+
+function created(schema: AnySchema, description: string): Response {
+  return { ...returns(schema, description), headers: ["Marathon-Deployment-Id", "Location", "Warning"] };
+}
+
+/** A dry run returns status 200 too, so the body has alternatives. */
+function changed(schemas: readonly AnySchema[], description: string): Response {
+  return {
+    ...returns(union([...schemas, planSchema]), `${description} With \`dryRun\`, the plan.`),
+    headers: ["Marathon-Deployment-Id", "Warning"],
+  };
+}
+
+function killed(schema: AnySchema): Response {
+  return changed([schema, deploymentResultSchema], "What is being killed. With `scale`, the deployment.");
+}
+
+function changeErrors(...notFound: readonly ErrorCode[]): Errors {
+  return {
+    403: ["tooManyDeployments"],
+    ...(notFound.length > 0 ? { 404: notFound } : ({} as Errors)),
+    409: ["lockedByDeployment", "alreadyExists", "conflict"],
+    422: ["invalidField", "validationFailed", "invalidParameter"],
+  };
+}
+
+function appEmbeds(prefix: string): readonly string[] {
+  return ["tasks", "counts", "deployments", "readiness", "lastTaskFailure", "failures", "taskStats", "unreachable"].map(
+    (name) => prefix + name,
+  );
+}
+
+const change = { force, dryRun };
+const partialUpdate = boolean("Whether omitted fields keep their values. With false they are reset to their defaults.").default(
+  true,
+);
+const wipe = boolean("Also destroys the persistent volumes of the instances.").default(false);
+const kill = { scale: boolean("Scales the app down instead of replacing the tasks.").default(false), wipe, ...change };
+const rollback = { version: optionalText("The stored version to roll back to, instead of the last healthy one."), dryRun };
+const groupEmbed = {
+  embed: embed(
+    ["group.groups", "group.apps", "group.pods", ...appEmbeds("group.apps.")],
+    "What to include. The default is groups, apps and pods.",
+  ),
+};
+const jobEmbed = { embed: embed(jobEmbeds) };
+const callbackUrl = string("An http:// or https:// URL.");
+const appUpdates = array(appFields, "The apps. Each needs an `id`.").named("Apps");
+const pong = literal("pong");
+
+const planned = returns(planSchema, "With `dryRun`: the plan.");
+const deployed = { 200: changed([deploymentResultSchema], "The deployment has started.") };
+const groupCreated = { 200: planned, 201: created(deploymentResultSchema, "The group was created.") };
+const groupStored = { ...groupCreated, ...deployed };
+const jobCreated = { 200: planned, 201: returns(jobSchema, "The new job.") };
+const jobUpdated = { 200: returns(union([jobSchema, planSchema]), "The stored job. With `dryRun`, the plan.") };
+const tasksOrText = {
+  200: {
+    description:
+      "The tasks. As text, one tab-separated line for each service port: the app, the port, and `host:port` of each running task.",
+    content: { ...json(taskListSchema), "text/plain": string() },
+  },
+};
+
+const invalidDefinition: Errors = { 422: ["invalidField", "validationFailed"] };
+const callbackErrors: Errors = { 400: ["featureDisabled", "invalidParameter"] };
+
+const core = {
+  ping: {
+    method: "GET",
+    path: "/ping",
+    summary: "Check that Marathon responds",
+    responses: {
+      200: { description: "Marathon is running.", content: { "text/plain": pong, "text/html": pong, "application/json": pong } },
+      204: { description: "The client accepts none of these media types." },
+    },
+  },
+  getMetrics: { method: "GET", path: "/metrics", summary: "Get metrics as JSON", responses: { 200: returns(metricsSchema) } },
+  getPrometheusMetrics: {
+    method: "GET",
+    path: "/metrics/prometheus",
+    summary: "Get metrics in the Prometheus text format",
+    responses: { 200: { description: "The metrics.", content: { "text/plain": string() } } },
+    errors: { 404: ["featureDisabled"] },
+  },
+  getInfo: {
+    method: "GET",
+    path: "/v2/info",
+    summary: "Get the version, configuration and framework ID",
+    responses: { 200: returns(infoSchema) },
+  },
+  getLeader: {
+    method: "GET",
+    path: "/v2/leader",
+    summary: "Get the address of the leader",
+    responses: { 200: returns(leaderSchema) },
+  },
+  abdicate: {
+    method: "DELETE",
+    path: "/v2/leader",
+    summary: "Make the leader step down",
+    query: {
+      backup: optionalText("A `file:///` URI next to --backup_location. The next leader writes a backup to it before it starts."),
+      restore: optionalText("A `file:///` URI next to --backup_location. The next leader replaces its state with this backup."),
+    },
+    responses: { 200: returns(messageSchema) },
+    errors: { 422: ["invalidParameter"] },
+  },
+  listPlugins: {
+    method: "GET",
+    path: "/v2/plugins",
+    summary: "List plugins (always empty)",
+    responses: { 200: returns(pluginListSchema) },
+  },
+  listCallbacks: {
+    method: "GET",
+    path: "/v2/eventSubscriptions",
+    summary: "List the URLs that events are posted to",
+    responses: { 200: returns(callbackListSchema) },
+    errors: callbackErrors,
+  },
+  addCallback: {
+    method: "POST",
+    path: "/v2/eventSubscriptions",
+    summary: "Post all events to a URL",
+    query: { callbackUrl },
+    responses: { 200: returns(eventSchemaOf("subscribe_event")) },
+    errors: callbackErrors,
+  },
+  removeCallback: {
+    method: "DELETE",
+    path: "/v2/eventSubscriptions",
+    summary: "Stop posting events to a URL",
+    query: { callbackUrl },
+    responses: { 200: returns(eventSchemaOf("unsubscribe_event")) },
+    errors: callbackErrors,
+  },
+  getOpenApi: {
+    method: "GET",
+    path: "/v2/openapi.json",
+    summary: "Get this OpenAPI document",
+    responses: { 200: returns(record(unknown(), "An OpenAPI 3.1 document.")) },
+  },
+  getAppSchema: {
+    method: "GET",
+    path: "/v2/schemas/app",
+    summary: "Get the JSON Schema of an app definition",
+    responses: { 200: returns(record(unknown(), "A JSON Schema.")) },
+  },
+
+  listApps: {
+    method: "GET",
+    path: "/v2/apps",
+    summary: "List apps",
+    query: {
+      cmd: optionalText("Only apps whose command contains this text."),
+      id: optionalText("Only apps whose ID contains this text."),
+      label: optionalText("A label selector: `k`, `k==v`, `k!=v`, `k in (a,b)` or `k notin (a,b)`, joined by commas."),
+      embed: embed(appEmbeds("apps.")),
+      fields: optionalText(
+        "Comma-separated names. At every level, only fields with these names are returned, so required ones may be absent. Mesolite only.",
+      ),
+    },
+    responses: { 200: returns(appListSchema) },
+    errors: { 422: ["invalidParameter"] },
+  },
+  createApp: {
+    method: "POST",
+    path: "/v2/apps",
+    summary: "Create an app",
+    query: change,
+    body: json(appFields),
+    responses: { 200: planned, 201: created(appSchema, "The new app.") },
+    errors: changeErrors(),
+  },
+  putApps: {
+    method: "PUT",
+    path: "/v2/apps",
+    summary: "Create or update several apps",
+    query: { ...change, partialUpdate },
+    body: json(appUpdates),
+    responses: deployed,
+    errors: changeErrors("appNotFound"),
+  },
+  patchApps: {
+    method: "PATCH",
+    path: "/v2/apps",
+    summary: "Update fields of several apps",
+    query: change,
+    body: json(appUpdates),
+    responses: deployed,
+    errors: changeErrors("appNotFound"),
+  },
+  restartApp: {
+    method: "POST",
+    path: "/v2/apps/{appId}/restart",
+    summary: "Replace all instances of an app in a rolling restart",
+    query: change,
+    responses: deployed,
+    errors: changeErrors("appNotFound"),
+  },
+  rollBackApp: {
+    method: "POST",
+    path: "/v2/apps/{appId}/rollback",
+    summary: "Roll back an app to its last healthy version",
+    query: rollback,
+    responses: deployed,
+    errors: changeErrors("appNotFound"),
+  },
+  listAppVersions: {
+    method: "GET",
+    path: "/v2/apps/{appId}/versions",
+    summary: "List the versions of an app",
+    query: { embed: embed(["history"]) },
+    responses: { 200: returns(versionListSchema) },
+    errors: { 404: ["appNotFound"] },
+  },
+  getAppVersion: {
+    method: "GET",
+    path: "/v2/apps/{appId}/versions/{version}",
+    summary: "Get a stored version of an app",
+    responses: { 200: returns(appDefinitionSchema) },
+    errors: { 404: ["appNotFound"], 422: ["invalidParameter"] },
+  },
+  listAppTasks: {
+    method: "GET",
+    path: "/v2/apps/{appId}/tasks",
+    summary: "List the tasks of an app",
+    responses: tasksOrText,
+    errors: { 404: ["appNotFound"] },
+  },
+  killAppTasks: {
+    method: "DELETE",
+    path: "/v2/apps/{appId}/tasks",
+    summary: "Kill the tasks of an app",
+    query: { host: optionalText("Only tasks on this host."), ...kill },
+    responses: { 200: killed(taskListSchema) },
+    errors: changeErrors("appNotFound"),
+  },
+  killAppTask: {
+    method: "DELETE",
+    path: "/v2/apps/{appId}/tasks/{taskId}",
+    summary: "Kill one task of an app",
+    query: kill,
+    responses: { 200: killed(killedTaskSchema) },
+    errors: changeErrors("appNotFound", "taskNotFound"),
+  },
+  explainApp: {
+    method: "GET",
+    path: "/v2/apps/{appId}/explain",
+    summary: "Explain why an app or pod is not running as requested",
+    responses: { 200: returns(appExplanationSchema) },
+    errors: { 404: ["appNotFound"] },
+  },
+  getApp: {
+    method: "GET",
+    path: "/v2/apps/{appId}",
+    summary: "Get an app",
+    query: { embed: embed(appEmbeds("app.")) },
+    responses: {
+      200: returns(
+        union([appResponseSchema, appWildcardSchema]),
+        "The app. For an ID that ends with `/*`, all apps below that group.",
+      ),
+    },
+    errors: { 404: ["appNotFound"] },
+  },
+  putApp: {
+    method: "PUT",
+    path: "/v2/apps/{appId}",
+    summary: "Create or update an app",
+    query: { ...change, partialUpdate },
+    body: json(appFields),
+    responses: { ...deployed, 201: created(deploymentResultSchema, "The app was created.") },
+    errors: changeErrors("appNotFound"),
+  },
+  patchApp: {
+    method: "PATCH",
+    path: "/v2/apps/{appId}",
+    summary: "Update fields of an app",
+    query: change,
+    body: json(appFields),
+    responses: deployed,
+    errors: changeErrors("appNotFound"),
+  },
+  deleteApp: {
+    method: "DELETE",
+    path: "/v2/apps/{appId}",
+    summary: "Delete an app, kill its tasks and destroy its persistent volumes",
+    query: { force: force.default(true), dryRun },
+    responses: deployed,
+    errors: changeErrors("appNotFound"),
+  },
+
+  listPods: {
+    method: "GET",
+    path: "/v2/pods",
+    summary: "List pods",
+    responses: { 200: returns(array(podDefinitionSchema, "The pods.")) },
+  },
+  createPod: {
+    method: "POST",
+    path: "/v2/pods",
+    summary: "Create a pod",
+    query: change,
+    body: json(podFields),
+    responses: { 200: planned, 201: created(podDefinitionSchema, "The new pod.") },
+    errors: changeErrors(),
+  },
+  listPodStatuses: {
+    method: "GET",
+    path: "/v2/pods/::status",
+    summary: "Get the status of all pods",
+    responses: { 200: returns(array(podStatusSchema, "The pods with their instances.")) },
+  },
+  getPodStatus: {
+    method: "GET",
+    path: "/v2/pods/{podId}::status",
+    summary: "Get the status of a pod",
+    responses: { 200: returns(podStatusSchema) },
+    errors: { 404: ["podNotFound"] },
+  },
+  listPodVersions: {
+    method: "GET",
+    path: "/v2/pods/{podId}::versions",
+    summary: "List the versions of a pod",
+    query: { embed: embed(["history"]) },
+    responses: {
+      200: returns(
+        union([versionsSchema, versionListSchema]),
+        "The versions, newest first: a list, or an object with `embed=history`.",
+      ),
+    },
+    errors: { 404: ["podNotFound"] },
+  },
+  getPodVersion: {
+    method: "GET",
+    path: "/v2/pods/{podId}::versions/{version}",
+    summary: "Get a stored version of a pod",
+    responses: { 200: returns(podDefinitionSchema) },
+    errors: { 404: ["podNotFound"], 422: ["invalidParameter"] },
+  },
+  killPodInstances: {
+    method: "DELETE",
+    path: "/v2/pods/{podId}::instances",
+    summary: "Kill instances of a pod",
+    query: { wipe },
+    body: json(instanceIdsSchema),
+    responses: { 200: returns(array(podInstanceSchema, "The instances that are being killed.")) },
+    errors: { 404: ["podNotFound", "instanceNotFound"], 422: ["invalidField"] },
+  },
+  killPodInstance: {
+    method: "DELETE",
+    path: "/v2/pods/{podId}::instances/{instanceId}",
+    summary: "Kill one instance of a pod",
+    query: { wipe },
+    responses: { 200: returns(podInstanceSchema) },
+    errors: { 404: ["podNotFound", "instanceNotFound"] },
+  },
+  restartPod: {
+    method: "POST",
+    path: "/v2/pods/{podId}/restart",
+    summary: "Replace all instances of a pod in a rolling restart",
+    query: change,
+    responses: deployed,
+    errors: changeErrors("podNotFound"),
+  },
+  rollBackPod: {
+    method: "POST",
+    path: "/v2/pods/{podId}/rollback",
+    summary: "Roll back a pod to its last healthy version",
+    query: rollback,
+    responses: deployed,
+    errors: changeErrors("podNotFound"),
+  },
+  getPod: {
+    method: "GET",
+    path: "/v2/pods/{podId}",
+    summary: "Get a pod",
+    responses: { 200: returns(podDefinitionSchema) },
+    errors: { 404: ["podNotFound"] },
+  },
+  putPod: {
+    method: "PUT",
+    path: "/v2/pods/{podId}",
+    summary: "Create or replace a pod",
+    query: change,
+    body: json(podFields),
+    responses: { 200: changed([podDefinitionSchema], "The stored pod.") },
+    errors: changeErrors(),
+  },
+  deletePod: {
+    method: "DELETE",
+    path: "/v2/pods/{podId}",
+    summary: "Delete a pod, kill its instances and destroy its persistent volumes",
+    query: change,
+    responses: { 200: planned, 202: { description: "The deployment has started.", headers: ["Marathon-Deployment-Id"] } },
+    errors: changeErrors("podNotFound"),
+  },
+
+  listTasks: {
+    method: "GET",
+    path: "/v2/tasks",
+    summary: "List the tasks of all apps",
+    query: { status: array(enumOf(["running", "staging"]), "Only tasks in these states.").optional() },
+    responses: tasksOrText,
+  },
+  killTasks: {
+    method: "POST",
+    path: "/v2/tasks/delete",
+    summary: "Kill tasks by ID",
+    query: kill,
+    body: json(taskIdsSchema),
+    responses: { 200: killed(taskListSchema) },
+    errors: changeErrors(),
+  },
+
+  getRootGroup: {
+    method: "GET",
+    path: "/v2/groups",
+    summary: "Get the root group with all groups, apps and pods",
+    query: groupEmbed,
+    responses: { 200: returns(groupSchema) },
+  },
+  createGroup: {
+    method: "POST",
+    path: "/v2/groups",
+    summary: "Create a group",
+    query: change,
+    body: json(groupUpdateSchema),
+    responses: groupCreated,
+    errors: changeErrors("groupNotFound"),
+  },
+  putRootGroup: {
+    method: "PUT",
+    path: "/v2/groups",
+    summary: "Update the root group, or create or update the group that the body names",
+    query: change,
+    body: json(groupUpdateSchema),
+    responses: groupStored,
+    errors: changeErrors("groupNotFound"),
+  },
+  deleteRootGroup: {
+    method: "DELETE",
+    path: "/v2/groups",
+    summary: "Delete all groups, apps and pods, and destroy their persistent volumes",
+    query: change,
+    responses: deployed,
+    errors: changeErrors(),
+  },
+  listRootGroupVersions: {
+    method: "GET",
+    path: "/v2/groups/versions",
+    summary: "List the versions of the root group",
+    responses: { 200: returns(versionsSchema) },
+  },
+  getRootGroupVersion: {
+    method: "GET",
+    path: "/v2/groups/versions/{version}",
+    summary: "Get a stored version of the root group",
+    query: groupEmbed,
+    responses: { 200: returns(groupSchema) },
+    errors: { 404: ["groupNotFound"], 422: ["invalidParameter"] },
+  },
+  listGroupVersions: {
+    method: "GET",
+    path: "/v2/groups/{groupId}/versions",
+    summary: "List the versions of a group",
+    responses: { 200: returns(versionsSchema) },
+    errors: { 404: ["groupNotFound"] },
+  },
+  getGroupVersion: {
+    method: "GET",
+    path: "/v2/groups/{groupId}/versions/{version}",
+    summary: "Get a stored version of a group",
+    query: groupEmbed,
+    responses: { 200: returns(groupSchema) },
+    errors: { 404: ["groupNotFound"], 422: ["invalidParameter"] },
+  },
+  listRootGroupApps: {
+    method: "GET",
+    path: "/v2/groups/apps",
+    summary: "List the apps of all groups",
+    query: { embed: embed(appEmbeds("group.apps.")) },
+    responses: { 200: returns(appListSchema) },
+  },
+  listGroupApps: {
+    method: "GET",
+    path: "/v2/groups/{groupId}/apps",
+    summary: "List the apps in a group and its subgroups",
+    query: { embed: embed(appEmbeds("group.apps.")) },
+    responses: { 200: returns(appListSchema) },
+    errors: { 404: ["groupNotFound"] },
+  },
+  getGroup: {
+    method: "GET",
+    path: "/v2/groups/{groupId}",
+    summary: "Get a group",
+    query: groupEmbed,
+    responses: { 200: returns(groupSchema) },
+    errors: { 404: ["groupNotFound"] },
+  },
+  createSubgroup: {
+    method: "POST",
+    path: "/v2/groups/{groupId}",
+    summary: "Create a group at or below this ID",
+    query: change,
+    body: json(groupUpdateSchema),
+    responses: groupCreated,
+    errors: changeErrors("groupNotFound"),
+  },
+  putGroup: {
+    method: "PUT",
+    path: "/v2/groups/{groupId}",
+    summary: "Create, update, scale or roll back a group",
+    query: change,
+    body: json(groupUpdateSchema),
+    responses: groupStored,
+    errors: changeErrors("groupNotFound"),
+  },
+  patchGroup: {
+    method: "PATCH",
+    path: "/v2/groups/{groupId}",
+    summary: "Set enforceRole of a top-level group",
+    query: change,
+    body: json(groupPatchSchema),
+    responses: deployed,
+    errors: changeErrors("groupNotFound"),
+  },
+  deleteGroup: {
+    method: "DELETE",
+    path: "/v2/groups/{groupId}",
+    summary: "Delete a group with its apps and pods, and destroy their persistent volumes",
+    query: change,
+    responses: deployed,
+    errors: changeErrors("groupNotFound"),
+  },
+  apply: {
+    method: "POST",
+    path: "/v2/apply",
+    summary: "Create or replace several apps, pods and groups atomically",
+    query: change,
+    body: json(definitionsSchema),
+    responses: { 200: changed([applyResultSchema], "All definitions were accepted.") },
+    errors: changeErrors("appNotFound", "groupNotFound"),
+  },
+
+  listDeployments: {
+    method: "GET",
+    path: "/v2/deployments",
+    summary: "List the deployments in progress",
+    query: { embed: embed(["waitsFor"]) },
+    responses: { 200: returns(array(deploymentSchema, "The deployments.")) },
+  },
+  deleteDeployment: {
+    method: "DELETE",
+    path: "/v2/deployments/{deploymentId}",
+    summary: "Roll back a deployment; with force, cancel it without a rollback",
+    query: { force: force.describe("Cancels the deployment without a rollback."), dryRun },
+    responses: { ...deployed, 202: { description: "With `force`: the deployment was canceled." } },
+    errors: changeErrors("deploymentNotFound"),
+  },
+  promoteDeployment: {
+    method: "POST",
+    path: "/v2/deployments/{deploymentId}/promote",
+    summary: "Promote the canaries of one app, or of the current step",
+    query: { app: optionalText("Only this app or pod.") },
+    responses: { 200: returns(deploymentResultSchema, "The deployment continues.") },
+    errors: { 404: ["deploymentNotFound", "notFound"] },
+  },
+
+  listSecrets: {
+    method: "GET",
+    path: "/v2/secrets",
+    summary: "List secrets and their users, without values",
+    responses: { 200: returns(secretListSchema) },
+  },
+  putSecret: {
+    method: "PUT",
+    path: "/v2/secrets/{name}",
+    summary: "Set a secret; running tasks keep the previous value",
+    body: json(secretValueSchema),
+    responses: { 200: returns(secretSchema, "The secret was updated."), 201: returns(secretSchema, "The secret was created.") },
+    errors: { 409: ["featureDisabled"], 422: ["invalidParameter", "validationFailed"] },
+  },
+  deleteSecret: {
+    method: "DELETE",
+    path: "/v2/secrets/{name}",
+    summary: "Delete a secret",
+    query: { force: force.describe("Deletes the secret even if apps or jobs use it.") },
+    responses: { 204: { description: "The secret was deleted." } },
+    errors: { 404: ["secretNotFound"], 409: ["inUse"] },
+  },
+
+  listVolumes: {
+    method: "GET",
+    path: "/v2/volumes",
+    summary: "List persistent volumes",
+    query: { app: optionalText("Only the volumes of this app, pod or group.") },
+    responses: { 200: returns(volumeListSchema) },
+  },
+  deleteVolume: {
+    method: "DELETE",
+    path: "/v2/volumes/{volumeId}",
+    summary: "Destroy a persistent volume that is not in use",
+    query: { dryRun: dryRun.describe("Only checks that the volume can be destroyed.") },
+    responses: {
+      200: returns(volumeResponseSchema, "With `dryRun`: the volume that would be destroyed."),
+      202: returns(volumeResponseSchema, "The volume will be destroyed."),
+    },
+    errors: { 404: ["volumeNotFound"], 409: ["inUse"] },
+  },
+
+  getQueue: {
+    method: "GET",
+    path: "/v2/queue",
+    summary: "List the apps and pods that wait to be launched",
+    query: { embed: embed(["lastUnusedOffers"]) },
+    responses: { 200: returns(queueSchema) },
+  },
+  resetLaunchDelay: {
+    method: "DELETE",
+    path: "/v2/queue/{appId}/delay",
+    summary: "Reset the launch delay of an app or pod",
+    responses: { 204: { description: "The delay was reset." } },
+    errors: { 404: ["notFound"] },
+  },
+
+  getMetronomeInfo: {
+    method: "GET",
+    path: "/info",
+    summary: "Get the version and configuration, for Metronome clients",
+    responses: { 200: returns(metronomeInfoSchema) },
+  },
+  getMetronomeLeader: {
+    method: "GET",
+    path: "/leader",
+    summary: "Get the address of the leader, for Metronome clients",
+    responses: { 200: returns(leaderSchema) },
+  },
+  getMetronomeMetrics: {
+    method: "GET",
+    path: "/v1/metrics",
+    summary: "Get metrics as JSON, for Metronome clients",
+    responses: { 200: returns(metricsSchema) },
+  },
+  listJobs: {
+    method: "GET",
+    path: "/v1/jobs",
+    summary: "List jobs",
+    query: jobEmbed,
+    responses: { 200: returns(array(jobSchema, "The jobs.")) },
+    errors: { 400: ["invalidParameter"] },
+  },
+  createJob: {
+    method: "POST",
+    path: "/v1/jobs",
+    summary: "Create a job",
+    query: { dryRun },
+    body: json(jobFields),
+    responses: jobCreated,
+    errors: { ...invalidDefinition, 409: ["alreadyExists"] },
+  },
+  getJob: {
+    method: "GET",
+    path: "/v1/jobs/{jobId}",
+    summary: "Get a job",
+    query: jobEmbed,
+    responses: { 200: returns(jobSchema) },
+    errors: { 400: ["invalidParameter"], 404: ["jobNotFound"] },
+  },
+  putJob: {
+    method: "PUT",
+    path: "/v1/jobs/{jobId}",
+    summary: "Update a job and keep its schedules",
+    query: { dryRun },
+    body: json(jobFields),
+    responses: jobUpdated,
+    errors: { ...invalidDefinition, 404: ["jobNotFound"] },
+  },
+  deleteJob: {
+    method: "DELETE",
+    path: "/v1/jobs/{jobId}",
+    summary: "Delete a job and its history",
+    query: { stopCurrentJobRuns: boolean("Stops active runs instead of failing with 409.").default(false) },
+    responses: { 200: returns(jobSchema, "The deleted job.") },
+    errors: { 404: ["jobNotFound"], 409: ["inUse"] },
+  },
+  listSchedules: {
+    method: "GET",
+    path: "/v1/jobs/{jobId}/schedules",
+    summary: "List the schedules of a job",
+    responses: { 200: returns(array(scheduleSchema, "The schedules.")) },
+    errors: { 404: ["jobNotFound"] },
+  },
+  createSchedule: {
+    method: "POST",
+    path: "/v1/jobs/{jobId}/schedules",
+    summary: "Add a schedule to a job",
+    body: json(scheduleFields),
+    responses: { 201: returns(scheduleSchema, "The new schedule.") },
+    errors: { ...invalidDefinition, 404: ["jobNotFound"], 409: ["alreadyExists"] },
+  },
+  getSchedule: {
+    method: "GET",
+    path: "/v1/jobs/{jobId}/schedules/{scheduleId}",
+    summary: "Get a schedule",
+    responses: { 200: returns(scheduleSchema) },
+    errors: { 404: ["jobNotFound", "scheduleNotFound"] },
+  },
+  putSchedule: {
+    method: "PUT",
+    path: "/v1/jobs/{jobId}/schedules/{scheduleId}",
+    summary: "Update a schedule",
+    body: json(scheduleFields),
+    responses: { 200: returns(scheduleSchema) },
+    errors: { ...invalidDefinition, 404: ["jobNotFound", "scheduleNotFound"] },
+  },
+  deleteSchedule: {
+    method: "DELETE",
+    path: "/v1/jobs/{jobId}/schedules/{scheduleId}",
+    summary: "Delete a schedule",
+    responses: { 200: { description: "The schedule was deleted." } },
+    errors: { ...invalidDefinition, 404: ["jobNotFound", "scheduleNotFound"] },
+  },
+  listRuns: {
+    method: "GET",
+    path: "/v1/jobs/{jobId}/runs",
+    summary: "List the active runs of a job",
+    responses: { 200: returns(array(jobRunSchema, "The active runs.")) },
+    errors: { 404: ["jobNotFound"] },
+  },
+  startRun: {
+    method: "POST",
+    path: "/v1/jobs/{jobId}/runs",
+    summary: "Start a run of a job",
+    responses: { 201: returns(jobRunSchema, "The new run.") },
+    errors: { 404: ["jobNotFound"], 409: ["conflict"] },
+  },
+  getRun: {
+    method: "GET",
+    path: "/v1/jobs/{jobId}/runs/{runId}",
+    summary: "Get an active run",
+    responses: { 200: returns(jobRunSchema) },
+    errors: { 404: ["jobNotFound", "runNotFound"] },
+  },
+  stopRun: {
+    method: "POST",
+    path: "/v1/jobs/{jobId}/runs/{runId}/actions/stop",
+    summary: "Stop a run",
+    responses: { 200: returns(jobRunSchema, "The run that is being stopped.") },
+    errors: { 404: ["jobNotFound", "runNotFound"] },
+  },
+  explainJob: {
+    method: "GET",
+    path: "/v1/jobs/{jobId}/explain",
+    summary: "Explain why a job is waiting or has failed, and when it runs next",
+    responses: { 200: returns(appExplanationSchema) },
+    errors: { 404: ["jobNotFound"] },
+  },
+  getJobQueue: {
+    method: "GET",
+    path: "/v1/queue",
+    summary: "List the job runs that wait for an offer",
+    responses: { 200: returns(array(jobQueueItemSchema, "The waiting runs, by job.")) },
+  },
+  createScheduledJob: {
+    method: "POST",
+    path: "/v0/scheduled-jobs",
+    summary: "Create a job with its schedules",
+    query: { dryRun },
+    body: json(jobFields),
+    responses: jobCreated,
+    errors: { ...invalidDefinition, 409: ["alreadyExists"] },
+  },
+  putScheduledJob: {
+    method: "PUT",
+    path: "/v0/scheduled-jobs/{jobId}",
+    summary: "Update a job and its schedules",
+    query: { dryRun, mayCreate: boolean("Creates the job if it does not exist. Mesolite only.").default(false) },
+    body: json(jobFields),
+    responses: { ...jobCreated, ...jobUpdated },
+    errors: { ...invalidDefinition, 404: ["jobNotFound"] },
+  },
+} satisfies Record<string, Operation>;
+
+const file = string("The content of the file.", { format: "binary" });
+const uploadForm = object({ file }, "A form with the file.");
+const upload = { "multipart/form-data": uploadForm, "application/octet-stream": file };
+const uploaded: Operation["responses"] = {
+  200: { description: "The artifact was replaced.", headers: ["Location"] },
+  201: { description: "The artifact was created.", headers: ["Location"] },
+};
+const uploadErrors: Errors = { 404: ["featureDisabled"], 409: ["conflict"], 507: ["diskFull"] };
+const artifactErrors: Errors = { 404: ["artifactNotFound", "featureDisabled"] };
+const fileQuery = {
+  path: string("The path on the agent."),
+  offset: integer("For `read`: the first byte. With -1, only the file size is returned.").optional(),
+  length: integer("For `read`: the maximum number of bytes.").optional(),
+};
+const agentFiles = {
+  200: {
+    description: "The agent's response. Errors of the agent are passed on unchanged, as text.",
+    content: { ...json(unknown("A directory listing, or a part of a file.")), "*/*": file },
+  },
+};
+const agentFileErrors: Errors = { 404: ["agentNotFound", "notFound"] };
+const redirect: Operation["responses"] = { 302: { description: "A redirect.", headers: ["Location"] } };
+
+const server = {
+  streamEvents: {
+    method: "GET",
+    path: "/v2/events",
+    summary: "Stream events; requires Accept: text/event-stream",
+    query: {
+      event_type: array(string(), "Only events of these types. Job events are sent only if they are listed here.").optional(),
+    },
+    responses: {
+      200: {
+        description: "Server-sent events. The `data` of each is an `Event` as JSON. Send `Last-Event-ID` to resume a stream.",
+        content: { "text/event-stream": string() },
+      },
+    },
+    errors: { 405: ["methodNotAllowed"] },
+  },
+  listRecentEvents: {
+    method: "GET",
+    path: "/v2/events/recent",
+    summary: "List recent events",
+    responses: { 200: returns(array(eventSchema, "Up to 1,000 events since the leader was elected, oldest first.")) },
+  },
+  getLogLevel: { method: "GET", path: "/logging", summary: "Get the log level", responses: { 200: returns(logLevelsSchema) } },
+  setLogLevel: {
+    method: "POST",
+    path: "/logging",
+    summary: "Change the log level",
+    body: json(logLevelChangeSchema),
+    responses: { 200: returns(logLevelsSchema) },
+    errors: { 422: ["validationFailed"] },
+  },
+  uploadArtifact: {
+    method: "POST",
+    path: "/v2/artifacts",
+    summary: "Upload an artifact under its file name",
+    body: { "multipart/form-data": uploadForm },
+    responses: uploaded,
+    errors: uploadErrors,
+  },
+  postArtifact: {
+    method: "POST",
+    path: "/v2/artifacts/{path}",
+    summary: "Upload an artifact",
+    body: upload,
+    responses: uploaded,
+    errors: uploadErrors,
+  },
+  putArtifact: {
+    method: "PUT",
+    path: "/v2/artifacts/{path}",
+    summary: "Upload an artifact",
+    body: upload,
+    responses: uploaded,
+    errors: uploadErrors,
+  },
+  getArtifact: {
+    method: "GET",
+    path: "/v2/artifacts/{path}",
+    summary: "Download an artifact",
+    responses: { 200: { description: "The file.", content: { "application/octet-stream": file } } },
+    errors: artifactErrors,
+  },
+  deleteArtifact: {
+    method: "DELETE",
+    path: "/v2/artifacts/{path}",
+    summary: "Delete an artifact",
+    responses: { 200: { description: "The artifact was deleted." } },
+    errors: artifactErrors,
+  },
+  getAgentFiles: {
+    method: "GET",
+    path: "/agents/{agentId}/files/{operation}",
+    summary: "Browse or read a sandbox through Marathon",
+    query: fileQuery,
+    responses: agentFiles,
+    errors: agentFileErrors,
+  },
+  getAgentStatistics: {
+    method: "GET",
+    path: "/agents/{agentId}/monitor/statistics",
+    summary: "Get the resource usage of an agent's tasks through Marathon",
+    responses: { 200: returns(array(record(unknown()), "The response of the agent's `/monitor/statistics`.")) },
+    errors: { 404: ["agentNotFound"] },
+  },
+  getAgentFilesForUi: {
+    method: "GET",
+    path: "/ui/agents/{agentId}/files/{operation}",
+    summary: "Browse or read a sandbox, at the path that the web UI uses",
+    query: fileQuery,
+    responses: agentFiles,
+    errors: agentFileErrors,
+  },
+  redirectRoot: { method: "GET", path: "/", summary: "Redirect to the web UI", responses: redirect },
+  redirectUi: { method: "GET", path: "/ui", summary: "Redirect to the web UI", responses: redirect },
+  getUiFile: {
+    method: "GET",
+    path: "/ui/{path}",
+    summary: "Get a file of the web UI",
+    responses: {
+      200: { description: "The file.", content: { "*/*": file } },
+      304: { description: "The cached copy is current." },
+    },
+    errors: { 404: ["notFound"] },
+  },
+  redirectHelp: { method: "GET", path: "/help", summary: "Redirect to this document", responses: redirect },
+} satisfies Record<string, Operation>;
+
+export type CoreOperationId = keyof typeof core;
+export type ServerOperationId = keyof typeof server;
+
+/** The routes that Marathon's state machine serves. Order matters: the first route that matches a request serves it. */
+export const coreOperations: Readonly<Record<CoreOperationId, Operation>> = core;
+
+/** The routes that need IO, which the server handles itself. They are matched first. */
+export const serverOperations: Readonly<Record<ServerOperationId, Operation>> = server;
+
+export const operations: Readonly<Record<CoreOperationId | ServerOperationId, Operation>> = { ...server, ...core };

@@ -1,0 +1,28 @@
+/** Secrets. No response contains a value. */
+import { timestamp } from "./definition-parts.ts";
+import { array, type Infer, type Input, object, string } from "./schema.ts";
+
+export const secretValueSchema = object(
+  { value: string("The value as text.").optional(), base64: string("The value as Base64, for binary data.").optional() },
+  "The value of a secret, from 1 byte to 64 KiB. Set either `value` or `base64`.",
+).named("Secret");
+
+export const secretSchema = object(
+  {
+    name: string("The name of the secret."),
+    changedAt: timestamp("The time at which the value was last set."),
+    apps: array(string(), "The apps and pods that use the secret."),
+    jobs: array(string(), "The jobs that use the secret."),
+    problem: string("Present if Marathon cannot decrypt the secret because it was encrypted with another key.").optional(),
+  },
+  "A stored secret, without its value.",
+).named("Secret");
+
+export const secretListSchema = object(
+  { secrets: array(secretSchema, "The secrets, sorted by name.") },
+  "A list of secrets.",
+).named("SecretList");
+
+export type SecretInput = Input<typeof secretValueSchema>;
+export type Secret = Infer<typeof secretSchema>;
+export type SecretList = Infer<typeof secretListSchema>;

@@ -1,0 +1,98 @@
+/** Information about the Marathon server itself, and its error responses. */
+import { deploymentRefs } from "./apps.ts";
+import { type ErrorCode, errorCodes } from "./errors.ts";
+import { array, boolean, enumOf, type Infer, number, object, record, string, union, unknown } from "./schema.ts";
+
+const violation = object(
+  {
+    path: string("The path of the field. `/` is the document, and `/a(0)/b` is field `b` of the first element of `a`."),
+    errors: array(string(), "Messages, or Marathon's codes such as `error.path.missing`."),
+  },
+  "The problems of one field.",
+).named("Violation");
+
+export const errorSchema = object(
+  {
+    message: string("A message for people. Its wording may change."),
+    details: union([string(), array(violation)], "The position of a JSON syntax error, or the invalid fields.").optional(),
+    deployments: deploymentRefs.describe("The deployments that lock the apps.").optional(),
+    code: enumOf(
+      Object.keys(errorCodes) as ErrorCode[],
+      `A stable code for programs. Later releases may add codes.\n\n${Object.entries(errorCodes)
+        .map(([code, meaning]) => `- \`${code}\`: ${meaning}`)
+        .join("\n")}`,
+    ),
+  },
+  "An error response.",
+).named("Problem");
+
+export const messageSchema = object({ message: string("A confirmation.") }, "A confirmation.").named("Message");
+
+const leader = string("The `host:port` of the leading Marathon.");
+
+export const leaderSchema = object({ leader }, "The current leader.").named("Leader");
+
+export const infoSchema = object(
+  {
+    name: string("The framework name."),
+    version: string("The version of Marathon whose API this server implements."),
+    buildref: string("The build of the server."),
+    elected: boolean("Always true, because the leader serves this request."),
+    leader,
+    frameworkId: string("The Mesos framework ID. Absent until Marathon has registered.").optional(),
+    marathon_config: record(unknown(), "The main flags. Empty if the caller may not view the configuration."),
+    zookeeper_config: record(unknown(), "The ZooKeeper flags. Empty if the caller may not view the configuration."),
+    http_config: record(unknown(), "The HTTP flags. Empty if the caller may not view the configuration."),
+    groupsWithoutPolicy: array(
+      string(),
+      "Groups that ACLs let users change and that no app policy covers. Mesolite only.",
+    ).optional(),
+  },
+  "The version and configuration of Marathon.",
+).named("Info");
+
+export const metronomeInfoSchema = object(
+  {
+    version: string("The version of Metronome whose API this server implements."),
+    libVersion: string("The version of Marathon whose API this server implements."),
+    config: record(
+      unknown(),
+      "The settings that Metronome and Marathon share. Empty if the caller may not view the configuration.",
+    ),
+  },
+  "The version and configuration in Metronome's format.",
+).named("MetronomeInfo");
+
+export const pluginListSchema = object({ plugins: array(unknown(), "Always empty.") }, "The loaded plugins.").named("PluginList");
+
+export const metricsSchema = object(
+  {
+    version: string("The version of the Dropwizard metrics format."),
+    gauges: record(object({ value: number("The current value.") }), "Gauges by name."),
+    counters: record(object({ count: number("The total so far.") }), "Counters by name."),
+    histograms: record(unknown(), "Always empty."),
+    meters: record(unknown(), "Always empty."),
+    timers: record(unknown(), "Always empty."),
+  },
+  "Metrics in the format of Marathon 1.7 and later.",
+).named("Metrics");
+
+export const logLevelsSchema = object({ ROOT: string("The current log level.") }, "The log level.").named("LogLevels");
+
+export const logLevelChangeSchema = object(
+  {
+    level: enumOf(["trace", "debug", "info", "warn", "error"], "The new log level. `trace` is the same as `debug`."),
+    durationSeconds: number("The time after which the previous level is restored.").optional("until Marathon exits"),
+  },
+  "A change of the log level.",
+).named("LogLevelChange");
+
+export type Violation = Infer<typeof violation>;
+export type ApiError = Infer<typeof errorSchema>;
+export type Message = Infer<typeof messageSchema>;
+export type Leader = Infer<typeof leaderSchema>;
+export type Info = Infer<typeof infoSchema>;
+export type MetronomeInfo = Infer<typeof metronomeInfoSchema>;
+export type PluginList = Infer<typeof pluginListSchema>;
+export type Metrics = Infer<typeof metricsSchema>;
+export type LogLevels = Infer<typeof logLevelsSchema>;

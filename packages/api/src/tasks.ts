@@ -1,0 +1,169 @@
+/** Tasks, persistent volumes and the state of instances, as responses show them. */
+import { timestamp } from "./definition-parts.ts";
+import { array, boolean, enumOf, type Infer, type Input, integer, number, object, string } from "./schema.ts";
+
+export const conditionSchema = enumOf(
+  [
+    "Scheduled",
+    "Provisioned",
+    "Staging",
+    "Starting",
+    "Running",
+    "Killing",
+    "Unreachable",
+    "UnreachableInactive",
+    "Error",
+    "Failed",
+    "Finished",
+    "Killed",
+    "Gone",
+    "Dropped",
+    "Unknown",
+  ],
+  "The state of an instance. `Scheduled` means that it waits for an offer.",
+).named("Condition");
+
+export const taskState = string("The Mesos task state, such as `TASK_RUNNING`.");
+
+export const localVolume = object(
+  {
+    runSpecId: string("The ID of the app or pod."),
+    containerPath: string("The path in the container."),
+    uuid: string("The ID of the volume."),
+    persistenceId: string("The Mesos persistence ID."),
+  },
+  "A persistent volume of an instance.",
+).named("LocalVolume");
+
+export const ipAddresses = array(
+  object({ ipAddress: string("The address."), protocol: string("`IPv4` or `IPv6`.") }),
+  "The IP addresses of the task.",
+);
+
+const healthCheckResult = object(
+  {
+    alive: boolean("Whether the last check passed."),
+    consecutiveFailures: integer("The number of failures since the last success."),
+    firstSuccess: timestamp("The time of the first success.").optional(),
+    instanceId: string("The ID of the instance."),
+    lastSuccess: timestamp("The time of the last success.").optional(),
+    lastFailure: timestamp("The time of the last failure.").optional(),
+    lastFailureCause: string("The reason for the last failure.").optional(),
+  },
+  "The result of one health check for one task.",
+).named("HealthCheckResult");
+
+const checkResult = object(
+  {
+    http: object({ statusCode: integer("The HTTP status.").optional() }, "The result of an HTTP check.").optional(),
+    tcp: object({ succeeded: boolean("Whether the connection succeeded.").optional() }, "The result of a TCP check.").optional(),
+    command: object({ exitCode: integer("The exit status.").optional() }, "The result of a command check.").optional(),
+  },
+  "The last result of the app's `check`.",
+);
+
+export const taskSchema = object(
+  {
+    ipAddresses,
+    stagedAt: timestamp("The launch time. Absent after the task has terminated.").optional(),
+    state: taskState,
+    ports: array(integer(), "The host ports, in the order of the definition. Empty after the task has terminated."),
+    startedAt: timestamp("The time at which the task began running.").optional(),
+    version: string("The app version that the task runs. Absent after the task has terminated.").optional(),
+    id: string("The task ID."),
+    appId: string("The ID of the app."),
+    slaveId: string("The ID of the agent.").optional(),
+    host: string("The host name of the agent."),
+    region: string("The region of the agent.").optional(),
+    zone: string("The zone of the agent.").optional(),
+    role: string("The Mesos role of the task's resources."),
+    healthCheckResults: array(healthCheckResult, "One result for each health check that has run."),
+    checkResult: checkResult.optional(),
+    heldBack: string("The agent's message if it throttles the task. Mesolite only.").optional(),
+    servicePorts: array(integer(), "The service ports of the app."),
+    localVolumes: array(localVolume, "The persistent volumes of the instance."),
+  },
+  "A task of an app.",
+).named("Task");
+
+export const taskListSchema = object({ tasks: array(taskSchema, "The tasks.") }, "A list of tasks.").named("TaskList");
+
+export const killedTaskSchema = object(
+  { task: taskSchema.describe("The task before it was killed. Absent if the instance has no task.").optional() },
+  "A task that is being killed.",
+).named("KilledTask");
+
+export const taskIdsSchema = object({ ids: array(string(), "Task IDs or instance IDs.") }, "The tasks to kill.").named("TaskIds");
+
+export const taskFailureSchema = object(
+  {
+    appId: string("The ID of the app or pod."),
+    host: string("The host name of the agent."),
+    message: string("The message of the task's last status update."),
+    state: taskState,
+    taskId: string("The task ID."),
+    timestamp: timestamp("The time of the failure."),
+    version: string("The version that the task ran."),
+    slaveId: string("The ID of the agent.").optional(),
+    startedAt: timestamp("The start time. Only for pods.").optional(),
+  },
+  "The most recent task failure.",
+).named("TaskFailure");
+
+export const readinessCheckResults = array(
+  object(
+    {
+      name: string("The name of the readiness check."),
+      ready: boolean("Whether the task has passed the check."),
+      lastResponse: object(
+        { status: integer("The HTTP status."), contentType: string("The content type."), body: string("The body.") },
+        "The last response, if the check sets `preserveLastResponse`.",
+      ).optional(),
+      taskId: string("The task ID.").optional(),
+    },
+    "The result of a readiness check for one task.",
+  ).named("ReadinessCheckResult"),
+  "The results of readiness checks. They exist only during a deployment.",
+);
+
+const volumeSchema = object(
+  {
+    id: string("The ID of the volume."),
+    persistenceId: string("The Mesos persistence ID, which is the name of the directory on the agent."),
+    appId: string("The app or pod that owns the volume, or owned it last."),
+    instanceId: string("The instance that owns the volume, or owned it last."),
+    containerPath: string("The path in the container."),
+    sizeMiB: number(
+      "The size. For a volume that an older release retained, it is absent until the agent has reported it.",
+    ).optional(),
+    role: string("The role of the reservation."),
+    agentId: string("The ID of the agent."),
+    host: string("The host name of the agent."),
+    state: enumOf(
+      ["in-use", "suspended", "retained", "deleting", "missing"],
+      "`in-use`: its instance runs or is about to. `suspended`: its app was scaled down. `retained`: it has no owner. `deleting`: it was deleted and is not destroyed yet. `missing`: the agent does not have it.",
+    ),
+    retainedAt: timestamp("The time at which the volume lost its owner.").optional(),
+    retainedBecause: enumOf(["appRemoved", "restored", "imported", "discovered"], "Why the volume has no owner.").optional(),
+  },
+  "A persistent volume.",
+).named("Volume");
+
+export const volumeListSchema = object({ volumes: array(volumeSchema, "The volumes.") }, "A list of persistent volumes.").named(
+  "VolumeList",
+);
+
+export const volumeResponseSchema = object({ volume: volumeSchema }, "One persistent volume.").named("VolumeResponse");
+
+export type Condition = Infer<typeof conditionSchema>;
+export type LocalVolume = Infer<typeof localVolume>;
+export type HealthCheckResult = Infer<typeof healthCheckResult>;
+export type Task = Infer<typeof taskSchema>;
+export type TaskList = Infer<typeof taskListSchema>;
+export type KilledTask = Infer<typeof killedTaskSchema>;
+export type TaskIds = Input<typeof taskIdsSchema>;
+export type TaskFailure = Infer<typeof taskFailureSchema>;
+export type ReadinessCheckResult = Infer<typeof readinessCheckResults>[number];
+export type Volume = Infer<typeof volumeSchema>;
+export type VolumeList = Infer<typeof volumeListSchema>;
+export type VolumeResponse = Infer<typeof volumeResponseSchema>;
