@@ -180,6 +180,11 @@ export interface ContainerSpec extends ContainerResources, WithSecrets {
   readonly uris: readonly FetchUri[];
 }
 
+/** Returns all volumes of a container: those of the task's resources and those of its Docker settings. */
+export function volumesOf({ volumes, docker }: ContainerSpec): readonly ContainerVolume[] {
+  return [...volumes, ...(docker?.volumes ?? [])];
+}
+
 /** What runs because somebody called the agent for it: a container, or a session in one. */
 export interface CalledContainer {
   readonly containerId: string;

@@ -16,9 +16,9 @@ test("one that outgrows its disk is ended, in its sandbox or outside; one that f
   });
   const world = dockerWorld(engine.socket);
   const disk = new DiskWatch({ intervalMs: 1000, enforce: true, log: () => {} });
-  const maker = await world.make({ disk, pidsLimit: 30 });
+  const maker = await world.make({ isolation: "cgroups/pids,disk/du", disk, pidsLimit: 30 });
   try {
-    expect(await maker.missingWall()).toBeUndefined();
+    expect(await maker.canLimitProcesses()).toBe(true);
     await maker.recover([]);
     const exits = new Map<string, ContainerExited>();
     maker.onExit((exited) => exits.set(exited.containerId, exited));

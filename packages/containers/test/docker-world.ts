@@ -8,16 +8,22 @@ import { docker, importShellImage } from "../../../tests/docker/image.ts";
 import { engineSocket } from "../../../tests/support/needs.ts";
 import type { Behaviour, ContractHarness } from "../src/contract/cases.ts";
 import { DockerContainerizer, type DockerContainerizerOptions } from "../src/docker/docker-containerizer.ts";
+import type { Isolator } from "../src/isolators/isolator.ts";
+import { chooseIsolators, type IsolatorParts } from "../src/isolators/table.ts";
 import { startLaunching } from "../src/process/launching.ts";
 import { ownerTag } from "../src/process/script-runner.ts";
 
 /** Of this process: it is removed in the end, and other files may still need theirs. */
 export const shellImage = `mesolite-test/shell:${randomUUID()}`;
 
+type DockerWorldOptions = Omit<DockerContainerizerOptions, "isolators"> &
+  Pick<IsolatorParts, "enableCfs" | "pidsLimit" | "disk"> & { readonly isolation: string };
+
 export interface DockerWorld extends ContractHarness {
   readonly directory: string;
   readonly log: string[];
-  make(overrides?: Partial<DockerContainerizerOptions>): Promise<DockerContainerizer>;
+  /** @param more isolators in addition to those of the table */
+  make(overrides?: Partial<DockerWorldOptions>, more?: readonly Isolator[]): Promise<DockerContainerizer>;
   command(value: string, more?: Partial<ContainerSpec>, docker?: Partial<DockerSpec>): ContainerSpec;
   /** Names of this world's containers at the engine, running or not. */
   names(): readonly string[];
@@ -70,7 +76,7 @@ export function dockerWorld(socketPath = engineSocket): DockerWorld {
     names,
     hasSandboxes: true,
     patienceMs: 50_000,
-    async make(overrides = {}) {
+    async make(overrides = {}, more = []) {
       const launching = startLaunching({
         ...base,
         fetcher: { cacheDir: join(directory, "fetch"), cacheBytes: 1e6, stallTimeoutMs: 5000 },
@@ -80,13 +86,14 @@ export function dockerWorld(socketPath = engineSocket): DockerWorld {
         socketPath,
         sandboxDirectory: "/mnt/mesos/sandbox",
         enableCfs: false,
-        cgroupsHierarchy: "/sys/fs/cgroup",
+        pidsLimit: 100,
         switchUser: false,
         removeDelayMs: 0,
         killOrphans: true,
         ...overrides,
       };
-      const maker = new DockerContainerizer(options, launching);
+      const chosen = chooseIsolators(options.isolation, { ...options, containerizer: "docker", runner: launching.runner });
+      const maker = new DockerContainerizer({ ...options, isolators: [...chosen, ...more] }, launching);
       const close = maker.close.bind(maker);
       return Object.assign(maker, { close: () => close().then(launching.close) });
     },

@@ -71,10 +71,12 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       const docker = dockerMaker();
       makers.docker = docker;
       log.info(`Docker Engine ${await docker.checkEngine()} answers at ${options.docker.socket}`);
-      const missing = await docker.missingWall();
-      if (missing !== undefined && options.isolation.isolation !== undefined)
-        throw new Error(`--isolation=${options.isolation.isolation}: ${missing}; leave out cgroups/pids`);
-      if (missing !== undefined) log.warn(missing);
+      const { isolation, usual } = options.isolation;
+      if (wantedControllers(isolation ?? usual).includes("pids") && !(await docker.canLimitProcesses())) {
+        const problem = "the Docker Engine cannot limit processes, because its cgroups have no pids controller";
+        if (isolation !== undefined) throw new Error(`--isolation=${isolation}: ${problem}; remove cgroups/pids`);
+        log.warn(problem);
+      }
     }
   } catch (error) {
     await composeContainerizers(makers).close();
@@ -101,15 +103,11 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     const { socket, config, sandboxDirectory, removeDelayMs, killOrphans } = options.docker;
     const dockerConfig = config === undefined ? {} : { dockerConfig: dockerConfigOf(config) };
     // The engine limits for whoever may ask it, also where this process can't write cgroups.
-    const { isolation = options.isolation.usual } = options.isolation;
-    const walls = {
-      enableCfs,
-      disk,
-      cgroupsHierarchy: options.isolation.hierarchy,
-      ...(wantedControllers(isolation).includes("pids") && { pidsLimit }),
-    };
+    const { isolation = options.isolation.usual, hierarchy } = options.isolation;
+    const parts = { hierarchy, enableCfs, pidsLimit, disk, shares, runner: launching.runner };
+    const isolators = chooseIsolators(isolation, { ...parts, containerizer: "docker" });
     return new DockerContainerizer(
-      { ...shared, ...dockerConfig, ...walls, socketPath: socket, sandboxDirectory, switchUser, removeDelayMs, killOrphans },
+      { ...shared, ...dockerConfig, isolators, socketPath: socket, sandboxDirectory, switchUser, removeDelayMs, killOrphans },
       launching,
     );
   }

@@ -3,7 +3,7 @@
  * before the container is created, and a user name can be resolved only afterwards, so there are two steps.
  */
 import { relative } from "node:path";
-import { type ContainerSpec, type ContainerVolume, ok, type Result } from "@mesolite/base";
+import { type ContainerSpec, type ContainerVolume, ok, type Result, volumesOf } from "@mesolite/base";
 import { shareDirectory } from "../sandbox/access-group.ts";
 import { makeBelow, type Owner, withDirectory } from "../sandbox/directory-handle.ts";
 import { allowTraversal, ownVolumes, persistentDirectory, shareVolumes } from "../sandbox/persistent-volumes.ts";
@@ -63,10 +63,6 @@ async function makeSources(sandboxDir: string, volumes: readonly ContainerVolume
     // The source may be a file. Other problems are reported by the engine.
     if (base !== undefined) await makeBelow(base, relative(base, source).split("/"), owner, 0o755).catch(() => undefined);
   }
-}
-
-function volumesOf({ volumes, docker }: ContainerSpec): readonly ContainerVolume[] {
-  return [...volumes, ...(docker?.volumes ?? [])];
 }
 
 function nameOf(user: string): string {

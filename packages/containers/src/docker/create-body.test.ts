@@ -2,21 +2,32 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { type ContainerSpec, dockerContainerName, type DockerSpec } from "@mesolite/base";
+import { type ContainerResources, type ContainerSpec, dockerContainerName, type DockerSpec } from "@mesolite/base";
 import { nginx, nginxContainer } from "../../test/nginx.ts";
+import { updateLimits } from "../isolators/isolator.ts";
+import { chooseIsolators, type IsolatorParts } from "../isolators/table.ts";
+import { emptyPlan, type Limits } from "../launch-plan.ts";
+import { applyPlan, updateBody } from "./apply-plan.ts";
 import { parseContainerName } from "./container-name.ts";
-import { createBody, updateBody, limitEngineLog } from "./create-body.ts";
+import { createBody, limitEngineLog } from "./create-body.ts";
 import { parseImageName } from "./image-name.ts";
 import { registryAuth } from "./registry-auth.ts";
 import { applyRunOptions, type ContainerBody } from "./run-options.ts";
 
-const settings = { sandboxDirectory: "/mnt/mesos/sandbox", enableCfs: false, ownerTag: "tag" };
+const settings = { sandboxDirectory: "/mnt/mesos/sandbox", ownerTag: "tag" };
 const spec: ContainerSpec = { ...nginxContainer, environment: { A: "1" } };
 const { containerId } = spec;
 
-function bodyOf(more: Partial<ContainerSpec> = {}, dockerMore: Partial<DockerSpec> = {}): ContainerBody {
+const isolators = chooseIsolators(undefined, { containerizer: "docker", enableCfs: false } as IsolatorParts);
+
+function limitsOf(resources: ContainerResources): Limits {
+  return updateLimits(isolators, containerId, resources);
+}
+
+function bodyOf(more: Partial<ContainerSpec> = {}, dockerMore: Partial<DockerSpec> = {}, limits: Limits = {}): ContainerBody {
   const body = createBody({ ...spec, ...more }, { ...nginx, ...dockerMore }, settings);
   if (!body.ok) throw new Error(body.error);
+  applyPlan(body.value, { ...emptyPlan, limits: { ...limitsOf({ ...spec, ...more }), ...limits } });
   return body.value;
 }
 
@@ -40,10 +51,9 @@ describe("createBody", () => {
   });
 
   test("as many processes as the agent allows, unless a parameter says otherwise", () => {
-    const limited = (parameters: DockerSpec["parameters"]) =>
-      createBody(spec, { ...nginx, parameters }, { ...settings, pidsLimit: 30 });
-    expect(limited([])).toMatchObject({ value: { HostConfig: { PidsLimit: 30 } } });
-    expect(limited([{ key: "pids-limit", value: "9" }])).toMatchObject({ value: { HostConfig: { PidsLimit: 9 } } });
+    const limited = (parameters: DockerSpec["parameters"]) => bodyOf({}, { parameters }, { pids: 30 }).HostConfig;
+    expect(limited([])).toMatchObject({ PidsLimit: 30 });
+    expect(limited([{ key: "pids-limit", value: "9" }])).toMatchObject({ PidsLimit: 9 });
   });
 
   test.each([
@@ -373,13 +383,13 @@ test("an entry that holds no credentials is none: `docker login` leaves one besi
 test("a change of limits keeps the amount of swap, and takes back a limit of CPU that is no more", () => {
   const MiB = 2 ** 20;
   const now = { Memory: 64 * MiB, MemorySwap: 128 * MiB, CpuQuota: 50_000 };
-  expect(updateBody({ cpus: 1, memMiB: 96 }, now, false)).toEqual({
+  expect(updateBody(limitsOf({ cpus: 1, memMiB: 96 }), now)).toEqual({
     CpuShares: 1024,
     Memory: 96 * MiB,
     MemorySwap: 160 * MiB,
     CpuQuota: -1,
   });
-  expect(updateBody({ cpus: 1, memMiB: 96, memLimitMiB: Infinity }, { MemorySwap: -1 }, false)).toEqual({
+  expect(updateBody(limitsOf({ cpus: 1, memMiB: 96, memLimitMiB: Infinity }), { MemorySwap: -1 })).toEqual({
     CpuShares: 1024,
     MemoryReservation: 96 * MiB,
   });

@@ -5,15 +5,12 @@ import {
   must,
   ok,
   type ContainerCommand,
-  type ContainerResources,
   type ContainerSpec,
   type ContainerVolume,
   type DockerSpec,
   type Result,
 } from "@mesolite/base";
 import { resolve } from "node:path";
-import { cfsPeriodUs, cpuQuotaUs, cpuShares } from "../isolators/cpu/cpu-isolator.ts";
-import { memoryBytes } from "../isolators/memory/memory-isolator.ts";
 import { holderImage, holderProgram } from "./holder-image.ts";
 import { parseImageName } from "./image-name.ts";
 import { applyRunOptions, type ContainerBody } from "./run-options.ts";
@@ -21,9 +18,6 @@ import { applyRunOptions, type ContainerBody } from "./run-options.ts";
 export interface DockerSettings {
   /** Where the sandbox appears in containers (`--sandbox_directory`). */
   readonly sandboxDirectory: string;
-  readonly enableCfs: boolean;
-  /** How many processes and threads a container may have; undefined: as many as the engine lets it. */
-  readonly pidsLimit?: number | undefined;
   /** Marks the containers of this agent. */
   readonly ownerTag: string;
 }
@@ -50,8 +44,6 @@ export function createBody(spec: ContainerSpec, docker: DockerSpec, settings: Do
       Privileged: docker.privileged,
       Binds: [],
       PortBindings: {},
-      ...limitFields(spec, settings.enableCfs),
-      ...(settings.pidsLimit !== undefined && { PidsLimit: settings.pidsLimit }),
     },
   };
   addBind(body, { source: spec.sandboxDir, target: settings.sandboxDirectory });
@@ -96,38 +88,6 @@ function commandFields(command: ContainerCommand): Pick<ContainerBody, "Cmd" | "
     case "none":
       return { Entrypoint: [holderProgram] };
   }
-}
-
-function limitFields(resources: ContainerResources, enableCfs: boolean): Record<string, number> {
-  const { cpus, cpuLimit, memMiB, memLimitMiB } = resources;
-  const hard = memLimitMiB ?? memMiB;
-  const quotaUs = cpuQuotaUs(cpuLimit ?? (enableCfs ? cpus : undefined));
-  return {
-    CpuShares: cpuShares(cpus),
-    ...(quotaUs !== undefined && { CpuPeriod: cfsPeriodUs, CpuQuota: quotaUs }),
-    ...(hard !== Infinity && { Memory: memoryBytes(hard) }),
-    ...(memLimitMiB !== undefined && { MemoryReservation: memoryBytes(memMiB) }),
-  };
-}
-
-/**
- * For `POST /containers/{id}/update`, where 0 or a missing field means "as it is": a memory limit can change, and not go away.
- * @param now as the engine describes the container
- */
-export function updateBody(
-  resources: ContainerResources,
-  now: { readonly Memory?: number; readonly MemorySwap?: number; readonly CpuQuota?: number },
-  enableCfs: boolean,
-): Record<string, number> {
-  const limits = limitFields(resources, enableCfs);
-  const { Memory = 0, MemorySwap = 0, CpuQuota = 0 } = now;
-  const swap = MemorySwap > 0 ? MemorySwap - Memory : undefined;
-  return {
-    ...limits,
-    // The engine's limit is one for memory and swap together: as much swap as before.
-    ...(limits["Memory"] !== undefined && swap !== undefined && { MemorySwap: limits["Memory"] + swap }),
-    ...(limits["CpuQuota"] === undefined && CpuQuota > 0 && { CpuQuota: -1 }),
-  };
 }
 
 /** As a bind, for which the engine makes a missing directory; a path with a colon only a mount can say, and whoever launches makes it. */

@@ -25,6 +25,8 @@ export interface DockerContainer {
   /** "own" has addresses, or none where Docker was told so; "unknown" until the engine has described the container. */
   network: "unknown" | "host" | "own";
   addresses: readonly string[];
+  /** The addresses of its launch plan, which the engine does not know. */
+  plannedAddresses: readonly string[];
   /** Of its main process, as this machine sees it. */
   pid?: number;
   /** Checks were answered only in the container's own network lately. */
@@ -58,6 +60,7 @@ export function newDockerContainer(
     stopSignal: "SIGTERM",
     network: "unknown",
     addresses: [],
+    plannedAddresses: [],
     isTerminal: false,
     cancel: new AbortController(),
     exited,
@@ -71,22 +74,10 @@ export function learnFrom(container: DockerContainer, answer: InspectAnswer): vo
   container.stopSignal = answer.Config.StopSignal || "SIGTERM";
   container.network = answer.HostConfig.NetworkMode === "host" ? "host" : "own";
   const isShared = answer.HostConfig.NetworkMode?.startsWith("container:") === true;
-  container.addresses = isShared ? (container.around?.addresses ?? []) : addressesOf(answer);
+  const assigned = isShared ? (container.around?.addresses ?? []) : addressesOf(answer);
+  container.addresses = [...new Set([...container.plannedAddresses, ...assigned])];
   container.isTerminal = answer.Config.Tty === true;
   if (answer.State.Pid > 0) container.pid = answer.State.Pid;
-}
-
-/**
- * Where a check's host is found from outside: loopback means the container's own, where it has a network of its own.
- * @returns undefined: nowhere, for it has no address. Loopback would be the machine's, and somebody else's service.
- */
-export function hostSeenFromOutside(
-  { network, addresses }: Pick<DockerContainer, "network" | "addresses">,
-  host: string,
-): string | undefined {
-  const isV6 = host === "::1";
-  if (network === "host" || (!isV6 && host !== "localhost" && !host.startsWith("127."))) return host;
-  return addresses.find((address) => address.includes(":") === isV6) ?? addresses[0];
 }
 
 function addressesOf(answer: InspectAnswer): readonly string[] {

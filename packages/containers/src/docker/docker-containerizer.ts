@@ -25,29 +25,28 @@ import type {
   LaunchProgress,
 } from "../port.ts";
 import { ContainerNews } from "../container-news.ts";
-import { hardCpuLimit } from "../isolators/cpu/cpu-isolator.ts";
-import type { DiskWatch } from "../isolators/disk/disk-watch.ts";
 import { within } from "../deadline.ts";
+import { type Isolator, measureUsage, updateLimits } from "../isolators/isolator.ts";
 import type { TaskLogs } from "../logs/task-logs.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import { OpenSessions } from "../sessions/open-sessions.ts";
 import type { Session, SessionOutput, TerminalInput } from "../sessions/session.ts";
 import type { Launching } from "../process/launching.ts";
 import { ownerTag } from "../process/script-runner.ts";
-import { sandboxUser } from "../process/system-user.ts";
-import { updateBody } from "./create-body.ts";
+import { updateBody } from "./apply-plan.ts";
 import { type DockerContainer, learnFrom, newDockerContainer } from "./docker-container.ts";
 import { DockerFiles } from "./docker-files.ts";
+import { DockerIsolation } from "./docker-isolation.ts";
 import { type DockerLaunchDependencies, launchDocker } from "./docker-launch.ts";
 import { probeByExec } from "./docker-probe.ts";
 import { isOver, memoryLimitationOf, signalContainer, untilEnded } from "./docker-end.ts";
-import { findMissing, inspect, type KnownContainer, listMesosContainers, voidCreated } from "./docker-recovery.ts";
+import { inspect } from "./docker-recovery.ts";
 import { openDockerSession, openDockerTerminal } from "./docker-session.ts";
 import { type StatsAnswer, usageFrom, withNested } from "./docker-usage.ts";
-import { DockerWalls } from "./docker-walls.ts";
 import { Engine } from "./engine.ts";
 import { probeNetwork } from "./network-probe.ts";
 import { ImagePuller } from "./pull.ts";
+import { recoverContainers } from "./recover-containers.ts";
 import type { DockerConfig } from "./registry-auth.ts";
 import { RemoveLater } from "./remove-later.ts";
 import { readHomeConfig } from "./sandbox-config.ts";
@@ -61,13 +60,8 @@ export interface DockerContainerizerOptions {
   readonly dockerConfig?: DockerConfig;
   /** `--sandbox_directory` */
   readonly sandboxDirectory: string;
-  readonly enableCfs: boolean;
-  /** See `DockerSettings`. */
-  readonly pidsLimit?: number | undefined;
-  /** Undefined: nobody measures disk use. */
-  readonly disk?: DiskWatch | undefined;
-  /** `--cgroups_hierarchy` */
-  readonly cgroupsHierarchy: string;
+  /** See `chooseIsolators`. */
+  readonly isolators: readonly Isolator[];
   readonly switchUser: boolean;
   /** `--docker_remove_delay` */
   readonly removeDelayMs: number;
@@ -86,7 +80,7 @@ export class DockerContainerizer implements Containerizer {
   readonly #logs: TaskLogs;
   readonly #removeLater: RemoveLater;
   readonly #parts: DockerLaunchDependencies;
-  readonly #walls: DockerWalls;
+  readonly #isolation: DockerIsolation;
   readonly #containers = new Map<string, DockerContainer>();
   readonly #sessions = new OpenSessions();
   readonly #news = new ContainerNews();
@@ -102,12 +96,10 @@ export class DockerContainerizer implements Containerizer {
     this.#files = new DockerFiles(options.runtimeDir, tag);
     this.#logs = launching.logs;
     this.#removeLater = new RemoveLater(this.#engine, options.removeDelayMs, options.log);
-    const { disk, pidsLimit, cgroupsHierarchy: hierarchy } = options;
-    this.#walls = new DockerWalls({
+    this.#isolation = new DockerIsolation({
       engine: this.#engine,
-      disk,
-      hierarchy,
-      pidsLimit,
+      isolators: options.isolators,
+      log: options.log,
       onHeldBack: (held) => this.#news.tellHeldBack(held),
       onLimit: (containerId) => void this.kill(containerId, "SIGKILL"),
     });
@@ -121,12 +113,8 @@ export class DockerContainerizer implements Containerizer {
       puller: new ImagePuller(this.#engine, () => (dockerConfig ? { config: dockerConfig } : readHomeConfig())),
       files: this.#files,
       launching,
-      settings: {
-        sandboxDirectory: options.sandboxDirectory,
-        enableCfs: options.enableCfs,
-        pidsLimit: options.pidsLimit,
-        ownerTag: tag,
-      },
+      isolators: options.isolators,
+      settings: { sandboxDirectory: options.sandboxDirectory, ownerTag: tag },
       switchUser: options.switchUser && process.getuid?.() === 0,
     };
   }
@@ -136,11 +124,9 @@ export class DockerContainerizer implements Containerizer {
     return (await this.#engine.call<{ Version: string }>({ method: "GET", path: "/version" })).Version;
   }
 
-  /** @returns why --isolation can't hold for its containers; undefined: it can. @throws EngineError */
-  async missingWall(): Promise<string | undefined> {
-    if (this.#options.pidsLimit === undefined) return undefined;
-    const { PidsLimit = true } = await this.#engine.call<{ PidsLimit?: boolean }>({ method: "GET", path: "/info" });
-    return PidsLimit ? undefined : "the Docker Engine can't limit processes here: its cgroups have no pids controller";
+  /** Returns false if the engine's cgroups have no pids controller. @throws EngineError */
+  async canLimitProcesses(): Promise<boolean> {
+    return (await this.#engine.call<{ PidsLimit?: boolean }>({ method: "GET", path: "/info" })).PidsLimit ?? true;
   }
 
   onExit(listener: (exited: ContainerExited) => void): () => void {
@@ -172,11 +158,13 @@ export class DockerContainerizer implements Containerizer {
       await this.#logs.remove(spec.containerId);
       // The engine may have started it and failed to say so. One that hangs does not hold up the news.
       await Promise.race([this.#removeLater.addNow(container.name), sleep(removalTimeoutMs, undefined, { ref: false })]);
+      await this.#isolation.release(spec.containerId);
       this.#containers.delete(spec.containerId);
       this.#endEmpty(around);
       return failed(launched.error);
     }
-    this.#watch(spec, container);
+    this.#isolation.started(spec, container);
+    this.#watch(container);
     return launched.value;
   }
 
@@ -228,9 +216,10 @@ export class DockerContainerizer implements Containerizer {
     if (container?.phase !== "running") return;
     const { engineId } = container;
     try {
+      const limits = updateLimits(this.#options.isolators, containerId, resources);
       const now = await inspect(this.#engine, engineId);
       if (!now) return;
-      const body = updateBody(resources, now.HostConfig, this.#options.enableCfs);
+      const body = updateBody(limits, now.HostConfig);
       await this.#engine.call({ method: "POST", path: `/containers/${engineId}/update`, body });
       container.cpus = resources.cpus;
       container.cpuLimit = resources.cpuLimit;
@@ -241,17 +230,19 @@ export class DockerContainerizer implements Containerizer {
   }
 
   /** @throws EngineError when no engine answers: without it nothing can be said about any container, and an agent must not start. */
-  async recover(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>> {
-    await this.#parts.launching.runner.clearTools();
-    const known = await listMesosContainers(this.#engine, this.#parts.settings.ownerTag);
-    const wanted = new Set(specs.map((spec) => spec.containerId));
-    const recovered = new Map<string, RecoveredContainer>();
-    // A nested one is nothing without the one around it.
-    for (const spec of specs.toSorted((a, b) => Number(a.parent !== undefined) - Number(b.parent !== undefined)))
-      recovered.set(spec.containerId, await this.#recoverOne(spec, known.get(spec.containerId)));
-    for (const one of known.values()) if (!wanted.has(one.containerId)) await this.#endOrphan(one);
-    for (const id of this.#files.list()) if (!wanted.has(id)) await this.#removeFiles(id);
-    return recovered;
+  recover(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>> {
+    return recoverContainers(specs, {
+      ...this.#parts,
+      containers: this.#containers,
+      removeLater: this.#removeLater,
+      killOrphans: this.#options.killOrphans,
+      adopt: async (spec, container) => {
+        await this.#isolation.recover(spec, container);
+        this.#watch(container);
+      },
+      release: (containerId) => this.#release(containerId),
+      log: this.#options.log,
+    });
   }
 
   async destroy(containerId: string): Promise<void> {
@@ -262,7 +253,7 @@ export class DockerContainerizer implements Containerizer {
       await this.kill(containerId, "SIGKILL");
       if (container.phase !== "launching") await Promise.race([container.exited, sleep(10_000, undefined, { ref: false })]);
     }
-    await this.#removeFiles(containerId);
+    await this.#release(containerId);
     this.#containers.delete(containerId);
     if (container && container.phase !== "launching") await this.#removeLater.add(container.engineId, Date.now());
   }
@@ -276,15 +267,12 @@ export class DockerContainerizer implements Containerizer {
     const stats = await this.#engine
       .call<StatsAnswer>({ method: "GET", path: `/containers/${container.engineId}/stats`, query })
       .catch(() => undefined);
-    const { disk, enableCfs } = this.#options;
-    return (
-      stats && {
-        timestampMs: Date.now(),
-        ...hardCpuLimit(container, enableCfs),
-        ...withNested(usageFrom(stats), await ofNested),
-        ...disk?.usage(containerId),
-      }
-    );
+    if (!stats) return undefined;
+    // The engine's figures take precedence: they include the traffic between containers of this machine.
+    return {
+      ...(await measureUsage(this.#options.isolators, { containerId, cpus: container.cpus, cpuLimit: container.cpuLimit })),
+      ...withNested(usageFrom(stats), await ofNested),
+    };
   }
 
   async runProbe(containerId: string, probe: CheckProbe, timeoutMs: number): Promise<CheckResult> {
@@ -332,37 +320,20 @@ export class DockerContainerizer implements Containerizer {
     this.#news.close();
     await this.#sessions.close();
     this.#removeLater.close();
-    this.#walls.close();
+    this.#isolation.close();
     for (const container of this.#containers.values()) if (container.phase === "launching") container.cancel.abort();
   }
 
-  #watch(spec: ContainerSpec, container: DockerContainer): void {
+  #watch(container: DockerContainer): void {
     container.phase = "running";
-    this.#walls.watch(spec, container);
     void this.#awaitEnd(container).catch((error: Error) =>
       this.#options.log(`Docker container ${container.name}: ${error.message}`),
     );
   }
 
-  /** Hands a container to the log writer that an earlier release or Apache Mesos has started. */
-  async #adoptOutput(spec: ContainerSpec, { engineId, isTerminal, isHolder }: DockerContainer): Promise<void> {
-    const { containerId, sandboxDir } = spec;
-    if (isHolder || this.#logs.has(containerId)) return;
-    try {
-      const user = await sandboxUser(spec.user, this.#parts.switchUser);
-      // The earlier agent did not validate the task's variables. If they are invalid, the agent's settings apply.
-      const rotation = [spec, { ...spec, environment: {} }].map((one) => this.#logs.rotationOf(one)).find((one) => one.ok);
-      const copied = this.#files.copiedByEarlierRelease(containerId, sandboxDir);
-      const source = { socketPath: this.#parts.socketPath, container: engineId, isTerminal, isAdopted: true, copied };
-      await this.#logs.add(spec, user.ok ? user.value : undefined, rotation?.value.value ?? null, source);
-      void this.#logs.open(containerId);
-    } catch (error) {
-      this.#options.log(`cannot copy the output of container ${containerId} into its sandbox: ${(error as Error).message}`);
-    }
-  }
-
-  async #removeFiles(containerId: string): Promise<void> {
+  async #release(containerId: string): Promise<void> {
     await this.#logs.remove(containerId);
+    await this.#isolation.release(containerId);
     this.#files.remove(containerId);
   }
 
@@ -382,53 +353,10 @@ export class DockerContainerizer implements Containerizer {
     await this.#logs.flush(containerId);
     await this.#sessions.close(containerId);
     const exit = answer ? ({ kind: "exited", code: answer.State.ExitCode } as const) : ({ kind: "unknown" } as const);
-    const limitation = this.#walls.leave(containerId) ?? (answer && memoryLimitationOf(answer));
+    const limitation = this.#isolation.exited(containerId) ?? (answer && memoryLimitationOf(answer));
     this.#news.tellExit({ containerId, exit, ...(limitation && { limitation }) });
     container.reportExit();
     this.#endEmpty(container.around);
-  }
-
-  async #recoverOne(spec: ContainerSpec, known: KnownContainer | undefined): Promise<RecoveredContainer> {
-    if (!known) return { kind: findMissing(spec, this.#files) };
-    const around = spec.parent === undefined ? undefined : this.#containers.get(spec.parent);
-    const container = newDockerContainer(spec, around, known.name);
-    const { answer } = known;
-    learnFrom(container, answer);
-    this.#files.create(spec.containerId);
-    if (answer.State.Running || answer.State.Status === "restarting") {
-      await this.#adoptOutput(spec, container);
-      this.#containers.set(spec.containerId, container);
-      this.#watch(spec, container);
-      return { kind: "running", ...(answer.State.Pid > 0 && { pid: answer.State.Pid }) };
-    }
-    if (answer.State.Status === "created" && (await voidCreated(this.#engine, known))) return { kind: "neverStarted" };
-    return this.#recoverEnded(spec, container);
-  }
-
-  async #recoverEnded(spec: ContainerSpec, container: DockerContainer): Promise<RecoveredContainer> {
-    const answer = await inspect(this.#engine, container.name);
-    if (!answer) return { kind: "gone" };
-    await this.#adoptOutput(spec, container);
-    this.#containers.set(spec.containerId, container);
-    if (answer.State.Running) {
-      this.#watch(spec, container);
-      return { kind: "running", pid: answer.State.Pid };
-    }
-    container.phase = "ended";
-    await this.#logs.flush(spec.containerId);
-    const limitation = memoryLimitationOf(answer);
-    return { kind: "exited", exit: { kind: "exited", code: answer.State.ExitCode }, ...(limitation && { limitation }) };
-  }
-
-  async #endOrphan({ containerId, name, answer }: KnownContainer): Promise<void> {
-    if (answer.State.Running) {
-      if (!this.#options.killOrphans) return;
-      this.#options.log(`Docker container ${name} is unknown to this agent; killing it (--docker_kill_orphans)`);
-      await signalContainer(this.#engine, name, "SIGKILL").catch(() => undefined);
-    }
-    await this.#removeFiles(containerId);
-    const endedMs = answer.State.Running ? Date.now() : Date.parse(answer.State.FinishedAt);
-    await this.#removeLater.add(name, Number.isFinite(endedMs) && endedMs > 0 ? endedMs : Date.now());
   }
 }
 

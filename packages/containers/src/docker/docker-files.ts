@@ -38,6 +38,16 @@ export class DockerFiles {
     }
   }
 
+  /** Saves the addresses of the launch plan. Most containers have none, and no such file. */
+  writeAddresses(containerId: string, addresses: readonly string[]): void {
+    if (addresses.length > 0) writeFileSync(`${this.#root}/${containerId}/addresses`, addresses.join("\n"));
+  }
+
+  readAddresses(containerId: string): readonly string[] {
+    const file = `${this.#root}/${containerId}/addresses`;
+    return existsSync(file) ? readFileSync(file, "utf8").split("\n") : [];
+  }
+
   /** The engine may have started it. */
   markStarting(containerId: string): void {
     writeFileSync(`${this.#root}/${containerId}/starting`, "");

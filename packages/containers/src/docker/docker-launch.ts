@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { promisify } from "node:util";
 import { type ContainerSpec, err, ok, oneLine, type Result } from "@mesolite/base";
 import { unlessAborted, within } from "../deadline.ts";
+import { type Isolator, planLaunch } from "../isolators/isolator.ts";
 import type { LaunchOutcome, LaunchProgress } from "../port.ts";
 import type { Launching } from "../process/launching.ts";
 import { systemPath } from "../process/system-program.ts";
@@ -13,6 +14,7 @@ import { createSandbox, openLogs } from "../sandbox/create-sandbox.ts";
 import { closeVolumes } from "../sandbox/persistent-volumes.ts";
 import { makeSharedVolumes } from "../sandbox/shared-volumes.ts";
 import { linkTask } from "../sandbox/task-link.ts";
+import { applyPlan } from "./apply-plan.ts";
 import { handOverToContainer, shareWithContainer } from "./container-access.ts";
 import { createBody, limitEngineLog, type DockerSettings } from "./create-body.ts";
 import { type DockerContainer, learnFrom } from "./docker-container.ts";
@@ -36,6 +38,7 @@ export interface DockerLaunchDependencies {
   readonly puller: ImagePuller;
   readonly files: DockerFiles;
   readonly launching: Launching;
+  readonly isolators: readonly Isolator[];
   readonly settings: DockerSettings;
   /** `--switch_user`, and this process may: for the sandbox and the fetches. */
   readonly switchUser: boolean;
@@ -73,6 +76,12 @@ export async function launchDocker(
   for (const warning of rotation.value.warnings) addLine(spec.sandboxDir, warning);
   const shared = await makeSharedVolumes(spec.sandboxDir, spec.docker.volumes, user.value);
   if (!shared.ok) return shared;
+  const plan = await planLaunch(parts.isolators, { spec, sandbox, user: user.value, signal });
+  if (!plan.ok) return plan;
+  const applied = applyPlan(body.value, plan.value);
+  if (!applied.ok) return applied;
+  container.plannedAddresses = plan.value.addresses;
+  parts.files.writeAddresses(spec.containerId, plan.value.addresses);
   const onUri = (uri: string) => progress({ kind: "fetching", uri });
   const fetched = await parts.launching.fetcher.fetch({
     containerId: spec.containerId,

@@ -10,7 +10,8 @@ import { within } from "../deadline.ts";
 import { probeHttp, probeTcp, probeText } from "../probe/network-probes.ts";
 import type { ScriptRunner } from "../process/script-runner.ts";
 import { systemProgram } from "../process/system-program.ts";
-import { type DockerContainer, hostSeenFromOutside } from "./docker-container.ts";
+import { hostSeenFromOutside } from "../probe/probe-host.ts";
+import type { DockerContainer } from "./docker-container.ts";
 
 type NetworkProbe = Exclude<CheckProbe, { kind: "command" }>;
 

@@ -1,45 +1,111 @@
 /**
- * The port between a process container's life and one thing that it is kept apart by, limited in, or measured by. One folder each, and a
- * row in `table.ts`, which --isolation chooses from. An isolator implements what it has a part in.
+ * An isolator separates, limits or measures one aspect of a container, under both containerizers. Each has a directory here and a row in
+ * `table.ts`, from which --isolation selects. It changes a launch by returning a part of the launch plan. All methods are optional.
  */
-import type { ContainerResources, ContainerSpec, ContainerUsage, Limitation, Result } from "@mesolite/base";
+import {
+  type ContainerResources,
+  type ContainerSpec,
+  type ContainerUsage,
+  type Limitation,
+  ok,
+  type Result,
+} from "@mesolite/base";
+import { emptyPlan, extendPlan, type LaunchPlan, type Limits } from "../launch-plan.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
 
-/** A container that is about to be started: its sandbox exists, and its cgroup where there are cgroups. */
+/** A container that is about to start. Its sandbox exists, and so does the cgroup of a process container. */
 export interface PreparedContainer {
   readonly spec: ContainerSpec;
   readonly sandbox: Sandbox;
-  /** Undefined: the agent's own. */
+  /** The owner of the sandbox. Undefined: the agent's user. */
   readonly user: SystemUser | undefined;
   /** Aborts when the launch is cancelled. */
   readonly signal: AbortSignal;
+}
+
+export interface RunningContainer {
+  /** The host pid of the main process or its supervisor, if there is one. */
+  readonly pid?: number | undefined;
+  /** Only containers with an image have one. `onLimit` kills the container without waiting for the next poll. */
+  readonly writableLayer?: { readonly bytes: () => Promise<number>; readonly onLimit: (limitation: Limitation) => void };
 }
 
 export interface MeasuredContainer {
   readonly containerId: string;
   readonly cpus: number;
   readonly cpuLimit?: number | undefined;
-  /** Host pids of its processes, and of those nested in it. Costs a look at every process of the machine where there are no cgroups. */
-  pids(): Promise<readonly number[]>;
+  /** Returns the host pids of a process container and its nested containers. Without cgroups, this scans all processes of the machine. */
+  readonly pids?: () => Promise<readonly number[]>;
 }
 
 export interface Isolator {
-  /** Once per launch, before anything is fetched. An error sentence fails the launch; so does what is thrown. */
-  prepare?(container: PreparedContainer): Promise<Result<void>> | Result<void>;
-  /** What a running container may use has changed. */
-  update?(containerId: string, resources: ContainerResources): void;
-  /** Asked every 2 s and at the end: whether the container met a limit, for which it is then killed. Cheap. */
+  /** Called once per launch, before anything is fetched. An error or an exception fails the launch. */
+  prepare?(container: PreparedContainer): Promise<Result<Partial<LaunchPlan> | void>> | Result<Partial<LaunchPlan> | void>;
+  /** Called when the command has started. An exception is logged, and the container keeps running. */
+  started?(spec: ContainerSpec, container: RunningContainer): void;
+  /** Called when the resources of a running container change. Returns the new limits. */
+  update?(containerId: string, resources: ContainerResources): Limits | void;
+  /** Polled every 2 s, so it must be cheap. Returns the limit that the container has exceeded, for which it is then killed. */
   limitation?(containerId: string): Limitation | undefined;
-  /**
-   * Asked as often as `limitation`: what a container that goes on was refused, as a sentence for its framework and its sandbox. Each time
-   * something new, and rarely.
-   */
+  /** Polled with `limitation`. Returns a notice for the framework and the sandbox if the container was throttled. Notices must be rare. */
   news?(containerId: string): string | undefined;
-  /** Its part of the container's statistics. */
+  /** Returns this isolator's part of the container's statistics. */
   usage?(container: MeasuredContainer): Promise<Partial<ContainerUsage>> | Partial<ContainerUsage>;
-  /** The container and all its processes are gone. Also for launches that failed, and for ids that were never prepared. */
+  /** Called when all processes of the container are gone. Also called for failed launches, and for ids that were never prepared. */
   release?(containerId: string): Promise<void> | void;
-  /** A container that ran on while the agent was restarted; the update of its resources may have been lost with the agent. */
-  recover?(spec: ContainerSpec): Promise<void> | void;
+  /**
+   * Called instead of `prepare` and `started` for a container that survived an agent restart. Returns its limits, because an update may have
+   * been lost in the restart. Docker containers keep the limits that the engine has stored.
+   */
+  recover?(spec: ContainerSpec, container: RunningContainer): Promise<Limits | void> | Limits | void;
+}
+
+/** Calls `prepare` of each isolator in order, and merges the results. */
+export async function planLaunch(isolators: readonly Isolator[], container: PreparedContainer): Promise<Result<LaunchPlan>> {
+  let plan = emptyPlan;
+  for (const isolator of isolators) {
+    const part = await isolator.prepare?.(container);
+    if (part?.ok === false) return part;
+    if (!part?.value) continue;
+    const extended = extendPlan(plan, part.value);
+    if (!extended.ok) return extended;
+    plan = extended.value;
+  }
+  return ok(plan);
+}
+
+export function notifyStarted(
+  isolators: readonly Isolator[],
+  spec: ContainerSpec,
+  container: RunningContainer,
+  log: (message: string) => void,
+): void {
+  for (const isolator of isolators) {
+    try {
+      isolator.started?.(spec, container);
+    } catch (error) {
+      log(`an isolator failed after container ${spec.containerId} started: ${(error as Error).message}`);
+    }
+  }
+}
+
+export function updateLimits(isolators: readonly Isolator[], containerId: string, resources: ContainerResources): Limits {
+  return isolators.reduce<Limits>((limits, isolator) => Object.assign(limits, isolator.update?.(containerId, resources)), {});
+}
+
+export async function recoverLimits(
+  isolators: readonly Isolator[],
+  spec: ContainerSpec,
+  container: RunningContainer,
+): Promise<Limits> {
+  const limits: Limits = {};
+  for (const isolator of isolators) Object.assign(limits, await isolator.recover?.(spec, container));
+  return limits;
+}
+
+export async function measureUsage(isolators: readonly Isolator[], container: MeasuredContainer): Promise<ContainerUsage> {
+  const usage: ContainerUsage = { timestampMs: Date.now() };
+  for (const isolator of isolators) Object.assign(usage, await isolator.usage?.(container));
+  return usage;
 }

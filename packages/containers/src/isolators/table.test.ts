@@ -4,8 +4,9 @@ import { processWorld } from "../../test/process-world.ts";
 import { cgroupsV1 } from "../cgroup/cgroup-v1.ts";
 import { cgroupsV2 } from "../cgroup/cgroup-v2.ts";
 import type { Cgroups } from "../cgroup/cgroups.ts";
+import { applyPlan } from "../process/apply-plan.ts";
 import type { ScriptRunner } from "../process/script-runner.ts";
-import type { Isolator, PreparedContainer } from "./isolator.ts";
+import { type Isolator, planLaunch, type PreparedContainer } from "./isolator.ts";
 import { chooseIsolators, idleIsolators, wantedControllers } from "./table.ts";
 
 test("each name that does nothing here is told, those that do something are not", () => {
@@ -55,8 +56,9 @@ test.each([
 ])("%s: where there are cgroups, cpu and memory are limited", async (_version, make, written) => {
   const { tree, files } = fakeTree();
   const container = { spec: { containerId: "c1", volumes: [], ...limits } } as unknown as PreparedContainer;
-  for (const isolator of chosen(make(roots, tree)))
-    expect((await isolator.prepare?.(container)) ?? { ok: true }).toMatchObject({ ok: true });
+  const cgroups = make(roots, tree);
+  const plan = await planLaunch(chosen(cgroups), container);
+  expect(plan.ok && applyPlan(plan.value, container.spec, cgroups)).toMatchObject({ ok: true });
   expect(Object.fromEntries(files)).toEqual(written);
 });
 

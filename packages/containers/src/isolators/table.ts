@@ -1,22 +1,27 @@
 /** Which names of --isolation do something, and what. The names are the original's, old ones included. */
+import type { ContainerSpec } from "@mesolite/base";
 import type { Cgroups, WantedController } from "../cgroup/cgroups.ts";
 import type { ScriptRunner } from "../process/script-runner.ts";
 import { blkioIsolator } from "./blkio/blkio-isolator.ts";
 import { cpuIsolator } from "./cpu/cpu-isolator.ts";
-import { diskIsolator } from "./disk/disk-isolator.ts";
+import { diskIsolator, dockerDiskIsolator } from "./disk/disk-isolator.ts";
 import type { DiskWatch } from "./disk/disk-watch.ts";
 import { filesystemIsolator } from "./filesystem/filesystem-isolator.ts";
 import type { Isolator } from "./isolator.ts";
 import { memoryIsolator } from "./memory/memory-isolator.ts";
-import { networkIsolator } from "./network/network-isolator.ts";
+import { dockerNetworkIsolator, networkIsolator } from "./network/network-isolator.ts";
 import type { LinkShares } from "./network/link-shares.ts";
 import { pidsIsolator } from "./pids/pids-isolator.ts";
 import { processesIsolator } from "./processes/processes-isolator.ts";
 
 /** What isolators are made of. */
 export interface IsolatorParts {
-  /** Undefined: this machine has none for us, or --isolation wants none. */
-  readonly cgroups: Cgroups | undefined;
+  /** Each containerizer has its own instance of every isolator. The default is "mesos". */
+  readonly containerizer?: ContainerSpec["containerizer"];
+  /** The cgroups of process containers. Undefined for Docker, and if cgroups are unavailable or --isolation names none. */
+  readonly cgroups?: Cgroups | undefined;
+  /** `--cgroups_hierarchy` */
+  readonly hierarchy?: string;
   /** `--cgroups_enable_cfs` */
   readonly enableCfs: boolean;
   /** `--cgroups_pids_limit` as a number. */
@@ -36,7 +41,7 @@ interface Row {
   readonly always?: true;
   /** What its cgroups need beside cpu and memory. */
   readonly controller?: WantedController;
-  /** Undefined: it can't work on this machine. */
+  /** Returns undefined if the isolator does not apply to this machine or containerizer. */
   readonly make: (parts: IsolatorParts) => Isolator | undefined;
 }
 
@@ -50,15 +55,24 @@ export function measuresDisk(isolation: string | undefined): boolean {
 /** What shares out the machine's link. The original's isolator with this aim has containers in namespaces, with ports of their own. */
 const linkIsolator = ["network/bandwidth", "network/port_mapping"];
 
-/** In the order in which they prepare a container. Wherever there are cgroups, both of their limits hold. */
+/** In the order in which they prepare a container. CPU and memory are limited wherever that is possible. */
 const table: readonly Row[] = [
-  { names: ["filesystem/posix"], always: true, make: ({ runner }) => filesystemIsolator(runner) },
+  // The engine mounts the volumes of a Docker container.
+  {
+    names: ["filesystem/posix"],
+    always: true,
+    make: (parts) => (isDocker(parts) ? undefined : filesystemIsolator(parts.runner)),
+  },
   {
     names: ["cgroups/cpu", "cgroups/all", "cgroups"],
     always: true,
-    make: ({ cgroups, enableCfs }) => cgroups && cpuIsolator(cgroups, enableCfs),
+    make: (parts) => (canLimit(parts) ? cpuIsolator(parts.cgroups, parts.enableCfs) : undefined),
   },
-  { names: ["cgroups/mem", "cgroups/all", "cgroups"], always: true, make: ({ cgroups }) => cgroups && memoryIsolator(cgroups) },
+  {
+    names: ["cgroups/mem", "cgroups/all", "cgroups"],
+    always: true,
+    make: (parts) => (canLimit(parts) ? memoryIsolator(parts.cgroups) : undefined),
+  },
   {
     names: ["cgroups/blkio", "cgroups/all"],
     controller: "blkio",
@@ -67,18 +81,28 @@ const table: readonly Row[] = [
   {
     names: ["cgroups/pids", "cgroups/all"],
     controller: "pids",
-    make: ({ cgroups, pidsLimit }) => cgroups && pidsIsolator(cgroups, pidsLimit),
+    make: (parts) => (canLimit(parts) ? pidsIsolator(parts.cgroups, parts.pidsLimit, parts.hierarchy) : undefined),
   },
-  // Each container that asks for it has it: see `linux-words.ts`.
+  // These apply to every container that requests them: see `linux-words.ts`.
   { names: ["linux/capabilities", "posix/rlimits"], always: true, make: () => undefined },
-  { names: [...diskNames], make: ({ disk }) => disk && diskIsolator(disk) },
+  { names: diskNames, make: (parts) => parts.disk && (isDocker(parts) ? dockerDiskIsolator : diskIsolator)(parts.disk) },
   { names: ["posix/cpu", "posix/mem", "posix", "process"], always: true, make: ({ cgroups }) => processesIsolator(cgroups) },
   {
     names: linkIsolator,
     controller: "net_cls",
-    make: ({ cgroups, shares }) => cgroups && shares && networkIsolator(cgroups, shares),
+    make: ({ containerizer, cgroups, shares }) =>
+      shares && (containerizer === "docker" ? dockerNetworkIsolator(shares) : cgroups && networkIsolator(cgroups, shares)),
   },
 ];
+
+function isDocker({ containerizer }: IsolatorParts): boolean {
+  return containerizer === "docker";
+}
+
+/** The Docker Engine applies limits even if the agent cannot write to cgroups. */
+function canLimit(parts: IsolatorParts): boolean {
+  return isDocker(parts) || parts.cgroups !== undefined;
+}
 
 /** @param isolation the flag's text; undefined when it was not given */
 export function chooseIsolators(isolation: string | undefined, parts: IsolatorParts): readonly Isolator[] {

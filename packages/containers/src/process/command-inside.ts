@@ -5,16 +5,19 @@ import type { Cgroups } from "../cgroup/cgroups.ts";
 import { within } from "../deadline.ts";
 import type { LogPipes } from "../logs/writer-protocol.ts";
 import { commandResult, lateCommand } from "../probe/command-result.ts";
+import { probeHttp, probeTcp } from "../probe/network-probes.ts";
+import { hostSeenFromOutside } from "../probe/probe-host.ts";
 import type { ProcessPlace } from "../sessions/process-session.ts";
+import type { ProcessPlan } from "./apply-plan.ts";
 import { unrunnable } from "./launch-script.ts";
 import type { ProcessContainer } from "./process-container.ts";
 import type { ScriptRunner } from "./script-runner.ts";
 
 /** They have its rights, see what it sees, count against its limits, and end with it. */
 export function placeIn(container: ProcessContainer, runner: ScriptRunner, cgroups: Cgroups | undefined): ProcessPlace {
-  const { containerId, user, readOnly, linux, pid } = container;
+  const { containerId, user, readOnly, linux, plan, pid } = container;
   const joins = cgroups?.pids(containerId) ? cgroups.joins(containerId) : [];
-  return { runner, user, joins, readOnly, linux, beside: pid };
+  return { runner, user, joins, readOnly, linux, plan, beside: pid };
 }
 
 /** @param pipes the FIFOs of a container whose output goes through the log writer */
@@ -24,7 +27,8 @@ export async function probeByCommand(
   timeoutMs: number,
   pipes?: LogPipes,
 ): Promise<CheckResult> {
-  const { command, environment, secretVariables, sandboxDir, keepsOutput } = probe;
+  const { command, secretVariables, sandboxDir, keepsOutput } = probe;
+  const environment = { ...place.plan?.env, ...probe.environment };
   if (!isRunnable(command)) return { kind: "failed", message: "a check needs a command of its own" };
   const refused = unrunnable({ command, environment, secretVariables, user: place.user });
   if (refused) return { kind: "failed", message: refused };
@@ -34,4 +38,16 @@ export async function probeByCommand(
   const outcome = await within(timeoutMs, (signal) => runner.runTool(tool, signal));
   if (outcome.kind === "aborted") return lateCommand(timeoutMs);
   return commandResult(outcome.status, outcome.said);
+}
+
+export async function probeByNetwork(
+  plan: ProcessPlan | undefined,
+  probe: Exclude<CheckProbe, { kind: "command" }>,
+  timeoutMs: number,
+): Promise<CheckResult> {
+  const hasOwnNetwork = plan !== undefined && (plan.namespaces.network !== undefined || plan.addresses.length > 0);
+  const host = hasOwnNetwork ? hostSeenFromOutside({ network: "own", addresses: plan.addresses }, probe.host) : probe.host;
+  if (host === undefined)
+    return { kind: "failed", message: "the container has its own network namespace, but no IP address to check" };
+  return probe.kind === "http" ? probeHttp({ ...probe, host }, timeoutMs) : probeTcp({ ...probe, host }, timeoutMs);
 }

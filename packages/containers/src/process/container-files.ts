@@ -7,6 +7,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSyn
 import { rm, rmdir } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isOutOfSpace } from "@mesolite/base";
+import type { ProcessPlan } from "./apply-plan.ts";
 import { heldEnd, heldRecord, type LaunchRecord, parseRecord, voidRecord } from "./record.ts";
 import { throwShortage } from "./shortage.ts";
 import { claim } from "./script-runner.ts";
@@ -84,6 +85,17 @@ export class ContainerFiles {
     const file = `${this.directory(containerId)}/environment.${launch}`;
     writeFileSync(file, text, { flag: "wx", mode: 0o600 });
     return file;
+  }
+
+  /** Saves the plan for the checks and sessions after an agent restart. Most containers have no such file. */
+  writePlan(containerId: string, launch: string, plan: ProcessPlan): void {
+    writeFileSync(`${this.directory(containerId)}/plan.${launch}`, JSON.stringify(plan), { mode: 0o600 });
+  }
+
+  /** Only for a container that has started: the file of another one may be incomplete. */
+  readPlan(containerId: string, launch: string): ProcessPlan | undefined {
+    const text = readText(`${this.directory(containerId)}/plan.${launch}`);
+    return text === undefined ? undefined : (JSON.parse(text) as ProcessPlan);
   }
 
   /** True: the launch had not started and now never will. */

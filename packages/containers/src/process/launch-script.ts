@@ -8,6 +8,7 @@
 import { defaultPath, type Environment, type LinuxSettings, type RunnableCommand, type WithSecrets } from "@mesolite/base";
 import type { LogPipes } from "../logs/writer-protocol.ts";
 import type { SystemUser } from "./system-user.ts";
+import type { ProcessPlan } from "./apply-plan.ts";
 import { execLimitProblem } from "./exec-limits.ts";
 import { linuxWords } from "./linux-words.ts";
 import { inOwnPlace } from "./own-place.ts";
@@ -40,6 +41,7 @@ export interface LaunchScript extends CommandText {
   readonly joins: readonly string[];
   /** See `OwnPlace`. */
   readonly readOnly: readonly string[];
+  readonly plan?: ProcessPlan | undefined;
   /** A FIFO to make, from which the command reads what is typed, whoever types: it never ends. */
   readonly typedFile?: string | undefined;
   /** `cgroup.procs` files of what only keeps it from ending with the agent's unit: see `executorsSlice`. */
@@ -64,7 +66,7 @@ export function launchScript(script: LaunchScript): string {
     `exec 2>> ${record}`,
   ];
   return [
-    ...inOwnPlace({ readOnly: script.readOnly, ipc: script.linux?.ipc }, claim, fail("mount")),
+    ...inOwnPlace({ readOnly: script.readOnly, ipc: script.linux?.ipc, plan: script.plan }, claim, fail("mount")),
     // Caught, not ignored: an ignored signal would stay ignored in the task. The supervisor must outlive a SIGTERM to its session.
     "trap : HUP INT QUIT TERM USR1 USR2 ALRM PIPE",
     ...(pipes?.open ?? []),

@@ -1,6 +1,7 @@
 /** What the process containerizer keeps in memory about one container. */
 import type { ContainerSpec, LinuxSettings, Limitation } from "@mesolite/base";
 import type { ContainerSignal } from "../port.ts";
+import type { ProcessPlan } from "./apply-plan.ts";
 import { readOnlyDirectories } from "./own-place.ts";
 import type { SystemUser } from "./system-user.ts";
 
@@ -15,6 +16,8 @@ export interface ProcessContainer {
   /** Directories that its processes can't write to. */
   readonly readOnly: readonly string[];
   readonly linux: LinuxSettings | undefined;
+  /** Undefined if the isolators add nothing but limits. */
+  plan: ProcessPlan | undefined;
   cpus: number;
   cpuLimit: number | undefined;
   user: SystemUser | undefined;
@@ -47,6 +50,7 @@ export function newProcessContainer(spec: ContainerSpec, launch: string): Proces
     hasTerminal: spec.terminal !== undefined,
     readOnly: readOnlyDirectories(spec.volumes),
     linux: spec.linux,
+    plan: undefined,
     nested: undefined,
     killedWith: undefined,
     cpus: spec.cpus,

@@ -18,9 +18,10 @@ import {
   err,
   ok,
 } from "@mesolite/base";
+import { changeLimits } from "../cgroup/cgroup-limits.ts";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import { ContainerNews } from "../container-news.ts";
-import type { Isolator } from "../isolators/isolator.ts";
+import { type Isolator, measureUsage, notifyStarted, recoverLimits, updateLimits } from "../isolators/isolator.ts";
 import type {
   ContainerExited,
   ContainerHeldBack,
@@ -29,13 +30,12 @@ import type {
   LaunchOutcome,
   LaunchProgress,
 } from "../port.ts";
-import { probeHttp, probeTcp } from "../probe/network-probes.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import { OpenSessions } from "../sessions/open-sessions.ts";
 import { openProcessSession } from "../sessions/process-session.ts";
 import { openProcessTerminal } from "../sessions/process-terminal.ts";
 import type { Session, TerminalInput } from "../sessions/session.ts";
-import { placeIn, probeByCommand } from "./command-inside.ts";
+import { placeIn, probeByCommand, probeByNetwork } from "./command-inside.ts";
 import { ContainerFiles } from "./container-files.ts";
 import { ContainerTree, outerFirst } from "./container-tree.ts";
 import { isSupervisor, killMembers, mayHaveSession, membersOf, signalCommand, signalMembers } from "./container-processes.ts";
@@ -136,7 +136,12 @@ export class ProcessContainerizer implements Containerizer {
       ok: false as const,
       error: error.message,
     }));
-    if (launched.ok) return { kind: "started", ...(container.pid > 0 && { pid: container.pid }) };
+    if (launched.ok) {
+      const running = container.pid > 0 ? { pid: container.pid } : {};
+      const ipAddresses = container.plan?.addresses ?? [];
+      notifyStarted(this.#options.isolators, spec, running, this.#options.log);
+      return { kind: "started", ...running, ...(ipAddresses.length > 0 && { networkInfo: { ipAddresses, labels: [] } }) };
+    }
     await removeTraces(spec.containerId, this.#traces); // A script that the helper still reads finds no place for its record, and ends.
     this.#forget(spec.containerId);
     return failed(launched.error);
@@ -174,7 +179,9 @@ export class ProcessContainerizer implements Containerizer {
     if (container?.phase !== "running") return;
     container.cpus = resources.cpus;
     container.cpuLimit = resources.cpuLimit;
-    for (const isolator of this.#options.isolators) isolator.update?.(containerId, resources);
+    const { isolators, cgroups } = this.#options;
+    const limits = updateLimits(isolators, containerId, resources);
+    if (cgroups) changeLimits(cgroups, containerId, limits);
   }
 
   async recover(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>> {
@@ -216,29 +223,12 @@ export class ProcessContainerizer implements Containerizer {
     const container = this.#containers.get(containerId);
     if (container?.phase !== "running") return undefined;
     const { cpus, cpuLimit } = container;
-    const measured = { containerId, cpus, cpuLimit, pids: () => this.#pidsIn(container) };
-    let usage: ContainerUsage = { timestampMs: Date.now() };
-    for (const isolator of this.#options.isolators) usage = { ...usage, ...(await isolator.usage?.(measured)) };
-    return usage;
+    return measureUsage(this.#options.isolators, { containerId, cpus, cpuLimit, pids: () => this.#pidsIn(container) });
   }
 
   async runProbe(containerId: string, probe: CheckProbe, timeoutMs: number): Promise<CheckResult> {
-    switch (probe.kind) {
-      case "http":
-        return probeHttp(probe, timeoutMs);
-      case "tcp":
-        return probeTcp(probe, timeoutMs);
-      case "command":
-        return this.#probeByCommand(containerId, probe, timeoutMs);
-    }
-  }
-
-  async #probeByCommand(
-    containerId: string,
-    probe: Extract<CheckProbe, { kind: "command" }>,
-    timeoutMs: number,
-  ): Promise<CheckResult> {
     const container = this.#containers.get(containerId);
+    if (probe.kind !== "command") return probeByNetwork(container?.plan, probe, timeoutMs);
     if (container?.phase !== "running") return { kind: "failed", message: "the container is not running" };
     const { logs } = this.#parts;
     const pipes = probe.keepsOutput ? logs.pipesOf(containerId) : undefined;
@@ -253,9 +243,10 @@ export class ProcessContainerizer implements Containerizer {
     const user = spec.user === undefined ? undefined : await taskUser(spec.user, this.#parts.switchUser);
     if (user?.ok === false) return user;
     const place = { ...placeIn(container, this.#runner, this.#options.cgroups), ...(user && { user: user.value }) };
-    const refused = unrunnable({ ...spec, user: place.user });
+    const session = { ...spec, environment: { ...container.plan?.env, ...spec.environment } };
+    const refused = unrunnable({ ...session, user: place.user });
     if (refused !== undefined) return err(refused);
-    const opening = openProcessSession(spec, place);
+    const opening = openProcessSession(session, place);
     return this.#sessions.open(containerId, opening, () => container.phase === "running");
   }
 
@@ -336,7 +327,10 @@ export class ProcessContainerizer implements Containerizer {
     if (user.ok) container.user = user.value && withGrantedGroups(spec, user.value);
     this.#containers.add(container);
     if (recovered.kind === "running") {
-      for (const isolator of this.#options.isolators) await isolator.recover?.(spec);
+      const { isolators, cgroups } = this.#options;
+      container.plan = this.#files.readPlan(spec.containerId, launch);
+      const limits = await recoverLimits(isolators, spec, { pid: pid > 0 ? pid : undefined });
+      if (cgroups) changeLimits(cgroups, spec.containerId, limits);
       container.phase = "running";
       return recovered;
     }

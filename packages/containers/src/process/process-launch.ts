@@ -1,9 +1,9 @@
 /** The steps from a spec to a running command. */
 import type { LimitFunction } from "p-limit";
-import { err, isRunnable, ok, type ContainerSpec, type Result } from "@mesolite/base";
+import { err, isRunnable, ok, type ContainerSpec, type Environment, type Result } from "@mesolite/base";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import type { Fetcher } from "../fetcher/fetcher.ts";
-import type { Isolator } from "../isolators/isolator.ts";
+import { type Isolator, planLaunch } from "../isolators/isolator.ts";
 import type { LogRotation } from "../logs/log-rotation.ts";
 import type { TaskLogs } from "../logs/task-logs.ts";
 import type { LaunchProgress } from "../port.ts";
@@ -11,6 +11,7 @@ import { addLine } from "../sandbox/add-line.ts";
 import { createSandbox, openLogs, type Sandbox } from "../sandbox/create-sandbox.ts";
 import { onTerminal } from "../sessions/on-terminal.ts";
 import { linkTask } from "../sandbox/task-link.ts";
+import { applyPlan } from "./apply-plan.ts";
 import { isSupervisor, killMembers } from "./container-processes.ts";
 import type { ContainerFiles } from "./container-files.ts";
 import { grantAccess } from "./grant-access.ts";
@@ -112,11 +113,21 @@ async function makePlace(
   }
   if (parent !== undefined) cgroups?.nest(containerId, parent);
   cgroups?.create(containerId);
-  for (const isolator of isolators) {
-    const prepared = await isolator.prepare?.({ spec, sandbox, user, signal: cancel });
-    if (prepared?.ok === false) return prepared;
+  const plan = await planLaunch(isolators, { spec, sandbox, user, signal: cancel });
+  const applied = plan.ok ? applyPlan(plan.value, spec, cgroups) : plan;
+  if (!applied.ok) return applied;
+  container.plan = applied.value;
+  if (container.plan) {
+    const invalid =
+      isRunnable(command) && unrunnable({ command, environment: environmentOf(spec, container), secretVariables, user });
+    if (invalid) return err(invalid);
+    files.writePlan(containerId, container.launch, container.plan);
   }
   return ok({ sandbox, user, rotation: rotation.value.value });
+}
+
+function environmentOf({ environment }: ContainerSpec, { plan }: ProcessContainer): Environment {
+  return plan ? { ...plan.env, ...environment } : environment;
 }
 
 async function start(
@@ -129,7 +140,8 @@ async function start(
 ): Promise<Result<void>> {
   if (cancel.aborted) return err(killedBefore);
   const { files, logs, cgroups } = parts;
-  const { command, containerId, environment, secretVariables, terminal } = spec;
+  const { command, containerId, secretVariables, terminal } = spec;
+  const environment = environmentOf(spec, container);
   progress({ kind: "starting" });
   if (!isRunnable(command)) {
     files.hold(containerId, container.launch);
@@ -148,6 +160,7 @@ async function start(
     joins: cgroups?.joins(containerId) ?? [],
     readOnly: container.readOnly,
     linux: container.linux,
+    plan: container.plan,
     outlivingCgroups: parts.outlivingCgroups,
     typedFile: terminal && files.typedFile(containerId),
     ...(terminal ? onTerminal({ command, environment, secretVariables }, terminal) : { command, environment }),

@@ -7,6 +7,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ProcessPlan } from "./apply-plan.ts";
 import { type CommandText, commandText, environmentText } from "./launch-script.ts";
 import { type EventPipe, openEventPipe } from "./event-pipe.ts";
 import { LaunchHelper } from "./launch-helper.ts";
@@ -18,6 +19,7 @@ export interface Tool extends CommandText {
   readonly joins?: readonly string[];
   /** See `OwnPlace`. */
   readonly readOnly?: readonly string[];
+  readonly plan?: ProcessPlan | undefined;
   /** A process of the container whose place it shares. */
   readonly beside?: number;
   /** Its output is wanted when it succeeds, too. */
@@ -267,7 +269,7 @@ function toolScript(tool: Tool, id: string, file: string, pipe: string): string 
   const claim = ["set -C", `: > ${shellQuote(`${file}.claim`)} || exit 0`, "set +C"];
   return [
     ...inOwnPlace(
-      { readOnly: tool.readOnly ?? [], ipc: tool.linux?.ipc },
+      { readOnly: tool.readOnly ?? [], ipc: tool.linux?.ipc, plan: tool.plan },
       claim,
       `echo "toolEnded ${id} 126" 1<> ${shellQuote(pipe)}; exit 1`,
       tool.beside,

@@ -13,6 +13,7 @@ import {
   type SessionSpec,
   type TerminalSize,
 } from "@mesolite/base";
+import type { ProcessPlan } from "../process/apply-plan.ts";
 import { signalCommand } from "../process/container-processes.ts";
 import { restoringWords } from "../process/launch-script.ts";
 import { killSession, type ScriptRunner, type Tool } from "../process/script-runner.ts";
@@ -36,6 +37,7 @@ export interface ProcessPlace {
   /** Directories that it can't write to. */
   readonly readOnly: readonly string[];
   readonly linux: LinuxSettings | undefined;
+  readonly plan: ProcessPlan | undefined;
   /** The container's own process. */
   readonly beside: number;
 }

@@ -1,4 +1,4 @@
-import type { ContainerSpec, ContainerVolume } from "@mesolite/base";
+import { type ContainerSpec, type ContainerVolume, volumesOf } from "@mesolite/base";
 
 /**
  * Records in the persistent volumes of a group's container whether containers of other users read or write them.
@@ -20,8 +20,4 @@ export function withOtherUsers(spec: ContainerSpec, group: readonly ContainerSpe
 /** The user of an image is unknown until the image has been pulled, so each image counts as a user of its own. */
 function identityOf({ user, docker }: ContainerSpec): string | undefined {
   return docker ? (docker.user ?? `image ${docker.image}`) : user;
-}
-
-function volumesOf({ volumes, docker }: ContainerSpec): readonly ContainerVolume[] {
-  return [...volumes, ...(docker?.volumes ?? [])];
 }

@@ -3,8 +3,8 @@
  * scheduler knows shares, and a limit where the operator sets one; with version 1 the kernel does not know whose a write is that it delayed.
  */
 import { type ContainerResources, ok } from "@mesolite/base";
+import { cpuWeight } from "../../cgroup/cgroup-limits.ts";
 import type { Cgroups } from "../../cgroup/cgroups.ts";
-import { cpuWeight } from "../cpu/cpu-isolator.ts";
 import type { Isolator } from "../isolator.ts";
 import { transfersV1, transfersV2 } from "./transfers.ts";
 

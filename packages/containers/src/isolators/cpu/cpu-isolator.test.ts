@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { cpuQuotaUs, cpuShares, cpuWeight, hardCpuLimit } from "./cpu-isolator.ts";
+import { cpuQuotaUs, cpuShares, cpuWeight } from "../../cgroup/cgroup-limits.ts";
+import { hardCpuLimit } from "./cpu-isolator.ts";
 
 test.each([
   [{ cpus: 1 }, false, {}],

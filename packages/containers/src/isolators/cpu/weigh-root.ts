@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { kernelCgroupFiles } from "../../cgroup/cgroups.ts";
 import type { CgroupRoots } from "../../cgroup/cgroup-v1.ts";
-import { cpuShares, cpuWeight } from "./cpu-isolator.ts";
+import { cpuShares, cpuWeight } from "../../cgroup/cgroup-limits.ts";
 
 /** After `selectCgroups` has found them. @throws the system's error when the kernel refuses */
 export function weighRoot({ hierarchy, root }: CgroupRoots, cpus: number): void {

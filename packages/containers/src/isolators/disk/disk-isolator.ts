@@ -1,9 +1,9 @@
-/** The disk that a container's sandbox takes. Volumes are links in it, or mounts, which are not followed. */
+/** Measures and limits the disk space of a container's sandbox and writable layer. Links and mounts in the sandbox are not followed. */
 import { ok } from "@mesolite/base";
 import type { Isolator } from "../isolator.ts";
 import type { DiskWatch } from "./disk-watch.ts";
 
-/** Sandboxes of nested containers lie in that of the container around them, and count there. */
+/** The sandbox of a nested container is inside its parent's sandbox, and counts there. */
 export function diskIsolator(watch: DiskWatch): Isolator {
   return {
     prepare({ spec }) {
@@ -15,6 +15,16 @@ export function diskIsolator(watch: DiskWatch): Isolator {
     },
     update: (containerId, { diskMiB }) => watch.update(containerId, diskMiB),
     limitation: (containerId) => watch.limitation(containerId),
+    usage: ({ containerId }) => watch.usage(containerId),
+    release: (containerId) => watch.remove(containerId),
+  };
+}
+
+/** Every Docker container has a writable layer, so nested containers are measured as well. Each keeps the limit that it started with. */
+export function dockerDiskIsolator(watch: DiskWatch): Isolator {
+  return {
+    started: (spec, { writableLayer }) => watch.add(spec, writableLayer),
+    recover: (spec, { writableLayer }) => watch.add(spec, writableLayer),
     usage: ({ containerId }) => watch.usage(containerId),
     release: (containerId) => watch.remove(containerId),
   };

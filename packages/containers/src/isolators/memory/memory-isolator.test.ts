@@ -2,7 +2,8 @@ import { expect, test } from "vitest";
 import { fakeTree, roots } from "../../../test/fake-cgroups.ts";
 import { cgroupsV1 } from "../../cgroup/cgroup-v1.ts";
 import { cgroupsV2 } from "../../cgroup/cgroup-v2.ts";
-import { memoryBytes, memoryIsolator } from "./memory-isolator.ts";
+import { memoryBytes } from "../../cgroup/cgroup-limits.ts";
+import { memoryIsolator } from "./memory-isolator.ts";
 
 test.each([
   [

@@ -1,37 +1,29 @@
 /** A container's memory: limited by its cgroup. What the kernel kills for it ends the container, and its statistics tell why. */
 import { type ContainerResources, formatBytes, type Limitation, ok } from "@mesolite/base";
+import { memoryLimitFiles } from "../../cgroup/cgroup-limits.ts";
 import { type Cgroups, parseCounters, parseLimit } from "../../cgroup/cgroups.ts";
+import type { Limits } from "../../launch-plan.ts";
 import type { Isolator } from "../isolator.ts";
 import { kernelOomKills, type OomKills } from "./oom-kills.ts";
 
-export function memoryIsolator(cgroups: Cgroups, oomKills: OomKills = kernelOomKills): Isolator {
-  const files = cgroups.version === 2 ? filesV2 : filesV1;
+const limiting: Isolator = {
+  prepare: ({ spec }) => ok({ limits: limitsOf(spec) }),
+  update: (_containerId, resources) => limitsOf(resources),
+  recover: limitsOf,
+};
+
+function limitsOf({ memMiB, memLimitMiB }: ContainerResources): Limits {
+  return { memory: { memMiB, memLimitMiB } };
+}
+
+/** @param cgroups undefined for Docker containers, whose usage and OOM kills the engine reports */
+export function memoryIsolator(cgroups: Cgroups | undefined, oomKills: OomKills = kernelOomKills): Isolator {
+  if (!cgroups) return limiting;
+  const files = { ...memoryLimitFiles[cgroups.version], ...(cgroups.version === 2 ? filesV2 : filesV1) };
   if (cgroups.version === 1) oomKills(); // A long log takes a second: it is known when the first container ends.
   const read = (id: string, file: string) => cgroups.read(id, "memory", file);
-
-  function set(id: string, { memMiB, memLimitMiB = memMiB }: ContainerResources): void {
-    if (memMiB === 0) return; // Nested, without a limit of its own.
-    cgroups.write(id, "memory", files.guaranteed, String(memoryBytes(memMiB)));
-    cgroups.write(id, "memory", files.limit, memLimitMiB === Infinity ? files.noLimit : String(memoryBytes(memLimitMiB)));
-  }
-
-  /** A limit below what is in use would make the kernel kill: as long as that is so, the old one stays. */
-  function update(id: string, resources: ContainerResources): void {
-    if (!cgroups.exists(id)) return; // Older than this agent's cgroups.
-    const { memMiB, memLimitMiB = memMiB } = resources;
-    const used = parseLimit(read(id, files.usage)) ?? 0;
-    const limit = parseLimit(read(id, files.limit)) ?? Infinity;
-    const wanted = memoryBytes(memLimitMiB);
-    set(id, wanted < limit && wanted <= used ? { ...resources, memLimitMiB: limit / 2 ** 20 } : resources);
-  }
-
   return {
-    prepare({ spec }) {
-      set(spec.containerId, spec);
-      return ok(undefined);
-    },
-    update,
-    recover: (spec) => update(spec.containerId, spec),
+    ...limiting,
     limitation(id) {
       // The cheap question first: every container that ends is asked, and few were killed.
       if (!files.wasKilled(cgroups, id, oomKills)) return undefined;
@@ -55,10 +47,6 @@ export function memoryIsolator(cgroups: Cgroups, oomKills: OomKills = kernelOomK
 
 /** What the two versions call the same things. */
 interface MemoryFiles {
-  readonly guaranteed: string;
-  readonly limit: string;
-  readonly noLimit: string;
-  readonly usage: string;
   readonly maxUsage: string;
   /** The counter in memory.stat. */
   readonly anonymous: string;
@@ -67,10 +55,6 @@ interface MemoryFiles {
 }
 
 const filesV1: MemoryFiles = {
-  guaranteed: "memory.soft_limit_in_bytes",
-  limit: "memory.limit_in_bytes",
-  noLimit: "-1",
-  usage: "memory.usage_in_bytes",
   maxUsage: "memory.max_usage_in_bytes",
   anonymous: "total_rss",
   /**
@@ -88,10 +72,6 @@ const filesV1: MemoryFiles = {
 };
 
 const filesV2: MemoryFiles = {
-  guaranteed: "memory.low",
-  limit: "memory.max",
-  noLimit: "max",
-  usage: "memory.current",
   maxUsage: "memory.peak", // Since Linux 5.19.
   anonymous: "anon",
   /** `oom_kill` as above. `oom` counts calls of the killer for a limit: this cgroup's own in the file for itself (since Linux 5.2). */
@@ -120,11 +100,4 @@ function memoryLimitation(memory: MemoryState): Limitation {
     reason: "REASON_CONTAINER_LIMITATION_MEMORY",
     message: `Memory limit exceeded: Requested: ${requested} Maximum Used: ${used}\n\nMEMORY STATISTICS:\n${statistics}\n`,
   };
-}
-
-/** Mesos's floor for a container's memory: less does not even hold a shell. */
-const minMemMiB = 32;
-
-export function memoryBytes(memMiB: number): number {
-  return Math.floor(Math.max(minMemMiB, memMiB) * 2 ** 20);
 }

@@ -4,10 +4,13 @@
  * Most tasks of a crowd end soon, and would cost a launch more than they can send. So a container has a class when it has lived for a
  * second. Until then it takes what others leave of the link.
  */
+import { existsSync } from "node:fs";
+import { rmdir } from "node:fs/promises";
 import { type ContainerSpec, type ContainerUsage, ok } from "@mesolite/base";
 import type { Cgroups } from "../../cgroup/cgroups.ts";
 import type { Isolator } from "../isolator.ts";
 import type { LinkShares, LinkUsage } from "./link-shares.ts";
+import { marksOfProcess } from "./marks-of-process.ts";
 import { classOf, type Mark } from "./rules.ts";
 import { groupName, joinNetCls } from "./take-link.ts";
 
@@ -67,7 +70,36 @@ export function networkIsolator(cgroups: Cgroups, shares: LinkShares): Isolator 
   };
 }
 
-export function usageFrom({ counters, minor, promised, ceiling, heldTo }: LinkUsage): Partial<ContainerUsage> {
+/** The engine creates the cgroups and the network of a Docker container, so its traffic can be identified only after it has started. */
+export function dockerNetworkIsolator(shares: LinkShares): Isolator {
+  const { hierarchy, root } = shares.place;
+  const members = new Set<string>();
+  /** The net_cls cgroup for a container that Docker has not put into one. */
+  const ownGroup = (id: string): string => `${hierarchy}/net_cls/${root}/${id}`;
+  const add = ({ containerId: id, cpus, networkMbits: mbits }: ContainerSpec, pid: number | undefined, isOld: boolean): void => {
+    if (pid === undefined) return;
+    const place = { hierarchy, version: shares.cgroupVersion, own: ownGroup(id) };
+    members.add(id);
+    shares.add({ id, cpus, mbits }, marksOfProcess(pid, shares.minorOf(id), place), isOld);
+  };
+  return {
+    started: (spec, { pid }) => add(spec, pid, false),
+    recover: (spec, { pid }) => add(spec, pid, true),
+    update: (id, { cpus, networkMbits }) => shares.update(id, cpus, networkMbits),
+    news: (id) => shares.news(id),
+    async usage({ containerId }) {
+      const usage = await shares.usage(containerId);
+      return usage ? usageFrom(usage) : {};
+    },
+    async release(id) {
+      if (!members.delete(id)) return;
+      shares.remove(id);
+      if (existsSync(ownGroup(id))) await rmdir(ownGroup(id)).catch(() => undefined); // One of its processes may still be exiting.
+    },
+  };
+}
+
+function usageFrom({ counters, minor, promised, ceiling, heldTo }: LinkUsage): Partial<ContainerUsage> {
   const limits = {
     netTxRateLimit: Math.round(promised),
     netTxBurstRateLimit: Math.round(ceiling),

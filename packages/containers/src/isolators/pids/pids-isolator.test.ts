@@ -1,10 +1,11 @@
 import type { ContainerSpec } from "@mesolite/base";
 import { expect, test } from "vitest";
 import { fakeTree, roots } from "../../../test/fake-cgroups.ts";
+import { changeLimits, setLimits } from "../../cgroup/cgroup-limits.ts";
 import { cgroupsV1 } from "../../cgroup/cgroup-v1.ts";
 import { cgroupsV2 } from "../../cgroup/cgroup-v2.ts";
-import type { PreparedContainer } from "../isolator.ts";
-import { pidsIsolator } from "./pids-isolator.ts";
+import { planLaunch, type PreparedContainer, recoverLimits } from "../isolator.ts";
+import { eventFileOf, pidsIsolator } from "./pids-isolator.ts";
 import { pidsLimit } from "./pids-limit.ts";
 
 const prepared = (containerId: string, parent?: string) => ({ spec: { containerId, parent } }) as unknown as PreparedContainer;
@@ -13,11 +14,14 @@ test.each([
   ["v1", cgroupsV1, "/cg/pids/mesos/c1", "pids.events"],
   ["v2, since Linux 6.11", cgroupsV2, "/cg/mesos/c1", "pids.events"],
   ["v2, before", cgroupsV2, "/cg/mesos/c1", "leaf/pids.events"],
-])("%s: a container is limited with all that is nested in it, and told tenfold refusals", (_, make, directory, events) => {
+])("%s: a container is limited with all that is nested in it, and told tenfold refusals", async (_, make, directory, events) => {
   const { tree, files } = fakeTree();
-  const isolator = pidsIsolator(make(roots, tree, ["pids"]), 50);
-  void isolator.prepare?.(prepared("c1"));
-  void isolator.prepare?.(prepared("n1", "c1"));
+  const cgroups = make(roots, tree, ["pids"]);
+  const isolator = pidsIsolator(cgroups, 50);
+  for (const container of [prepared("c1"), prepared("n1", "c1")]) {
+    const plan = await planLaunch([isolator], container);
+    if (plan.ok) setLimits(cgroups, container.spec.containerId, plan.value.limits);
+  }
   expect(Object.fromEntries(files)).toEqual({ [`${directory}/pids.max`]: "50" });
   const news = [0, 0, 1, 9, 10, 99, 2000].map((refused) => {
     files.set(`${directory}/${events}`, `max ${refused}\n`);
@@ -26,11 +30,13 @@ test.each([
   expect(news).toEqual([undefined, undefined, "one", undefined, "10", undefined, "2000"]);
 });
 
-test("after a restart the limit of now counts, but for a container that never had one", () => {
+test("after a restart the limit of now counts, but for a container that never had one", async () => {
   const { tree, files } = fakeTree();
-  const isolator = pidsIsolator(cgroupsV1(roots, tree, ["pids"]), 50);
+  const cgroups = cgroupsV1(roots, tree, ["pids"]);
+  const isolator = pidsIsolator(cgroups, 50);
   files.set("/cg/pids/mesos/c1/pids.max", "20");
-  for (const containerId of ["c1", "older"]) void isolator.recover?.({ containerId } as ContainerSpec);
+  for (const containerId of ["c1", "older"])
+    changeLimits(cgroups, containerId, await recoverLimits([isolator], { containerId } as ContainerSpec, {}));
   expect(Object.fromEntries(files)).toEqual({ "/cg/pids/mesos/c1/pids.max": "50" });
 });
 
@@ -41,4 +47,15 @@ test("the limit is a number, or a share of what the machine can have", () => {
 
 test.each(["", "%", "0", "3", "-1", "1.5", "101%", "0.001%", "many", "1e9", "max"])("%j is no limit", (text) => {
   expect(pidsLimit(text, 32_768)).toMatchObject({ ok: false });
+});
+
+test.each([
+  ["v1", "12:cpu,cpuacct:/docker/c\n8:pids:/docker/c\n0::/x\n", "/cg/pids/docker/c/pids.events"],
+  ["v2", "0::/system.slice/docker-c.scope\n", "/cg/system.slice/docker-c.scope/pids.events"],
+  ["a process that is gone", undefined, undefined],
+])("with cgroup %s a container's refusals are counted where its process is", (_, text, file) => {
+  const asked: string[] = [];
+  const read = (path: string) => (asked.push(path), text);
+  expect(eventFileOf(7, "/cg", read)).toBe(file);
+  expect(asked).toEqual(["/proc/7/cgroup"]);
 });

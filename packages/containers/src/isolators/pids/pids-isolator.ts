@@ -1,33 +1,78 @@
 /**
- * How many processes and threads a container may have. The kernel refuses it further ones; it goes on, and is told. Without this a task
- * that forks without end takes all process ids of the machine, and nobody else can start anything.
+ * Limits the processes and threads of a container. At the limit, forks fail and the container keeps running. Without a limit, a task that
+ * forks endlessly takes all process ids of the machine, and nothing else can start.
  */
-import { ok } from "@mesolite/base";
+import { readFileSync } from "node:fs";
+import { type ContainerSpec, ok } from "@mesolite/base";
 import { type Cgroups, parseCounters } from "../../cgroup/cgroups.ts";
-import type { Isolator } from "../isolator.ts";
-import { Refusals } from "./refusals.ts";
+import type { Limits } from "../../launch-plan.ts";
+import type { Isolator, RunningContainer } from "../isolator.ts";
 
-/** @param limit see `pidsLimit` */
-export function pidsIsolator(cgroups: Cgroups, limit: number): Isolator {
-  const refusals = new Refusals(limit);
+/**
+ * @param cgroups undefined for Docker containers, whose cgroups are found through their pids
+ * @param limit see `pidsLimit`
+ * @param hierarchy `--cgroups_hierarchy`
+ */
+export function pidsIsolator(cgroups: Cgroups | undefined, limit: number, hierarchy = "/sys/fs/cgroup"): Isolator {
+  /** The `pids.events` file of each Docker container. */
+  const eventFiles = new Map<string, string>();
+  /** The number of rejected forks in each container's last notice. */
+  const reported = new Map<string, number>();
+  // A nested process container counts against the limit of its parent.
+  const limitsOf = ({ parent }: ContainerSpec): Limits => (cgroups && parent !== undefined ? {} : { pids: limit });
+
+  function started({ containerId }: ContainerSpec, { pid }: RunningContainer): void {
+    const file = cgroups || pid === undefined ? undefined : eventFileOf(pid, hierarchy);
+    if (file !== undefined) eventFiles.set(containerId, file);
+  }
+
+  function rejectedForks(id: string): number {
+    const file = eventFiles.get(id);
+    if (!cgroups) return file === undefined ? 0 : rejectionsIn(readText(file));
+    // Cgroup v1 and kernels before 6.11 count in the cgroup of the forking process, which is the leaf in cgroup v2.
+    const names = cgroups.version === 2 ? ["pids.events", "leaf/pids.events"] : ["pids.events"];
+    return Math.max(...names.map((name) => rejectionsIn(cgroups.read(id, "pids", name))));
+  }
+
   return {
-    prepare({ spec: { containerId, parent } }) {
-      // A nested container counts against the one around it.
-      if (parent === undefined) cgroups.write(containerId, "pids", "pids.max", String(limit));
-      return ok(undefined);
+    prepare: ({ spec }) => ok({ limits: limitsOf(spec) }),
+    started,
+    recover(spec, container) {
+      started(spec, container);
+      return limitsOf(spec);
     },
-    recover({ containerId, parent }) {
-      // One that an agent without this limit started has no such file with cgroup v1.
-      if (parent === undefined && cgroups.read(containerId, "pids", "pids.max") !== undefined)
-        cgroups.write(containerId, "pids", "pids.max", String(limit));
+    /** Reports the first rejected fork, and then each tenfold increase. */
+    news(containerId) {
+      const rejected = rejectedForks(containerId);
+      if (rejected === 0 || rejected < 10 * (reported.get(containerId) ?? 0)) return undefined;
+      reported.set(containerId, rejected);
+      const times = rejected === 1 ? "one more was" : `${rejected} more were`;
+      return `held back: it may have ${limit} processes and threads, and ${times} refused (--cgroups_pids_limit)`;
     },
-    news: (containerId) => refusals.news(containerId, refusedForks(cgroups, containerId)),
-    release: (containerId) => refusals.forget(containerId),
+    release(containerId) {
+      eventFiles.delete(containerId);
+      reported.delete(containerId);
+    },
   };
 }
 
-/** Kernels before 6.11, and cgroup v1, count where the process was that forked: in version 2 that is the leaf. */
-function refusedForks(cgroups: Cgroups, id: string): number {
-  const files = cgroups.version === 2 ? ["pids.events", "leaf/pids.events"] : ["pids.events"];
-  return Math.max(...files.map((file) => parseCounters(cgroups.read(id, "pids", file)).get("max") ?? 0));
+function rejectionsIn(events: string | undefined): number {
+  return parseCounters(events).get("max") ?? 0;
+}
+
+/** Each line of /proc/PID/cgroup has a number, controllers and a path. The line of cgroup v2 has no controllers. */
+export function eventFileOf(pid: number, hierarchy: string, read = readText): string | undefined {
+  const lines = (read(`/proc/${pid}/cgroup`) ?? "").split("\n").map((line) => /^\d+:([^:]*):(.*)$/.exec(line) ?? []);
+  const ofPids = lines.find(([, controllers]) => controllers?.split(",").includes("pids"));
+  const unified = lines.find(([, controllers]) => controllers === "");
+  if (ofPids) return `${hierarchy}/pids${ofPids[2]}/pids.events`;
+  return unified && `${hierarchy}${unified[2]}/pids.events`;
+}
+
+function readText(file: string): string | undefined {
+  try {
+    return readFileSync(file, "latin1");
+  } catch {
+    return undefined;
+  }
 }

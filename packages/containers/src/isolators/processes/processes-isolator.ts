@@ -7,7 +7,7 @@ import type { Isolator } from "../isolator.ts";
 /** @param cgroups those whose files tell more, and cheaper; a container may be older than them */
 export function processesIsolator(cgroups: Cgroups | undefined): Isolator {
   return {
-    usage: async (container) => (cgroups?.exists(container.containerId) ? {} : processesUsage(await container.pids())),
+    usage: async ({ containerId, pids }) => (!pids || cgroups?.exists(containerId) ? {} : processesUsage(await pids())),
   };
 }
 

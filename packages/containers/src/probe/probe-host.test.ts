@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { hostSeenFromOutside } from "./docker-container.ts";
+import { hostSeenFromOutside } from "./probe-host.ts";
 
 test.each([
   [[], "127.0.0.1", undefined],

@@ -1,0 +1,67 @@
+/** Applies a launch plan to the request that creates a Docker container, and changed limits to the request that updates one. */
+import { existsSync } from "node:fs";
+import { err, ok, type Result } from "@mesolite/base";
+import { cfsPeriodUs, cpuQuotaUs, cpuShares, memoryBytes } from "../cgroup/cgroup-limits.ts";
+import type { LaunchPlan, Limits } from "../launch-plan.ts";
+import type { ContainerBody } from "./run-options.ts";
+
+/** The variables and the limits that the task's Docker parameters have already set in `body` take precedence. The caller stores the addresses. */
+export function applyPlan(body: ContainerBody, plan: LaunchPlan): Result<void> {
+  const problem = unsupportedPart(plan);
+  if (problem !== undefined) return err(problem);
+  const { HostConfig } = body;
+  for (const [field, value] of Object.entries(limitFields(plan.limits))) HostConfig[field] ??= value;
+  for (const [name, value] of Object.entries(plan.env))
+    if (!body.Env.some((entry) => entry.startsWith(`${name}=`))) body.Env.push(`${name}=${value}`);
+  for (const { hostPath: Source, containerPath: Target, readOnly: ReadOnly } of plan.mounts)
+    (HostConfig.Mounts ??= []).push({ Type: "bind", Source, Target, ReadOnly });
+  for (const { hostPath: PathOnHost, containerPath: PathInContainer } of plan.devices) {
+    const others = (HostConfig["Devices"] as readonly unknown[] | undefined) ?? [];
+    HostConfig["Devices"] = [...others, { PathOnHost, PathInContainer, CgroupPermissions: "rwm" }];
+  }
+  // The other network modes already have a namespace that is separate from the host's.
+  if (plan.namespaces.network && HostConfig.NetworkMode === "host") HostConfig.NetworkMode = "none";
+  if (plan.namespaces.ipc) HostConfig["IpcMode"] = "private";
+  if (plan.namespaces.uts) HostConfig["UTSMode"] = "";
+  return ok(undefined);
+}
+
+function unsupportedPart({ mounts, devices, namespaces }: LaunchPlan): string | undefined {
+  const missing = [...mounts, ...devices].find(({ hostPath }) => !existsSync(hostPath));
+  if (missing) return `an isolator requires ${missing.hostPath}, which does not exist on the agent`;
+  for (const [type, namespace] of Object.entries(namespaces))
+    if (namespace.kind === "join")
+      return `an isolator requires the ${type} namespace ${namespace.path}, but Docker cannot join a namespace by its path`;
+  return undefined;
+}
+
+function limitFields({ cpu, memory, pids }: Limits): Record<string, number> {
+  const quotaUs = cpuQuotaUs(cpu?.maxCpus);
+  const maxMiB = memory?.memLimitMiB ?? memory?.memMiB ?? Infinity;
+  return {
+    ...(cpu && { CpuShares: cpuShares(cpu.cpus) }),
+    ...(quotaUs !== undefined && { CpuPeriod: cfsPeriodUs, CpuQuota: quotaUs }),
+    ...(maxMiB !== Infinity && { Memory: memoryBytes(maxMiB) }),
+    ...(memory?.memLimitMiB !== undefined && { MemoryReservation: memoryBytes(memory.memMiB) }),
+    ...(pids !== undefined && { PidsLimit: pids }),
+  };
+}
+
+/**
+ * Returns the body of `POST /containers/{id}/update`. There, 0 or a missing field means "unchanged", so a memory limit cannot be removed.
+ * @param current the container's `HostConfig`
+ */
+export function updateBody(
+  limits: Limits,
+  current: { readonly Memory?: number; readonly MemorySwap?: number; readonly CpuQuota?: number },
+): Record<string, number> {
+  const fields = limitFields(limits);
+  const { Memory = 0, MemorySwap = 0, CpuQuota = 0 } = current;
+  const swap = MemorySwap > 0 ? MemorySwap - Memory : undefined;
+  return {
+    ...fields,
+    // The engine limits memory and swap together. Keep the amount of swap.
+    ...(fields["Memory"] !== undefined && swap !== undefined && { MemorySwap: fields["Memory"] + swap }),
+    ...(limits.cpu && fields["CpuQuota"] === undefined && CpuQuota > 0 && { CpuQuota: -1 }),
+  };
+}

@@ -1,0 +1,88 @@
+/** Calls the isolators for running Docker containers, and polls them for exceeded limits and throttling. */
+import type { ContainerSpec, Limitation } from "@mesolite/base";
+import { type Isolator, notifyStarted, recoverLimits, type RunningContainer } from "../isolators/isolator.ts";
+import type { ContainerHeldBack } from "../port.ts";
+import type { DockerContainer } from "./docker-container.ts";
+import type { Engine } from "./engine.ts";
+
+export interface DockerIsolationOptions {
+  readonly engine: Engine;
+  readonly isolators: readonly Isolator[];
+  readonly onHeldBack: (held: ContainerHeldBack) => void;
+  /** Kills a container that has exceeded a limit. */
+  readonly onLimit: (containerId: string) => void;
+  readonly log: (message: string) => void;
+}
+
+/** The same as for process containers. */
+const pollIntervalMs = 2000;
+
+export class DockerIsolation {
+  readonly #options: DockerIsolationOptions;
+  readonly #timer: NodeJS.Timeout;
+  /** The running containers, each with the limit that it has exceeded. */
+  readonly #running = new Map<string, Limitation | undefined>();
+
+  constructor(options: DockerIsolationOptions) {
+    this.#options = options;
+    this.#timer = setInterval(() => this.#poll(), pollIntervalMs).unref();
+  }
+
+  started(spec: ContainerSpec, container: DockerContainer): void {
+    notifyStarted(this.#options.isolators, spec, this.#track(container), this.#options.log);
+  }
+
+  async recover(spec: ContainerSpec, container: DockerContainer): Promise<void> {
+    await recoverLimits(this.#options.isolators, spec, this.#track(container));
+  }
+
+  /** Stops polling. Returns the limit for which the container was killed. */
+  exited(containerId: string): Limitation | undefined {
+    const limitation = this.#running.get(containerId);
+    this.#running.delete(containerId);
+    return limitation;
+  }
+
+  async release(containerId: string): Promise<void> {
+    for (const isolator of this.#options.isolators) await isolator.release?.(containerId);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+  }
+
+  #track({ containerId, engineId, pid }: DockerContainer): RunningContainer {
+    this.#running.set(containerId, undefined);
+    const bytes = (): Promise<number> => writableLayerBytes(this.#options.engine, engineId);
+    return { pid, writableLayer: { bytes, onLimit: (limitation) => this.#kill(containerId, limitation) } };
+  }
+
+  #kill(containerId: string, limitation: Limitation): void {
+    if (!this.#running.has(containerId)) return;
+    this.#running.set(containerId, limitation);
+    this.#options.onLimit(containerId);
+  }
+
+  #poll(): void {
+    const { isolators, onHeldBack, log } = this.#options;
+    for (const containerId of this.#running.keys()) {
+      try {
+        for (const isolator of isolators) {
+          const limitation = isolator.limitation?.(containerId);
+          if (limitation) this.#kill(containerId, limitation);
+          const message = isolator.news?.(containerId);
+          if (message !== undefined) onHeldBack({ containerId, message });
+        }
+      } catch (error) {
+        log(`cannot check the limits of container ${containerId}: ${(error as Error).message}`);
+      }
+    }
+  }
+}
+
+/** Expensive: the engine visits every file of the layer. */
+async function writableLayerBytes(engine: Engine, engineId: string): Promise<number> {
+  const query = { size: "1" };
+  const { SizeRw = 0 } = await engine.call<{ SizeRw?: number }>({ method: "GET", path: `/containers/${engineId}/json`, query });
+  return SizeRw;
+}

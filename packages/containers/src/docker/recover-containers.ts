@@ -1,0 +1,98 @@
+/** After an agent restart, matches the containers that the agent has checkpointed with those of the Docker Engine. */
+import type { ContainerSpec, RecoveredContainer } from "@mesolite/base";
+import { sandboxUser } from "../process/system-user.ts";
+import { type DockerContainer, learnFrom, newDockerContainer } from "./docker-container.ts";
+import { memoryLimitationOf, signalContainer } from "./docker-end.ts";
+import type { DockerLaunchDependencies } from "./docker-launch.ts";
+import { findMissing, inspect, type KnownContainer, listMesosContainers, voidCreated } from "./docker-recovery.ts";
+import type { RemoveLater } from "./remove-later.ts";
+
+export interface RecoveryDependencies extends DockerLaunchDependencies {
+  /** Recovered containers are added here. */
+  readonly containers: Map<string, DockerContainer>;
+  readonly removeLater: RemoveLater;
+  /** `--docker_kill_orphans` */
+  readonly killOrphans: boolean;
+  /** Resumes the supervision of a running container. */
+  readonly adopt: (spec: ContainerSpec, container: DockerContainer) => Promise<void>;
+  /** Removes what the agent and the isolators keep for a container. */
+  readonly release: (containerId: string) => Promise<void>;
+  readonly log: (message: string) => void;
+}
+
+/** @throws EngineError if the engine does not respond */
+export async function recoverContainers(
+  specs: readonly ContainerSpec[],
+  parts: RecoveryDependencies,
+): Promise<ReadonlyMap<string, RecoveredContainer>> {
+  await parts.launching.runner.clearTools();
+  const known = await listMesosContainers(parts.engine, parts.settings.ownerTag);
+  const wanted = new Set(specs.map((spec) => spec.containerId));
+  const recovered = new Map<string, RecoveredContainer>();
+  // Parents come first, because nested containers refer to them.
+  for (const spec of specs.toSorted((a, b) => Number(a.parent !== undefined) - Number(b.parent !== undefined)))
+    recovered.set(spec.containerId, await recoverOne(spec, known.get(spec.containerId), parts));
+  for (const one of known.values()) if (!wanted.has(one.containerId)) await removeOrphan(one, parts);
+  for (const id of parts.files.list()) if (!wanted.has(id)) await parts.release(id);
+  return recovered;
+}
+
+async function recoverOne(
+  spec: ContainerSpec,
+  known: KnownContainer | undefined,
+  parts: RecoveryDependencies,
+): Promise<RecoveredContainer> {
+  const { engine, files, containers } = parts;
+  if (!known) return { kind: findMissing(spec, files) };
+  const container = newDockerContainer(spec, spec.parent === undefined ? undefined : containers.get(spec.parent), known.name);
+  container.plannedAddresses = files.readAddresses(spec.containerId);
+  learnFrom(container, known.answer);
+  files.create(spec.containerId);
+  const { Running, Status } = known.answer.State;
+  if (!Running && Status === "created" && (await voidCreated(engine, known))) return { kind: "neverStarted" };
+  const wasRunning = Running || Status === "restarting";
+  // A start request of the previous agent process may have taken effect since the containers were listed.
+  const answer = wasRunning ? known.answer : await inspect(engine, container.name);
+  if (!answer) return { kind: "gone" };
+  await adoptOutput(spec, container, parts);
+  containers.set(spec.containerId, container);
+  if (wasRunning || answer.State.Running) {
+    learnFrom(container, answer);
+    await parts.adopt(spec, container);
+    return { kind: "running", ...(answer.State.Pid > 0 && { pid: answer.State.Pid }) };
+  }
+  container.phase = "ended";
+  await parts.launching.logs.flush(spec.containerId);
+  const limitation = memoryLimitationOf(answer);
+  return { kind: "exited", exit: { kind: "exited", code: answer.State.ExitCode }, ...(limitation && { limitation }) };
+}
+
+/** Hands a container that an earlier release or Apache Mesos has started to the log writer. */
+async function adoptOutput(spec: ContainerSpec, container: DockerContainer, parts: RecoveryDependencies): Promise<void> {
+  const { containerId, sandboxDir } = spec;
+  const { engineId, isTerminal, isHolder } = container;
+  const { logs } = parts.launching;
+  if (isHolder || logs.has(containerId)) return;
+  try {
+    const user = await sandboxUser(spec.user, parts.switchUser);
+    // The earlier agent did not validate the task's variables. If they are invalid, the agent's settings apply.
+    const rotation = [spec, { ...spec, environment: {} }].map((one) => logs.rotationOf(one)).find((one) => one.ok);
+    const copied = parts.files.copiedByEarlierRelease(containerId, sandboxDir);
+    const source = { socketPath: parts.socketPath, container: engineId, isTerminal, isAdopted: true, copied };
+    await logs.add(spec, user.ok ? user.value : undefined, rotation?.value.value ?? null, source);
+    void logs.open(containerId);
+  } catch (error) {
+    parts.log(`cannot copy the output of container ${containerId} into its sandbox: ${(error as Error).message}`);
+  }
+}
+
+async function removeOrphan({ containerId, name, answer }: KnownContainer, parts: RecoveryDependencies): Promise<void> {
+  if (answer.State.Running) {
+    if (!parts.killOrphans) return;
+    parts.log(`Docker container ${name} is unknown to this agent; killing it (--docker_kill_orphans)`);
+    await signalContainer(parts.engine, name, "SIGKILL").catch(() => undefined);
+  }
+  await parts.release(containerId);
+  const endedMs = answer.State.Running ? Date.now() : Date.parse(answer.State.FinishedAt);
+  await parts.removeLater.add(name, Number.isFinite(endedMs) && endedMs > 0 ? endedMs : Date.now());
+}

@@ -1,0 +1,83 @@
+/**
+ * What isolators add to the launch of one container. Each isolator returns a part, the parts are merged, and the containerizer applies the
+ * result: `process/apply-plan.ts` with cgroups and namespaces, `docker/apply-plan.ts` through the Engine API. A containerizer never ignores a
+ * part that it cannot apply: the launch fails instead.
+ */
+import { isAbsolute } from "node:path";
+import { type ContainerResources, type Environment, err, ok, type Result } from "@mesolite/base";
+
+export interface LaunchPlan {
+  /** For the command, its checks and its sessions. A variable of the task with the same name takes precedence, as in Mesos. */
+  readonly env: Environment;
+  readonly mounts: readonly BindMount[];
+  readonly devices: readonly Device[];
+  /** The containerizer chooses the namespaces that are not listed. */
+  readonly namespaces: Readonly<Partial<Record<NamespaceType, Namespace>>>;
+  readonly limits: Limits;
+  /** The container's IP addresses. They are reported in its task status, and checks of its loopback address connect to them. */
+  readonly addresses: readonly string[];
+}
+
+/** Both paths are absolute. A process container shares the host's root file system, so its `containerPath` must exist on the host. */
+export interface Device {
+  readonly hostPath: string;
+  readonly containerPath: string;
+}
+
+export interface BindMount extends Device {
+  readonly readOnly: boolean;
+}
+
+export const namespaceTypes = ["network", "ipc", "uts"] as const;
+
+export type NamespaceType = (typeof namespaceTypes)[number];
+
+export type Namespace =
+  | { readonly kind: "new" }
+  /** `path` is a namespace file such as `/run/netns/NAME`. Only process containers can join one. */
+  | { readonly kind: "join"; readonly path: string };
+
+export interface Limits {
+  /** `cpus` is the guaranteed share. Without `maxCpus`, the container may use all idle CPU time. */
+  readonly cpu?: { readonly cpus: number; readonly maxCpus?: number | undefined };
+  readonly memory?: Pick<ContainerResources, "memMiB" | "memLimitMiB">;
+  /** The maximum number of processes and threads. */
+  readonly pids?: number;
+}
+
+export const emptyPlan: LaunchPlan = { env: {}, mounts: [], devices: [], namespaces: {}, limits: {}, addresses: [] };
+
+/** Returns the plan with one isolator's part added, or an error if a path is relative or an earlier isolator has set the same thing. */
+export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<LaunchPlan> {
+  const { env = {}, mounts = [], devices = [], namespaces = {}, limits = {}, addresses = [] } = part;
+  const paths = [...mounts, ...devices].flatMap(({ hostPath, containerPath }) => [hostPath, containerPath]);
+  const relative = paths.find((path) => !isAbsolute(path));
+  if (relative !== undefined) return err(`an isolator requested a mount or device with the relative path "${relative}"`);
+  const taken = settingsOf(plan);
+  const conflict = settingsOf(part).find((setting) => taken.includes(setting));
+  if (conflict !== undefined) return err(`two isolators set ${conflict}; remove one of them from --isolation`);
+  return ok({
+    env: { ...plan.env, ...env },
+    mounts: [...plan.mounts, ...mounts],
+    devices: [...plan.devices, ...devices],
+    namespaces: { ...plan.namespaces, ...namespaces },
+    limits: { ...plan.limits, ...limits },
+    addresses: [...plan.addresses, ...addresses],
+  });
+}
+
+/** Names everything in a plan that only one isolator may set. */
+function settingsOf({
+  env = {},
+  mounts = [],
+  devices = [],
+  namespaces = {},
+  limits = {},
+}: Partial<LaunchPlan>): readonly string[] {
+  return [
+    ...Object.keys(env).map((name) => `the environment variable ${name}`),
+    ...[...mounts, ...devices].map(({ containerPath }) => `the mount point ${containerPath}`),
+    ...Object.keys(namespaces).map((type) => `the ${type} namespace`),
+    ...Object.keys(limits).map((name) => `the ${name} limit`),
+  ];
+}

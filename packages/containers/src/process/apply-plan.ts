@@ -1,0 +1,41 @@
+/** Applies a launch plan to a process container. The limits go to its cgroup; the rest applies to each command that runs in it. */
+import { existsSync } from "node:fs";
+import { type ContainerSpec, err, ok, type Result } from "@mesolite/base";
+import { setLimits } from "../cgroup/cgroup-limits.ts";
+import type { Cgroups } from "../cgroup/cgroups.ts";
+import type { LaunchPlan } from "../launch-plan.ts";
+
+/** The part of a plan that checks and sessions need as well. Devices have become mounts. */
+export type ProcessPlan = Pick<LaunchPlan, "env" | "mounts" | "namespaces" | "addresses">;
+
+/** Writes the limits. Returns the rest of the plan, or undefined if the rest is empty. */
+export function applyPlan(plan: LaunchPlan, spec: ContainerSpec, cgroups: Cgroups | undefined): Result<ProcessPlan | undefined> {
+  const problem = unsupportedPart(plan, spec, cgroups !== undefined);
+  if (problem !== undefined) return err(problem);
+  if (cgroups) setLimits(cgroups, spec.containerId, plan.limits);
+  const { env, namespaces, addresses } = plan;
+  // A process container sees all devices of the host, so only a device with another path needs a mount.
+  const renamed = plan.devices.filter(({ hostPath, containerPath }) => hostPath !== containerPath);
+  const mounts = [...plan.mounts, ...renamed.map((device) => ({ ...device, readOnly: false }))];
+  const rest = { env, mounts, namespaces, addresses };
+  return ok(Object.values(rest).some((part) => Object.keys(part).length > 0) ? rest : undefined);
+}
+
+function unsupportedPart(plan: LaunchPlan, spec: ContainerSpec, hasCgroups: boolean): string | undefined {
+  const [limit] = Object.keys(plan.limits);
+  if (limit !== undefined && !hasCgroups) return `an isolator requires a ${limit} limit, but this agent does not use cgroups`;
+  for (const { hostPath, containerPath } of [...plan.mounts, ...plan.devices]) {
+    if (!existsSync(hostPath)) return `an isolator requires ${hostPath}, which does not exist on the agent`;
+    if (!existsSync(containerPath))
+      return `an isolator mounts ${hostPath} at ${containerPath}, but a container without an image needs that mount point to exist on the agent`;
+  }
+  for (const [type, namespace] of Object.entries(plan.namespaces)) {
+    if (namespace.kind === "join" && !existsSync(namespace.path))
+      return `an isolator requires the ${type} namespace ${namespace.path}, which does not exist`;
+    if (namespace.kind === "new" && spec.command.kind === "none")
+      return `an isolator requires a new ${type} namespace, but a container without a command has no process to keep it open`;
+    if (type === "ipc" && namespace.kind === "join" && spec.linux?.ipc)
+      return `an isolator requires the ipc namespace ${namespace.path}, but the task requests a private one`;
+  }
+  return undefined;
+}
