@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { agentId, commandTask, config, framework, masterPid, World } from "../test/world.ts";
 import { Agent } from "./agent.ts";
-import type { AgentEffect } from "./effect.ts";
-import type { AgentEvent } from "./event.ts";
-import { type AgentInbound, agentInboundNames } from "./message.ts";
-import type { AgentPhase } from "./state.ts";
+import type { AgentEffect } from "./state/effect.ts";
+import type { AgentEvent } from "./state/event.ts";
+import { type AgentInbound, agentInboundNames } from "./state/message.ts";
+import type { AgentPhase } from "./state/agent-state.ts";
 
 /** One world for every phase of the agent, with a task in every phase of a task where the agent can have one. */
 const worlds: { readonly [P in AgentPhase | "exiting"]: () => World } = {

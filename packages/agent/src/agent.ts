@@ -3,27 +3,27 @@ import { completeRun } from "./tasks/completion.ts";
 import { onDriverMessage } from "./executors/custom/driver.ts";
 import { onExecutorMessage, onExecutorUpdate } from "./executors/custom/status-updates.ts";
 import { onExecutorDisconnected, onExecutorSilent, onExecutorSubscribed } from "./executors/custom/subscription.ts";
-import type { ExecutorRecord } from "./executors/executor-record.ts";
-import { findExecutor } from "./executors/executor-table.ts";
+import type { ExecutorRecord } from "./state/executor-record.ts";
+import { findExecutor } from "./state/executor-table.ts";
 import { onRunTask, onRunTaskGroup } from "./executors/launch.ts";
 import { onContainerExited, onContainerLaunchFailed, onContainerStarted } from "./executors/table.ts";
-import { onContainerHeldBack } from "./containers/held-back.ts";
-import { endDrain, onDrain } from "./drain/on-drain.ts";
-import type { AgentEffect } from "./effect.ts";
-import type { AgentEvent, AgentStarted } from "./event.ts";
-import type { TaskRun } from "./tasks/task-run.ts";
+import { onContainerHeldBack } from "./tasks/held-back.ts";
+import { endDrain, onDrain } from "./lifecycle/drain.ts";
+import type { AgentEffect } from "./state/effect.ts";
+import type { AgentEvent, AgentStarted } from "./state/event.ts";
+import type { TaskRun } from "./state/task-run.ts";
 import {
   onFrameworkMessage,
   onShutdownExecutor,
   onShutdownFramework,
   onUpdateFramework,
-} from "./frameworks/framework-messages.ts";
+} from "./executors/framework-messages.ts";
 import { onCommandEnded, onCommandLate } from "./tasks/before-kill.ts";
-import { onCompletionTimeReached, onKillTask } from "./tasks/kill-task.ts";
+import { onCompletionTimeReached, onKillTask } from "./executors/kill-task.ts";
 import { onKillGraceExpired } from "./tasks/kill-timer.ts";
-import type { AgentInbound, DriverInbound } from "./message.ts";
+import type { AgentInbound, DriverInbound } from "./state/message.ts";
 import { onApplyOperation } from "./operations/apply-operation.ts";
-import { onOperationAcknowledged, onOperationRetryDue } from "./operations/operation-updates.ts";
+import { onOperationAcknowledged, onOperationRetryDue } from "./updates/operation-updates.ts";
 import { onReconcileOperations } from "./operations/reconcile-operations.ts";
 import { onAuthenticationEnded, onRegistrationRefused } from "./registration/authentication.ts";
 import {
@@ -39,12 +39,12 @@ import {
 import { onCheckpointResources, onVolumeRemoved, onVolumesArranged, retryVolumeSteps } from "./resources/checkpoint.ts";
 import { onAgentDirectoriesFound } from "./sandboxes/former-agents.ts";
 import { onDiskUsage, onDiskWatchDue, onPathRemoved } from "./sandboxes/sandbox-gc.ts";
-import { exitWhenDone, onShutdown, onShutdownGraceExpired, onUnregisterRequested } from "./shutdown.ts";
-import { begin, onContainersRecovered } from "./start.ts";
-import type { AgentState } from "./state.ts";
+import { exitWhenDone, onShutdown, onShutdownGraceExpired, onUnregisterRequested } from "./lifecycle/shutdown.ts";
+import { begin, onContainersRecovered } from "./lifecycle/start.ts";
+import type { AgentState } from "./state/agent-state.ts";
 import { onCheckDue, onCheckFinished } from "./checks/task-checks.ts";
-import { acknowledge, runOfTask, onUpdateRetryDue, streamKey } from "./tasks/task-updates.ts";
-import { finishTurn, log, type Turn } from "./turn.ts";
+import { acknowledge, runOfTask, onUpdateRetryDue, streamKey } from "./updates/task-updates.ts";
+import { finishTurn, log, type Turn } from "./state/turn.ts";
 
 /**
  * The agent's state machine: registers with the leading master, runs command tasks in containers, reports what becomes of them until

@@ -1,6 +1,6 @@
 import type { ContentFormat, FilesAnswer, HttpReply, SetLoggingLevelAnswer } from "@mesolite/http-api";
 import type { ContainerUsage } from "@mesolite/base";
-import type { AgentEvent, ExecutorSubscribed } from "../event.ts";
+import type { AgentEvent, ExecutorSubscribed } from "../state/event.ts";
 import type { ContainerAnswer } from "./operator/containers/container-answer.ts";
 
 /** The shell measures these containers and hands over what it found (a container that is gone may be missing); `finish` makes the reply. */

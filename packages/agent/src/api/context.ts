@@ -1,6 +1,6 @@
 import type { CalledContainer } from "@mesolite/base";
 import type { CommonContext } from "@mesolite/http-api";
-import type { AgentState } from "../state.ts";
+import type { AgentState } from "../state/agent-state.ts";
 
 /** What became of the fetches of tasks since the start, and the cache's room and use. */
 export interface FetchStatistics {

@@ -9,8 +9,8 @@ import {
   textReply,
 } from "@mesolite/http-api";
 import { executor } from "@mesolite/wire";
-import { findExecutor } from "../executors/executor-table.ts";
-import type { AgentState } from "../state.ts";
+import { findExecutor } from "../state/executor-table.ts";
+import type { AgentState } from "../state/agent-state.ts";
 import type { ApiAnswer } from "./answer.ts";
 import type { ApiContext } from "./context.ts";
 

@@ -1,10 +1,15 @@
 import type { ExecutorInfo, Resource, TaskInfo } from "@mesolite/wire";
+import {
+  commandExecutorInfo,
+  executorName,
+  executorOverheadMemMiB,
+  executorResources,
+} from "../containers/command-executor-info.ts";
 import { containerResources } from "../containers/container-spec.ts";
-import type { ExecutorRecord } from "../executors/executor-record.ts";
-import { sandboxOf } from "../sandboxes/executor-sandbox.ts";
-import { commandExecutorInfo, executorName, executorOverheadMemMiB, executorResources } from "../tasks/command-executor-info.ts";
-import { isOpen } from "../tasks/open-runs.ts";
-import type { TaskRecord, TaskRun } from "../tasks/task-run.ts";
+import type { ExecutorRecord } from "../state/executor-record.ts";
+import { isOpen } from "../state/executor-table.ts";
+import { sandboxOf } from "../state/sandbox-path.ts";
+import type { TaskRecord, TaskRun } from "../state/task-run.ts";
 
 /** An executor that hosts tasks, with those that are not acknowledged to their end. */
 export interface HostSnapshot {

@@ -5,7 +5,7 @@ export { type ContainerAnswer, type ContainerEnd, isContainerAnswer } from "./op
 export { ContainerInput, type InputStep } from "./operator/containers/container-input.ts";
 export { inputRefusal } from "./operator/containers/executor-rights.ts";
 export { isStreamed, type StreamFormat, streamedMessages } from "./operator/containers/stream-format.ts";
-export { attachRefusal } from "../rights/call-refusal.ts";
-export { filesRefusal } from "../rights/files-refusal.ts";
+export { attachRefusal } from "./permissions/call-refusal.ts";
+export { filesRefusal } from "./permissions/files-refusal.ts";
 export { findRoute, routes } from "./routes.ts";
 export * from "./executor-api.ts";

@@ -1,7 +1,7 @@
 import { fromMillis, isRevocable, type Resource, toMillis } from "@mesolite/resources";
-import type { TaskRun } from "../tasks/task-run.ts";
+import { isOpen } from "../state/executor-table.ts";
+import type { TaskRun } from "../state/task-run.ts";
 import type { ApiContext } from "./context.ts";
-import { isOpen } from "../tasks/open-runs.ts";
 import { allocated } from "./views/state-view.ts";
 
 /** Everything of `/metrics/snapshot` by name, sorted. */

@@ -1,9 +1,9 @@
 import { userOf, type Viewer } from "@mesolite/http-api";
-import { tasksOf } from "../executors/executor-table.ts";
+import { tasksOf } from "../state/executor-table.ts";
 import type { Looking, ShownExecutor } from "./executor-view.ts";
-import { executorsOf, type FrameworkRecord } from "../frameworks/framework-record.ts";
-import { userOfExecutor, userOfTask } from "../rights/users.ts";
-import type { AgentState } from "../state.ts";
+import { executorsOf, type FrameworkRecord } from "../state/framework-record.ts";
+import { userOfExecutor, userOfTask } from "./permissions/users.ts";
+import type { AgentState } from "../state/agent-state.ts";
 import type { FrameworkInfo } from "@mesolite/wire";
 
 /** One framework as references to immutable records: may be read after the state has moved on. */

@@ -8,7 +8,7 @@ import {
   ResourceStatistics,
 } from "@mesolite/wire";
 import { containerResources } from "../containers/container-spec.ts";
-import { userOfExecutor } from "../rights/users.ts";
+import { userOfExecutor } from "./permissions/users.ts";
 import type { ApiContext } from "./context.ts";
 import { type ExecutorView, type ShownExecutor, viewExecutor } from "./executor-view.ts";
 import { snapshotFramework } from "./snapshot.ts";

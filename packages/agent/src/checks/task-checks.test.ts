@@ -1,7 +1,7 @@
 import type { HealthCheck } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { commandTask, World } from "../../test/world.ts";
-import { newHealthCheck, stepHealth } from "./health-check.ts";
+import { newHealthCheck, stepHealth } from "../state/checks/health-check.ts";
 
 const health: HealthCheck = {
   type: "TCP",

@@ -1,16 +1,16 @@
 import { type CheckResult, isGoodResult } from "@mesolite/base";
-import { type CheckNotes, noteCheck } from "./check-notes.ts";
-import { generalProbe, healthProbe } from "./check-probe.ts";
-import { armCheck, type CheckKind } from "./check-timers.ts";
-import type { TaskRun } from "../tasks/task-run.ts";
-import { newGeneralCheck, stepCheck } from "./general-check.ts";
-import { newHealthCheck, skipHealth, stepHealth } from "./health-check.ts";
+import { generalProbe, healthProbe } from "../containers/check-probe.ts";
+import { type CheckNotes, noteCheck } from "../state/checks/check-notes.ts";
+import { newGeneralCheck, stepCheck } from "../state/checks/general-check.ts";
+import { newHealthCheck, skipHealth, stepHealth } from "../state/checks/health-check.ts";
+import { sandboxOf } from "../state/sandbox-path.ts";
+import type { TaskRun } from "../state/task-run.ts";
+import type { Turn } from "../state/turn.ts";
+import { armCheck, type CheckKind } from "../tasks/check-timers.ts";
+import { killOrderly } from "../tasks/kill-orderly.ts";
 import { killGraceMs } from "../tasks/kill-policy.ts";
-import { killOrderly } from "../tasks/kill-task.ts";
-import { report, save } from "../tasks/task-report.ts";
-import { replaceRun } from "../tasks/task-updates.ts";
-import { sandboxOf } from "../sandboxes/executor-sandbox.ts";
-import type { Turn } from "../turn.ts";
+import { report, save } from "../updates/task-report.ts";
+import { replaceRun } from "../updates/task-updates.ts";
 
 /** Begins the checks of a task whose command runs; `resumed` when an earlier process of ours had begun them. */
 export function startChecks(turn: Turn, run: TaskRun, resumed: boolean): TaskRun {

@@ -2,7 +2,7 @@ import { noNewPrivilegesLabel } from "@mesolite/base";
 import type { ContainerInfo, TaskInfo } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { commandTask, config, framework, scalar } from "../../test/world.ts";
-import { commandExecutorInfo } from "../tasks/command-executor-info.ts";
+import { commandExecutorInfo } from "./command-executor-info.ts";
 import { containerSpec, type SpecContext } from "./container-spec.ts";
 
 const context: SpecContext = {

@@ -9,16 +9,16 @@ import {
 } from "@mesolite/base";
 import { type Resources, scalarTotal } from "@mesolite/resources";
 import type { CommandInfo, ContainerInfo, Resource, TaskInfo } from "@mesolite/wire";
-import { taskVolumes } from "../resources/task-volumes.ts";
-import { outerSandbox } from "../sandboxes/executor-sandbox.ts";
-import { beforeKillOf } from "../tasks/before-kill-label.ts";
-import { executorOverheadMemMiB } from "../tasks/command-executor-info.ts";
+import { outerSandbox } from "../state/sandbox-path.ts";
+import { beforeKillOf } from "./check-probe.ts";
+import { executorOverheadMemMiB } from "./command-executor-info.ts";
 import { containerVolumes, dockerSpec } from "./docker-spec.ts";
 import { onEngine } from "./engine-container.ts";
 import { type ContainerContext, containerEnvironment } from "./environment.ts";
-import type { Launchable } from "./launchable.ts";
 import { linuxSettings } from "./linux-settings.ts";
+import type { Launchable } from "../state/task-run.ts";
 import { secretProblem } from "./secrets.ts";
+import { taskVolumes } from "./task-volumes.ts";
 import { unsupportedSettings } from "./unsupported-settings.ts";
 
 /** For the many tasks that have no volumes and fetch nothing. */

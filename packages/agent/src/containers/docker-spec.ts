@@ -10,8 +10,8 @@ import {
 } from "@mesolite/base";
 import { rangesTotal } from "@mesolite/resources";
 import type { ContainerInfo, ContainerInfo_DockerInfo, TaskInfo, Volume } from "@mesolite/wire";
-import type { Launchable } from "./launchable.ts";
 import { linuxParameters } from "./linux-settings.ts";
+import type { Launchable } from "../state/task-run.ts";
 import { closedSecret } from "./secrets.ts";
 
 /** The container around one that is nested. */

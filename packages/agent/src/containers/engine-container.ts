@@ -1,5 +1,5 @@
 import type { ContainerInfo, Image } from "@mesolite/wire";
-import type { Launchable } from "./launchable.ts";
+import type { Launchable } from "../state/task-run.ts";
 
 /** What Marathon calls Docker's own bridge, where nobody has given it another name. */
 const bridgeName = "mesos-bridge";

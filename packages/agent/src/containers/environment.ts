@@ -1,7 +1,7 @@
 import { type ContainerSpec, defaultPath, dockerContainerName, type Environment, formatDurationMs } from "@mesolite/base";
 import type { CommandInfo, FrameworkInfo } from "@mesolite/wire";
-import type { AgentConfig } from "../config.ts";
-import type { Launchable } from "./launchable.ts";
+import type { AgentConfig } from "../state/config.ts";
+import type { Launchable } from "../state/task-run.ts";
 import { closedSecret } from "./secrets.ts";
 
 /** What a container depends on besides what it is made for. */

@@ -1,7 +1,7 @@
 import type { Exit, Limitation } from "@mesolite/base";
 import type { TaskState, TaskStatus_Reason, TaskStatus_Source } from "@mesolite/wire";
-import { type FrameworkRecord, hasCapability } from "../frameworks/framework-record.ts";
-import type { TaskRun } from "../tasks/task-run.ts";
+import { type FrameworkRecord, hasCapability } from "../state/framework-record.ts";
+import type { TaskRun } from "../state/task-run.ts";
 import { containerizerOf } from "./container-spec.ts";
 
 /** What a terminal status says. */

@@ -1,6 +1,6 @@
 import { secretPrefix } from "@mesolite/base";
 import { encodeBase64, type Secret, withExecutorSecrets } from "@mesolite/wire";
-import type { Launchable } from "./launchable.ts";
+import type { Launchable } from "../state/task-run.ts";
 
 /** A secret as a container's plan has it. The shell has closed the value before the core heard of it. */
 export function closedSecret(secret: Secret | undefined): string {

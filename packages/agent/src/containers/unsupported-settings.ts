@@ -1,6 +1,6 @@
 import { scalarTotal } from "@mesolite/resources";
 import type { ContainerInfo, LinuxInfo } from "@mesolite/wire";
-import type { Launchable } from "./launchable.ts";
+import type { Launchable } from "../state/task-run.ts";
 
 type Ask = (container: ContainerInfo) => boolean;
 

@@ -2,12 +2,11 @@ import { type ContainerSpec, err, type Result } from "@mesolite/base";
 import type { ExecutorInfo, FrameworkInfo } from "@mesolite/wire";
 import { containerSpec } from "../containers/container-spec.ts";
 import type { ContainerContext } from "../containers/environment.ts";
-import type { FrameworkRecord } from "../frameworks/framework-record.ts";
-import { nestedSandbox } from "../sandboxes/executor-sandbox.ts";
-import { sandboxPath } from "../sandboxes/sandbox-path.ts";
-import { agentIdOf } from "../state.ts";
-import type { Turn } from "../turn.ts";
-import { configOfExecutor } from "./config-of-executor.ts";
+import { agentIdOf } from "../state/agent-state.ts";
+import { configOfExecutor } from "../state/config.ts";
+import type { FrameworkRecord } from "../state/framework-record.ts";
+import { nestedSandbox, sandboxPath } from "../state/sandbox-path.ts";
+import type { Turn } from "../state/turn.ts";
 
 /** Where a launch happens. */
 export interface LaunchPlace {

@@ -1,22 +1,20 @@
 import { err, ok, type Result, sameBytes } from "@mesolite/base";
 import type { ExecutorInfo, FrameworkInfo, internal, TaskInfo } from "@mesolite/wire";
-import { type FrameworkRecord, hasCapability, newFramework, schedulerPid } from "../frameworks/framework-record.ts";
-import { rememberFramework, saveFramework } from "../frameworks/save-framework.ts";
 import { registerAnew } from "../registration/registration.ts";
-import { tellVersion } from "../registration/resource-version.ts";
 import { usesUnknown } from "../resources/checkpoint.ts";
-import { agentIdOf } from "../state.ts";
+import { agentIdOf } from "../state/agent-state.ts";
+import { takesTasks } from "../state/executor-record.ts";
+import { type FrameworkRecord, hasCapability, newFramework, schedulerPid } from "../state/framework-record.ts";
+import { log, type Turn } from "../state/turn.ts";
 import { isUsableId } from "../store/store-keys.ts";
-import { reviveFramework } from "../tasks/completion.ts";
-import { agentStatus, type StatusFields } from "../tasks/task-status.ts";
-import { enqueueUpdate, streamKey } from "../tasks/task-updates.ts";
-import { uuidBytes } from "../tasks/uuid-bytes.ts";
-import { log, type Turn } from "../turn.ts";
+import { rememberFramework, reviveFramework, saveFramework } from "../tasks/completion.ts";
+import { tellExecutorExited } from "../updates/exited-executor.ts";
+import { tellVersion } from "../updates/resource-version.ts";
+import { agentStatus, type StatusFields, uuidBytes } from "../updates/task-status.ts";
+import { enqueueUpdate, streamKey } from "../updates/task-updates.ts";
 import { launchCommand } from "./command/launch-command.ts";
 import { launchHosted } from "./custom/launch-hosted.ts";
 import { launchGroup } from "./default/launch-group.ts";
-import { takesTasks } from "./executor-record.ts";
-import { tellExecutorExited } from "./exited-executor.ts";
 import { type LaunchPlace, specOf } from "./launch-place.ts";
 
 /** One task, or the tasks of a group: all of them are launched, or none. */

@@ -1,11 +1,11 @@
 import type { ContainerSpec } from "@mesolite/base";
 import type { ExecutorInfo } from "@mesolite/wire";
-import type { FrameworkRecord } from "../frameworks/framework-record.ts";
-import { withSandbox } from "../sandboxes/executor-sandbox.ts";
-import { agentIdOf } from "../state.ts";
-import type { Turn } from "../turn.ts";
-import type { ExecutorRecord } from "./executor-record.ts";
-import { saveExecutor } from "./executor-table.ts";
+import { agentIdOf } from "../state/agent-state.ts";
+import type { ExecutorRecord } from "../state/executor-record.ts";
+import type { FrameworkRecord } from "../state/framework-record.ts";
+import { withSandbox } from "../state/sandbox-path.ts";
+import type { Turn } from "../state/turn.ts";
+import { saveExecutor } from "../store/executor-checkpoint.ts";
 
 /** Asks for an executor's container, for the first time or again. */
 export function launchExecutor(turn: Turn, { kind, spec, attempt }: ExecutorRecord): void {

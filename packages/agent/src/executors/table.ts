@@ -1,18 +1,18 @@
 import { type Exit, type Limitation, type RecoveredContainer, unreachable } from "@mesolite/base";
-import { adopt, endAsGone, relaunch, runExited, runLaunchFailed, runStarted } from "../containers/container-events.ts";
-import type { ContainerExited, ContainerLaunchFailed, ContainerStarted } from "../event.ts";
-import { shutdownGraceMs } from "../tasks/kill-policy.ts";
+import { configOfExecutor } from "../state/config.ts";
+import type { ContainerExited, ContainerLaunchFailed, ContainerStarted } from "../state/event.ts";
+import type { ExecutorRecord } from "../state/executor-record.ts";
+import { findExecutor, isOpen, tasksOf } from "../state/executor-table.ts";
+import { type KillIntent, taskIdOf, type TaskRun } from "../state/task-run.ts";
+import { log, type Turn } from "../state/turn.ts";
+import { saveExecutor } from "../store/executor-checkpoint.ts";
 import { requestKill } from "../tasks/end-run.ts";
-import { isOpen } from "../tasks/open-runs.ts";
-import { type KillIntent, taskIdOf, type TaskRun } from "../tasks/task-run.ts";
-import { log, type Turn } from "../turn.ts";
-import { configOfExecutor } from "./config-of-executor.ts";
+import { shutdownGraceMs } from "../tasks/kill-policy.ts";
+import { roomOf } from "../tasks/resize-executor.ts";
+import { adopt, endAsGone, relaunch, runExited, runLaunchFailed, runStarted } from "./container-events.ts";
 import { adoptCustom, customExited, customGone, customLaunchFailed, customStarted, endUnstarted } from "./custom/container.ts";
 import { shutDownCustom } from "./custom/shutdown.ts";
 import { adoptGroup, groupExited, groupGone, groupLaunchFailed, groupStarted } from "./default/container.ts";
-import type { ExecutorRecord } from "./executor-record.ts";
-import { findExecutor, saveExecutor, tasksOf } from "./executor-table.ts";
-import { roomOf } from "./resize-executor.ts";
 import { launchExecutor } from "./start-executor.ts";
 
 /** Whose container an event is of. Each kind answers the same events. */

@@ -3,10 +3,10 @@ import { checkpointedOf, type Conversion, convertResources, operationConversion,
 import type { internal, Offer_Operation, Operation, OperationStatus } from "@mesolite/wire";
 import { registerAnew } from "../registration/registration.ts";
 import { keepResources, totalOf } from "../resources/checkpoint.ts";
-import { agentIdOf } from "../state.ts";
-import { uuidBytes } from "../tasks/uuid-bytes.ts";
-import { log, type Turn } from "../turn.ts";
-import { enterOperation, sendOnce } from "./operation-updates.ts";
+import { agentIdOf } from "../state/agent-state.ts";
+import { log, type Turn } from "../state/turn.ts";
+import { enterOperation, sendOnce } from "../updates/operation-updates.ts";
+import { uuidBytes } from "../updates/task-status.ts";
 
 /**
  * The master tells one operation on what this agent has. It is done, stored and answered in one step; the answer is repeated until it is

@@ -3,7 +3,7 @@ import type { internal, Offer_Operation } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { contextOf, replyOf, requestOf, textOf } from "../../test/ask.ts";
 import { agentId, free, masterPid, World } from "../../test/world.ts";
-import { uuidBytes } from "../tasks/uuid-bytes.ts";
+import { uuidBytes } from "../updates/task-status.ts";
 
 const agentInfo = { hostname: "host", port: 5051, resources: [free("cpus", 4), free("mem", 4096), free("disk", 1000)] };
 const up = (): World => new World({ agentInfo }).up();

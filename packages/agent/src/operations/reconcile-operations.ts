@@ -1,9 +1,9 @@
 import { hexText } from "@mesolite/base";
 import type { internal } from "@mesolite/wire";
 import { registerAnew } from "../registration/registration.ts";
-import { agentIdOf } from "../state.ts";
-import { log, type Turn } from "../turn.ts";
-import { sendOnce } from "./operation-updates.ts";
+import { agentIdOf } from "../state/agent-state.ts";
+import { log, type Turn } from "../state/turn.ts";
+import { sendOnce } from "../updates/operation-updates.ts";
 
 /**
  * The master misses operations in this agent's list. Those that are here were under way; of the others it hears that they were dropped, and

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { agentId, config, masterPid, World } from "../../test/world.ts";
-import type { AgentEvent } from "../event.ts";
+import type { AgentEvent } from "../state/event.ts";
 
 const authentication = { backoffFactorMs: 1_000, timeoutMinMs: 5_000, timeoutMaxMs: 60_000 };
 const minuteMs = 60_000;

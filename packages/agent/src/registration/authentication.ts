@@ -1,7 +1,6 @@
-import type { AuthenticationEnded } from "../event.ts";
-import type { AgentState } from "../state.ts";
-import { type Authentication, notAuthenticated } from "./authentication-state.ts";
-import { log, type Turn } from "../turn.ts";
+import { type AgentState, type Authentication, notAuthenticated } from "../state/agent-state.ts";
+import type { AuthenticationEnded } from "../state/event.ts";
+import { log, type Turn } from "../state/turn.ts";
 
 /** For a new master, or one that may have forgotten this agent. */
 export function forgetAuthentication({ authentication: { number } }: AgentState): Authentication {

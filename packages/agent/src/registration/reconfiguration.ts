@@ -1,6 +1,6 @@
 import { containsResources, formatResources } from "@mesolite/resources";
 import { AgentInfo, type Attribute } from "@mesolite/wire";
-import type { AgentConfig } from "../config.ts";
+import type { AgentConfig } from "../state/config.ts";
 
 /**
  * Whether an agent that was `previous` may go on as `current`.

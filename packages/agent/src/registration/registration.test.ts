@@ -1,7 +1,7 @@
 import type { AgentInfo_Capability_Type } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { agentId, commandTask, framework, free, masterPid, World } from "../../test/world.ts";
-import { agentInboundNames } from "../message.ts";
+import { agentInboundNames } from "../state/message.ts";
 import { agentCapabilities } from "./registration.ts";
 
 /** What a master sends to agents with a capability. */

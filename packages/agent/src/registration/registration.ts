@@ -1,19 +1,19 @@
 import { type Resource, toPreRefinement } from "@mesolite/resources";
-import { type ExecutorInfo, AgentInfo, type AgentInfo_Capability_Type, type internal } from "@mesolite/wire";
-import type { ExecutorRecord } from "../executors/executor-record.ts";
-import { tellExecutorExited } from "../executors/exited-executor.ts";
-import { isOpen } from "../tasks/open-runs.ts";
-import { taskMessage } from "../tasks/task-message.ts";
-import { resumeOperations } from "../operations/operation-updates.ts";
-import { type FrameworkRecord, hasCapability } from "../frameworks/framework-record.ts";
-import { rememberFramework } from "../frameworks/save-framework.ts";
-import { agentIdOf, type AgentState } from "../state.ts";
+import { AgentInfo, type AgentInfo_Capability_Type, type ExecutorInfo, type internal } from "@mesolite/wire";
+import { agentIdOf, type AgentState } from "../state/agent-state.ts";
+import type { ExecutorRecord } from "../state/executor-record.ts";
+import { isOpen } from "../state/executor-table.ts";
+import { type FrameworkRecord, hasCapability } from "../state/framework-record.ts";
+import { clearTimer, log, put, send, setTimer, type Turn } from "../state/turn.ts";
 import { agentInfoKey } from "../store/store-keys.ts";
-import { agentStatus } from "../tasks/task-status.ts";
-import { enqueueUpdate, resumeStreams, streamKey } from "../tasks/task-updates.ts";
-import { clearTimer, log, put, send, setTimer, type Turn } from "../turn.ts";
+import { taskMessage } from "../store/task-message.ts";
+import { rememberFramework } from "../tasks/completion.ts";
+import { tellExecutorExited } from "../updates/exited-executor.ts";
+import { resumeOperations } from "../updates/operation-updates.ts";
+import { listOperations, renewVersion, tellVersion, versionMessage } from "../updates/resource-version.ts";
+import { agentStatus } from "../updates/task-status.ts";
+import { enqueueUpdate, resumeStreams, streamKey } from "../updates/task-updates.ts";
 import { authenticate, forgetAuthentication, mustAuthenticate } from "./authentication.ts";
-import { listOperations, renewVersion, tellVersion, versionMessage } from "./resource-version.ts";
 
 /** What we tell a master that we are. */
 export const agentVersion = "1.12.0";

@@ -4,20 +4,21 @@ import {
   isPersistentVolume,
   isSameVolume,
   normalize,
-  resourcesEqual,
   type Resources,
+  resourcesEqual,
   toPostRefinement,
   unallocate,
   validateResources,
   withCheckpointed,
 } from "@mesolite/resources";
 import type { internal } from "@mesolite/wire";
+import { destroyedPath, isMount, volumePath } from "../containers/task-volumes.ts";
 import { registerAnew } from "../registration/registration.ts";
-import type { AgentState } from "../state.ts";
+import type { AgentState } from "../state/agent-state.ts";
+import type { KeptResources, VolumeStep } from "../state/kept-resources.ts";
+import { log, put, type Turn } from "../state/turn.ts";
+import { encodeKept } from "../store/agent-checkpoint.ts";
 import { isUsableId, keptResourcesKey } from "../store/store-keys.ts";
-import { log, put, type Turn } from "../turn.ts";
-import { encodeKept, type KeptResources, type VolumeStep } from "./kept-resources.ts";
-import { destroyedPath, isMount, volumePath } from "./volume-path.ts";
 
 /** All that this agent has, with reservations and volumes in the place of what they were made of. */
 export function totalOf({ info, kept }: Pick<AgentState, "info" | "kept">): Resources {

@@ -1,8 +1,7 @@
 import { isPersistentVolume } from "@mesolite/resources";
-import type { AgentState } from "../state.ts";
-import { taskVolumes } from "./task-volumes.ts";
-import { volumePath } from "./volume-path.ts";
 import { containerizerOf } from "../containers/container-spec.ts";
+import { taskVolumes, volumePath } from "../containers/task-volumes.ts";
+import type { AgentState } from "../state/agent-state.ts";
 
 export interface VolumeOnDisk {
   readonly path: string;

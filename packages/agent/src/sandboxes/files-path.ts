@@ -1,9 +1,8 @@
-import type { AgentState } from "../state.ts";
-import { groupTasks } from "../executors/default/group-tasks.ts";
-import { executorsOf, type FrameworkRecord } from "../frameworks/framework-record.ts";
-import { sandboxOf, type SandboxOwner } from "./executor-sandbox.ts";
+import type { AgentState } from "../state/agent-state.ts";
+import { groupTasks } from "../state/executor-table.ts";
+import { executorsOf, type FrameworkRecord } from "../state/framework-record.ts";
+import { alonePath, executorPath, sandboxOf, type SandboxOwner } from "../state/sandbox-path.ts";
 import { sandboxVolumes } from "./sandbox-volumes.ts";
-import { alonePath, executorPath } from "./sandbox-path.ts";
 
 /** Where a path of the `/files` endpoints leads. */
 export type FilesTarget =

@@ -1,9 +1,8 @@
-import { executorsOf } from "../frameworks/framework-record.ts";
-import type { AgentDirectory } from "../event.ts";
-import { agentIdOf, type AgentState } from "../state.ts";
-import { log, type Turn } from "../turn.ts";
-import { sandboxOf } from "./executor-sandbox.ts";
-import type { GcEntry } from "./gc-entry.ts";
+import { agentIdOf, type AgentState, type GcEntry } from "../state/agent-state.ts";
+import type { AgentDirectory } from "../state/event.ts";
+import { executorsOf } from "../state/framework-record.ts";
+import { sandboxOf } from "../state/sandbox-path.ts";
+import { log, type Turn } from "../state/turn.ts";
 
 /**
  * Directories of agents that had this work directory before: this one under another id, or a C++ agent whose place it takes. Nobody

@@ -1,9 +1,8 @@
+import type { AgentState, GcEntry } from "../state/agent-state.ts";
+import { sandboxOf, type SandboxOwner } from "../state/sandbox-path.ts";
+import { log, put, setTimer, type Turn } from "../state/turn.ts";
 import { encodeRecord } from "../store/record-codec.ts";
 import { completedKey } from "../store/store-keys.ts";
-import { sandboxOf, type SandboxOwner } from "./executor-sandbox.ts";
-import type { GcEntry } from "./gc-entry.ts";
-import type { AgentState } from "../state.ts";
-import { log, put, setTimer, type Turn } from "../turn.ts";
 
 /** More sandboxes than this are not kept, however young: an agent that runs hundreds of short tasks a second must not fill up. */
 const mostSandboxes = 50_000;

@@ -1,8 +1,8 @@
 import type { Resource } from "@mesolite/resources";
-import type { ExecutorRecord } from "../executors/executor-record.ts";
-import { taskVolumes } from "../resources/task-volumes.ts";
-import type { AgentState } from "../state.ts";
-import type { SandboxOwner } from "./executor-sandbox.ts";
+import { taskVolumes } from "../containers/task-volumes.ts";
+import type { AgentState } from "../state/agent-state.ts";
+import type { ExecutorRecord } from "../state/executor-record.ts";
+import type { SandboxOwner } from "../state/sandbox-path.ts";
 
 /** A persistent volume as it is found in a sandbox, which has only a link or an empty mount point in its place. */
 export interface SandboxVolume {

@@ -1,11 +1,14 @@
 import type { ContainerNetwork, ContainerSpec } from "@mesolite/base";
 import { agent, ExecutorInfo } from "@mesolite/wire";
-import type { ExecutorRecord } from "../executors/executor-record.ts";
-import { sandboxOf, withSandbox } from "../sandboxes/executor-sandbox.ts";
-import type { ContainerPhase, KillIntent, TaskRecord } from "../tasks/task-run.ts";
-import { taskMessage } from "../tasks/task-message.ts";
+import type { ExecutorRecord } from "../state/executor-record.ts";
+import { replaceExecutor } from "../state/executor-table.ts";
+import { sandboxOf, withSandbox } from "../state/sandbox-path.ts";
+import type { ContainerPhase, KillIntent, TaskRecord } from "../state/task-run.ts";
+import { put, type Turn } from "../state/turn.ts";
 import { decodeRecord, encodeRecord } from "./record-codec.ts";
+import { executorKey } from "./store-keys.ts";
 import { withValidUuid } from "./task-checkpoint.ts";
+import { taskMessage } from "./task-message.ts";
 
 /** What the store holds of an executor besides its ExecutorInfo. */
 interface ExecutorHeader {
@@ -83,4 +86,9 @@ export function decodeCompletedExecutor(
     statuses: statuses.map(withValidUuid),
   }));
   return { ...decodeExecutor(frameworkId, bytes.slice(0, executorLength), workDir), completedTasks };
+}
+
+export function saveExecutor(turn: Turn, executor: ExecutorRecord): void {
+  replaceExecutor(turn.state, executor);
+  put(turn, executorKey(executor.frameworkId, executor.executorId), encodeExecutor(executor, turn.state.config.workDir));
 }

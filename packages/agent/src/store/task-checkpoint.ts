@@ -1,8 +1,8 @@
 import { type ContainerNetwork, type ContainerSpec, toValidUuid } from "@mesolite/base";
 import { Task, TaskInfo } from "@mesolite/wire";
-import { checkEnvironment } from "../checks/check-probe.ts";
-import { withSandbox } from "../sandboxes/executor-sandbox.ts";
-import type { ContainerPhase, KillIntent, TaskRecord, TaskRun, TaskRunKind } from "../tasks/task-run.ts";
+import { checkEnvironment } from "../containers/check-probe.ts";
+import { withSandbox } from "../state/sandbox-path.ts";
+import type { ContainerPhase, KillIntent, TaskRecord, TaskRun, TaskRunKind } from "../state/task-run.ts";
 import { decodeRecord, encodeRecord } from "./record-codec.ts";
 
 /** What the store holds of a task in its two records: one that never changes (`info`) and a small one that does (`run`). */

@@ -1,10 +1,10 @@
 import { type BeforeKill, beforeKillFailed, beforeKillRuns, type CheckResult, spanText } from "@mesolite/base";
-import { sandboxOf } from "../sandboxes/executor-sandbox.ts";
-import { log, type Turn } from "../turn.ts";
-import { beforeKillOf } from "./before-kill-label.ts";
+import { beforeKillOf } from "../containers/check-probe.ts";
+import { sandboxOf } from "../state/sandbox-path.ts";
+import { type KillIntent, taskIdOf, type TaskRun } from "../state/task-run.ts";
+import { log, type Turn } from "../state/turn.ts";
+import { reportKilling, save } from "../updates/task-report.ts";
 import { armKillTimer } from "./kill-timer.ts";
-import { reportKilling, save } from "./task-report.ts";
-import { type KillIntent, taskIdOf, type TaskRun } from "./task-run.ts";
 
 /** What is to run before SIGTERM, or does already. A task that never ran, or has had its signal, has nothing to prepare any more. */
 export function commandBefore({ phase, kill, task }: TaskRun): BeforeKill | undefined {

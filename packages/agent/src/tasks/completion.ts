@@ -1,17 +1,18 @@
-import type { AgentConfig } from "../config.ts";
-import type { TaskRun } from "./task-run.ts";
-import { type FrameworkRecord, isIdle } from "../frameworks/framework-record.ts";
-import { encodeRecord } from "../store/record-codec.ts";
-import { sandboxOf, type SandboxOwner } from "../sandboxes/executor-sandbox.ts";
-import type { ExecutorRecord } from "../executors/executor-record.ts";
-import { replaceExecutor, tasksOf } from "../executors/executor-table.ts";
-import { encodeCompletedExecutor } from "../store/executor-checkpoint.ts";
+import { type FrameworkInfo, internal } from "@mesolite/wire";
 import { forgetOldest, keepSandbox } from "../sandboxes/sandbox-gc.ts";
-import type { AgentState } from "../state.ts";
+import type { AgentState } from "../state/agent-state.ts";
+import type { AgentConfig } from "../state/config.ts";
+import type { ExecutorRecord } from "../state/executor-record.ts";
+import { replaceExecutor, tasksOf } from "../state/executor-table.ts";
+import { type FrameworkRecord, isIdle, newFramework } from "../state/framework-record.ts";
+import { sandboxOf, type SandboxOwner } from "../state/sandbox-path.ts";
+import type { TaskRun } from "../state/task-run.ts";
+import { put, type Turn } from "../state/turn.ts";
+import { encodeCompletedExecutor } from "../store/executor-checkpoint.ts";
+import { encodeRecord } from "../store/record-codec.ts";
 import { executorKey, frameworkKey, taskInfoKey, taskRunKey } from "../store/store-keys.ts";
 import { encodeTaskInfo, encodeTaskRun } from "../store/task-checkpoint.ts";
-import { dropStream } from "./task-updates.ts";
-import { put, type Turn } from "../turn.ts";
+import { dropStream } from "../updates/task-updates.ts";
 
 /** The original's constant MAX_COMPLETED_FRAMEWORKS. */
 const mostCompletedFrameworks = 50;
@@ -123,4 +124,23 @@ export function reviveFramework(state: AgentState, frameworkId: string): Framewo
   state.completedFrameworks.delete(frameworkId);
   state.frameworks.set(frameworkId, framework);
   return framework;
+}
+
+export function saveFramework(turn: Turn, framework: FrameworkRecord): void {
+  put(
+    turn,
+    frameworkKey(framework.id),
+    internal.Archive_Framework.encode({ framework_info: framework.info, pid: framework.pid }),
+  );
+}
+
+/**
+ * For a framework that gets an update and has nothing else here: by its record it is named in registrations, and a master that has
+ * removed it says so. Without, its updates would be sent for ever.
+ */
+export function rememberFramework(turn: Turn, info: FrameworkInfo, frameworkId: string, pid: string | undefined): void {
+  if (turn.state.frameworks.has(frameworkId) || turn.state.completedFrameworks.has(frameworkId)) return;
+  const framework = newFramework(info, frameworkId, pid);
+  saveFramework(turn, framework);
+  retireFramework(turn, framework);
 }

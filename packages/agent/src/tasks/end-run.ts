@@ -1,21 +1,21 @@
 /** How tasks end. One that is killed may be over at once, and the end of one may kill the rest of its group: so all of it stands here. */
 import { type Exit, must } from "@mesolite/base";
 import type { TaskState } from "@mesolite/wire";
-import { stopChecks } from "../checks/check-timers.ts";
 import type { Ending } from "../containers/exit-status.ts";
-import { openMembers } from "../executors/default/members.ts";
-import type { ExecutorRecord } from "../executors/executor-record.ts";
-import { findExecutor, saveExecutor, waitsForExecutor } from "../executors/executor-table.ts";
-import { tellExecutorExited } from "../executors/exited-executor.ts";
-import { resizeExecutor } from "../executors/resize-executor.ts";
-import { clearTimer, type Turn } from "../turn.ts";
+import type { ExecutorRecord } from "../state/executor-record.ts";
+import { findExecutor, openMembers, waitsForExecutor } from "../state/executor-table.ts";
+import { type KillIntent, taskIdOf, type TaskRun } from "../state/task-run.ts";
+import { clearTimer, type Turn } from "../state/turn.ts";
+import { saveExecutor } from "../store/executor-checkpoint.ts";
+import { tellExecutorExited } from "../updates/exited-executor.ts";
+import { report, reportKilling, save } from "../updates/task-report.ts";
+import { runOfTask } from "../updates/task-updates.ts";
 import { endCommand } from "./before-kill.ts";
+import { stopChecks } from "./check-timers.ts";
 import { completeExecutor, completeRun } from "./completion.ts";
 import { killGraceMs, mergeKill } from "./kill-policy.ts";
 import { armKillTimer, killTimerId } from "./kill-timer.ts";
-import { report, reportKilling, save } from "./task-report.ts";
-import { type KillIntent, taskIdOf, type TaskRun } from "./task-run.ts";
-import { runOfTask } from "./task-updates.ts";
+import { resizeExecutor } from "./resize-executor.ts";
 
 export const killedDuringLaunch: Ending = {
   state: "TASK_KILLED",

@@ -1,7 +1,7 @@
 import type { KillPolicy, TaskInfo } from "@mesolite/wire";
-import type { AgentConfig } from "../config.ts";
+import type { AgentConfig } from "../state/config.ts";
 import { containerizerOf } from "../containers/container-spec.ts";
-import type { KillIntent } from "./task-run.ts";
+import type { KillIntent } from "../state/task-run.ts";
 
 /** Grace of a process task that names none (the original's command executor). */
 const defaultGraceMs = 3_000;

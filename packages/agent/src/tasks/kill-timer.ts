@@ -1,5 +1,5 @@
-import { log, setTimer, type Turn } from "../turn.ts";
-import type { TaskRun } from "./task-run.ts";
+import { log, setTimer, type Turn } from "../state/turn.ts";
+import type { TaskRun } from "../state/task-run.ts";
 
 /** SIGKILL is repeated at this interval until the exit is reported: an engine may lose a signal. */
 const killRetryMs = 5_000;

@@ -1,6 +1,6 @@
 import { labelsJson, quote, quoteAll, resourcesJson } from "@mesolite/http-api";
 import { jsonDouble } from "@mesolite/wire";
-import type { TaskRecord } from "../../tasks/task-run.ts";
+import type { TaskRecord } from "../../state/task-run.ts";
 import { type Looking, type ShownExecutor, viewExecutor } from "../executor-view.ts";
 import type { FrameworkSnapshot } from "../snapshot.ts";
 import { taskJson } from "./task-json.ts";

@@ -1,6 +1,6 @@
 import { labelsJson, limitsJson, quote, resourcesJson, statusesJson } from "@mesolite/http-api";
 import { ContainerInfo, DiscoveryInfo, HealthCheck } from "@mesolite/wire";
-import type { TaskRecord } from "../../tasks/task-run.ts";
+import type { TaskRecord } from "../../state/task-run.ts";
 
 /** A task as `/state` shows it: the members are the master's. */
 export function taskJson(task: TaskRecord): string {

@@ -1,8 +1,8 @@
 import { arrayParts } from "@mesolite/http-api";
 import { type agent, ExecutorInfo, FrameworkInfo, Task } from "@mesolite/wire";
-import type { TaskRecord } from "../../tasks/task-run.ts";
+import type { TaskRecord } from "../../state/task-run.ts";
 import { type ShownExecutor, shownExecutorInfo, viewExecutor } from "../executor-view.ts";
-import { taskMessage } from "../../tasks/task-message.ts";
+import { taskMessage } from "../../store/task-message.ts";
 import type { AgentSnapshot } from "../snapshot.ts";
 
 /** Every list of an answer as its member's name and items; unlike in other v1 answers, empty ones are printed too. */

@@ -18,11 +18,11 @@ import {
 } from "@mesolite/http-api";
 import { must, unreachable } from "@mesolite/base";
 import { agent } from "@mesolite/wire";
-import type { AgentState } from "../../state.ts";
-import { listOperations } from "../../registration/resource-version.ts";
+import type { AgentState } from "../../state/agent-state.ts";
+import { listOperations } from "../../updates/resource-version.ts";
 import type { ApiAnswer } from "../answer.ts";
 import type { ApiContext } from "../context.ts";
-import { callRefusal, type Carried } from "../../rights/call-refusal.ts";
+import { callRefusal, type Carried } from "../permissions/call-refusal.ts";
 import { agentMetrics } from "../metrics.ts";
 import { snapshotAgent } from "../snapshot.ts";
 import { attachOutput, killContainer, openSession, removeContainer, waitForContainer } from "./containers/container-calls.ts";

@@ -10,14 +10,14 @@ import {
 } from "@mesolite/http-api";
 import { attributeValue, isUnreserved, reservationsByRole, type Resource, toEndpoint } from "@mesolite/resources";
 import { type Attribute, DomainInfo, DrainConfig, jsonDouble, Resource as ResourceCodec } from "@mesolite/wire";
+import { executorResources } from "../../containers/command-executor-info.ts";
 import { agentCapabilities } from "../../registration/registration.ts";
 import { totalOf } from "../../resources/checkpoint.ts";
-import type { AgentState } from "../../state.ts";
+import type { AgentState } from "../../state/agent-state.ts";
+import { isOpen } from "../../state/executor-table.ts";
 import type { ApiContext } from "../context.ts";
-import { frameworkParts } from "../json/framework-json.ts";
 import type { Looking, ShownExecutor } from "../executor-view.ts";
-import { executorResources } from "../../tasks/command-executor-info.ts";
-import { isOpen } from "../../tasks/open-runs.ts";
+import { frameworkParts } from "../json/framework-json.ts";
 import { type FrameworkSnapshot, snapshotAgent } from "../snapshot.ts";
 
 /** GET /state: the whole agent. The snapshot is of the call; the parts may be pulled later. */

@@ -1,13 +1,13 @@
 import type { ContainerSpec } from "@mesolite/base";
 import type { TaskInfo } from "@mesolite/wire";
-import { checkEnvironment } from "../../checks/check-probe.ts";
-import type { FrameworkRecord } from "../../frameworks/framework-record.ts";
-import { withSandbox } from "../../sandboxes/executor-sandbox.ts";
+import { checkEnvironment } from "../../containers/check-probe.ts";
+import type { FrameworkRecord } from "../../state/framework-record.ts";
+import { withSandbox } from "../../state/sandbox-path.ts";
+import type { TaskRun } from "../../state/task-run.ts";
+import { put, type Turn } from "../../state/turn.ts";
 import { taskInfoKey, taskRunKey } from "../../store/store-keys.ts";
 import { encodeTaskInfo, encodeTaskRun } from "../../store/task-checkpoint.ts";
-import type { TaskRun } from "../../tasks/task-run.ts";
-import { replaceRun } from "../../tasks/task-updates.ts";
-import { put, type Turn } from "../../turn.ts";
+import { replaceRun } from "../../updates/task-updates.ts";
 
 /** A command, or one task of a group (`group` and `parentId`): the agent runs it, in a container of its own. */
 export function launchCommand(

@@ -1,17 +1,17 @@
 import type { Exit, Limitation } from "@mesolite/base";
 import { describeExit, goneByReboot } from "../../containers/exit-status.ts";
-import type { ContainerLaunchFailed, ContainerStarted } from "../../event.ts";
+import type { ContainerLaunchFailed, ContainerStarted } from "../../state/event.ts";
+import type { ExecutorRecord } from "../../state/executor-record.ts";
+import { isOpen, tasksOf } from "../../state/executor-table.ts";
+import { taskIdOf } from "../../state/task-run.ts";
+import { clearTimer, type Turn } from "../../state/turn.ts";
+import { saveExecutor } from "../../store/executor-checkpoint.ts";
 import { completeExecutor, completeRun } from "../../tasks/completion.ts";
 import { armKillTimer, killTimerId } from "../../tasks/kill-timer.ts";
-import { isOpen } from "../../tasks/open-runs.ts";
-import { report, save } from "../../tasks/task-report.ts";
-import { taskIdOf } from "../../tasks/task-run.ts";
-import type { StatusFields } from "../../tasks/task-status.ts";
-import { clearTimer, type Turn } from "../../turn.ts";
-import type { ExecutorRecord } from "../executor-record.ts";
-import { saveExecutor, tasksOf } from "../executor-table.ts";
-import { tellExecutorExited } from "../exited-executor.ts";
-import { fitExecutor, resizeExecutor } from "../resize-executor.ts";
+import { fitExecutor, resizeExecutor } from "../../tasks/resize-executor.ts";
+import { tellExecutorExited } from "../../updates/exited-executor.ts";
+import { report, save } from "../../updates/task-report.ts";
+import type { StatusFields } from "../../updates/task-status.ts";
 import { deliverTasks } from "./deliver.ts";
 import { askBack, awaitExecutor, forgetSilence } from "./subscription.ts";
 

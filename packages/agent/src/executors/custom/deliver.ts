@@ -1,9 +1,9 @@
-import { taskIdOf, type TaskRun } from "../../tasks/task-run.ts";
-import { save } from "../../tasks/task-report.ts";
-import type { Turn } from "../../turn.ts";
-import type { ExecutorRecord } from "../executor-record.ts";
-import { tasksOf } from "../executor-table.ts";
-import { resizeExecutor } from "../resize-executor.ts";
+import { taskIdOf, type TaskRun } from "../../state/task-run.ts";
+import { save } from "../../updates/task-report.ts";
+import type { Turn } from "../../state/turn.ts";
+import type { ExecutorRecord } from "../../state/executor-record.ts";
+import { tasksOf } from "../../state/executor-table.ts";
+import { resizeExecutor } from "../../tasks/resize-executor.ts";
 import { tellExecutor } from "./tell-executor.ts";
 
 /** Tells a connected executor of the tasks that wait for it, in the order of their launch; a group as one. */

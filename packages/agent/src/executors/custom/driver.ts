@@ -1,7 +1,7 @@
 import { unreachable } from "@mesolite/base";
-import type { DriverInbound } from "../../message.ts";
-import { log, type Turn } from "../../turn.ts";
-import { findExecutor } from "../executor-table.ts";
+import type { DriverInbound } from "../../state/message.ts";
+import { log, type Turn } from "../../state/turn.ts";
+import { findExecutor } from "../../state/executor-table.ts";
 import { onExecutorMessage, onExecutorUpdate } from "./status-updates.ts";
 import { onExecutorSubscribed } from "./subscription.ts";
 

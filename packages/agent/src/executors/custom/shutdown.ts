@@ -1,15 +1,15 @@
 import type { KillPolicy } from "@mesolite/wire";
+import { configOfExecutor } from "../../state/config.ts";
+import type { ExecutorRecord } from "../../state/executor-record.ts";
+import { executorOfTask, isOpen, tasksOf } from "../../state/executor-table.ts";
+import { type KillIntent, taskIdOf, type TaskRun } from "../../state/task-run.ts";
+import { log, type Turn } from "../../state/turn.ts";
+import { saveExecutor } from "../../store/executor-checkpoint.ts";
+import { completeRun } from "../../tasks/completion.ts";
 import { mergeKill } from "../../tasks/kill-policy.ts";
 import { armKillTimer } from "../../tasks/kill-timer.ts";
-import { isOpen } from "../../tasks/open-runs.ts";
-import { report, save } from "../../tasks/task-report.ts";
-import { completeRun } from "../../tasks/completion.ts";
-import { type KillIntent, taskIdOf, type TaskRun } from "../../tasks/task-run.ts";
-import { log, type Turn } from "../../turn.ts";
-import { configOfExecutor } from "../config-of-executor.ts";
-import type { ExecutorRecord } from "../executor-record.ts";
-import { executorOfTask, saveExecutor, tasksOf } from "../executor-table.ts";
-import { resizeExecutor } from "../resize-executor.ts";
+import { resizeExecutor } from "../../tasks/resize-executor.ts";
+import { report, save } from "../../updates/task-report.ts";
 import { tellExecutor } from "./tell-executor.ts";
 
 /** Asks an executor to end, with all its tasks; its container is killed when the grace is over. */

@@ -1,14 +1,13 @@
 import { sameBytes, toValidUuid } from "@mesolite/base";
 import { type internal, isTerminal, type TaskStatus } from "@mesolite/wire";
-import { becauseOfDrain } from "../../drain/drain.ts";
+import type { ExecutorRecord } from "../../state/executor-record.ts";
+import { taskIdOf, type TaskRun } from "../../state/task-run.ts";
+import { log, send, type Turn } from "../../state/turn.ts";
 import { completeRun } from "../../tasks/completion.ts";
-import { save } from "../../tasks/task-report.ts";
-import { taskIdOf, type TaskRun } from "../../tasks/task-run.ts";
-import { containerStatus } from "../../tasks/task-status.ts";
-import { enqueueUpdate, streamKey, withStatus } from "../../tasks/task-updates.ts";
-import { log, send, type Turn } from "../../turn.ts";
-import type { ExecutorRecord } from "../executor-record.ts";
-import { resizeExecutor } from "../resize-executor.ts";
+import { resizeExecutor } from "../../tasks/resize-executor.ts";
+import { save } from "../../updates/task-report.ts";
+import { becauseOfDrain, containerStatus } from "../../updates/task-status.ts";
+import { enqueueUpdate, streamKey, withStatus } from "../../updates/task-updates.ts";
 import { endIdle, shutDownCustom } from "./shutdown.ts";
 import { tellExecutor } from "./tell-executor.ts";
 

@@ -1,16 +1,16 @@
-import { hasCapability } from "../../frameworks/framework-record.ts";
+import type { ExecutorSubscribed } from "../../state/event.ts";
+import type { ExecutorConnection, ExecutorRecord } from "../../state/executor-record.ts";
+import { findExecutor, isOpen, replaceExecutor, tasksOf } from "../../state/executor-table.ts";
+import { hasCapability } from "../../state/framework-record.ts";
+import { taskIdOf, type TaskRun } from "../../state/task-run.ts";
+import { clearTimer, log, send, setTimer, type Turn } from "../../state/turn.ts";
+import { saveExecutor } from "../../store/executor-checkpoint.ts";
 import { completeRun } from "../../tasks/completion.ts";
-import { isOpen } from "../../tasks/open-runs.ts";
-import { report, save } from "../../tasks/task-report.ts";
-import { taskIdOf, type TaskRun } from "../../tasks/task-run.ts";
-import { clearTimer, log, send, setTimer, type Turn } from "../../turn.ts";
-import type { ExecutorSubscribed } from "../../event.ts";
-import type { ExecutorConnection, ExecutorRecord } from "../executor-record.ts";
-import { findExecutor, replaceExecutor, saveExecutor, tasksOf } from "../executor-table.ts";
-import { resizeExecutor } from "../resize-executor.ts";
+import { resizeExecutor } from "../../tasks/resize-executor.ts";
+import { report, save } from "../../updates/task-report.ts";
 import { deliverTasks } from "./deliver.ts";
-import { onExecutorUpdate } from "./status-updates.ts";
 import { killForSilence, shutDownCustom } from "./shutdown.ts";
+import { onExecutorUpdate } from "./status-updates.ts";
 import { tellExecutor } from "./tell-executor.ts";
 
 export function onExecutorSubscribed(turn: Turn, event: ExecutorSubscribed): void {

@@ -1,7 +1,7 @@
 import { unreachable } from "@mesolite/base";
 import type { executor as api } from "@mesolite/wire";
-import { log, send, type Turn } from "../../turn.ts";
-import type { ExecutorRecord } from "../executor-record.ts";
+import { log, send, type Turn } from "../../state/turn.ts";
+import type { ExecutorRecord } from "../../state/executor-record.ts";
 
 /** What an agent says to an executor, whichever way it is connected. */
 export type ExecutorNews =

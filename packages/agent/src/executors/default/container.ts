@@ -1,12 +1,12 @@
 import type { Exit, Limitation } from "@mesolite/base";
 import { describeExit, goneByReboot } from "../../containers/exit-status.ts";
-import type { ContainerLaunchFailed, ContainerStarted } from "../../event.ts";
-import type { Turn } from "../../turn.ts";
-import type { ExecutorRecord } from "../executor-record.ts";
-import { saveExecutor } from "../executor-table.ts";
-import { fitExecutor, resizeExecutor } from "../resize-executor.ts";
-import { launchMembers } from "./members.ts";
+import type { ContainerLaunchFailed, ContainerStarted } from "../../state/event.ts";
+import type { ExecutorRecord } from "../../state/executor-record.ts";
+import { openMembers } from "../../state/executor-table.ts";
+import type { Turn } from "../../state/turn.ts";
+import { saveExecutor } from "../../store/executor-checkpoint.ts";
 import { endGroupExecutor } from "../../tasks/end-run.ts";
+import { fitExecutor, resizeExecutor } from "../../tasks/resize-executor.ts";
 
 // What happens to the container around the tasks of a group.
 
@@ -49,4 +49,12 @@ export function groupGone(turn: Turn, executor: ExecutorRecord): void {
   const framework = turn.state.frameworks.get(executor.frameworkId);
   if (!turn.state.rebooted || !framework) return groupExited(turn, executor, { kind: "unknown" }, undefined);
   endGroupExecutor(turn, executor, { kind: "unknown" }, goneByReboot(framework));
+}
+
+/** The container around them stands: now theirs are asked for, once each. */
+export function launchMembers(turn: Turn, executor: ExecutorRecord): void {
+  if (executor.phase !== "running") return;
+  for (const { phase, spec, attempt } of openMembers(turn, executor)) {
+    if (phase === "launching" && spec) turn.effects.push({ kind: "launchContainer", spec, attempt });
+  }
 }

@@ -3,13 +3,13 @@ import { isPersistentVolume } from "@mesolite/resources";
 import type { ExecutorInfo, TaskInfo } from "@mesolite/wire";
 import { containerizerOf } from "../../containers/container-spec.ts";
 import { engineContainer } from "../../containers/engine-container.ts";
-import type { Turn } from "../../turn.ts";
+import { withOtherUsers } from "../../containers/volume-users.ts";
+import type { Turn } from "../../state/turn.ts";
+import { resizeExecutor } from "../../tasks/resize-executor.ts";
 import { launchCommand } from "../command/launch-command.ts";
 import { type LaunchPlace, specOf } from "../launch-place.ts";
-import { resizeExecutor } from "../resize-executor.ts";
 import { startExecutor } from "../start-executor.ts";
-import { launchMembers } from "./members.ts";
-import { withOtherUsers } from "./volume-users.ts";
+import { launchMembers } from "./container.ts";
 
 /**
  * The tasks of a group, in containers inside that of their executor. The original runs a process for each executor, `mesos-default-executor`;

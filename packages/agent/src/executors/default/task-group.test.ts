@@ -1,7 +1,7 @@
 import type { ExecutorInfo, TaskInfo } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { commandTask, framework, scalar, World } from "../../../test/world.ts";
-import { countTasks } from "../../tasks/open-runs.ts";
+import { countTasks } from "../../state/executor-table.ts";
 
 const executor: ExecutorInfo = {
   type: "DEFAULT",

@@ -3,7 +3,7 @@ import type { ContainerResources, ContainerUsage } from "@mesolite/base";
 import type { agent, ContainerID } from "@mesolite/wire";
 import { containerResources } from "../../../containers/container-spec.ts";
 import type { ApiContext } from "../../context.ts";
-import { userOfContainer } from "../../../rights/users.ts";
+import { userOfContainer } from "../../permissions/users.ts";
 import { containerMessage, measurable, measuredStatistics } from "../../usage.ts";
 
 type Container = agent.Response_GetContainers_Container;

@@ -2,11 +2,11 @@ import type { ContainerSpec, Environment } from "@mesolite/base";
 import type { FrameworkInfo } from "@mesolite/wire";
 import { containerizerOf } from "../../../containers/container-spec.ts";
 import { containerEnvironment } from "../../../containers/environment.ts";
-import { configOfExecutor } from "../../../executors/config-of-executor.ts";
-import type { ExecutorRecord } from "../../../executors/executor-record.ts";
-import { findExecutor } from "../../../executors/executor-table.ts";
-import { sandboxOf } from "../../../sandboxes/executor-sandbox.ts";
-import { type TaskRun, taskIdOf } from "../../../tasks/task-run.ts";
+import { configOfExecutor } from "../../../state/config.ts";
+import type { ExecutorRecord } from "../../../state/executor-record.ts";
+import { findExecutor } from "../../../state/executor-table.ts";
+import { sandboxOf } from "../../../state/sandbox-path.ts";
+import { taskIdOf, type TaskRun } from "../../../state/task-run.ts";
 import type { ApiContext } from "../../context.ts";
 
 /** A place in which somebody may run something: a running container. */

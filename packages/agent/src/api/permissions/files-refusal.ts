@@ -1,0 +1,24 @@
+import type { ApiContext } from "../context.ts";
+import { resolveFilesPath, sandboxOwnerAt } from "../../sandboxes/files-path.ts";
+import { userOfContainer, usersOfSandbox } from "./users.ts";
+
+const log = "/slave/log";
+
+/** Which right somebody lacks to see what is at a path of the `/files` endpoints; undefined also where there is nothing. */
+export function filesRefusal(context: Pick<ApiContext, "state" | "called" | "viewer">, path: string): string | undefined {
+  const { state, viewer } = context;
+  if (viewer.seesAll) return undefined;
+  const plain = `/${path
+    .split("/")
+    .filter((segment) => segment !== "" && segment !== ".")
+    .join("/")}`;
+  if (plain === log || plain.startsWith(`${log}/`)) return viewer.refusal("access_mesos_logs");
+  const target = resolveFilesPath(state, plain);
+  if (target?.kind !== "sandbox") return undefined;
+  const owner = sandboxOwnerAt(state, plain);
+  const users = owner
+    ? usersOfSandbox(context, owner, target.nested)
+    : [userOfContainer(context, target.root.slice(target.root.lastIndexOf("/") + 1))].filter((user) => user !== undefined);
+  if (users.length === 0) return viewer.refusalOfAll("access_sandboxes");
+  return users.map((user) => viewer.refusal("access_sandboxes", user)).find((refusal) => refusal !== undefined);
+}

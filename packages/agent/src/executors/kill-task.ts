@@ -1,0 +1,65 @@
+import type { internal, KillPolicy } from "@mesolite/wire";
+import { agentIdOf } from "../state/agent-state.ts";
+import { hasCapability } from "../state/framework-record.ts";
+import type { SandboxOwner } from "../state/sandbox-path.ts";
+import { taskIdOf, type TaskRun } from "../state/task-run.ts";
+import { log, type Turn } from "../state/turn.ts";
+import { requestKill } from "../tasks/end-run.ts";
+import { killOrderly } from "../tasks/kill-orderly.ts";
+import { killGraceMs } from "../tasks/kill-policy.ts";
+import { renewVersion, tellVersion } from "../updates/resource-version.ts";
+import { agentStatus } from "../updates/task-status.ts";
+import { enqueueUpdate, runOfTask, streamKey } from "../updates/task-updates.ts";
+import { killHosted } from "./custom/shutdown.ts";
+
+/** KillTaskMessage. A task that is not here gets an answer too, or its framework would wait for ever. */
+export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
+  const frameworkId = body.framework_id.value;
+  const taskId = body.task_id.value;
+  const run = runOfTask(turn.state, frameworkId, taskId);
+  if (run) return killRun(turn, run, body.kill_policy);
+  // Its launch was ignored too. No master takes an answer that names no agent, and it would be repeated for ever.
+  if (agentIdOf(turn.state) === undefined)
+    return log(turn, "warn", `Ignoring the kill of task ${taskId}: this agent has not been registered yet`);
+  const framework = turn.state.frameworks.get(frameworkId) ?? turn.state.completedFrameworks.get(frameworkId);
+  if (!framework || framework.terminating) {
+    return log(turn, "warn", `Ignoring the kill of task ${taskId}: framework ${frameworkId} is not known here`);
+  }
+  const finished = framework.completedExecutors.some((completed) => isOf(completed, taskId));
+  // Its terminal update is acknowledged, or on its way: the kill came late, and nothing is to be added.
+  if (finished || turn.state.streams.has(streamKey(frameworkId, taskId))) {
+    return log(turn, "info", `Ignoring the kill of task ${taskId} of framework ${frameworkId}: it is over`);
+  }
+  // Its launch may have been overtaken by the kill.
+  renewVersion(turn);
+  tellVersion(turn);
+  enqueueUpdate(
+    turn,
+    agentStatus(turn, frameworkId, taskId, {
+      state: hasCapability(framework.info, "PARTITION_AWARE") ? "TASK_DROPPED" : "TASK_LOST",
+      source: "SOURCE_AGENT",
+      reason: "REASON_EXECUTOR_TERMINATED",
+      message: "The task to kill is not known to this agent",
+    }),
+  );
+}
+
+/** A command's executor has its id; others know what they ran. */
+function isOf(completed: SandboxOwner, taskId: string): boolean {
+  if (!("agentId" in completed)) return completed.executorId === taskId;
+  return completed.completedTasks.some((task) => task.info.task_id.value === taskId);
+}
+
+/** Has one task killed, by whoever runs it. @param mostMs see `OrderlyKill` */
+export function killRun(turn: Turn, run: TaskRun, policy: KillPolicy | undefined, mostMs?: number): void {
+  if (run.kind === "hosted") return killHosted(turn, run, policy);
+  const graceMs = killGraceMs(turn.state.config, run.task.info, policy);
+  killOrderly(turn, run, { cause: "requested", graceMs, mostMs });
+}
+
+/** max_completion_time is over: the task has had its time, and gets no grace. */
+export function onCompletionTimeReached(turn: Turn, run: TaskRun): void {
+  if (run.phase !== "running" || run.kill) return;
+  log(turn, "info", `Task ${taskIdOf(run)} has reached its max_completion_time: killing it`);
+  requestKill(turn, run, "completionTime", 0);
+}

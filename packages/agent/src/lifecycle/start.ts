@@ -1,0 +1,188 @@
+import { Random } from "@mesolite/base";
+import { firstResourceVersion, withCheckpointed } from "@mesolite/resources";
+import { AgentInfo, encodeUtf8 } from "@mesolite/wire";
+import { endCustom } from "../executors/custom/shutdown.ts";
+import { onContainerFound } from "../executors/table.ts";
+import { forbiddenChange } from "../registration/reconfiguration.ts";
+import { beginRegistration, defaultPingTimeoutMs } from "../registration/registration.ts";
+import { resumeVolumes } from "../resources/checkpoint.ts";
+import { armDiskWatch, keepSandbox, maxAgeMs } from "../sandboxes/sandbox-gc.ts";
+import { type AgentState, notAuthenticated } from "../state/agent-state.ts";
+import { newCounters } from "../state/counters.ts";
+import type { AgentEffect } from "../state/effect.ts";
+import type { AgentStarted, ContainersRecovered } from "../state/event.ts";
+import { executorsOf, isIdle } from "../state/framework-record.ts";
+import { nothingKept } from "../state/kept-resources.ts";
+import { finishTurn, log, put, type Turn } from "../state/turn.ts";
+import { agentInfoKey, bootIdKey, isCompletedKey, keptResourcesKey } from "../store/store-keys.ts";
+import { retireFramework } from "../tasks/completion.ts";
+import { requestKill } from "../tasks/end-run.ts";
+import { hostNetworks } from "../updates/task-status.ts";
+import { goOnDraining } from "./drain.ts";
+import { openContainers, readStore, type Recovered } from "./read-store.ts";
+
+/** What `started` makes: the state, the generator that goes on with it, and the first effects. */
+export interface Beginning {
+  readonly state: AgentState;
+  readonly random: Random;
+  readonly effects: readonly AgentEffect[];
+}
+
+export function begin(event: AgentStarted, nowMs: number): Beginning {
+  const random = new Random(event.seed);
+  const store = readStore(event.recovered, event.config);
+  if (!store.ok) {
+    return {
+      random,
+      state: newState(event, nowMs, random, nothing),
+      effects: [exit(`${store.error}. Restore it from a copy, or give the agent an empty --work_dir`)],
+    };
+  }
+  const rebooted = store.value.bootId !== undefined && store.value.bootId !== event.bootId;
+  // What only cleans up does not go on as anything: the new description is what the cleanup is for.
+  const goesOn = event.config.recover === "reconnect";
+  const change =
+    goesOn && store.value.info
+      ? event.isForgotten
+        ? "its identity was removed"
+        : forbiddenChange(event.config.reconfigurationPolicy, store.value.info, event.agentInfo)
+      : undefined;
+  if (change !== undefined && !rebooted && !event.isForgotten) {
+    const wider = (["additive", "any"] as const).filter(
+      (policy) => store.value.info && forbiddenChange(policy, store.value.info, event.agentInfo) === undefined,
+    );
+    return {
+      random,
+      state: newState(event, nowMs, random, nothing),
+      effects: [exit(reconfigurationMessage(change, wider, event))],
+    };
+  }
+  const { kept } = store.value;
+  const fits = withCheckpointed(event.agentInfo.resources ?? [], kept.resources);
+  if (!fits.ok) return { random, state: newState(event, nowMs, random, nothing), effects: [exit(noRoomMessage(fits.error))] };
+  const recovered = change === undefined ? store.value : { ...nothing, kept, gc: store.value.gc };
+  const turn: Turn = { state: newState(event, nowMs, random, recovered), nowMs, random, effects: [], puts: [] };
+  if (change !== undefined) startAfresh(turn, event, `${rebooted ? "the machine was restarted and " : ""}${change}`, store.value);
+  else if (recovered.info?.id) turn.effects.push({ kind: "showIdentity", agentId: recovered.info.id.value });
+  saveIdentity(turn, event, recovered);
+  resumeVolumes(turn);
+  retireIdleFrameworks(turn);
+  turn.effects.push({ kind: "recoverContainers", containers: openContainers(turn.state.frameworks.values()) });
+  return { state: turn.state, random, effects: finishTurn(turn) };
+}
+
+const nothing: Recovered = {
+  info: undefined,
+  bootId: undefined,
+  kept: nothingKept,
+  drain: undefined,
+  frameworks: new Map(),
+  streams: new Map(),
+  operations: new Map(),
+  gc: [],
+};
+
+function noRoomMessage(problem: string): string {
+  return `The agent's resources have no room for its reservations and volumes: ${problem}. Start it with at least the --resources that it had, or unreserve these before`;
+}
+
+function exit(message: string): AgentEffect {
+  return { kind: "exit", code: 1, message };
+}
+
+/** @param wider policies that permit the change */
+function reconfigurationMessage(change: string, wider: readonly string[], { config }: AgentStarted): string {
+  return (
+    `The agent's configuration is not what it was registered with: ${change}. --reconfiguration_policy=${config.reconfigurationPolicy} does not permit that: ` +
+    `restore the old value, start with --reconfiguration_policy=${wider.join(" or ")}, or make it a new agent, which ends its tasks: rm -f ${config.workDir}/meta/slaves/latest, or one start with --recover=cleanup`
+  );
+}
+
+function newState(event: AgentStarted, nowMs: number, random: Random, recovered: Recovered): AgentState {
+  const owners = [...recovered.frameworks.values()].flatMap(({ executors, runs }) => [
+    ...executors.values(),
+    ...[...runs.values()].filter((run) => run.kind !== "hosted"),
+  ]);
+  return {
+    phase: "recovering",
+    config: event.config,
+    info: { ...event.agentInfo, checkpoint: true, id: recovered.info?.id },
+    kept: recovered.kept,
+    pid: event.pid,
+    hostNetworks: hostNetworks(event.pid),
+    bootId: event.bootId,
+    rebooted: recovered.bootId !== undefined && recovered.bootId !== event.bootId,
+    resourceVersion: firstResourceVersion(random, nowMs),
+    drain: recovered.drain,
+    masterPid: undefined,
+    pingTimeoutMs: defaultPingTimeoutMs,
+    registrationAttempt: 0,
+    isReportCut: false,
+    authentication: notAuthenticated,
+    silenceLoggedAtMs: nowMs,
+    lookingAgain: false,
+    frameworks: new Map(recovered.frameworks),
+    completedFrameworks: new Map(),
+    containers: new Map(owners.map((owner) => [owner.containerId, owner])),
+    streams: new Map(recovered.streams),
+    operations: new Map(recovered.operations),
+    acknowledgedOperations: new Set(),
+    gc: new Map(recovered.gc.map((entry) => [entry.path, entry])),
+    gcMaxAgeMs: maxAgeMs(event.config.gcDelayMs, event.config.gcDiskHeadroom, 0),
+    startedAtMs: nowMs,
+    recoveredAtMs: undefined,
+    counters: newCounters(),
+    exiting: false,
+  };
+}
+
+/**
+ * Becomes a new agent: its operator wants that, or the machine rebooted and is now described in a way that the old one may not become.
+ * What still runs of the old one is ended with all that this agent does not know; its sandboxes are kept as long as others.
+ */
+function startAfresh(turn: Turn, event: AgentStarted, why: string, old: Recovered): void {
+  log(turn, "warn", `Registering as a new agent, for ${why}`);
+  for (const key of event.recovered.keys()) if (!isCompletedKey(key) && key !== keptResourcesKey) put(turn, key, undefined);
+  for (const framework of old.frameworks.values()) {
+    for (const owner of executorsOf(framework)) keepSandbox(turn, owner, turn.nowMs, new Uint8Array(0));
+  }
+}
+
+function saveIdentity(turn: Turn, event: AgentStarted, recovered: Recovered): void {
+  if (recovered.bootId !== event.bootId) put(turn, bootIdKey, encodeUtf8(event.bootId));
+  if (event.config.recover !== "reconnect") return;
+  if (recovered.info && AgentInfo.toJsonText(recovered.info) !== AgentInfo.toJsonText(turn.state.info)) {
+    put(turn, agentInfoKey, AgentInfo.encode(turn.state.info));
+  }
+}
+
+function retireIdleFrameworks(turn: Turn): void {
+  for (const framework of [...turn.state.frameworks.values()]) {
+    if (isIdle(framework)) retireFramework(turn, framework);
+  }
+}
+
+/** What became of the containers is known: each goes its way, and only then does the agent look for a master. */
+export function onContainersRecovered(turn: Turn, event: ContainersRecovered): void {
+  const { state } = turn;
+  if (state.phase !== "recovering") return;
+  const found = new Map(event.containers.map(({ containerId, state: one }) => [containerId, one]));
+  // An executor before its tasks: they are inside its container.
+  const owners = [...state.containers.values()].sort((a, b) => Number("task" in a) - Number("task" in b));
+  for (const { containerId } of owners) onContainerFound(turn, containerId, found.get(containerId) ?? { kind: "gone" });
+  state.recoveredAtMs = turn.nowMs;
+  armDiskWatch(turn);
+  if (state.config.recover !== "reconnect") return cleanUp(turn);
+  goOnDraining(turn);
+  beginRegistration(turn);
+}
+
+/** `--recover=cleanup`, and its milder form: ends what runs; the process exits when the last container has. */
+function cleanUp(turn: Turn): void {
+  turn.state.phase = "cleaning";
+  for (const framework of turn.state.frameworks.values()) {
+    for (const run of framework.runs.values()) if (run.kind !== "hosted") requestKill(turn, run, "requested", 0);
+    for (const executor of framework.executors.values())
+      if (executor.kind === "custom") endCustom(turn, executor, "requested", 0);
+  }
+}

@@ -1,0 +1,80 @@
+import { must } from "@mesolite/base";
+import type { AgentState } from "./agent-state.ts";
+import type { ExecutorRecord } from "./executor-record.ts";
+import { executorsOf, type FrameworkRecord } from "./framework-record.ts";
+import type { TaskRecord, TaskRun } from "./task-run.ts";
+import type { Turn } from "./turn.ts";
+
+export function findExecutor(state: AgentState, frameworkId: string, executorId: string): ExecutorRecord | undefined {
+  return state.frameworks.get(frameworkId)?.executors.get(executorId);
+}
+
+/** The executor of a task that has one. */
+export function executorOfTask(state: AgentState, run: TaskRun): ExecutorRecord {
+  return must(findExecutor(state, run.frameworkId, run.executorId), "the executor of a task");
+}
+
+/** Whether a member's container was not even asked for: a signal would reach nobody, and nobody would report its end. */
+export function waitsForExecutor({ state }: Turn, run: TaskRun): boolean {
+  return run.kind === "grouped" && findExecutor(state, run.frameworkId, run.executorId)?.phase === "launching";
+}
+
+/** Its tasks in the order of their launch; those whose last status waits for its acknowledgement are among them. */
+export function tasksOf(framework: FrameworkRecord, executorId: string): readonly TaskRun[] {
+  const runs: TaskRun[] = [];
+  for (const run of framework.runs.values()) if (isHostedBy(run, executorId)) runs.push(run);
+  return runs.sort((a, b) => a.launchedAtMs - b.launchedAtMs);
+}
+
+/** A command is its own executor, and may have the id of another one. */
+export function isHostedBy({ kind, executorId }: TaskRun, hostId: string): boolean {
+  return kind !== "command" && executorId === hostId;
+}
+
+/** Puts it in place of its earlier self, in memory only: connections come and go without a write. */
+export function replaceExecutor(state: AgentState, executor: ExecutorRecord): void {
+  const framework = must(state.frameworks.get(executor.frameworkId), "the framework of an executor");
+  framework.executors.set(executor.executorId, executor);
+  state.containers.set(executor.containerId, executor);
+}
+
+/** Whether an executor still holds resources: until its container is over. */
+export function isOpen(run: Pick<TaskRun, "phase">): boolean {
+  return run.phase !== "ended";
+}
+
+/** How many tasks there are on this agent. */
+export function countTasks({ frameworks }: AgentState): number {
+  let open = 0;
+  for (const { runs } of frameworks.values()) for (const run of runs.values()) if (isOpen(run)) open++;
+  return open;
+}
+
+/** How many executors, commands among them. */
+export function countOpen({ frameworks }: AgentState): number {
+  let open = 0;
+  for (const framework of frameworks.values()) for (const executor of executorsOf(framework)) if (isOpen(executor)) open++;
+  return open;
+}
+
+export interface GroupTask {
+  readonly task: TaskRecord;
+  readonly containerId: string | undefined;
+}
+
+/** The running and the completed tasks of a default executor, newest first. */
+export function groupTasks(state: AgentState, executor: ExecutorRecord): readonly GroupTask[] {
+  const { frameworkId, executorId, completedTasks } = executor;
+  const framework = state.frameworks.get(frameworkId);
+  const isCurrent = findExecutor(state, frameworkId, executorId)?.containerId === executor.containerId;
+  const completed = completedTasks.map((task) => ({
+    task,
+    containerId: task.statuses.findLast((status) => status.container_status)?.container_status?.container_id?.value,
+  }));
+  return [...completed, ...(framework && isCurrent ? tasksOf(framework, executorId) : [])].toReversed();
+}
+
+export function openMembers({ state }: Turn, { frameworkId, executorId }: ExecutorRecord): readonly TaskRun[] {
+  const framework = state.frameworks.get(frameworkId);
+  return framework ? tasksOf(framework, executorId).filter(isOpen) : [];
+}

@@ -1,0 +1,15 @@
+import type { Random, TurnOf } from "@mesolite/base";
+import type { AgentEffect } from "./effect.ts";
+import type { AgentOutbound } from "./message.ts";
+import type { AgentState } from "./agent-state.ts";
+
+export { clearTimer, finishTurn, log, put, setTimer } from "@mesolite/base";
+
+/** One step of the agent in progress. */
+export interface Turn extends TurnOf<AgentState, AgentEffect> {
+  readonly random: Random;
+}
+
+export function send(turn: Turn, to: string, message: AgentOutbound): void {
+  turn.effects.push({ kind: "send", to, message });
+}

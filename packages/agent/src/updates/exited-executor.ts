@@ -1,0 +1,32 @@
+import type { Exit } from "@mesolite/base";
+import type { internal } from "@mesolite/wire";
+import { versionMessage } from "./resource-version.ts";
+import { agentIdOf } from "../state/agent-state.ts";
+import { send, type Turn } from "../state/turn.ts";
+
+/** The master counts an executor's resources until it hears this, or until a registration leaves the executor out. */
+export function tellExecutorExited(turn: Turn, frameworkId: string, executorId: string, exit: Exit): void {
+  const { masterPid } = turn.state;
+  const agentId = agentIdOf(turn.state);
+  if (masterPid === undefined || agentId === undefined) return;
+  const body: internal.ExitedExecutorMessage = {
+    agent_id: { value: agentId },
+    framework_id: { value: frameworkId },
+    executor_id: { value: executorId },
+    status: waitStatus(exit),
+    resource_version_uuid: versionMessage(turn.state),
+  };
+  send(turn, masterPid, { name: "mesos.internal.ExitedExecutorMessage", body });
+}
+
+/** In the form of wait(2), which has no word for "nobody knows": the original says -1. */
+export function waitStatus(exit: Exit): number {
+  switch (exit.kind) {
+    case "exited":
+      return exit.code << 8;
+    case "signaled":
+      return exit.signal;
+    case "unknown":
+      return -1;
+  }
+}

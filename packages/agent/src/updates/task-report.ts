@@ -1,0 +1,31 @@
+import { must } from "@mesolite/base";
+import { hasCapability } from "../state/framework-record.ts";
+import { taskIdOf, type TaskRun } from "../state/task-run.ts";
+import { taskRunKey } from "../store/store-keys.ts";
+import { encodeTaskRun } from "../store/task-checkpoint.ts";
+import { runStatus, type StatusFields } from "./task-status.ts";
+import { enqueueUpdate, runOfTask, replaceRun, withStatus } from "./task-updates.ts";
+import { put, type Turn } from "../state/turn.ts";
+
+/** Moves a task to a new status and tells its framework, unless that is being removed. Returns the executor as it is now, not yet saved. */
+export function report(turn: Turn, run: TaskRun, fields: StatusFields): TaskRun {
+  const update = runStatus(turn, run, fields);
+  replaceRun(turn.state, { ...run, task: withStatus(run.task, update) });
+  const framework = must(turn.state.frameworks.get(run.frameworkId), "the framework of an executor");
+  if (!framework.terminating) enqueueUpdate(turn, update);
+  return must(runOfTask(turn.state, run.frameworkId, taskIdOf(run)), "the task that reports");
+}
+
+/** TASK_KILLING, for frameworks that know it; never for a task that outlived its time. */
+export function reportKilling(turn: Turn, run: TaskRun, message = run.kill?.reason): TaskRun {
+  const framework = turn.state.frameworks.get(run.frameworkId);
+  const wanted = framework && hasCapability(framework.info, "TASK_KILLING_STATE") && run.kill?.cause !== "completionTime";
+  if (!wanted) return run;
+  return report(turn, run, { state: "TASK_KILLING", source: "SOURCE_EXECUTOR", message });
+}
+
+/** Keeps the executor, in memory and in the store. Only once per turn and executor where possible: each costs a write. */
+export function save(turn: Turn, run: TaskRun): void {
+  replaceRun(turn.state, run);
+  put(turn, taskRunKey(run.frameworkId, taskIdOf(run)), encodeTaskRun(run));
+}

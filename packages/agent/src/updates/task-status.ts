@@ -1,0 +1,144 @@
+import { type ContainerNetwork, keptBytes } from "@mesolite/base";
+import type {
+  CheckStatusInfo,
+  ContainerID,
+  ContainerStatus,
+  ExecutorID,
+  internal,
+  NetworkInfo,
+  NetworkInfo_IPAddress,
+  TaskID,
+  TaskResourceLimitation,
+  TaskState,
+  TaskStatus,
+  TaskStatus_Reason,
+  TaskStatus_Source,
+} from "@mesolite/wire";
+import type { Drain } from "../state/agent-state.ts";
+import { emptyStatus } from "../state/checks/general-check.ts";
+import { type FrameworkRecord, hasCapability } from "../state/framework-record.ts";
+import type { TaskRun } from "../state/task-run.ts";
+import type { Turn } from "../state/turn.ts";
+
+/** What varies between the statuses of a task. */
+export interface StatusFields {
+  readonly state: TaskState;
+  readonly source: TaskStatus_Source;
+  readonly message?: string;
+  readonly reason?: TaskStatus_Reason;
+  readonly healthy?: boolean;
+  readonly data?: Uint8Array;
+  readonly checkStatus?: CheckStatusInfo;
+  readonly limitation?: TaskResourceLimitation;
+}
+
+/** A status of a task that has a container. */
+export function runStatus(turn: Turn, run: TaskRun, fields: StatusFields): internal.StatusUpdate {
+  const check = run.task.info.check;
+  return statusUpdate(turn, run.frameworkId, run.task.info.task_id, fields, {
+    // The id of a command's executor is the task's: one object for both.
+    executorId: run.kind === "command" ? run.task.info.task_id : { value: run.executorId },
+    checkStatus: fields.checkStatus ?? (check && emptyStatus(check)),
+    containerStatus: containerStatus(run, turn.state.hostNetworks),
+  });
+}
+
+/** A status of a task that never got as far as a container. */
+export function agentStatus(turn: Turn, frameworkId: string, taskId: string, fields: StatusFields): internal.StatusUpdate {
+  return statusUpdate(turn, frameworkId, { value: taskId }, fields, {});
+}
+
+interface ContainerFields {
+  readonly executorId?: ExecutorID;
+  readonly checkStatus?: CheckStatusInfo;
+  readonly containerStatus?: ContainerStatus;
+}
+
+function statusUpdate(
+  turn: Turn,
+  frameworkId: string,
+  taskId: TaskID,
+  fields: StatusFields,
+  container: ContainerFields,
+): internal.StatusUpdate {
+  const uuid = uuidBytes(turn.random.uuid());
+  const timestamp = turn.nowMs / 1000;
+  const agentId = turn.state.info.id ?? { value: "" };
+  const { executorId, containerStatus } = container;
+  const { state, reason } = becauseOfDrain(turn.state, frameworkId, fields.state) ?? fields;
+  const status: { -readonly [Field in keyof TaskStatus]: TaskStatus[Field] } = {
+    task_id: taskId,
+    state,
+    source: fields.source,
+    agent_id: agentId,
+    executor_id: executorId,
+    timestamp,
+    uuid,
+    container_status: containerStatus,
+  };
+  // Most tasks have two statuses without any of these, and would keep the empty places.
+  if (fields.message !== undefined) status.message = fields.message;
+  if (reason !== undefined) status.reason = reason;
+  if (fields.data !== undefined) status.data = fields.data;
+  if (fields.healthy !== undefined) status.healthy = fields.healthy;
+  if (container.checkStatus !== undefined) status.check_status = container.checkStatus;
+  if (fields.limitation !== undefined) status.limitation = fields.limitation;
+  return { framework_id: { value: frameworkId }, executor_id: executorId, agent_id: agentId, status, timestamp, uuid };
+}
+
+/** The container's id, its addresses (the agent's, where it shares the agent's network) and pid: that of the last status, if it still holds. */
+export function containerStatus(run: TaskRun, hostNetworks: readonly NetworkInfo[]): ContainerStatus {
+  const network_infos = run.network ? [ownNetwork(run, run.network, hostNetworks)] : hostNetworks;
+  const last = run.task.statuses.at(-1)?.container_status;
+  if (last?.network_infos === network_infos && last.executor_pid === run.pid) return last;
+  return { container_id: containerIdOf(run), network_infos, executor_pid: run.pid };
+}
+
+export function containerIdOf({ containerId, parentId }: Pick<TaskRun, "containerId" | "parentId">): ContainerID {
+  return parentId === undefined ? { value: containerId } : { value: containerId, parent: { value: parentId } };
+}
+
+function ownNetwork(run: TaskRun, own: ContainerNetwork, hostNetworks: readonly NetworkInfo[]): NetworkInfo {
+  return {
+    ip_addresses: own.ipAddresses.length > 0 ? own.ipAddresses.map(ipAddress) : hostNetworks[0]?.ip_addresses,
+    name: run.task.info.container?.network_infos?.[0]?.name,
+    labels: own.labels.length > 0 ? { labels: own.labels } : undefined,
+  };
+}
+
+/** @param agentPid `slave(1)@ip:port` */
+export function hostNetworks(agentPid: string): readonly NetworkInfo[] {
+  return [{ ip_addresses: [ipAddress(agentPid.slice(agentPid.indexOf("@") + 1, agentPid.lastIndexOf(":")))] }];
+}
+
+function ipAddress(address: string): NetworkInfo_IPAddress {
+  return { protocol: address.includes(":") ? "IPv6" : "IPv4", ip_address: address };
+}
+
+interface Known {
+  readonly drain: Drain | undefined;
+  readonly frameworks: ReadonlyMap<string, FrameworkRecord>;
+}
+
+/**
+ * Why a task is killed while the agent is drained. Where the agent will be gone then, that is the task's state, to a framework that knows it;
+ * the original says so already of a task that is only being killed.
+ */
+export function becauseOfDrain(
+  { drain, frameworks }: Known,
+  frameworkId: string,
+  state: TaskState,
+): Pick<TaskStatus, "state" | "reason"> | undefined {
+  if (!drain || (state !== "TASK_KILLING" && state !== "TASK_KILLED")) return undefined;
+  const info = frameworks.get(frameworkId)?.info;
+  const isGone = state === "TASK_KILLED" && drain.config.mark_gone && info && hasCapability(info, "PARTITION_AWARE");
+  return { state: isGone ? "TASK_GONE_BY_OPERATOR" : state, reason: "REASON_AGENT_DRAINING" };
+}
+
+/** The 16 bytes of a UUID's text form. */
+export function uuidBytes(text: string): Uint8Array {
+  const hex = text.replaceAll("-", "");
+  const bytes = new Uint8Array(16);
+  for (let i = 0; i < 16; i++) bytes[i] = Number.parseInt(hex.slice(2 * i, 2 * i + 2), 16);
+  return keptBytes(bytes, 0, bytes.length); // Each of a task's statuses keeps one.
+}
