@@ -128,7 +128,7 @@ test("a master that is open shows the question of an agent that is locked, and p
 });
 
 test.each([
-  [["--authenticate_http"], /^master: --authenticate_http_readwrite: there are no credentials .* --credentials=PATH$/],
+  [["--authenticate_http"], /^master: --authenticate_http_readwrite: no credentials are configured: set --credentials=PATH /],
   [
     ["--credentials=/nowhere"],
     /^master: --credentials=\/nowhere: cannot read the file: ENOENT.* Expected a file with one line PRINCIPAL/,
@@ -141,7 +141,7 @@ test.each([
 
 test("an agent without credentials names its own flag", async () => {
   await expect(start.agentOptions(join(dir, "none"), "127.0.0.1:1", ["--authenticate_http_readonly"])).rejects.toThrow(
-    /^agent: --authenticate_http_readonly: .* --http_credentials=PATH$/,
+    /^agent: --authenticate_http_readonly: .* --http_credentials=PATH /,
   );
 });
 

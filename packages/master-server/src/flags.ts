@@ -137,7 +137,7 @@ export const masterFlags = [
     "agent_removal_rate_limit",
     "string",
     undefined,
-    "Maximum rate at which agents that fail their health checks are removed, such as 1/10mins",
+    "Maximum rate at which agents that fail their health checks are removed",
     { alias: ["slave_removal_rate_limit"], meaning: removalIntervalMs },
   ),
   flag("require_agent_domain", "bool", "false", "Reject agents that have no fault domain"),
@@ -150,13 +150,9 @@ export const masterFlags = [
 
   // Allocation
   flag("roles", "list", undefined, "Comma-separated list of the roles that frameworks may use. By default any role is allowed"),
-  flag(
-    "weights",
-    "string",
-    undefined,
-    "Initial role weights, such as web=1.5,batch=2. Weights set through the API take precedence",
-    { meaning: roleWeights },
-  ),
+  flag("weights", "string", undefined, "Initial role weights. Weights set through the API take precedence", {
+    meaning: roleWeights,
+  }),
   flag("role_sorter", "string", "drf", "Policy for sharing resources between roles", {
     alias: ["user_sorter"],
     meaning: oneOf("drf", "random"),

@@ -5,7 +5,7 @@ import type { CommandInfo, ContainerInfo, Environment } from "@mesolite/wire";
 import type { ExecuteFlags } from "./flags.ts";
 
 /** The task that `--name`, `--command` and the flags around them describe. The task's id is its name. */
-export function taskFromFlags(flags: Flags): Result<UnplacedTask> {
+export function taskFromFlags(flags: ExecuteFlags): Result<UnplacedTask> {
   const name = flags.name;
   if (name === undefined) return err("--name is missing: specify a task name, or a complete task with --task");
   const command = commandFrom(flags);

@@ -8,7 +8,7 @@ import { masterFlags } from "@mesolite/master-server/flags";
 /** What `mesos-local` sets for its daemons itself. */
 const decided: ReadonlySet<string> = new Set(["zk", "master", "runtime_dir", "fetcher_cache_dir", "advertise_port"]);
 
-const ownFlags = [
+export const ownLocalFlags = [
   flag("num_slaves", "int", "1", "Number of agents to start"),
   flag("ip", "string", "127.0.0.1", "IP address to listen on", { extraEnv: "LIBPROCESS_IP" }),
   flag("port", "int", "5050", "Port of the master. The agents use the following ports"),
@@ -16,15 +16,15 @@ const ownFlags = [
 ] as const;
 
 /** Flags of `mesos-local`: its own, and whatever master and agents have besides. */
-export const localFlags = [ownFlags, masterFlags, agentFlags].reduce<readonly FlagSpec[]>(
+export const localFlags = [ownLocalFlags, masterFlags, agentFlags].reduce<readonly FlagSpec[]>(
   (all, table) => [...all, ...table.filter(({ name }) => !decided.has(name) && !all.some((known) => known.name === name))],
   [],
-) as readonly (typeof ownFlags | typeof loggingFlags)[number][];
+) as readonly (typeof ownLocalFlags | typeof loggingFlags)[number][];
 
 /** The type lists only the flags that `mesos-local` reads itself. It passes the others on to the daemons as text. */
 export type LocalFlags = Flags<typeof localFlags>;
 
-const own: ReadonlySet<string> = new Set(ownFlags.map(({ name }) => name));
+const own: ReadonlySet<string> = new Set(ownLocalFlags.map(({ name }) => name));
 
 /** Those flags that were given and that a daemon has, as its environment would hold them. */
 export function environmentFrom(given: Flags, table: readonly FlagSpec[]): Record<string, string> {

@@ -1,0 +1,43 @@
+import type { Command } from "commander";
+
+/** The commands of `mesolite`. Each entry loads its code on demand, and returns a function that adds the command to the program. */
+export const commands: Readonly<Record<string, () => Promise<(program: Command) => void>>> = {
+  up: async () => (await import("./up/up-command.ts")).addUpCommands,
+  down: async () => (await import("./up/up-command.ts")).addUpCommands,
+  apply: async () => (await import("./apply/apply-command.ts")).addApplyCommand,
+  plan: async () => (await import("./plan/plan-command.ts")).addPlanCommand,
+  diff: async () => (await import("./diff/diff-command.ts")).addDiffCommand,
+  job: async () => (await import("./job/job-command.ts")).addJobCommand,
+  secret: async () => (await import("./secret/secret-command.ts")).addSecretCommand,
+  promote: async () => (await import("./rollout/rollout-command.ts")).addRolloutCommands,
+  rollback: async () => (await import("./rollout/rollout-command.ts")).addRolloutCommands,
+  versions: async () => (await import("./rollout/rollout-command.ts")).addRolloutCommands,
+  volumes: async () => (await import("./volumes/volumes-command.ts")).addVolumesCommand,
+  scale: async () => (await import("./change/change-command.ts")).addChangeCommands,
+  restart: async () => (await import("./change/change-command.ts")).addChangeCommands,
+  remove: async () => (await import("./change/change-command.ts")).addChangeCommands,
+  ps: async () => (await import("./ps/ps-command.ts")).addPsCommand,
+  logs: async () => (await import("./logs/logs-command.ts")).addLogsCommand,
+  exec: async () => (await import("./exec/exec-command.ts")).addExecCommand,
+  explain: async () => (await import("./explain/explain-command.ts")).addExplainCommand,
+  drain: async () => (await import("./drain/drain-command.ts")).addDrainCommands,
+  undrain: async () => (await import("./drain/drain-command.ts")).addDrainCommands,
+  doctor: async () => (await import("./doctor/doctor-command.ts")).addDoctorCommand,
+  certs: async () => (await import("./certs/certs-command.ts")).addCertsCommand,
+  token: async () => (await import("./token/token-command.ts")).addTokenCommand,
+  can: async () => (await import("./can/can-command.ts")).addCanCommand,
+  "spark-driver": async () => (await import("./spark-driver/spark-driver-command.ts")).addSparkDriverCommand,
+  import: async () => (await import("./import/import-command.ts")).addImportCommand,
+  replay: async () => (await import("./replay/replay-command.ts")).addReplayCommand,
+};
+
+/** Alternative command names that are familiar from other tools. */
+export const aliases: Readonly<Record<string, string>> = { rm: "remove", delete: "remove", volume: "volumes" };
+
+/** Returns the `mesolite` program with the given command loaded. @param name a key of `commands` */
+export async function programWith(name: string): Promise<Command> {
+  const [add, commander] = await Promise.all([commands[name]!(), import("commander")]);
+  const program = new commander.Command("mesolite");
+  add(program);
+  return program;
+}
