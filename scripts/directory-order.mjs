@@ -45,6 +45,27 @@ export const directoryOrder = {
     "recorded-master.ts",
     "index.ts",
   ],
+  agent: [
+    // Data, the contract with the runtime, and pure functions of them.
+    "state/",
+    "containers/",
+    // What every handler uses: persisting, sending updates, and keeping sandboxes.
+    "store/",
+    "updates/",
+    "sandboxes/",
+    // Event handlers.
+    "tasks/",
+    "registration/",
+    "resources/",
+    "operations/",
+    "checks/",
+    "executors/",
+    "lifecycle/",
+    // HTTP, and entry points.
+    "api/",
+    "agent.ts",
+    "index.ts",
+  ],
   marathon: [
     // Definitions, records, and pure functions of them.
     "slices.ts",
