@@ -11,28 +11,19 @@ import {
 } from "@mesolite/agent";
 import { type Containerizer, NestedContainers } from "@mesolite/containers";
 import { AuthenticationClient, isAuthenticationClient } from "@mesolite/http-api";
-import { clusterUrl, type LibprocessNode, openLibprocessNode, originGuard } from "@mesolite/net";
+import { clusterUrl, type LibprocessNode } from "@mesolite/net";
 import { type CoreRunner, nodeEnv, runCore } from "@mesolite/runtime";
 import {
-  Cleanup,
-  countRequests,
   type Daemon,
-  decodeInternal,
   diskShortage,
   encodeInternal,
   EventStreams,
-  failureSwitch,
   hmacMd5,
-  hostOfPid,
-  listenError,
-  openAuditLog,
-  openTls,
-  openWatchedStore,
   OutageLog,
   readAuthenticator,
-  ThrottledLog,
+  type ServerContext,
+  startServer,
   watchMasters,
-  whatNow,
 } from "@mesolite/service";
 import { executor } from "@mesolite/wire";
 import { agentDirectories } from "./work-dir/agent-directories.ts";
@@ -54,8 +45,6 @@ const messageNames: ReadonlySet<string> = new Set(agentInboundNames);
 const processId = "slave(1)";
 const pong = { name: "mesos.internal.PongSlaveMessage", body: { disk_full: true } } as const;
 
-type MessageReceived = Extract<AgentEvent, { kind: "messageReceived" }>;
-
 export interface AgentDaemon extends Daemon {
   /** Tasks that are not over. They go on when the agent stops. */
   runningTasks(): number;
@@ -67,19 +56,18 @@ export interface AgentDaemon extends Daemon {
 
 /** Starts an agent: recovers its containers, listens, registers. @throws StartError */
 export function startAgent(options: AgentOptions): Promise<AgentDaemon> {
-  const cleanup = new Cleanup();
-  return cleanup.guard(() => start(options, cleanup));
+  const { log, auditLog } = options;
+  return startServer({ name: "agent", subject: "The agent", tls: { listens: true }, auditLog, log }, (server) =>
+    start(options, server),
+  );
 }
 
-async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaemon> {
+async function start(options: AgentOptions, server: ServerContext): Promise<Omit<AgentDaemon, "failed" | "stop">> {
   const { log, core: config } = options;
   const env = nodeEnv();
-  const { failed, fail } = failureSwitch();
-  await openTls({ program: "agent", log, listens: true });
-  const store = await openWatchedStore("agent", `${config.workDir}/meta`, "work_dir", log);
-  cleanup.add(() => store.close());
+  const store = await server.openStore(`${config.workDir}/meta`, "work_dir");
   const { containerizer: makers, fetches, isolation, notLimited } = await openContainerizer(options);
-  cleanup.add(() => makers.close());
+  server.onStop(() => makers.close());
   const secrets = agentSecrets(options);
   const containerizer = secrets.containers(makers);
   const nested = new NestedContainers(containerizer, { runtimeDir: options.runtimeDir, owner: config.workDir });
@@ -97,15 +85,15 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
   /** The core is blocked, because its last step can't be stored even in the reserve. */
   let isBlocked = false;
   const masters = options.zookeeper && watchMasters(options.zookeeper, (message) => log.warn(message));
-  if (masters) cleanup.add(() => masters.close());
+  if (masters) server.onStop(() => masters.close());
   const outage = new OutageLog((message) => log.warn(message));
   const finder = masters ? electedMaster(options.master, masters, outage) : fixedMaster(options.master, outage);
-  cleanup.add(() => finder.stop());
+  server.onStop(() => finder.stop());
   const flagTexts = isolation === undefined ? options.flagTexts : new Map(options.flagTexts).set("isolation", isolation);
   const streams = new EventStreams(executor.Event);
-  const audit = openAuditLog("agent", options.auditLog, log, cleanup);
   const listener = agentHttp({
-    audit,
+    audit: server.audit,
+    authenticator: server.authenticator(options.locks),
     options: { ...options, flagTexts },
     core,
     containerizer,
@@ -116,9 +104,9 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
     fetches,
     executors: { streams, dispatch: (event) => runner?.dispatch(event) ?? false, feed },
   });
-  cleanup.add(() => streams.closeAll());
+  server.onStop(() => streams.closeAll());
   // Messages have a bound, as limits.md says: whoever sends them asks again or is told by reconciliation. Facts come once.
-  const dispatch = ({ from, message }: MessageReceived): void => {
+  const onMessage = (from: string, message: AgentInbound): void => {
     if (message.name === "mesos.internal.RunTaskMessage" || message.name === "mesos.internal.RunTaskGroupMessage")
       disk.reportChange();
     // A pong acknowledges nothing, so it need not wait for the commit. Without it the master would mark all tasks unreachable.
@@ -134,12 +122,22 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
       send: (from, to, message) => node.send(from, to, message.name, encodeInternal(message)),
       ended: (outcome) => feed({ kind: "authenticationEnded", ...outcome }),
     });
-  const node = await listen(options, audit?.listener(listener) ?? listener, dispatch, feed, authentication);
-  cleanup.add(() => node.close());
+  const node: LibprocessNode = await server.listenLibprocess(options, {
+    listener,
+    isProcess: (id) => id === processId,
+    messageNames,
+    onMessage,
+    isAuthenticationProcess: isAuthenticationClient,
+    onAuthenticationMessage: (message) => {
+      const decoded = readAuthenticator(message);
+      if (decoded) authentication?.hear(message.from, message.to, decoded);
+    },
+    onLinkBroken: (pid) => feed({ kind: "linkBroken", pid }),
+  });
   if (config.domainSocket !== undefined) {
     const hasOperatorApi = options.locks?.realms.has("readwrite") === true && options.locks.tokens !== undefined;
     const socket = await openExecutorSocket(config.domainSocket, config.switchUser, hasOperatorApi, listener);
-    cleanup.add(() => socket.close());
+    server.onStop(() => socket.close());
   }
   const sandboxes = {
     find: async () => expiredSandboxes(core.state, disk.usage(), runner?.nowMs() ?? env.now()),
@@ -151,7 +149,7 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
     store: withRoomFromSandboxes(store, sandboxes, log),
     env,
     log,
-    onFatal: (error) => fail(`The agent stopped: ${error.message}. ${whatNow}`),
+    onFatal: (error) => server.crash(error.message),
     onFull: (why) => (isBlocked = why !== undefined),
     executors: {
       send: ({ to, message }) => node.send(processId, to, message.name, encodeInternal(secrets.openFor(message))),
@@ -165,7 +163,7 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
         ownContainers,
         feed,
         log,
-        (cause) => fail(`The agent can't find out what became of its containers: ${cause.message}. ${whatNow}`),
+        (cause) => server.crash(`failed to recover its containers: ${cause.message}`),
         () => diskShortage(options.runtimeDir),
         options.executorTokens,
       ),
@@ -180,11 +178,11 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
         }
       },
       measureDisk: () => disk.report(),
-      exit: ({ message, code }) => fail(message, code),
+      exit: ({ message, code }) => server.exit(message, code),
     },
   });
   runner = running;
-  cleanup.add(() => running.stop());
+  server.onStop(() => running.stop());
   const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
   const agentInfo = { ...options.info, port: options.advertisePort ?? node.port };
   running.dispatchFact({
@@ -209,8 +207,6 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
   log.info(`agent listens at ${url}`);
   return {
     url,
-    failed,
-    stop: () => cleanup.run(),
     leave: () => feed({ kind: "unregisterRequested" }),
     notLimited,
     lookForMaster: () => finder.look(),
@@ -222,40 +218,4 @@ async function start(options: AgentOptions, cleanup: Cleanup): Promise<AgentDaem
 function isUrgent(event: AgentEvent): boolean {
   if (event.kind === "containerStarted") return true;
   return event.kind === "messageReceived" && event.message.name === "mesos.internal.StatusUpdateAcknowledgementMessage";
-}
-
-async function listen(
-  options: AgentOptions,
-  listener: ReturnType<typeof agentHttp>,
-  dispatch: (event: MessageReceived) => void,
-  dispatchFact: (event: AgentEvent) => void,
-  authentication: AuthenticationClient | undefined,
-): Promise<LibprocessNode> {
-  const { ip, port, advertiseIp, advertisePort, log } = options;
-  const ofPeers = new ThrottledLog((line) => log.warn(line));
-  try {
-    return await openLibprocessNode({
-      host: ip,
-      port,
-      advertiseIp,
-      ...(advertisePort === undefined ? {} : { advertisePort }),
-      listener: countRequests(listener),
-      guard: options.guardOrigin && originGuard(options.guardOrigin),
-      knows: (id) => id === processId || isAuthenticationClient(id),
-      onMessage: (message) => {
-        const { from, to, name, body } = message;
-        if (isAuthenticationClient(to)) {
-          const read = readAuthenticator(message);
-          return read && authentication?.hear(from, to, read);
-        }
-        const decoded = decodeInternal<AgentInbound>(messageNames, name, body);
-        if ("message" in decoded) dispatch({ kind: "messageReceived", from, message: decoded.message });
-        else ofPeers.tell(hostOfPid(from), `a message from ${from} is dropped: ${decoded.dropped}`);
-      },
-      onLinkBroken: (pid) => dispatchFact({ kind: "linkBroken", pid }),
-      onNote: (message, peer) => ofPeers.tell(peer, message),
-    });
-  } catch (error) {
-    throw listenError(error, "agent", ip, port, { address: "--ip", port: "--port" });
-  }
 }

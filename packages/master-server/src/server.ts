@@ -1,44 +1,21 @@
 import { isAuthenticationSession, viewersOf } from "@mesolite/http-api";
-import { type ApiContext, Master, type MasterEvent, type MasterMessage, masterMessageNames } from "@mesolite/master";
-import {
-  attachedFiles,
-  clusterUrl,
-  type LibprocessMessage,
-  type LibprocessNode,
-  openLibprocessNode,
-  originGuard,
-  readMasterInfo,
-  staticFiles,
-} from "@mesolite/net";
+import { type ApiContext, Master, type MasterMessage, masterMessageNames } from "@mesolite/master";
+import { attachedFiles, clusterUrl, type LibprocessNode, readMasterInfo, staticFiles } from "@mesolite/net";
 import { mesosVersion, nodeEnv } from "@mesolite/runtime";
 import {
   agentFilesProxy,
   buildInfo,
   type Candidacy,
-  Cleanup,
-  contentionError,
   type Coordinator,
-  countRequests,
   type Daemon,
-  decodeInternal,
-  failureSwitch,
-  forEveryTerm,
-  hostOfPid,
-  HttpAuthenticator,
   LeaderProxy,
-  Leadership,
-  listenError,
+  type Leadership,
   LoggingToggle,
   memoryStore,
-  openAuditLog,
-  openTls,
-  openWatchedStore,
   pageHeaders,
-  standalone,
+  type ServerContext,
+  startServer,
   systemStats,
-  ThrottledLog,
-  whatNow,
-  zookeeperCoordinator,
 } from "@mesolite/service";
 import { MasterInfo } from "@mesolite/wire";
 import { refuseLeader } from "./fault-domain.ts";
@@ -56,30 +33,39 @@ const nothingMeasured = { gauges: new Map(), timersMs: new Map() };
 /** Marathon's defaults for the same. */
 const proxyTimeouts = { connectTimeoutMs: 5_000, readTimeoutMs: 10_000 };
 
-/** Starts a master: listens, contends, and while it leads drives its core. @throws StartError */
+/** Starts a master, which contends for leadership and runs its core while it leads. @throws StartError */
 export function startMaster(options: MasterOptions): Promise<Daemon> {
-  const cleanup = new Cleanup();
-  return cleanup.guard(() => start(options, cleanup));
+  const { log, auditLog } = options;
+  return startServer({ name: "master", subject: "The master", tls: { listens: true }, auditLog, log }, (server) =>
+    start(options, server),
+  );
 }
 
-async function start(options: MasterOptions, cleanup: Cleanup): Promise<Daemon> {
+async function start(options: MasterOptions, server: ServerContext): Promise<Pick<Daemon, "url">> {
   const { log } = options;
   const env = nodeEnv();
   const startedAtMs = env.now();
-  const { failed, fail } = failureSwitch();
-  await openTls({ program: "master", log, listens: true });
-  const coordinator = await openCoordinator(options);
-  cleanup.add(() => coordinator.close());
+  const coordinator = await openCoordinator(options, server);
   const build = buildInfo();
   const logging = new LoggingToggle(log);
   const files = attachedFiles();
   const logFile = options.externalLogFile ?? log.file;
   if (logFile !== undefined) files.attach("/master/log", logFile);
 
-  let leadership: Leadership<MasterTerm> | undefined;
   let leader: MasterInfo | undefined;
   let standby: LeaderProxy | undefined;
-  const term = () => leadership?.term;
+  const leadership: Leadership<MasterTerm> = server.leadership({
+    coordinator,
+    newCandidacy: () => candidacy(options, server, node, env.newId()),
+    onLeader: (data) => {
+      const previous = leader;
+      leader = data && readMasterInfo(data);
+      if (leader || previous) log.info(leader ? `the leading master is ${leader.pid}` : "no master leads now");
+      const conflict = leader && refuseLeader(options.domain, leader);
+      if (conflict !== undefined) server.exit(`The master stopped: ${conflict}`);
+    },
+  });
+  const term = () => leadership.term;
   const core = (): Master => term()?.core ?? nothingKnown;
   const proxy = (): LeaderProxy =>
     (standby ??= new LeaderProxy({
@@ -91,11 +77,10 @@ async function start(options: MasterOptions, cleanup: Cleanup): Promise<Daemon> 
     }));
   const isFollowing = (): boolean =>
     leader !== undefined && roleOf(term() !== undefined, leader, () => node.pid("master")) === "following";
-  cleanup.add(async () => standby?.close());
+  server.onStop(() => standby?.close());
   const terminals = new Terminals((frameworkId, taskId) => placeOf(core(), frameworkId, taskId));
-  cleanup.add(async () => terminals.closeAll());
+  server.onStop(() => terminals.closeAll());
   const viewerOf = viewersOf(options.core.acls);
-  const audit = openAuditLog("master", options.auditLog, log, cleanup);
   const listener = masterHttp({
     leader: () => (isFollowing() ? proxy().listener : undefined),
     context: (principal) => ({
@@ -122,51 +107,29 @@ async function start(options: MasterOptions, cleanup: Cleanup): Promise<Daemon> 
     setLoggingLevel: (level, durationMs) => logging.set(level, durationMs),
     guardOrigin: options.guardOrigin,
     disabledEndpoints: options.disabledEndpoints ?? [],
-    authenticator: new HttpAuthenticator(options.locks, log, audit),
-    audit,
+    authenticator: server.authenticator(options.locks),
+    audit: server.audit,
     acls: options.core.acls,
     viewerOf,
     log,
   });
-  const dispatch = (event: MasterEvent): void => void term()?.runner.dispatch(event);
-  const ofPeers = new ThrottledLog((line) => log.warn(line));
-  const node = await listen(options, audit?.listener(listener) ?? listener, ofPeers, {
-    dispatch,
-    dispatchFact: (event) => term()?.runner.dispatchFact(event),
-    authenticate: (message) => term()?.hearProof(message),
+  const node = await server.listenLibprocess<MasterMessage>(options, {
+    listener,
+    isProcess: (id) => id === "master" || id.startsWith("slave-observer("),
+    messageNames,
+    onMessage: (from, message) => void term()?.runner.dispatch({ kind: "messageReceived", from, message }),
+    isAuthenticationProcess: isAuthenticationSession,
+    onAuthenticationMessage: (message) => term()?.hearProof(message),
+    onLinkBroken: (pid) => term()?.runner.dispatchFact({ kind: "linkBroken", pid }),
   });
-  cleanup.add(() => node.close());
   const url = clusterUrl(`${options.hostname}:${options.advertisePort ?? node.port}`);
   log.info(`master listens at ${url}`);
-  leadership = new Leadership({
-    coordinator,
-    newCandidacy: () => candidacy(options, node, env.newId(), ofPeers, fail),
-    onLeader: (data) => {
-      const before = leader;
-      leader = data && readMasterInfo(data);
-      if (leader || before) log.info(leader ? `the leading master is ${leader.pid}` : "no master leads now");
-      const stranger = leader && refuseLeader(options.domain, leader);
-      if (stranger !== undefined) fail(`The master stopped: ${stranger}`);
-    },
-    log,
-    onFatal: (message) => fail(`The master stopped: ${message}. ${whatNow}`),
-  });
-  const leading = leadership;
-  cleanup.add(() => leading.stop());
-  await leading.start().catch((error: unknown) => {
-    throw contentionError(error, "master");
-  });
-  return { url, failed, stop: () => cleanup.run() };
+  await server.contend(leadership);
+  return { url };
 }
 
-/** Each attempt has an id of its own: the numbers of agents, frameworks and offers start again with it. */
-function candidacy(
-  options: MasterOptions,
-  node: LibprocessNode,
-  id: string,
-  ofPeers: ThrottledLog,
-  fail: (message: string) => void,
-): Candidacy<MasterTerm> {
+/** Each candidacy has a new master ID, because the counters for agent, framework and offer IDs restart in each term. */
+function candidacy(options: MasterOptions, server: ServerContext, node: LibprocessNode, id: string): Candidacy<MasterTerm> {
   const masterInfo = infoOf(options, node, id);
   return {
     data: new TextEncoder().encode(MasterInfo.toJsonText(masterInfo)),
@@ -181,62 +144,17 @@ function candidacy(
         recordDir: options.recordDir,
         recordMaxBytes: options.recordMaxBytes,
         log: options.log,
-        ofPeers,
-        onExit: fail,
+        ofPeers: server.peerLog,
+        onExit: server.exit,
       }),
   };
 }
 
-async function openCoordinator(options: MasterOptions): Promise<Coordinator> {
-  const { registry, workDir, zookeeper, log } = options;
-  if (zookeeper) {
-    const shared = zookeeperCoordinator({ ...zookeeper, ...masterPaths, log: (message) => log.warn(message) });
-    return registry === "in_memory" ? { ...shared, openStore: async () => memoryStore() } : shared;
-  }
-  // One machine: the registry is opened at once, so that a directory that can't be used stops the start. It serves every term.
-  const store =
-    registry === "in_memory" || workDir === undefined
-      ? memoryStore()
-      : await openWatchedStore("master", `${workDir}/registry`, "work_dir", log);
-  return { ...standalone(async () => forEveryTerm(store)), close: () => store.close() };
-}
-
-interface Listeners {
-  readonly dispatch: (event: MasterEvent) => void;
-  readonly dispatchFact: (event: MasterEvent) => void;
-  /** For a session that proves who somebody is. */
-  readonly authenticate: (message: LibprocessMessage) => void;
-}
-
-async function listen(
-  options: MasterOptions,
-  listener: ReturnType<typeof masterHttp>,
-  ofPeers: ThrottledLog,
-  { dispatch, dispatchFact, authenticate }: Listeners,
-): Promise<LibprocessNode> {
-  const { ip, port, advertiseIp, advertisePort } = options;
-  try {
-    return await openLibprocessNode({
-      host: ip,
-      port,
-      advertiseIp,
-      ...(advertisePort === undefined ? {} : { advertisePort }),
-      listener: countRequests(listener),
-      guard: options.guardOrigin && originGuard(options.guardOrigin),
-      knows: (id) => id === "master" || id.startsWith("slave-observer(") || isAuthenticationSession(id),
-      onMessage: (message) => {
-        if (isAuthenticationSession(message.to)) return authenticate(message);
-        const { from, name, body } = message;
-        const decoded = decodeInternal<MasterMessage>(messageNames, name, body);
-        if ("message" in decoded) dispatch({ kind: "messageReceived", from, message: decoded.message });
-        else ofPeers.tell(hostOfPid(from), `a message from ${from} is dropped: ${decoded.dropped}`);
-      },
-      onLinkBroken: (pid) => dispatchFact({ kind: "linkBroken", pid }),
-      onNote: (message, peer) => ofPeers.tell(peer, message),
-    });
-  } catch (error) {
-    throw listenError(error, "master", ip, port, { address: "--ip", port: "--port" });
-  }
+async function openCoordinator({ registry, workDir, zookeeper }: MasterOptions, server: ServerContext): Promise<Coordinator> {
+  const isDurable = registry === "durable";
+  const embedded = isDurable && workDir !== undefined ? { dir: `${workDir}/registry`, flag: "work_dir" } : undefined;
+  const coordinator = await server.openCoordinator({ backend: zookeeper, paths: masterPaths, embedded });
+  return isDurable ? coordinator : { ...coordinator, openStore: async () => memoryStore() };
 }
 
 function infoOf({ advertiseIp, advertisePort, hostname, domain }: MasterOptions, node: LibprocessNode, id: string): MasterInfo {

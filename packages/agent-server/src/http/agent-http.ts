@@ -41,7 +41,7 @@ import {
   firewall,
   guardedApp,
   guards,
-  HttpAuthenticator,
+  type HttpAuthenticator,
   inFormat,
   joinSlashes,
   LoggingToggle,
@@ -59,6 +59,7 @@ import { performContainerCall } from "./perform-container-call.ts";
 
 export interface AgentHttpParts {
   readonly audit: AuditLog | undefined;
+  readonly authenticator: HttpAuthenticator;
   readonly options: AgentOptions;
   readonly core: Agent;
   readonly containerizer: Containerizer;
@@ -92,11 +93,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const guard = guards(guardOrigin && originGuard(guardOrigin), firewall(disabledEndpoints ?? [], routes));
   const onBug = (error: unknown, path: string): void => log.error(`the handler of ${path} failed`, { error });
   const errorPage = (error: HttpError): Answer => textAnswer(error.status, error.message);
-  const app = guardedApp(
-    { errorPage, guard, onBug },
-    new HttpAuthenticator(options.locks, log, parts.audit),
-    endpointRule(options.acls, routes),
-  );
+  const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(options.acls, routes));
   const inState = (principal: string | undefined) => ({ state: core.state, called: nested, viewer: viewerOf(principal) });
   addFilesRoutes(app.within("readonly"), files, (path, principal) => filesRefusal(inState(principal), path));
   const noPages = (): never => {

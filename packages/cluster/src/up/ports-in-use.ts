@@ -42,6 +42,6 @@ async function tryListening(ip: string, port: number): Promise<NodeJS.ErrnoExcep
 
 /** A part that could not start for its port names only that one. */
 export function namingAll(taken: readonly Taken[], error: unknown): unknown {
-  const isForPort = error instanceof StartError && taken.some(({ address }) => error.message.includes(address));
-  return isForPort ? new StartError(taken.map(({ sentence }) => sentence).join("\n"), error.exitStatus) : error;
+  const isForPort = error instanceof StartError && error.code === "addressInUse" && taken.length > 0;
+  return isForPort ? new StartError(taken.map(({ sentence }) => sentence).join("\n"), error.exitStatus, error.code) : error;
 }

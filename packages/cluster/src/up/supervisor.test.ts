@@ -12,7 +12,7 @@ const program = `data:text/javascript,${encodeURIComponent(`
     }
     if (kind !== "start") return;
     if (workerData.refuses) {
-      parentPort.postMessage({ kind: "ended", why: "the port is taken", exitStatus: 7 });
+      parentPort.postMessage({ kind: "ended", why: "the port is taken", exitStatus: 7, code: "addressInUse" });
       process.exit();
     }
     parentPort.postMessage({ kind: "ready", ready: String(lastEnd) });
@@ -70,8 +70,8 @@ test("after a good life the pause is short again", async () => {
 test("one that can't start at first is not tried again", async () => {
   const { part, lines } = start({ refuses: true }, fast);
   const refused = await part.started.catch((error: unknown) => error);
-  expect(refused).toEqual(new StartError("the port is taken", 7));
-  expect(refused).toMatchObject({ exitStatus: 7 });
+  expect(refused).toEqual(new StartError("the port is taken", 7, "addressInUse"));
+  expect(refused).toMatchObject({ exitStatus: 7, code: "addressInUse" });
   expect(lines).toEqual([]);
 });
 

@@ -1,11 +1,18 @@
 import { Worker } from "node:worker_threads";
-import { StartError } from "@mesolite/service";
+import { StartError, type StartErrorCode } from "@mesolite/service";
+
+interface Exit {
+  readonly why: string;
+  readonly exitStatus: number;
+  /** Set if the start failed with a `StartError`. */
+  readonly code?: StartErrorCode | undefined;
+}
 
 /** What a part's thread tells its supervisor. */
 export type FromPart<Ready> =
   | { readonly kind: "ready"; readonly ready: Ready }
   /** Its last words: it ends now. */
-  | { readonly kind: "ended"; readonly why: string; readonly exitStatus: number }
+  | ({ readonly kind: "ended" } & Exit)
   /** It was asked to stop and has. */
   | { readonly kind: "stopped"; readonly runningTasks: number };
 
@@ -114,7 +121,7 @@ export class Part<Ready> {
       trackUnmanagedFds: false,
     });
     this.#worker = worker;
-    let end: { readonly why: string; readonly exitStatus: number } | undefined;
+    let end: Exit | undefined;
     worker.on("message", (message: FromPart<Ready>) => {
       if (message.kind === "ready") this.#ready(message.ready);
       else if (message.kind === "ended") end = message;
@@ -136,13 +143,13 @@ export class Part<Ready> {
     this.#options.onReady?.(ready);
   }
 
-  #ended({ why, exitStatus }: { readonly why: string; readonly exitStatus: number }): void {
+  #ended({ why, exitStatus, code }: Exit): void {
     const { firstPauseMs, longestPauseMs, goodLifeMs } = this.#timing;
     const livedMs = this.#readyAtMs === undefined ? 0 : performance.now() - this.#readyAtMs;
     this.#worker = undefined;
     this.#readyAtMs = undefined;
     if (this.#stopping) return;
-    if (!this.#hasRun) return this.#firstStart.reject(new StartError(why, exitStatus));
+    if (!this.#hasRun) return this.#firstStart.reject(new StartError(why, exitStatus, code));
     if (livedMs >= goodLifeMs) this.#pauseMs = firstPauseMs;
     const pauseMs = this.#pauseMs;
     this.#pauseMs = Math.min(pauseMs * 2, longestPauseMs);

@@ -17,10 +17,12 @@ export function translateStartError(part: PartName, dir: string, error: StartErr
   if (error instanceof InUseError)
     return new StartError(
       `The cluster in ${dir} runs already${error.holder}: end that one first, or give this one a directory of its own with --dir`,
+      1,
+      error.code,
     );
   const sentence = error.message.replace(/--(\w+)(?![\w-])/g, (flag, name: string) => {
     const option = options[name];
     return typeof option === "string" ? option : (option?.[part] ?? flag);
   });
-  return new StartError(sentence, error.exitStatus);
+  return new StartError(sentence, error.exitStatus, error.code);
 }

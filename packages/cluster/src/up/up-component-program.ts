@@ -1,7 +1,7 @@
 // A thread of `mesolite up`: the master, Marathon, or all agents. Waits for its supervisor's word, runs, and tells why it ends.
 import { parentPort, workerData } from "node:worker_threads";
 import { must } from "@mesolite/base";
-import { StartError, whatNow } from "@mesolite/service";
+import { StartError, type StartErrorCode } from "@mesolite/service";
 import { translateStartError } from "./translate-start-error.ts";
 import type { PartStart, RunningPart } from "./components/running-component.ts";
 import type { FromPart, ToPart } from "./supervisor.ts";
@@ -30,15 +30,15 @@ async function start(lastEnd: string | undefined): Promise<RunningPart> {
   try {
     const part = await startPart({ ...data, lastEnd, end });
     tell({ kind: "ready", ready: part.ready });
-    void part.failed.then(async ({ message, exitStatus }) => {
+    void part.failed.then(async ({ reason, exitStatus }) => {
       await part.stop();
-      end(message.replace(`. ${whatNow}`, ""), exitStatus);
+      end(reason, exitStatus);
     });
     return part;
   } catch (error) {
     if (!(error instanceof StartError)) throw error;
-    const { message, exitStatus } = translateStartError(data.part, data.options.dir, error);
-    return end(message, exitStatus);
+    const { message, exitStatus, code } = translateStartError(data.part, data.options.dir, error);
+    return end(message, exitStatus, code);
   }
 }
 
@@ -54,7 +54,7 @@ function tell(message: FromPart<PartReady>): void {
 }
 
 /** Ends this thread only. */
-function end(why: string, exitStatus = 1): never {
-  tell({ kind: "ended", why, exitStatus });
+function end(why: string, exitStatus = 1, code?: StartErrorCode): never {
+  tell({ kind: "ended", why, exitStatus, code });
   return process.exit(exitStatus);
 }

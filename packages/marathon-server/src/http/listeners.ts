@@ -1,7 +1,7 @@
 import type { RequestListener } from "node:http";
-import { type HttpListening, listenHttp, Tls } from "@mesolite/net";
+import { Tls } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
-import { type Cleanup, countRequests, listenError, orStartError, ThrottledLog } from "@mesolite/service";
+import { orStartError, type ServerContext } from "@mesolite/service";
 import { exitStatus } from "../exit-status.ts";
 import { leaderUrls, withHttpsPortQuery } from "./leader-url.ts";
 import type { HttpsOptions, MarathonOptions } from "../marathon-options.ts";
@@ -16,57 +16,33 @@ export interface MarathonListeners {
   readonly urlOfLeader: (leader: string, isEncrypted: boolean) => Promise<string>;
 }
 
+const httpFlags = { address: "--http_address", port: "--http_port" };
+const httpsFlags = { address: "--https_address", port: "--https_port" };
+
 /** @throws StartError */
 export async function openListeners(
   options: MarathonOptions,
+  server: ServerContext,
   listener: RequestListener,
-  cluster: Tls,
-  cleanup: Cleanup,
 ): Promise<MarathonListeners> {
   const { httpAddress, httpPort, https, log } = options;
   let httpsPort = https?.port;
-  const open = async (host: string | undefined, port: number, names: { address: string; port: string }, tls?: Tls) => {
-    const listening = await listen({ host, port, listener: withHttpsPortQuery(listener, () => httpsPort), tls, log }, names);
-    cleanup.add(() => listening.close());
-    return listening.port;
-  };
-  const tls = https && serverTls(cluster, https, log);
+  const open = (address: Parameters<ServerContext["listenHttp"]>[0]): Promise<number> =>
+    server.listenHttp(
+      address,
+      withHttpsPortQuery(listener, () => httpsPort),
+    );
+  const tls = https && serverTls(server.tls, https, log);
   if (tls) await orStartError("marathon", exitStatus.invalidFlag, () => tls.material());
   const isPlain = !https?.isOnly;
-  const plainPort = isPlain ? await open(httpAddress, httpPort, { address: "--http_address", port: "--http_port" }) : undefined;
-  httpsPort = https && (await open(https.address, https.port, { address: "--https_address", port: "--https_port" }, tls));
+  const plainPort = isPlain ? await open({ host: httpAddress, port: httpPort, flags: httpFlags }) : undefined;
+  httpsPort = https && (await open({ host: https.address, port: https.port, flags: httpsFlags, tls }));
   return {
     httpPort: plainPort,
     httpsPort,
-    toLeader: https && leaderTls(cluster, https),
+    toLeader: https && leaderTls(server.tls, https),
     urlOfLeader: leaderUrls(options),
   };
-}
-
-interface Door {
-  readonly host: string | undefined;
-  readonly port: number;
-  readonly listener: RequestListener;
-  readonly tls: Tls | undefined;
-  readonly log: Log;
-}
-
-async function listen(
-  { host, port, listener, tls, log }: Door,
-  flags: { readonly address: string; readonly port: string },
-): Promise<HttpListening> {
-  const ofPeers = new ThrottledLog((line) => log.warn(line));
-  try {
-    return await listenHttp({
-      ...(host === undefined ? {} : { host }),
-      port,
-      listener: countRequests(listener),
-      tls,
-      note: (line, peer) => ofPeers.tell(peer, line),
-    });
-  } catch (error) {
-    throw listenError(error, "marathon", host ?? "0.0.0.0", port, flags, exitStatus.cannotBind);
-  }
 }
 
 /** Versions and ciphers are those of the whole cluster; who comes needs no certificate. */

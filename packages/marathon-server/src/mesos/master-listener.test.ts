@@ -14,3 +14,11 @@ test("an outage is told with --master, and over with the first word of a master"
   listener.onDisconnected("the connection broke", true);
   expect(fed).toEqual([{ kind: "schedulerEvent", event: { type: "HEARTBEAT" } }, { kind: "schedulerDisconnected" }]);
 });
+
+test("the authentication flags are suggested for status 401, whatever the wording of the reason", () => {
+  const logged: string[] = [];
+  const listener = masterListener("m:5050", { tell: (problem) => void logged.push(problem), over: () => {} }, () => {});
+  listener.onDisconnected("rejected", false, { status: 401 });
+  listener.onDisconnected("rejected: 401 in the body", false, { status: 503 });
+  expect(logged.map((line) => line.includes("--mesos_authentication_principal"))).toEqual([true, false]);
+});

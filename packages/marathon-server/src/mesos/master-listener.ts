@@ -19,8 +19,8 @@ export function masterListener(
       outage.over();
       feed({ kind: "schedulerEvent", event });
     },
-    onDisconnected: (reason, wasSubscribed) => {
-      const remedy = reason.includes(": 401 ") ? `. ${loginFlags}` : "";
+    onDisconnected: (reason, wasSubscribed, rejection) => {
+      const remedy = rejection?.status === 401 ? `. ${loginFlags}` : "";
       outage.tell(`Not connected to a master (--master=${withoutCredentials(master)}): ${reason}${remedy}`);
       if (wasSubscribed) feed({ kind: "schedulerDisconnected" });
     },

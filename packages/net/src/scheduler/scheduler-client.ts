@@ -13,7 +13,7 @@ export interface SchedulerClientOptions {
   /** In order, one at a time; must not throw. */
   readonly onEvent: (event: scheduler.Event) => void;
   /** The stream ended or could not be had; another attempt follows by itself. Called once for each stream that was up, and for each failed attempt. */
-  readonly onDisconnected: (reason: string, wasSubscribed: boolean) => void;
+  readonly onDisconnected: (reason: string, wasSubscribed: boolean, rejection?: { readonly status: number }) => void;
   /** Uniform number in [0, 1) for the jitter of retries. */
   readonly random?: () => number;
   /** Silence for this many heartbeat intervals counts as a broken stream. Default 5, as in Mesos's own client. */
@@ -185,7 +185,9 @@ class Client implements SchedulerClient {
   #answered(connection: ApiConnection<scheduler.Call>, outcome: SubscribeOutcome): void {
     if (outcome.kind === "failed") return this.#failed(`${connection.url}: ${outcome.message}`);
     if (outcome.kind === "refused")
-      return this.#failed(`${connection.url} refuses the subscription: ${outcome.status} ${outcome.message}`);
+      return this.#failed(`${connection.url} refuses the subscription: ${outcome.status} ${outcome.message}`, {
+        status: outcome.status,
+      });
     this.#streamId = outcome.streamId;
     this.#feedWatchdog();
     const decoder = new RecordDecoder();
@@ -232,7 +234,7 @@ class Client implements SchedulerClient {
     this.#watchdog = setTimeout(() => this.#failed(`no heartbeat for ${Math.round(silenceMs / 1_000)} s`), silenceMs);
   }
 
-  #failed(reason: string): void {
+  #failed(reason: string, rejection?: { readonly status: number }): void {
     if (this.#ended) return;
     const wasSubscribed = this.#isSubscribed;
     this.#drop();
@@ -240,7 +242,7 @@ class Client implements SchedulerClient {
     this.#backoffMs = Math.min(this.#backoffMs * 2, this.#options.maxBackoffMs ?? 15_000);
     clearTimeout(this.#retry);
     this.#retry = setTimeout(() => this.#attempt(), waitMs);
-    this.#options.onDisconnected(reason, wasSubscribed);
+    this.#options.onDisconnected(reason, wasSubscribed, rejection);
   }
 
   #drop(): void {

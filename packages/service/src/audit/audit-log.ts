@@ -10,10 +10,8 @@ const mostChars = 500;
 /** A POST that changes nothing by itself: each key typed in a page's terminal. Its opening is told. */
 const typing = /^\/terminals\/./;
 
-type Program = "master" | "agent" | "marathon";
-
 /** @param path of --audit_log; undefined: nothing is kept */
-export function openAuditLog(program: Program, path: string | undefined, log: Log, cleanup: Cleanup): AuditLog | undefined {
+export function openAuditLog(program: string, path: string | undefined, log: Log, cleanup: Cleanup): AuditLog | undefined {
   if (path === undefined) return undefined;
   const audit = new AuditLog(program, path, (line) => log.error(line));
   cleanup.add(async () => audit.close());
@@ -30,7 +28,7 @@ interface Entry {
  * secrets. Calls of the v1 APIs are told by their names; those that only read are not told.
  */
 export class AuditLog {
-  readonly #program: Program;
+  readonly #program: string;
   readonly #path: string;
   readonly #complain: (line: string) => void;
   readonly #entries = new WeakMap<IncomingMessage, Entry>();
@@ -38,7 +36,7 @@ export class AuditLog {
   #isBroken = false;
 
   /** @throws StartError when the file can't be written */
-  constructor(program: Program, path: string, complain: (line: string) => void, maxBytes?: number) {
+  constructor(program: string, path: string, complain: (line: string) => void, maxBytes?: number) {
     this.#program = program;
     this.#path = path;
     this.#complain = complain;

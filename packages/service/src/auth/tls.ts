@@ -9,7 +9,7 @@ export interface DaemonTlsOptions {
   readonly listens: boolean;
   /** Whether its flags say that the cluster speaks TLS. */
   readonly isEnabled?: boolean;
-  readonly exitStatus?: number;
+  readonly exitStatus?: number | undefined;
 }
 
 /**

@@ -1,10 +1,12 @@
-import { EmbeddedGroup, type Election, type Membership, type Store } from "@mesolite/coordination";
+import { type Election, EmbeddedGroup, type Membership, type Store, type ZkSecurity } from "@mesolite/coordination";
+import type { Result } from "@mesolite/base";
+import type { LeaderWatch } from "@mesolite/net";
 
-/** Who leads, and where a leader's state is kept: one machine by itself, or an ensemble that several daemons share. */
+/** A daemon's leader election, and the store for the leader's state. */
 export interface Coordinator {
   readonly election: Election;
   readonly membership: Membership;
-  /** The state as the leader finds it. Called once in each term, after the election was won. */
+  /** Called once in each term, after the election was won. */
   openStore(): Promise<Store>;
   /** With ZooKeeper: reads other programs' nodes, in the session of the election. */
   readonly readNodes?: ReadNodes;
@@ -14,8 +16,47 @@ export interface Coordinator {
 /** Returns the data of every node below a path, which is relative to the path of `--zk`. @throws StoreError */
 export type ReadNodes = (below: string) => Promise<ReadonlyMap<string, Uint8Array>>;
 
-/** A daemon that stands alone: it leads as soon as it contends, and its store is its own. */
-export function standalone(openStore: () => Promise<Store>): Coordinator {
+/** How to connect to a coordination backend. */
+export interface CoordinationOptions {
+  /** A URL whose scheme selects the backend: `zk://user:password@host1:port1,host2:port2/path`. */
+  readonly address: string;
+  readonly sessionTimeoutMs: number;
+  /** A user name and password, and TLS certificates. */
+  readonly security: ZkSecurity;
+}
+
+/** Where one kind of daemon keeps its data, relative to the path of the address. */
+export interface CoordinationPaths {
+  /** The parent of the candidates' nodes. "" is the path of the address itself. */
+  readonly group: string;
+  /** The name of a candidate's node, before its sequence number. */
+  readonly label: string;
+  /** The root of the leader's state. */
+  readonly state: string;
+}
+
+/** A service, such as ZooKeeper, in which several daemons elect a leader and share its state. */
+export interface CoordinationBackend {
+  /** The URL scheme that selects the backend, without `://`. */
+  readonly scheme: string;
+  /**
+   * Validates an address.
+   * @returns the host of the first server; or an error without credentials that continues the flag's name, so it starts with `:` or `=`
+   */
+  parseAddress(address: string): Result<{ readonly firstHost: string | undefined }>;
+  /** The store must reject writes of a daemon that is not the leader. */
+  openCoordinator(options: CoordinationOptions, paths: CoordinationPaths, warn: (message: string) => void): Coordinator;
+  /** Follows the leading master without being a candidate. */
+  watchMasters(options: CoordinationOptions, warn: (message: string) => void): MasterWatch;
+}
+
+export interface MasterWatch extends LeaderWatch {
+  close(): Promise<void>;
+}
+
+/** The coordinator of a single daemon, which leads as soon as it contends. All terms share `store`, and the caller closes it. */
+export function standalone(store: Store): Coordinator {
   const group = new EmbeddedGroup();
-  return { election: group.election(), membership: group, openStore, close: async () => {} };
+  const shared: Store = { load: () => store.load(), commit: (puts) => store.commit(puts), close: async () => {} };
+  return { election: group.election(), membership: group, openStore: async () => shared, close: async () => {} };
 }

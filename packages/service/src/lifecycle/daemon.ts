@@ -1,43 +1,40 @@
-export { StartError } from "@mesolite/runtime";
+export { StartError, type StartErrorCode } from "@mesolite/runtime";
 
-/** A running daemon, as its program holds it. */
+/** A running daemon. */
 export interface Daemon {
-  /** Where people and programs reach it: `http://127.0.0.1:5050`. */
+  /** The base URL for clients, such as `http://127.0.0.1:5050`. */
   readonly url: string;
-  /** Resolves when the daemon can't go on, with the sentence to print and the exit status. Never resolves after `stop`. */
+  /** Resolves when the daemon cannot continue. Never resolves after `stop`. */
   readonly failed: Promise<Failure>;
-  /** Ends it cleanly. Tasks of an agent keep running. */
+  /** Shuts the daemon down cleanly. The tasks of an agent keep running. */
   stop(): Promise<void>;
-  /** What SIGUSR1 asks for, where that means anything: an agent leaves its cluster, ends its tasks, and then `failed` resolves. */
+  /** Handles SIGUSR1: an agent unregisters and kills its tasks, and then `failed` resolves. */
   leave?(): void;
 }
 
 export interface Failure {
   readonly message: string;
+  /** The message without the advice to restart the daemon, for a supervisor that does the restart itself. */
+  readonly reason: string;
   readonly exitStatus: number;
 }
 
-/** The one promise of a daemon's failure, and its switch. */
-export function failureSwitch(): { readonly failed: Promise<Failure>; fail(message: string, exitStatus?: number): void } {
-  let resolve: (failure: Failure) => void = () => {};
-  const failed = new Promise<Failure>((settle) => {
-    resolve = settle;
-  });
-  return { failed, fail: (message, exitStatus = 1) => resolve({ message, exitStatus }) };
-}
+/** A longer shutdown is blocked on a disk or a peer. Everything that was acknowledged is already on disk. */
+const stopTimeoutMs = 10_000;
 
-/** A stop that takes longer waits for something that does not come: a disk, a peer. What was acknowledged is on disk by then. */
-const stopLimitMs = 10_000;
-
-/** Waits for a stop, but not for ever: whoever ends a daemon wants it to end. */
-export async function stopInTime(stopping: Promise<void>, tell: (line: string) => void, limitMs = stopLimitMs): Promise<void> {
+/** Waits for a shutdown, and logs a warning and returns if it takes longer than `timeoutMs`. */
+export async function stopInTime(
+  stopping: Promise<void>,
+  warn: (line: string) => void,
+  timeoutMs = stopTimeoutMs,
+): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<void>((resolve) => {
+  const timeout = new Promise<void>((resolve) => {
     timer = setTimeout(() => {
-      tell(`not stopped within ${limitMs / 1_000} s; ending all the same`);
+      warn(`Shutdown did not finish within ${timeoutMs / 1_000} s; exiting anyway`);
       resolve();
-    }, limitMs);
+    }, timeoutMs);
   });
-  await Promise.race([stopping, late]);
+  await Promise.race([stopping, timeout]);
   clearTimeout(timer);
 }

@@ -1,20 +1,20 @@
 import type { Log } from "@mesolite/runtime";
 import { busyWith } from "./current-work.ts";
 
-/** What a person does about a daemon that ended; master, agents and Marathon can all be away while tasks run. */
-export const whatNow = "Tasks keep running; start it again";
+/** Ends the message of a fatal error. Tasks survive the loss of the master, of their agent and of Marathon. */
+export const restartAdvice = "Tasks keep running; restart the daemon";
 
 /**
- * Has an exception that nobody caught, or a promise's rejection, end this program (or this thread) with one sentence as the log's last line:
- * who ended, while doing what, of which error, and what now. The stack stands before it.
- * @param end told the sentence without what now; must not return
+ * Handles uncaught exceptions and unhandled rejections of this process or thread. Logs the stack, and then, as the last line of the
+ * log, the program, the work in progress, the error and the advice.
+ * @param exit receives the message without the advice
  */
-export function logUncaughtErrors(program: string, log: Log, end: (sentence: string) => never, next = whatNow): void {
+export function logUncaughtErrors(program: string, log: Log, exit: (reason: string) => never, advice = restartAdvice): void {
   process.on("uncaughtException", (error: unknown) => {
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-    const sentence = `${program} ended by an exception while ${busyWith()}: ${message.split("\n")[0]}`;
-    log.error("an exception that nobody caught", error instanceof Error ? { stack: error.stack } : {});
-    log.error(`${sentence}. ${next}`);
-    end(sentence);
+    const reason = `${program} crashed while ${busyWith()}: ${message.split("\n")[0]}`;
+    log.error("Uncaught exception", error instanceof Error ? { stack: error.stack } : {});
+    log.error(`${reason}. ${advice}`);
+    exit(reason);
   });
 }

@@ -11,7 +11,11 @@ export class InUseError extends StartError {
 
   constructor(daemon: string, dir: string, flag: string, pid: number) {
     const holder = processText(pid);
-    super(`${daemon}: ${dir} is in use already${holder}: stop that one, or choose another directory (--${flag})`);
+    super(
+      `${daemon}: ${dir} is in use already${holder}: stop that one, or choose another directory (--${flag})`,
+      1,
+      "directoryInUse",
+    );
     this.holder = holder;
   }
 }
@@ -32,7 +36,7 @@ export async function openStore(daemon: string, dir: string, flag: string, log: 
       return openStore(daemon, dir, flag, log, waitedMs + retryMs);
     }
     const advice = error.fault === "full" ? "; free some space there, or choose another directory" : "";
-    throw new StartError(`${daemon}: ${error.message}${advice} (--${flag})`);
+    throw new StartError(`${daemon}: ${error.message}${advice} (--${flag})`, 1, "storeFailed");
   }
 }
 
@@ -54,11 +58,6 @@ export async function openWatchedStore(
       return store.close();
     },
   };
-}
-
-/** A store for each of a daemon's terms of leadership: a term's end does not close it. */
-export function forEveryTerm(store: Store): Store {
-  return { load: () => store.load(), commit: (puts) => store.commit(puts), close: async () => {} };
 }
 
 /** A store that forgets at the end: `--registry=in_memory`. */

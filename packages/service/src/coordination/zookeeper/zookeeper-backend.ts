@@ -1,0 +1,43 @@
+import { err, ok } from "@mesolite/base";
+import { openZkStore, readZkTree, ZkElection, ZkMembership, ZkSessions } from "@mesolite/coordination";
+import { parseZooKeeperAddress } from "@mesolite/zookeeper";
+import { withoutCredentials } from "../address.ts";
+import type { CoordinationBackend } from "../coordinator.ts";
+
+export const zookeeperBackend: CoordinationBackend = {
+  scheme: "zk",
+
+  parseAddress(address) {
+    const parsed = parseZooKeeperAddress(address);
+    if (!parsed.ok) return err(`: ${parsed.error}`);
+    if (parsed.value.path === "/") return err(`=${missingPathText(address)}`);
+    return ok({ firstHost: parsed.value.servers[0]?.host });
+  },
+
+  openCoordinator(options, { group, label, state }, log) {
+    const sessions = new ZkSessions({ ...options, log });
+    const at = (below: string): string =>
+      below === "" ? sessions.path : `${sessions.path === "/" ? "" : sessions.path}/${below}`;
+    const election = new ZkElection({ sessions, group: at(group), label });
+    return {
+      election,
+      membership: new ZkMembership({ sessions, group: at(group) }),
+      openStore: () => openZkStore({ sessions, root: at(state), fence: () => election.electionNode() }),
+      readNodes: (below) => readZkTree(sessions, at(below)),
+      close: () => sessions.close(),
+    };
+  },
+
+  watchMasters(options, log) {
+    const sessions = new ZkSessions({ ...options, log });
+    const membership = new ZkMembership({ sessions });
+    return { watchLeader: (onChange) => membership.watchLeader(onChange), close: () => sessions.close() };
+  },
+};
+
+/** An address without `zk://` is probably that of a master, which /etc/mesos/zk contains on some agents. */
+function missingPathText(address: string): string {
+  const example = "zk://host1:2181,host2:2181/mesos";
+  if (address.startsWith("zk://")) return `${withoutCredentials(address)}: expected a path after the servers, as in ${example}`;
+  return `${address.replace(/.*@/, "…@")}: expected a ZooKeeper URL such as ${example}; to run without ZooKeeper, omit the flag and remove /etc/mesos/zk`;
+}

@@ -1,0 +1,244 @@
+// The parts that every daemon needs. A daemon takes them from its `ServerContext`, which closes them in reverse order when the
+// daemon stops or a later step of its start fails.
+import type { RequestListener } from "node:http";
+import { type Store, StoreError } from "@mesolite/coordination";
+import type { Locks } from "@mesolite/http-api";
+import {
+  type LibprocessMessage,
+  type LibprocessNode,
+  listenFault,
+  listenHttp,
+  openLibprocessNode,
+  originGuard,
+  type Tls,
+} from "@mesolite/net";
+import type { Log } from "@mesolite/runtime";
+import { type AuditLog, openAuditLog } from "./audit/audit-log.ts";
+import { HttpAuthenticator } from "./auth/http-authenticator.ts";
+import { type DaemonTlsOptions, openTls } from "./auth/tls.ts";
+import { backendFor } from "./coordination/backends.ts";
+import { type CoordinationOptions, type CoordinationPaths, type Coordinator, standalone } from "./coordination/coordinator.ts";
+import { Leadership, type LeadershipParts, type Term } from "./coordination/leadership.ts";
+import { decodeInternal, type NamedMessage } from "./libprocess/internal-messages.ts";
+import { Cleanup } from "./lifecycle/cleanup.ts";
+import { countRequests } from "./lifecycle/current-work.ts";
+import { type Daemon, type Failure, StartError } from "./lifecycle/daemon.ts";
+import { portHolderText } from "./lifecycle/process-info.ts";
+import { restartAdvice } from "./lifecycle/uncaught-errors.ts";
+import { hostOfPid, ThrottledLog } from "./logging/throttled-log.ts";
+import type { DiskSpace } from "./storage/disk-space.ts";
+import { memoryStore, openWatchedStore } from "./storage/open-store.ts";
+
+export interface ServerOptions {
+  /** The prefix of start errors, and the `at` field of the audit log: `master`. */
+  readonly name: string;
+  /** The subject of the message for a fatal error: `The master`. */
+  readonly subject: string;
+  /** The default of each is 1. */
+  readonly exitStatus?: {
+    readonly invalidFlag?: number;
+    readonly cannotBind?: number;
+    readonly noCoordination?: number;
+    readonly uncaught?: number;
+  };
+  readonly tls: Pick<DaemonTlsOptions, "listens" | "isEnabled">;
+  /** The path of `--audit_log`. */
+  readonly auditLog?: string | undefined;
+  readonly log: Log;
+}
+
+export interface HttpListenOptions {
+  /** Default: all addresses. */
+  readonly host: string | undefined;
+  /** 0 selects a free port. */
+  readonly port: number;
+  /** The flags that an error message names, such as `--ip` and `--port`. */
+  readonly flags: { readonly address: string; readonly port: string };
+  readonly tls?: Tls | undefined;
+}
+
+export interface LibprocessListenOptions {
+  readonly ip: string;
+  readonly port: number;
+  readonly advertiseIp: string;
+  readonly advertisePort?: number | undefined;
+  readonly guardOrigin?: Parameters<typeof originGuard>[0] | undefined;
+}
+
+export interface LibprocessHandlers<Message> {
+  /** Handles the HTTP requests on the same port. */
+  readonly listener: RequestListener;
+  /** Whether a process with this ID receives the core's messages. */
+  readonly isProcess: (id: string) => boolean;
+  /** The messages that the core handles. Others are logged and dropped. */
+  readonly messageNames: ReadonlySet<string>;
+  readonly onMessage: (from: string, message: Message) => void;
+  readonly isAuthenticationProcess: (id: string) => boolean;
+  readonly onAuthenticationMessage: (message: LibprocessMessage) => void;
+  readonly onLinkBroken: (pid: string) => void;
+}
+
+export interface CoordinatorChoice {
+  /** Without it the daemon is the only candidate, and uses the embedded store. */
+  readonly backend: CoordinationOptions | undefined;
+  readonly paths: CoordinationPaths;
+  /** The directory of the embedded store, and the flag that sets it. Without it the state is kept in memory. */
+  readonly embedded: { readonly dir: string; readonly flag: string } | undefined;
+}
+
+/**
+ * Starts a daemon: loads its certificates, opens its audit log and runs `start`.
+ * @param start returns the daemon's URL, and anything else that the daemon exposes
+ * @throws StartError after closing everything that was opened
+ */
+export function startServer<Started extends Pick<Daemon, "url" | "leave">>(
+  options: ServerOptions,
+  start: (context: ServerContext) => Promise<Started>,
+): Promise<Started & Daemon> {
+  const { name, log, exitStatus } = options;
+  const cleanup = new Cleanup();
+  return cleanup.guard(async () => {
+    const tls = await openTls({ program: name, log, ...options.tls, exitStatus: exitStatus?.invalidFlag });
+    const context = new ServerContext(options, cleanup, tls, openAuditLog(name, options.auditLog, log, cleanup));
+    return { ...(await start(context)), failed: context.failed, stop: () => cleanup.run() };
+  });
+}
+
+export class ServerContext {
+  /** The TLS configuration for connections within the cluster. */
+  readonly tls: Tls;
+  readonly audit: AuditLog | undefined;
+  /** For warnings that a peer can cause at any rate. */
+  readonly peerLog: ThrottledLog;
+  readonly failed: Promise<Failure>;
+  readonly #options: ServerOptions;
+  readonly #cleanup: Cleanup;
+  #fail: (failure: Failure) => void = () => {};
+
+  constructor(options: ServerOptions, cleanup: Cleanup, tls: Tls, audit: AuditLog | undefined) {
+    this.#options = options;
+    this.#cleanup = cleanup;
+    this.tls = tls;
+    this.audit = audit;
+    this.peerLog = new ThrottledLog((line) => options.log.warn(line));
+    this.failed = new Promise((resolve) => (this.#fail = resolve));
+  }
+
+  /** Registers a step of the shutdown. Steps run in reverse order. */
+  onStop(step: () => Promise<void> | void): void {
+    this.#cleanup.add(step);
+  }
+
+  /** Stops the daemon with exactly this message. */
+  readonly exit = (message: string, exitStatus = 1): void => this.#fail({ message, reason: message, exitStatus });
+
+  /** Stops the daemon because of an error that a restart may fix. */
+  readonly crash = (problem: string): void => {
+    const reason = `${this.#options.subject} stopped: ${problem}`;
+    this.#fail({ message: `${reason}. ${restartAdvice}`, reason, exitStatus: this.#options.exitStatus?.uncaught ?? 1 });
+  };
+
+  /** @param locks the realms that require authentication; undefined: none does */
+  authenticator(locks: Locks | undefined): HttpAuthenticator {
+    return new HttpAuthenticator(locks, this.#options.log, this.audit);
+  }
+
+  /** Serves HTTP or HTTPS. @returns the port @throws StartError */
+  async listenHttp({ host, port, flags, tls }: HttpListenOptions, listener: RequestListener): Promise<number> {
+    const listening = await this.#listen({ host, port, flags }, () =>
+      listenHttp({
+        ...(host === undefined ? {} : { host }),
+        port,
+        listener: this.#tracked(listener),
+        tls,
+        note: (line, peer) => this.peerLog.tell(peer, line),
+      }),
+    );
+    return listening.port;
+  }
+
+  /** Serves libprocess messages and HTTP on the port of `--ip` and `--port`. @throws StartError */
+  listenLibprocess<Message extends NamedMessage>(
+    { ip, port, advertiseIp, advertisePort, guardOrigin }: LibprocessListenOptions,
+    handlers: LibprocessHandlers<Message>,
+  ): Promise<LibprocessNode> {
+    return this.#listen({ host: ip, port, flags: { address: "--ip", port: "--port" } }, () =>
+      openLibprocessNode({
+        host: ip,
+        port,
+        advertiseIp,
+        ...(advertisePort === undefined ? {} : { advertisePort }),
+        listener: this.#tracked(handlers.listener),
+        guard: guardOrigin && originGuard(guardOrigin),
+        knows: (id) => handlers.isProcess(id) || handlers.isAuthenticationProcess(id),
+        onMessage: (message) => {
+          const { from, to, name, body } = message;
+          if (handlers.isAuthenticationProcess(to)) return handlers.onAuthenticationMessage(message);
+          const decoded = decodeInternal<Message>(handlers.messageNames, name, body);
+          if ("message" in decoded) handlers.onMessage(from, decoded.message);
+          else this.peerLog.tell(hostOfPid(from), `Dropped a message from ${from}: ${decoded.dropped}`);
+        },
+        onLinkBroken: handlers.onLinkBroken,
+        onNote: (message, peer) => this.peerLog.tell(peer, message),
+      }),
+    );
+  }
+
+  /** Opens the embedded store, and monitors the free space of its disk. @throws StartError */
+  async openStore(dir: string, flag: string): Promise<Store & { readonly space: DiskSpace }> {
+    const store = await openWatchedStore(this.#options.name, dir, flag, this.#options.log);
+    this.onStop(() => store.close());
+    return store;
+  }
+
+  /** Opens the election and the store. `space` is set if the store is on a local disk. @throws StartError */
+  async openCoordinator({ backend, paths, embedded }: CoordinatorChoice): Promise<Coordinator & { readonly space?: DiskSpace }> {
+    if (backend) {
+      const coordinator = backendFor(backend.address).openCoordinator(backend, paths, (line) => this.#options.log.warn(line));
+      this.onStop(() => coordinator.close());
+      return coordinator;
+    }
+    if (!embedded) return standalone(memoryStore());
+    // Opened now and not after the election, so that an unusable directory fails the start.
+    const store = await this.openStore(embedded.dir, embedded.flag);
+    return { ...standalone(store), space: store.space };
+  }
+
+  /** Prepares the election. The daemon becomes a candidate with `contend`, after it has started to listen. */
+  leadership<T extends Term>(parts: Omit<LeadershipParts<T>, "log" | "onFatal">): Leadership<T> {
+    return new Leadership({ ...parts, log: this.#options.log, onFatal: this.crash });
+  }
+
+  /** Contends for leadership until the daemon stops. @throws StartError if the backend rejects the daemon */
+  async contend(leadership: Leadership<Term>): Promise<void> {
+    const { name, exitStatus } = this.#options;
+    this.onStop(() => leadership.stop());
+    try {
+      await leadership.start();
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      throw new StartError(`${name}: --zk: ${error.message}`, exitStatus?.noCoordination, "coordinationFailed");
+    }
+  }
+
+  /** Adds each request to the audit log, and to the work in progress that a crash message lists. */
+  #tracked(listener: RequestListener): RequestListener {
+    return countRequests(this.audit?.listener(listener) ?? listener);
+  }
+
+  async #listen<Listening extends { close(): Promise<void> }>(
+    { host = "0.0.0.0", port, flags }: HttpListenOptions,
+    open: () => Promise<Listening>,
+  ): Promise<Listening> {
+    try {
+      const listening = await open();
+      this.onStop(() => listening.close());
+      return listening;
+    } catch (error) {
+      const { name, exitStatus } = this.#options;
+      const isInUse = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
+      const problem = listenFault(error, host, port, flags, isInUse ? portHolderText(port) : "");
+      throw new StartError(`${name}: ${problem}`, exitStatus?.cannotBind, isInUse ? "addressInUse" : "listenFailed");
+    }
+  }
+}
