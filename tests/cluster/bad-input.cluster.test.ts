@@ -326,8 +326,8 @@ test("Marathon goes on answering whoever sends too much, reads nothing or never 
     // Each of them is told to both in an event of its size.
     const cmd = "x".repeat(500_000);
     for (let i = 0; i < 60; i++) expect(await post("/v2/apps", JSON.stringify({ id: `/a${i}`, cmd, instances: 0 }))).toBe(201);
-    await marathon.says("The event stream of 127.0.0.1 is closed: it takes too little");
-    await marathon.says(`Events can't be posted to ${target}: `);
+    await marathon.says("Closed the event stream of 127.0.0.1: the client reads too slowly");
+    await marathon.says(`Failed to post events to ${target}: `);
     expect(await (await fetch(`${url}/ping`)).text()).toBe("pong");
     deaf.destroy();
   } finally {

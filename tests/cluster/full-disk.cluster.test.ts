@@ -150,7 +150,7 @@ test.each(resources)("an agent without free %s rejects launches, restarts, kills
   }
   expect(await agentTasks(cluster)).toEqual(["chatty TASK_RUNNING", "kept TASK_RUNNING"]);
   const second = await runProgram("mesos-agent", [`--work_dir=${disk}`, `--master=${cluster.masterAddress}`, "--ip=127.0.0.1"]);
-  expect(second.output).toContain(`is in use already (process ${cluster.agent.pid}`);
+  expect(second.output).toContain(`is already in use (process ${cluster.agent.pid}`);
 
   await framework.kill("chatty");
   await framework.reaches("chatty", "TASK_KILLED");
@@ -363,7 +363,7 @@ test("a master restarts on a full disk and stores what fits into its reserve; a 
   await master.says("leads at");
   await json(`${url}/api/v1`, { method: "POST", body: weigh(Array.from({ length: 200 }, (_, i) => `reserve-${i}`)) });
   const many = Array.from({ length: 1_000 }, (_, i) => `${"long".repeat(400)}-${i}`);
-  expect(await refusal(`${url}/api/v1`, weigh(many))).toMatch(/No space to save state: .*may still happen/);
+  expect(await refusal(`${url}/api/v1`, weigh(many))).toMatch(/No space to save state: .*may still be applied/);
   expect(await refusal(`${url}/api/v1`, weigh(["late"]))).toMatch(/No space to save state: .*Nothing was changed/);
   await complains(master);
 

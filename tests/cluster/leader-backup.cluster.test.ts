@@ -43,13 +43,13 @@ test("a copy brings back an app that was deleted since, and changes nothing for 
 
   const copy = encodeURIComponent(`file://${cluster.folder}/copy`);
   await json(`${url}/leader?backup=${copy}`, { method: "DELETE" });
-  await marathon.says(`The state was copied to ${cluster.folder}/copy`);
+  await marathon.says(`Backed up the state to ${cluster.folder}/copy`);
   await eventually("it leads again", async () => (await running()).length === 2);
   await json(`${url}/apps//deleted`, { method: "DELETE" });
   await eventually("one is gone", async () => (await running()).length === 1);
 
   await json(`${url}/leader?restore=${copy}`, { method: "DELETE" });
-  await marathon.says(`The state is restored from ${cluster.folder}/copy`);
+  await marathon.says(`Restored the state from ${cluster.folder}/copy`);
   // Its old task is in the copy, and ended since.
   await eventually("it has a new task", async () => (await running()).some((id) => id.startsWith("deleted") && id !== deleted));
   expect(await running()).toContain(kept);

@@ -41,7 +41,7 @@ test.each(daemons)("$name is found by its name, and an exception is its last lin
   expect(await program.exited()).toBe(status);
   const lines = program.output().trimEnd().split("\n");
   expect(lines.at(-1)).toMatch(
-    new RegExp(`ERROR ${name} ended by an exception while .+: Error: planted\\. Tasks keep running; start it again$`),
+    new RegExp(`ERROR ${name} crashed while .+: Error: planted\\. Tasks keep running; restart the daemon$`),
   );
   expect(lines.at(-2)).toMatch(/^ +at /); // The stack stands before it.
 });

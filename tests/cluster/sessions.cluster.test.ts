@@ -220,7 +220,7 @@ test("a hundred sessions are open at once, and one more is refused", async () =>
   const before = openFiles();
   const sessions: RemoteSession[] = [];
   for (let i = 0; i < 100; i++) sessions.push(await open("exec cat"));
-  await expect(open("true")).rejects.toThrow("as many open sessions");
+  await expect(open("true")).rejects.toThrow("limit of open sessions");
   for (const session of sessions) session.endInput();
   expect(new Set((await Promise.all(sessions.map(said))).map(({ status }) => status))).toEqual(new Set([0]));
   expect(await said(await open("echo again"))).toMatchObject({ stdout: "again\n" });

@@ -70,12 +70,12 @@ describe("mesolite up", () => {
   ] as const)("%s ends by an exception and comes back; the others go on, and the task too", async (part, name) => {
     const others = (["master", "agents", "marathon"] as const).filter((other) => other !== part);
     writeFileSync(`${scratch.path}/${part}`, "");
-    const line = `${name} ended by an exception while`;
+    const line = `${name} crashed while`;
     await eventually("the screen says so", async () => {
       for (const other of others) expect((await fetch(`${urls[other]}${health[other]}`)).ok).toBe(true);
       return up.output().includes(line);
     });
-    expect(up.output()).toMatch(new RegExp(`${line} .+: Error: planted\\. It starts again in [\\d.]+ s; tasks keep running\n`));
+    expect(up.output()).toMatch(new RegExp(`${line} .+: Error: planted\\. Restarting in [\\d.]+ s; tasks keep running\n`));
     await eventually("it answers again", async () => {
       for (const other of others) expect((await fetch(`${urls[other]}${health[other]}`)).ok).toBe(true);
       return fetch(`${urls[part]}${health[part]}`).then(
@@ -90,7 +90,7 @@ describe("mesolite up", () => {
     const second = await runProgram("mesolite", ["up", "--dir", dir]);
     expect(second).toMatchObject({
       status: 1,
-      output: expect.stringMatching(new RegExp(`runs already \\(process ${up.pid}: \\S*mesolite up`)),
+      output: expect.stringMatching(new RegExp(`is already running \\(process ${up.pid}: \\S*mesolite up`)),
     });
   });
 });

@@ -173,7 +173,7 @@ test("agents whose tasks go on are started again, also by who asks for fewer", a
     await running.stop("SIGINT");
     running = up();
     await running.says("Ctrl-C ends it");
-    expect(running.output()).toContain("2 agents run, not 1: tasks of before go on there");
+    expect(running.output()).toContain("Started 2 agents instead of 1, because tasks from a previous run");
     await running.stop("SIGINT");
     expect(running.output()).toContain("1 task keeps running");
     running = up();
@@ -193,7 +193,7 @@ test("up says on the screen that tasks are not limited, and why", async () => {
   const up = start("mesolite", ["up", "--dir", scratch.path, ...ports, `--cgroups_hierarchy=${scratch.path}`]);
   try {
     await up.says("Ctrl-C ends it");
-    expect(up.output()).toMatch(new RegExp(`^  Tasks are not limited in cpu, memory and processes: .*${scratch.path}`, "m"));
+    expect(up.output()).toMatch(new RegExp(`^  Tasks run without CPU, memory and process limits: .*${scratch.path}`, "m"));
   } finally {
     await up.stop();
     scratch.remove();

@@ -42,7 +42,7 @@ test("an ordinary user runs tasks, is told what is missing, and ends them", asyn
   const up = start(setpriv, typed("up", ...ports), options);
   try {
     await up.says("Ctrl-C ends it", 60_000);
-    expect(up.output()).toMatch(/Tasks are not limited in cpu, memory and processes: .+/);
+    expect(up.output()).toMatch(/Tasks run without CPU, memory and process limits: .+/);
     const app = {
       id: "/web",
       cmd: "cat file; sleep 300",

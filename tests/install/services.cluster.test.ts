@@ -84,9 +84,9 @@ test("why a daemon did not start is in its log: its output may have gone to /dev
     const args = [`--log_dir=${scratch.path}`, `--work_dir=${scratch.path}`, "--zk=127.0.0.1:5050"];
     const { status, output } = await runProgram("mesos-master", args);
     expect(status).toBe(1);
-    expect(output.match(/expected ZooKeeper's address/g)).toHaveLength(1);
-    expect(readFileSync(join(scratch.path, "mesos-master.WARNING"), "utf8")).toMatch(/^E.*expected ZooKeeper's address/);
-    expect((await runProgram("mesos-master", [...args, "--quiet"])).output).toMatch(/expected ZooKeeper's address/);
+    expect(output.match(/expected a ZooKeeper URL/g)).toHaveLength(1);
+    expect(readFileSync(join(scratch.path, "mesos-master.WARNING"), "utf8")).toMatch(/^E.*expected a ZooKeeper URL/);
+    expect((await runProgram("mesos-master", [...args, "--quiet"])).output).toMatch(/expected a ZooKeeper URL/);
   } finally {
     scratch.remove();
   }

@@ -106,7 +106,7 @@ test("shares outlive kill -9 of the agent; what ended meanwhile is swept; withou
   await third.stop();
 
   const plain = link.agent();
-  await plain.says("e0 has its own queue again");
+  await plain.says("Restored the original queueing discipline of e0");
   await plain.says("egistered ");
   expect(queue()).toEqual(["noqueue"]);
   expect(link.inside("nft", "list", "tables")).toBe("");

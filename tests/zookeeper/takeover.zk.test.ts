@@ -113,7 +113,7 @@ test.for<Release>(["1.4", "1.11"])(
     const latch = `${path}/leader-curator/_c_0f-latch-`;
     const candidate = await zk.create(latch, Buffer.from("old:8080"), { mode: "ephemeralSequential" });
     const refused = await run();
-    expect(refused.output).toContain("Nothing was written: a Marathon still runs there: old:8080");
+    expect(refused.output).toContain("Nothing was written: a Marathon is still running at old:8080");
     expect(refused.status).toBe(1);
     await zk.delete(candidate);
 
@@ -124,14 +124,14 @@ test.for<Release>(["1.4", "1.11"])(
     const done = await run();
     expect(done).toMatchObject({ status: 0, output: expect.stringContaining("Import complete") });
     expect(await untouched(`${path}/state`)).toEqual(before);
-    expect((await run()).output).toContain("has the state of a Mesolite Marathon already");
+    expect((await run()).output).toContain("already contains the state of a Mesolite Marathon");
     expect((await run("--replace")).output).toContain("Import complete");
 
     const [port = 0] = await freePorts(1);
     // Nor do both act at once, when the original is started again.
     const again = await zk.create(latch, Buffer.from("old:8080"), { mode: "ephemeralSequential" });
     const early = startMarathon(address, port);
-    await early.says("an original Marathon runs as well, at old:8080");
+    await early.says("an original Marathon is also running at old:8080");
     expect(await early.exited()).not.toBe(0);
     await zk.delete(again);
 

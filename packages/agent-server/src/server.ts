@@ -174,7 +174,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
         try {
           showIdentity(config.workDir, agentId);
         } catch (error) {
-          log.warn(`can't make the link ${config.workDir}/meta/slaves/latest: ${(error as Error).message}`);
+          log.warn(`Failed to create the symlink ${config.workDir}/meta/slaves/latest: ${(error as Error).message}`);
         }
       },
       measureDisk: () => disk.report(),

@@ -155,9 +155,9 @@ test("an agent that is to ask executors for tokens needs a good key to sign them
   };
   const lock = ["--authenticate_http_executors"];
   await expect(start.agentOptions(join(dir, "none"), "127.0.0.1:1", lock)).rejects.toThrow(/no key .* --jwt_secret_key=PATH$/);
-  await expect(withKey("")).rejects.toThrow(/^agent: --jwt_secret_key=.*: it is empty\. `head -c 32 /);
+  await expect(withKey("")).rejects.toThrow(/^agent: --jwt_secret_key=.*: the file is empty\. Generate a key with `head -c 32 /);
   expect((await withKey("secret")).flagTexts.get("jwt_secret_key")).toBe(join(dir, "key"));
-  expect(lines).toEqual([expect.stringMatching(/^--jwt_secret_key=.*: 6 bytes are few for a key/)]);
+  expect(lines).toEqual([expect.stringMatching(/^--jwt_secret_key=.*: the key has only 6 bytes/)]);
   await withKey("0123456789abcdef0123456789abcdef");
   expect(lines).toHaveLength(1);
 });

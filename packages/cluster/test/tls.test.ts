@@ -70,7 +70,7 @@ test.each([
     ["--wrong"],
     [],
     502,
-    /can't be trusted with this request: its certificate is for DNS:elsewhere/,
+    /Cannot establish a secure connection to the leader: its certificate is for DNS:elsewhere/,
   ],
   [
     "with another's certificate, where names don't matter",

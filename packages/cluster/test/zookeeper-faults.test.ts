@@ -82,7 +82,7 @@ async function run(kind: Kind, server: FakeZooKeeper): Promise<{ leads(): Promis
   };
   return {
     leads: async () => expect(await Promise.race([daemon.failed, vi.waitFor(responds, { timeout: 50_000 })])).toBeUndefined(),
-    demotions: () => warn.mock.calls.filter(([line]) => line.includes("not the leader any more")).length,
+    demotions: () => warn.mock.calls.filter(([line]) => line.includes("no longer the leader")).length,
   };
 }
 

@@ -61,7 +61,7 @@ test("secrets have a key of their own folder's, or the one that is named; with Z
   expect(optionsOf(...zk, "--secret_key_file", `${dir}/secret.key`).core.secretKeyId).toBe(keyId);
   expect(() => optionsOf("--secret_key_file", `${dir}/none`)).toThrow(/^marathon: --secret_key_file=.*none: ENOENT/);
   writeFileSync(`${dir}/short`, "hunter2");
-  expect(() => optionsOf("--secret_key_file", `${dir}/short`)).toThrow(/a key has 32 bytes, and this file 7/);
+  expect(() => optionsOf("--secret_key_file", `${dir}/short`)).toThrow(/the key must be 32 bytes long, but the file has 7 bytes/);
 });
 
 test("Prometheus is served unless --disable_metrics_prometheus says so", () => {

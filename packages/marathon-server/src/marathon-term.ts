@@ -89,8 +89,7 @@ export class MarathonTerm implements Term {
       maxWaitingFrames: options.eventStreamFrames,
       onAttached: (remoteAddress) => this.#feed({ kind: "eventStreamAttached", remoteAddress }),
       onDetached: (remoteAddress, isSlow) => {
-        if (isSlow)
-          ofPeers.tell(remoteAddress, `The event stream of ${remoteAddress} is closed: it takes too little of what waits for it`);
+        if (isSlow) ofPeers.tell(remoteAddress, `Closed the event stream of ${remoteAddress}: the client reads too slowly`);
         this.#feed({ kind: "eventStreamDetached", remoteAddress });
       },
     });
@@ -193,7 +192,7 @@ export class MarathonTerm implements Term {
     const { secrets, log } = this.#parts.options;
     return withSecretValues(this.#core.state, call, (closed, name) => {
       const value = secrets?.open(closed, name);
-      if (!value) log.error(`the secret ${name} is damaged in the store: set it anew with \`mesolite secret set ${name}\``);
+      if (!value) log.error(`The stored secret ${name} is corrupt: set it again with \`mesolite secret set ${name}\``);
       return value;
     });
   }
@@ -250,7 +249,7 @@ async function agentAddress(
   if (masterUrl === undefined) return undefined;
   const url = `${masterUrl}/slaves?slave_id=${encodeURIComponent(agentId)}`;
   const { status, text } = await askUrl(url, { deadlineMs: 5_000, authorization });
-  if (status !== 200) throw new Error(`the master answered ${status} ${text.slice(0, 200)}`.trim());
+  if (status !== 200) throw new Error(`the master responded with ${status} ${text.slice(0, 200)}`.trim());
   const { slaves } = JSON.parse(text) as { slaves: readonly { pid: string }[] };
   return slaves[0]?.pid.split("@")[1];
 }

@@ -49,7 +49,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
       const previous = leader;
       leader = data && new TextDecoder().decode(data);
       if (leader !== undefined || previous !== undefined)
-        log.info(leader === undefined ? "no Marathon leads now" : `the leading Marathon is ${leader}`);
+        log.info(leader === undefined ? "no Marathon is the leader" : `the leading Marathon is ${leader}`);
     },
   });
   const own = (): RequestListener | undefined => leadership.term?.listener;

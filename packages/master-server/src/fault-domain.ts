@@ -5,5 +5,5 @@ export function refuseLeader(domain: DomainInfo | undefined, leader: MasterInfo)
   const own = domain?.fault_domain?.region.name;
   const other = leader.domain?.fault_domain?.region.name;
   if (own === undefined || other === undefined || own === other) return undefined;
-  return `--domain puts it in region ${own}, but the leading master ${leader.pid ?? leader.id} is in region ${other}: all masters of a cluster must be in one`;
+  return `--domain specifies region ${own}, but the leading master ${leader.pid ?? leader.id} is in region ${other}: all masters of a cluster must be in the same region`;
 }

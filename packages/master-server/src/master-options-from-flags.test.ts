@@ -43,7 +43,7 @@ test("--registry_strict=true is refused, as its help says", async () => {
 
 test("the address of a master is no --zk: it is said what is, and that a master alone needs none", async () => {
   await expect(optionsOf("--zk=10.0.0.1:5050")).rejects.toThrow(
-    /^master: --zk=10\.0\.0\.1:5050: expected ZooKeeper's address, as in zk:\/\/host1:2181,host2:2181\/mesos; without ZooKeeper, leave it out \(and \/etc\/mesos\/zk\)$/,
+    /^master: --zk=10\.0\.0\.1:5050: expected a ZooKeeper URL such as zk:\/\/host1:2181,host2:2181\/mesos; to run without ZooKeeper, omit the flag and remove \/etc\/mesos\/zk$/,
   );
   await expect(optionsOf("--zk=zk://me:secret@a:2181")).rejects.toThrow(/^(?!.*secret).*expected a path after the servers/);
 });

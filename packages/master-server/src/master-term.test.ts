@@ -52,7 +52,9 @@ test("a recording that can't begin is told of, and the term begins", async () =>
   const errors: string[] = [];
   const term = await begin(await nodeOf(), errors, notADirectory);
   cleanups.push(() => term.end());
-  expect(errors).toEqual([expect.stringMatching(/^this term is not recorded: (EEXIST|ENOTDIR)\b.*the master goes on/)]);
+  expect(errors).toEqual([
+    expect.stringMatching(/^Failed to start recording: (EEXIST|ENOTDIR)\b.*the master continues without it/),
+  ]);
   expect(term.core.state.masterInfo?.id).toBe("m1");
 });
 

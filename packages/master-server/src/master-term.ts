@@ -182,11 +182,11 @@ function record(
       log,
       bounds,
     });
-    log.info(`recording what this master is told in ${dir}/${name}`);
+    log.info(`Recording this master's events in ${dir}/${name}`);
     return recorded;
   } catch (error) {
     log.error(
-      `this term is not recorded: ${error instanceof Error ? error.message : String(error)} (--record); the master goes on`,
+      `Failed to start recording: ${error instanceof Error ? error.message : String(error)} (--record); the master continues without it`,
     );
     return undefined;
   }

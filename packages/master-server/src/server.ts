@@ -60,7 +60,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     onLeader: (data) => {
       const previous = leader;
       leader = data && readMasterInfo(data);
-      if (leader || previous) log.info(leader ? `the leading master is ${leader.pid}` : "no master leads now");
+      if (leader || previous) log.info(leader ? `the leading master is ${leader.pid}` : "no master is the leader");
       const conflict = leader && refuseLeader(options.domain, leader);
       if (conflict !== undefined) server.exit(`The master stopped: ${conflict}`);
     },

@@ -15,7 +15,7 @@ test("the hosts are told at the start and whenever the file has changed; one tha
   const log = { debug: () => {}, info: () => {}, warn: () => {}, error: (message: string) => void errors.push(message) };
   const end = await watchWhitelist(path, (hosts) => void told.push(hosts), log);
   expect([told, errors.length]).toEqual([[], 1]);
-  expect(errors[0]).toMatch(/^--whitelist: ENOENT.*; all agents are offered until it can be read$/);
+  expect(errors[0]).toMatch(/^--whitelist: ENOENT.*; offering all agents until the file can be read$/);
   const look = async (): Promise<void> => {
     await vi.advanceTimersByTimeAsync(5_000);
     await vi.waitFor(() => expect(vi.getTimerCount()).toBe(1));

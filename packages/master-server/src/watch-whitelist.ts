@@ -25,8 +25,8 @@ export async function watchWhitelist(path: string, tell: (hosts: readonly string
       problem = undefined;
     } catch (error) {
       const { message } = error as Error;
-      const meanwhile = known === undefined ? "all agents are offered" : "what it said last holds";
-      if (message !== problem) log.error(`--whitelist: ${message}; ${meanwhile} until it can be read`);
+      const meanwhile = known === undefined ? "offering all agents" : "using the previous list";
+      if (message !== problem) log.error(`--whitelist: ${message}; ${meanwhile} until the file can be read`);
       problem = message;
     }
     if (!isOver) timer = setTimeout(() => void look(), lookMs);

@@ -48,12 +48,12 @@ test("without --isolation there is as much of the usual as the machine has, and 
 
 test("what was asked for and can't be had ends the start with what is missing", () => {
   expect(() => choose("cpu memory", "cgroups/mem,cgroups/pids")).toThrow(
-    /^agent: --isolation=cgroups\/mem,cgroups\/pids: .* offers no pids controller: .*; or leave it out of --isolation$/,
+    /^agent: --isolation=cgroups\/mem,cgroups\/pids: .* offers no pids controller: .*; or remove it from --isolation$/,
   );
   expect(() => choose("", "cgroups/mem")).toThrow(/; run as root, or choose --isolation=posix\/cpu,posix\/mem$/);
   expect(choose("cpu memory", "cgroups/mem").names).toBe("cgroups/mem");
   expect(choose("cpu memory", "posix/cpu").notLimited).toBe(
-    "Tasks are not limited in cpu, memory and processes: --isolation=posix/cpu",
+    "Tasks run without CPU, memory and process limits: --isolation=posix/cpu",
   );
 });
 

@@ -28,13 +28,13 @@ export function chooseIsolation(options: IsolationOptions, log: Logger): ChosenI
 const plain = "posix/cpu,posix/mem";
 
 function chooseGiven(options: IsolationOptions, names: string, log: Logger): ChosenIsolation {
-  for (const name of idleIsolators(names)) log.warn(`--isolation: ${name} does nothing here, tasks run without it`);
+  for (const name of idleIsolators(names)) log.warn(`--isolation: ${name} has no effect; tasks run without it`);
   if (!listOf(names).some(usesCgroups)) return { names, notLimited: unlimited(`--isolation=${names}`, options.usual) };
   const wanted = wantedControllers(names);
   const cgroups = selectCgroups(options, wanted);
   if (cgroups.ok) return { names, cgroups: cgroups.value };
   const isOnlyMore = wanted.length > 0 && selectCgroups(options).ok;
-  const advice = isOnlyMore ? `or leave it out of --isolation` : `run as root, or choose --isolation=${plain}`;
+  const advice = isOnlyMore ? `or remove it from --isolation` : `run as root, or choose --isolation=${plain}`;
   throw new StartError(`agent: --isolation=${names}: ${cgroups.error}; ${advice}`);
 }
 
@@ -54,17 +54,17 @@ function chooseUsual(options: IsolationOptions): ChosenIsolation {
 }
 
 function ioLimitProblem({ hierarchy, root }: IsolationOptions, { names, cgroups }: ChosenIsolation): string | undefined {
-  if (!wantedControllers(names).includes("blkio")) return "it needs cgroups/blkio in --isolation";
-  if (cgroups?.version === 1) return "it needs cgroup v2: start the kernel with systemd.unified_cgroup_hierarchy=1";
+  if (!wantedControllers(names).includes("blkio")) return "requires cgroups/blkio in --isolation";
+  if (cgroups?.version === 1) return "requires cgroup v2: boot the kernel with systemd.unified_cgroup_hierarchy=1";
   return existsSync(`${hierarchy}/${root}/io.max`)
     ? undefined
-    : "this kernel is built without limits for disks (BLK_DEV_THROTTLING)";
+    : "this kernel was built without disk I/O throttling (BLK_DEV_THROTTLING)";
 }
 
 /** @param usual what would limit them */
 function unlimited(why: string, usual: string): string {
-  const what = wantedControllers(usual).includes("pids") ? "cpu, memory and processes" : "cpu and memory";
-  return `Tasks are not limited in ${what}: ${why}`;
+  const what = wantedControllers(usual).includes("pids") ? "CPU, memory and process" : "CPU and memory";
+  return `Tasks run without ${what} limits: ${why}`;
 }
 
 function usesCgroups(name: string): boolean {

@@ -89,7 +89,7 @@ export function containerEffects(
       const finished = (result: CheckResult): void => {
         // A command is started through files in the runtime directory. When these can't be written, the task is not at fault.
         const shortage = result.kind === "failed" && probe.kind === "command" ? runtimeShortage() : undefined;
-        const skipped = { kind: "failed", message: `it could not be run: ${shortage}`, isInconclusive: true } as const;
+        const skipped = { kind: "failed", message: `the check could not be run: ${shortage}`, isInconclusive: true } as const;
         feed({ kind: "checkFinished", checkId, result: shortage === undefined ? result : skipped });
       };
       const run = containerizer.runProbe(containerId, probe, timeoutMs).then(finished);

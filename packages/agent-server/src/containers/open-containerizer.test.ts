@@ -33,7 +33,7 @@ function open(isolation: string, systemdRuntimeDir?: string): Promise<OpenedCont
 test("each name of --isolation that does nothing is warned of, wherever it stands", async () => {
   const { containerizer } = await open("posix/cpu,namespaces/pid,posix/mem,gpu/nvidia");
   await containerizer.close();
-  expect(lines.match(/(?<=--isolation: )\S+(?= does nothing here)/g)).toEqual(["namespaces/pid", "gpu/nvidia"]);
+  expect(lines.match(/(?<=--isolation: )\S+(?= has no effect)/g)).toEqual(["namespaces/pid", "gpu/nvidia"]);
 });
 
 test("without cgroup v2 a task is in systemd's slice for tasks, which the end of the agent's unit does not touch", async () => {

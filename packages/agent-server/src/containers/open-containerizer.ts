@@ -51,7 +51,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   const launching = startLaunching({ ...shared, fetcher: options.fetcher, logger: options.containerLogger, writerCgroups });
   const disk = measuresDisk(names) ? new DiskWatch({ ...options.isolation.disk, log: note }) : undefined;
   if (!disk && options.isolation.disk.enforce)
-    log.warn(`--enforce_container_disk_quota does nothing without disk/du in --isolation`);
+    log.warn(`--enforce_container_disk_quota has no effect without disk/du in --isolation`);
   const { switchUser } = core;
   const { enableCfs, pidsLimit, ioLimit } = options.isolation;
   const makers: Partial<Record<"mesos" | "docker", Containerizer>> = {};
@@ -70,7 +70,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     if (core.containerizers.includes("docker")) {
       const docker = dockerMaker();
       makers.docker = docker;
-      log.info(`Docker Engine ${await docker.checkEngine()} answers at ${options.docker.socket}`);
+      log.info(`Connected to Docker Engine ${await docker.checkEngine()} at ${options.docker.socket}`);
       const { isolation, usual } = options.isolation;
       if (wantedControllers(isolation ?? usual).includes("pids") && !(await docker.canLimitProcesses())) {
         const problem = "the Docker Engine cannot limit processes, because its cgroups have no pids controller";
@@ -118,7 +118,7 @@ function dockerConfigOf(text: string): DockerConfig {
     return parseDockerConfig(text);
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    throw new Error(`--docker_config: expected Docker's configuration as JSON, or a file that holds it: ${why}`, {
+    throw new Error(`--docker_config: expected a Docker configuration in JSON, or the path of such a file: ${why}`, {
       cause: error,
     });
   }
@@ -131,7 +131,9 @@ function outlivingCgroups({ systemdRuntimeDir, isolation, log }: AgentOptions): 
     void execFileSync("systemctl", args, { stdio: ["ignore", "ignore", "pipe"], timeout: 30_000 });
   const joined = executorsSlice({ runtimeDirectory: systemdRuntimeDir, hierarchy: isolation.hierarchy, systemctl });
   if (joined.ok) return joined.value;
-  log.warn(`Tasks end with the agent's systemd unit unless it has KillMode=process: no slice for them (${joined.error})`);
+  log.warn(
+    `Failed to create a systemd slice for tasks (${joined.error}). Tasks are killed when the agent's unit stops, unless it has KillMode=process`,
+  );
   return [];
 }
 
@@ -151,9 +153,9 @@ async function openLink({ isolation, runtimeDir, core, log }: AgentOptions): Pro
   const place = { runtimeDir, tag: ownerTag(core.workDir), hierarchy, root };
   if (!sharesLink(isolation.isolation)) {
     const given = await giveBackLink(place);
-    if (!given.ok) log.warn(`The queue and rules of network/bandwidth are still there: ${given.error}`);
+    if (!given.ok) log.warn(`Failed to remove the queueing discipline and rules of network/bandwidth: ${given.error}`);
     else if (given.value !== undefined)
-      log.info(`${given.value} has its own queue again: containers don't share it by network/bandwidth`);
+      log.info(`Restored the original queueing discipline of ${given.value}, because network/bandwidth is disabled`);
     return undefined;
   }
   const taken = await takeLink(place, link);

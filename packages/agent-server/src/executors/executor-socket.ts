@@ -19,7 +19,8 @@ export async function openExecutorSocket(
 ): Promise<HttpListening> {
   const served = hasOperatorApi ? bothApis : executorApi;
   const left = lstatSync(path, { throwIfNoEntry: false });
-  if (left && !left.isSocket()) throw new StartError(`agent: --domain_socket_location=${path} is there already, and no socket`);
+  if (left && !left.isSocket())
+    throw new StartError(`agent: --domain_socket_location=${path} already exists and is not a socket`);
   rmSync(path, { force: true }); // Of an agent that was killed.
   const ofExecutors: RequestListener = (request, response) => {
     if (served.test(request.url ?? "")) return listener(request, response);
@@ -32,6 +33,6 @@ export async function openExecutorSocket(
     chmodSync(path, isForAll ? 0o666 : 0o600);
     return listening;
   } catch (error) {
-    throw new StartError(`agent: can't listen at --domain_socket_location=${path}: ${(error as Error).message}`);
+    throw new StartError(`agent: cannot listen on --domain_socket_location=${path}: ${(error as Error).message}`);
   }
 }

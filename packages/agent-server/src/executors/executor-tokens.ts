@@ -21,9 +21,9 @@ export function executorTokens(flags: AgentServerFlags, log: Log): ExecutorToken
   const path = flags[flag]?.replace(/^file:\/\//, "");
   if (path === undefined) return undefined;
   const key = readKey(path);
-  if (key.length === 0) throw new StartError(`agent: --${flag}=${path}: it is empty. ${example}`);
+  if (key.length === 0) throw new StartError(`agent: --${flag}=${path}: the file is empty. ${example}`);
   if (key.length < leastKeyBytes)
-    log.warn(`--${flag}=${path}: ${key.length} bytes are few for a key, which an executor could guess. ${example}`);
+    log.warn(`--${flag}=${path}: the key has only ${key.length} bytes, so an executor could guess it. ${example}`);
   if (canOthersRead(path)) log.warn(openSecrets(flag, path));
   const secret = createSecretKey(key);
   const sign = (text: string): Uint8Array => createHmac("sha256", secret).update(text).digest();
@@ -33,13 +33,13 @@ export function executorTokens(flags: AgentServerFlags, log: Log): ExecutorToken
   };
 }
 
-const example = "`head -c 32 /dev/urandom > FILE` makes a good one";
+const example = "Generate a key with `head -c 32 /dev/urandom > FILE`";
 
 function readKey(path: string): Buffer {
   try {
     return readFileSync(path);
   } catch (error) {
-    throw new StartError(`agent: --jwt_secret_key=${path}: it can't be read: ${(error as Error).message}`);
+    throw new StartError(`agent: --jwt_secret_key=${path}: cannot read the file: ${(error as Error).message}`);
   }
 }
 
@@ -54,7 +54,7 @@ export function lockExecutors(
   if (!flags.authenticate_http_executors) return locks;
   if (!tokens)
     throw new StartError(
-      "agent: --authenticate_http_executors: there is no key to sign their tokens with: name a file that holds one, by --jwt_secret_key=PATH",
+      "agent: --authenticate_http_executors requires a key to sign executor tokens: set --jwt_secret_key=PATH",
     );
   const authenticators = flags.http_authenticators;
   const isOperatorsToo = authenticators.length === 0 || authenticators.includes("jwt");

@@ -91,7 +91,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const viewerOf = viewersOf(options.acls);
   const containers = { nested, isKnown: (id: string) => isRunning(core, id), heartbeatMs: options.streamHeartbeatMs };
   const guard = guards(guardOrigin && originGuard(guardOrigin), firewall(disabledEndpoints ?? [], routes));
-  const onBug = (error: unknown, path: string): void => log.error(`the handler of ${path} failed`, { error });
+  const onBug = (error: unknown, path: string): void => log.error(`The handler for ${path} failed`, { error });
   const errorPage = (error: HttpError): Answer => textAnswer(error.status, error.message);
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(options.acls, routes));
   const inState = (principal: string | undefined) => ({ state: core.state, called: nested, viewer: viewerOf(principal) });
@@ -204,7 +204,7 @@ async function perform(
       parts.executors.streams.keepOpen(result.streamId, request.raw.socket);
       return result.event === undefined || parts.executors.dispatch(result.event)
         ? { status: 202 }
-        : textAnswer(503, "The agent has too much to do: say it again in a moment");
+        : textAnswer(503, "The agent is overloaded: retry later");
     case "subscribeExecutor":
       return subscribe(parts, request, result);
     case "usage":

@@ -84,8 +84,8 @@ export async function takeInput(
         const refusal = refusalFor(step.containerId);
         if (refusal) return lastAnswer(toAnswer(refusal));
         const found = await nested.type(step.containerId);
-        if (!found) return lastAnswer(textAnswer(404, `Container ${step.containerId} cannot be found, or takes no input`));
-        if (found === "taken") return lastAnswer(textAnswer(409, "Somebody else is attached to the input of this container"));
+        if (!found) return lastAnswer(textAnswer(404, `Container ${step.containerId} cannot be found, or does not accept input`));
+        if (found === "taken") return lastAnswer(textAnswer(409, "Another client is attached to the input of this container"));
         typing = found;
         allowEndlessBody(request.raw);
         void found.ended.then(() => pieces.end());

@@ -46,13 +46,13 @@ export async function performContainerCall(
       return toAnswer(call.finish(await nested.wait(containerId, isKnown(containerId), gone.signal)));
     case "killContainer": {
       const sent = await nested.kill(containerId, isKnown(containerId), call.signal);
-      if (!sent) return textAnswer(404, `Container ${containerId} cannot be found, or has ended`);
+      if (!sent) return textAnswer(404, `Container ${containerId} cannot be found, or has exited`);
       return sent.ok ? { status: 200 } : textAnswer(400, sent.error);
     }
     case "removeCalled":
       return !isKnown(containerId) && (await nested.remove(containerId, call.aloneDir))
         ? { status: 200 }
-        : textAnswer(500, `Container ${containerId} has not ended yet: kill it first`);
+        : textAnswer(500, `Container ${containerId} is still running: kill it first`);
   }
 
   function outputOf(id: string, sandboxDir: string | undefined, left: AbortController): AsyncIterable<SessionOutput> | undefined {
@@ -65,6 +65,6 @@ export async function performContainerCall(
 
 function refusalAnswer(refusal: NestingRefusal): Answer {
   if (refusal === "exists") return { status: 202 };
-  if (refusal === "tooMany") return textAnswer(503, "This agent has as many open sessions as it takes: close one of them first");
+  if (refusal === "tooMany") return textAnswer(503, "This agent has reached its limit of open sessions: close one first");
   return textAnswer(400, refusal.message);
 }

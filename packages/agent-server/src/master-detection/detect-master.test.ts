@@ -26,10 +26,10 @@ test("the master's own pid", async () => {
 test("why nobody has told one, with the address that was asked", async () => {
   const noMaster = await serving((_, response) => response.end("<html>"));
   const pid = `master@${noMaster}`;
-  expect(await detectMaster(noMaster)).toEqual({ pid, problem: `http://${noMaster} answers, but not as a Mesos master does` });
+  expect(await detectMaster(noMaster)).toEqual({ pid, problem: `http://${noMaster} responded, but is not a Mesos master` });
   close();
   const { problem } = await detectMaster(noMaster);
-  expect(problem).toContain(`http://${noMaster} can't be reached: connect ECONNREFUSED`);
+  expect(problem).toContain(`http://${noMaster} is unreachable: connect ECONNREFUSED`);
 });
 
 test("of a master that wants credentials, what it tells everybody", async () => {
@@ -43,5 +43,5 @@ test("of a master that wants credentials, what it tells everybody", async () => 
   expect(await detectMaster(original)).toEqual({ pid: `master@${original}` });
   close();
   const leaderless = await serving(({ url }, response) => response.writeHead(url === "/redirect" ? 503 : 401).end());
-  expect((await detectMaster(leaderless)).problem).toBe(`http://${leaderless} answers 503 when it is asked who leads`);
+  expect((await detectMaster(leaderless)).problem).toBe(`http://${leaderless} responded with 503 to /redirect`);
 });

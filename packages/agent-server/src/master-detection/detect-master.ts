@@ -29,7 +29,7 @@ export async function detectMaster(master: string): Promise<DetectedMaster> {
   const locator = masterLocator(master, { readFile: readTextFile });
   if (!locator.ok) return { problem: locator.error };
   const url = locator.value.current();
-  if (url === undefined) return { problem: "nobody leads" };
+  if (url === undefined) return { problem: "no leader is elected" };
   try {
     const { pid, hostname } = await askForInfo(url);
     return { pid, hostname };
@@ -42,9 +42,9 @@ async function askForInfo(url: string): Promise<MasterInfo & { readonly pid: str
   const json = JSON.stringify({ type: "GET_MASTER" });
   const { status, text } = await askUrl(`${url}/api/v1`, { json, deadlineMs: timeoutMs, maxBytes: maxAnswerBytes });
   if (status === 401) return askForLeader(url);
-  if (status !== 200) throw new Answer(`answers ${status} ${text.slice(0, 100)}`.trim());
+  if (status !== 200) throw new Answer(`responded with ${status} ${text.slice(0, 100)}`.trim());
   const info = masterInfoIn(text);
-  if (info?.pid === undefined) throw new Answer("answers, but not as a Mesos master does");
+  if (info?.pid === undefined) throw new Answer("responded, but is not a Mesos master");
   return { ...info, pid: info.pid };
 }
 
@@ -55,11 +55,11 @@ async function askForLeader(url: string): Promise<MasterInfo & { readonly pid: s
     maxBytes: maxAnswerBytes,
     maxRedirects: 0,
   });
-  if (status !== 307 || headers.location === undefined) throw new Answer(`answers ${status} when it is asked who leads`);
+  if (status !== 307 || headers.location === undefined) throw new Answer(`responded with ${status} to /redirect`);
   const pid = headers[leaderPidHeader.toLowerCase()];
   if (typeof pid === "string") return { pid, hostname: new URL(headers.location, url).hostname };
   const address = await pidAt(url);
-  if (address === undefined) throw new Answer("has no address");
+  if (address === undefined) throw new Answer("cannot be resolved");
   return { pid: address };
 }
 
@@ -76,7 +76,7 @@ function masterInfoIn(text: string): MasterInfo | undefined {
 
 function problemOf(error: unknown): string {
   if (error instanceof Answer) return error.message;
-  return `can't be reached: ${(error as Error).message}`;
+  return `is unreachable: ${(error as Error).message}`;
 }
 
 async function pidOf(url: string, problem: string): Promise<DetectedMaster> {

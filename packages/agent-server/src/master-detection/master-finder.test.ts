@@ -126,7 +126,7 @@ test("says what stands between the agent and its master, and when nothing does",
   const found = { now: standIn("master@127.0.0.1:5050") };
   finderOf(found, outage);
   await vi.advanceTimersByTimeAsync(0);
-  expect(outage.heard).toEqual(["No master answers for --master=host:5050: it can't be reached"]);
+  expect(outage.heard).toEqual(["No master found for --master=host:5050: it can't be reached"]);
   found.now = own("master@127.0.0.1:5050");
   await vi.advanceTimersByTimeAsync(2_000);
   expect(outage.heard.at(-1)).toBe("over");
@@ -140,7 +140,7 @@ test("a group in which nobody leads is an outage until somebody does", async () 
     return { stop: () => {} };
   };
   await electedMaster("zk://mesos:s3cret@host/mesos", { watchLeader }, outage).start(() => {});
-  expect(outage.heard).toEqual(["No master leads at --master=zk://…@host/mesos"]);
+  expect(outage.heard).toEqual(["No leading master at --master=zk://…@host/mesos"]);
   change(new TextEncoder().encode(JSON.stringify({ id: "x", ip: 1, port: 5050, pid: "master@10.0.0.1:5050" })));
   expect(outage.heard.at(-1)).toBe("over");
 });

@@ -51,7 +51,7 @@ export function fixedMaster(master: string, outage: Outage, detect = detectMaste
     if (!isSilent || !known || known.problem !== undefined) known = found;
     if (found.problem === undefined) outage.over();
     else {
-      outage.tell(`No master answers for --master=${master}: ${found.problem}`);
+      outage.tell(`No master found for --master=${master}: ${found.problem}`);
       const waitMs = repeatMs.least + Math.random() * (repeatMs.most - repeatMs.least);
       repeat = setTimeout(() => void look(false), waitMs).unref();
     }
@@ -78,7 +78,7 @@ export function electedMaster(master: string, group: LeaderWatch, outage: Outage
   let tell: OnPid = () => {};
   let leader: MasterInfo | undefined;
   let watch: { stop(): void } | undefined;
-  const problem = `No master leads at --master=${withoutCredentials(master)}`;
+  const problem = `No leading master at --master=${withoutCredentials(master)}`;
   return {
     start: async (onPid) => {
       tell = onPid;

@@ -28,7 +28,7 @@ async function start(flags: LocalFlags, log: Logger, cleanup: Cleanup): Promise<
   const port = flags.port;
   if (port < 0 || port + count > lastPort)
     throw new StartError(
-      `mesos-local: --port=${port}: expected a number up to ${lastPort - count}, as the agents have the next ports`,
+      `mesos-local: --port=${port}: expected a number up to ${lastPort - count}, because the agents use the following ports`,
     );
   const ofMaster = daemonFlags(flags, "master", masterFlags, { ip, port: `${port}`, work_dir: `${dir}/master` });
   const master = await startMaster(await masterOptionsFromFlags(ofMaster, log));

@@ -8,15 +8,17 @@ const timeoutMs = 1_000;
  */
 export async function whyNoDocker(socketPath: string): Promise<string | undefined> {
   return new Promise((resolve) => {
-    const without = "commands run, containers of images do not.";
-    const silent = `No Docker Engine answers: ${without}`;
+    const without = "commands can run, but Docker containers cannot.";
+    const silent = `Docker Engine is not available: ${without}`;
     const ping = request({ socketPath, path: "/_ping", timeout: timeoutMs }, (response) => {
       response.resume();
       resolve(response.statusCode === 200 ? undefined : silent);
     });
     ping.on("timeout", () => ping.destroy());
     ping.on("error", ({ code }: NodeJS.ErrnoException) =>
-      resolve(code === "EACCES" ? `This user may not use ${socketPath}; root and its group may: ${without}` : silent),
+      resolve(
+        code === "EACCES" ? `Permission denied for ${socketPath} (run as root or join the socket's group): ${without}` : silent,
+      ),
     );
     ping.end();
   });

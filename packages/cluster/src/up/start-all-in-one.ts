@@ -77,7 +77,9 @@ async function agentsNeeded({ dir, agents }: UpOptions): Promise<number> {
 }
 
 function moreAgents(asked: UpOptions, { agents }: UpOptions): readonly string[] {
-  return agents === asked.agents ? [] : [`${agents} agents run, not ${asked.agents}: tasks of before go on there.`];
+  return agents === asked.agents
+    ? []
+    : [`Started ${agents} agents instead of ${asked.agents}, because tasks from a previous run are still running on them.`];
 }
 
 /** The tables of all flags are loaded only for somebody who gives some. */

@@ -15,7 +15,7 @@ import type { UpOptions } from "./up-options.ts";
 export async function endTasks(given: UpOptions): Promise<number> {
   const options = { ...given, dir: resolve(given.dir) };
   const agents = existsSync(options.dir) ? readdirSync(options.dir).filter((name) => /^agent-\d+$/.test(name)).length : 0;
-  if (agents === 0) throw new StartError(`down: there is no cluster in ${options.dir}; name its directory with --dir`);
+  if (agents === 0) throw new StartError(`down: there is no cluster in ${options.dir}; specify its directory with --dir`);
   const docker = (await whyNoDocker(options.dockerSocket)) === undefined;
   const argv = agentFlagsOf(options.dir);
   let ended = 0;
@@ -26,7 +26,7 @@ export async function endTasks(given: UpOptions): Promise<number> {
     const cleaning = { ...agentOptions, port: 0, core: { ...agentOptions.core, recover: "endTasks" as const } };
     const agent = await startAgent(cleaning).catch((error: unknown) => {
       if (!(error instanceof InUseError)) throw error;
-      throw new StartError(`down: the cluster in ${options.dir} still runs${error.holder}: end that first, with Ctrl-C`);
+      throw new StartError(`down: the cluster in ${options.dir} is still running${error.holder}: stop it first with Ctrl-C`);
     });
     ended += agent.runningTasks();
     await agent.failed;

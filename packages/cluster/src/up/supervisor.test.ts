@@ -54,10 +54,10 @@ function start(data: object, timing: SupervisionTiming, count = 0) {
 test("a part that ends by an exception is started again and again, later each time, and told why it ended", async () => {
   const { starts, lines, enough } = start({ throws: true }, fast, 5);
   await enough;
-  expect(starts.slice(0, 3)).toEqual(["undefined", "mesos-master ended: planted", "mesos-master ended: planted"]);
+  expect(starts.slice(0, 3)).toEqual(["undefined", "mesos-master crashed: planted", "mesos-master crashed: planted"]);
   const pauses = ["0.001", "0.002", "0.004", "0.004", "0.004"];
   expect(lines.slice(0, 5)).toEqual(
-    pauses.map((pause) => `mesos-master ended: planted. It starts again in ${pause} s; tasks keep running`),
+    pauses.map((pause) => `mesos-master crashed: planted. Restarting in ${pause} s; tasks keep running`),
   );
 });
 

@@ -128,10 +128,10 @@ export class Part<Ready> {
       else this.#runningTasks = message.runningTasks;
     });
     worker.on("error", (error) => {
-      end ??= { why: `${this.#options.name} ended: ${describe(error)}`, exitStatus: 1 };
+      end ??= { why: `${this.#options.name} crashed: ${describe(error)}`, exitStatus: 1 };
     });
     worker.once("exit", (status) => {
-      this.#ended(end ?? { why: `${this.#options.name} ended with status ${status}`, exitStatus: status });
+      this.#ended(end ?? { why: `${this.#options.name} exited with status ${status}`, exitStatus: status });
     });
     return worker;
   }
@@ -153,7 +153,7 @@ export class Part<Ready> {
     if (livedMs >= goodLifeMs) this.#pauseMs = firstPauseMs;
     const pauseMs = this.#pauseMs;
     this.#pauseMs = Math.min(pauseMs * 2, longestPauseMs);
-    this.#options.tell(`${why}. It starts again in ${pauseMs / 1_000} s; tasks keep running`);
+    this.#options.tell(`${why}. Restarting in ${pauseMs / 1_000} s; tasks keep running`);
     this.#restart = setTimeout(() => send(this.#run(), { kind: "start", lastEnd: why }), pauseMs);
   }
 }

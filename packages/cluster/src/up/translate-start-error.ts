@@ -16,7 +16,7 @@ const options: Readonly<Record<string, string | Readonly<Record<PartName, string
 export function translateStartError(part: PartName, dir: string, error: StartError): StartError {
   if (error instanceof InUseError)
     return new StartError(
-      `The cluster in ${dir} runs already${error.holder}: end that one first, or give this one a directory of its own with --dir`,
+      `The cluster in ${dir} is already running${error.holder}: stop it first, or choose another directory with --dir`,
       1,
       error.code,
     );

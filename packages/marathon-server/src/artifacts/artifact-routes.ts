@@ -55,13 +55,13 @@ export function artifactDoors({ store, refuse, url }: ArtifactParts): Readonly<R
     async (request): Promise<Answer | typeof taken> => {
       const refusal = refuse(request, action);
       if (refusal) return refusal;
-      if (!store) return message(404, "This Marathon keeps no artifacts: start it with --artifact_store=file:///FOLDER");
+      if (!store) return message(404, "The artifact store is disabled: start Marathon with --artifact_store=file:///DIRECTORY");
       return work(store, request);
     };
 
   return {
     upload: guarded("update_marathon", async (store, request) => {
-      if (uploads >= mostUploads) return message(503, `${mostUploads} artifacts are being uploaded: try again later`);
+      if (uploads >= mostUploads) return message(503, `${mostUploads} uploads are already in progress: retry later`);
       uploads++;
       // The connection has to last for the answer, whatever becomes of the body.
       const body = request.raw.iterator({ destroyOnReturn: false }) as AsyncGenerator<Buffer>;
@@ -98,8 +98,8 @@ export function artifactDoors({ store, refuse, url }: ArtifactParts): Readonly<R
 function refusalOf(error: NodeJS.ErrnoException): HttpError {
   const headers = { Connection: "close" };
   if (error instanceof ArtifactProblem) return new HttpError(error.status, error.message, headers);
-  if (error.syscall === undefined) return new HttpError(400, `The upload is not complete: ${error.message}`, headers);
-  return new HttpError(error.code === "ENOSPC" ? 507 : 500, `The artifact can't be stored: ${error.message}`, headers);
+  if (error.syscall === undefined) return new HttpError(400, `The upload is incomplete: ${error.message}`, headers);
+  return new HttpError(error.code === "ENOSPC" ? 507 : 500, `Failed to store the artifact: ${error.message}`, headers);
 }
 
 /** Undefined: the file's own name is to be it. */
@@ -114,7 +114,8 @@ async function contentOf({ headers }: HttpRequest, body: AsyncIterable<Buffer>):
   if (!/^multipart\/form-data\b/i.test(type)) return { name: undefined, content: body };
   const [, quoted, plain] = /;\s*boundary=(?:"([^"]+)"|([^;\s]+))/i.exec(type) ?? [];
   const boundary = quoted ?? plain ?? "";
-  if (boundary === "" || boundary.length > 70) throw new Error("its Content-Type names no boundary of up to 70 characters");
+  if (boundary === "" || boundary.length > 70)
+    throw new Error("the Content-Type header must have a boundary of at most 70 characters");
   return uploadedFile(body, boundary);
 }
 

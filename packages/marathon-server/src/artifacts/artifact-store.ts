@@ -27,7 +27,7 @@ export class ArtifactProblem extends Error {
 }
 
 export function tooLarge(): ArtifactProblem {
-  return new ArtifactProblem(413, `An artifact may have ${mostArtifactBytes} bytes at most`);
+  return new ArtifactProblem(413, `An artifact must not be larger than ${mostArtifactBytes} bytes`);
 }
 
 /** Why a path can't be that of an artifact; undefined: it can. @param path relative to the store */
@@ -36,7 +36,7 @@ export function pathProblem(path: string): string | undefined {
   const isFine = names.every((name) => name !== "" && !name.startsWith(".") && Buffer.byteLength(name) <= 255);
   // Control characters would be in the log, and in headers.
   if (isFine && path.length <= 1024 && !/\p{Cc}/u.test(path)) return undefined;
-  return "The path of an artifact has names between its slashes, none of which begins with a dot, and at most 1024 characters";
+  return "An artifact path must have at most 1024 characters, and its segments must not be empty or start with a dot";
 }
 
 export class ArtifactStore {
@@ -62,7 +62,7 @@ export class ArtifactStore {
       }
       await makeInside(this.#folder, dirname(target));
       const before = await lstat(target).catch(() => undefined);
-      if (before?.isDirectory()) throw new ArtifactProblem(409, `Below ${path} are other artifacts`);
+      if (before?.isDirectory()) throw new ArtifactProblem(409, `${path} is a directory that contains other artifacts`);
       await rename(draft, target);
       return before === undefined;
     } finally {
@@ -139,9 +139,9 @@ async function makeInside(folder: string, inner: string): Promise<void> {
   try {
     await mkdir(inner, { recursive: true, mode: 0o750 });
   } catch {
-    throw new ArtifactProblem(409, "A part of the path is an artifact itself");
+    throw new ArtifactProblem(409, "A parent of this path is an artifact, not a directory");
   }
   const root = await realpath(folder);
   if (`${await realpath(inner)}/`.startsWith(`${root}/`)) return;
-  throw new ArtifactProblem(409, "The path leads out of the store");
+  throw new ArtifactProblem(409, "The path points outside the artifact store");
 }

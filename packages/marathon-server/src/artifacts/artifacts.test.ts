@@ -96,7 +96,7 @@ test("what makes no artifact is refused with the reason", async () => {
     text: `{"message":"Please use 'file' as form parameter name!"}`,
   });
   const { body, headers } = form("file", "x");
-  expect((await ask("POST", "/a", body.slice(0, -10), headers)).text).toContain("The upload is not complete");
+  expect((await ask("POST", "/a", body.slice(0, -10), headers)).text).toContain("The upload is incomplete");
   expect((await ask("POST", "", "x")).status).toBe(400);
   expect((await ask("PUT", "/a", "x")).status).toBe(201);
   expect(await ask("PUT", "/a/b", "x")).toMatchObject({ status: 409 });

@@ -29,7 +29,6 @@ test("the file comes whole, wherever the body is cut, with all that looks like a
 
 test("a form that is broken off is no file", async () => {
   const whole = form(file + "content");
-  for (const end of [3, 20, whole.length - 12])
-    await expect(read(whole.slice(0, end), 7)).rejects.toThrow("before its last line");
-  await expect(read(`--b\r\n${"x".repeat(20_000)}`, 5_000)).rejects.toThrow("too much above");
+  for (const end of [3, 20, whole.length - 12]) await expect(read(whole.slice(0, end), 7)).rejects.toThrow("no closing boundary");
+  await expect(read(`--b\r\n${"x".repeat(20_000)}`, 5_000)).rejects.toThrow("headers of a form field are too long");
 });

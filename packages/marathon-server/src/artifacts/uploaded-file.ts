@@ -62,7 +62,7 @@ class MarkReader {
 
   async line(end: Buffer): Promise<string> {
     while (!this.#buffer.includes(end)) {
-      if (this.#buffer.length > mostHeaderBytes) throw new Error("the form has too much above a field");
+      if (this.#buffer.length > mostHeaderBytes) throw new Error("the headers of a form field are too long");
       await this.#more();
     }
     const at = this.#buffer.indexOf(end);
@@ -73,7 +73,7 @@ class MarkReader {
 
   async #more(): Promise<void> {
     const next = await this.#source.next();
-    if (next.done) throw new Error("the form ends before its last line");
+    if (next.done) throw new Error("the form has no closing boundary");
     this.#buffer = this.#buffer.length === 0 ? next.value : Buffer.concat([this.#buffer, next.value]);
   }
 }

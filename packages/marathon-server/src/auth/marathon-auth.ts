@@ -8,7 +8,7 @@ export const wholeApi: Realm = "readwrite";
 export function marathonLocks(credentials: MarathonOptions["credentials"]): Locks | undefined {
   if (credentials === undefined) return undefined;
   const { principals, principalOf, realm } = credentials;
-  const sentence = `This Marathon wants a name and password, as \`curl -u NAME:PASSWORD\` sends them${principalOf ? orToken : ""}\n`;
+  const sentence = `Marathon requires a user name and password, as in \`curl -u NAME:PASSWORD\`${principalOf ? orToken : ""}\n`;
   return {
     realms: new Set([wholeApi]),
     secrets: secretsOf(principals),

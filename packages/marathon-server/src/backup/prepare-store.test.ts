@@ -83,5 +83,5 @@ test("cancels a restore that does not fit on the disk, and keeps the state", asy
     puts.some(({ value }) => value) ? Promise.reject(new StoreError("full", "no space")) : store.commit(puts);
   expect([...(await ready({ ...store, commit })).keys()]).toEqual(["apps/b"]);
   expect(now()).toEqual({ "apps/b": '{"id":"/b"}' });
-  expect(logged.at(-1)).toContain("the disk is full");
+  expect(logged.at(-1)).toContain("The disk is full");
 });

@@ -22,9 +22,9 @@ export async function prepareStore(store: Store, { location, build, log }: Ready
   const found = await store.load();
   const puts: Put[] = [];
   const backUp = async (path: string): Promise<boolean> =>
-    attempt(log, `the state can't be copied to ${path}`, async () => {
+    attempt(log, `Failed to back up the state to ${path}`, async () => {
       await writeBackup(path, found);
-      log.info(`The state was copied to ${path}`);
+      log.info(`Backed up the state to ${path}`);
     });
   if (location !== undefined) {
     const own = build();
@@ -53,18 +53,18 @@ async function commitIfSpace(store: Store, puts: readonly Put[], log: Log): Prom
     return true;
   } catch (error) {
     if (!(error instanceof StoreError && error.fault === "full")) throw error;
-    log.error(`The state stays as it is, and any restore is canceled, because the disk is full: ${error.message}`);
+    log.error(`The disk is full, so the state is unchanged and any restore is canceled: ${error.message}`);
     return false;
   }
 }
 
 async function restoredFrom(path: string, log: Log): Promise<Contents | undefined> {
   let contents: Contents | undefined;
-  await attempt(log, `the state can't be restored from ${path}, and stays as it is`, async () => {
+  await attempt(log, `Failed to restore the state from ${path}; the state is unchanged`, async () => {
     const read = await readBackup(path);
     if (!read.ok) throw new Error(read.error);
     contents = read.value;
-    log.info(`The state is restored from ${path}`);
+    log.info(`Restored the state from ${path}`);
   });
   return contents;
 }

@@ -72,7 +72,7 @@ export class Webhooks {
     const { slowMs } = this.#options;
     try {
       const { status } = await askUrl(url, { json, deadlineMs: slowMs, silenceMs: slowMs, maxBytes: 65_536 });
-      return status < 400 ? undefined : `it answers ${status}`;
+      return status < 400 ? undefined : `the server responded with ${status}`;
     } catch (error) {
       return (error as Error).message;
     }
@@ -81,7 +81,7 @@ export class Webhooks {
   #giveRest(url: string, target: Target, problem: string): void {
     if (this.#isClosed || this.#targets.get(url) !== target) return;
     const restMs = Math.min(2 ** ++target.failures * 1000, longestRestMs);
-    if (target.failures === 1) this.#options.log(`Events can't be posted to ${shownUrl(url)}: ${problem}. Trying again`);
+    if (target.failures === 1) this.#options.log(`Failed to post events to ${shownUrl(url)}: ${problem}. Retrying`);
     target.rest = setTimeout(() => void this.#post(url, target), restMs).unref();
   }
 

@@ -27,7 +27,7 @@ export function agentDoors({ state, visitor, agentAddress, own }: AgentDoorParts
       if (address === undefined) throw new HttpError(404, `There is no agent ${request.params["agentId"]}`);
       const { authorization } = own ?? request.headers;
       const { status, text } = await askUrl(`http://${address}/monitor/statistics`, { authorization });
-      if (status !== 200) throw new HttpError(502, `The agent at ${address} answers ${status}: ${text.slice(0, 200)}`);
+      if (status !== 200) throw new HttpError(502, `The agent at ${address} responded with ${status}: ${text.slice(0, 200)}`);
       const sees = seesStatistics(state(), visitor(request));
       const all = JSON.parse(text) as readonly { readonly framework_id: string; readonly executor_id: string }[];
       return jsonAnswer(all.filter(({ framework_id, executor_id }) => sees(framework_id, executor_id)));

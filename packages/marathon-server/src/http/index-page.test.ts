@@ -48,6 +48,6 @@ test("is sent as it was built where Marathon does not answer, or with more apps 
 test("is sent as it was built, with a line in the log, when it can't be drawn", async () => {
   expect(await pageFor({ from: join(folder, "none") })).toEqual([
     "plain",
-    expect.stringContaining("sent without its first rows"),
+    expect.stringContaining("without the pre-rendered app list"),
   ]);
 });

@@ -59,7 +59,10 @@ export function indexPage({ folder, plain, ask, log }: IndexPageParts): Handler 
       const headers = { ...pageHeaders, "Cache-Control": "no-cache", "X-Content-Type-Options": "nosniff" };
       return { status: 200, contentType: "text/html; charset=utf-8", headers, body };
     } catch (error) {
-      if (!isTold) log.warn(`The page is sent without its first rows: ${error instanceof Error ? error.message : String(error)}`);
+      if (!isTold)
+        log.warn(
+          `Serving the web UI without the pre-rendered app list: ${error instanceof Error ? error.message : String(error)}`,
+        );
       isTold = true; // It will be the same for everybody.
       return plain(request);
     }

@@ -30,7 +30,7 @@ export class LoggingDoor {
     const wanted = typeof level === "string" && Object.hasOwn(levels, level) ? levels[level] : undefined;
     if (wanted === undefined) return refusal("/level", `expected one of ${Object.keys(levels).join(", ")}`);
     if (durationSeconds !== undefined && !(typeof durationSeconds === "number" && durationSeconds > 0))
-      return refusal("/durationSeconds", "expected a number above 0");
+      return refusal("/durationSeconds", "expected a number greater than 0");
     if (this.#back === undefined) this.#before = this.#log.level;
     clearTimeout(this.#back);
     this.#back = undefined;

@@ -64,7 +64,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     gzip: options.gzip,
     guard: guardOf(parts, visitors),
     headers: (request) => corsHeaders(options, request),
-    onBug: (error, path) => options.log.error(`the handler of ${path} failed`, { error }),
+    onBug: (error, path) => options.log.error(`The handler for ${path} failed`, { error }),
   });
   app.route(["GET", "HEAD"], "/", () => ({ status: 302, headers: { Location: "/ui/" } }));
   app.route(["GET", "HEAD"], "/ui", () => ({ status: 302, headers: { Location: "/ui/" } }));

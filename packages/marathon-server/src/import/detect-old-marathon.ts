@@ -22,11 +22,11 @@ export async function detectOldMarathon(
   const own = recovered.get(storeKeys.frameworkId);
   const [running] = [...(await read("leader-curator")).values()].map((data) => decodeUtf8(data));
   if (running !== undefined && own && JSON.parse(decodeUtf8(own)) === frameworkId) {
-    const why = "both are one framework, and would kill each other's tasks";
-    throw new StartError(`an original Marathon runs as well, at ${running} with --zk=${zk}: ${why}. Stop that one, or this one`);
+    const why = "both use the same framework ID and would kill each other's tasks";
+    throw new StartError(`an original Marathon is also running at ${running} with --zk=${zk}: ${why}. Stop one of them`);
   }
   if (!isInUse(recovered.keys()))
     log.warn(
-      `${zk} has the state of an original Marathon, which this one leaves alone. To go on with its apps and tasks, stop both and run: mesolite import marathon --zk=${zk}`,
+      `${zk} contains the state of an original Marathon, which is ignored. To import its apps and tasks, stop both Marathons and run: mesolite import marathon --zk=${zk}`,
     );
 }

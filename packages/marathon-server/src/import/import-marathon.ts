@@ -65,7 +65,7 @@ export async function importMarathon(options: ImportOptions, decide: (found: Fou
     );
   } catch (error) {
     // A commit that was cut off is whole, or not there at all, for whoever looks next.
-    throw error instanceof StoreError ? new StartError(`${program}: ${error.message}. Run it again`) : error;
+    throw error instanceof StoreError ? new StartError(`${program}: ${error.message}. Run the command again`) : error;
   }
 }
 
@@ -75,13 +75,12 @@ function hindrancesOf(
   keys: readonly string[],
 ): readonly string[] {
   const running = marathons.map(
-    (address) =>
-      `a Marathon still runs there: ${address}. Stop it; one that was killed is gone when its ZooKeeper session has ended`,
+    (address) => `a Marathon is still running at ${address}. Stop it; if it was killed, wait until its ZooKeeper session expires`,
   );
   if (replace || !isInUse(keys)) return running;
   return [
     ...running,
-    `${withoutCredentials(to)} has the state of a Mesolite Marathon already. --replace puts this one in its place`,
+    `${withoutCredentials(to)} already contains the state of a Mesolite Marathon. Use --replace to overwrite it`,
   ];
 }
 
@@ -103,7 +102,7 @@ function withTarget<T>(
 
 async function withSessions<T>(flag: string, address: string, log: Log, use: (sessions: ZkSessions) => Promise<T>): Promise<T> {
   if (!/^zk:\/\/[^/]+\/./.test(address)) {
-    const example = "expected ZooKeeper's address with Marathon's path, as in zk://host1:2181,host2:2181/marathon";
+    const example = "expected a ZooKeeper URL with Marathon's path, such as zk://host1:2181,host2:2181/marathon";
     throw new StartError(`${program}: --${flag}=${withoutCredentials(address)}: ${example}`);
   }
   const sessions = new ZkSessions({

@@ -20,5 +20,5 @@ const elections = ["leader-curator", marathonPaths.group];
 export async function marathonsAt(sessions: ZkSessions): Promise<readonly string[]> {
   const groups = await Promise.all(elections.map((group) => readZkTree(sessions, `${sessions.path}/${group}`)));
   const candidates = groups.flatMap((group) => [...group.values()]);
-  return [...new Set(candidates.map((data) => new TextDecoder().decode(data) || "one without an address"))];
+  return [...new Set(candidates.map((data) => new TextDecoder().decode(data) || "an unknown address"))];
 }

@@ -61,7 +61,8 @@ export function zooKeeperTarget(program: string, sessions: ZkSessions): Target {
 async function lead(program: string, election: ZkElection): Promise<void> {
   await election.contend(new TextEncoder().encode(program), () => {});
   for (const endMs = performance.now() + leadWithinMs; !election.mayAct(); await sleep(20))
-    if (performance.now() > endMs) throw new StartError(`${program}: another Marathon leads there: stop it first`);
+    if (performance.now() > endMs)
+      throw new StartError(`${program}: another Marathon is the leader at the destination: stop it first`);
 }
 
 async function replaceAll(store: Store, puts: readonly Put[], check: (keys: readonly string[]) => Promise<void>): Promise<void> {

@@ -3,7 +3,7 @@ import type { SchedulerClientOptions } from "@mesolite/net";
 import { type OutageLog, withoutCredentials } from "@mesolite/service";
 
 const loginFlags =
-  "Give Marathon --mesos_authentication_principal and --mesos_authentication_secret_file, as the master knows them";
+  "Set --mesos_authentication_principal and --mesos_authentication_secret_file to credentials that the master accepts";
 
 /**
  * What the core is told of the connection to the master, and the log of one that is away for long.

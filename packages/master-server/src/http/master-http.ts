@@ -88,7 +88,7 @@ export const pageRoutes: readonly PageRoute[] = [
     handler: ({ agentFiles }) => agentFiles,
     refusal: ({ params, query }, context) => {
       const [path = "", ...others] = query.getAll("path");
-      if (others.length > 0) throw new HttpError(400, "One path at a time"); // The agent may take another one of them.
+      if (others.length > 0) throw new HttpError(400, "Only one 'path' parameter is allowed"); // The agent may take another one of them.
       return agentFilesRefusal(context, params["agentId"] ?? "", path);
     },
   },
@@ -126,7 +126,7 @@ export function masterHttp(parts: MasterHttpParts): RequestListener {
     parts.guardOrigin ? originGuard(parts.guardOrigin) : rejectForeignPage,
     firewall(parts.disabledEndpoints, routes),
   );
-  const onBug = (error: unknown, path: string): void => parts.log.error(`the handler of ${path} failed`, { error });
+  const onBug = (error: unknown, path: string): void => parts.log.error(`The handler for ${path} failed`, { error });
   const errorPage = (error: HttpError): Answer => textAnswer(error.status, error.message);
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(parts.acls, routes));
   for (const { realm, method, path, handler, refusal } of pageRoutes) {

@@ -96,7 +96,7 @@ export class OperatorStreams {
   open(streamId: string, format: EventFormat, response: ServerResponse, principal: string | undefined): void {
     const audience = this.#audienceOf(this.#parts.viewerOf(principal));
     const reader = audience.feeds[format].open(response, (reason) => {
-      if (reason === "slow") this.#parts.log.warn(`event stream ${streamId} closed: its subscriber reads too slowly`);
+      if (reason === "slow") this.#parts.log.warn(`Closed event stream ${streamId}: the subscriber reads too slowly`);
       this.#forget(streamId);
       this.#parts.tellCore({ kind: "operatorStreamClosed", streamId });
     });
@@ -159,7 +159,7 @@ export class OperatorStreams {
     return new EventFeed({
       contentType,
       heartbeat: { frame, everyMs },
-      onBug: (error) => this.#parts.log.error("the state for an event stream could not be made", { error }),
+      onBug: (error) => this.#parts.log.error("Failed to build the initial state for an event stream", { error }),
     });
   }
 
@@ -194,9 +194,7 @@ export class OperatorStreams {
   }
 
   #giveUp(streamId: string): void {
-    this.#parts.log.warn(
-      `event stream ${streamId} closed: its subscriber took more than 5 min for the state that it begins with`,
-    );
+    this.#parts.log.warn(`Closed event stream ${streamId}: the subscriber took more than 5 min to read the initial state`);
     this.close(streamId);
     this.#parts.tellCore({ kind: "operatorStreamClosed", streamId });
   }

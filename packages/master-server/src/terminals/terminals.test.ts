@@ -18,5 +18,5 @@ test("terminals whose agents have yet to answer count, too", async () => {
     agent.close();
     await Promise.all(waiting);
   });
-  await expect(open()).rejects.toThrow("100 terminals are open: close one");
+  await expect(open()).rejects.toThrow("The limit of 100 open terminals is reached: close one first");
 });

@@ -41,8 +41,8 @@ export class Terminals {
   async open(request: HttpRequest): Promise<typeof taken> {
     const { query } = request;
     const place = this.#placeOf(query.get("framework_id") ?? "", query.get("task_id") ?? "");
-    if (!place) throw new HttpError(404, "This task does not run");
-    if (this.#count >= mostOpen) throw new HttpError(503, `${mostOpen} terminals are open: close one`);
+    if (!place) throw new HttpError(404, "This task is not running");
+    if (this.#count >= mostOpen) throw new HttpError(503, `The limit of ${mostOpen} open terminals is reached: close one first`);
     this.#count++;
     try {
       return await this.#serve(place, request);
@@ -102,7 +102,7 @@ export class Terminals {
 /** An agent's question for a password reaches the browser: it may have others than this master. */
 function refusalOf({ address }: TaskPlace, problem: SessionProblem): HttpError {
   const isLocked = problem.kind === "refused" && problem.status === 401;
-  const sentence = `The agent at ${address} opens no terminal: ${problem.message}`;
+  const sentence = `Failed to open a terminal on the agent at ${address}: ${problem.message}`;
   if (!isLocked) return new HttpError(502, sentence);
   return new HttpError(401, sentence, { "WWW-Authenticate": 'Basic realm="mesos-agent-readwrite"' });
 }

@@ -87,5 +87,7 @@ test("a file that is full makes room for the next, and the oldest goes", async (
 });
 
 test("a file that can't be written ends the start", () => {
-  expect(() => new AuditLog("master", "/proc/nope/audit.log", () => {})).toThrow(/^master: --audit_log=.*can't be written/);
+  expect(() => new AuditLog("master", "/proc/nope/audit.log", () => {})).toThrow(
+    /^master: --audit_log=.*cannot write to the file/,
+  );
 });

@@ -43,7 +43,7 @@ export class AuditLog {
     try {
       this.#file = new AppendedFile(path, { mode: 0o600, ...(maxBytes !== undefined && { maxBytes }) });
     } catch (error) {
-      throw new StartError(`${program}: --audit_log=${path}: it can't be written: ${(error as Error).message}`);
+      throw new StartError(`${program}: --audit_log=${path}: cannot write to the file: ${(error as Error).message}`);
     }
   }
 
@@ -95,7 +95,7 @@ export class AuditLog {
       this.#isBroken = false;
     } catch (error) {
       if (!this.#isBroken)
-        this.#complain(`--audit_log=${this.#path}: lines are missing from now on: ${(error as Error).message}`);
+        this.#complain(`--audit_log=${this.#path}: write failed, so entries are being lost: ${(error as Error).message}`);
       this.#isBroken = true;
     }
   }

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { openDoorsNote } from "./exposure-warning.ts";
 
 test.each([
-  ["0.0.0.0", ["credentials"], /^whoever reaches 0\.0\.0\.0:5050 may run commands on its agents: .*\(--credentials\)$/],
-  [undefined, ["a", "b"], /^whoever reaches 0\.0\.0\.0:5050 .*\(--a, --b\)$/],
+  ["0.0.0.0", ["credentials"], /^Any client that can reach 0\.0\.0\.0:5050 can run commands on the agents: .*\(--credentials\)$/],
+  [undefined, ["a", "b"], /^Any client that can reach 0\.0\.0\.0:5050 .*\(--a, --b\)$/],
   ["fe80::1", ["a"], /reaches \[fe80::1\]:5050/],
   ["10.0.0.1", [], undefined],
   ["127.0.0.3", ["a"], undefined],
@@ -16,7 +16,9 @@ test.each([
 
 test("one that speaks without TLS says so in the same line", () => {
   const noteOf = (address: string, open: readonly string[]) => openDoorsNote("master", address, 5050, open, "TLS");
-  expect(noteOf("10.0.0.1", ["a"])).toMatch(/: nobody is asked who he is \(--a\), and nothing is encrypted \(TLS\)$/);
-  expect(noteOf("10.0.0.1", [])).toMatch(/^whoever is on the way to 10\.0\.0\.1:5050 can read .*: nothing is encrypted \(TLS\)$/);
+  expect(noteOf("10.0.0.1", ["a"])).toMatch(/: authentication is disabled \(--a\), and TLS is disabled \(TLS\)$/);
+  expect(noteOf("10.0.0.1", [])).toMatch(
+    /^Traffic to 10\.0\.0\.1:5050, including passwords, can be read .*: TLS is disabled \(TLS\)$/,
+  );
   expect(noteOf("127.0.0.1", [])).toBeUndefined();
 });

@@ -2,9 +2,9 @@ import { isIP } from "node:net";
 
 /** What a daemon that is not locked lets everybody do who reaches it. */
 const risk = {
-  master: "may run commands on its agents",
-  agent: "may read what its tasks write, and run commands in them",
-  marathon: "may run commands on the agents",
+  master: "can run commands on the agents",
+  agent: "can read task output and run commands in tasks",
+  marathon: "can run commands on the agents",
 } as const;
 
 /**
@@ -24,10 +24,10 @@ export function openDoorsNote(
   if (address !== undefined && isOfThisMachine(address)) return undefined;
   const flags = open.map((name) => `--${name}`).join(", ");
   const where = `${address !== undefined && isIP(address) === 6 ? `[${address}]` : (address ?? "0.0.0.0")}:${port}`;
-  const secrecy = plain && `nothing is encrypted (${plain})`;
-  if (open.length === 0) return secrecy && `whoever is on the way to ${where} can read what passes, passwords too: ${secrecy}`;
-  const reasons = [`nobody is asked who he is (${flags})`, secrecy].filter((reason) => reason !== undefined);
-  return `whoever reaches ${where} ${risk[program]}: ${reasons.join(", and ")}`;
+  const secrecy = plain && `TLS is disabled (${plain})`;
+  if (open.length === 0) return secrecy && `Traffic to ${where}, including passwords, can be read on the network: ${secrecy}`;
+  const reasons = [`authentication is disabled (${flags})`, secrecy].filter((reason) => reason !== undefined);
+  return `Any client that can reach ${where} ${risk[program]}: ${reasons.join(", and ")}`;
 }
 
 /** Those of the flags that are off. */

@@ -40,7 +40,7 @@ test("the answer names the endpoint, and the first guard that refuses is the one
 test("a path that is no endpoint gets a warning, and what is no JSON a sentence", () => {
   const warn = vi.spyOn(log, "warn").mockImplementation(() => {});
   disabledEndpoints("master", rules("/stat"), routes, log);
-  expect(warn).toHaveBeenCalledWith("--firewall_rules: /stat is no endpoint of this master: /help lists them");
+  expect(warn).toHaveBeenCalledWith("--firewall_rules: /stat is not an endpoint of the master; /help lists the endpoints");
   warn.mockRestore();
   expect(() => disabledEndpoints("master", "/state", routes, log)).toThrow(
     /^master: --firewall_rules: expected JSON such as \{"disabled_endpoints"/,

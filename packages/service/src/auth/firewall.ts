@@ -18,7 +18,8 @@ export function disabledEndpoints(
   if (text === undefined) return [];
   const paths = jsonFlag(program, "firewall_rules", text, flags.Firewall, example).disabled_endpoints?.paths ?? [];
   for (const path of paths)
-    if (!nearestRoute(routes, path)) log.warn(`--firewall_rules: ${path} is no endpoint of this ${program}: /help lists them`);
+    if (!nearestRoute(routes, path))
+      log.warn(`--firewall_rules: ${path} is not an endpoint of the ${program}; /help lists the endpoints`);
   return paths;
 }
 

@@ -46,7 +46,7 @@ test("who guesses has to wait, also with the right password; others have not, an
   expect(statuses("ann:right", 1, "10.0.0.2")).toEqual([undefined]);
   nowMs = 1_000;
   expect(statuses("ann:right", 1)).toEqual([undefined]);
-  expect(lines).toEqual(['10.0.0.1 gives one wrong password after the other for "ann": it has to wait']);
+  expect(lines).toEqual(['Throttling 10.0.0.1 after repeated failed logins as "ann"']);
 });
 
 test("a token is good while somebody guesses its owner's password, and a bad one slows nobody down", () => {
@@ -60,6 +60,6 @@ test("a token is good while somebody guesses its owner's password, and a bad one
   expect(statuses).toContain(429);
   expect(showing("Bearer good")).toEqual({ principal: "ann" });
   for (let i = 0; i < 20; i++) expect(showing("Bearer secret-of-ann").refusal?.status).toBe(401);
-  expect(lines.at(-1)).toBe("10.0.0.1 shows a token that is not taken: it has expired");
+  expect(lines.at(-1)).toBe("Rejected a token from 10.0.0.1: the token has expired");
   expect(lines.join()).not.toContain("secret-of-ann");
 });

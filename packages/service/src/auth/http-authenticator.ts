@@ -67,15 +67,12 @@ export class HttpAuthenticator {
     const address = clientAddress(request);
     if (problem !== undefined) {
       // Nobody guesses a key by asking: there is no need to slow anybody down.
-      this.#log.tell(address, `${address} shows a token that is not taken: it ${problem}`);
+      this.#log.tell(address, `Rejected a token from ${address}: the token ${problem}`);
     } else if (named !== undefined) {
       const pauseMs = this.#guesses.pauseMs(address, named, this.#nowMs());
       if (pauseMs > 0) return tooMany(pauseMs);
       if (this.#guesses.guessedWrong(address, named, this.#nowMs()))
-        this.#log.tell(
-          address,
-          `${address} gives one wrong password after the other for "${oneLine(named, 100)}": it has to wait`,
-        );
+        this.#log.tell(address, `Throttling ${address} after repeated failed logins as "${oneLine(named, 100)}"`);
     }
     return toAnswer(locks.refusal(realm, refused));
   }

@@ -50,7 +50,7 @@ function readKeys(path: string, wrong: (problem: string) => Error): KnownSigners
   try {
     file = readFileSync(path);
   } catch (error) {
-    throw wrong(`it can't be read: ${(error as Error).message}`);
+    throw wrong(`cannot read the file: ${(error as Error).message}`);
   }
   const keys = parseTokenKeys(file);
   if (!keys.ok) throw wrong(keys.error);

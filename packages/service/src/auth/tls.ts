@@ -20,9 +20,11 @@ export async function openTls({ program, log, exitStatus, ...options }: DaemonTl
   const tls = await orStartError(program, exitStatus, () => openClusterTls({ ...options, log }));
   const { isEnabled, verifiesServers, supportsDowngrade } = tls.settings;
   if (isEnabled && !verifiesServers)
-    log.warn("whoever answers in a daemon's place is believed: certificates are not checked (LIBPROCESS_SSL_VERIFY_SERVER_CERT)");
+    log.warn(
+      "Server certificates are not verified, so another host can impersonate a daemon (LIBPROCESS_SSL_VERIFY_SERVER_CERT)",
+    );
   if (supportsDowngrade)
-    log.warn("daemons without TLS are let in, and spoken to in the clear (LIBPROCESS_SSL_SUPPORT_DOWNGRADE)");
+    log.warn("Unencrypted connections to and from daemons without TLS are allowed (LIBPROCESS_SSL_SUPPORT_DOWNGRADE)");
   return tls;
 }
 

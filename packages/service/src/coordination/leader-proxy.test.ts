@@ -88,6 +88,9 @@ test.each(Object.entries(badAnswers))("a leader that %s: a sentence, or an answe
   // An answer without end is passed on for as long as its reader wants it.
   const answer = await fetch(`${standby}/v2/apps`, { signal: AbortSignal.timeout(4_000) });
   if (answer.status === 200) await expect(answer.text()).rejects.toThrow();
-  else expect(await answer.json()).toEqual({ message: expect.stringMatching(/^The leader could not be asked: ./) as string });
+  else
+    expect(await answer.json()).toEqual({
+      message: expect.stringMatching(/^Failed to forward the request to the leader: ./) as string,
+    });
   expect((await fetch(`${standby}/v2/events`, { redirect: "manual" })).status).toBe(302); // It goes on.
 });

@@ -62,8 +62,9 @@ export class LeaderProxy {
     this.#pass(incoming, response).catch((error: unknown) => {
       const { code } = error as { code?: unknown };
       if (code === "ECONNREFUSED" || code === "ETIMEDOUT") return refuse(response, 502, "Connection to leader refused.");
-      if (isTlsProblem(error)) return refuse(response, 502, `The leader can't be trusted with this request: ${error.message}`);
-      refuse(response, 500, `The leader could not be asked: ${String(error)}`);
+      if (isTlsProblem(error))
+        return refuse(response, 502, `Cannot establish a secure connection to the leader: ${error.message}`);
+      refuse(response, 500, `Failed to forward the request to the leader: ${String(error)}`);
     });
   };
 

@@ -79,7 +79,7 @@ test("a demotion is one WARN line that says why, that nothing is broken, and wha
   broken[0]?.(new StoreError("fenced", sessionEnd));
   await vi.waitFor(() => expect(broken).toHaveLength(2));
   expect(lines).toEqual([
-    `WARN This process is not the leader any more (${sessionEnd}). Nothing is broken: it forgets what it knew and stands for election again`,
+    `WARN This process is no longer the leader (${sessionEnd}). It discards its in-memory state and rejoins the election; no action is needed`,
   ]);
   expect(onFatal).not.toHaveBeenCalled();
   await leadership.stop();

@@ -32,7 +32,7 @@ export interface LeadershipParts<T extends Term> {
   readonly onFatal: (message: string) => void;
 }
 
-const whatNext = "Nothing is broken: it forgets what it knew and stands for election again";
+const whatNext = "It discards its in-memory state and rejoins the election; no action is needed";
 
 /** Between two attempts after one went wrong. */
 const retryMs = 1_000;
@@ -73,7 +73,7 @@ export class Leadership<T extends Term> {
   /** Gives leadership up and contends again, behind those who wait. */
   abdicate(): void {
     this.#takeTurn(async () => {
-      if (this.#current) await this.#deposed("leadership was given up");
+      if (this.#current) await this.#deposed("it abdicated");
     });
   }
 
@@ -94,7 +94,7 @@ export class Leadership<T extends Term> {
       this.#takeTurn(async () => {
         if (attempt !== this.#attempt) return; // Of an attempt that is over.
         if (leading) await this.#beginTerm(candidacy);
-        else await this.#deposed("another leads, or its session is lost");
+        else await this.#deposed("another process was elected, or the session was lost");
       });
     });
   }
@@ -139,7 +139,7 @@ export class Leadership<T extends Term> {
   async #deposed(why: string, led = this.#current !== undefined, pauseMs = 0): Promise<void> {
     if (this.#stopped) return;
     this.#attempt++;
-    if (led) this.#parts.log.warn(`This process is not the leader any more (${why}). ${whatNext}`);
+    if (led) this.#parts.log.warn(`This process is no longer the leader (${why}). ${whatNext}`);
     await this.#endTerm();
     if (!(await this.#resign())) this.#contendLater(retryMs);
     else if (pauseMs > 0) this.#contendLater(pauseMs);
@@ -177,7 +177,7 @@ export class Leadership<T extends Term> {
       await work();
       return true;
     } catch (error) {
-      this.#parts.log.warn(`can't ${action}: ${messageOf(error)}`);
+      this.#parts.log.warn(`Failed to ${action}: ${messageOf(error)}`);
       return false;
     }
   }

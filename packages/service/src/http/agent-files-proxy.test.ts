@@ -84,9 +84,9 @@ test("agents are asked past the process's usual dispatcher, which may be an olde
 
 test("an agent that can't be found or reached is a 502 that says so", async () => {
   const unknown = await fetch(`${await proxyTo(() => Promise.reject(new Error("no master")))}/agents/A/files/read`);
-  expect([unknown.status, await unknown.text()]).toEqual([502, "Where agent A listens can't be learned: no master"]);
+  expect([unknown.status, await unknown.text()]).toEqual([502, "Failed to look up the address of agent A: no master"]);
   const gone = await fetch(`${await proxyTo(() => "127.0.0.1:1")}/agents/A/files/read`);
-  expect([gone.status, await gone.text()]).toEqual([502, expect.stringMatching(/^The agent at 127.0.0.1:1 does not answer: /)]);
+  expect([gone.status, await gone.text()]).toEqual([502, expect.stringMatching(/^The agent at 127.0.0.1:1 did not respond: /)]);
 });
 
 test("a client that leaves before the agent answers ends the agent's work", async () => {

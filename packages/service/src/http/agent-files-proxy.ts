@@ -43,22 +43,22 @@ export function agentFilesProxy(
     const { agentId = "" } = asked.params;
     const endpoint = asked.path.split("/").slice(-2).join("/");
     if (!endpoints.has(endpoint)) throw new HttpError(404, "Not found");
-    const address = await orBadGateway(`Where agent ${agentId} listens can't be learned`, async () => addressOf(agentId));
+    const address = await orBadGateway(`Failed to look up the address of agent ${agentId}`, async () => addressOf(agentId));
     if (address === undefined) throw new HttpError(404, `There is no agent ${agentId}`);
     const url = `${clusterUrl(address)}/${endpoint}?${asked.query}`;
     const signal = untilAnswered(asked.response);
     const { authorization } = own ?? asked.headers;
-    const answer = await orBadGateway(`The agent at ${address} does not answer`, () =>
+    const answer = await orBadGateway(`The agent at ${address} did not respond`, () =>
       ask(url, asked, authorization, patience, signal),
     );
     if (own && answer.statusCode === 401) {
       answer.body.on("error", () => {}).destroy();
       throw new HttpError(
         502,
-        `The agent at ${address} does not know this Marathon: --mesos_authentication_principal is missing, or wrong`,
+        `The agent at ${address} rejected Marathon's credentials: --mesos_authentication_principal is missing or wrong`,
       );
     }
-    await orBadGateway(`The agent at ${address} answers what can't be passed on`, async () => passOn(answer, asked));
+    await orBadGateway(`The agent at ${address} sent a response that cannot be forwarded`, async () => passOn(answer, asked));
     return taken;
   };
 }

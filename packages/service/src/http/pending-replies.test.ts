@@ -37,7 +37,7 @@ test("a full disk is told to who waits and to who asks, but for programs that wa
   pending.full("no space left on device");
   expect(await person).toMatchObject({
     status: 503,
-    body: expect.stringMatching(/no space left on device.*may still happen/) as string,
+    body: expect.stringMatching(/no space left on device.*may still be applied/) as string,
   });
   const asked: string[] = [];
   const late = await pending.ask("c", client(), () => asked.push("c") > 0);

@@ -43,7 +43,7 @@ export class PendingReplies {
       if (this.#full !== undefined && !isPatient) return resolve(this.#refusal(`${this.#full}. Nothing was changed`));
       if (this.#waiting.size >= this.#bound) return resolve(this.#refusal("Overloaded: try again later"));
       this.#waiting.set(requestId, { resolve, isPatient });
-      const left = (): void => this.settle(requestId, this.#refusal("The client left"));
+      const left = (): void => this.settle(requestId, this.#refusal("The client disconnected"));
       response.once("close", left);
       if (!dispatch()) this.settle(requestId, this.#refusal("Overloaded: try again later"));
       if (response.destroyed) left(); // Before it was asked: no "close" comes any more. What it wanted is done all the same.
@@ -65,7 +65,7 @@ export class PendingReplies {
     this.#full = why === undefined ? undefined : `No space to save state: ${why}`;
     if (this.#full === undefined) return;
     const refusal = this.#refusal(
-      `${this.#full}. What was asked for may still happen when there is some: look before you repeat it`,
+      `${this.#full}. The change may still be applied when space is available: check the state before you retry`,
     );
     for (const [requestId, { isPatient }] of [...this.#waiting]) if (!isPatient) this.settle(requestId, refusal);
   }

@@ -26,11 +26,11 @@ export function decodeInternal<M extends NamedMessage>(
   bytes: Uint8Array,
 ): { readonly message: M } | { readonly dropped: string } {
   const codec = names.has(name) ? codecs.get(name) : undefined;
-  if (!codec) return { dropped: `${name} is not handled here` };
+  if (!codec) return { dropped: `${name} is not supported` };
   try {
     return { message: { name, body: codec.decode(bytes) } as M };
   } catch (error) {
-    if (error instanceof WireError) return { dropped: `${name} is damaged: ${error.message}` };
+    if (error instanceof WireError) return { dropped: `${name} is malformed: ${error.message}` };
     throw error;
   }
 }

@@ -4,15 +4,15 @@ import { expect, test } from "vitest";
 import { begin, busyWith, countRequests } from "./current-work.ts";
 
 test("the newest works are named, the others counted, and what has ended is forgotten", () => {
-  expect(busyWith()).toBe("waiting for work");
+  expect(busyWith()).toBe("idle");
   const ends = ["a", "b", "c", "c", "d"].map((name) => begin(() => name));
-  expect(busyWith()).toBe("d, c, c and 2 other things");
+  expect(busyWith()).toBe("d, c, c and 2 other operations");
   ends[4]?.();
   ends[3]?.();
   ends[3]?.();
   expect(busyWith()).toBe("c, b and a");
   for (const end of ends) end();
-  expect(busyWith()).toBe("waiting for work");
+  expect(busyWith()).toBe("idle");
 });
 
 test("a request is work until its answer is closed", () => {
@@ -21,7 +21,7 @@ test("a request is work until its answer is closed", () => {
   let during = "";
   const listener = countRequests(() => void (during = busyWith()));
   listener(request as unknown as IncomingMessage, response as unknown as ServerResponse);
-  expect([during, busyWith()]).toEqual(Array(2).fill("answering GET /x for 127.0.0.1"));
+  expect([during, busyWith()]).toEqual(Array(2).fill("handling GET /x for 127.0.0.1"));
   response.emit("close");
-  expect(busyWith()).toBe("waiting for work");
+  expect(busyWith()).toBe("idle");
 });

@@ -34,7 +34,7 @@ function forget(this: ServerResponse): void {
 function describe(work: ServerResponse | (() => string)): string {
   if (typeof work === "function") return work();
   const { method, url = "" } = work.req;
-  return `answering ${method} ${url.slice(0, 200)} for ${clientAddress(work.req) || "a client that has left"}`;
+  return `handling ${method} ${url.slice(0, 200)} for ${clientAddress(work.req) || "a disconnected client"}`;
 }
 
 /** `answering GET /x for 127.0.0.1, launching the container c and 7 other things`; what a thread without work does is wait for it. */
@@ -42,8 +42,8 @@ export function busyWith(): string {
   const newest = [...works].toReversed();
   const named = newest.slice(0, mostNamed).map(describe);
   const unnamed = newest.length - named.length;
-  if (unnamed > 0) named.push(unnamed === 1 ? "one other thing" : `${unnamed} other things`);
+  if (unnamed > 0) named.push(unnamed === 1 ? "1 other operation" : `${unnamed} other operations`);
   const last = named.pop();
-  if (last === undefined) return "waiting for work";
+  if (last === undefined) return "idle";
   return named.length === 0 ? last : `${named.join(", ")} and ${last}`;
 }

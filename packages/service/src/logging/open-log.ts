@@ -42,7 +42,7 @@ export function openLog(
     return createLogger({ program, level, quiet, ...(logDir === undefined ? {} : { logDir }) });
   } catch (error) {
     throw new StartError(
-      `${program}: --log_dir=${logDir}: ${error instanceof Error ? error.message : String(error)}; choose a directory that this user can write`,
+      `${program}: --log_dir=${logDir}: ${error instanceof Error ? error.message : String(error)}; choose a directory that this user can write to`,
     );
   }
 }

@@ -16,7 +16,7 @@ test("tells what lasts, with its latest reason and its beginning, once a minute;
   vi.advanceTimersByTime(3_000);
   log.tell("connection refused");
   vi.advanceTimersByTime(2_000);
-  expect(lines).toEqual(["connection refused (since 2026-01-31T08:01:04.000Z); trying again until it works"]);
+  expect(lines).toEqual(["connection refused (since 2026-01-31T08:01:04.000Z); retrying"]);
   vi.advanceTimersByTime(120_000);
   expect(lines).toHaveLength(3);
 });

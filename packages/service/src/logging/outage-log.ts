@@ -36,7 +36,7 @@ export class OutageLog {
 
   #wait(ms: number): void {
     this.#timer = setTimeout(() => {
-      this.#print(`${this.#problem} (since ${new Date(this.#sinceMs).toISOString()}); trying again until it works`);
+      this.#print(`${this.#problem} (since ${new Date(this.#sinceMs).toISOString()}); retrying`);
       this.#wait(this.#everyMs);
     }, ms).unref();
   }

@@ -21,10 +21,10 @@ test("prints a peer's first lines, then a count a minute, until it has been sile
   for (let i = 1; i <= 1_000; i++) log.tell("a", `line ${i}`);
   expect(lines).toEqual(["line 1", "line 2", "line 3", "line 4", "line 5"]);
   minute();
-  expect(lines.slice(5)).toEqual(["995 more such lines about a within a minute, the last of them: line 1000"]);
+  expect(lines.slice(5)).toEqual(["Suppressed 995 more messages about a in the last minute. The last one was: line 1000"]);
   log.tell("a", "again");
   minute();
-  expect(lines.slice(6)).toEqual(["1 more such lines about a within a minute, the last of them: again"]);
+  expect(lines.slice(6)).toEqual(["Suppressed 1 more messages about a in the last minute. The last one was: again"]);
   minute();
   log.tell("a", "much later");
   expect(lines.slice(7)).toEqual(["much later"]);
@@ -45,7 +45,9 @@ test("of very many peers it remembers a thousand", () => {
   for (let i = 0; i < 5_000; i++) log.tell(`p${i}`, `of p${i}`);
   expect(lines).toHaveLength(1_005);
   minute();
-  expect(lines.slice(1_005)).toEqual(["3995 more such lines about others within a minute, the last of them: of p4999"]);
+  expect(lines.slice(1_005)).toEqual([
+    "Suppressed 3995 more messages about others in the last minute. The last one was: of p4999",
+  ]);
   minute();
   log.tell("p4999", "of p4999");
   expect(lines.at(-1)).toBe("of p4999");

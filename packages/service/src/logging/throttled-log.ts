@@ -48,7 +48,7 @@ export class ThrottledLog {
 
   #sumUp(name: string, entry: Peer): void {
     if (entry.unprinted === 0) return void this.#peers.delete(name);
-    this.#print(`${entry.unprinted} more such lines about ${name} within a minute, the last of them: ${entry.last}`);
+    this.#print(`Suppressed ${entry.unprinted} more messages about ${name} in the last minute. The last one was: ${entry.last}`);
     entry.unprinted = 0; // It has had its lines: while it goes on there is one a minute.
     this.#later(() => this.#sumUp(name, entry));
   }

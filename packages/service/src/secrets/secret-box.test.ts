@@ -47,5 +47,5 @@ test("a key is made once, for its user alone", () => {
 test("a file of another length is no key", () => {
   const path = join(directory(), "key");
   writeFileSync(path, "hunter2");
-  expect(() => readSecretKey(path, logged().log)).toThrow(/^a key has 32 bytes, and this file 7\./);
+  expect(() => readSecretKey(path, logged().log)).toThrow(/^the key must be 32 bytes long, but the file has 7 bytes\./);
 });

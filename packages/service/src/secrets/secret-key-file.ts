@@ -9,11 +9,11 @@ import { SecretBox, secretKeyBytes } from "./secret-box.ts";
 export function readSecretKey(path: string, log: Log): SecretBox {
   const key = readFileSync(path);
   if (key.length !== secretKeyBytes) {
-    const example = `\`head -c ${secretKeyBytes} /dev/urandom > FILE\` makes one`;
-    throw new Error(`a key has ${secretKeyBytes} bytes, and this file ${key.length}. ${example}`);
+    const example = `Generate a key with \`head -c ${secretKeyBytes} /dev/urandom > FILE\``;
+    throw new Error(`the key must be ${secretKeyBytes} bytes long, but the file has ${key.length} bytes. ${example}`);
   }
   if (canOthersRead(path))
-    log.warn(`${path}: every user of this machine can read the key that opens all secrets; \`chmod 600 ${path}\` ends that`);
+    log.warn(`${path}: every user of this machine can read the key that decrypts all secrets; run \`chmod 600 ${path}\``);
   return new SecretBox(key);
 }
 
@@ -59,7 +59,7 @@ class BoxWithUnsavedKey extends SecretBox {
       if (this.#unsaved) writeKey(this.#path, this.#unsaved, renameSync);
       this.#unsaved = undefined;
     } catch (error) {
-      this.#log.error(`The key for secrets can't be saved to ${this.#path} yet: ${(error as Error).message}`);
+      this.#log.error(`Failed to save the secret key to ${this.#path}: ${(error as Error).message}`);
     }
     return super.close(value, about);
   }

@@ -12,7 +12,7 @@ export class InUseError extends StartError {
   constructor(daemon: string, dir: string, flag: string, pid: number) {
     const holder = processText(pid);
     super(
-      `${daemon}: ${dir} is in use already${holder}: stop that one, or choose another directory (--${flag})`,
+      `${daemon}: ${dir} is already in use${holder}: stop that process, or choose another directory (--${flag})`,
       1,
       "directoryInUse",
     );

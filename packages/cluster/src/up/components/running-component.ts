@@ -47,11 +47,11 @@ export function readFlags<Table extends FlagTable>(
 export function openPartLog(program: string, flags: Flags & LogFlags, start: PartStart): Logger {
   const log = openLog(program, flags, { logDir: `${start.options.dir}/log`, quiet: true });
   for (const warning of flags.warnings) log.warn(warning);
-  if (start.lastEnd !== undefined) log.warn(`started again: ${start.lastEnd}`);
+  if (start.lastEnd !== undefined) log.warn(`Restarted after a failure: ${start.lastEnd}`);
   return log;
 }
 
 /** Has an exception in this thread end as one sentence, in the log and on the screen. */
 export function endInWords(program: string, log: Logger, { end }: PartStart): void {
-  logUncaughtErrors(program, log, end, "Tasks keep running, and it starts again by itself");
+  logUncaughtErrors(program, log, end, "Tasks keep running; the daemon restarts automatically");
 }

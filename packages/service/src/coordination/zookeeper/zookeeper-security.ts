@@ -32,14 +32,14 @@ export function zookeeperSecurity(
   const has = (name: string): boolean => given.some(({ part }) => part === name);
   if (has("cert") !== has("key")) {
     const [there, missing] = has("cert") ? [files.cert, files.key] : [files.key, files.cert];
-    throw wrong(there, `: a certificate and its key belong together, and --${missing}=PATH is missing`);
+    throw wrong(there, ` requires --${missing}=PATH`);
   }
   for (const { part, flag, path } of given) {
     try {
       // A key is tried with its certificate: each for itself is no mistake.
       createSecureContext(part === "ca" ? { ca: readFileSync(path) } : { [part]: readFileSync(path) });
     } catch (error) {
-      throw wrong(flag, `=${path}: no PEM that can be read: ${(error as Error).message}`);
+      throw wrong(flag, `=${path}: not a readable PEM file: ${(error as Error).message}`);
     }
   }
   return { sasl, tls: () => Object.fromEntries(given.map(({ part, path }) => [part, readFileSync(path)])) };
