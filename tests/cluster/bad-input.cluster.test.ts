@@ -157,10 +157,10 @@ describe("a program that can't start says why in one sentence, and leaves nothin
     ]);
     const waiting = start("marathon", ["--master", `127.0.0.1:${port}`, ...marathon.slice(2)]);
     try {
-      await waiting.says("trying again");
+      await waiting.says("; retrying");
       await new Promise((resolve) => setTimeout(resolve, 3_000));
       expect(isAlive(lonely.pid) && isAlive(waiting.pid)).toBe(true);
-      expect(waiting.output().match(/trying again/g)).toHaveLength(1);
+      expect(waiting.output().match(/; retrying/g)).toHaveLength(1);
       expect(
         lonely
           .output()

@@ -18,7 +18,7 @@ test("the report of an import: numbers first, then what it would cost, then what
     { kind: "ends", about: "/batch", text: "1 task, of no app that is taken over" },
     { kind: "lost", about: "/batch", text: "its definition can't be read:\nmissing" },
   ] as const;
-  const hindrances = ["a Marathon still runs there: 10.0.0.1:8080"];
+  const hindrances = ["a Marathon is still running at 10.0.0.1:8080"];
   const found = { takeover: { ...takeover.value, remarks }, hindrances };
   expect(importReport("zk://10.0.0.1:2181/marathon", found)).toBe(
     `zk://10.0.0.1:2181/marathon contains the state of Marathon 1.9 (storage 19.300.0)
@@ -41,7 +41,7 @@ Not imported
   /batch: its definition can't be read: missing
 
 Problems that block the import
-  a Marathon still runs there: 10.0.0.1:8080
+  a Marathon is still running at 10.0.0.1:8080
 `,
   );
 });

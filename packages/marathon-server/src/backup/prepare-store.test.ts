@@ -60,7 +60,7 @@ test.each([
   const { store, now } = storeWith({ "apps/b": { id: "/b" }, errand: paths });
   await ready(store);
   expect(now()).toEqual({ "apps/b": '{"id":"/b"}' });
-  expect(logged.join()).toMatch(/can't be (restored|copied)/);
+  expect(logged.join()).toMatch(/Failed to (restore|back up) the state/);
 });
 
 test("--backup_location has the state of before another build, not that of each new leader", async () => {

@@ -53,8 +53,8 @@ test("an address that fails rests and then gets the same event again; one that n
   await vi.waitFor(() => expect(failing.got).toEqual([0, 0, 1]), 10_000);
   expect(silent.got).toEqual([0]);
   expect(log.map((line) => line.replace(/^.*events: /, "")).toSorted()).toEqual([
-    expect.stringContaining("the server responded with 500"),
     expect.stringContaining("no whole answer within 1 s"),
+    expect.stringContaining("the server responded with 500"),
   ]);
 });
 

@@ -4,7 +4,7 @@ import { openDoorsNote } from "./exposure-warning.ts";
 test.each([
   ["0.0.0.0", ["credentials"], /^Any client that can reach 0\.0\.0\.0:5050 can run commands on the agents: .*\(--credentials\)$/],
   [undefined, ["a", "b"], /^Any client that can reach 0\.0\.0\.0:5050 .*\(--a, --b\)$/],
-  ["fe80::1", ["a"], /reaches \[fe80::1\]:5050/],
+  ["fe80::1", ["a"], /reach \[fe80::1\]:5050/],
   ["10.0.0.1", [], undefined],
   ["127.0.0.3", ["a"], undefined],
   ["::1", ["a"], undefined],

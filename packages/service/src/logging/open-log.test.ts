@@ -11,7 +11,7 @@ test("a log that can't be written is one sentence with its flag, and status 1", 
   const open = () => openLog("mesos-master", outcome.flags);
   expect(open).toThrow(StartError);
   expect(open).toThrow(expect.objectContaining({ exitStatus: 1 }));
-  expect(open).toThrow(/^mesos-master: --log_dir=\/proc\/nope: ENOENT.*; choose a directory that this user can write$/);
+  expect(open).toThrow(/^mesos-master: --log_dir=\/proc\/nope: ENOENT.*; choose a directory that this user can write to$/);
 });
 
 test("--logging_level is the least that is logged, in one of its names", () => {

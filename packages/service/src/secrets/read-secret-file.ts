@@ -5,5 +5,5 @@ import { decodeText, withoutWords } from "@mesolite/base";
 export function readSecretFile(path: string): string {
   const text = decodeText(readFileSync(path));
   if (text.ok) return text.value;
-  throw new Error(`${withoutWords(text.error)}: save the file in that encoding`);
+  throw new Error(`${withoutWords(text.error)}: save the file as UTF-8`);
 }
