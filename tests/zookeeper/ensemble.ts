@@ -13,6 +13,8 @@ const jars = ["zookeeper", "slf4j-api", "slf4j-simple", ...netty].map((name) => 
 export interface EnsembleOptions {
   /** ZooKeeper's tick: the shortest session is 2 of them, the longest 20. Default 500. */
   readonly tickTimeMs?: number;
+  /** Overrides the limit of 20 ticks. */
+  readonly maxSessionTimeoutMs?: number;
   /** False: the log is not synced to the disk; for tests that write a lot and cut no power. Default false. */
   readonly sync?: boolean;
   /** More system properties, `name: value`. */
@@ -188,6 +190,7 @@ function configuration(folder: string, all: readonly Address[], options: Ensembl
   const peers = all.map(({ quorum, election }, index) => `server.${index + 1}=127.0.0.1:${quorum}:${election}`);
   return [
     `tickTime=${options.tickTimeMs ?? 500}`,
+    `maxSessionTimeout=${options.maxSessionTimeoutMs ?? -1}`,
     "initLimit=20",
     "syncLimit=10",
     `dataDir=${join(folder, "data")}`,

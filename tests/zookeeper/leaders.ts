@@ -7,6 +7,8 @@ import { type Ensemble, startEnsemble } from "./ensemble.ts";
 import { type Relay, startRelay } from "./relay.ts";
 
 export const sessionTimeoutMs = 3000;
+/** For tests that are not about expiry: a busy machine can stall a process for longer than the lease of the short session. */
+export const stableSessionTimeoutMs = 60_000;
 export const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const text = (data: Uint8Array | undefined): string | undefined => data && new TextDecoder().decode(data);
 
@@ -22,7 +24,10 @@ export const logged: string[] = [];
 export function useEnsemble(): void {
   beforeEach(async (context) => {
     need(context, "zookeeper");
-    ensemble ??= await startEnsemble(3, { properties: { "zookeeper.enforceQuota": "true" } });
+    ensemble ??= await startEnsemble(3, {
+      properties: { "zookeeper.enforceQuota": "true" },
+      maxSessionTimeoutMs: stableSessionTimeoutMs,
+    });
     logged.length = 0;
   });
 
@@ -38,10 +43,17 @@ export function useEnsemble(): void {
 /** A path that no other test uses. */
 export const newGroup = (): string => `/group${++groups}`;
 
-export function sessionsOf(path: string, options: { servers?: string; credentials?: string } = {}): ZkSessions {
-  const { servers = ensemble.connectString, credentials } = options;
+export interface LeaderOptions {
+  readonly servers?: string;
+  readonly credentials?: string;
+  readonly data?: string;
+  readonly timeoutMs?: number;
+}
+
+export function sessionsOf(path: string, options: LeaderOptions = {}): ZkSessions {
+  const { servers = ensemble.connectString, credentials, timeoutMs = sessionTimeoutMs } = options;
   const address = `zk://${credentials === undefined ? "" : `${credentials}@`}${servers}${path}`;
-  const sessions = new ZkSessions({ address, sessionTimeoutMs, log: (message) => void logged.push(message) });
+  const sessions = new ZkSessions({ address, sessionTimeoutMs: timeoutMs, log: (message) => void logged.push(message) });
   cleanups.push(() => sessions.close());
   return sessions;
 }
@@ -54,10 +66,7 @@ export interface Leader {
   open(): Promise<Store>;
 }
 
-export async function candidate(
-  path: string,
-  options: { servers?: string; credentials?: string; data?: string } = {},
-): Promise<Leader> {
+export async function candidate(path: string, options: LeaderOptions = {}): Promise<Leader> {
   const sessions = sessionsOf(path, options);
   const election = new ZkElection({ sessions, label: "json.info_" });
   const changes: boolean[] = [];
@@ -66,10 +75,7 @@ export async function candidate(
   return { sessions, election, changes, open };
 }
 
-export async function leader(
-  path: string,
-  options: { servers?: string; credentials?: string; data?: string } = {},
-): Promise<Leader> {
+export async function leader(path: string, options: LeaderOptions = {}): Promise<Leader> {
   const made = await candidate(path, options);
   await eventually("it leads", () => made.changes.includes(true));
   return made;

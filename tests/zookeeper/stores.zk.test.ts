@@ -15,26 +15,36 @@ import {
   contentsOf,
   ensemble,
   leader,
+  type LeaderOptions,
   logged,
   newGroup,
   relayed,
   sessionTimeoutMs,
+  stableSessionTimeoutMs,
   text,
   useEnsemble,
 } from "./leaders.ts";
 
 useEnsemble();
 
+const stableLeader = (path: string, options: LeaderOptions = {}) =>
+  leader(path, { ...options, timeoutMs: stableSessionTimeoutMs });
+
 describe("the contract of stores", () => {
   for (const { name, run } of storeContract) {
     test(name, async () => {
       const path = newGroup();
-      let current = await leader(path);
+      let current = await stableLeader(path);
       await run({
         open: () => current.open(),
         crash: async () => {
+          const node = current.election.electionNode() ?? "";
           await current.sessions.close(false);
-          current = await leader(path);
+          // Does what the expiry of the session would do, without waiting for it.
+          const operator = new ZooKeeper(`zk://${ensemble.connectString}/`);
+          cleanups.push(() => operator.close());
+          await operator.delete(node);
+          current = await stableLeader(path);
         },
         fill: async () => {
           await zkCli(ensemble.connectString, [`setquota -N 1 ${path}/registry`]);
@@ -51,7 +61,7 @@ test("a store whose root others own names node and user", async () => {
   cleanups.push(() => raw.close());
   await raw.ensurePath("/");
   await raw.create("/registry", bytes(""), { acl: [...creatorAcl, ...readAcl] });
-  const ours = await leader(path);
+  const ours = await stableLeader(path);
   const store = await ours.open();
   await expect(store.load()).rejects.toMatchObject({ fault: "io", message: expect.stringMatching(/registry.*access list/) });
 });
@@ -60,7 +70,7 @@ test("a password that is added later hides the stored values; a node that can't 
   const path = newGroup();
   const anonymous = new ZooKeeper(`zk://${ensemble.connectString}${path}/registry`);
   cleanups.push(() => anonymous.close());
-  const before = await leader(path);
+  const before = await stableLeader(path);
   const store = await before.open();
   await store.load();
   await store.commit([{ key: "app", value: bytes("password") }]);
@@ -70,7 +80,7 @@ test("a password that is added later hides the stored values; a node that can't 
   await anonymous.getData(node);
   await anonymous.setAcl("/intent", readAcl);
   await before.sessions.close();
-  const after = await leader(path, { credentials: "anna:secret" });
+  const after = await stableLeader(path, { credentials: "anna:secret" });
   expect(await contentsOf(await after.open())).toEqual(new Map([["app", "password"]]));
   await expect(anonymous.getData(node)).rejects.toMatchObject({ code: "NoAuth" });
   expect(logged).toContainEqual(expect.stringMatching(/registry\/intent .*admin permission/));
@@ -85,7 +95,7 @@ test("a writer that was stopped past its session changes nothing when it goes on
   writer.stdout?.on("data", (chunk: Buffer) => (output += chunk.toString()));
   cleanups.push(() => void writer.kill("SIGKILL"));
   await eventually("it writes", () => output.includes("committed 20\n"));
-  const next = await candidate(path);
+  const next = await candidate(path, { timeoutMs: stableSessionTimeoutMs });
   writer.kill("SIGSTOP");
   const stoppedAtMs = performance.now();
   await eventually("another leads", () => next.election.mayAct());
@@ -105,7 +115,7 @@ test("a writer that was stopped past its session changes nothing when it goes on
 
 test("the fence is ZooKeeper's own check: a leader whose node is gone is refused though it does not know", async () => {
   const path = newGroup();
-  const ours = await leader(path);
+  const ours = await stableLeader(path);
   const node = ours.election.electionNode() ?? "";
   const store = await openZkStore({ sessions: ours.sessions, root: `${path}/registry`, fence: () => node });
   await store.load();
@@ -116,14 +126,14 @@ test("the fence is ZooKeeper's own check: a leader whose node is gone is refused
   await expect(store.commit([{ key: "a", value: bytes("2") }])).rejects.toMatchObject({ fault: "fenced" });
   await expect(store.commit([{ key: "a", value: bytes("3") }])).rejects.toMatchObject({ fault: "fenced" });
   await store.close();
-  const next = await leader(path);
+  const next = await stableLeader(path);
   expect((await contentsOf(await next.open())).get("a")).toBe("1");
 });
 
 test("a commit whose answer is lost happens once; one that never arrived happens too", async () => {
   const path = newGroup();
   const way = await relayed();
-  const ours = await leader(path, way);
+  const ours = await stableLeader(path, way);
   const store = await ours.open();
   await store.load();
   const observer = new ZooKeeper(`zk://${ensemble.connectString}${path}/registry`);
@@ -154,7 +164,7 @@ test("a commit whose answer is lost happens once; one that never arrived happens
 
 test("servers die while it commits: every acknowledged commit is there, in order", async () => {
   const path = newGroup();
-  let ours = await leader(path);
+  let ours = await stableLeader(path);
   let store = await ours.open();
   await store.load();
   const acknowledged: number[] = [];
@@ -176,7 +186,7 @@ test("servers die while it commits: every acknowledged commit is there, in order
       // An election of the servers that takes longer than the lease deposes the leader, rightly: the next one goes on.
       await store.close();
       await ours.election.resign();
-      ours = await leader(path);
+      ours = await stableLeader(path);
       store = await ours.open();
       await store.load();
     }
@@ -193,7 +203,7 @@ test("servers die while it commits: every acknowledged commit is there, in order
   await Promise.all([load(), serversDie().finally(() => stop.abort())]);
   await store.close();
   await ours.election.resign();
-  const next = await leader(path);
+  const next = await stableLeader(path);
   const contents = await contentsOf(await next.open());
   expect(acknowledged.length).toBeGreaterThan(60);
   for (const n of acknowledged) expect(contents.get(`n/${n}`)).toBe(String(n));
@@ -202,7 +212,7 @@ test("servers die while it commits: every acknowledged commit is there, in order
 
 test("values over the size of a node are kept in parts, and shrink and go again", async () => {
   const path = newGroup();
-  const ours = await leader(path);
+  const ours = await stableLeader(path);
   let store = await ours.open();
   await store.load();
   const large = randomBytes(3_000_000);
@@ -234,7 +244,7 @@ test("values over the size of a node are kept in parts, and shrink and go again"
 
 test("a commit over one multi is there whole or not at all, after whichever of its multis the writer ends", async () => {
   const path = newGroup();
-  const ours = await leader(path);
+  const ours = await stableLeader(path);
   const node = ours.election.electionNode();
   const root = `${path}/registry`;
   const outcomes: string[] = [];
