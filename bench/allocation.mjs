@@ -4,7 +4,7 @@ import { Random } from "../packages/base/dist/index.js";
 import { Allocator } from "../packages/allocator/dist/index.js";
 import { allocate as markAllocated, parseResources } from "../packages/resources/dist/index.js";
 import { makeFloor } from "./floor/allocation.mjs";
-import { inTurn, median, runDirectly } from "./measure.mjs";
+import { inTurn, median, runDirectly, sized } from "./measure.mjs";
 
 const CASES = [
   { name: "10000x1000", agents: 10_000, frameworks: 1000, mark: 30, reasons: false },
@@ -26,7 +26,8 @@ const TRAITS = {
 
 export async function* run({ full = false } = {}) {
   warmUp();
-  for (const shape of CASES) yield await measure(shape, full ? 21 : 7);
+  for (const shape of CASES)
+    yield await measure({ ...shape, agents: sized(shape.agents), frameworks: sized(shape.frameworks) }, full ? 21 : 7);
 }
 
 /** Cycles of a small cluster, so that the code is compiled as it is in a master, which allocates every second. */

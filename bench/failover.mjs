@@ -9,12 +9,12 @@ import { nodeEnv, runCore } from "../packages/runtime/dist/index.js";
 import { internal } from "../packages/wire/dist/index.js";
 import { startSimulatedAgents } from "./daemon/simulated-agents.mjs";
 import { startBareMaster, startMasterProcess } from "./daemon/start.mjs";
-import { inTurn, runDirectly } from "./measure.mjs";
+import { inTurn, runDirectly, sized } from "./measure.mjs";
 import { range, reregistration } from "./reregistration.mjs";
 
 const CASES = {
-  small: { agents: 2000, frameworks: 5, running: 10, forgotten: 5 },
-  large: { agents: 40_000, frameworks: 1, running: 10 },
+  small: { agents: sized(2000), frameworks: 5, running: 10, forgotten: 5 },
+  large: { agents: sized(40_000), frameworks: 1, running: 10 },
 };
 
 export async function* run({ full = false } = {}) {

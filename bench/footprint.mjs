@@ -27,7 +27,7 @@ import { testCluster } from "../packages/sdk/dist/testing/index.js";
 import { startWaitingShells } from "./floor/waiting-shells.mjs";
 import { groupFloorKiB, groupKiB } from "./group-memory.mjs";
 import { flagsToTell, heldKiB, settleMs } from "./held-memory.mjs";
-import { inTurn, line, runDirectly } from "./measure.mjs";
+import { inTurn, line, runDirectly, sized } from "./measure.mjs";
 import { pidsMentioning, processTree, pssKiB } from "./process-memory.mjs";
 import {
   eventually,
@@ -41,7 +41,7 @@ import {
 } from "./real-cluster.mjs";
 import { runTasks } from "./real-tasks.mjs";
 
-const taskCount = 1000;
+const taskCount = sized(1000);
 const bin = join(import.meta.dirname, "../bin");
 
 export async function* run({ full = false } = {}) {

@@ -6,9 +6,9 @@
 import { Random } from "../packages/base/dist/index.js";
 import { Allocator } from "../packages/allocator/dist/index.js";
 import { parseResources } from "../packages/resources/dist/index.js";
-import { inTurn, runDirectly } from "./measure.mjs";
+import { inTurn, runDirectly, sized } from "./measure.mjs";
 
-const agents = 10_000;
+const agents = sized(10_000);
 const frameworks = 1000;
 const forEver = { refuseSeconds: Number.MAX_VALUE };
 const traits = {

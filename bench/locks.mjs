@@ -12,7 +12,7 @@ import { Agent as SecureAgent, request as secureRequest } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { root } from "../scripts/prepare.mjs";
-import { line, runDirectly } from "./measure.mjs";
+import { firstRound, line, runDirectly, sized } from "./measure.mjs";
 import { eventually, freePorts, startProgram } from "./real-cluster.mjs";
 
 const clients = 8;
@@ -41,7 +41,7 @@ export async function* run({ full = false } = {}) {
       const login = one.isLocked ? (logins[one.name] ?? logins.password) : undefined;
       masters.push({ ...one, login, ...(await startMaster(directory, one, login)) });
     }
-    yield* measure(masters, full ? 7 : 3, full ? 20_000 : 6_000);
+    yield* measure(masters, sized(full ? 7 : 3, 1), sized(full ? 20_000 : 6_000, 400));
   } finally {
     for (const { stop } of masters) await stop();
     rmSync(directory, { recursive: true });
@@ -51,7 +51,7 @@ export async function* run({ full = false } = {}) {
 async function* measure(masters, rounds, count) {
   const kept = masters.map(() => []);
   const fresh = masters.map(() => []);
-  for (let round = -1; round < rounds; round++)
+  for (let round = firstRound; round < rounds; round++)
     for (const [index, master] of masters.entries()) {
       const [byKept, byFresh] = [await cpuOfRequest(master, count, true), await cpuOfRequest(master, count / 4, false)];
       if (round < 0) continue;

@@ -18,7 +18,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { EventBus } from "../packages/marathon-server/dist/events/event-bus.js";
 import { startChild, startMasterProcess } from "./daemon/start.mjs";
 import { startTaskAgents } from "./daemon/task-agents.mjs";
-import { inTurn, line, runDirectly } from "./measure.mjs";
+import { inTurn, line, runDirectly, sized } from "./measure.mjs";
 import { overHttp } from "./pipeline.mjs";
 import { eventually, freePorts, getJson, startProgram } from "./real-cluster.mjs";
 
@@ -34,13 +34,13 @@ export async function* run({ full = false } = {}) {
   }
   yield line({ name: "50000 instances", unit: "ms", rounds, mark: 10_000, figures: bulk, floors });
   const posts = [];
-  for (let round = 0; round < rounds; round++) posts.push(await withMarathon((marathon) => posted(marathon, 10_000, 100)));
+  for (let round = 0; round < rounds; round++) posts.push(await withMarathon((marathon) => posted(marathon, sized(10_000), 100)));
   yield line({ name: "10000 apps", unit: "ms", rounds, mark: 20_000, figures: posts.map(({ elapsedMs }) => elapsedMs) });
   yield line({ name: "p99 of POST", unit: "ms", rounds, mark: 250, figures: posts.map(({ p99Ms }) => p99Ms) });
   const more = await withMarathon(oneMore);
   yield line({ name: "one more of 20000", unit: "ms", rounds: more.length, mark: 5, figures: more });
   yield* await withMarathon(async (marathon) => {
-    await posted(marathon, 1_000, 20);
+    await posted(marathon, sized(1_000), 20);
     await eventually(async () => (await getJson(`${marathon}/v2/deployments`)).length === 0, [], 120_000);
     const body = Buffer.from(await (await fetch(`${marathon}/v2/apps`)).arrayBuffer());
     return withServer(
@@ -74,7 +74,7 @@ export async function* run({ full = false } = {}) {
 async function withMarathon(measure) {
   const directory = mkdtempSync(join(tmpdir(), "mesolite-marathon-"));
   const master = await startMasterProcess();
-  const agents = await startTaskAgents({ master: master.address, agents: 1_000 });
+  const agents = await startTaskAgents({ master: master.address, agents: sized(1_000) });
   const [port] = await freePorts(1);
   const address = `http://127.0.0.1:${port}`;
   const ports = ["--http_address=127.0.0.1", `--http_port=${port}`, `--data_dir=${directory}`, "--hostname=127.0.0.1"];
@@ -99,12 +99,12 @@ async function launched(marathon) {
       cpus: 0.01,
       mem: 1,
       disk: 0,
-      instances: 12_500,
+      instances: sized(12_500),
       portDefinitions: [],
     });
   const running = async () =>
     (await getJson(`${marathon}/v2/apps`)).apps.reduce((sum, { tasksRunning }) => sum + tasksRunning, 0);
-  await eventually(async () => (await running()) === 50_000, [], 600_000);
+  await eventually(async () => (await running()) === sized(50_000), [], 600_000);
   return performance.now() - startMs;
 }
 
@@ -138,7 +138,7 @@ async function posted(marathon, count, clients) {
 /** @returns how long each of a hundred apps takes that come one after the other, to 20,000 */
 async function oneMore(marathon) {
   const app = { cmd: "sleep 1000", instances: 0, portDefinitions: [] };
-  const groups = Array.from({ length: 200 }, (_, i) => ({
+  const groups = Array.from({ length: sized(200) }, (_, i) => ({
     id: `/many/group-${i}`,
     apps: Array.from({ length: 100 }, (_, k) => ({ ...app, id: `/many/group-${i}/app-${k}` })),
   }));
@@ -159,7 +159,7 @@ async function oneMore(marathon) {
 /** @returns answers a second over ten connections in two seconds */
 async function reads(address) {
   const agent = new Agent({ keepAlive: true, maxSockets: 10 });
-  const untilMs = performance.now() + 2_000;
+  const untilMs = performance.now() + sized(2_000);
   let answers = 0;
   const client = async () => {
     while (performance.now() < untilMs) {
@@ -209,7 +209,7 @@ function ask(url, agent, body) {
   });
 }
 
-const subscribers = 1_000;
+const subscribers = sized(1_000);
 const events = 400;
 const event = JSON.stringify({ eventType: "status_update_event", taskId: "t".repeat(400) });
 

@@ -1,5 +1,16 @@
 // What all benchmarks share: ours (A) and the floor (B) in turn, several rounds, medians and their ratio.
 
+/** `--smoke` runs every case once at a small size, only to show that the benchmark still works. It reports no figures. */
+export const isSmoke = process.argv.includes("--smoke");
+
+/** Returns `size`, or `smokeSize` in a smoke run. */
+export function sized(size, smokeSize = Math.ceil(size / 50)) {
+  return isSmoke ? smokeSize : size;
+}
+
+/** The index of the first round. Round -1 warms up and is not counted. */
+export const firstRound = isSmoke ? 0 : -1;
+
 export function median(values) {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = sorted.length >> 1;
@@ -13,7 +24,7 @@ export function median(values) {
 export async function inTurn({ name, unit, rounds, mark, markOf, ours, floor }) {
   const a = [];
   const b = [];
-  for (let round = -1; round < rounds; round++) {
+  for (let round = firstRound; round < sized(rounds, 1); round++) {
     const figure = await ours(round);
     const base = floor ? await floor(round) : undefined;
     if (round < 0) continue;
@@ -42,8 +53,12 @@ export function line({ name, unit, rounds, mark, markOf, figures, floors = [] })
 export async function runDirectly(name, url, run) {
   if (process.argv[1] === undefined || new URL(`file://${process.argv[1]}`).href !== url) return;
   const words = process.argv.slice(2).filter((argument) => !argument.startsWith("--"));
-  for await (const one of run({ full: process.argv.includes("--full"), words }))
-    console.log(JSON.stringify({ bench: name, ...one }));
+  for await (const one of run({ full: process.argv.includes("--full"), words })) printResult(name, one);
+}
+
+export function printResult(bench, result) {
+  if (isSmoke && !Number.isFinite(result.median)) throw new Error(`${bench}, ${result.case}: nothing was measured`);
+  console.log(JSON.stringify(isSmoke ? { bench, case: result.case, smoke: true } : { bench, ...result }));
 }
 
 function round3(value) {

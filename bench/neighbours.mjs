@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Scheduler, task } from "../dist/sdk.js";
-import { line, median, runDirectly } from "./measure.mjs";
+import { line, median, runDirectly, sized } from "./measure.mjs";
 import { onLink, whyNoLink } from "./neighbours/link.mjs";
 import { smallMachine, whyNoSmallMachine } from "./neighbours/small-machine.mjs";
 import { eventually, freePorts, getJson, startMasterAndAgent } from "./real-cluster.mjs";
@@ -54,7 +54,8 @@ export async function* run({ full, words = [] }) {
   for (const greed of greeds.filter(isWanted)) {
     const kept = { with: [], without: [] };
     for (let round = 0; round < rounds; round++)
-      for (const which of ["with", "without"]) kept[which].push(await keptBeside(greed, walls[which], full ? 6000 : 3000));
+      for (const which of ["with", "without"])
+        kept[which].push(await keptBeside(greed, walls[which], sized(full ? 6000 : 3000, 500)));
     const wasKilled = Object.keys(kept).filter((which) => kept[which].includes(killed));
     yield {
       ...line({ name: greed, unit: "%", rounds, mark: 90, figures: kept.with }),
@@ -63,7 +64,7 @@ export async function* run({ full, words = [] }) {
     };
   }
   const directions = Object.entries(linkMarks).filter(([direction]) => isWanted(direction));
-  if (directions.length > 0) yield* overLink(directions, rounds, full ? 6000 : 3000);
+  if (directions.length > 0) yield* overLink(directions, rounds, sized(full ? 6000 : 3000, 500));
 }
 
 async function* overLink(directions, rounds, windowMs) {

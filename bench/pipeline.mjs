@@ -10,11 +10,11 @@ import { nodeEnv, runCore } from "../packages/runtime/dist/index.js";
 import { startBareMaster, startMasterProcess } from "./daemon/start.mjs";
 import { startTaskAgents } from "./daemon/task-agents.mjs";
 import { startHttpScheduler } from "./daemon/http-scheduler.mjs";
-import { inTurn, runDirectly } from "./measure.mjs";
+import { inTurn, runDirectly, sized } from "./measure.mjs";
 import { accept, acknowledgement, agentInfo, frameworkInfo, runningUpdate, tasksPerAgent } from "./pipeline-messages.mjs";
 import { range } from "./reregistration.mjs";
 
-const agents = 1000;
+const agents = sized(1000);
 
 export async function* run({ full = false } = {}) {
   const rounds = full ? 7 : 3;

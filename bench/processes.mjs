@@ -24,20 +24,21 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { chooseIsolators, ProcessContainerizer, selectCgroups, startLaunching } from "../packages/containers/dist/index.js";
 import { launchScript } from "../packages/containers/dist/process/launch-script.js";
-import { inTurn, line, runDirectly } from "./measure.mjs";
+import { inTurn, line, runDirectly, sized } from "./measure.mjs";
 import { eventually, getJson, noDeployment, withUp } from "./real-cluster.mjs";
 import { measureRealTasks, withRealCluster } from "./real-tasks.mjs";
 
 /** How many launches are on their way at a time, here and in the floor: the same for both. */
 const parallel = 8;
-const heapMiB = 400;
+const taskCount = sized(1000);
+const heapMiB = sized(400);
 const memory = "/dev/shm";
 /** Of our cgroups; "mesos" belongs to an agent without --cgroups_root. */
 const benchRoot = "mesolite-bench";
 
 export async function* run({ full }) {
-  const count = full ? 1000 : 200;
-  const rounds = full ? 7 : 3;
+  const count = sized(full ? 1000 : 200, 16);
+  const rounds = sized(full ? 7 : 3, 1);
   const place = mkdtempSync(join(existsSync(memory) ? memory : tmpdir(), "mesolite-bench-"));
   const runtimeDir = join(place, "run");
   const launching = startLaunching({
@@ -79,7 +80,7 @@ export async function* run({ full }) {
     ]);
     removeRoot(benchRoot);
     yield await withRealCluster(join(place, "custom"), (cluster) => {
-      const custom = async () => (await measureRealTasks(cluster, 1000, instantExecutor)).perSecond;
+      const custom = async () => (await measureRealTasks(cluster, taskCount, instantExecutor)).perSecond;
       return inTurn({ name: "custom executor x1000", unit: "per_s", rounds, ours: custom });
     });
     const scaled = (round) => withUp(join(place, `up${round}`), startedAppMs, ["--resources=cpus:50;mem:50000"]);
@@ -94,8 +95,8 @@ const walls = ["--isolation=cgroups/cpu,cgroups/mem,cgroups/pids,disk/du", "--en
 
 async function besideWalls(cluster, walled, rounds) {
   // As many as the other one has launched by now.
-  for (let round = -2; round < rounds; round++) await measureRealTasks(walled, 1000);
-  const launches = (which) => async () => (await measureRealTasks(which, 1000)).perSecond;
+  for (let round = -2; round < rounds; round++) await measureRealTasks(walled, taskCount);
+  const launches = (which) => async () => (await measureRealTasks(which, taskCount)).perSecond;
   const [ours, floor] = [launches(walled), launches(cluster)];
   return inTurn({ name: "all walls x1000", unit: "per_s", rounds, mark: 0.95, markOf: "ratio", ours, floor });
 }
@@ -103,13 +104,13 @@ async function besideWalls(cluster, walled, rounds) {
 const instantExecutor = { id: "instant", command: `${process.execPath} ${join(import.meta.dirname, "instant-executor.mjs")}` };
 
 async function launchedTasks(cluster, rounds) {
-  const atFirst = await measureRealTasks(cluster, 1000);
+  const atFirst = await measureRealTasks(cluster, taskCount);
   const measured = [];
   const ours = async () => {
-    measured.push(await measureRealTasks(cluster, 1000));
+    measured.push(await measureRealTasks(cluster, taskCount));
     return measured.at(-1).perSecond;
   };
-  const floor = () => measureFloor(1000);
+  const floor = () => measureFloor(taskCount);
   const whole = await inTurn({ name: "true x1000", unit: "per_s", rounds, mark: 0.5, markOf: "ratio", ours, floor });
   const counted = measured.slice(1);
   return [
@@ -121,7 +122,7 @@ async function launchedTasks(cluster, rounds) {
 }
 
 async function startedAppMs({ up, marathon }) {
-  const app = { id: "/many", cmd: "sleep 1000", cpus: 0.01, mem: 32, instances: 500 };
+  const app = { id: "/many", cmd: "sleep 1000", cpus: 0.01, mem: 32, instances: sized(500) };
   await eventually(() => getJson(`${marathon}/v2/apps`), [up]);
   const startedMs = performance.now();
   await getJson(`${marathon}/v2/apps`, app);

@@ -6,7 +6,7 @@
 import { Random } from "../packages/base/dist/index.js";
 import { Allocator } from "../packages/allocator/dist/index.js";
 import { limitsFromNumbers, parseResources, quantitiesOf } from "../packages/resources/dist/index.js";
-import { line, runDirectly } from "./measure.mjs";
+import { firstRound, line, runDirectly, sized } from "./measure.mjs";
 
 const agents = 3000;
 const roles = [
@@ -23,12 +23,12 @@ const traits = {
 };
 
 export async function* run({ full = false } = {}) {
-  const rounds = full ? 11 : 5;
+  const rounds = sized(full ? 11 : 5, 1);
   const first = [];
   const second = [];
   const floors = [];
   const looks = [];
-  for (let round = -1; round < rounds; round++) {
+  for (let round = firstRound; round < rounds; round++) {
     const cycle = makeOurs();
     const [a, b] = [timed(cycle), timed(cycle)];
     const floor = timed(makeFloor());

@@ -17,7 +17,7 @@ import { parseResources } from "../packages/resources/dist/index.js";
 import { AgentInfo } from "../packages/wire/dist/index.js";
 import { openAcl } from "../packages/zookeeper/dist/index.js";
 import { timeRaw } from "./floor/raw-zookeeper.mjs";
-import { inTurn, runDirectly } from "./measure.mjs";
+import { inTurn, runDirectly, sized } from "./measure.mjs";
 
 const jars = ["zookeeper", "slf4j-api", "slf4j-nop"].map((name) => `/usr/share/java/${name}.jar`);
 const window = 1000;
@@ -28,7 +28,7 @@ export async function* run({ full = false } = {}) {
   if (!existsSync(jars[0])) return console.error("registry: not measured, it needs Debian's package zookeeper");
   const ensemble = await startEnsemble(3);
   try {
-    for (const agents of full ? [10_000, 100_000] : [10_000]) yield* measure(ensemble, agents, full);
+    for (const agents of full ? [10_000, 100_000] : [10_000]) yield* measure(ensemble, sized(agents), full);
   } finally {
     await ensemble.stop();
   }

@@ -7,7 +7,7 @@ import { Agent, request } from "node:http";
 import { once } from "node:events";
 import { startSimulatedAgents } from "./daemon/simulated-agents.mjs";
 import { startChild, startChunkServer, startMasterProcess } from "./daemon/start.mjs";
-import { line, runDirectly } from "./measure.mjs";
+import { firstRound, line, runDirectly, sized } from "./measure.mjs";
 
 const readers = 5;
 
@@ -15,8 +15,8 @@ export async function* run({ full = false } = {}) {
   const master = await startMasterProcess({ maxCompletedTasksPerFramework: 1_000_000 });
   const cluster = await startSimulatedAgents();
   try {
-    await cluster.reregister({ master: master.address, connections: 1, agents: 1000, frameworks: 5, running: 20 });
-    yield* measure(master, full ? 7 : 3, full ? 5000 : 2000);
+    await cluster.reregister({ master: master.address, connections: 1, agents: sized(1000), frameworks: 5, running: 20 });
+    yield* measure(master, sized(full ? 7 : 3, 1), sized(full ? 5000 : 2000, 500));
   } finally {
     cluster.stop();
     await master.stop();
@@ -27,7 +27,7 @@ async function* measure(master, rounds, periodMs) {
   const bare = await startChunkServer(await bodyBytes(`${master.url}/state`));
   const columns = { latency: [], idle: [], pauses: [], barePauses: [] };
   try {
-    for (let round = -1; round < rounds; round++) {
+    for (let round = firstRound; round < rounds; round++) {
       const idle = await probe(master.url, periodMs / 4);
       const busy = await besideReaders(master, periodMs);
       const floor = await besideReaders(bare, periodMs);

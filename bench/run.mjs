@@ -1,26 +1,9 @@
-// npm run bench: a short form of every benchmark. npm run bench -- NAME [--full]: one, whole. One JSON line per case.
+// npm run bench -- [NAME…] [--full | --smoke]: runs the named benchmarks, or all, and prints one JSON line per case.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { checkNode, ensureBuilt, ensureInstalled, fail, root } from "../scripts/prepare.mjs";
-
-/** In the order of bench/README.md. */
-const names = [
-  "allocation",
-  "processes",
-  "neighbours",
-  "footprint",
-  "idle",
-  "quota",
-  "failover",
-  "state",
-  "responsiveness",
-  "locks",
-  "pipeline",
-  "zookeeper",
-  "registry",
-  "marathon",
-  "ui",
-];
+import { names } from "./names.mjs";
+import { printResult } from "./measure.mjs";
 
 checkNode();
 ensureInstalled();
@@ -35,5 +18,5 @@ for (const name of wanted.length > 0 ? wanted : names) {
   const file = join(root, "bench", `${name}.mjs`);
   if (!existsSync(file)) fail(`${file} is missing`);
   const { run } = await import(file);
-  for await (const line of run({ full })) console.log(JSON.stringify({ bench: name, ...line }));
+  for await (const line of run({ full })) printResult(name, line);
 }

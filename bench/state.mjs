@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { writeClusterFile } from "./cluster-file.mjs";
 import { startSimulatedAgents } from "./daemon/simulated-agents.mjs";
 import { startChild, startMasterProcess } from "./daemon/start.mjs";
-import { inTurn, runDirectly } from "./measure.mjs";
+import { inTurn, runDirectly, sized } from "./measure.mjs";
 
 const protobuf = "application/x-protobuf";
 const asks = {
@@ -23,9 +23,9 @@ const asks = {
 };
 
 export async function* run({ full = false } = {}) {
-  const rounds = full ? 7 : 3;
-  yield* withCluster({ agents: 10_000, frameworks: 5, running: 2, finished: 2 }, async function* (master) {
-    yield* withFloor({ tasks: 200_000, metrics: 0 }, async function* (url) {
+  const rounds = sized(full ? 7 : 3, 1);
+  yield* withCluster({ agents: sized(10_000), frameworks: 5, running: 2, finished: 2 }, async function* (master) {
+    yield* withFloor({ tasks: sized(200_000), metrics: 0 }, async function* (url) {
       const floor = () => timed(url, asks.state());
       const mark = { state: 1000, pb: 700, json: 1000 };
       for (const kind of ["state", "pb", "json"]) {
@@ -34,8 +34,8 @@ export async function* run({ full = false } = {}) {
       }
     });
   });
-  yield* resident({ agents: 10_000, frameworks: 5, running: 2 }, rounds);
-  yield* withCluster({ agents: 10, frameworks: 1000, running: 1 }, async function* (master) {
+  yield* resident({ agents: sized(10_000), frameworks: 5, running: 2 }, rounds);
+  yield* withCluster({ agents: 10, frameworks: sized(1000), running: 1 }, async function* (master) {
     const snapshot = ask("GET", "/metrics/snapshot");
     const metrics = Object.keys(await (await fetch(`${master.url}/metrics/snapshot`)).json()).length;
     yield* withFloor({ tasks: 0, metrics }, async function* (url) {

@@ -15,17 +15,17 @@ import { chromium } from "playwright-core";
 import { root } from "../scripts/prepare.mjs";
 import { startSimulatedAgents } from "./daemon/simulated-agents.mjs";
 import { startMasterProcess } from "./daemon/start.mjs";
-import { inTurn, line, runDirectly } from "./measure.mjs";
+import { inTurn, line, runDirectly, sized } from "./measure.mjs";
 import { eventually, getJson, withUp } from "./real-cluster.mjs";
 
-const agents = 10_000;
-const tasks = 100_000;
-const apps = 2_000;
+const agents = sized(10_000);
+const tasks = sized(100_000);
+const apps = sized(2_000);
 const firstRow = "tbody tr[data-index]";
-const idleMs = 10_000;
+const idleMs = sized(10_000);
 
 export async function* run({ full = false } = {}) {
-  const rounds = full ? 7 : 3;
+  const rounds = sized(full ? 7 : 3, 1);
   const browser = await chromium.launch({
     executablePath: "/usr/bin/chromium",
     args: ["--no-sandbox", "--disable-gpu", "--disable-background-networking", "--disable-component-update"],

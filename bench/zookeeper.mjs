@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { openAcl, ZooKeeper } from "../packages/zookeeper/dist/index.js";
 import { timeRaw } from "./floor/raw-zookeeper.mjs";
-import { inTurn, runDirectly } from "./measure.mjs";
+import { inTurn, runDirectly, sized } from "./measure.mjs";
 
 const jars = ["zookeeper", "slf4j-api", "slf4j-nop"].map((name) => `/usr/share/java/${name}.jar`);
 const window = 1000;
@@ -19,7 +19,7 @@ const data = new Uint8Array(100).fill(97);
 
 export async function* run({ full = false } = {}) {
   if (!existsSync(jars[0])) return console.error("zookeeper: not measured, it needs Debian's package zookeeper");
-  const count = full ? 50_000 : 20_000;
+  const count = sized(full ? 50_000 : 20_000);
   const rounds = full ? 7 : 3;
   const server = await startServer();
   const zk = new ZooKeeper(`zk://127.0.0.1:${server.port}/`, { sessionTimeoutMs: 20_000, requestTimeoutMs: 60_000 });

@@ -1,0 +1,21 @@
+// Runs every benchmark once at a small size, so that a change to the product cannot break one unnoticed. No figure is judged.
+import { expect, test } from "vitest";
+import { names } from "../../bench/names.mjs";
+import { need } from "../support/needs.ts";
+import { repository, runProgram } from "../support/program.ts";
+
+const needs: Record<string, Parameters<typeof need>[1][]> = {
+  neighbours: ["root", "cgroupV1"],
+  registry: ["zookeeper"],
+  ui: ["chromium"],
+  zookeeper: ["zookeeper"],
+};
+
+test.for(names)("the benchmark %s runs", { tags: ["slow"] }, async (name, context) => {
+  need(context, ...(needs[name] ?? []));
+  const { status, output } = await runProgram(process.execPath, [`${repository}/bench/${name}.mjs`, "--smoke"], {
+    timeoutMs: 110_000,
+  });
+  expect(status, output).toBe(0);
+  expect(output).toContain(`{"bench":"${name}","case":`);
+});
