@@ -31,13 +31,17 @@ const suffixes = "{docker,zk,browser,cluster,cgroup,jvm}";
 
 /** They measure what they get of the machine, take all of it, or must meet a moment that a busy one misses. */
 const needTheMachine = [
+  "tests/bench/smoke.cluster.test.ts",
   "tests/chaos/chaos.cluster.test.ts",
   "tests/cluster/{fairness.cluster,isolation.cgroup,neighbours.cgroup}.test.ts",
   "tests/network/{bandwidth.cgroup,docker-bandwidth.docker}.test.ts",
   "packages/containers/test/{walls.cgroup,process-survival.cgroup,docker-walls.docker,docker-engine-crash.docker}.test.ts",
 ];
 
+const tags = [{ name: "slow", description: "Run by `npm run test:slow` instead of `npm test`." }];
+
 const realServers = {
+  tags,
   globalSetup: ["tests/support/leave-nothing.ts"],
   // On a machine that others use too: a test may be tried once more, and the run says which ones were.
   retry: 1,
@@ -60,6 +64,7 @@ export default defineConfig({
         plugins,
         test: {
           name: "unit",
+          tags,
           include: [
             "packages/*/src/**/*.test.ts",
             "packages/*/test/**/*.test.ts",
@@ -73,8 +78,6 @@ export default defineConfig({
           testTimeout: 60_000,
           hookTimeout: 60_000,
           expect: { poll: { timeout: 20_000 } },
-          // Many talk to servers of their own. What passes only now is named at the end: each is a test, or a program, to mend.
-          retry: 1,
           setupFiles: ["tests/support/patience.ts", "tests/support/seed.ts"],
         },
       },
@@ -84,6 +87,7 @@ export default defineConfig({
         plugins,
         test: {
           name: "sim",
+          tags,
           include: simulations,
           // Each file has work for all cores: one after the other, and in each as many tests at a time as there are cores.
           fileParallelism: false,

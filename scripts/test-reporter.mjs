@@ -16,6 +16,7 @@ export default class CountingReporter {
 }
 
 function count(counts, file, test) {
+  if (test.tags.includes("slow") !== (process.env.MESOLITE_TEST_SUITE === "slow")) return; // The other suite runs and counts it.
   const result = test.result();
   const name = `${file} > ${test.fullName}`;
   if (result.state === "passed" && (test.diagnostic()?.retryCount ?? 0) > 0)

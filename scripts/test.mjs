@@ -1,14 +1,15 @@
-// npm test: builds, brings what real-server tests need where it may (root on Debian), runs every test, says what was skipped
-// and why, and ends with one line `N passed, N failed, N skipped`.
+// npm test: builds, runs the tests, lists skipped tests with their reasons, and ends with one line `N passed, N failed, N skipped`.
+// As root on Debian it first installs the system packages that the tests need, unless MESOLITE_TEST_SETUP=0.
 //
-//   npm test                 everything
-//   npm test -- unit         only what needs no server, container or browser, and takes seconds
-//   npm test -- sim          simulated clusters: seeds that must keep the invariants, planted bugs that must be found
-//   npm test -- system       only what starts real servers, containers and browsers
+//   npm test                 all tests except those tagged "slow"
+//   npm run test:slow        the tests tagged "slow"; takes the same arguments
+//   npm test -- unit         only tests that need no server, container or browser
+//   npm test -- sim          only simulated clusters
+//   npm test -- system       only tests that start real servers, containers and browsers
 //   npm test -- FILE ...     only files whose path contains FILE
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { constants, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkNode, ensureBuilt, ensureInstalled, root } from "./prepare.mjs";
@@ -16,10 +17,13 @@ import { checkNode, ensureBuilt, ensureInstalled, root } from "./prepare.mjs";
 checkNode();
 ensureInstalled();
 
-const wanted = process.argv.slice(2);
+const isSlowSuite = process.argv.includes("--slow");
+const wanted = process.argv.slice(2).filter((argument) => argument !== "--slow");
 const all = ["unit", "sim", "system"];
 const projects = all.includes(wanted[0]) ? [wanted.shift()] : all;
 const rootOnDebian = process.getuid?.() === 0 && existsSync("/etc/debian_version");
+const maySetUp = rootOnDebian && process.env.MESOLITE_TEST_SETUP !== "0";
+if (isSlowSuite && wanted.length === 0) wanted.push(...filesWithSlowTests());
 if (projects.includes("system")) prepareMachine();
 ensureBuilt(); // With a JDK, if that has just come, there is more to build.
 
@@ -39,17 +43,27 @@ const refused = notAllowed(totals.skips);
 report();
 
 function prepareMachine() {
-  if (!rootOnDebian) {
-    console.log(
-      "Not root on Debian: tests that need Docker, ZooKeeper, cgroups or a browser run only with what is here already.",
-    );
+  if (!maySetUp) {
+    console.log("Installing nothing. Tests that need Docker, ZooKeeper, cgroups or a browser are skipped if those are missing.");
     return;
   }
+  console.log(
+    "Running scripts/setup-debian.sh as root: it installs missing system packages with apt-get, and starts a Docker Engine if none is running.\n" +
+      "To run the tests without changing this machine, press Ctrl-C and use: MESOLITE_TEST_SETUP=0 npm test",
+  );
+  if (process.stdout.isTTY) spawnSync("sleep", ["5"]); // Time to read the notice and cancel.
   const result = spawnSync("bash", ["scripts/setup-debian.sh"], { cwd: root, stdio: ["ignore", "inherit", "inherit"] });
   if (result.status !== 0) console.log("scripts/setup-debian.sh failed; tests that need what it installs will say so.");
 }
 
-/** @param isBeside another one prints what it does: this one's output comes when it has ended */
+/** Saves loading every test file only to find that it has no slow test. */
+function filesWithSlowTests() {
+  return ["packages", "tests"]
+    .flatMap((directory) => readdirSync(join(root, directory), { recursive: true }).map((path) => join(directory, path)))
+    .filter((path) => path.endsWith(".test.ts") && readFileSync(join(root, path), "utf8").includes('"slow"]'));
+}
+
+/** @param isBeside run at low priority beside another project, and print the output at the end */
 async function runProject(project, into, { isBeside = false } = {}) {
   const file = join(folder, `${project}.json`);
   const child = spawn(
@@ -59,6 +73,7 @@ async function runProject(project, into, { isBeside = false } = {}) {
       "run",
       "--project",
       `${project}*`, // Tests with real servers are two projects: some need the machine for themselves.
+      `--tagsFilter=${isSlowSuite ? "slow" : "!slow"}`,
       "--reporter=default",
       "--reporter=./scripts/test-reporter.mjs",
       "--passWithNoTests", // A FILE is in one of the projects; that there is any at all is checked at the end.
@@ -67,7 +82,7 @@ async function runProject(project, into, { isBeside = false } = {}) {
     {
       cwd: root,
       stdio: ["ignore", isBeside ? "pipe" : "inherit", isBeside ? "pipe" : "inherit"],
-      env: { ...process.env, MESOLITE_TEST_RESULTS: file },
+      env: { ...process.env, MESOLITE_TEST_RESULTS: file, MESOLITE_TEST_SUITE: isSlowSuite ? "slow" : "default" },
     },
   );
   const output = [];
@@ -93,7 +108,7 @@ async function runProject(project, into, { isBeside = false } = {}) {
 
 /** Skips that a fully equipped machine (root on Debian) must not have; the list of exceptions gives a reason for each. */
 function notAllowed(skips) {
-  if (!rootOnDebian) return [];
+  if (!maySetUp) return [];
   const allowed = readFileSync(join(root, "tests/allowed-skips.txt"), "utf8")
     .split("\n")
     .filter((line) => line.trim() !== "" && !line.startsWith("#"))
@@ -102,7 +117,7 @@ function notAllowed(skips) {
 }
 
 function report() {
-  for (const { name, reason } of totals.retried) console.log(`passed only when tried again: ${name}: ${reason}`);
+  for (const { name, reason } of totals.retried) console.log(`passed only on retry: ${name}: ${reason}`);
   for (const skip of totals.skips) console.log(`skipped: ${skip.name}: ${skip.reason}`);
   for (const failure of totals.failures) console.log(`FAILED: ${failure.name}: ${failure.reason}`);
   for (const skip of refused)

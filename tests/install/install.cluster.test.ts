@@ -42,7 +42,11 @@ const ways = {
   "git URL": () => `git+file://${repository}`,
 };
 
-describe.each(Object.entries(ways))("installed from a %s", (way, source) => {
+describe("installed from a file", () => testInstallation("file"));
+describe("installed from a git URL", { tags: ["slow"] }, () => testInstallation("git URL"));
+
+function testInstallation(way: keyof typeof ways): void {
+  const source = ways[way];
   const folder = join(scratch.path, way.replace(" ", "-"));
 
   beforeAll(async () => {
@@ -97,7 +101,7 @@ describe.each(Object.entries(ways))("installed from a %s", (way, source) => {
       }
     }
   });
-});
+}
 
 test("the README's framework test runs where the package and vitest are installed", async () => {
   const folder = join(scratch.path, "framework");

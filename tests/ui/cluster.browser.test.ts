@@ -55,7 +55,7 @@ async function openPages() {
   };
 }
 
-test("the overview tells what needs attention, in every look", async (context) => {
+test("the overview tells what needs attention, in every look", { tags: ["slow"] }, async (context) => {
   need(context, "chromium");
   await using pages = await openPages();
   const { page, open, look, wrong } = pages;
@@ -68,7 +68,7 @@ test("the overview tells what needs attention, in every look", async (context) =
 test.for([
   ["agents", "frameworks", "tasks", "roles"],
   ["offers", "events", "maintenance"],
-])("the lists of %s and others, in every look", async (paths, context) => {
+])("the lists of %s and others, in every look", { tags: ["slow"] }, async (paths, context) => {
   need(context, "chromium");
   await using pages = await openPages();
   const { page, open, look, wrong } = pages;
@@ -79,52 +79,56 @@ test.for([
   expect(wrong()).toEqual([]);
 });
 
-test("a task's files, log and terminal, an agent, quota and maintenance, in every look, and what can be done there", async (context) => {
-  need(context, "chromium");
-  await using pages = await openPages();
-  const { page, open, look, wrong } = pages;
-  await open("/tasks?q=web.shop");
-  await row(page, "Tasks", "web.shop").first().getByRole("link", { name: "web.shop" }).click();
-  await page.getByRole("button", { name: "stdout" }).waitFor();
-  await look("files", page.getByRole("button", { name: "stdout" }));
-  await page.getByRole("button", { name: "stdout" }).click();
-  await page.getByRole("region", { name: "file contents" }).getByText("the shop is open").waitFor();
-  await look("log", page.getByRole("region", { name: "file contents" }));
-  await page.getByRole("link", { name: "Terminal" }).click();
-  await page.locator(".xterm-screen").click();
-  await page.keyboard.type("echo $((6 * 7)) from inside\n");
-  await page.locator(".xterm-rows").getByText("42 from inside").waitFor();
-  await look("terminal", page.locator(".xterm-screen"));
+test(
+  "a task's files, log and terminal, an agent, quota and maintenance, in every look, and what can be done there",
+  { tags: ["slow"] },
+  async (context) => {
+    need(context, "chromium");
+    await using pages = await openPages();
+    const { page, open, look, wrong } = pages;
+    await open("/tasks?q=web.shop");
+    await row(page, "Tasks", "web.shop").first().getByRole("link", { name: "web.shop" }).click();
+    await page.getByRole("button", { name: "stdout" }).waitFor();
+    await look("files", page.getByRole("button", { name: "stdout" }));
+    await page.getByRole("button", { name: "stdout" }).click();
+    await page.getByRole("region", { name: "file contents" }).getByText("the shop is open").waitFor();
+    await look("log", page.getByRole("region", { name: "file contents" }));
+    await page.getByRole("link", { name: "Terminal" }).click();
+    await page.locator(".xterm-screen").click();
+    await page.keyboard.type("echo $((6 * 7)) from inside\n");
+    await page.locator(".xterm-rows").getByText("42 from inside").waitFor();
+    await look("terminal", page.locator(".xterm-screen"));
 
-  await open("/agents");
-  await page.getByRole("table", { name: "Agents" }).getByRole("link").first().click();
-  await page.getByRole("heading", { name: "What its containers use" }).waitFor();
-  await look("agent", page.getByRole("button", { name: "Drain" }));
-  await page.getByRole("button", { name: "Deactivate" }).click();
-  await page.getByRole("dialog").getByText("No new tasks come until you reactivate it.").waitFor();
-  await look("deactivate", page.getByRole("dialog"));
-  await page.getByRole("dialog").getByRole("button", { name: "Deactivate" }).click();
-  await page.getByText("Deactivated", { exact: true }).waitFor();
-  await page.getByRole("button", { name: "Reactivate" }).click();
-  await page.getByRole("dialog").getByRole("button", { name: "Reactivate" }).click();
-  await page.getByText("Active", { exact: true }).waitFor();
+    await open("/agents");
+    await page.getByRole("table", { name: "Agents" }).getByRole("link").first().click();
+    await page.getByRole("heading", { name: "What its containers use" }).waitFor();
+    await look("agent", page.getByRole("button", { name: "Drain" }));
+    await page.getByRole("button", { name: "Deactivate" }).click();
+    await page.getByRole("dialog").getByText("No new tasks come until you reactivate it.").waitFor();
+    await look("deactivate", page.getByRole("dialog"));
+    await page.getByRole("dialog").getByRole("button", { name: "Deactivate" }).click();
+    await page.getByText("Deactivated", { exact: true }).waitFor();
+    await page.getByRole("button", { name: "Reactivate" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Reactivate" }).click();
+    await page.getByText("Active", { exact: true }).waitFor();
 
-  await open("/roles");
-  await page.getByRole("button", { name: "Change: *" }).click();
-  await page.getByLabel("CPU, Limit").fill("100");
-  await page.getByLabel("Weight").fill("2");
-  await look("role", page.getByRole("dialog"));
-  await page.getByRole("button", { name: "Save" }).click();
-  await row(page, "Roles & quota", "100 CPU").waitFor();
+    await open("/roles");
+    await page.getByRole("button", { name: "Change: *" }).click();
+    await page.getByLabel("CPU, Limit").fill("100");
+    await page.getByLabel("Weight").fill("2");
+    await look("role", page.getByRole("dialog"));
+    await page.getByRole("button", { name: "Save" }).click();
+    await row(page, "Roles & quota", "100 CPU").waitFor();
 
-  await open("/maintenance");
-  await page.getByRole("button", { name: "Plan a window" }).click();
-  await page.getByLabel("Hosts, one on a line").fill("node-a");
-  await page.getByRole("dialog").getByRole("button", { name: "Plan a window" }).click();
-  await row(page, "Maintenance", "node-a").getByText("Planned").waitFor();
+    await open("/maintenance");
+    await page.getByRole("button", { name: "Plan a window" }).click();
+    await page.getByLabel("Hosts, one on a line").fill("node-a");
+    await page.getByRole("dialog").getByRole("button", { name: "Plan a window" }).click();
+    await row(page, "Maintenance", "node-a").getByText("Planned").waitFor();
 
-  expect(wrong()).toEqual([]);
-});
+    expect(wrong()).toEqual([]);
+  },
+);
 
 test("addresses of the original's pages lead to the right ones, also behind a path prefix", async (context) => {
   need(context, "chromium");

@@ -195,7 +195,7 @@ async function lookAt(visit: (page: Page, look: Look, open: (path: string) => Pr
   expect(troubles).toEqual([]);
 }
 
-test("the applications in every look, as a list, as a tree, and a new one", async (context) => {
+test("the applications in every look, as a list, as a tree, and a new one", { tags: ["slow"] }, async (context) => {
   need(context, "chromium", "python3");
   await lookAt(async (page, look, open) => {
     await open("/");
@@ -209,7 +209,7 @@ test("the applications in every look, as a list, as a tree, and a new one", asyn
   });
 });
 
-test("an application in every look, and the plan that mends it", async (context) => {
+test("an application in every look, and the plan that mends it", { tags: ["slow"] }, async (context) => {
   need(context, "chromium", "python3");
   await lookAt(async (page, look, open) => {
     await open("/apps/%2Fshop%2Frecommender");
@@ -224,7 +224,7 @@ test("an application in every look, and the plan that mends it", async (context)
   });
 });
 
-test("deployments, events and a definition in every look", async (context) => {
+test("deployments, events and a definition in every look", { tags: ["slow"] }, async (context) => {
   need(context, "chromium", "python3");
   await lookAt(async (page, look, open) => {
     await open("/deployments");

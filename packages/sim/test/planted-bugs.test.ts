@@ -22,6 +22,7 @@ test.each(bugs)("$name: the place to plant it is in $file, once", ({ file, find 
 // The children run the built packages: `npm test` builds before it tests.
 test.concurrent.each(bugs.map(({ name }, index) => [name, index] as const))(
   `within ${mostSeeds} seeds is found: %s`,
+  { tags: ["slow"] },
   async (_, index) => {
     const script = fileURLToPath(new URL("find-planted.mjs", folder));
     const room = "--max-semi-space-size=32"; // As in scripts/sim.mjs.
