@@ -78,7 +78,7 @@ test("agents, frameworks and tasks keep their IDs, and the documented commands c
   await cluster.master.says(`Framework ${frameworkId} (before) subscribed`);
   await eventually("the master receives a reconciliation", async () => {
     await framework.scheduler.call({ type: "RECONCILE", reconcile: { tasks: [{ task_id: { value: id }, agent_id }] } });
-    return cluster.master.output().includes(`Reconciliation of task ${id} waits`);
+    return cluster.master.output().includes(`Deferring reconciliation of task ${id} until`);
   });
   process.kill(cluster.agent.pid, "SIGCONT");
   await eventually("both agents are back", async () => (await agents()).length === 2);

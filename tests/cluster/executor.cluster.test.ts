@@ -48,7 +48,7 @@ test("a process whose agent is gone for good says so", async () => {
   await idle.reaches("TASK_FAILED");
   await agent.close();
   expect(await program.exited()).toBe(1);
-  expect(program.output()).toContain(`lost the agent at http://${agent.env["MESOS_AGENT_ENDPOINT"]}`);
+  expect(program.output()).toContain(`lost the connection to the agent at http://${agent.env["MESOS_AGENT_ENDPOINT"]}`);
 });
 
 test("without an agent it says who starts executors", async () => {

@@ -58,13 +58,13 @@ test("a cluster that speaks nothing but TLS runs apps, and shows them to people 
   expect(events).toContain("event: event_stream_attached");
   expect(await curl(`${urls.MESOLITE_MARATHON}/v2/info`)).toContain(`"mesos_leader_ui_url":"${urls.MESOLITE_MASTER}/"`);
   for (const port of [master, agent, https])
-    expect(await curl(`http://127.0.0.1:${port}/`)).toBe("This port speaks TLS: use https:// in place of http://\n");
+    expect(await curl(`http://127.0.0.1:${port}/`)).toBe("This port requires TLS: use https:// instead of http://\n");
   expect(await curl(`http://127.0.0.1:${marathon}/ping`)).toMatch(/Failed to connect|refused/i);
   const stranger = await runProgram("mesolite", ["ps", "--master", urls.MESOLITE_MASTER]);
   expect(stranger).toMatchObject({
     status: 1,
     output: expect.stringMatching(
-      /^TLS connection to https:\/\/\S+ failed: its certificate is signed by nobody whom .*MESOLITE_CA_FILE.*\n$/,
+      /^TLS connection to https:\/\/\S+ failed: the peer's certificate is not signed by a trusted CA.*MESOLITE_CA_FILE.*\n$/,
     ),
   });
 });
@@ -134,12 +134,12 @@ test("a start with certificates that are no good is one sentence", async () => {
   writeFileSync(text, "no certificate");
   const cases: [Record<string, string>, RegExp][] = [
     [{ LIBPROCESS_SSL_ENABLED: "true" }, /LIBPROCESS_SSL_CERT_FILE and LIBPROCESS_SSL_KEY_FILE are missing/],
-    [{ ...good, LIBPROCESS_SSL_KEY_FILE: "" }, /LIBPROCESS_SSL_KEY_FILE is missing/],
+    [{ ...good, LIBPROCESS_SSL_KEY_FILE: "" }, /LIBPROCESS_SSL_KEY_FILE is required/],
     [{ ...good, LIBPROCESS_SSL_CERT_FILE: "/nowhere" }, /LIBPROCESS_SSL_CERT_FILE=\/nowhere: there is no such file/],
-    [{ ...good, LIBPROCESS_SSL_KEY_FILE: `${certificates}/agent.key` }, /this key does not belong to the certificate/],
-    [{ ...good, LIBPROCESS_SSL_CA_FILE: text }, /LIBPROCESS_SSL_CA_FILE=\S+: expected certificates as PEM/],
-    [{ ...good, LIBPROCESS_SSL_CIPHERS: "ROT13" }, /LIBPROCESS_SSL_CIPHERS=ROT13: OpenSSL knows none of them/],
-    [{ ...good, LIBPROCESS_SSL_ECDH_CURVES: "round" }, /LIBPROCESS_SSL_ECDH_CURVES=round: OpenSSL does not know them/],
+    [{ ...good, LIBPROCESS_SSL_KEY_FILE: `${certificates}/agent.key` }, /the key does not match the certificate/],
+    [{ ...good, LIBPROCESS_SSL_CA_FILE: text }, /LIBPROCESS_SSL_CA_FILE=\S+: expected certificates in PEM format/],
+    [{ ...good, LIBPROCESS_SSL_CIPHERS: "ROT13" }, /LIBPROCESS_SSL_CIPHERS=ROT13: OpenSSL supports none of these ciphers/],
+    [{ ...good, LIBPROCESS_SSL_ECDH_CURVES: "round" }, /LIBPROCESS_SSL_ECDH_CURVES=round: OpenSSL does not support these curves/],
   ];
   for (const [env, sentence] of cases) {
     const { status, output } = await runProgram("mesos-master", flags, { env });

@@ -142,7 +142,7 @@ describe("mesolite up", () => {
       `${marathonPort}`,
     ]);
     expect(taken.status).not.toBe(0);
-    expect(taken.output).toMatch(new RegExp(`port.*another program listens on 127\\.0\\.0\\.1:${ports[0]}`));
+    expect(taken.output).toMatch(new RegExp(`port.*127\\.0\\.0\\.1:${ports[0]} is already in use`));
   });
 
   test("down ends what was left running", async (context) => {

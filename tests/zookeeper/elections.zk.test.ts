@@ -144,7 +144,7 @@ describe("elections", () => {
     await eventually("everybody sees who leads", () => seen.at(-1) === "me");
     const contend = (credentials?: string) =>
       new ZkElection({ sessions: sessionsOf(path, { credentials }), label: "json.info_" }).contend(bytes("x"), () => {});
-    await expect(contend("bert:wrong")).rejects.toThrow(/access list .*does not allow user "bert".*zk:\/\/ URL/);
+    await expect(contend("bert:wrong")).rejects.toThrow(/ACL .*denies this operation to user "bert".*zk:\/\/ URL/);
     await expect(contend()).rejects.toThrow(/does not allow clients without credentials/);
     const refused = new ZkElection({ sessions: sessionsOf(path), label: "json.info_" });
     for (let attempt = 0; attempt < 2; attempt++) {
@@ -185,11 +185,11 @@ describe("ZooKeeper gone altogether", () => {
     const again: boolean[] = [];
     await ours.election.contend(bytes("again"), (leading) => void again.push(leading));
     await sleep(5000);
-    expect(logged.filter((line) => /can be reached for/.test(line))).toHaveLength(2); // One of each daemon.
+    expect(logged.filter((line) => /has been reachable for/.test(line))).toHaveLength(2); // One of each daemon.
     expect(seen).toEqual([undefined, "me"]);
     await Promise.all([0, 1, 2].map((index) => ensemble.restart(index)));
     await eventually("it leads again", () => again.includes(true) && seen.at(-1) === "again");
-    expect(logged.filter((line) => /reached again/.test(line))).toHaveLength(2);
+    expect(logged.filter((line) => /reconnected to ZooKeeper/.test(line))).toHaveLength(2);
     const children = await ours.sessions.client.getChildren(path);
     expect(children).toHaveLength(1);
   });

@@ -68,7 +68,7 @@ describe("SASL", () => {
     ]) {
       const zk = new ZooKeeper(`zk://127.0.0.1:${ensemble.servers[0]?.port}/`, { sasl: login });
       await eventually("the login is refused", () => zk.state.kind === "authFailed");
-      expect(zk.state).toEqual({ kind: "authFailed", why: "refuses the SASL login: the user or the password is wrong" });
+      expect(zk.state).toEqual({ kind: "authFailed", why: "rejected the SASL login: wrong user or password" });
     }
   });
 
@@ -94,7 +94,7 @@ describe("TLS", () => {
         () => new Error("it is spoken to"),
         (reason: Error) => reason,
       );
-      return error.message.replace(/.*; the last fault: 127\.0\.0\.1:\d+:? /, "");
+      return error.message.replace(/.*; last error: 127\.0\.0\.1:\d+:? /, "");
     };
     const [unknown, refused, inTheClear, toPlainPort, unreadable] = await Promise.all([
       faultOf({ tls: () => ({ ...material(own)(), ca: readFileSync(stranger.cert) }) }),
@@ -104,9 +104,9 @@ describe("TLS", () => {
       faultOf({ tls: () => ({ ca: readFileSync("/no/such/file") }) }),
     ]);
     expect(unknown).toMatch(/certificate/);
-    expect(refused).toMatch(/^the server ends the handshake, which may want another certificate of us: /);
+    expect(refused).toMatch(/^the server aborted the TLS handshake and may require a different client certificate: /);
     expect(inTheClear).toBe("closed the connection");
-    expect(toPlainPort).toMatch(/did not answer in time|closed|disconnected/);
+    expect(toPlainPort).toMatch(/did not respond in time|closed|disconnected/);
     expect(unreadable).toMatch(/^ENOENT/);
   });
 });
@@ -165,7 +165,5 @@ test("a daemon whose password is refused says so, and once", async () => {
   });
   await eventually("it is said", () => lines.length > 0);
   await refused.close();
-  expect(lines).toEqual([
-    'ZooKeeper refuses the SASL login: the user or the password is wrong (user "mesos"): tries again every 5 s',
-  ]);
+  expect(lines).toEqual(['ZooKeeper rejected the SASL login: wrong user or password (user "mesos"); retrying every 5 s']);
 });

@@ -63,7 +63,7 @@ test("a store whose root others own names node and user", async () => {
   await raw.create("/registry", bytes(""), { acl: [...creatorAcl, ...readAcl] });
   const ours = await stableLeader(path);
   const store = await ours.open();
-  await expect(store.load()).rejects.toMatchObject({ fault: "io", message: expect.stringMatching(/registry.*access list/) });
+  await expect(store.load()).rejects.toMatchObject({ fault: "io", message: expect.stringMatching(/registry.*ACL/) });
 });
 
 test("a password that is added later hides the stored values; a node that can't be protected is logged", async () => {

@@ -235,7 +235,7 @@ test("where the original has locked its nodes, its user and password are needed"
     runProgram("mesolite", ["import", "marathon", `--zk=zk://${user}${ensemble.connectString}${path}`]);
   const stranger = await run("");
   expect(stranger.status).toBe(1);
-  expect(stranger.output).toMatch(/access list .* does not allow/);
+  expect(stranger.output).toMatch(/ACL .* denies this operation/);
   const known = await run("ann:secret@");
   expect(known).toMatchObject({ status: 0, output: expect.stringContaining("Import complete") });
   expect(known.output).not.toContain("secret");

@@ -64,9 +64,7 @@ test("an agent's credential is for its shell; its core knows how long to wait", 
   const short = optionsOf(`--credential=${file}`, "--authentication_timeout_max=1secs");
   await expect(short).rejects.toThrow("agent: --authentication_timeout_max: expected at least --authentication_timeout_min");
   writeFileSync(file, "agent s3cret\nother s3cret2");
-  await expect(optionsOf(`--credential=${file}`)).rejects.toThrow(
-    /^(?!.*s3cret).*there are 2 credentials in it, where one is expected\. /,
-  );
+  await expect(optionsOf(`--credential=${file}`)).rejects.toThrow(/^(?!.*s3cret).*expected one credential, found 2\. /);
 });
 
 test("an ordinary user's agent keeps its runtime data where that user can write", () => {

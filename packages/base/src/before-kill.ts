@@ -16,7 +16,10 @@ export const beforeKillLabel = "MESOLITE_BEFORE_KILL";
 /** A day: what takes longer is no way to end. */
 export const longestBeforeKillSeconds = 86_400;
 
-/** How the message of TASK_KILLING begins while it runs, and what stands in that of TASK_KILLED when it went wrong. */
+/**
+ * Markers in task status messages: the start of TASK_KILLING's while the command runs, and a part of TASK_KILLED's if it failed.
+ * They are part of the protocol. Released agents send them and released Marathons look for them, so the text must not change.
+ */
 export const beforeKillRuns = "Its command before the kill runs";
 export const beforeKillFailed = "Its command before the kill failed";
 
@@ -31,7 +34,7 @@ export function readBeforeKill(text: string): Result<BeforeKill> {
   const isTime = typeof timeoutSeconds === "number" && timeoutSeconds > 0 && timeoutSeconds <= longestBeforeKillSeconds;
   if (isCommand && isTime) return ok({ command, timeoutSeconds });
   return err(
-    `Its label ${beforeKillLabel} must be {"command":"…","timeoutSeconds":…}, with a command and up to ${longestBeforeKillSeconds} seconds`,
+    `The task's ${beforeKillLabel} label must be {"command":"…","timeoutSeconds":…}, with a non-empty command and a timeout of at most ${longestBeforeKillSeconds} seconds`,
   );
 }
 

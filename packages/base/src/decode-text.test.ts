@@ -31,3 +31,9 @@ test("an unknown character set is named", () => {
 test("of UTF-16 curl -d sends no more than one character", () => {
   expect(decodeText(utf16.subarray(0, 3))).toMatchObject({ ok: false, error: expect.stringContaining("--data-binary") });
 });
+
+test("the error quotes the text unless it is secret", () => {
+  const bytes = Uint8Array.from("s3cret\xe9", (character) => character.charCodeAt(0));
+  expect(decodeText(bytes)).toEqual({ ok: false, error: expect.stringContaining("s3cret") });
+  expect(decodeText(bytes, undefined, { isSecret: true })).toEqual({ ok: false, error: expect.not.stringContaining("s3cret") });
+});

@@ -1,4 +1,4 @@
-import { excerpt, placeOf } from "./json-text.ts";
+import { excerpt, placeOf, type TextOptions } from "./json-text.ts";
 import { err, ok, type Result } from "./result.ts";
 
 // The pure packages compile without the DOM's and Node's types; this class exists in every JavaScript runtime.
@@ -10,20 +10,21 @@ declare class TextDecoder {
 /**
  * The text of a file or a request's body, which may come from any editor: UTF-8 and UTF-16 with and without a byte-order mark, or what
  * `charset` names. Bytes that are none of it are refused and not guessed at: in a password the wrong letter would go unnoticed.
- * @returns else a sentence that says where, and what to do
+ * @returns the text, or an error message with the position and the remedy
  */
-export function decodeText(bytes: Uint8Array, charset?: string): Result<string> {
+export function decodeText(bytes: Uint8Array, charset?: string, { isSecret = false }: TextOptions = {}): Result<string> {
   const marked = markedEncoding(bytes);
   if (marked !== undefined) return decodeUtf16(bytes, marked);
   const label = charset ?? "utf-8";
   const strict = decodeAs(label, bytes, true);
   if (strict !== undefined) return ok(strict);
   const loose = decodeAs(label, bytes, false);
-  if (loose === undefined) return err(`the character set ${label.slice(0, 40)} is not known: send UTF-8`);
+  if (loose === undefined) return err(`unknown character set ${label.slice(0, 40)}: use UTF-8`);
   const offset = loose.indexOf("\uFFFD");
+  const near = isSecret ? "" : ` (near ${excerpt(loose, offset)})`;
   return err(
-    `${placeOf(loose, offset)}: a letter here is not written in ${label.toUpperCase()} (near ${excerpt(loose, offset)}). ` +
-      "The file seems to be in an older encoding: save it as UTF-8, or convert it with iconv -f WINDOWS-1252 -t UTF-8",
+    `${placeOf(loose, offset)}: invalid ${label.toUpperCase()} character${near}. ` +
+      "The file may use a legacy encoding: save it as UTF-8, or convert it with iconv -f WINDOWS-1252 -t UTF-8",
   );
 }
 
@@ -42,7 +43,7 @@ function decodeUtf16(bytes: Uint8Array, label: Utf16): Result<string> {
   const isWhole = bytes.includes(0) || bytes.length <= 2;
   const text = isWhole ? decodeAs(label, bytes, true) : undefined;
   return text === undefined
-    ? err("the text is in UTF-16 and has lost bytes on its way: save it as UTF-8, or send it with curl --data-binary @FILE")
+    ? err("the text is incomplete UTF-16: save it as UTF-8, or send it with curl --data-binary @FILE")
     : ok(text);
 }
 

@@ -2,24 +2,24 @@ import { expect, test } from "vitest";
 import { parseJsonText, repeatedName } from "./json-text.ts";
 
 test.each([
-  ["a comma too many", '{\n "id": "/a",\n "cpus": 0.1,\n}\n', /^line 4, column 1: there is a comma too many before \}/],
-  ["a missing comma", '{\n "id": "/a"\n "cpus": 0.1\n}', /^line 3, column 2: a comma is missing before this/],
-  ["typographic quotes", '{\n “id”: "/a"\n}', /^line 2, column 2: “ is a typographic quote: write a straight one, "/],
-  ["single quotes", "{'id': '/a'}", /^line 1, column 2: single quotes: write double ones/],
-  ["a comment", '{\n "id": "/a" // my app\n}', /^line 2, column 13: JSON has no comments/],
-  ["the name of a file", "nginx.json", /curl, write -d @nginx\.json$/],
-  ["nothing", " \n", /nothing in it/],
-  ["a cut file", '{"id": "/a", "env": {', /^line 1, column 22: the text ends too early/],
-  ["a name without quotes", "{id: 1}", /^line 1, column 2: a name in double quotes is expected, not id/],
-  ["a text without quotes", '{"id": web}', /^line 1, column 8: web is no value/],
-  ["Python's True", '{"a": True}', /write true in small letters/],
+  ["a comma too many", '{\n "id": "/a",\n "cpus": 0.1,\n}\n', /^line 4, column 1: extra comma before \}/],
+  ["a missing comma", '{\n "id": "/a"\n "cpus": 0.1\n}', /^line 3, column 2: missing comma/],
+  ["typographic quotes", '{\n “id”: "/a"\n}', /^line 2, column 2: “ is a typographic quote: use a straight double quote/],
+  ["single quotes", "{'id': '/a'}", /^line 1, column 2: single quotes are not allowed: use double quotes/],
+  ["a comment", '{\n "id": "/a" // my app\n}', /^line 2, column 13: JSON does not allow comments/],
+  ["the name of a file", "nginx.json", /curl, use -d @nginx\.json$/],
+  ["nothing", " \n", /the input is empty/],
+  ["a cut file", '{"id": "/a", "env": {', /^line 1, column 22: unexpected end of input/],
+  ["a name without quotes", "{id: 1}", /^line 1, column 2: invalid key id: keys must be in double quotes/],
+  ["a text without quotes", '{"id": web}', /^line 1, column 8: invalid value web:/],
+  ["Python's True", '{"a": True}', /write true in lowercase/],
   ["a Windows path", String.raw`{"a": "c:\path"}`, /write \\\\ for a backslash/],
-  ["a text over two lines", '{"cmd": "a\nb"}', /^line 1, column 9: this text has no closing quote on its line/],
+  ["a text over two lines", '{"cmd": "a\nb"}', /^line 1, column 9: unterminated string/],
   ["a tab in a text", '{"cmd": "a\tb"}', /write \\t for a tab/],
-  ["two documents", '{"a":1}\n{"b":2}', /^line 2, column 1: the document has ended before this/],
-  ["the wrong bracket", '{"a": [1, 2}', /^line 1, column 12: \} closes what was opened by the other kind/],
-  ["Markdown", '```json\n{"a": 1}\n```', /^line 1, column 1: these are marks of Markdown/],
-  ["a missing colon", '{"a" 1}', /a colon is missing before this/],
+  ["two documents", '{"a":1}\n{"b":2}', /^line 2, column 1: unexpected text after the end of the document/],
+  ["the wrong bracket", '{"a": [1, 2}', /^line 1, column 12: \} does not match the opening bracket/],
+  ["Markdown", '```json\n{"a": 1}\n```', /^line 1, column 1: the JSON is inside a Markdown code fence/],
+  ["a missing colon", '{"a" 1}', /missing colon/],
 ])("%s is found and explained", (_name, text, sentence) => {
   const read = parseJsonText(text);
   expect(read.ok ? read.value : read.error).toMatch(sentence);
@@ -36,5 +36,15 @@ test("texts that nobody writes are refused without being explained", () => {
 
 test("a name that an object has twice is found", () => {
   expect(repeatedName('{"a": {"b": 1}, "b": [{"a": 1}, {"a": 2}]}')).toBeUndefined();
-  expect(repeatedName('{"a": 1,\n "b": {"c": 1, "c": 2}, "a": 2}')).toBe('line 2, column 16: "c" is there a second time');
+  expect(repeatedName('{"a": 1,\n "b": {"c": 1, "c": 2}, "a": 2}')).toBe('line 2, column 16: duplicate key "c"');
+});
+
+test.each([
+  ["an unquoted value", '{"secret": s3cret}'],
+  ["an unquoted key", "{s3cret: 1}"],
+  ["text that looks like a file name", "s3cret.json"],
+  ["text that is too long to explain", `{"secret": s3cret${" ".repeat(1_000_000)}}`],
+])("the error for %s quotes the text unless it is secret", (_, text) => {
+  expect(parseJsonText(text)).toEqual({ ok: false, error: expect.stringContaining("s3cret") });
+  expect(parseJsonText(text, { isSecret: true })).toEqual({ ok: false, error: expect.not.stringContaining("s3cret") });
 });

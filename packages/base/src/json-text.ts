@@ -1,15 +1,20 @@
 import { visit } from "jsonc-parser";
 import { err, ok, type Result } from "./result.ts";
 
+export interface TextOptions {
+  /** The text contains secrets, so error messages must not quote it. */
+  readonly isSecret?: boolean;
+}
+
 /**
- * The value of a JSON text that a person may have written.
- * @returns else one sentence: line and column (from 1), what stands there, and what to do about it
+ * Parses JSON that a person may have written.
+ * @returns the value, or an error message with the line and column (from 1), the mistake, and how to fix it
  */
-export function parseJsonText(text: string): Result<unknown> {
+export function parseJsonText(text: string, { isSecret = false }: TextOptions = {}): Result<unknown> {
   try {
     return ok(JSON.parse(text));
   } catch (error) {
-    return err(problemOf(text) ?? (error instanceof Error ? error.message : "not JSON"));
+    return err(problemOf(text, isSecret) ?? (error instanceof Error && !isSecret ? error.message : "not JSON"));
   }
 }
 
@@ -36,7 +41,7 @@ export function repeatedName(text: string): string | undefined {
     onObjectEnd: () => void seen.pop(),
     onObjectProperty: (name, offset) => {
       const names = seen.at(-1);
-      if (names?.has(name)) found ??= `${placeOf(text, offset)}: "${name}" is there a second time`;
+      if (names?.has(name)) found ??= `${placeOf(text, offset)}: duplicate key "${name}"`;
       names?.add(name);
     },
   });
@@ -66,16 +71,17 @@ const kinds = {
 const longestExplained = 1_000_000;
 
 /** Of a text that JSON.parse refuses. Undefined for one that the second parser can't follow (nested very deeply). */
-function problemOf(text: string): string | undefined {
+function problemOf(text: string, isSecret: boolean): string | undefined {
   if (text.length > longestExplained) return undefined;
-  if (text.trim() === "") return "there is nothing in it";
-  if (/^\s*@?[^\s{}[\]":]+\.json\s*$/i.test(text)) {
+  if (text.trim() === "") return "the input is empty";
+  if (!isSecret && /^\s*@?[^\s{}[\]":]+\.json\s*$/i.test(text)) {
     const name = text.trim().replace("@", "");
-    return `this is the name ${name}, not what the file holds: with curl, write -d @${name}`;
+    return `received the file name ${name} instead of the file's contents: with curl, use -d @${name}`;
   }
   const mistake = firstMistake(text);
   if (!mistake) return undefined;
-  return `${placeOf(text, mistake.offset)}: ${adviceFor(text, mistake)} (near ${excerpt(text, mistake.offset)})`;
+  const problem = `${placeOf(text, mistake.offset)}: ${adviceFor(text, mistake, isSecret)}`;
+  return isSecret ? problem : `${problem} (near ${excerpt(text, mistake.offset)})`;
 }
 
 function firstMistake(text: string): Mistake | undefined {
@@ -93,48 +99,43 @@ function firstMistake(text: string): Mistake | undefined {
   return found;
 }
 
-function adviceFor(text: string, { code, offset, length }: Mistake): string {
+function adviceFor(text: string, { code, offset, length }: Mistake, isSecret: boolean): string {
   const at = text[offset] ?? "";
   const before = text
     .slice(Math.max(0, offset - 1000), offset)
     .trimEnd()
     .at(-1);
-  if (at === "") return "the text ends too early: a closing } or ] is missing, or the rest of the file";
-  if (/[\u2018-\u201F\u00AB\u00BB]/.test(at)) return `${at} is a typographic quote: write a straight one, "`;
-  if (text.startsWith("```", offset)) return "these are marks of Markdown around the JSON: take both lines out";
-  if (at === "'") return `single quotes: write double ones, "`;
+  if (at === "") return "unexpected end of input: a closing } or ] is missing, or the file is truncated";
+  if (/[\u2018-\u201F\u00AB\u00BB]/.test(at)) return `${at} is a typographic quote: use a straight double quote (")`;
+  if (text.startsWith("```", offset)) return "the JSON is inside a Markdown code fence: remove both fence lines";
+  if (at === "'") return `single quotes are not allowed: use double quotes (")`;
   if (at === "#" || at === "/" || code === kinds.comment || code === kinds.openComment)
-    return "JSON has no comments: take this one out";
-  if (before === "," && /[,}\]]/.test(at)) return `there is a comma too many before ${at}`;
+    return "JSON does not allow comments: remove this comment";
+  if (before === "," && /[,}\]]/.test(at)) return `extra comma before ${at}`;
   switch (code) {
     case kinds.commaExpected:
-      return /[}\]]/.test(at) ? `${at} closes what was opened by the other kind of bracket` : "a comma is missing before this";
+      return /[}\]]/.test(at) ? `${at} does not match the opening bracket` : "missing comma";
     case kinds.colonExpected:
-      return "a colon is missing before this";
+      return "missing colon";
     case kinds.endExpected:
-      return "the document has ended before this: there is a closing bracket too many, or a second document";
+      return "unexpected text after the end of the document: check for an extra closing bracket or a second document";
     case kinds.openText:
-      return "this text has no closing quote on its line";
+      return "unterminated string: the closing quote is missing on this line";
     case kinds.badEscape:
     case kinds.badUnicode:
-      return String.raw`a backslash in this text begins no known escape: write \\ for a backslash`;
+      return String.raw`invalid escape sequence in a string: write \\ for a backslash`;
     case kinds.controlCharacter:
-      return String.raw`a tab or another control character is in this text: write \t for a tab`;
+      return String.raw`unescaped tab or other control character in a string: write \t for a tab`;
     default:
-      return adviceForWord(text.slice(offset, offset + Math.min(length, 40)), text.slice(offset + length), code);
+      return adviceForWord(text.slice(offset, offset + Math.min(length, 40)), text.slice(offset + length), code, isSecret);
   }
 }
 
-function adviceForWord(word: string, rest: string, code: number): string {
-  if (/^(?:true|false|null)$/i.test(word)) return `write ${word.toLowerCase()} in small letters`;
-  if (code === kinds.propertyNameExpected || /^\s*:/.test(rest)) return `a name in double quotes is expected, not ${word}`;
-  return `${word} is no value: a text stands in double quotes, a number is written like 0.5`;
-}
-
-/** A sentence of `parseJsonText` or `decodeText` about a text that has secrets, without a word of these. */
-export function withoutWords(sentence: string): string {
-  const [said = ""] = sentence.split(" (near ");
-  return said.replace(/: .* is no value: /s, ": ").replace(/ is expected, not .*/s, " is expected");
+function adviceForWord(word: string, rest: string, code: number, isSecret: boolean): string {
+  if (/^(?:true|false|null)$/i.test(word)) return `write ${word.toLowerCase()} in lowercase`;
+  const found = isSecret ? "" : ` ${word}`;
+  if (code === kinds.propertyNameExpected || /^\s*:/.test(rest)) return `invalid key${found}: keys must be in double quotes`;
+  return `invalid value${found}: put strings in double quotes, and write numbers like 0.5`;
 }
 
 /** Enough to find the place by when the line says nothing: `curl -d @FILE` sends a file as one line. */

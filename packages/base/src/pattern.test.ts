@@ -43,7 +43,7 @@ describe("refuses, in a sentence's end", () => {
     ["(.)\\1", "is not a valid regular expression: "],
     ["(?=a)a", "is not a valid regular expression: "],
     ["x".repeat(1_001), "is longer than 1000 characters"],
-    ["a{1000}b{1000}", "is too large a regular expression: "],
+    ["a{1000}b{1000}", "is too complex: the regular expression has "],
   ])("%s", (pattern, error) => {
     const result = compilePattern(pattern);
     expect(!result.ok && result.error).toContain(error);

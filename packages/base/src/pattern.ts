@@ -18,7 +18,8 @@ export function compilePattern(text: string, maxSize = defaultMaxSize): Result<P
   try {
     const compiled = RE2JS.compile(text);
     const size = compiled.programSize();
-    if (size > maxSize) return err(`is too large a regular expression: ${size} instructions, at most ${maxSize} are allowed`);
+    if (size > maxSize)
+      return err(`is too complex: the regular expression has ${size} instructions, more than the limit of ${maxSize}`);
     return ok({ matches: (candidate) => compiled.testExact(candidate) });
   } catch (error) {
     return err(`is not a valid regular expression: ${error instanceof Error ? error.message : String(error)}`);

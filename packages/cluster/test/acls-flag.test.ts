@@ -70,7 +70,7 @@ describe("a master with rules", () => {
 
 test.each([
   ["--acls=rules.json", /^master: --acls=rules\.json: expected JSON, or the whole path of a file that holds it$/],
-  ['--acls={"run_task":[]}', /^master: --acls: there is no action "run_task": did you mean run_tasks\?$/],
+  ['--acls={"run_task":[]}', /^master: --acls: unknown action "run_task": did you mean run_tasks\?$/],
 ])("%s: no start with half of the rules", async (flag, sentence) => {
   await expect(start.masterOptions([flag])).rejects.toThrow(sentence);
   const dir = mkdtempSync(join(tmpdir(), "mesolite-acls-"));

@@ -195,7 +195,7 @@ test("keys without a door that asks for tokens, and keys that are none, are told
   ]);
   writeFileSync(file, "short");
   await expect(start.masterOptions([`--http_token_keys=${file}`])).rejects.toThrow(
-    /^master: --http_token_keys=\S+: 5 bytes are too few for a secret/,
+    /^master: --http_token_keys=\S+: a secret of 5 bytes is too short/,
   );
 });
 

@@ -70,7 +70,7 @@ test.each([
     ["--wrong"],
     [],
     502,
-    /Cannot establish a secure connection to the leader: its certificate is for DNS:elsewhere/,
+    /Cannot establish a secure connection to the leader: the peer's certificate is for DNS:elsewhere/,
   ],
   [
     "with another's certificate, where names don't matter",
@@ -139,5 +139,5 @@ test("with SUPPORT_DOWNGRADE, a standby master forwards only plain requests to a
   const standby = await listenHttp({ host: "127.0.0.1", port: 0, tls, listener: proxy.listener });
   onTestFinished(() => standby.close());
   expect(await get(`http://127.0.0.1:${standby.port}/state`, {})).toBe("from the leader");
-  expect(await get(`https://127.0.0.1:${standby.port}/state`, {})).toContain("does not speak TLS");
+  expect(await get(`https://127.0.0.1:${standby.port}/state`, {})).toContain("does not use TLS");
 });

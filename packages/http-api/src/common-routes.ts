@@ -24,20 +24,24 @@ const open = { realm: "none" } as const;
 /** Rows of the process as a whole, whatever the daemon does. */
 export function commonRoutes<Context extends CommonContext>(metricsJson: WriteText<Context>, metricsText: WriteText<Context>) {
   return {
-    "/version": read("The version, and when and from what it was built.", ({ build }: Context) => versionJson(build), open),
-    "/metrics/snapshot": read("All metrics, as one JSON object.", metricsJson),
+    "/version": read("Returns the version and build information.", ({ build }: Context) => versionJson(build), open),
+    "/metrics/snapshot": read("Returns all metrics as one JSON object.", metricsJson),
     // Not of the original, whose users run a program beside it for this.
-    "/metrics/prometheus": route("All metrics, as Prometheus reads them.", ({ query }, context: Context) =>
+    "/metrics/prometheus": route("Returns all metrics in the Prometheus text format.", ({ query }, context: Context) =>
       prometheusReply(textBody(metricsText(context, query))),
     ),
-    "/system/stats.json": read("Load, processors and memory of this machine.", ({ system }: Context) => systemJson(system), open),
-    "/logging/toggle": route("The log's verbosity; ?level=1&duration=5mins raises it for a while.", toggleLogging, {
+    "/system/stats.json": read(
+      "Returns this machine's load, CPU count and memory.",
+      ({ system }: Context) => systemJson(system),
+      open,
+    ),
+    "/logging/toggle": route("Returns the log verbosity; ?level=1&duration=5mins raises it temporarily.", toggleLogging, {
       realm: "readwrite",
     }),
-    "/files/browse": route("The files of a folder: ?path=.", files("browse")),
-    "/files/read": route("A part of a file: ?path=, ?offset=, ?length=.", files("read")),
-    "/files/download": route("A whole file: ?path=.", files("download")),
-    "/files/debug": route("Which virtual paths stand for which folders.", files("debug")),
+    "/files/browse": route("Lists the files in a directory: ?path=.", files("browse")),
+    "/files/read": route("Reads part of a file: ?path=, ?offset=, ?length=.", files("read")),
+    "/files/download": route("Downloads a file: ?path=.", files("download")),
+    "/files/debug": route("Lists the virtual paths and the directories that they map to.", files("debug")),
   };
 }
 

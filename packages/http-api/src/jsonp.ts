@@ -7,7 +7,7 @@ const callbackName = /^[\w$.[\]]{1,200}$/;
 /** JSON, or with `?jsonp=NAME` the script that calls NAME with it, for pages of other origins; 400 when that is no name. */
 export function jsonOrJsonp(body: HttpBody, callback: string | null | undefined): HttpReply {
   if (callback === undefined || callback === null) return jsonReply(body);
-  if (!callbackName.test(callback)) return badRequest("Query parameter 'jsonp' is no name of a function");
+  if (!callbackName.test(callback)) return badRequest("Query parameter 'jsonp' is not a valid function name");
   const parts = typeof body === "string" ? [body] : (body as Iterable<string>);
   const wrapped = (function* () {
     yield `${callback}(`;

@@ -118,7 +118,10 @@ export function answerRoute<Context, Answer>(
   context: Context,
 ): Answer | HttpReply {
   if (request.executor && !takesTokens)
-    return textReply(403, "An executor may not do that: its token is about its own container");
+    return textReply(
+      403,
+      "Executors are not authorized for this call: an executor token only grants access to its own container",
+    );
   const rejected = gate?.(request, context);
   if (rejected !== undefined) return rejected;
   const handler = methods[request.method] ?? methods["*"];

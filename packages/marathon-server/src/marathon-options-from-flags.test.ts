@@ -128,7 +128,7 @@ test("--acls is checked as the master's, and says when nobody can be named", () 
   expect(lines).not.toContain("--acls");
   optionsOf("--acls", rules);
   expect(lines).toContain("while authentication is disabled: see --http_credentials_file");
-  expect(() => optionsOf("--acls", '{"view_app":[]}')).toThrow(/^marathon: --acls: there is no action "view_app": did you mean/);
+  expect(() => optionsOf("--acls", '{"view_app":[]}')).toThrow(/^marathon: --acls: unknown action "view_app": did you mean/);
   expect(() => optionsOf("--acls", "acls.json")).toThrow(/^marathon: --acls=acls.json: expected JSON, or the absolute path/);
 });
 

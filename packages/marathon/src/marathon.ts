@@ -119,12 +119,12 @@ function warnOfClosedSecrets(turn: Turn): void {
   const closed = [...state.secrets.values()].filter((secret) => !canOpen(state, secret)).map(({ name }) => name);
   if (closed.length === 0) return;
   const names = `${closed.slice(0, 10).join(", ")}${closed.length > 10 ? `, and ${closed.length - 10} more` : ""}`;
-  const message = `The key of this Marathon does not open ${closed.length} of its secrets: ${names}. What names them is not launched`;
-  log(turn, "error", `${message}. Start it with the --secret_key_file that they were set with, or set them anew`);
+  const message = `Cannot decrypt ${closed.length} of the stored secrets with the current key: ${names}. Apps and jobs that use them will not launch`;
+  log(turn, "error", `${message}. Start Marathon with the --secret_key_file that encrypted them, or set them again`);
 }
 
 const lostFrameworkId =
-  "the store holds running instances but no framework id: as another framework Marathon would launch all of them twice. " +
+  "the store contains running instances but no framework ID. Registering as a new framework would launch all of them a second time. " +
   "Restore the key framework-id, or delete the keys under instances/";
 
 function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {

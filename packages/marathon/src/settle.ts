@@ -29,7 +29,7 @@ export function settle(turn: Turn): void {
 
 function settleApps(turn: Turn): void {
   for (let round = 0; turn.touchedApps.size > 0; round++) {
-    assert(round < maxRounds, `apps do not come to rest: ${[...turn.touchedApps].join(", ")}`);
+    assert(round < maxRounds, `app state did not converge: ${[...turn.touchedApps].join(", ")}`);
     settleRuns(turn);
     const touched = turn.takeTouched();
     for (const appId of touched) {

@@ -29,7 +29,7 @@ const members: Readonly<Record<string, readonly string[]>> = {
   group_change_success: ["groupId", "version"],
   group_change_failed: ["groupId", "version", "reason"],
   deployment_success: ["id", "plan"],
-  deployment_failed: ["id", "plan", "reason"],
+  deployment_failed: ["id", "plan", "reason", "reasonCode"],
   deployment_info: ofPlan,
   deployment_step_success: ofPlan,
   app_terminated_event: ["appId"],

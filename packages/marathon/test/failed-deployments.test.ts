@@ -25,7 +25,8 @@ describe("a deployment with a deadline", () => {
     c.advance(59_000);
     expect([commandOf(c), reasons(c)]).toEqual(["broken", []]);
     c.advance(5_000);
-    expect([commandOf(c), reasons(c)]).toEqual(["sleep 1000", ["it was not done within 60 s"]]);
+    expect([commandOf(c), reasons(c)]).toEqual(["sleep 1000", ["the deployment did not finish within 60 s"]]);
+    expect(c.published.find(({ type }) => type === "deployment_failed")?.data.reasonCode).toBe("deadlineExceeded");
     c.advance(30_000);
     expect([deployments(c), c.running("/a")]).toEqual([[], before]);
   });
@@ -57,7 +58,11 @@ describe("a deployment with a deadline", () => {
     c.http("PUT", "/v2/apps//a", { cmd: "broken", upgradeStrategy: { minimumHealthCapacity: 0, deadlineSeconds: 60 } });
     c.outcome = () => ["TASK_STAGING"];
     c.advance(400_000);
-    expect([commandOf(c), reasons(c), deployments(c).length]).toEqual(["sleep 1000", ["it was not done within 60 s"], 1]);
+    expect([commandOf(c), reasons(c), deployments(c).length]).toEqual([
+      "sleep 1000",
+      ["the deployment did not finish within 60 s"],
+      1,
+    ]);
   });
 
   it("leaves an app that it has created where it is, and takes back the others", () => {
@@ -77,7 +82,11 @@ describe("a deployment with a deadline", () => {
     c.outcome = () => ["TASK_STAGING"];
     c.http("POST", "/v2/apps", sleepApp("/a", 1, deadline));
     c.advance(70_000);
-    expect([deployments(c), reasons(c), c.http("GET", "/v2/apps//a").status]).toEqual([[], ["it was not done within 60 s"], 200]);
+    expect([deployments(c), reasons(c), c.http("GET", "/v2/apps//a").status]).toEqual([
+      [],
+      ["the deployment did not finish within 60 s"],
+      200,
+    ]);
     c.outcome = () => ["TASK_RUNNING"];
     c.advance(400_000);
     expect(c.running("/a")).toHaveLength(1);

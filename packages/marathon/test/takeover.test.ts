@@ -255,7 +255,7 @@ describe("what can't be taken over", () => {
     const old = new OldMarathon("1.4");
     old.root(t0, [{ ...app("/web", t0, 1), fields: appFields("/web", t0, [[25, []]]) }]);
     expect(remarksOf(old)).toEqual([
-      expect.stringMatching(/^differs apps: their role is "\*"/),
+      expect.stringMatching(/^differs apps: their role is set to "\*"/),
       expect.stringMatching(/^lacks \/web: \/networks/),
     ]);
     const named = takeOver(old.nodes, { role: "web", defaultNetworkName: "net" });
@@ -267,7 +267,7 @@ describe("what can't be taken over", () => {
     old.root(t0, [app("/web", t0, 2)]);
     old.task({ appId: "/web", versionMs: t0 });
     old.put("framework-id", "id", new Uint8Array(0));
-    expect(remarksOf(old)).toEqual([expect.stringMatching(/^differs framework: .* start anew/)]);
+    expect(remarksOf(old)).toEqual([expect.stringMatching(/^differs framework: .* will launch new tasks/)]);
     expect(running(goOn(old, []))).toHaveLength(2);
   });
 
@@ -316,25 +316,25 @@ describe("what can't be taken over", () => {
     expect(remarks).toHaveLength(6);
     expect(remarks).toEqual(
       expect.arrayContaining([
-        "differs /web: its next tasks wait for the secret x, until somebody sets it: mesolite secret set x",
-        expect.stringMatching(/^lost \/pod: its definition can't be read: the node of this version is missing/),
+        "differs /web: new tasks will not launch until the secret x is set: mesolite secret set x",
+        expect.stringMatching(/^lost \/pod: cannot read the app definition: the ZooKeeper node for this version is missing/),
         expect.stringMatching(/^ends \/pod: 2 tasks/),
-        expect.stringMatching(/^ends web\.instance-x: .* can't be read/),
-        expect.stringMatching(/^lost deployment d: .* no longer kept/),
+        expect.stringMatching(/^ends web\.instance-x: cannot read this instance/),
+        expect.stringMatching(/^lost deployment d: .* no longer stored/),
         expect.stringMatching(/^lost plans/),
       ]),
     );
   });
 
   it.each<[string, (old: OldMarathon) => void, RegExp]>([
-    ["no state", (old) => old.nodes.clear(), /no original Marathon/],
-    ["a half migration", (old) => old.nodes.set("migration-in-progress", message()), /not finished/],
+    ["no state", (old) => old.nodes.clear(), /no Marathon state was found/],
+    ["a half migration", (old) => old.nodes.set("migration-in-progress", message()), /unfinished storage migration/],
     ["no groups", (old) => old.put("group", "root", message()), /root group/],
-    ["a later form", (old) => setVersion(old, [111, 0, 0, 1]), /after 1\.11/],
-    ["a form in between", (old) => setVersion(old, [20, 0, 0, 1]), /no known Marathon/],
-    ["an earlier form", (old) => setVersion(old, [1, 3, 5, 1]), /before 1\.4/],
-    ["a form before 1.4, of 1.4", (old) => setVersion(old, [1, 4, 0, 0]), /before 1\.4/],
-    ["something else", (old) => old.nodes.set("internal:storage:version", message([9, "x"])), /something else/],
+    ["a later form", (old) => setVersion(old, [111, 0, 0, 1]), /newer than 1\.11/],
+    ["a form in between", (old) => setVersion(old, [20, 0, 0, 1]), /unknown storage format/],
+    ["an earlier form", (old) => setVersion(old, [1, 3, 5, 1]), /older than 1\.4/],
+    ["a form before 1.4, of 1.4", (old) => setVersion(old, [1, 4, 0, 0]), /older than 1\.4/],
+    ["something else", (old) => old.nodes.set("internal:storage:version", message([9, "x"])), /another program/],
   ])("%s is refused as a whole", (_, spoil, sentence) => {
     const old = new OldMarathon("1.11");
     old.root(t0, [app("/web", t0, 1)]);

@@ -47,7 +47,7 @@ test("a ZooKeeper that refuses is one sentence that names the flag", async () =>
   await client.close();
   await server.stop();
   expect(refusal).toBeInstanceOf(StartError);
-  expect((refusal as StartError).message).toMatch(/^master: --zk: can't contend for leadership in \/leaf: /);
+  expect((refusal as StartError).message).toMatch(/^master: --zk: cannot join the leader election in \/leaf: /);
 });
 
 test("a page of a master that does not lead shows the leader's data, and programs are sent to the leader", async () => {

@@ -181,7 +181,7 @@ function receive(turn: Turn, event: MessageReceived): void {
 function reregisterTimedOut(turn: Turn, agentId: string): void {
   const agent = turn.state.agents.get(agentId);
   if (!agent || agent.connected) return;
-  declareUnreachable(turn, agentId, { kind: "away", because: "it did not register again in time after it had disconnected" });
+  declareUnreachable(turn, agentId, { kind: "away", because: "the agent did not reregister in time after disconnecting" });
 }
 
 function offerTimedOut(turn: Turn, offerId: string): void {

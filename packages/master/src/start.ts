@@ -25,7 +25,11 @@ export function start(turn: Turn, event: Started): void {
   setTimer(turn, event.flags.registryGcIntervalMs, { kind: "registryGcDue" });
   const expected = state.recoveredAgents.size;
   if (expected > 0) setTimer(turn, event.flags.agentReregisterTimeoutMs, { kind: "recoveredAgentsTimedOut" });
-  log(turn, "info", `Master ${event.masterInfo.id} elected; ${expected} agents of the registry may register again`);
+  log(
+    turn,
+    "info",
+    `Master ${event.masterInfo.id} elected as leader; waiting for ${expected} agents in the registry to reregister`,
+  );
 }
 
 /** The flag's weights are the first ones: stored, and from then on operators change them by the API. */
@@ -34,7 +38,7 @@ function takeWeights(turn: Turn, given: Readonly<Record<string, number>>): void 
   const entries = Object.entries(given);
   if (weights.size > 0) {
     const isOutdated = entries.some(([role, weight]) => weights.get(role) !== weight);
-    if (isOutdated) log(turn, "warn", "--weights is ignored: the registry has weights already, and differs");
+    if (isOutdated) log(turn, "warn", "Ignoring --weights: the registry already contains different weights");
     return;
   }
   for (const [role, weight] of entries) weights.set(role, weight);

@@ -24,7 +24,7 @@ describe("ACCEPT", () => {
 
   test.each([
     ["an unknown offer", (good: string) => ["nope", good], /no longer valid/],
-    ["an offer listed twice", (good: string) => [good, good], /listed twice/],
+    ["an offer listed twice", (good: string) => [good, good], /listed more than once/],
     ["no offers", () => [], /No offers/],
   ])("%s loses the tasks and gives the other offers back", (_, ids, sentence) => {
     const world = new World();

@@ -48,9 +48,13 @@ describe("registration", () => {
   });
 
   test.each([
-    ["an old version", { version: "0.28.0" }, /older than 1\.0\.0/],
+    ["an old version", { version: "0.28.0" }, /older than the minimum supported version 1\.0\.0/],
     ["no version", { version: undefined }, /not of the form/],
-    ["very many reservations", { checkpointed_resources: reservations(2001) }, /it has \d+ resources, more than 2000/],
+    [
+      "very many reservations",
+      { checkpointed_resources: reservations(2001) },
+      /the agent has \d+ resources, more than the limit of 2000/,
+    ],
     ["a checkpointed volume that it does not have", { checkpointed_resources: resources("disk:99999") }, /not part of/],
   ])("with %s is refused: only the log says so", (_, change, sentence) => {
     const world = new World();
@@ -64,7 +68,7 @@ describe("registration", () => {
     const world = new World();
     const pieces = (count: number): string => Array.from({ length: count }, (_, i) => `${2 * i}-${2 * i}`).join(",");
     world.newAgent(`cpus:1;ports:[${pieces(50_001)}]`).register();
-    expect(world.log.at(-1)).toMatch(/its resources have 50001 ranges and items of sets, more than 50000/);
+    expect(world.log.at(-1)).toMatch(/the agent's resources have 50001 ranges and set items, more than the limit of 50000/);
     world.newAgent(`cpus:1;ports:[${pieces(32_768)}]`).register();
     expect(world.state.agents.size).toBe(1);
   });
@@ -74,14 +78,14 @@ describe("registration", () => {
     const agent = world.newAgent();
     agent.register({ agent: { ...agent.info, domain: domainIn("eu") } });
     expect(agent.received).toEqual([]);
-    expect(world.log.at(-1)).toMatch(/it has a fault domain and this master has none/);
+    expect(world.log.at(-1)).toMatch(/the agent has a fault domain, but the master has none/);
   });
 
   test("without a fault domain is refused under --require_agent_domain", () => {
     const world = new World({ requireAgentDomain: true }, domainIn("eu"));
     const agent = world.newAgent().register();
     expect(agent.received).toEqual([]);
-    expect(world.log.at(-1)).toMatch(/it has no fault domain/);
+    expect(world.log.at(-1)).toMatch(/the agent has no fault domain/);
     agent.register({ agent: { ...agent.info, domain: domainIn("eu") } });
     expect(world.state.agents.size).toBe(1);
   });

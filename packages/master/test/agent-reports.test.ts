@@ -90,7 +90,9 @@ describe("an agent that reports a task", () => {
     const tasks = agent.tasksToReport.map((task) => ({ ...task, task_id: { value: "t2" } }));
     liar.reregister({ frameworks, tasks });
     expect(world.state.tasks.get("m0-0000")?.active.has("t2") ?? false).toBe(false);
-    expect(world.log).toContain("Task t2 of framework m0-0000 was reported by agent m0-S1 as a task of agent m0-S0: ignored");
+    expect(world.log).toContain(
+      "Ignoring task t2 of framework m0-0000, which was reported by agent m0-S1 as a task of agent m0-S0",
+    );
     framework.subscribe();
     framework.call({ type: "TEARDOWN" });
     expect(world.state.agents.get("m0-S1")?.used).toEqual([]);

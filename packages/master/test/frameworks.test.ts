@@ -18,11 +18,11 @@ describe("SUBSCRIBE", () => {
       { offer_filters: least({ cpus: { value: Infinity } }) },
       /offer_filters.*'cpus' is Infinity/,
     ],
-    ["an empty alternative of least amounts", { offer_filters: least({}) }, /offer_filters.*no amount/],
+    ["an empty alternative of least amounts", { offer_filters: least({}) }, /offer_filters.*empty set of resource quantities/],
     [
       "very many least amounts",
       { offer_filters: least(Object.fromEntries(Array.from({ length: 1001 }, (_, i) => [`r${i}`, { value: 1 }]))) },
-      /offer_filters.*1001 amounts.*1000/,
+      /offer_filters.*1001 quantities.*1000/,
     ],
     ["very many roles", { roles: Array.from({ length: 5001 }, (_, i) => `r${i}`) }, /'FrameworkInfo.roles' has 5001 roles.*5000/],
     ["'role' beside MULTI_ROLE", { role: "a" }, /must not be set/],

@@ -67,7 +67,7 @@ const refused: [string, (offer: Offer) => readonly TaskInfo[], ExecutorInfo | un
     executor,
     /Task 'b' .*no resources/,
   ],
-  ["two tasks of one id", (o) => [taskOn(o, "a"), taskOn(o, "a")], executor, /two tasks with one ID/],
+  ["two tasks of one id", (o) => [taskOn(o, "a"), taskOn(o, "a")], executor, /two tasks with the same ID/],
   ["more than was offered", (o) => [taskOn(o, "a", "cpus:2"), taskOn(o, "b", "cpus:2")], executor, /more resources/],
   ["no command", (o) => [taskOn(o, "a", "cpus:1", { command: undefined })], executor, /'TaskInfo.command' must be set/],
   [

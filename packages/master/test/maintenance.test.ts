@@ -83,7 +83,7 @@ describe("a maintenance schedule", () => {
   test.each([
     [[{ machine_ids: [], unavailability }], "List of machines in the maintenance window is empty"],
     [[{ machine_ids: [{}], unavailability }], "Both 'hostname' and 'ip' for a machine are empty"],
-    [[{ machine_ids: [{ ip: "300.0.0.1" }], unavailability }], "'300.0.0.1' of a machine is no IPv4 address"],
+    [[{ machine_ids: [{ ip: "300.0.0.1" }], unavailability }], "Machine IP '300.0.0.1' is not a valid IPv4 address"],
     [
       [{ machine_ids: [{ hostname: "a" }, { hostname: "A" }], unavailability }],
       `Machine '{"hostname":"A"}' appears more than once in the schedule`,

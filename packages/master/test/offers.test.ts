@@ -156,7 +156,7 @@ describe("offers", () => {
     for (const regex of ["(", "a{200}"]) {
       const refused = world.newScheduler().subscribe({ offer_constraints: only({ text_matches: { regex } }) });
       expect(refused.events.map((e) => [e.type, e.error?.message])).toEqual([
-        ["ERROR", expect.stringContaining(`'${regex}' of an offer constraint is `)],
+        ["ERROR", expect.stringContaining(`Offer constraint pattern '${regex}' is `)],
       ]);
     }
   });

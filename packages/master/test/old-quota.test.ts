@@ -31,7 +31,7 @@ describe("SET_QUOTA and REMOVE_QUOTA", () => {
     world.newAgent().register();
     expect(set(world, "db", resources("cpus:9"))).toMatchObject({
       status: 409,
-      body: expect.stringContaining("exceed what the cluster has"),
+      body: expect.stringContaining("exceed the cluster's capacity"),
     });
     expect(set(world, "db", resources("cpus:9"), true).status).toBe(200);
   });

@@ -153,7 +153,7 @@ describe("an operation with an id", () => {
     const framework = world.newScheduler().subscribe();
     world.settle();
     framework.accept([framework.lastOffer], [reserve("one")]);
-    expect(framework.operationStatuses[0]?.message).toContain("does not tell how operations end");
+    expect(framework.operationStatuses[0]?.message).toContain("does not support operation feedback");
   });
 
   test("ends a scheduler driver, which has no word for the answer", () => {

@@ -61,7 +61,7 @@ function toldTo(agent: FakeAgent): Resources | undefined {
 
 /** What was refused since the last call. */
 function refusals(world: World): string[] {
-  return world.log.splice(0).flatMap((line) => / refused: (.*)/.exec(line)?.[1] ?? []);
+  return world.log.splice(0).flatMap((line) => / rejected: (.*)/.exec(line)?.[1] ?? []);
 }
 
 /** The last offer, after those that were answered have come back. */
@@ -170,7 +170,7 @@ describe("operations of a framework", () => {
     );
     const again = nextOffer(world, framework);
     framework.accept([again], [destroy(shared)]);
-    expect(refusals(world)).toEqual(["a task uses volume 'data'"]);
+    expect(refusals(world)).toEqual(["volume 'data' is in use by a task"]);
     agent.update("one", "TASK_FINISHED");
     framework.accept([nextOffer(world, framework)], [destroy(shared)]);
     expect(refusals(world)).toEqual([]);
@@ -196,25 +196,29 @@ describe("operations of a framework", () => {
     world.settle();
     expect([framework.statuses, agent.tasks.size]).toEqual([[], 252]);
     framework.accept([nextOffer(world, framework)], [destroy(shared)]);
-    expect(refusals(world)).toEqual(["a task uses volume 'data'"]);
+    expect(refusals(world)).toEqual(["volume 'data' is in use by a task"]);
   });
 
   test.each<[string, readonly Offer_Operation[], string]>([
-    ["for another role", [reserve(...reserved("cpus:1", "db"))], "it reserves for role 'db' what was offered to role 'web'"],
+    [
+      "for another role",
+      [reserve(...reserved("cpus:1", "db"))],
+      "resources offered to role 'web' cannot be reserved for role 'db'",
+    ],
     [
       "in another's name",
       [reserve(...reserved("cpus:1", "web", "eve"))],
-      "principal 'ops' asks for it, and the reservation names 'eve'",
+      "the request is from principal 'ops', but the reservation specifies principal 'eve'",
     ],
     ["of more than there is", [reserve(...reserved("cpus:9"))], "is not contained in"],
-    ["of nothing", [reserve()], "it names no resources"],
+    ["of nothing", [reserve()], "no resources are specified"],
     ["of another role's reservation", [unreserve(...reserved("cpus:1", "db"))], "is not contained in"],
     ["with a volume larger than the disk", [reserve(...reserved("disk:100")), create(volume("v", 101))], "is not contained in"],
     ["with a volume of plain disk", [create(volume("v"))], "is not contained in"],
     [
       "with a volume twice",
       [reserve(...reserved("disk:200")), create(volume("v"), volume("v"))],
-      "has a volume 'v' of role 'web' already",
+      "volume 'v' of role 'web' already exists",
     ],
     ["with an id that leads elsewhere", [reserve(...reserved("disk:100")), create(volume("../v"))], "the volume's ID is invalid"],
     [
@@ -223,15 +227,15 @@ describe("operations of a framework", () => {
         reserve(...reserved("disk:100")),
         create(volume("v", 100, { disk: { persistence: { id: "v" }, volume: { mode: "RW", container_path: "a/../../b" } } })),
       ],
-      "leads out of the sandbox",
+      "is outside the sandbox",
     ],
     [
       "with a shared volume, without the capability",
       [reserve(...reserved("disk:100")), create(volume("v", 100, { shared: {} }))],
       "SHARED_RESOURCES",
     ],
-    ["with an id", [{ ...reserve(...reserved("cpus:1")), id: { value: "o" } }], "does not tell how operations end"],
-    ["that resizes nothing", [{ type: "GROW_VOLUME" }], "it names no resources"],
+    ["with an id", [{ ...reserve(...reserved("cpus:1")), id: { value: "o" } }], "does not support operation feedback"],
+    ["that resizes nothing", [{ type: "GROW_VOLUME" }], "no resources are specified"],
     ["that grow what is not there", [reserve(...reserved("disk:100")), grow(volume("v", 50), 10)], "is not contained in"],
     [
       "that grow a volume by more than there is",
@@ -244,12 +248,12 @@ describe("operations of a framework", () => {
         reserve(...reserved("disk:100")),
         { type: "GROW_VOLUME", grow_volume: { volume: volume("v"), addition: resources("disk:1")[0]! } },
       ],
-      "which is disk of another kind",
+      "which is a different kind of disk",
     ],
     [
       "that leave nothing of a volume",
       [reserve(...reserved("disk:100")), create(volume("v")), shrink(volume("v"), 100)],
-      "cannot shrink to nothing: destroy it instead",
+      "cannot shrink to zero: destroy it instead",
     ],
   ])("are refused %s, and nothing is lost", (_, operations, sentence) => {
     const { world, framework } = start();
@@ -268,7 +272,7 @@ describe("operations of a framework", () => {
       [offer],
       [reserve(...reserved("disk:100")), create(volume("v")), { type: "LAUNCH", launch: { task_infos: [task] } }],
     );
-    expect(framework.lastStatus).toMatchObject({ state: "TASK_ERROR", message: expect.stringContaining("out of the sandbox") });
+    expect(framework.lastStatus).toMatchObject({ state: "TASK_ERROR", message: expect.stringContaining("outside the sandbox") });
   });
 });
 
@@ -399,7 +403,7 @@ describe("operators", () => {
     const offer = nextOffer(world, framework);
     const ask = (resources: Resources, id = agent.id ?? "") =>
       world.operate({ type: "RESERVE_RESOURCES", reserve_resources: { agent_id: { value: id }, resources } });
-    expect(ask(reserved("cpus:3"))).toMatchObject({ status: 409, body: expect.stringContaining("tasks use") });
+    expect(ask(reserved("cpus:3"))).toMatchObject({ status: 409, body: expect.stringContaining("in use by tasks") });
     expect(ask(reserved("cpus:30"))).toMatchObject({ status: 409, body: expect.stringContaining("is not contained in") });
     expect(framework.offers).toContain(offer);
     expect(ask(resources("cpus:1"))).toMatchObject({ status: 400, body: expect.stringContaining("not dynamically reserved") });
@@ -417,7 +421,7 @@ describe("operators", () => {
       [reserve(...reserved("disk:100")), create(volume("data")), { type: "LAUNCH", launch: { task_infos: [task] } }],
     );
     const reply = world.operate({ type: "DESTROY_VOLUMES", destroy_volumes: { ...on(agent), volumes: [volume("data")] } });
-    expect(reply).toMatchObject({ status: 400, body: "Invalid DESTROY operation: a task uses volume 'data'" });
+    expect(reply).toMatchObject({ status: 400, body: "Invalid DESTROY operation: volume 'data' is in use by a task" });
   });
 });
 

@@ -88,7 +88,7 @@ describe("--weights", () => {
     later.store.delete("registry/weights/db");
     later.elect();
     expect(Object.fromEntries(later.state.weights)).toEqual({ web: 2 });
-    expect(later.log.join()).toMatch(/--weights is ignored/);
+    expect(later.log.join()).toMatch(/Ignoring --weights/);
   });
 });
 

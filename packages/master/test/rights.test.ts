@@ -35,7 +35,7 @@ describe("a framework", () => {
     expect(world.newScheduler({ info: { principal: "ann" } }).subscribe().streamId).toBeDefined();
     world.newDriver({ principal: "ann", role: "web" }).register();
     expect(world.state.frameworks.size).toBe(2);
-    const refusal = "Whoever is not authenticated is not authorized for register_frameworks of 'web'";
+    const refusal = "An unauthenticated client is not authorized for register_frameworks of 'web'";
     expect(world.newScheduler({}).subscribe().events).toEqual([{ type: "ERROR", error: { message: refusal } }]);
   });
 
@@ -76,7 +76,7 @@ describe("a task", () => {
     const refusal = {
       state: "TASK_ERROR",
       reason: "REASON_TASK_UNAUTHORIZED",
-      message: `Task 't' is not authorized to launch as user '${forbidden}': its framework lacks the right run_tasks for that user`,
+      message: `Task 't' is not authorized to launch as user '${forbidden}': its framework lacks the run_tasks permission for that user`,
     };
     expect(scheduler.statuses).toMatchObject(forbidden === undefined ? [] : [refusal]);
   });

@@ -26,7 +26,7 @@ test("a port that is taken is named with the flag to change", async () => {
   const second = createServer();
   const error = await new Promise((resolve) => second.once("error", resolve).listen(port, "127.0.0.1"));
   expect(listenFault(error, "127.0.0.1", port, { address: "--ip", port: "--port" })).toBe(
-    `--port: another program listens on 127.0.0.1:${port} already; stop it or choose another port`,
+    `--port: 127.0.0.1:${port} is already in use; stop the other program or choose another port`,
   );
   await new Promise((resolve) => server.close(resolve));
 });

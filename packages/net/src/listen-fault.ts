@@ -12,17 +12,17 @@ export function listenFault(
   const { code, message } = error as { code?: string; message?: string };
   switch (code) {
     case "EADDRINUSE":
-      return `${flags.port}: another program listens on ${host}:${port} already${holder}; stop it or choose another port`;
+      return `${flags.port}: ${host}:${port} is already in use${holder}; stop the other program or choose another port`;
     case "EACCES":
-      return `${flags.port}: this user may not listen on port ${port}; choose one above 1023 or run as root`;
+      return `${flags.port}: permission denied for port ${port}; choose a port above 1023 or run as root`;
     case "EADDRNOTAVAIL":
-      return `${flags.address}: ${host} is no address of this machine`;
+      return `${flags.address}: ${host} is not an address of this machine`;
     case "ERR_SOCKET_BAD_PORT":
       return `${flags.port}=${port}: expected 0 to 65535`;
     case "ENOTFOUND":
     case "EAI_AGAIN":
-      return `${flags.address}: the name ${host} can't be resolved`;
+      return `${flags.address}: cannot resolve the hostname ${host}`;
     default:
-      return `can't listen on ${host}:${port}: ${message ?? String(error)}`;
+      return `cannot listen on ${host}:${port}: ${message ?? String(error)}`;
   }
 }

@@ -10,7 +10,7 @@ export function limitsProblem(
     if (name !== "cpus" && name !== "mem") return `has a limit for '${name}': only 'cpus' and 'mem' may have one`;
     const given = scalarTotal(resources, name);
     if (given === undefined) return `has a limit for '${name}' but uses no '${name}'`;
-    if (!(value >= given)) return `has a limit of ${value} for '${name}', below the ${given} that it uses`;
+    if (!(value >= given)) return `has a limit of ${value} for '${name}', which is less than its request of ${given}`;
   }
   return undefined;
 }

@@ -38,7 +38,7 @@ export function operationConversion(operation: Offer_Operation): Result<Conversi
     return growConversion(resourceToPostRefinement(grow_volume.volume), resourceToPostRefinement(grow_volume.addition));
   if (type === "SHRINK_VOLUME" && shrink_volume)
     return shrinkConversion(resourceToPostRefinement(shrink_volume.volume), toMillis(shrink_volume.subtract.value));
-  return err(`${type} reserves, creates and resizes nothing, or does not say what`);
+  return err(`${type} is not a reservation or volume operation, or the field for that operation is missing`);
 }
 
 /**
@@ -54,11 +54,11 @@ export function reserveConversion(resources: Resources, source: Resources = []):
   }
   if (source.length === 0) return ok({ consumed: resources.map(withoutLastReservation), converted: resources });
   const volume = source.find(isPersistentVolume);
-  if (volume) return err(`${nameOf(volume)} is a persistent volume: destroy it before its disk is reserved anew`);
+  if (volume) return err(`${nameOf(volume)} is a persistent volume: destroy it before you change the reservation of its disk`);
   const [before, after] = [source, resources].map((all) => normalize(all.map(asInFlags)));
   if (resourcesEqual(before as Resources, after as Resources)) return ok({ consumed: source, converted: resources });
   return err(
-    `${formatResources(resources)} cannot be made of ${formatResources(source)}: these are other resources, or not as much`,
+    `${formatResources(source)} cannot be converted to ${formatResources(resources)}: the resources differ in kind or quantity`,
   );
 }
 
@@ -76,7 +76,7 @@ export function unreserveConversion(resources: Resources): Result<Conversion> {
 /** CREATE: persistent volumes of reserved disk. */
 export function createConversion(volumes: Resources): Result<Conversion> {
   for (const volume of volumes) {
-    const problem = volumeProblem(volume) ?? revocableProblem(volume, "made a persistent volume");
+    const problem = volumeProblem(volume) ?? revocableProblem(volume, "used for a persistent volume");
     if (problem !== undefined) return err(problem);
   }
   return ok({ consumed: volumes.map(diskOf), converted: volumes });
@@ -85,7 +85,7 @@ export function createConversion(volumes: Resources): Result<Conversion> {
 /** DESTROY: the disk of the volumes, still reserved. */
 export function destroyConversion(volumes: Resources): Result<Conversion> {
   for (const volume of volumes) {
-    if (!isPersistentVolume(volume)) return err(`${nameOf(volume)} is no persistent volume`);
+    if (!isPersistentVolume(volume)) return err(`${nameOf(volume)} is not a persistent volume`);
   }
   return ok({ consumed: volumes, converted: volumes.map(diskOf) });
 }
@@ -95,9 +95,9 @@ export function growConversion(volume: Resource, addition: Resource): Result<Con
   const problem = resizeProblem(volume);
   if (problem !== undefined) return err(problem);
   const grown = withScalarMillis(volume, millisOf(volume) + millisOf(addition));
-  if (millisOf(addition) <= 0) return err(`${nameOf(volume)} cannot grow by nothing`);
+  if (millisOf(addition) <= 0) return err(`${nameOf(volume)} must grow by more than zero`);
   if (!containsResources([diskOf(grown)], [addition])) {
-    return err(`${nameOf(volume)} cannot grow by ${formatResource(addition)}, which is disk of another kind`);
+    return err(`${nameOf(volume)} cannot grow by ${formatResource(addition)}, which is a different kind of disk`);
   }
   return ok({ consumed: [volume, addition], converted: [grown] });
 }
@@ -106,9 +106,9 @@ export function growConversion(volume: Resource, addition: Resource): Result<Con
 export function shrinkConversion(volume: Resource, millis: number): Result<Conversion> {
   const problem = resizeProblem(volume);
   if (problem !== undefined) return err(problem);
-  if (millis <= 0) return err(`${nameOf(volume)} cannot shrink by nothing`);
+  if (millis <= 0) return err(`${nameOf(volume)} must shrink by more than zero`);
   const rest = millisOf(volume) - millis;
-  if (rest <= 0) return err(`${nameOf(volume)} cannot shrink to nothing: destroy it instead`);
+  if (rest <= 0) return err(`${nameOf(volume)} cannot shrink to zero: destroy it instead`);
   return ok({ consumed: [volume], converted: [withScalarMillis(volume, rest), withScalarMillis(diskOf(volume), millis)] });
 }
 
@@ -117,7 +117,7 @@ export function convertResources(resources: Resources, { consumed, converted }: 
   const taken = normalize(consumed);
   if (containsResources(resources, taken)) return ok(addResources(subtractResources(resources, taken), converted));
   const alike = resources.filter(({ name }) => taken.some((one) => one.name === name));
-  return err(`${formatResources(taken)} is not contained in ${formatResources(alike) || "what is there"}`);
+  return err(`${formatResources(taken)} is not contained in ${formatResources(alike) || "the available resources"}`);
 }
 
 /** What an agent has to remember, because its flags do not say it: dynamic reservations and persistent volumes. */
@@ -161,20 +161,20 @@ function reservationProblem(resource: Resource): string | undefined {
 }
 
 function revocableProblem(resource: Resource, done: string): string | undefined {
-  return isRevocable(resource) ? `${nameOf(resource)} can be revoked at any time, and so cannot be ${done}` : undefined;
+  return isRevocable(resource) ? `${nameOf(resource)} is revocable and cannot be ${done}` : undefined;
 }
 
 function volumeProblem(volume: Resource): string | undefined {
-  if (!isPersistentVolume(volume)) return `${nameOf(volume)} is no persistent volume: 'disk.persistence' is missing`;
-  if (volume.disk?.volume === undefined) return `${nameOf(volume)} has no 'disk.volume', which says where tasks see it`;
+  if (!isPersistentVolume(volume)) return `${nameOf(volume)} is not a persistent volume: 'disk.persistence' is missing`;
+  if (volume.disk?.volume === undefined) return `${nameOf(volume)} has no 'disk.volume', which specifies the container path`;
   if (volume.disk.volume.host_path !== undefined) return `${nameOf(volume)} must not have a 'host_path': the agent chooses it`;
-  return isReserved(volume) ? undefined : `${nameOf(volume)} is not reserved: persistent volumes are made of reserved disk`;
+  return isReserved(volume) ? undefined : `${nameOf(volume)} is not reserved: persistent volumes require reserved disk`;
 }
 
 function resizeProblem(volume: Resource): string | undefined {
-  if (!isPersistentVolume(volume)) return `${nameOf(volume)} is no persistent volume`;
-  if (isShared(volume)) return `${nameOf(volume)} is shared, and so cannot be resized`;
-  return isDivisible(diskOf(volume).disk ?? {}) ? undefined : `${nameOf(volume)} fills a whole device, and so cannot be resized`;
+  if (!isPersistentVolume(volume)) return `${nameOf(volume)} is not a persistent volume`;
+  if (isShared(volume)) return `${nameOf(volume)} is shared and cannot be resized`;
+  return isDivisible(diskOf(volume).disk ?? {}) ? undefined : `${nameOf(volume)} occupies a whole device and cannot be resized`;
 }
 
 function millisOf({ scalar }: Resource): number {

@@ -48,7 +48,7 @@ describe("resources of a flag", () => {
     ["ports:[9-1]", "ends before"],
     ["ports:[1-2", "ranges such as"],
     ["x:{a,b", "set such as"],
-    ["x:{a,a}", "twice"],
+    ["x:{a,a}", "duplicate item"],
     ["cpus:1;cpus:[1-2]", "two different types"],
     ["cpus(-bad):1", "starts with a dash"],
     ["cpus(a//b):1", "//"],
@@ -60,7 +60,7 @@ describe("resources of a flag", () => {
     ['[{"name":"cpus","type":"SCALAR","scalar":{"value":1},"revocable":{}}]', "revocable"],
     ['[{"name":"cpus","type":"SCALAR","scalar":{"value":1},"role":"a","reservation":{}}]', "dynamically reserved"],
     ['[{"name":"disk","type":"SCALAR","scalar":{"value":1},"role":"a","disk":{"persistence":{"id":"x"}}}]', "persistent volume"],
-    ['[{"name":"cpus","type":"SCALAR","scalar":{"value":1},"disk":{}}]', "does not belong"],
+    ['[{"name":"cpus","type":"SCALAR","scalar":{"value":1},"disk":{}}]', "is not allowed"],
     [
       '[{"name":"cpus","type":"SCALAR","scalar":{"value":1},"reservations":[{"type":"STATIC","role":"a"},{"type":"DYNAMIC","role":"b"}]}]',
       "does not refine",
@@ -120,7 +120,7 @@ describe("a file of resources, as people save it", () => {
     const text = '[\n {"name": "cpus", "type": "SCALAR" "scalar": {"value": 2}}\n]\n';
     expect(parseResources(text)).toMatchObject({
       ok: false,
-      error: expect.stringMatching(/line 2, column \d+: a comma is missing/),
+      error: expect.stringMatching(/line 2, column \d+: missing comma/),
     });
     expect(parseResources('{"name": "cpus"}')).toMatchObject({ ok: false, error: expect.stringMatching(/array/) });
   });

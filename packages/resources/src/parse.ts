@@ -29,9 +29,9 @@ export function parseResourceList(text: string, defaultRole: string): Result<Res
   const plain = text.trim(); // Also without the mark that some editors begin a file with.
   if (!/^[[{]/.test(plain)) return parseText(plain, defaultRole);
   const json = parseJsonText(plain);
-  if (!json.ok) return err(`this is no JSON: ${json.error}`);
+  if (!json.ok) return err(`invalid JSON: ${json.error}`);
   if (Array.isArray(json.value)) return resourcesFromJson(json.value, defaultRole);
-  return err("a JSON array of resources is expected: put [ and ] around the object");
+  return err("expected a JSON array of resources: put [ and ] around the object");
 }
 
 function parseText(text: string, defaultRole: string): Result<Resources> {
@@ -80,7 +80,7 @@ function refuseOnCommandLine(resource: Resource): string | undefined {
       : isDynamicallyReserved(resource)
         ? "dynamically reserved"
         : undefined;
-  return what === undefined ? undefined : `resource '${resource.name}' is ${what}, which resources of an agent's flags cannot be`;
+  return what === undefined ? undefined : `resource '${resource.name}' is ${what}, which is not allowed in an agent's flags`;
 }
 
 function conflictingType(resources: Resources): string | undefined {

@@ -54,9 +54,7 @@ describe("forms of reservations", () => {
   });
 
   it("says what contradicts itself", () => {
-    expect(validateResources([{ ...cpus, role: "b", reservations: [{ type: "STATIC", role: "a" }] }])).toContain(
-      "'role' says 'b'",
-    );
+    expect(validateResources([{ ...cpus, role: "b", reservations: [{ type: "STATIC", role: "a" }] }])).toContain("'role' is 'b'");
     expect(validateResources([{ ...cpus, role: "*", reservation: {} }])).toContain("cannot be dynamically reserved");
   });
 });

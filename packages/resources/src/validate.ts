@@ -57,7 +57,7 @@ function rangesProblem(resource: Resource): string | undefined {
 }
 
 function setProblem(items: readonly string[]): string | undefined {
-  return new Set(items).size === items.length ? undefined : "a set holds an item twice";
+  return new Set(items).size === items.length ? undefined : "a set contains a duplicate item";
 }
 
 /** Whole devices only. The original checks this for tasks; here it holds wherever resources come in. */
@@ -68,7 +68,7 @@ function gpuProblem(resource: Resource): string | undefined {
 
 function diskProblem(resource: Resource): string | undefined {
   if (resource.disk === undefined) return undefined;
-  if (resource.name !== "disk") return `disk information does not belong on a '${resource.name}' resource`;
+  if (resource.name !== "disk") return `disk information is not allowed on a '${resource.name}' resource`;
   const source = resource.disk.source;
   if (source === undefined) return undefined;
   if (source.type === "UNKNOWN") return "the type of the disk source is not supported";
@@ -114,13 +114,13 @@ function stackProblem(stack: readonly Reservation[]): string | undefined {
 /** With one reservation the old fields may stand beside the stack, but must say the same. */
 function agreementProblem(resource: Resource, only: Reservation): string | undefined {
   if (resource.role !== undefined && resource.role !== only.role) {
-    return `'role' says '${resource.role}' but the reservation says '${only.role ?? ""}'`;
+    return `'role' is '${resource.role}', but the reservation's role is '${only.role ?? ""}'`;
   }
   if (only.type === "STATIC") {
-    return resource.reservation === undefined ? undefined : "'reservation' must not stand beside a STATIC reservation";
+    return resource.reservation === undefined ? undefined : "'reservation' must not be set with a STATIC reservation";
   }
   if ((resource.role === undefined) !== (resource.reservation === undefined)) {
-    return "'role' and 'reservation' must both be set or both be absent beside a DYNAMIC reservation";
+    return "'role' and 'reservation' must both be set or both be absent with a DYNAMIC reservation";
   }
   if (resource.reservation !== undefined && (resource.reservation.principal ?? "") !== (only.principal ?? "")) {
     return "the principals of 'reservation' and 'reservations' differ";
@@ -129,8 +129,8 @@ function agreementProblem(resource: Resource, only: Reservation): string | undef
 }
 
 function refinedProblem(resource: Resource): string | undefined {
-  if (resource.role !== undefined) return "'role' must not be set beside more than one reservation";
-  if (resource.reservation !== undefined) return "'reservation' must not be set beside more than one reservation";
+  if (resource.role !== undefined) return "'role' must not be set when there is more than one reservation";
+  if (resource.reservation !== undefined) return "'reservation' must not be set when there is more than one reservation";
   return undefined;
 }
 

@@ -17,9 +17,9 @@ export function parseValue(text: string): Result<ParsedValue> {
   const compact = text.replaceAll(" ", "");
   if (compact === "") return err("expected a value, found nothing");
   if (compact.startsWith("[")) return parseRanges(compact);
-  if (compact.includes("[")) return err(`'[' may only stand at the start of '${text}'`);
+  if (compact.includes("[")) return err(`'[' is only allowed at the start of '${text}'`);
   if (compact.startsWith("{")) return parseSet(compact);
-  if (compact.includes("{")) return err(`'{' may only stand at the start of '${text}'`);
+  if (compact.includes("{")) return err(`'{' is only allowed at the start of '${text}'`);
   const number = parseNumber(compact);
   return ok(number === undefined ? { type: "TEXT", text: compact } : { type: "SCALAR", value: number });
 }

@@ -23,5 +23,5 @@ test.each([
 
 test("one in an older encoding is refused with the place, not garbled", () => {
   const path = fileOf(Buffer.from(`mem:1\n${text}`, "latin1"));
-  expect(() => readTextFile(path)).toThrow("line 2, column 6: a letter here is not written in UTF-8");
+  expect(() => readTextFile(path)).toThrow("line 2, column 6: invalid UTF-8 character");
 });

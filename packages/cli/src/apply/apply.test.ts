@@ -211,7 +211,7 @@ test("a file that Windows wrote is read, and one in an older encoding is not sen
   await apply([file(Buffer.from(`\uFEFF${json}`, "utf16le"))], { ...options, wait: false, marathon: url });
   expect(asked).toEqual([probe, put]);
   const old = apply([file(Buffer.from(json, "latin1"))], { ...options, marathon: url });
-  await expect(old).rejects.toThrow(/Cannot read .*app\.json: line 1, column 35: a letter here is not written in UTF-8/);
+  await expect(old).rejects.toThrow(/Cannot read .*app\.json: line 1, column 35: invalid UTF-8 character/);
   expect(asked).toEqual([probe, put]);
 });
 
@@ -234,11 +234,14 @@ test("a deployment that was taken back is no success, although as much runs as b
     [put]: () => [200, { deploymentId: "d" }],
     "GET /v2/deployments?embed=waitsFor": () => [200, []],
     "GET /v2/apps?embed=apps.tasks": () => [200, { apps: [{ id: "/web", instances: 1, tasks: [task] }] }],
-    "GET /v2/events/recent": () => [200, [{ eventType: "deployment_failed", id: "d", reason: "it was not done within 60 s" }]],
+    "GET /v2/events/recent": () => [
+      200,
+      [{ eventType: "deployment_failed", id: "d", reason: "the deployment did not finish within 60 s" }],
+    ],
   });
   output("stdout");
   const applied = apply([file(web)], { ...options, marathon: url });
-  await expect(applied).rejects.toThrow(/app\.json is not the deployed definition: it was not done within 60 s$/);
+  await expect(applied).rejects.toThrow(/app\.json is not the deployed definition: the deployment did not finish within 60 s$/);
 });
 
 test("shows what all files would change before any of them is sent; one that is refused then keeps the others back", async () => {

@@ -15,8 +15,8 @@ test("the report of an import: numbers first, then what it would cost, then what
   if (!takeover.ok) throw new Error(takeover.error);
   const remarks = [
     { kind: "lacks", about: "/shop/pay", text: "/env/KEY: there is no such secret" },
-    { kind: "ends", about: "/batch", text: "1 task, of no app that is taken over" },
-    { kind: "lost", about: "/batch", text: "its definition can't be read:\nmissing" },
+    { kind: "ends", about: "/batch", text: "1 task without a migrated app" },
+    { kind: "lost", about: "/batch", text: "cannot read the app definition:\nmissing" },
   ] as const;
   const hindrances = ["a Marathon is still running at 10.0.0.1:8080"];
   const found = { takeover: { ...takeover.value, remarks }, hindrances };
@@ -32,13 +32,13 @@ test("the report of an import: numbers first, then what it would cost, then what
   last failures 0
 
 Tasks that would be killed
-  /batch: 1 task, of no app that is taken over
+  /batch: 1 task without a migrated app
 
 Tasks that keep running, but would lose settings on restart
   /shop/pay: /env/KEY: there is no such secret
 
 Not imported
-  /batch: its definition can't be read: missing
+  /batch: cannot read the app definition: missing
 
 Problems that block the import
   a Marathon is still running at 10.0.0.1:8080

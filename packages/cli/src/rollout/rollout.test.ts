@@ -44,8 +44,8 @@ test("promote has the deployment go on that is paused, and refuses where none is
 
 test("a command fails if its deployment misses the deadline, although the previous version runs again", async () => {
   const { events, options } = await marathon([[{ ...deployment, isPaused: true }], []]);
-  events.push({ eventType: "deployment_failed", id: "d", reason: "it was not done within 60 s" });
-  await expect(promote("web", options)).rejects.toThrow(/deployment of \/web failed: it was not done within 60 s/);
+  events.push({ eventType: "deployment_failed", id: "d", reason: "the deployment did not finish within 60 s" });
+  await expect(promote("web", options)).rejects.toThrow(/deployment of \/web failed: the deployment did not finish within 60 s/);
 });
 
 test("rollback takes back what is under way, else the last change", async () => {

@@ -53,7 +53,7 @@ describe("a master and an agent", () => {
     });
     expect(args("slave", root, env)).toEqual(["--master=zk://a:2181/mesos", "--log_dir=/var/log/m"]);
     files({ "default/mesos": Buffer.from("# configuración\nLOGS=/var/registró\n", "latin1") });
-    expect(() => args("slave", root, env)).toThrow(/default\/mesos: .*a letter here is not written in UTF-8/);
+    expect(() => args("slave", root, env)).toThrow(/default\/mesos: .*invalid UTF-8 character/);
     files({ "default/mesos": "", "mesos-slave/attributes": Buffer.from("rack:é", "latin1") });
     expect(() => args("slave", root, env)).toThrow(/mesos-slave\/attributes: line 1, column 6: a letter/);
   });

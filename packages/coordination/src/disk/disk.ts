@@ -45,7 +45,7 @@ export class LockHeldError extends Error {
   readonly pid: number;
 
   constructor(path: string, pid: number) {
-    super(`${path} is held by process ${pid}`);
+    super(`${path} is locked by process ${pid}`);
     this.path = path;
     this.pid = pid;
   }

@@ -77,7 +77,7 @@ async function takeFileLock(dir: string, timing: LockTiming): Promise<DiskLock> 
       taken = await linkIfFree(draft, path);
       if (!taken) await removeDead(dir, path, timing);
     }
-    if (!taken) throw new Error(`could not take the lock ${path}: others keep taking it`);
+    if (!taken) throw new Error(`cannot acquire the lock ${path}: other processes keep acquiring it first`);
   } finally {
     await rm(draft, { force: true });
     if (!taken) await file.close();

@@ -10,7 +10,7 @@ export class EmbeddedGroup implements Membership {
     let mine: Candidate | undefined;
     return {
       contend: async (data, onChange) => {
-        if (mine) throw new Error("already contending: resign first");
+        if (mine) throw new Error("already a candidate in this election: resign first");
         mine = { data, onChange };
         this.#candidates.push(mine);
         if (this.#candidates[0] === mine) this.#announce();

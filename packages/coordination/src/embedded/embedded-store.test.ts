@@ -226,7 +226,7 @@ test("damage before the end is an error that names file and byte; at the end it 
   disk.corrupt("/s/0.log", 20);
   await expect(open()).rejects.toMatchObject({
     fault: "corrupt",
-    message: expect.stringMatching(/\/s\/0\.log is damaged at byte 0/),
+    message: expect.stringMatching(/\/s\/0\.log is corrupt at byte 0/),
   });
   disk.corrupt("/s/0.log", 20);
   await (await open()).close();
@@ -271,7 +271,7 @@ test("damage in a log that a compaction reads is told; commits go on", async () 
   await writeFile(path, log);
   for (let i = 0; i < 20; i++) await store.commit([{ key: `k${i % 3}`, value: bytes(100, i) }]);
   await store.close();
-  expect(told[0]).toMatch(/0\.log is damaged at byte 0, before its end; .* a restart will refuse the store/);
+  expect(told[0]).toMatch(/0\.log is corrupt at byte 0, before the last record; .* the store will fail to open after a restart/);
   await expect(openEmbeddedStore({ disk: nodeDisk(), dir })).rejects.toMatchObject({ fault: "corrupt" });
 });
 

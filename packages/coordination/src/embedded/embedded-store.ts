@@ -269,7 +269,7 @@ class EmbeddedStore implements ReservingStore {
     } catch (error) {
       const { fault, message } = toStoreError(error, this.#dir);
       if (fault === "corrupt")
-        this.#warn(`${message}; what is committed from now on is safe, but a restart will refuse the store`);
+        this.#warn(`${message}; new commits are still durable, but the store will fail to open after a restart`);
       // The logs still hold everything; try again when the new one has grown as large as the limit asks.
       this.#postponedUntilBytes = 2 * Math.max(this.#compactAtBytes, this.#heldBytes);
     }
@@ -298,7 +298,7 @@ function toStoreError(error: unknown, dir: string): StoreError {
   if (error instanceof LockHeldError) {
     return new StoreError(
       "locked",
-      `${dir} is in use by process ${error.pid} (lock file ${error.path}): stop that one or choose another directory`,
+      `${dir} is in use by process ${error.pid} (lock file ${error.path}): stop that process or choose another directory`,
       { cause: error },
     );
   }

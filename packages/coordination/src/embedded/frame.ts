@@ -22,7 +22,7 @@ const decoder = new TextDecoder("utf-8", { fatal: true });
 export function encodeFrame(sequence: number, puts: readonly Put[]): Uint8Array {
   const keys = puts.map((put) => encoder.encode(put.key));
   const payloadBytes = puts.reduce((sum, put, i) => sum + 8 + (keys[i] as Uint8Array).length + (put.value?.length ?? 0), 0);
-  if (payloadBytes > maxPayloadBytes) throw new RangeError(`a commit of ${payloadBytes} bytes is larger than a frame can be`);
+  if (payloadBytes > maxPayloadBytes) throw new RangeError(`a commit of ${payloadBytes} bytes exceeds the maximum frame size`);
   const frame = new Uint8Array(frameHeaderBytes + payloadBytes);
   const view = new DataView(frame.buffer);
   view.setUint32(0, magic, true);

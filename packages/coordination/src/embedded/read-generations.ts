@@ -94,7 +94,7 @@ async function readSnapshot(disk: Disk, path: string): Promise<Puts> {
   const puts: Puts[number][] = [];
   for (let offset = 0; ;) {
     const frame = decodeFrame(bytes, offset);
-    if (!frame) throw new StoreError("corrupt", `${path} is damaged at byte ${offset}; restore it from a backup`);
+    if (!frame) throw new StoreError("corrupt", `${path} is corrupt at byte ${offset}; restore it from a backup`);
     if (frame.puts.length === 0) return puts;
     for (const put of frame.puts) puts.push(put);
     if (crossesSlice(offset, frame.endOffset)) await nextTurn();
@@ -142,5 +142,5 @@ export async function readFrames(
 }
 
 function damaged(path: string, offset: number): StoreError {
-  return new StoreError("corrupt", `${path} is damaged at byte ${offset}, before its end; restore it from a backup`);
+  return new StoreError("corrupt", `${path} is corrupt at byte ${offset}, before the last record; restore it from a backup`);
 }

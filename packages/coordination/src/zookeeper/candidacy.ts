@@ -79,7 +79,7 @@ export class Candidacy {
         if (this.#leading) this.#stepDown();
         if (isSessionEnd(error)) await this.#nextSession(client);
         else {
-          const message = explainRefusal(`can't contend for leadership in ${group}`, error, sessions.user);
+          const message = explainRefusal(`cannot join the leader election in ${group}`, error, sessions.user);
           if (!isTransient(error) && refused(new StoreError("io", message, { cause: error }))) return;
           sessions.complain(message);
           await this.#pause(isTransient(error) ? transientPauseMs : refusedPauseMs);

@@ -76,7 +76,7 @@ export class FencedWriter {
         const wasOvertaken = isZooKeeperError(error, "BadVersion") && error.index === 1;
         if (wasOvertaken || isZooKeeperError(error, "OutcomeUnknown")) {
           if (await this.#happened(mark)) return;
-          if (wasOvertaken) throw fenced(`another process writes below ${this.#parts.root}`, error);
+          if (wasOvertaken) throw fenced(`another process is writing under ${this.#parts.root}`, error);
         } else if (!willPass(error)) throw this.explain(error);
       }
       await sleep(pauseMs);
@@ -99,9 +99,9 @@ export class FencedWriter {
   explain(error: unknown): StoreError {
     const { node, root, sessions } = this.#parts;
     if (error instanceof StoreError) return error;
-    if (isSessionEnd(error)) return fenced("the ZooKeeper session has ended", error);
+    if (isSessionEnd(error)) return fenced("the ZooKeeper session has expired or was closed", error);
     if (isZooKeeperError(error, "NoNode") && error.path === node)
-      return fenced(`this process leads no more (${node} is gone)`, error);
+      return fenced(`this process is no longer the leader (${node} was deleted)`, error);
     const fault = isZooKeeperError(error, "QuotaExceeded") ? "full" : isTransient(error) ? "unavailable" : "io";
     return new StoreError(fault, explainRefusal(`the store in ZooKeeper at ${root}`, error, sessions.user), { cause: error });
   }
@@ -120,7 +120,7 @@ export class FencedWriter {
     const { client, fence, node } = this.#parts;
     const isWaiting = (): boolean => client.state.kind === "connecting" || client.state.kind === "suspended";
     for (;;) {
-      if (fence() !== node) throw fenced("this process leads no more", undefined);
+      if (fence() !== node) throw fenced("this process is no longer the leader", undefined);
       if (!isWaiting()) return;
       await sleep(pauseMs);
     }
@@ -133,5 +133,5 @@ export function isCausedBy(error: unknown, ...codes: readonly ZooKeeperErrorCode
 }
 
 function fenced(why: string, cause: unknown): StoreError {
-  return new StoreError("fenced", `the store takes no more writes: ${why}`, { cause });
+  return new StoreError("fenced", `the store no longer accepts writes: ${why}`, { cause });
 }

@@ -29,14 +29,14 @@ export async function decodeIntent(path: string, parts: readonly Uint8Array[]): 
       const key = bytes.toString("utf8", at + 4, keyEnd);
       const length = bytes.readUInt32BE(keyEnd);
       at = keyEnd + 4 + (length === deleted ? 0 : length);
-      if (at > bytes.length) throw new RangeError("cut off");
+      if (at > bytes.length) throw new RangeError("truncated");
       puts.push({ key, value: length === deleted ? undefined : bytes.subarray(keyEnd + 4, at) });
     }
     return puts;
   } catch (error) {
     throw new StoreError(
       "corrupt",
-      `the ZooKeeper node ${path} holds no commit of this store: was it written by something else?`,
+      `the ZooKeeper node ${path} does not contain a valid commit; check whether another program wrote to it`,
       {
         cause: error,
       },

@@ -63,7 +63,7 @@ export async function readParts(writer: FencedWriter, client: ZooKeeper, path: s
       parts.push((await writer.ask(() => client.getData(`${path}/${i}`))).data);
     } catch (error) {
       if (!isCausedBy(error, "NoNode")) throw error;
-      throw new StoreError("corrupt", `the ZooKeeper node ${path} lacks its part ${i} of ${count}`, { cause: error });
+      throw new StoreError("corrupt", `the ZooKeeper node ${path} is missing part ${i} of ${count}`, { cause: error });
     }
   }
   return parts;

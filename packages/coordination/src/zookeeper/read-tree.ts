@@ -53,7 +53,7 @@ export async function keysOfZkStore(sessions: ZkSessions, root: string): Promise
 }
 
 function unreadable({ user }: ZkSessions, root: string, cause: unknown): StoreError {
-  return new StoreError(isTransient(cause) ? "unavailable" : "io", explainRefusal(`${root} can't be read`, cause, user), {
+  return new StoreError(isTransient(cause) ? "unavailable" : "io", explainRefusal(`cannot read ${root}`, cause, user), {
     cause,
   });
 }

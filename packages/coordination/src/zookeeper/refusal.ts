@@ -42,19 +42,19 @@ export function explainRefusal(what: string, error: unknown, user: string | unde
   const at = error.path === undefined ? "" : ` at ${error.path}`;
   switch (error.code) {
     case "NoAuth": {
-      const who = user === undefined ? "clients without credentials" : `user "${user}" with the password given`;
-      const advice = "put the right user:password into the zk:// URL, or change the node's access list";
-      return `${what}: ZooKeeper's access list${at} does not allow ${who} to do this; ${advice}`;
+      const who = user === undefined ? "clients without credentials" : `user "${user}" with the given password`;
+      const advice = "put the correct user:password in the zk:// URL, or change the node's ACL";
+      return `${what}: the ZooKeeper ACL${at} denies this operation to ${who}; ${advice}`;
     }
     case "AuthFailed":
-      return `${what}: ZooKeeper refuses the credentials (user "${user ?? ""}")`;
+      return `${what}: ZooKeeper rejected the credentials (user "${user ?? ""}")`;
     case "InvalidAcl":
-      return `${what}: ZooKeeper refuses the access list that was asked for${at}: are its authentication providers switched off?`;
+      return `${what}: ZooKeeper rejected the requested ACL${at}; check that its authentication providers are enabled`;
     case "QuotaExceeded":
-      return `${what}: the quota set in ZooKeeper is used up${at}; raise it (setquota) or remove what is not needed`;
+      return `${what}: the ZooKeeper quota is exceeded${at}; raise it (setquota) or delete unneeded data`;
     case "FrameTooLarge":
       return `${what}: ${error.message}`;
     default:
-      return `${what}: ZooKeeper answers ${error.code}${at} (${error.message})`;
+      return `${what}: ZooKeeper returned ${error.code}${at} (${error.message})`;
   }
 }

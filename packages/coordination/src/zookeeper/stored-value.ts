@@ -27,7 +27,7 @@ export async function encodeValue(key: string, value: Uint8Array): Promise<Store
   if (value.length > maxValueBytes) {
     throw new StoreError(
       "io",
-      `the value of "${key}" has ${value.length} bytes; a store in ZooKeeper takes ${maxValueBytes} at most`,
+      `the value of "${key}" is ${value.length} bytes, more than the ZooKeeper store's limit of ${maxValueBytes}`,
     );
   }
   const isLarge = value.length > deflateFromBytes;
@@ -53,7 +53,10 @@ export async function decodeValue(path: string, head: Uint8Array, readParts: () 
   } catch (error) {
     if (!(error instanceof Error && "code" in error && String(error.code).startsWith("Z_"))) throw error;
   }
-  throw new StoreError("corrupt", `the ZooKeeper node ${path} holds no value of this store: was it written by something else?`);
+  throw new StoreError(
+    "corrupt",
+    `the ZooKeeper node ${path} does not contain a valid value; check whether another program wrote to it`,
+  );
 }
 
 /** Pieces of at most {@link maxPartBytes}. */

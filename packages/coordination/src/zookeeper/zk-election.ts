@@ -25,7 +25,7 @@ export class ZkElection implements Election {
   constructor(options: ZkElectionOptions) {
     const { sessions, label, group = sessions.path } = options;
     if (group === "/")
-      throw new StoreError("io", "an election needs a node of its own: end the zk:// URL with a path, for example /mesos");
+      throw new StoreError("io", "leader election needs its own ZooKeeper node: add a path to the zk:// URL, for example /mesos");
     this.#parts = { sessions, label, group };
   }
 
@@ -35,7 +35,7 @@ export class ZkElection implements Election {
    * once a minute and tried again every 10 s. `onChange(false)` is final: `resign` and contend again.
    */
   async contend(data: Uint8Array, onChange: (leading: boolean) => void): Promise<void> {
-    if (this.#candidacy) throw new Error("already contending: resign first");
+    if (this.#candidacy) throw new Error("already a candidate in this election: resign first");
     const candidacy = new Candidacy(this.#parts, data, onChange);
     this.#candidacy = candidacy;
     try {

@@ -70,7 +70,7 @@ class Follower {
         if (this.#stopped || this.#sessions.closed) return;
         this.#tell(undefined, undefined);
         if (isSessionEnd(error)) return;
-        this.#sessions.complain(explainRefusal(`can't follow the leader in ${this.#group}`, error, this.#sessions.user));
+        this.#sessions.complain(explainRefusal(`cannot watch the leader in ${this.#group}`, error, this.#sessions.user));
         await sleep(isTransient(error) ? transientPauseMs : refusedPauseMs, undefined, { ref: false });
       }
     }

@@ -121,13 +121,13 @@ export class ZkSessions {
     if (state.kind === "connected") return this.#outageEnds();
     if (state.kind === "connecting" || state.kind === "suspended") return this.#outageBegins();
     if (state.kind === "expired") {
-      this.#log("the ZooKeeper session has expired: begins a new one");
+      this.#log("the ZooKeeper session has expired; starting a new session");
       this.#renewTimer = setTimeout(() => this.#renew(), 0);
     }
     // Given up by one of its users.
     if (state.kind === "closed") this.#renewTimer = setTimeout(() => this.#renew(), 0);
     if (state.kind === "authFailed") {
-      this.complain(`ZooKeeper ${state.why} (user "${this.user ?? ""}"): tries again every 5 s`);
+      this.complain(`ZooKeeper ${state.why} (user "${this.user ?? ""}"); retrying every 5 s`);
       this.#renewTimer = setTimeout(() => this.#renew(), refusedPauseMs);
     }
   }
@@ -150,8 +150,9 @@ export class ZkSessions {
     const servers = this.#address.servers.map(({ host, port }) => `${host}:${port}`).join(",");
     const { lastFault } = this.#client;
     const cause = lastFault === undefined ? "" : ` (${lastFault})`;
-    const hint = "keeps trying; do a majority of the servers run? One whose disk is full ends itself and says so in its log";
-    this.#log(`no ZooKeeper server of ${servers} can be reached for ${seconds} s${cause}: ${hint}`);
+    const hint =
+      "Retrying. Check that a majority of the servers are running; a server exits when its disk is full and reports this in its log";
+    this.#log(`no ZooKeeper server in ${servers} has been reachable for ${seconds} s${cause}. ${hint}`);
     this.#told = true;
     this.#outageTimer = setTimeout(() => this.#tellOutage(), tellEveryMs);
     this.#outageTimer.unref();
@@ -159,7 +160,7 @@ export class ZkSessions {
 
   #outageEnds(): void {
     clearTimeout(this.#outageTimer);
-    if (this.#told) this.#log("ZooKeeper is reached again");
+    if (this.#told) this.#log("reconnected to ZooKeeper");
     this.#told = false;
     this.#outageSinceMs = undefined;
   }

@@ -38,7 +38,7 @@ export async function openZkStore(options: ZkStoreOptions): Promise<Store> {
   const open = openRoots.get(sessions) ?? new Set();
   openRoots.set(sessions, open);
   if (open.has(root))
-    throw new StoreError("locked", `the store in ZooKeeper at ${root} is open in this process already: close it first`);
+    throw new StoreError("locked", `the store in ZooKeeper at ${root} is already open in this process: close it first`);
   const node = fence();
   if (node === undefined) throw new StoreError("fenced", `the store in ZooKeeper at ${root} can only be opened by the leader`);
   open.add(root);
@@ -121,7 +121,7 @@ class ZkStore implements Store {
     if (first === undefined) return;
     const nodes = others.length === 0 ? first : `${first} and ${others.length} more`;
     sessions.complain(
-      `can't make the ZooKeeper node ${nodes} private: user "${sessions.user}" lacks the admin permission. Remove world:anyone with setAcl`,
+      `cannot make the ZooKeeper node ${nodes} private: user "${sessions.user}" lacks the admin permission. Remove world:anyone with setAcl`,
     );
   }
 

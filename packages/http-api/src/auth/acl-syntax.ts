@@ -4,7 +4,7 @@ import { nearestNames } from "@mesolite/base";
 /** `/`, `/eng/web`, `/eng/%` and `/%` */
 export function appProblem(path: string): string | undefined {
   if (path === "/" || /^(\/[a-z0-9.-]+)*(\/%|\/[a-z0-9.-]+)$/.test(path)) return undefined;
-  return `no app or group has the id "${path}": expected one such as /eng/web, or /eng/% for all below /eng`;
+  return `"${path}" is not a valid app or group ID: expected an ID such as /eng/web, or /eng/% for everything under /eng`;
 }
 
 export function isTexts(values: unknown): values is readonly string[] {
@@ -17,12 +17,12 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
 
 export function unknownMemberIn(value: Readonly<Record<string, unknown>>, known: readonly string[]): string | undefined {
   const unknown = Object.keys(value).find((name) => !known.includes(name));
-  return unknown === undefined ? undefined : `there is no member "${unknown}"${orRather(unknown, known)}`;
+  return unknown === undefined ? undefined : `unknown field "${unknown}"${orRather(unknown, known)}`;
 }
 
 /** `: did you mean x or y?`, or what there is. */
 export function orRather(name: string, known: readonly string[]): string {
   const near = nearestNames(name, known);
   if (near.length > 0) return `: did you mean ${near.join(" or ")}?`;
-  return known.length > 10 ? "" : `, only ${known.join(", ")}`;
+  return known.length > 10 ? "" : `: expected one of ${known.join(", ")}`;
 }

@@ -79,7 +79,7 @@ test("who brings no token, or a wrong one, reads what is missing", () => {
       "WWW-Authenticate":
         'Bearer realm="mesos-agent-readwrite", error="invalid_token", error_description="The token has expired"',
     },
-    body: "The token has expired: this agent takes those that it gave its executors\n",
+    body: "The token has expired: this agent only accepts tokens that it issued to its executors\n",
   });
 });
 
@@ -100,7 +100,7 @@ test("a token of somebody opens what his password does, also in its place, and n
     principalOf: (token: string) => taken(token, "ann", anns),
     tokens: {
       realms: new Set<Realm>(["executor", "readwrite"]),
-      read: (token: string) => (token === ofExecutor ? ok(executor) : err("names no executor")),
+      read: (token: string) => (token === ofExecutor ? ok(executor) : err("does not identify an executor")),
     },
   };
   const ann = { kind: "admitted", principal: "ann", by: "token" };
@@ -110,7 +110,7 @@ test("a token of somebody opens what his password does, also in its place, and n
     ["readwrite", `Bearer ${anns}`, ann],
     ["readonly", basic(`ann:${anns}`), ann],
     ["readonly", basic(`:${anns}`), ann],
-    ["readonly", basic(`bob:${anns}`), { named: "bob", ...has("is that of another principal") }],
+    ["readonly", basic(`bob:${anns}`), { named: "bob", ...has("belongs to a different principal") }],
     ["readonly", basic(`ann:${expired}`), { named: "ann", ...has("has expired") }],
     ["readonly", basic("ann:pa:ss"), { ...ann, by: "password" }],
     ["readonly", basic("ann:eyJ"), { kind: "refused", named: "ann" }],
@@ -118,7 +118,7 @@ test("a token of somebody opens what his password does, also in its place, and n
     ["readonly", `Bearer ${ofExecutor}`, has("has expired")],
     ["readwrite", `Bearer ${ofExecutor}`, { kind: "admitted", executor }],
     ["executor", `Bearer ${ofExecutor}`, { kind: "admitted", executor }],
-    ["executor", `Bearer ${anns}`, has("names no executor")],
+    ["executor", `Bearer ${anns}`, has("does not identify an executor")],
     ["executor", basic(`ann:${anns}`), nobody],
   ] as const)
     expect([realm, authorization, admit(all, realm, authorization)]).toEqual([realm, authorization, expected]);
@@ -127,7 +127,7 @@ test("a token of somebody opens what his password does, also in its place, and n
 test("who brings a bad token reads why, and a browser asks again", () => {
   const refusal = refusalsOf("master", true);
   expect(refusal("readonly").body).toMatch(
-    /^This master wants a principal and its secret, .*, or a token, as `Authorization: Bearer TOKEN`\n$/,
+    /^This master requires authentication: send a principal and secret, .*, or a token, as in `Authorization: Bearer TOKEN`\n$/,
   );
   const refused = { kind: "refused", problem: "has expired" } as const;
   expect(refusal("readonly", refused)).toMatchObject({

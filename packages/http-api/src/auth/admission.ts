@@ -79,7 +79,7 @@ function admitExecutor(found: Result<ExecutorIdentity>): Admission {
 
 /** @param named whose the token is said to be; empty: nobody's in particular */
 function admitPrincipal(found: Result<string>, named?: string): Admission {
-  const problem = !found.ok ? found.error : named && named !== found.value ? "is that of another principal" : undefined;
+  const problem = !found.ok ? found.error : named && named !== found.value ? "belongs to a different principal" : undefined;
   if (found.ok && problem === undefined) return { kind: "admitted", principal: found.value, by: "token" };
   return { kind: "refused", ...(named !== undefined && { named }), ...(problem !== undefined && { problem }) };
 }
@@ -105,7 +105,7 @@ const nobodys = encodeUtf8("the secret of nobody");
 
 /** How master and agent refuse, with the original's names of their realms. @param takesTokens of people */
 export function refusalsOf(program: "master" | "agent", takesTokens = false): Locks["refusal"] {
-  const sentence = `This ${program} wants a principal and its secret, as \`curl -u PRINCIPAL:SECRET\` sends them${takesTokens ? orToken : ""}\n`;
+  const sentence = `This ${program} requires authentication: send a principal and secret, as in \`curl -u PRINCIPAL:SECRET\`${takesTokens ? orToken : ""}\n`;
   return (realm, refused) => {
     const name = `mesos-${program}-${realm}`;
     const isForExecutors = forExecutors.has(realm) || (!takesTokens && refused?.problem !== undefined);
@@ -114,14 +114,14 @@ export function refusalsOf(program: "master" | "agent", takesTokens = false): Lo
 }
 
 /** What else may be said where people's tokens are taken. */
-export const orToken = ", or a token, as `Authorization: Bearer TOKEN`";
+export const orToken = ", or a token, as in `Authorization: Bearer TOKEN`";
 
 /** The original's header, which the clients of executors may look at. */
 function executorChallenge(realm: string, problem: string | undefined): HttpReply {
   const sentence =
     problem === undefined
-      ? "This agent wants the token that its executors have in MESOS_EXECUTOR_AUTHENTICATION_TOKEN, as `Authorization: Bearer TOKEN`"
-      : `The token ${problem}: this agent takes those that it gave its executors`;
+      ? "This agent requires executor authentication: send the token from MESOS_EXECUTOR_AUTHENTICATION_TOKEN as `Authorization: Bearer TOKEN`"
+      : `The token ${problem}: this agent only accepts tokens that it issued to its executors`;
   return tokenChallenge(realm, sentence, problem);
 }
 

@@ -19,18 +19,21 @@ test.each([
 });
 
 test.each([
-  ["", "there is no credential in it"],
-  ['{"credentials":[]}', "there is no credential in it"],
-  ["ann", "line 1 has 1 words, where a principal and its secret are expected"],
-  ["ann s3cret\nbob my s3cret", "line 2 has 3 words, where a principal and its secret are expected"],
-  ['[{"principal":"ann","secret":"a"},{"principal":"ann","secret":"b"}]', 'the principal "ann" is there twice'],
-  ['{"credentials":[{"principal":"ann"}]}', 'the credential of "ann" has no text "secret"'],
-  ['{"credentials":[{"principal":"ann","secret":12345}]}', 'the credential of "ann" has no text "secret"'],
-  ['{"credentials":[{"secret":"s3cret"}]}', 'credential 1 has no text "principal"'],
-  ['{"credentials":["ann"]}', 'credential 1 has no text "principal"'],
-  ['{"principal":"ann" "secret":"s3cret"}', "line 1, column 20: a comma is missing before this"],
-  ['{"principal":"ann","secret":s3cret}', "line 1, column 29: a text stands in double quotes, a number is written like 0.5"],
-  ['{"principal":"ann",s3cret:1}', "line 1, column 20: a name in double quotes is expected"],
+  ["", "no credentials found"],
+  ['{"credentials":[]}', "no credentials found"],
+  ["ann", "line 1 has 1 words: expected a principal and a secret"],
+  ["ann s3cret\nbob my s3cret", "line 2 has 3 words: expected a principal and a secret"],
+  ['[{"principal":"ann","secret":"a"},{"principal":"ann","secret":"b"}]', 'duplicate principal "ann"'],
+  ['{"credentials":[{"principal":"ann"}]}', 'the credential of "ann" has no string field "secret"'],
+  ['{"credentials":[{"principal":"ann","secret":12345}]}', 'the credential of "ann" has no string field "secret"'],
+  ['{"credentials":[{"secret":"s3cret"}]}', 'credential 1 has no string field "principal"'],
+  ['{"credentials":["ann"]}', 'credential 1 has no string field "principal"'],
+  ['{"principal":"ann" "secret":"s3cret"}', "line 1, column 20: missing comma"],
+  [
+    '{"principal":"ann","secret":s3cret}',
+    "line 1, column 29: invalid value: put strings in double quotes, and write numbers like 0.5",
+  ],
+  ['{"principal":"ann",s3cret:1}', "line 1, column 20: invalid key: keys must be in double quotes"],
 ])("refuses %j without a word of its secrets", (text, expected) => {
   expect(parseCredentials(text)).toEqual({ ok: false, error: expected });
 });
@@ -39,7 +42,7 @@ test("a file for one program has one credential", () => {
   expect(parseCredential("ann s3cret")).toEqual({ ok: true, value: { principal: "ann", secret: "s3cret" } });
   expect(parseCredential("ann s3cret\nbob other")).toEqual({
     ok: false,
-    error: "there are 2 credentials in it, where one is expected",
+    error: "expected one credential, found 2",
   });
 });
 

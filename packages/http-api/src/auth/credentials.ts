@@ -1,5 +1,5 @@
 /** Files with principals and their secrets, as the flags `--credentials`, `--credential` and `--http_credentials` name them. */
-import { err, ok, parseJsonText, type Result, withoutWords, splitLines } from "@mesolite/base";
+import { err, ok, parseJsonText, type Result, splitLines } from "@mesolite/base";
 
 export interface Credential {
   readonly principal: string;
@@ -16,11 +16,11 @@ export type Credentials = ReadonlyMap<string, string>;
 export function parseCredentials(text: string): Result<Credentials> {
   const entries = looksLikeJson(text) ? credentialsOfJson(text) : credentialsOfLines(text);
   if (!entries.ok) return entries;
-  if (entries.value.length === 0) return err("there is no credential in it");
+  if (entries.value.length === 0) return err("no credentials found");
   const secrets = new Map<string, string>();
   for (const { principal, secret } of entries.value) {
     // Which of the two counts would depend on who reads the file.
-    if (secrets.has(principal)) return err(`the principal "${principal}" is there twice`);
+    if (secrets.has(principal)) return err(`duplicate principal "${principal}"`);
     secrets.set(principal, secret);
   }
   return ok(secrets);
@@ -31,7 +31,7 @@ export function parseCredential(text: string): Result<Credential> {
   const all = parseCredentials(text);
   if (!all.ok) return all;
   const [[principal, secret] = ["", ""], ...others] = all.value;
-  if (others.length > 0) return err(`there are ${all.value.size} credentials in it, where one is expected`);
+  if (others.length > 0) return err(`expected one credential, found ${all.value.size}`);
   return ok({ principal, secret });
 }
 
@@ -40,14 +40,14 @@ function looksLikeJson(text: string): boolean {
 }
 
 function credentialsOfJson(text: string): Result<readonly Credential[]> {
-  const parsed = parseJsonText(text);
-  if (!parsed.ok) return err(withoutWords(parsed.error));
+  const parsed = parseJsonText(text, { isSecret: true });
+  if (!parsed.ok) return err(parsed.error);
   const listed = memberOf(parsed.value, "credentials") ?? parsed.value;
   const found: Credential[] = [];
   for (const [index, one] of (Array.isArray(listed) ? listed : [listed]).entries()) {
     const [principal, secret] = [memberOf(one, "principal"), memberOf(one, "secret")];
-    if (typeof principal !== "string" || principal === "") return err(`credential ${index + 1} has no text "principal"`);
-    if (typeof secret !== "string") return err(`the credential of "${principal}" has no text "secret"`);
+    if (typeof principal !== "string" || principal === "") return err(`credential ${index + 1} has no string field "principal"`);
+    if (typeof secret !== "string") return err(`the credential of "${principal}" has no string field "secret"`);
     found.push({ principal, secret });
   }
   return ok(found);
@@ -64,7 +64,7 @@ function credentialsOfLines(text: string): Result<readonly Credential[]> {
     if (words.length === 0) continue;
     const [principal, secret, ...rest] = words;
     if (principal === undefined || secret === undefined || rest.length > 0)
-      return err(`line ${index + 1} has ${words.length} words, where a principal and its secret are expected`);
+      return err(`line ${index + 1} has ${words.length} words: expected a principal and a secret`);
     found.push({ principal, secret });
   }
   return ok(found);

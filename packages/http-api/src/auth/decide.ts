@@ -88,7 +88,7 @@ export function refusalText(acls: Acls, question: AclQuestion): string | undefin
 
 /** What whoever is refused reads: the right that is missing. */
 export function refusalSentence({ principal, action, object }: AclQuestion): string {
-  const who = principal === undefined ? "Whoever is not authenticated" : `Principal '${principal}'`;
+  const who = principal === undefined ? "An unauthenticated client" : `Principal '${principal}'`;
   return `${who} is not authorized for ${object === undefined ? action : `${action} of '${object}'`}`;
 }
 

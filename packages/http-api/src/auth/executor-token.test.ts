@@ -23,7 +23,7 @@ test("the example of the standard is signed rightly", () => {
   const token =
     "eyJ0eXAiOiJKV1QiLA0KICJhbGciOiJIUzI1NiJ9.eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVlfQ.dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
   const ofExample = (text: string) => new Uint8Array(createHmac("sha256", key).update(text).digest());
-  expect(readExecutorToken(token, ofExample, 1_300_000_000)).toEqual({ ok: false, error: "names no executor" });
+  expect(readExecutorToken(token, ofExample, 1_300_000_000)).toEqual({ ok: false, error: "does not identify an executor" });
   expect(readExecutorToken(token, ofExample, 1_400_000_000)).toEqual({ ok: false, error: "has expired" });
 });
 
@@ -38,7 +38,7 @@ test("every executor is known by its token, which no other key makes", () => {
       expect(read(token)).toEqual({ ok: true, value: someone });
       expect(readExecutorToken(token, signWith("another key"), nowSec)).toEqual({
         ok: false,
-        error: "is not signed with this key",
+        error: "has an invalid signature",
       });
     }),
   );
@@ -70,17 +70,17 @@ test.each([
   [`${part({ alg: "None" })}.${part(claims)}.`, "is not signed"],
   [signed(claims, { alg: "HS512" }), "is not signed with HS256"],
   [signed(claims, { alg: "hs256" }), "is not signed with HS256"],
-  [signed(claims, { typ: "JWT" }), "is no JSON web token"],
-  [signed(claims, ["HS256"]), "is no JSON web token"],
-  [`${signed(claims)}.x`, "is no JSON web token"],
-  ["ann:s3cret", "is no JSON web token"],
+  [signed(claims, { typ: "JWT" }), "is not a valid JSON Web Token"],
+  [signed(claims, ["HS256"]), "is not a valid JSON Web Token"],
+  [`${signed(claims)}.x`, "is not a valid JSON Web Token"],
+  ["ann:s3cret", "is not a valid JSON Web Token"],
   [signed("text"), "has no claims"],
-  [signed({ fid: "f-1", eid: "e" }), "names no executor"],
-  [signed({ ...claims, cid: 1 }), "names no executor"],
+  [signed({ fid: "f-1", eid: "e" }), "does not identify an executor"],
+  [signed({ ...claims, cid: 1 }), "does not identify an executor"],
   [signed({ ...claims, exp: nowSec - 61 }), "has expired"],
-  [signed({ ...claims, exp: `${nowSec + 9}` }), "has a time that is no number"],
+  [signed({ ...claims, exp: `${nowSec + 9}` }), "has a time claim that is not a number"],
   [signed({ ...claims, nbf: nowSec + 61 }), "is not valid yet"],
-  [signed({ ...claims, nbf: null }), "has a time that is no number"],
+  [signed({ ...claims, nbf: null }), "has a time claim that is not a number"],
   [signed({ ...claims, more: "x".repeat(9_000) }), "is too long"],
 ])("%.60s %s", (token, error) => {
   expect(read(token)).toEqual({ ok: false, error });

@@ -26,13 +26,13 @@ export function readExecutorToken(token: string, sign: Sign, nowSec: number): Re
   const { algorithm, signed, signature, claims } = parsed.value;
   if (algorithm !== "HS256") return err("is not signed with HS256");
   // As texts, for several of them stand for the same bytes.
-  if (!areSame(encodeUtf8(signature), encodeUtf8(base64Url(sign(signed))))) return err("is not signed with this key");
+  if (!areSame(encodeUtf8(signature), encodeUtf8(base64Url(sign(signed))))) return err("has an invalid signature");
   if (!claims) return err("has no claims");
   const problem = timeProblem(claims, nowSec);
   if (problem !== undefined) return err(problem);
   const { fid: frameworkId, eid: executorId, cid: containerId } = claims;
   if (typeof frameworkId !== "string" || typeof executorId !== "string" || typeof containerId !== "string")
-    return err("names no executor");
+    return err("does not identify an executor");
   return ok({ frameworkId, executorId, containerId });
 }
 

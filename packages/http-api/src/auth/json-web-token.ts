@@ -28,9 +28,9 @@ export function parseToken(token: string): Result<UncheckedToken> {
   const [head = "", body = "", signature = "", ...rest] = token.split(".");
   const header = jsonOf(head);
   const algorithm = header?.["alg"];
-  if (rest.length > 0 || typeof algorithm !== "string") return err("is no JSON web token");
+  if (rest.length > 0 || typeof algorithm !== "string") return err("is not a valid JSON Web Token");
   if (algorithm.toLowerCase() === "none") return err("is not signed");
-  if (header?.["crit"] !== undefined) return err("asks for an extension that is not here (crit)"); // RFC 7515, 4.1.11.
+  if (header?.["crit"] !== undefined) return err("requires an unsupported extension (crit)"); // RFC 7515, 4.1.11.
   const keyId = header?.["kid"];
   return ok({
     algorithm,
@@ -43,7 +43,7 @@ export function parseToken(token: string): Result<UncheckedToken> {
 
 /** What is wrong with the times of a token, in the words of `parseToken`; undefined: it is valid now. */
 export function timeProblem({ exp: end, nbf: begin }: Claims, nowSec: number): string | undefined {
-  if (!isTimeOrAbsent(end) || !isTimeOrAbsent(begin)) return "has a time that is no number";
+  if (!isTimeOrAbsent(end) || !isTimeOrAbsent(begin)) return "has a time claim that is not a number";
   if (end !== undefined && nowSec >= end + toleranceSec) return "has expired";
   if (begin !== undefined && nowSec < begin - toleranceSec) return "is not valid yet";
   return undefined;

@@ -34,9 +34,9 @@ test("every principal is known by its token until it ends", () => {
 
 test("executors and people are never taken for each other, though one key signs for both", () => {
   const executor = executorToken({ frameworkId: "f", executorId: "e", containerId: "c" }, sign);
-  expect(read(executor)).toEqual({ ok: false, error: "is that of an executor" });
+  expect(read(executor)).toEqual({ ok: false, error: "is an executor token" });
   const person = operatorToken({ principal: "ann", audience: "mesolite", endSec: nowSec + 60 }, signer);
-  expect(readExecutorToken(person, sign, nowSec)).toEqual({ ok: false, error: "names no executor" });
+  expect(readExecutorToken(person, sign, nowSec)).toEqual({ ok: false, error: "does not identify an executor" });
   const claims = fc.dictionary(
     fc.constantFrom("fid", "eid", "cid", "sub", "aud", "exp"),
     fc.constantFrom("x", "mesolite", nowSec + 9),
@@ -70,18 +70,18 @@ test.each([
   [signed({ ...ann, nbf: nowSec + 59 }), undefined],
   [`${part({ alg: "none" })}.${part(ann)}.`, "is not signed"],
   [signed(ann, { alg: "RS256" }), "is not signed with HS256"],
-  [signed(ann, { alg: "HS256", crit: ["exp"] }), "asks for an extension that is not here (crit)"],
-  [`${signed(ann)}x`, "is not signed with a key that is known here"],
+  [signed(ann, { alg: "HS256", crit: ["exp"] }), "requires an unsupported extension (crit)"],
+  [`${signed(ann)}x`, "is not signed with a trusted key"],
   [signed("ann"), "has no claims"],
   [signed({ ...ann, exp: nowSec - 61 }), "has expired"],
-  [signed({ ...ann, exp: undefined }), "has no end (exp)"],
-  [signed({ ...ann, exp: "tomorrow" }), "has a time that is no number"],
+  [signed({ ...ann, exp: undefined }), "has no expiration time (exp)"],
+  [signed({ ...ann, exp: "tomorrow" }), "has a time claim that is not a number"],
   [signed({ ...ann, nbf: nowSec + 61 }), "is not valid yet"],
-  [signed({ ...ann, aud: "grafana" }), "is meant for others (aud)"],
-  [signed({ ...ann, aud: undefined }), "is meant for others (aud)"],
-  [signed({ ...ann, sub: "" }), "names no principal (sub)"],
-  [signed({ ...ann, sub: 7 }), "names no principal (sub)"],
-  ["ann:s3cret", "is no JSON web token"],
+  [signed({ ...ann, aud: "grafana" }), "is for a different audience (aud)"],
+  [signed({ ...ann, aud: undefined }), "is for a different audience (aud)"],
+  [signed({ ...ann, sub: "" }), "has no subject (sub)"],
+  [signed({ ...ann, sub: 7 }), "has no subject (sub)"],
+  ["ann:s3cret", "is not a valid JSON Web Token"],
 ])("%.60s %s", (token, error) => {
   expect(read(token)).toEqual(error === undefined ? { ok: true, value: "ann" } : { ok: false, error });
 });

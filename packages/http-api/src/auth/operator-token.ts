@@ -33,20 +33,20 @@ export function readOperatorToken(token: string, signers: KnownSigners, audience
   if (!parsed.ok) return parsed;
   const { algorithm, claims } = parsed.value;
   if (!signers.algorithms.includes(algorithm)) return err(`is not signed with ${signers.algorithms.join(" or ")}`);
-  if (!signers.haveSigned(parsed.value)) return err("is not signed with a key that is known here");
+  if (!signers.haveSigned(parsed.value)) return err("is not signed with a trusted key");
   if (!claims) return err("has no claims");
   return principalIn(claims, audience, nowSec);
 }
 
 function principalIn(claims: Claims, audience: string, nowSec: number): Result<string> {
-  if (areOfExecutor(claims)) return err("is that of an executor");
-  if (claims["exp"] === undefined) return err("has no end (exp)");
+  if (areOfExecutor(claims)) return err("is an executor token");
+  if (claims["exp"] === undefined) return err("has no expiration time (exp)");
   const problem = timeProblem(claims, nowSec);
   if (problem !== undefined) return err(problem);
   const { aud: meantFor, sub: principal } = claims;
   const isForUs = Array.isArray(meantFor) ? meantFor.includes(audience) : meantFor === audience;
-  if (!isForUs) return err("is meant for others (aud)");
-  return typeof principal === "string" && principal !== "" ? ok(principal) : err("names no principal (sub)");
+  if (!isForUs) return err("is for a different audience (aud)");
+  return typeof principal === "string" && principal !== "" ? ok(principal) : err("has no subject (sub)");
 }
 
 /** Whom a token names, for who shows it: nobody has checked that. */

@@ -45,27 +45,30 @@ test("every action has the name and the member that Mesos's schema gives it", ()
 const expected = 'expected {"type":"ANY"}, {"type":"NONE"} or {"values":["…"]}';
 
 test.each([
-  ['{"run_tasks": []]', "line 1, column 17: ] closes what was opened by the other kind of bracket"],
+  ['{"run_tasks": []]', "line 1, column 17: ] does not match the opening bracket"],
   ["[]", 'expected an object, such as {"permissive":true,"run_tasks":[]}'],
-  ['{"permissive":"no"}', '"permissive" is neither true nor false'],
-  ['{"permisive":false}', 'there is no action "permisive": did you mean permissive?'],
-  ['{"run_task":[]}', 'there is no action "run_task": did you mean run_tasks?'],
-  ['{"toString":[]}', 'there is no action "toString"'],
-  ['{"run_tasks":[],\n"run_tasks":[]}', 'line 2, column 1: "run_tasks" is there a second time'],
-  ['{"run_tasks":{}}', '"run_tasks" is no list of rules'],
+  ['{"permissive":"no"}', '"permissive" must be true or false'],
+  ['{"permisive":false}', 'unknown action "permisive": did you mean permissive?'],
+  ['{"run_task":[]}', 'unknown action "run_task": did you mean run_tasks?'],
+  ['{"toString":[]}', 'unknown action "toString"'],
+  ['{"run_tasks":[],\n"run_tasks":[]}', 'line 2, column 1: duplicate key "run_tasks"'],
+  ['{"run_tasks":{}}', '"run_tasks" must be a list of rules'],
   ['{"run_tasks":["ann"]}', 'rule 1 of "run_tasks": expected an object with "principals" and "users"'],
   [
     '{"run_tasks":[{"principals":{"type":"ANY"},"user":{"type":"ANY"}}]}',
-    'rule 1 of "run_tasks": there is no member "user": did you mean users?',
+    'rule 1 of "run_tasks": unknown field "user": did you mean users?',
   ],
   ['{"run_tasks":[{"principals":{"type":"ANY"}}]}', `rule 1 of "run_tasks": "users" is missing: ${expected}`],
   ['{"run_tasks":[{"principals":"ANY"}]}', `rule 1 of "run_tasks": "principals": ${expected}`],
   ['{"run_tasks":[{"principals":{}}]}', `rule 1 of "run_tasks": "principals": ${expected}`],
   ['{"run_tasks":[{"principals":{"values":[1]}}]}', `rule 1 of "run_tasks": "principals": ${expected}`],
-  ['{"run_tasks":[{"principals":{"type":"any"}}]}', `rule 1 of "run_tasks": "principals": its type is "any": ${expected}`],
+  [
+    '{"run_tasks":[{"principals":{"type":"any"}}]}',
+    `rule 1 of "run_tasks": "principals" has the invalid type "any": ${expected}`,
+  ],
   [
     '{"run_tasks":[{"principals":{"value":["ann"]}}]}',
-    'rule 1 of "run_tasks": "principals": there is no member "value": did you mean values?',
+    'rule 1 of "run_tasks": "principals": unknown field "value": did you mean values?',
   ],
   [
     '{"run_tasks":[{"principals":{"type":"ANY","values":["ann"]}}]}',
@@ -77,15 +80,15 @@ test.each([
   ],
   [
     '{"get_endpoints":[{"principals":{"type":"ANY"},"paths":{"values":["/metrics"]}}]}',
-    'rule 1 of "get_endpoints": no rule can be about the path "/metrics": did you mean /metrics/snapshot?',
+    'rule 1 of "get_endpoints": rules do not support the path "/metrics": did you mean /metrics/snapshot?',
   ],
   [
     '{"view_apps":[{"principals":{"type":"ANY"},"apps":{"values":["/","/eng/%","/%","/eng/web.v2","/eng/*"]}}]}',
-    'rule 1 of "view_apps": no app or group has the id "/eng/*": expected one such as /eng/web, or /eng/% for all below /eng',
+    'rule 1 of "view_apps": "/eng/*" is not a valid app or group ID: expected an ID such as /eng/web, or /eng/% for everything under /eng',
   ],
   [
     '{"update_marathon":[{"principals":{"type":"ANY"},"parts":{"values":["metrics"]}}]}',
-    'rule 1 of "update_marathon": no rule can be about the part "metrics", only leader, events, config, artifacts',
+    'rule 1 of "update_marathon": rules do not support the resource "metrics": expected one of leader, events, config, artifacts',
   ],
 ])("refuses %s with a sentence", (text, sentence) => {
   const read = parseAcls(text);

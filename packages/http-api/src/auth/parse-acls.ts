@@ -14,11 +14,11 @@ export function parseAcls(text: string): Result<Acls> {
   const twice = repeatedName(text); // The parser keeps the last one only.
   if (twice !== undefined) return err(twice);
   const { permissive = true, app_policies, ...actions } = value;
-  if (typeof permissive !== "boolean") return err('"permissive" is neither true nor false');
+  if (typeof permissive !== "boolean") return err('"permissive" must be true or false');
   const rules: { [A in AclAction]?: readonly AclRule[] } = {};
   for (const [action, listed] of Object.entries(actions)) {
     if (!isAclAction(action))
-      return err(`there is no action "${action}"${orRather(action, [...aclActionNames, "permissive", "app_policies"])}`);
+      return err(`unknown action "${action}"${orRather(action, [...aclActionNames, "permissive", "app_policies"])}`);
     const read = rulesOf(action, listed);
     if (!read.ok) return read;
     rules[action] = read.value;
@@ -38,7 +38,7 @@ function entityJson(entity: AclEntity): unknown {
 }
 
 function rulesOf(action: AclAction, listed: unknown): Result<readonly AclRule[]> {
-  if (!Array.isArray(listed)) return err(`"${action}" is no list of rules`);
+  if (!Array.isArray(listed)) return err(`"${action}" must be a list of rules`);
   const rules: AclRule[] = [];
   for (const [index, value] of listed.entries()) {
     const rule = ruleOf(action, value);
@@ -70,11 +70,11 @@ export function aclObjectProblem(action: AclAction, object: string): string | un
   if (aclActions[action].kind === "app") return appProblem(object);
   if (action === "view_marathon" || action === "update_marathon") return partProblem(object, marathonParts[action]);
   if (action !== "get_endpoints" || aclPaths.includes(object)) return undefined;
-  return `no rule can be about the path "${object}"${orRather(object, aclPaths)}`;
+  return `rules do not support the path "${object}"${orRather(object, aclPaths)}`;
 }
 
 function partProblem(part: string, known: readonly string[]): string | undefined {
-  return known.includes(part) ? undefined : `no rule can be about the part "${part}"${orRather(part, known)}`;
+  return known.includes(part) ? undefined : `rules do not support the resource "${part}"${orRather(part, known)}`;
 }
 
 function entityOf(member: string, entity: unknown): Result<AclEntity> {
@@ -85,7 +85,7 @@ function entityOf(member: string, entity: unknown): Result<AclEntity> {
   if (unknownMember !== undefined) return err(`"${member}": ${unknownMember}`);
   const { type = "SOME", values } = entity;
   if (type === "SOME") return isTexts(values) ? ok(values) : err(`"${member}": ${expected}`);
-  if (type !== "ANY" && type !== "NONE") return err(`"${member}": its type is ${JSON.stringify(type)}: ${expected}`);
+  if (type !== "ANY" && type !== "NONE") return err(`"${member}" has the invalid type ${JSON.stringify(type)}: ${expected}`);
   // The original would pass over the values: whoever wrote them meant something else.
   if (values !== undefined && !(isTexts(values) && values.length === 0))
     return err(`"${member}" has both the type ${type} and values: ${expected}`);

@@ -57,5 +57,5 @@ function memberProblem(name: string, value: unknown): string | undefined {
   if (!check) return typeof value === "boolean" ? undefined : `"${name}" must be true or false`;
   if (!isTexts(value)) return `"${name}" must be a list of strings`;
   const invalid = value.find((entry) => check(entry) !== undefined);
-  return invalid === undefined ? undefined : `"${name}" has ${JSON.stringify(invalid)}: ${check(invalid)}`;
+  return invalid === undefined ? undefined : `"${name}" contains the invalid value ${JSON.stringify(invalid)}: ${check(invalid)}`;
 }

@@ -53,7 +53,7 @@ test("an address that fails rests and then gets the same event again; one that n
   await vi.waitFor(() => expect(failing.got).toEqual([0, 0, 1]), 10_000);
   expect(silent.got).toEqual([0]);
   expect(log.map((line) => line.replace(/^.*events: /, "")).toSorted()).toEqual([
-    expect.stringContaining("no whole answer within 1 s"),
+    expect.stringContaining("no complete response within 1 s"),
     expect.stringContaining("the server responded with 500"),
   ]);
 });

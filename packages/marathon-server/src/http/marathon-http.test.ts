@@ -82,5 +82,8 @@ test("a page of another site changes nothing, with or without --access_control_a
   const { port } = server.address() as { port: number };
   const headers = { Origin: "http://elsewhere", "Content-Type": "text/plain" };
   const answer = await fetch(`http://127.0.0.1:${port}/v2/apps`, { method: "POST", headers, body: "{}" });
-  expect([answer.status, await answer.text()]).toEqual([403, 'The Origin "http://elsewhere" may not change anything here\n']);
+  expect([answer.status, await answer.text()]).toEqual([
+    403,
+    'Requests from the Origin "http://elsewhere" are not allowed to make changes\n',
+  ]);
 });

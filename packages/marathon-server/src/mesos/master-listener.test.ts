@@ -7,8 +7,8 @@ test("an outage is told with --master, and over with the first word of a master"
   const fed: MarathonEvent[] = [];
   const outage = { tell: (problem: string) => void heard.push(problem), over: () => void heard.push("over") };
   const listener = masterListener("zk://mesos:s3cret@z/mesos", outage, (event) => fed.push(event));
-  listener.onDisconnected("nobody leads", false);
-  expect(heard).toEqual(["Not connected to a master (--master=zk://…@z/mesos): nobody leads"]);
+  listener.onDisconnected("no leader is elected", false);
+  expect(heard).toEqual(["Not connected to a master (--master=zk://…@z/mesos): no leader is elected"]);
   listener.onEvent({ type: "HEARTBEAT" });
   expect(heard.at(-1)).toBe("over");
   listener.onDisconnected("the connection broke", true);

@@ -64,7 +64,7 @@ export const deleteDeployment: Change = function* (now, [id = ""], request) {
     if (refusal) return refused(refusal);
     return {
       make: (turn) => {
-        cancelDeployment(turn, deployment, "cancelled by a request");
+        cancelDeployment(turn, deployment, { code: "cancelled", message: "cancelled by a request" });
         return { status: 202 };
       },
     };

@@ -30,7 +30,7 @@ export function promote(turn: Turn, deployment: Deployment, appIds: readonly str
   turn.state.deployments.set(plan.id, next);
   turn.persist(storeKeys.deployment(plan.id), plan);
   for (const id of ids) {
-    log(turn, "info", `The canaries of ${id} in deployment ${plan.id} are promoted`);
+    log(turn, "info", `Promoted the canaries of ${id} in deployment ${plan.id}`);
     notePause(turn, next, id, false);
     turn.touchedApps.add(id);
   }

@@ -1,5 +1,6 @@
 import { err, ok, type Result } from "@mesolite/base";
 import type { DeploymentPlan } from "../model/deployment.ts";
+import type { CancelReason } from "../outbox/deployment-events.ts";
 import type { Refusal } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { putApp, revertChange, type RootChange } from "../runspec/root.ts";
@@ -11,13 +12,15 @@ import { asVersion, lastPromoted, lastWorking, previousWorking } from "./rollbac
 import { cancelDeployment } from "./run-deployments.ts";
 import { type Edit, editAtOnce, nextVersion, type RootUpdate, type UpdateOptions, updateRoot } from "./update-root.ts";
 
+const rolledBack: CancelReason = { code: "rolledBack", message: "rolled back on request" };
+
 type Requester = UpdateOptions["by"];
 
 /** Rolls back all apps of a deployment at a client's request. Apps that it created are removed; their volumes are retained. */
 export function rollBackDeployment(now: Moment, plan: DeploymentPlan, by: Requester): Sliced<RootUpdate> {
   const target = (id: string, version: string): App | null =>
     (plan.isReturn ? undefined : lastWorking(now, plan, id, version)) ?? lastPromoted(plan, id);
-  return revert(now, plan, target, by, "taken back by a request");
+  return revert(now, plan, target, by, rolledBack);
 }
 
 /**
@@ -29,7 +32,10 @@ export function* endOverdue(now: Moment, deploymentId: string): Sliced<(turn: Tu
   const deployment = now.state.deployments.get(deploymentId);
   if (!deployment) return () => {};
   const { plan } = deployment;
-  const reason = `it was not done within ${deadlineSeconds(plan)} s`;
+  const reason: CancelReason = {
+    code: "deadlineExceeded",
+    message: `the deployment did not finish within ${deadlineSeconds(plan)} s`,
+  };
   const target = (id: string, version: string): App | undefined => {
     const { before, after } = plan.change.apps[id] ?? {};
     return before && !after ? before : lastWorking(now, plan, id, version);
@@ -50,7 +56,7 @@ function* revert(
   plan: DeploymentPlan,
   target: (appId: string, version: string) => App | null | undefined,
   by: Requester,
-  reason: string,
+  reason: CancelReason,
 ): Sliced<RootUpdate> {
   const edit: Edit = function* (draft) {
     const apps: Record<string, RootChange["apps"][string]> = {};
@@ -74,7 +80,7 @@ function* revert(
   };
 }
 
-function cancelIfActive(turn: Turn, deploymentId: string, reason: string): void {
+function cancelIfActive(turn: Turn, deploymentId: string, reason: CancelReason): void {
   const deployment = turn.state.deployments.get(deploymentId);
   if (deployment) cancelDeployment(turn, deployment, reason);
 }
@@ -107,7 +113,7 @@ export function rollBackApp(
       by,
       force: true,
       detaches: true,
-      returnsBecause: isUnproven ? undefined : "taken back by a request",
+      returnsBecause: isUnproven ? undefined : rolledBack,
     }),
   );
 }

@@ -1,7 +1,7 @@
 import { forgetTraces } from "../launch-queue/remove-from-queue.ts";
 import { affectedApps, atStep, isBusyWith, isPaused, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
 import { isNew } from "../model/instance.ts";
-import { publishFailed, publishStep, publishSucceeded } from "../outbox/deployment-events.ts";
+import { type CancelReason, publishFailed, publishStep, publishSucceeded } from "../outbox/deployment-events.ts";
 import { awaitReadiness, forgetReadiness } from "../probes/readiness-checks.ts";
 import { msOfTimestamp } from "../runspec/timestamp.ts";
 import { appsPerSlice } from "../slices.ts";
@@ -60,14 +60,18 @@ function awaitSurvivors(turn: Turn, plan: DeploymentPlan, sinceMs = Infinity): v
  * Takes a deployment off the list without finishing it. What it has changed so far stays.
  * @param successor the plan that takes its place: it waits for the same instances to be ready
  */
-export function cancelDeployment(turn: Turn, deployment: Deployment, reason: string, successor?: DeploymentPlan): void {
+export function cancelDeployment(turn: Turn, deployment: Deployment, reason: CancelReason, successor?: DeploymentPlan): void {
   remove(turn, deployment, successor);
-  log(turn, "warn", `Deployment ${deployment.plan.id} of ${namesOf(deployment.plan)} ends unfinished: ${reason}`);
+  log(
+    turn,
+    "warn",
+    `Deployment ${deployment.plan.id} of ${namesOf(deployment.plan)} stopped before completion: ${reason.message}`,
+  );
   publishFailed(turn, deployment.plan, reason);
 }
 
 /** Moves the apps of `successor` out of a deployment, which continues with its other apps. It is cancelled if it has no others. */
-export function detachApps(turn: Turn, deployment: Deployment, reason: string, successor: DeploymentPlan): void {
+export function detachApps(turn: Turn, deployment: Deployment, reason: CancelReason, successor: DeploymentPlan): void {
   const others = new Set(affectedApps(deployment.plan).filter((id) => !successor.change.apps[id]));
   if (others.size === 0) return cancelDeployment(turn, deployment, reason, successor);
   const rest = deploymentOfApps(deployment, others);
@@ -75,7 +79,7 @@ export function detachApps(turn: Turn, deployment: Deployment, reason: string, s
   deployments.delete(rest.plan.id);
   deployments.set(rest.plan.id, rest);
   turn.persist(storeKeys.deployment(rest.plan.id), rest.plan);
-  log(turn, "info", `Deployment ${rest.plan.id} continues without ${namesOf(successor)}: ${reason}`);
+  log(turn, "info", `Deployment ${rest.plan.id} continues without ${namesOf(successor)}: ${reason.message}`);
   reviseDeadline(turn, deployment, rest);
   for (const appId of rest.open.keys()) turn.touchedApps.add(appId);
   if (rest.open.size === 0) advance(turn, rest, []);
@@ -146,7 +150,7 @@ function finish(turn: Turn, deployment: Deployment): void {
   const { plan } = deployment;
   remove(turn, deployment);
   turn.state.counters["deployments.finished"]++;
-  logChange(turn, plan, "is finished");
+  logChange(turn, plan, "finished");
   publishSucceeded(turn, plan);
 }
 

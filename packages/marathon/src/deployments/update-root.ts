@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
 import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
-import { planText } from "../outbox/deployment-events.ts";
+import { type CancelReason, planText } from "../outbox/deployment-events.ts";
 import { invalid, type Refusal, wordsOf } from "../refusal.ts";
 import type { Requester } from "../rights/conceal.ts";
 import { forbiddenChange } from "../rights/forbidden-change.ts";
@@ -36,8 +36,8 @@ export interface UpdateOptions {
   readonly toKill?: DeploymentPlan["toKill"];
   /** The request is an explicit delete: the persistent volumes of the apps that it removes are destroyed instead of retained. */
   readonly deletesVolumes?: true;
-  /** It takes a deployment back, for this reason. */
-  readonly returnsBecause?: string | undefined;
+  /** Set when the change is a rollback. */
+  readonly returnsBecause?: CancelReason | undefined;
   /** A conflicting deployment is not cancelled. It continues without the apps of this update. */
   readonly detaches?: true;
   /** Divides the changed apps into sets that each get a deployment of their own. */
@@ -73,7 +73,7 @@ export function* updateRoot(now: Moment, edit: Edit, options: UpdateOptions): Sl
     if (!result.ok) {
       const { status, message } = wordsOf(result.error);
       // All subscribers receive this event, and the message may name an app that some of them may not view.
-      const reason = turn.state.config.acls ? `The change was refused with status ${status}` : message;
+      const reason = turn.state.config.acls ? `The change was rejected with status ${status}` : message;
       turn.publish("group_change_failed", { groupId: "/", version: nextVersion(turn), reason });
     }
     return result;
@@ -182,7 +182,7 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   if (refusal) return err(refusal);
   saveRoot(turn, after, plan.change, encoded);
   releaseRemovedApps(turn, plan.change, prepared.deletesVolumes);
-  const reason = options.returnsBecause ?? "cancelled by a forced change";
+  const reason: CancelReason = options.returnsBecause ?? { code: "superseded", message: "cancelled by a forced change" };
   for (const other of conflicting) (options.detaches ? detachApps : cancelDeployment)(turn, other, reason, plan);
   const fitsParts = parts.length > 0 && turn.state.deployments.size + parts.length <= turn.state.config.maxRunningDeployments;
   for (const part of fitsParts ? parts : [{ deployment, bytes: encoded.deployment }])

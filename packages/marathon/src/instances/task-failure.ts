@@ -9,7 +9,7 @@ import { log, type Turn } from "../turn.ts";
 export function recordTaskFailure(turn: Turn, instance: Instance, state: string, message: string, agentId?: string): void {
   const taskId = instance.task?.id ?? "";
   const host = instance.agent?.host;
-  log(turn, "warn", `Task ${taskId} on ${host ?? "?"}: ${state}, ${message || "no message"}`);
+  log(turn, "warn", `Task ${taskId} on ${host ?? "an unknown host"}: ${state}, ${message || "no message"}`);
   if (isRunSpecId(instance.appId) && !turn.state.jobs.runs.get(instance.appId)) return; // Nobody would ever forget it.
   const failure = {
     appId: instance.appId,

@@ -33,7 +33,13 @@ export function publishSucceeded(turn: Turn, plan: DeploymentPlan): void {
   turn.publishText("deployment_success", `"id":${JSON.stringify(plan.id)},"plan":${planText(plan)}`, affectedApps(plan));
 }
 
-export function publishFailed(turn: Turn, plan: DeploymentPlan, reason: string): void {
-  const text = `"id":${JSON.stringify(plan.id)},"plan":${planText(plan)},"reason":${JSON.stringify(reason)}`;
+/** Why a deployment stopped before completion. The `deployment_failed` event has both, as `reasonCode` and `reason`. */
+export interface CancelReason {
+  readonly code: "cancelled" | "deadlineExceeded" | "rolledBack" | "superseded";
+  readonly message: string;
+}
+
+export function publishFailed(turn: Turn, plan: DeploymentPlan, { code, message }: CancelReason): void {
+  const text = `"id":${JSON.stringify(plan.id)},"plan":${planText(plan)},"reason":${JSON.stringify(message)},"reasonCode":"${code}"`;
   turn.publishText("deployment_failed", text, affectedApps(plan));
 }

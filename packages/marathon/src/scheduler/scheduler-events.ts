@@ -115,7 +115,7 @@ function onError(turn: Turn, message: string): void {
     }
     turn.persist(storeKeys.frameworkId, undefined);
   }
-  turn.effects.push({ kind: "exit", code: isRemoved ? 110 : 106, message: `Mesos refused this framework: ${message}` });
+  turn.effects.push({ kind: "exit", code: isRemoved ? 110 : 106, message: `Mesos rejected this framework: ${message}` });
 }
 
 function declineInverse(turn: Turn, offers: readonly { readonly id: { readonly value: string } }[]): void {
@@ -134,7 +134,7 @@ export function onCallFailed(turn: Turn, { call, outcome, message }: SchedulerCa
   const isRefused = outcome === "refused";
   // An agent repeats what nobody has acknowledged, and thousands of them may have gone together.
   if (call.type === "ACKNOWLEDGE" && !isRefused) return;
-  log(turn, "warn", `${call.type ?? "call"} ${isRefused ? "was refused by" : "may not have reached"} the master: ${message}`);
+  log(turn, "warn", `${call.type ?? "call"} ${isRefused ? "was rejected by" : "may not have reached"} the master: ${message}`);
   const unconfirmed = unconfirmedOf(turn, call);
   if (!isRefused) {
     if (turn.state.isSubscribed) askAbout(turn, unconfirmed);

@@ -67,7 +67,7 @@ function updateUnknown(turn: Turn, taskId: string, instanceId: string | undefine
 
 function killStray(turn: Turn, taskId: string, condition: Condition): void {
   if (isTerminal(condition) || condition === "Unreachable" || condition === "Killing") return;
-  log(turn, "warn", `Killing task ${taskId}, which no instance has`);
+  log(turn, "warn", `Killing task ${taskId}, which does not belong to any instance`);
   requestKill(turn, taskId);
 }
 
@@ -207,7 +207,7 @@ function recordFailure(turn: Turn, before: Instance, instance: Instance, status:
   if (failures.has(condition))
     recordTaskFailure(turn, instance, taskStateOf[condition], status.message ?? "", status.agent_id?.value);
   else if (condition === "Killed" && status.healthy === false && !isAskedFor(turn.state.kills, before.id))
-    tellUnhealthyKill(turn, instance, failureCause(turn.state, before) ?? "its executor found it unhealthy");
+    tellUnhealthyKill(turn, instance, failureCause(turn.state, before) ?? "the executor reported the task unhealthy");
   else if (condition === "Killed" && status.message?.includes(beforeKillFailed))
     recordTaskFailure(turn, instance, "TASK_KILLED", status.message, status.agent_id?.value);
 }

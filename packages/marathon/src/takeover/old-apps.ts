@@ -54,7 +54,7 @@ export class OldApps {
 
   #readVersion(id: string, versionMs: number): App | string {
     const { bytes, isPod } = this.#versions.get(id)?.get(versionMs) ?? {};
-    if (!bytes?.length) return "the node of this version is missing";
+    if (!bytes?.length) return "the ZooKeeper node for this version is missing";
     try {
       if (!isPod) return readOldApp(bytes, this.#defaults);
       const beforeMs = this.#timesOf(id, true).findLast((ms) => ms < versionMs);

@@ -23,12 +23,12 @@ export function takeDeployments(
       const old = marathonStorage.Deployment.decode(data);
       const rootAt = (version = ""): Root | undefined => roots.get(msOfOldTime(version) ?? -1);
       const [original, target] = [rootAt(old.original_root_version), rootAt(old.target_root_version)];
-      if (!original || !target) throw new Error("the versions of groups that it leads from and to are no longer kept");
+      if (!original || !target) throw new Error("its original and target group versions are no longer stored");
       const plan = planDeployment(id, target, diffRoots(original, target), {});
       const beganMs = msOfOldTime(old.timestamp ?? "");
       return [beganMs === undefined ? plan : { ...plan, version: timestampOf(beganMs) }];
     } catch (error) {
-      const text = `it was under way and is not continued: ${messageOf(error)}. Restart its apps where old instances are left`;
+      const text = `the deployment was in progress and cannot be resumed: ${messageOf(error)}. Restart any of its apps that still have old instances`;
       remarks.push({ kind: "lost", about: `deployment ${id}`, text });
       return [];
     }

@@ -21,11 +21,11 @@ export function readHistory(nodes: readonly OldNode[], apps: OldApps, remarks: R
     try {
       return bytes.length > 0 ? [readOldRoot(bytes, sameGroup)] : [];
     } catch (error) {
-      remarks.push({ kind: "lost", about: `the groups' version ${name}`, text: messageOf(error) });
+      remarks.push({ kind: "lost", about: `root group version ${name}`, text: messageOf(error) });
       return [];
     }
   };
-  const [present] = node ? read(node.data, "of today") : [];
+  const [present] = node ? read(node.data, "(current)") : [];
   if (!node || !present) return undefined;
   const former = [...node.versions].flatMap(([name, bytes]) => read(bytes, name));
   const older = former.filter(({ versionMs }) => versionMs < present.versionMs).sort((a, b) => a.versionMs - b.versionMs);

@@ -38,7 +38,7 @@ export function takeInstances(nodes: readonly OldNode[], context: InstanceContex
     if (data.length === 0) continue;
     const read = readInstance(data, context);
     if (typeof read === "string") {
-      remarks.push({ kind: "ends", about: id, text: `this instance can't be read: ${read}` });
+      remarks.push({ kind: "ends", about: id, text: `cannot read this instance: ${read}` });
       continue;
     }
     const appId = appIdOfTask(read.id);
@@ -61,7 +61,7 @@ export function takeInstances(nodes: readonly OldNode[], context: InstanceContex
 
 function orphanRemark({ appId, volumes, agent }: RetainedVolumes): Remark {
   const paths = volumes.map(({ containerPath }) => `"${containerPath}"`).join(", ");
-  const text = `the app is not taken over, so its volume ${paths} on ${agent.host} is retained until you create the app again or delete the volume`;
+  const text = `the app is not migrated, so its volume ${paths} on ${agent.host} is retained until you create the app again or delete the volume`;
   return { kind: "orphans", about: appId, text };
 }
 
@@ -105,5 +105,5 @@ function configVersionOf(version: string, app: App, apps: OldApps): string {
 
 function strayRemark(appId: string, count: number): Remark {
   const tasks = count === 1 ? "1 task" : `${count} tasks`;
-  return { kind: "ends", about: appId, text: `${tasks}, of no app that is taken over` };
+  return { kind: "ends", about: appId, text: `${tasks} without a migrated app` };
 }

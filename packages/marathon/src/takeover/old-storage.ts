@@ -58,21 +58,23 @@ export interface OldVersion {
 /** Whose form it is, or why it can't be read. */
 export function readOldVersion(nodes: OldNodes): Result<OldVersion> {
   if (nodes.has("migration-in-progress"))
-    return err("a Marathon has begun to migrate this state and not finished: start that Marathon again first");
+    return err("the original Marathon has an unfinished storage migration: start that Marathon again and let it finish");
   const bytes = nodes.get("internal:storage:version");
-  if (bytes === undefined) return err("no original Marathon keeps its state there (there is no node internal:storage:version)");
+  if (bytes === undefined)
+    return err("no Marathon state was found at this path (the node internal:storage:version does not exist)");
   const read = decodeVersion(bytes);
-  if (!read) return err("the node internal:storage:version can't be read: was it written by something else?");
+  if (!read) return err("cannot read the node internal:storage:version; check whether another program wrote to it");
   const numbers = [read.major, read.minor, read.patch];
   const text = numbers.join(".");
   if (read.format !== "PERSISTENCE_STORE" || isBefore(numbers, oldest))
     return err(
-      `the state is of a Marathon before 1.4 (storage ${text}): start Marathon 1.4 there once, which brings it up to date`,
+      `the state was written by a Marathon older than 1.4 (storage version ${text}): run Marathon 1.4 once to upgrade it`,
     );
-  if (isBefore(newest, numbers)) return err(`the state is of a Marathon after 1.11 (storage ${text}), whose form is not known`);
+  if (isBefore(newest, numbers))
+    return err(`the state was written by a Marathon newer than 1.11 (storage version ${text}), whose format is not supported`);
   const release = read.major === 1 ? `1.${read.minor}` : releases.get(read.major);
   return release === undefined
-    ? err(`no known Marathon writes this form (storage ${text})`)
+    ? err(`unknown storage format (storage version ${text})`)
     : ok({ text, release, hasRoles: read.major >= 19 });
 }
 

@@ -12,7 +12,7 @@ export function remarkOnApps(present: OldRoot, apps: OldApps, remarks: Remark[])
   for (const reference of present.apps) {
     const app = apps.at(reference);
     if (typeof app === "string")
-      remarks.push({ kind: "lost", about: reference.id, text: `its definition can't be read: ${app}` });
+      remarks.push({ kind: "lost", about: reference.id, text: `cannot read the app definition: ${app}` });
     else remarks.push(...remarksOn(app));
   }
 }
@@ -28,7 +28,7 @@ function remarksOn(app: App): Remark[] {
   const secrets: Remark[] = names.map((name) => ({
     kind: "differs",
     about: app.id,
-    text: `its next tasks wait for the secret ${name}, until somebody sets it: mesolite secret set ${name}`,
+    text: `new tasks will not launch until the secret ${name} is set: mesolite secret set ${name}`,
   }));
   const rules = { enableFeatures: ["gpu_resources"], defaultRole: app.role };
   const violations = app.pod ? validatePod(app, app.pod, rules) : validateApp(app, rules);
@@ -55,5 +55,6 @@ const known: ReadonlySet<string> = new Set([
 /** Whoever has written more there should know that nobody has read it. */
 export function remarkOnCategories(nodes: readonly OldNode[], remarks: Remark[]): void {
   const others = new Set(nodes.filter(({ category }) => !known.has(category)).map(({ category }) => category));
-  for (const category of others) remarks.push({ kind: "lost", about: category, text: "nobody here knows what these nodes mean" });
+  for (const category of others)
+    remarks.push({ kind: "lost", about: category, text: "these ZooKeeper nodes are not recognized" });
 }

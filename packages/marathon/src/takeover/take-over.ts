@@ -51,7 +51,7 @@ export function takeOver(old: OldNodes, defaults: OldDefaults): Result<Takeover>
   const apps = new OldApps([...nodesOf("apps"), ...nodesOf("pods")], defaults);
   const history = readHistory(nodesOf("group"), apps, remarks);
   const root = history?.roots.get(history.present.versionMs);
-  if (!history || !root) return err("its root group can't be read, and without it none of its apps");
+  if (!history || !root) return err("cannot read the root group, so no apps can be migrated");
   remarkOnApps(history.present, apps, remarks);
   remarkOnCategories(nodes, remarks);
   const all = [...root.apps.values()].flatMap((app) => apps.versionsOf(app));
@@ -71,11 +71,11 @@ export function takeOver(old: OldNodes, defaults: OldDefaults): Result<Takeover>
 const startsAnew: Remark = {
   kind: "differs",
   about: "framework",
-  text: "there is no framework id, so no task can be running: all apps start anew",
+  text: "no framework ID is stored, so no tasks can be running: all apps will launch new tasks",
 };
 
 function hasRole(role: string): Remark {
-  const text = `their role is "${role}", as --mesos_role says: before Marathon 1.9 it is not stored`;
+  const text = `their role is set to "${role}" from --mesos_role, because Marathon did not store roles before version 1.9`;
   return { kind: "differs", about: "apps", text };
 }
 

@@ -55,7 +55,7 @@ function bundleOffers(turn: Turn, framework: FrameworkRecord, ids: readonly Offe
   const seen = new Set<string>();
   const offers: OfferRecord[] = [];
   for (const { value: id } of ids) {
-    if (seen.has(id)) return err(`Offer ${id} is listed twice`);
+    if (seen.has(id)) return err(`Offer ${id} is listed more than once`);
     seen.add(id);
     const offer = turn.state.offers.get(id);
     if (!isOutstanding(turn.state, offer)) return err(`Offer ${id} is no longer valid`);
@@ -65,7 +65,7 @@ function bundleOffers(turn: Turn, framework: FrameworkRecord, ids: readonly Offe
   const [first] = offers;
   if (!first) return err("No offers specified");
   const stranger = offers.find((offer) => offer.agentId !== first.agentId);
-  if (stranger) return err(`Offers ${first.id} and ${stranger.id} are of different agents`);
+  if (stranger) return err(`Offers ${first.id} and ${stranger.id} belong to different agents`);
   const other = offers.find((offer) => offer.role !== first.role);
   if (other) return err(`Offers ${first.id} and ${other.id} are allocated to different roles`);
   return ok({ offers, first });

@@ -47,7 +47,7 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
   if (problem !== undefined) return err(problem);
   const resources = normalize(toPostRefinement(given));
   const allocated = resources.find((resource) => resource.allocation_info !== undefined);
-  if (allocated) return err(`its resource '${formatResource(allocated)}' is already allocated to a role`);
+  if (allocated) return err(`the agent's resource '${formatResource(allocated)}' is already allocated to a role`);
   const unwelcome = rightsProblem(state.flags.acls, state.authenticated.get(from), registrationRights(resources));
   if (unwelcome !== undefined) return err(unwelcome);
   const checkpointed = normalize(toPostRefinement(claim.checkpointed_resources ?? []));
@@ -75,10 +75,10 @@ function registrationRights(resources: readonly Resource[]): readonly Right[] {
 /** Whether an agent is near or far can only be told from a master that has a domain too. */
 function domainProblem({ masterInfo, flags }: MasterState, { domain }: AgentInfo): string | undefined {
   if (domain !== undefined && masterInfo.domain === undefined) {
-    return "it has a fault domain and this master has none: start the master with --domain, or the agent without";
+    return "the agent has a fault domain, but the master has none: start the master with --domain, or the agent without it";
   }
   return domain === undefined && flags.requireAgentDomain
-    ? "it has no fault domain, and --require_agent_domain is set"
+    ? "the agent has no fault domain, but --require_agent_domain is set"
     : undefined;
 }
 
@@ -88,12 +88,12 @@ const minimum: readonly [number, number, number] = [1, 0, 0];
 /** What is wrong with an agent's version text, or undefined when it may join. */
 export function versionProblem(version: string | undefined): string | undefined {
   const match = /^(\d+)\.(\d+)\.(\d+)(?:[-+].*)?$/.exec(version ?? "");
-  if (!match) return `its version '${version ?? ""}' is not of the form 1.2.3`;
+  if (!match) return `the agent's version '${version ?? ""}' is not of the form 1.2.3`;
   const parts = [Number(match[1]), Number(match[2]), Number(match[3])];
   for (let i = 0; i < 3; i++) {
     const difference = (parts[i] as number) - (minimum[i] as number);
     if (difference > 0) return undefined;
-    if (difference < 0) return `its version ${version} is older than ${minimum.join(".")}, the oldest that is supported`;
+    if (difference < 0) return `the agent's version ${version} is older than the minimum supported version ${minimum.join(".")}`;
   }
   return undefined;
 }
@@ -108,7 +108,10 @@ const maxPieces = 50_000;
 
 /** Why an agent has too much of its resources to join; undefined when it has not. The text never repeats them. */
 export function excessProblem(resources: readonly Resource[]): string | undefined {
-  if (resources.length > maxResources) return `it has ${resources.length} resources, more than ${maxResources}`;
+  if (resources.length > maxResources)
+    return `the agent has ${resources.length} resources, more than the limit of ${maxResources}`;
   const pieces = resources.reduce((sum, { ranges, set }) => sum + (ranges?.range?.length ?? 0) + (set?.item?.length ?? 0), 0);
-  return pieces > maxPieces ? `its resources have ${pieces} ranges and items of sets, more than ${maxPieces}` : undefined;
+  return pieces > maxPieces
+    ? `the agent's resources have ${pieces} ranges and set items, more than the limit of ${maxPieces}`
+    : undefined;
 }

@@ -23,7 +23,7 @@ export function endDrains(turn: Turn): void {
     perhapsDrained.delete(id);
     const drain = agents.get(id)?.drain;
     if (drain?.state !== "DRAINING" || tasksByAgent.has(id) || operations.has(id)) continue;
-    log(turn, "info", `Agent ${id} is drained${drain.config.mark_gone ? ", and gone, as it was asked" : ""}`);
+    log(turn, "info", `Agent ${id} is drained${drain.config.mark_gone ? " and will be marked gone as requested" : ""}`);
     if (drain.config.mark_gone) markGone(turn, id);
     else giveOrders(turn, id, { deactivated: true, drain: { ...drain, state: "DRAINED" } });
   }

@@ -13,7 +13,7 @@ import { removeAgent, tellAgentLost } from "./remove.ts";
 const loss: AgentLoss = {
   state: "TASK_GONE_BY_OPERATOR",
   reason: "REASON_AGENT_REMOVED_BY_OPERATOR",
-  because: "an operator marked it gone",
+  because: "an operator marked the agent as gone",
 };
 
 /** An operator vouches that an agent and its tasks are gone for good. Should it come back, it is told to shut down. */

@@ -20,7 +20,8 @@ export function pingDue(turn: Turn, agentId: string, number: number): void {
   if (observer.waiting) {
     observer.missed++;
     const isLost = observer.missed >= turn.state.flags.maxAgentPingTimeouts;
-    if (isLost) declareUnreachable(turn, agentId, { kind: "silent", because: `it did not answer ${observer.missed} pings` });
+    if (isLost)
+      declareUnreachable(turn, agentId, { kind: "silent", because: `the agent did not respond to ${observer.missed} pings` });
     else log(turn, "warn", `Agent ${agentId} missed ${observer.missed} of ${turn.state.flags.maxAgentPingTimeouts} pings`);
   }
   ping(turn, agentId, number); // Also one that waits to be declared unreachable: its answer would prevent that.

@@ -18,16 +18,16 @@ export function recoveredAgentsTimedOut(turn: Turn): void {
   const limit = state.flags.recoveryAgentRemovalLimit;
   if (missing > limit * state.recoveredAgentCount) {
     const message =
-      `${missing} of ${state.recoveredAgentCount} agents of the registry did not register again in time, more than ` +
+      `${missing} of ${state.recoveredAgentCount} agents in the registry did not reregister in time, more than ` +
       `--recovery_agent_removal_limit=${limit * 100}% allows; check that agents can reach this master, or raise the limit`;
     turn.effects.push({ kind: "exit", message });
     return;
   }
   const isAtOnce = state.flags.agentRemovalIntervalMs === undefined;
-  const next = isAtOnce ? "now" : "one after the other (--agent_removal_rate_limit)";
-  log(turn, "warn", `${missing} agents of the registry did not register again in time: they are unreachable ${next}`);
+  const next = isAtOnce ? "now" : "one at a time (--agent_removal_rate_limit)";
+  log(turn, "warn", `${missing} agents in the registry did not reregister in time; marking them unreachable ${next}`);
   if (isAtOnce) return markNextUnreachable(turn);
-  const because = "it did not register again in time after a master was elected";
+  const because = "the agent did not reregister in time after a master failover";
   for (const id of state.recoveredAgents.keys()) declareUnreachable(turn, id, { kind: "away", because });
 }
 

@@ -22,7 +22,7 @@ export function cancelRemoval(turn: Turn, agentId: string, kind?: Removal["kind"
   if (!removal || (kind !== undefined && removal.kind !== kind)) return;
   removals.delete(agentId);
   count(turn, "slave_unreachable_canceled");
-  log(turn, "info", `Agent ${agentId} is back before it was declared unreachable`);
+  log(turn, "info", `Agent ${agentId} reconnected before it was marked unreachable`);
 }
 
 /** The next agent's turn has come. */

@@ -79,10 +79,11 @@ export function unregisterAgent(turn: Turn, from: string, message: internal.Unre
   const id = message.agent_id.value;
   const agent = turn.state.agents.get(id);
   if (!agent) return;
-  if (agent.pid !== from) return log(turn, "warn", `${from} asked to unregister agent ${id}, which is at ${agent.pid}: ignored`);
+  if (agent.pid !== from)
+    return log(turn, "warn", `Ignoring a request from ${from} to unregister agent ${id}, which is registered at ${agent.pid}`);
   persist(turn, erase(keys.agent(id)));
   count(turn, "slave_removals/reason_unregistered");
-  removeAgent(turn, agent, { state: "TASK_GONE", reason: "REASON_AGENT_REMOVED", because: "it unregistered" });
+  removeAgent(turn, agent, { state: "TASK_GONE", reason: "REASON_AGENT_REMOVED", because: "the agent unregistered" });
 }
 
 /** By what became of the agent's tasks. One that comes back tells its operations again. */

@@ -27,8 +27,15 @@ export function syncAgent(turn: Turn, agentId: string, attributesChanged = false
 export function takeWhitelist(turn: Turn, hosts: readonly string[] | undefined): void {
   const { state } = turn;
   state.whitelist = hosts && new Set(hosts);
-  if (hosts?.length === 0) log(turn, "warn", "The file of --whitelist names no host: nothing is offered");
-  else log(turn, "info", hosts ? `Hosts whose agents are offered, by --whitelist: ${hosts.length}` : "All agents are offered");
+  if (hosts?.length === 0) log(turn, "warn", "The --whitelist file lists no hosts, so no resources will be offered");
+  else
+    log(
+      turn,
+      "info",
+      hosts
+        ? `Offering resources only from the hosts in the --whitelist file (${hosts.length} listed)`
+        : "No agent whitelist is in effect: offering resources from all agents",
+    );
   for (const id of state.agents.keys()) syncOfferBan(turn, id);
   const isBanned = (agentId: string): boolean => {
     const agent = state.agents.get(agentId);

@@ -20,7 +20,7 @@ export function takeDownNext(turn: Turn, { agentIds }: JobOf<"takeDown">): void 
     removeAgent(turn, agent, {
       state: "TASK_LOST", // To every framework, as the original says it: the agent may not have ended them yet.
       reason: "REASON_AGENT_REMOVED",
-      because: "its machine is down for maintenance",
+      because: "the agent's machine is down for maintenance",
     });
   }
   if (agentIds.length > most) goOnLater(turn, { kind: "takeDown", agentIds: agentIds.slice(most) });

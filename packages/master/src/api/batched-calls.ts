@@ -26,18 +26,20 @@ export function severalCalls(request: ApiRequest): Result<readonly SchedulerCall
       const call = callOf(record, request);
       if (!call.ok) return call;
       calls.push(call.value);
-      if (calls.length > mostCalls) return err(badRequest(`A request can have ${mostCalls} calls at most`));
+      if (calls.length > mostCalls) return err(badRequest(`A request can contain at most ${mostCalls} calls`));
     }
     if (error) return err(badRequest(error.message));
   }
-  return calls.length > 0 && decoder.atBoundary ? ok(calls) : err(badRequest("The records of the body have no end"));
+  return calls.length > 0 && decoder.atBoundary
+    ? ok(calls)
+    : err(badRequest("The last record in the request body is incomplete"));
 }
 
 function callOf(record: Uint8Array, request: ApiRequest): Result<SchedulerCalled, HttpReply> {
   const decoded = decodeMessage(header(request, "message-content-type"), record, scheduler.Call);
   if (!decoded.ok) return decoded;
   const call = decoded.value;
-  const problem = call.type === "ACKNOWLEDGE" ? schedulerCallProblem(call) : "Only ACKNOWLEDGE can come as one of several";
+  const problem = call.type === "ACKNOWLEDGE" ? schedulerCallProblem(call) : "Only ACKNOWLEDGE calls can be batched";
   if (problem !== undefined) return err(badRequest(`Failed to validate scheduler::Call: ${problem}`));
   const { requestId, principal } = request;
   return ok({ kind: "schedulerCall", requestId, streamId: header(request, "mesos-stream-id"), call, principal });

@@ -47,39 +47,47 @@ function resources(field: "resources" | "volumes", call: keyof typeof v0.resourc
 
 /** Endpoints of the master process: each also below `/master`. */
 const masterRows: Rows = {
-  "/state": read("Everything that the master knows: agents, frameworks, tasks and its flags.", stateParts, leading),
-  "/state-summary": read("Agents and frameworks with how many tasks are in which state.", stateSummaryParts, leading),
+  "/state": read("Returns the master's full state: agents, frameworks, tasks and flags.", stateParts, leading),
+  "/state-summary": read("Summarizes agents and frameworks, with task counts by state.", stateSummaryParts, leading),
   // Not of the original: what the web pages show.
   "/cluster": route(
-    "The cluster in short lines of JSON; with ?follow=true also every change from then on.",
+    "Returns the cluster state as newline-delimited JSON; ?follow=true also streams later changes.",
     { GET: clusterView },
     leading,
   ),
   "/slaves": read(
-    "The agents, or with ?slave_id= one of them; ?view=reservations returns only their reservations.",
+    "Lists agents; ?slave_id= selects one, and ?view=reservations returns only reservations.",
     slavesParts,
     leading,
   ),
-  "/frameworks": read("The frameworks with their tasks, or with ?framework_id= one of them.", frameworksListParts, leading),
-  "/tasks": read("Tasks, in pages of ?limit= and ?offset=; ?framework_id=, ?task_id= and ?order= choose.", tasksParts, leading),
-  "/roles": read("The roles with their weights, frameworks and resources.", rolesParts, leading),
+  "/frameworks": read("Lists frameworks and their tasks; ?framework_id= selects one.", frameworksListParts, leading),
+  "/tasks": read(
+    "Lists tasks; page with ?limit= and ?offset=, filter with ?framework_id= and ?task_id=, sort with ?order=.",
+    tasksParts,
+    leading,
+  ),
+  "/roles": read("Lists roles with their weights, frameworks and resources.", rolesParts, leading),
   // These two are not of the original.
-  "/explain": route("Why a framework (?framework_id=) or a role (?role=) is not offered (more).", { GET: explainView }, leading),
+  "/explain": route(
+    "Explains why a framework (?framework_id=) or a role (?role=) does not receive more offers.",
+    { GET: explainView },
+    leading,
+  ),
   "/prospects": route(
-    "Agents with what a framework (?framework_id=) could be offered of them in a role (?role=), in pages of ?from=.",
+    "Lists the capacity of each agent that is available to a framework (?framework_id=) in a role (?role=); page with ?from=.",
     { GET: prospectsView },
     leading,
   ),
   "/flags": route("The flags that this master was started with.", flagsView),
-  "/health": route("Answers 200 as long as this master runs.", alive, open),
+  "/health": route("Returns 200 while this master is running.", alive, open),
   "/redirect": route("Redirects to the leading master.", redirect, open),
   "/weights": route(
-    "Reads or changes the weights of roles.",
+    "Reads or updates role weights.",
     { GET: jsonView((context) => weightsJson(seenWeights(context))), PUT: v0.updateWeights },
     changing,
   ),
   "/quota": route(
-    "Reads the quota of roles; POST sets a guarantee, DELETE /quota/ROLE removes it. UPDATE_QUOTA of the operator API does more.",
+    "Reads role quotas; POST sets a guarantee, and DELETE /quota/ROLE removes it. To set limits, use UPDATE_QUOTA in the operator API.",
     {
       GET: jsonView((context) => quota.QuotaStatus.toJsonText(quotaStatus(context))),
       POST: v0.setQuota,
@@ -88,40 +96,40 @@ const masterRows: Rows = {
     changing,
   ),
   "/maintenance/schedule": route(
-    "Reads or replaces the maintenance schedule: which machines will be away, and when.",
+    "Reads or replaces the maintenance schedule, which says when each machine will be unavailable.",
     { GET: jsonView((context) => maintenance.Schedule.toJsonText(seenSchedule(context))), POST: v0.updateSchedule },
     changing,
   ),
   "/maintenance/status": route(
-    "Machines that are down or about to be.",
+    "Lists machines that are down or scheduled for maintenance.",
     { GET: jsonView((context) => maintenance.ClusterStatus.toJsonText(seenMaintenance(context))) },
     leading,
   ),
   "/machine/down": post(
-    "Takes machines of the schedule ([{hostname, ip}] in the body) down: their agents leave the cluster.",
+    "Starts maintenance on scheduled machines ([{hostname, ip}] in the body) and removes their agents from the cluster.",
     v0.machineDown,
   ),
-  "/machine/up": post("Takes machines back after maintenance.", v0.machineUp),
-  "/teardown": post("Ends a framework (frameworkId=ID in the body) with all its tasks.", v0.teardown),
+  "/machine/up": post("Brings machines back up after maintenance.", v0.machineUp),
+  "/teardown": post("Removes a framework (frameworkId=ID in the body) and kills all its tasks.", v0.teardown),
   "/reserve": post(
     "Reserves resources of an agent (slaveId=ID&resources=JSON in the body) for a role.",
     resources("resources", "reserve"),
   ),
-  "/unreserve": post("Gives reserved resources back.", resources("resources", "unreserve")),
+  "/unreserve": post("Unreserves resources of an agent.", resources("resources", "unreserve")),
   "/create-volumes": post(
     "Creates persistent volumes (slaveId=ID&volumes=JSON in the body) on reserved disk.",
     resources("volumes", "createVolumes"),
   ),
   "/destroy-volumes": post("Destroys persistent volumes with their data.", resources("volumes", "destroyVolumes")),
   "/api/v1": route('The operator API: POST a call such as {"type":"GET_STATE"}.', operatorApi, { realm: "readwrite" }),
-  "/api/v1/scheduler": route("The API of frameworks' schedulers: POST a SUBSCRIBE call to begin.", schedulerApi, {
+  "/api/v1/scheduler": route("The scheduler API: POST a SUBSCRIBE call to begin.", schedulerApi, {
     realm: "scheduler",
   }),
 };
 
 const processRows: Rows = {
   ...commonRoutes(metricsParts, prometheusParts),
-  "/registrar(1)/registry": read("What the masters remember over a failover.", registryParts),
+  "/registrar(1)/registry": read("Returns the registry, which is the state that survives a master failover.", registryParts),
 };
 
 /** Every path that the master answers, and how. */

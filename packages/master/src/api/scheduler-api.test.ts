@@ -114,41 +114,41 @@ describe("several acknowledgements in one request", () => {
 
   it.each<[string, Uint8Array, string | undefined, number, string]>([
     ["of unknown messages", protobuf(acknowledgement("1")), undefined, 400, "Expecting 'Content-Type' to be present"],
-    ["that is empty", protobuf(), "application/x-protobuf", 400, "The records of the body have no end"],
+    ["that is empty", protobuf(), "application/x-protobuf", 400, "The last record in the request body is incomplete"],
     [
       "that is cut off",
       protobuf(acknowledgement("1")).slice(0, -1),
       "application/x-protobuf",
       400,
-      "The records of the body have no end",
+      "The last record in the request body is incomplete",
     ],
     [
       "of anything else",
       encodeUtf8("no length\n"),
       "application/x-protobuf",
       400,
-      "Malformed RecordIO: 'no length' is not a record's length at byte 0",
+      "Malformed RecordIO: 'no length' is not a valid record length at byte 0",
     ],
     [
       "of very many",
       Buffer.concat(Array(5_001).fill(protobuf(acknowledgement("1")))),
       "application/x-protobuf",
       400,
-      "A request can have 5000 calls at most",
+      "A request can contain at most 5000 calls",
     ],
     [
       "of records that are nothing",
       Buffer.alloc(2 ** 24, "0\n"),
       "application/x-protobuf",
       400,
-      "Failed to validate scheduler::Call: Only ACKNOWLEDGE can come as one of several",
+      "Failed to validate scheduler::Call: Only ACKNOWLEDGE calls can be batched",
     ],
     [
       "with another call",
       protobuf(acknowledgement("1"), { type: "REVIVE", framework_id: { value: "f1" } }),
       "application/x-protobuf",
       400,
-      "Failed to validate scheduler::Call: Only ACKNOWLEDGE can come as one of several",
+      "Failed to validate scheduler::Call: Only ACKNOWLEDGE calls can be batched",
     ],
     [
       "with one that lacks something",

@@ -21,7 +21,8 @@ export function beginAuthentication(turn: Turn, from: string, pid: string): void
   const timeoutMs = state.flags.authenticationTimeoutMs;
   if (timeoutMs === undefined) return refuse(turn, from, "No authenticator loaded");
   const client = parsePid(pid);
-  if (client === undefined || client.ip !== parsePid(from)?.ip) return refuse(turn, from, "The pid is not one of this machine");
+  if (client === undefined || client.ip !== parsePid(from)?.ip)
+    return refuse(turn, from, "The pid to authenticate is not on the sender's host");
   state.authenticated.delete(pid);
   drop(turn, pid);
   for (const oldest of state.authenticating.keys()) {
@@ -35,7 +36,7 @@ export function beginAuthentication(turn: Turn, from: string, pid: string): void
 }
 
 function refuse(turn: Turn, from: string, error: string): void {
-  logPeer(turn, from, `${from} can't be authenticated: ${error}`);
+  logPeer(turn, from, `Cannot authenticate ${from}: ${error}`);
   send(turn, from, { name: "mesos.internal.AuthenticationErrorMessage", body: { error } });
 }
 
@@ -72,7 +73,7 @@ export function authenticationEnded(turn: Turn, event: AuthenticationEnded): Mes
 export function authenticationTimedOut(turn: Turn, pid: string): MessageReceived | undefined {
   const open = turn.state.authenticating.get(pid);
   drop(turn, pid);
-  if (open) logPeer(turn, pid, `Authentication of ${pid} took too long (--authentication_v0_timeout)`);
+  if (open) logPeer(turn, pid, `Authentication of ${pid} timed out (--authentication_v0_timeout)`);
   return open?.waiting;
 }
 

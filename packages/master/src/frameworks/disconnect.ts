@@ -45,7 +45,7 @@ function disconnect(turn: Turn, frameworkId: string | undefined): void {
   log(
     turn,
     "info",
-    `Framework ${framework.id} (${framework.info.name}) disconnected; it has ${timeoutMs / 1_000} s to come back`,
+    `Framework ${framework.id} (${framework.info.name}) disconnected; its failover timeout is ${timeoutMs / 1_000} s`,
   );
   forgetConnection(turn, framework.connection);
   putFramework(turn, { ...framework, phase: "disconnected", connection: noConnection(framework) });
@@ -59,7 +59,7 @@ function disconnect(turn: Turn, frameworkId: string | undefined): void {
 export function failoverTimedOut(turn: Turn, frameworkId: string): void {
   const framework = turn.state.frameworks.get(frameworkId);
   if (framework?.phase === "disconnected" || framework?.phase === "recovered") {
-    removeFramework(turn, framework, "its failover timeout ended");
+    removeFramework(turn, framework, "its failover timeout expired");
   }
 }
 
@@ -68,8 +68,12 @@ export function deactivateFramework(turn: Turn, pid: string, frameworkId: string
   count(turn, "messages_deactivate_framework");
   const framework = turn.state.frameworks.get(frameworkId);
   if (!framework || turn.state.frameworksByPid.get(pid) !== frameworkId)
-    return logPeer(turn, pid, `${pid} asked to deactivate framework ${frameworkId}, which is not registered from there: ignored`);
-  log(turn, "info", `Framework ${frameworkId} (${framework.info.name}) is inactive: its driver aborted`);
+    return logPeer(
+      turn,
+      pid,
+      `Ignoring a request from ${pid} to deactivate framework ${frameworkId}, which is not registered at that address`,
+    );
+  log(turn, "info", `Framework ${frameworkId} (${framework.info.name}) deactivated: its driver aborted`);
   putFramework(turn, { ...framework, phase: "inactive" });
   const offers = offersOfFramework(turn, frameworkId);
   takeBack(turn, offers);

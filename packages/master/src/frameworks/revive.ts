@@ -38,6 +38,6 @@ function namesStranger(turn: Turn, framework: FrameworkRecord, call: string, rol
   const own = new Set(framework.roles);
   const stranger = roles.find((role) => !own.has(role));
   if (stranger === undefined) return false;
-  log(turn, "warn", `${call} of framework ${framework.id} ignored: '${stranger}' is not one of its roles`);
+  log(turn, "warn", `Ignoring ${call} from framework ${framework.id}: '${stranger}' is not one of its roles`);
   return true;
 }

@@ -62,7 +62,7 @@ function isOvertaken(known: FrameworkRecord, { connection, force }: Subscription
 
 /** Over HTTP the 200 has been sent: the problem is an event on the stream, which then ends. */
 export function rejectSubscription(turn: Turn, connection: OpenConnection, info: FrameworkInfo, message: string): void {
-  const line = `Subscription of framework '${info.name}' was refused: ${message}`;
+  const line = `Subscription of framework '${info.name}' was rejected: ${message}`;
   if (connection.kind === "http") log(turn, "warn", line);
   else logPeer(turn, connection.pid, line);
   deliver(turn, connection, info.id?.value ?? "", { type: "ERROR", error: { message } });
@@ -112,7 +112,7 @@ function failOver(turn: Turn, known: FrameworkRecord, { connection: asked, wishe
     registeredAtMs: known.registeredAtMs === 0 ? turn.nowMs : known.registeredAtMs,
     reregisteredAtMs: turn.nowMs,
   };
-  log(turn, "info", `Framework ${known.id} (${info.name}) subscribed again`);
+  log(turn, "info", `Framework ${known.id} (${info.name}) resubscribed`);
   start(turn, framework, connection);
   broadcastFrameworkUpdate(turn, framework);
 }

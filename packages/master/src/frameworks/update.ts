@@ -38,9 +38,9 @@ export function updateFramework(
 function changeProblem({ info }: FrameworkRecord, { framework_info: next }: scheduler.Call_UpdateFramework): string | undefined {
   // Who authenticates need not name it again.
   if (next.principal !== undefined && info.principal !== next.principal) return "Changing framework's principal is not allowed.";
-  if (info.user !== next.user) return `Updating 'FrameworkInfo.user' is not supported: it is '${info.user}'`;
+  if (info.user !== next.user) return `Updating 'FrameworkInfo.user' is not supported: the current value is '${info.user}'`;
   if ((info.checkpoint ?? false) !== (next.checkpoint ?? false)) {
-    return `Updating 'FrameworkInfo.checkpoint' is not supported: it is ${info.checkpoint ?? false}`;
+    return `Updating 'FrameworkInfo.checkpoint' is not supported: the current value is ${info.checkpoint ?? false}`;
   }
   return undefined;
 }

@@ -39,7 +39,7 @@ function rolesProblem(info: FrameworkInfo): string | undefined {
     return "'FrameworkInfo.roles' must not be set when the framework is not MULTI_ROLE capable";
   }
   const roles = rolesOf(info);
-  if (roles.length > maxRoles) return `'FrameworkInfo.roles' has ${roles.length} roles, more than ${maxRoles}`;
+  if (roles.length > maxRoles) return `'FrameworkInfo.roles' has ${roles.length} roles, more than the limit of ${maxRoles}`;
   const twice = firstDuplicate(roles);
   if (twice !== undefined) return `'FrameworkInfo.roles' contains duplicate items: ${twice}`;
   const field = multiRole ? "roles" : "role";
@@ -61,16 +61,17 @@ function offerFiltersProblem(info: FrameworkInfo): string | undefined {
   for (const [role, { min_allocatable_resources: least }] of Object.entries(info.offer_filters ?? {})) {
     for (const { quantities = {} } of least?.quantities ?? []) {
       const entries = Object.entries(quantities);
-      if (entries.length === 0) return `'FrameworkInfo.offer_filters' of role '${role}' has an alternative with no amount in it`;
+      if (entries.length === 0)
+        return `'FrameworkInfo.offer_filters' of role '${role}' contains an empty set of resource quantities`;
       amounts += entries.length;
       const wrong = entries.find(([, { value }]) => !(value >= 0 && Number.isFinite(value)));
       if (wrong === undefined) continue;
       const [name, { value }] = wrong;
-      return `'FrameworkInfo.offer_filters' of role '${role}' is invalid: '${name}' is ${value}, expected a number from 0 on`;
+      return `'FrameworkInfo.offer_filters' of role '${role}' is invalid: '${name}' is ${value}, expected a non-negative number`;
     }
   }
   if (amounts <= maxLeastAmounts) return undefined;
-  return `'FrameworkInfo.offer_filters' has ${amounts} amounts, more than ${maxLeastAmounts}`;
+  return `'FrameworkInfo.offer_filters' has ${amounts} quantities, more than the limit of ${maxLeastAmounts}`;
 }
 
 function failoverTimeoutProblem(info: FrameworkInfo): string | undefined {

@@ -11,7 +11,7 @@ export function pauseForRecovery(turn: Turn): void {
   allocator.pause();
   setTimer(turn, state.flags.allocatorRecoveryTimeoutMs, { kind: "allocatorRecoveryTimedOut" });
   const all = state.recoveredAgentCount;
-  log(turn, "info", `Quotas are set: no offers until there are ${needed} agents; the registry has ${all}`);
+  log(turn, "info", `Quotas are set, so offers are paused until ${needed} agents have registered (the registry lists ${all})`);
 }
 
 /** Called when there is an agent more, or when one of the registry will not come back. */

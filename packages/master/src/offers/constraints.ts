@@ -35,7 +35,7 @@ function problemOf({ selector, predicate }: scheduler.AttributeConstraint, maxPr
   const { regex } = predicate.text_matches ?? predicate.text_not_matches ?? {};
   if (regex !== undefined) {
     const pattern = compilePattern(regex, maxProgramSize);
-    if (!pattern.ok) return `'${regex}' of an offer constraint ${pattern.error}`;
+    if (!pattern.ok) return `Offer constraint pattern '${regex}' ${pattern.error}`;
   }
   return Object.values(predicate).every((value) => value === undefined)
     ? "An offer constraint has no known predicate"

@@ -87,7 +87,11 @@ export function answerInverseOffers(
   for (const { value: id } of ids) {
     const offer = turn.state.inverseOffers.get(id);
     if (!offer || offer.framework_id.value !== framework.id) {
-      log(turn, "warn", `Framework ${framework.id} answered inverse offer ${id}, which is not one of its outstanding ones`);
+      log(
+        turn,
+        "warn",
+        `Framework ${framework.id} responded to inverse offer ${id}, which is not one of its outstanding inverse offers`,
+      );
       continue;
     }
     turn.state.inverseOffers.delete(id);

@@ -19,7 +19,7 @@ export function acknowledgeOperation(
     count(turn, "invalid_operation_status_update_acknowledgements");
     const because = !agent ? "is not registered" : agent.connected ? "has sent no such status" : "is disconnected";
     const what = `operation '${operation_id.value}' by framework ${framework.id}`;
-    return log(turn, "warn", `Acknowledgement of ${what} ignored: agent ${agent_id?.value} ${because}`);
+    return log(turn, "warn", `Ignoring the acknowledgement of ${what}: agent ${agent_id?.value} ${because}`);
   }
   const { operation, status } = found;
   if (isOperationOver(status.state)) {

@@ -15,7 +15,7 @@ export function backlogProblem(state: MasterState, { id }: AgentRecord, framewor
   const own = operationsOf(state, frameworkId ?? "").size;
   if (there < mostOnAgent && own < mostOfFramework) return undefined;
   const which = there < mostOnAgent ? `${own} operations of framework ${frameworkId}` : `${there} operations on agent ${id}`;
-  return `${which} wait until their end is acknowledged: acknowledge these first`;
+  return `${which} are pending or have an unacknowledged terminal status: acknowledge their status updates first`;
 }
 
 /** Tells an agent an operation that the books already count as done. Its answer is awaited. */

@@ -34,7 +34,9 @@ export function conversionProblem(
   if (!total.ok) return total.error;
   // With more it would be refused when it registers again.
   const excess = excessProblem([...(agent.info.resources ?? []), ...checkpointedOf(total.value)]);
-  return excess === undefined ? backlogProblem(state, agent, frameworkId) : `agent ${agent.id} has too much already: ${excess}`;
+  return excess === undefined
+    ? backlogProblem(state, agent, frameworkId)
+    : `the operation would exceed a limit on agent ${agent.id}: ${excess}`;
 }
 
 /** Puts a conversion that `conversionProblem` has seen into the books, and tells the agent. */
@@ -47,7 +49,7 @@ export function convertAgent(turn: Turn, agent: AgentRecord, conversion: Convers
   if (frameworkId === undefined) turn.allocator.updateAgent(agent.id, { total });
   else turn.allocator.convert(agent.id, { total, frameworkId, ...conversion }, turn.nowMs);
   const who = frameworkId === undefined ? "an operator" : `framework ${frameworkId}`;
-  log(turn, "info", `${operation.type} of ${who} applied on agent ${agent.id}`);
+  log(turn, "info", `Applied ${operation.type} from ${who} on agent ${agent.id}`);
   if (hearsOperations(agent)) beginOperation(turn, agent, operation, frameworkId);
   else tellCheckpointed(turn, agent, agent.checkpointed, checkpointed);
 }

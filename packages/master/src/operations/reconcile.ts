@@ -24,7 +24,7 @@ export function reconcileOperations(turn: Turn, framework: FrameworkRecord, call
   const underWay = turn.state.jobs.get(jobKey({ kind: "reconcileOperations", frameworkId }));
   const waiting = underWay?.kind === "reconcileOperations" ? underWay.asked : [];
   if (waiting.length + asked.length > maxAsked) {
-    const line = `RECONCILE_OPERATIONS of framework ${frameworkId} ignored: it waits for ${waiting.length} answers already`;
+    const line = `Ignoring RECONCILE_OPERATIONS from framework ${frameworkId}: ${waiting.length} reconciliation responses are already queued`;
     return log(turn, "warn", line);
   }
   const all = asked.length > 0 ? asked : [...statusesOf(turn, frameworkId).values()].map(questionOf);

@@ -20,7 +20,7 @@ const mostListed = 2_000;
 export function takeInOperations(turn: Turn, agentId: string, listed: readonly Operation[] = []): void {
   const known = operationsOn(turn.state, agentId);
   if (listed.length > mostListed)
-    log(turn, "warn", `Agent ${agentId} lists ${listed.length} operations: the first ${mostListed} are taken in`);
+    log(turn, "warn", `Agent ${agentId} reported ${listed.length} operations; ignoring all but the first ${mostListed}`);
   const { acknowledgedOperations } = turn.state;
   for (const operation of listed.slice(0, mostListed)) {
     const key = hexText(operation.uuid.value);
@@ -75,7 +75,7 @@ function convert(total: Resources, { info }: Operation): Resources | undefined {
 /** Once the agent is registered. */
 export function settleMissed(turn: Turn, agent: AgentRecord, { again, lost }: MissedOperations): void {
   for (const operation of again) {
-    log(turn, "info", `${operation.info.type} had not reached agent ${agent.id}: telling it again`);
+    log(turn, "info", `${operation.info.type} did not reach agent ${agent.id}; sending it again`);
     sendOperation(turn, agent, operation);
   }
   for (const operation of lost) dropOperation(turn, operation);
@@ -85,7 +85,7 @@ function dropOperation(turn: Turn, operation: Operation): void {
   const { info, agent_id, framework_id } = operation;
   removeOperation(turn.state, operation);
   countOperationEnd(turn, operation, "OPERATION_DROPPED");
-  const message = `${info.type} did not reach agent ${agent_id?.value}, which has not the resources for it any more`;
+  const message = `${info.type} did not reach agent ${agent_id?.value}, which no longer has the required resources`;
   log(turn, "warn", message);
   const framework = turn.state.frameworks.get(framework_id?.value ?? "");
   if (!framework || !info.id) return;

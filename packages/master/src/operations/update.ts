@@ -62,7 +62,7 @@ function withStatus(operation: Operation, given: OperationStatus): Operation {
 
 /** The books count the operation as done: without it the agent has other resources than they say. */
 function distrust(turn: Turn, agentId: string, { info, latest_status: { state, message } }: Operation): void {
-  log(turn, "warn", `${info.type} on agent ${agentId} ended as ${state}: ${message ?? "the agent does not say why"}`);
+  log(turn, "warn", `${info.type} on agent ${agentId} terminated with ${state}: ${message ?? "the agent gave no reason"}`);
   askToRegister(turn, agentId);
 }
 

@@ -48,7 +48,7 @@ export function drainAgent(turn: Turn, call: master.Call_DrainAgent): OperatorAn
   log(
     turn,
     "info",
-    `Agent ${id} is to be drained${agent ? "" : " when it is back"}${config.mark_gone ? ", and is gone then" : ""}`,
+    `Agent ${id} will be drained${agent ? "" : " when it reregisters"}${config.mark_gone ? " and then marked gone" : ""}`,
   );
   if (agent) tellDrain(turn, agent);
   return { status: 200 };
@@ -62,7 +62,7 @@ function graceOf({ max_grace_period: grace }: master.Call_DrainAgent): DrainConf
 export function markAgentGone(turn: Turn, { agent_id: { value: id } }: master.Call_MarkAgentGone): OperatorAnswer {
   if (turn.state.goneAgents.has(id)) return { status: 200 };
   if (!ordersFor(turn.state, id)) return { status: 404, sentence: `Agent '${id}' not found` };
-  log(turn, "info", `Agent ${id} is marked gone by an operator`);
+  log(turn, "info", `Agent ${id} was marked gone by an operator`);
   markGone(turn, id);
   return { status: 200 };
 }

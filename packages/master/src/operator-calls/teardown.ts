@@ -11,6 +11,6 @@ export function tearDown(turn: Turn, { framework_id }: master.Call_Teardown): Op
   // A stream ends with its framework; a driver would wait for offers for ever.
   const error = { message: "Framework has been removed" };
   if (framework.connection.kind === "driver") tell(turn, framework, { type: "ERROR", error });
-  removeFramework(turn, framework, "an operator tore it down");
+  removeFramework(turn, framework, "an operator requested its teardown");
   return { status: 200 };
 }

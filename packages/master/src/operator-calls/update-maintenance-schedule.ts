@@ -86,7 +86,7 @@ function scheduleProblem(
     if ((unavailability.duration?.nanoseconds ?? 0) < 0) return "Unavailability 'duration' is negative";
   }
   const ids = windows.flatMap(({ machine_ids = [] }) => machine_ids);
-  if (ids.length > mostMachines) return `The schedule has ${ids.length} machines: at most ${mostMachines} can be in it`;
+  if (ids.length > mostMachines) return `The schedule has ${ids.length} machines, more than the limit of ${mostMachines}`;
   const problem = ids.length === 0 ? undefined : machinesProblem(ids);
   if (problem !== undefined) return problem;
   const scheduled = new Set(ids.map(machineKey));
@@ -101,7 +101,7 @@ export function machinesProblem(ids: readonly MachineID[]): string | undefined {
   for (const id of ids) {
     const { hostname = "", ip = "" } = id;
     if (hostname === "" && ip === "") return "Both 'hostname' and 'ip' for a machine are empty";
-    if (ip !== "" && !isAddress(ip)) return `'${ip}' of a machine is no IPv4 address`;
+    if (ip !== "" && !isAddress(ip)) return `Machine IP '${ip}' is not a valid IPv4 address`;
     if (seen.size === seen.add(machineKey(id)).size) return `${nameOf(id)} appears more than once in the schedule`;
   }
   return undefined;

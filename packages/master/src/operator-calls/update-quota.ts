@@ -62,7 +62,7 @@ export function configsProblem(
 ): string | undefined {
   const seen = new Set<string>();
   for (const config of configs) {
-    if (seen.has(config.role)) return `Quota of role '${config.role}' is given twice in one call`;
+    if (seen.has(config.role)) return `The request contains more than one quota for role '${config.role}'`;
     seen.add(config.role);
     const problem = quotaRoleProblem(config.role, accepted) ?? amountsProblem(config);
     if (problem !== undefined) return problem;
@@ -88,11 +88,11 @@ function amountsProblem(config: quota.QuotaConfig): string | undefined {
   for (const [name, { value }] of [...Object.entries(guarantees), ...Object.entries(limits)]) {
     const most = name === "mem" || name === "disk" ? mostMiB : mostOfOthers;
     if (!(value >= 0 && value <= most)) {
-      return `Invalid quota of role '${role}': ${name} is ${value}, expected a number from 0 to ${most}`;
+      return `Invalid quota for role '${role}': ${name} is ${value}, expected a number from 0 to ${most}`;
     }
   }
   if (withinLimits(guaranteesOf(config), limitsOf(config))) return undefined;
-  return `Invalid quota of role '${role}': its guarantees exceed its limits`;
+  return `Invalid quota for role '${role}': its guarantees exceed its limits`;
 }
 
 /** A limit below what the role consumes cannot be kept. Clients of Mesos look for the two amounts in this sentence. */
@@ -104,7 +104,7 @@ function lowLimitsProblem(turn: Turn, configs: readonly quota.QuotaConfig[]): st
     if (withinLimits(consumed, limits)) continue;
     return (
       `Invalid quota: Role '${config.role}' is already consuming '${textOf(consumed)}'; ` +
-      `this is more than the requested limits '${textOf(limits)}' (use 'force' to set them all the same)`
+      `this is more than the requested limits '${textOf(limits)}' (use 'force' to override this check)`
     );
   }
   return undefined;
@@ -116,8 +116,8 @@ export function overcommitProblem(capacity: Quantities, quotas: ReadonlyMap<stri
   for (const config of quotas.values()) promised = addQuantities(promised, guaranteesOf(config));
   if (quantitiesContain(capacity, promised)) return undefined;
   return (
-    `Invalid quota: the guarantees of all roles together, '${textOf(promised)}', exceed what the cluster has, ` +
-    `'${textOf(capacity)}' (use 'force' to set them all the same)`
+    `Invalid quota: the total guarantees of all roles, '${textOf(promised)}', exceed the cluster's capacity, ` +
+    `'${textOf(capacity)}' (use 'force' to override this check)`
   );
 }
 

@@ -15,14 +15,14 @@ export function updateWeights(turn: Turn, { weight_infos: infos = [] }: master.C
       return { status: 400, sentence: `Role '${role}' is not in the list of --roles that this master accepts` };
     }
     if (!(weight > 0 && Number.isFinite(weight))) {
-      return { status: 400, sentence: `The weight of role '${role}' is ${weight}: expected a number above 0` };
+      return { status: 400, sentence: `Invalid weight ${weight} for role '${role}': expected a number greater than 0` };
     }
   }
   const changed = new Map(infos.map(({ role = "", weight }) => [role, weight]));
   persist(turn, ...[...changed].map(([role, weight]) => putWeight(role, weight)));
   for (const [role, weight] of changed) {
     turn.state.weights.set(role, weight);
-    log(turn, "info", `Weight of role '${role}' is ${weight} now`);
+    log(turn, "info", `Weight of role '${role}' set to ${weight}`);
   }
   turn.allocator.updateWeights(changed);
   const isActive = [...turn.state.frameworks.values()].some((framework) => framework.roles.some((role) => changed.has(role)));

@@ -91,7 +91,11 @@ export function addSubscriber(turn: Turn, { streamId, principal }: OperatorSubsc
     if (subscribers.size <= most) break;
     subscribers.delete(oldest);
     turn.effects.push({ kind: "closeStream", streamId: oldest });
-    log(turn, "warn", `Event stream ${oldest} closed: ${most} newer ones are open (--max_operator_event_stream_subscribers)`);
+    log(
+      turn,
+      "warn",
+      `Closed the oldest event stream ${oldest}: the limit of ${most} subscribers is reached (--max_operator_event_stream_subscribers)`,
+    );
   }
   if (!subscribers.has(streamId)) return;
   const viewer = flags.acls ? new Viewer(flags.acls, principal) : seesEverything;

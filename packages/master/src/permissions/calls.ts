@@ -51,5 +51,5 @@ export function launchProblem(
   const forbidden = users.find((object) => rightsProblem(acls, framework.info.principal, [{ action: "run_tasks", object }]));
   if (forbidden === undefined) return undefined;
   const sentence = `Task '${task.task_id.value}' is not authorized to launch as user '${forbidden}'`; // The original's, which scripts look for.
-  return `${sentence}: its framework lacks the right run_tasks for that user`;
+  return `${sentence}: its framework lacks the run_tasks permission for that user`;
 }

@@ -47,11 +47,10 @@ export function readmitAgent(
   for (const executor of executors) addExecutor(turn, executor);
   addTasks(turn, id, tasks);
   publishAgentAdded(turn, id);
-  if (!recovered)
-    tellReturn(turn, id, tasks, unreachable ? "Unreachable agent registered again" : "Unknown agent registered again");
+  if (!recovered) tellReturn(turn, id, tasks, unreachable ? "Unreachable agent reregistered" : "Unknown agent reregistered");
   takeInHistory(turn, message);
   count(turn, "slave_reregistrations");
-  log(turn, "info", `Agent ${id} at ${pid} (${description.info.hostname}) registered again with ${tasks.length} tasks`);
+  log(turn, "info", `Agent ${id} at ${pid} (${description.info.hostname}) reregistered with ${tasks.length} tasks`);
   return [...kills, ...again];
 }
 
@@ -80,7 +79,7 @@ function tellReturn(turn: Turn, agentId: string, tasks: readonly TaskRecord[], m
 /** The agent came back without the task. The original forgets such a task silently; here its framework is told. */
 function endMissing(turn: Turn, task: TaskRecord): TaskRecord {
   if (isTerminal(task.state)) return task; // Lost already, to a framework that is not partition-aware.
-  const status = statusOf(turn, task, "TASK_GONE", "REASON_AGENT_REREGISTERED", "The agent registered again without this task");
+  const status = statusOf(turn, task, "TASK_GONE", "REASON_AGENT_REREGISTERED", "The agent reregistered without this task");
   const framework = turn.state.frameworks.get(task.frameworkId);
   if (framework) tellStatus(turn, framework, status);
   countTaskEnd(turn, task.frameworkId, "TASK_GONE", status);

@@ -20,10 +20,10 @@ export function registerAgent(turn: Turn, from: string, message: internal.Regist
   if (rejectStranger(turn, from, "registration")) return;
   const description = describeAgent(turn.state, from, message);
   if (!description.ok) {
-    return log(turn, "warn", `Agent at ${from} (${message.agent.hostname}) was refused: ${description.error}`);
+    return log(turn, "warn", `Agent at ${from} (${message.agent.hostname}) was rejected: ${description.error}`);
   }
   const { state } = turn;
-  if (isDown(state, { pid: from, info: message.agent })) return shutDownAgent(turn, from, "without an id", machineDown);
+  if (isDown(state, { pid: from, info: message.agent })) return shutDownAgent(turn, from, "without an ID", machineDown);
   const known = state.agents.get(state.agentsByPid.get(from) ?? "");
   if (known?.connected) return acknowledgeAgain(turn, from, known.id);
   if (known) return nameSuccessor(turn, known);
@@ -51,7 +51,7 @@ function nameSuccessor(turn: Turn, known: AgentRecord): void {
     log(
       turn,
       "info",
-      `At ${known.pid}, where agent ${known.id} is disconnected, one without an id registers: it may become ${id}`,
+      `An agent without an ID is registering at ${known.pid}, the address of disconnected agent ${known.id}; its provisional ID is ${id}`,
     );
   }
   acknowledge(turn, known.pid, id);
@@ -121,7 +121,7 @@ export function admitAgent(
 export const machineDown = "Machine is `DOWN`";
 
 export function shutDownAgent(turn: Turn, to: string, id: string, message: string): void {
-  log(turn, "warn", `Agent ${id} at ${to} is told to shut down: ${message}`);
+  log(turn, "warn", `Shutting down agent ${id} at ${to}: ${message}`);
   send(turn, to, { name: "mesos.internal.ShutdownMessage", body: { message } });
 }
 

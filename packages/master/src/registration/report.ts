@@ -54,7 +54,7 @@ export function reportedTasks(turn: Turn, agentId: string, message: internal.Rer
     const framework = turn.state.frameworks.get(task.framework_id.value);
     const problem = reportProblem(turn.state, agentId, task, framework);
     if (problem !== undefined)
-      log(turn, "warn", `Task ${task.task_id.value} of framework ${task.framework_id.value} ${problem}: ignored`);
+      log(turn, "warn", `Ignoring task ${task.task_id.value} of framework ${task.framework_id.value}, which ${problem}`);
     if (framework === undefined || problem !== undefined) continue;
     const record = reportedTask(task, framework);
     if (!isDouble(turn, record)) tasks.push(record);
@@ -88,7 +88,7 @@ function isDouble(turn: Turn, { id, frameworkId, agentId }: TaskRecord): boolean
   log(
     turn,
     "warn",
-    `${task} was reported by agent ${agentId} but runs on agent ${known.agentId}: telling agent ${agentId} to kill it`,
+    `${task} was reported by agent ${agentId} but runs on agent ${known.agentId}; killing the copy on agent ${agentId}`,
   );
   return true;
 }

@@ -26,18 +26,18 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
   count(turn, "messages_reregister_slave");
   if (rejectStranger(turn, from, "re-registration")) return;
   const id = message.agent.id?.value;
-  if (id === undefined) return log(turn, "warn", `Agent at ${from} asked to register again without an id: ignored`);
+  if (id === undefined) return log(turn, "warn", `Ignoring a reregistration without an agent ID from ${from}`);
   const known = turn.state.agents.get(id);
   // What has ended since would count again, on an agent that has given it to others by now. Each attempt has a version of its own.
   if (known && isLate(known, message.resource_version_uuid?.value))
-    return log(turn, "info", `Agent ${id} has been heard since it sent this re-registration: ignored`);
+    return log(turn, "info", `Ignoring a stale reregistration of agent ${id}: a newer message has already arrived`);
   const problem =
     (turn.state.goneAgents.has(id) ? "Agent has been marked gone" : undefined) ??
     (isDown(turn.state, { pid: from, info: message.agent }) ? machineDown : undefined) ??
     (known && moveProblem(known, from, message.agent));
   if (problem !== undefined) return shutDownAgent(turn, from, id, problem);
   const description = describeAgent(turn.state, from, message);
-  if (!description.ok) return log(turn, "warn", `Agent ${id} at ${from} was refused: ${description.error}`);
+  if (!description.ok) return log(turn, "warn", `Agent ${id} at ${from} was rejected: ${description.error}`);
   const listed = message.operations && (message.operations.operations ?? []);
   const missed = known && withMissedOperations(turn, known, description.value, listed);
   const described = known && missed ? withMissed(known, missed.description) : description.value;
@@ -60,9 +60,9 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
 /** An agent keeps its id only at its address: tasks were launched on that machine. */
 function moveProblem(known: AgentRecord, from: string, info: AgentInfo): string | undefined {
   const [before, now] = [parsePid(known.pid)?.ip, parsePid(from)?.ip];
-  if (before !== now) return `Agent ${known.id} registered from ${before} and now comes from ${now}`;
+  if (before !== now) return `Agent ${known.id} changed its address from ${before} to ${now}`;
   if (known.info.hostname === info.hostname) return undefined;
-  return `Agent ${known.id} registered as ${known.info.hostname} and now calls itself ${info.hostname}`;
+  return `Agent ${known.id} changed its hostname from ${known.info.hostname} to ${info.hostname}`;
 }
 
 /**
@@ -100,7 +100,7 @@ function updateKnown(turn: Turn, from: string, known: AgentRecord, description: 
   const attributes = (agent: AgentDescription): string => JSON.stringify(advertisedInfo(agent).attributes ?? []);
   syncAgent(turn, known.id, attributes(known) !== attributes(description));
   count(turn, "slave_reregistrations");
-  log(turn, "info", `Agent ${known.id} at ${from} (${info.hostname}) registered again`);
+  log(turn, "info", `Agent ${known.id} at ${from} (${info.hostname}) reregistered`);
 }
 
 function acknowledge(turn: Turn, to: string, id: string, reconciliations: readonly internal.ReconcileTasksMessage[]): void {

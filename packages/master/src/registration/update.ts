@@ -18,7 +18,7 @@ export function updateAgent(turn: Turn, message: internal.UpdateSlaveMessage): v
   count(turn, "messages_update_slave");
   const id = message.agent_id.value;
   const agent = turn.state.agents.get(id);
-  if (!agent) return log(turn, "warn", `Update of agent ${id} ignored: it is not registered`);
+  if (!agent) return log(turn, "warn", `Ignoring an update from agent ${id}: the agent is not registered`);
   const resourceVersion = latestVersion(agent, message.resource_version_uuid?.value);
   if (resourceVersion) patchAgent(turn, id, { resourceVersion });
   if (hearsOperations(agent)) askForMissing(turn, agent, message);
@@ -27,7 +27,7 @@ export function updateAgent(turn: Turn, message: internal.UpdateSlaveMessage): v
   const mentions = message.update_oversubscribed_resources ?? message.oversubscribed_resources !== undefined;
   if (!mentions || (oversubscribed.length === 0 && revocable(agent.total).length === 0)) return;
   const excess = excessProblem([...nonRevocable(agent.total), ...oversubscribed]);
-  if (excess !== undefined) return log(turn, "warn", `Update of agent ${id} ignored: ${excess}`);
+  if (excess !== undefined) return log(turn, "warn", `Ignoring an update from agent ${id}: ${excess}`);
   // What was offered of them may be gone already.
   for (const offer of offersOnAgent(turn, id)) if (revocable(offer.resources).length > 0) rescindOffer(turn, offer);
   patchAgent(turn, id, { total: addResources(nonRevocable(agent.total), oversubscribed) });

@@ -23,13 +23,7 @@ export function handleSchedulerCall(turn: Turn, event: SchedulerCalled | DriverC
     return goOn(turn, frameworkId);
   }
   if (accepting.waiting.length < maxWaiting) accepting.waiting.push(event);
-  else
-    answerCall(
-      turn,
-      event,
-      503,
-      "Too many calls wait for an ACCEPT of this framework that launches very many tasks; try again later",
-    );
+  else answerCall(turn, event, 503, "Too many calls from this framework are queued behind a large ACCEPT call; retry later");
 }
 
 /** As many as a driver lets wait for their answers; it does not count those whose clients have gone. */

@@ -38,13 +38,13 @@ export function answerCall(turn: Turn, event: Called, status: number, sentence?:
   if (event.kind === "schedulerCall") return reply(turn, event.requestId, status, sentence);
   if (sentence === undefined) return;
   const { call, pid } = event;
-  logPeer(turn, pid, `${call.type} of the driver at ${pid} for framework ${call.framework_id?.value} ignored: ${sentence}`);
+  logPeer(turn, pid, `Ignoring ${call.type} from the driver at ${pid} for framework ${call.framework_id?.value}: ${sentence}`);
 }
 
 function callerProblem(framework: FrameworkRecord, event: Called): [status: number, sentence: string] | undefined {
   if (event.kind === "schedulerCall") return clientProblem(framework, event);
   if (!isConnected(framework)) return [403, "Framework is not subscribed"];
-  return driverPid(framework) === event.pid ? undefined : [403, "Framework is subscribed from elsewhere"];
+  return driverPid(framework) === event.pid ? undefined : [403, "Framework is subscribed on a different connection"];
 }
 
 function clientProblem(framework: FrameworkRecord, event: SchedulerCalled): [status: number, sentence: string] | undefined {
@@ -80,7 +80,7 @@ function perform(turn: Turn, framework: FrameworkRecord, event: Called): void {
       return update(turn, framework, event);
     case "UNKNOWN":
     case "SUBSCRIBE": // Comes as an event of its own.
-      return answerCall(turn, event, 501, `A call of type ${type} cannot be answered here`);
+      return answerCall(turn, event, 501, `A call of type ${type} is not supported on this connection`);
     default:
       answerCall(turn, event, 202);
       return accepted(turn, framework, call, type);
@@ -106,7 +106,7 @@ function accepted(turn: Turn, framework: FrameworkRecord, call: scheduler.Call, 
   switch (type) {
     case "TEARDOWN":
       count(turn, "messages_unregister_framework");
-      return removeFramework(turn, framework, "its scheduler tore it down");
+      return removeFramework(turn, framework, "its scheduler requested a teardown");
     case "ACCEPT":
       return acceptOffers(turn, framework, field(call.accept));
     case "DECLINE":

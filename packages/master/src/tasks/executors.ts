@@ -16,7 +16,7 @@ export function messageToExecutor(turn: Turn, framework: FrameworkRecord, messag
     return log(
       turn,
       "warn",
-      `Message of framework ${framework.id} for agent ${message.agent_id.value} dropped: it is not connected`,
+      `Dropping a message from framework ${framework.id} to agent ${message.agent_id.value}: the agent is not connected`,
     );
   }
   count(turn, "valid_framework_to_executor_messages");
@@ -36,7 +36,7 @@ export function messageFromExecutor(turn: Turn, message: internal.ExecutorToFram
     return log(
       turn,
       "warn",
-      `Message of executor ${executor_id.value} for framework ${framework_id.value} dropped: it is not connected`,
+      `Dropping a message from executor ${executor_id.value} to framework ${framework_id.value}: the framework is not connected`,
     );
   }
   count(turn, "valid_executor_to_framework_messages");
@@ -51,7 +51,7 @@ export function shutDownExecutor(turn: Turn, framework: FrameworkRecord, call: s
     return log(
       turn,
       "warn",
-      `SHUTDOWN of executor ${call.executor_id.value} by framework ${framework.id} ignored: it is not known to run`,
+      `Ignoring SHUTDOWN of executor ${call.executor_id.value} from framework ${framework.id}: the executor is not known to be running`,
     );
   }
   send(turn, agent.pid, {
@@ -68,7 +68,7 @@ export function executorExited(turn: Turn, message: internal.ExitedExecutorMessa
   noteVersion(turn, agent_id.value, resource_version_uuid);
   const executor = findExecutor(turn.state, agent_id.value, framework_id.value, executor_id.value);
   if (!executor)
-    return log(turn, "warn", `Executor ${executor_id.value} of framework ${framework_id.value} exited, but is unknown: ignored`);
+    return log(turn, "warn", `Ignoring the exit of unknown executor ${executor_id.value} of framework ${framework_id.value}`);
   removeExecutor(turn, executor);
   const framework = turn.state.frameworks.get(framework_id.value);
   if (framework) tell(turn, framework, { type: "FAILURE", failure: { agent_id, executor_id, status } });

@@ -12,12 +12,12 @@ export function killTask(turn: Turn, framework: FrameworkRecord, kill: scheduler
   const task = findTask(turn.state, framework.id, kill.task_id.value);
   if (!task) return reconcileTask(turn, framework, kill.task_id.value, kill.agent_id?.value);
   if (kill.agent_id && kill.agent_id.value !== task.agentId) {
-    const message = `KILL of task ${task.id} of framework ${framework.id} ignored: it names agent ${kill.agent_id.value}`;
+    const message = `Ignoring KILL of task ${task.id} of framework ${framework.id}: the call specifies agent ${kill.agent_id.value}`;
     return log(turn, "warn", `${message}, but the task is on ${task.agentId}`);
   }
   replaceTask(turn, task, stepTask(task, { kind: "killRequested", policy: kill.kill_policy }));
   const agent = turn.state.agents.get(task.agentId);
-  if (!agent?.connected) return log(turn, "info", `Task ${task.id} will be killed when agent ${task.agentId} is back`);
+  if (!agent?.connected) return log(turn, "info", `Task ${task.id} will be killed when agent ${task.agentId} reconnects`);
   send(turn, agent.pid, {
     name: "mesos.internal.KillTaskMessage",
     body: { framework_id: { value: framework.id }, task_id: kill.task_id, kill_policy: kill.kill_policy },
@@ -28,6 +28,6 @@ export function killTask(turn: Turn, framework: FrameworkRecord, kill: scheduler
 export function killAgain(turn: Turn, reported: TaskRecord, known: TaskRecord | undefined): internal.KillTaskMessage | undefined {
   if (!known?.kill || known.agentId !== reported.agentId || isTerminal(reported.state)) return undefined;
   const { id, frameworkId, agentId } = reported;
-  log(turn, "info", `Task ${id} of framework ${frameworkId} was to be killed: telling agent ${agentId} again`);
+  log(turn, "info", `Resending the kill request for task ${id} of framework ${frameworkId} to agent ${agentId}`);
   return { framework_id: { value: frameworkId }, task_id: { value: id }, kill_policy: known.kill.policy };
 }

@@ -35,7 +35,11 @@ function ask(turn: Turn, framework: FrameworkRecord, asked: readonly scheduler.C
   const underWay = reconciling.get(framework.id);
   const waiting = underWay?.tasks.slice(underWay.next) ?? [];
   if (waiting.length + asked.length > maxAsked)
-    return log(turn, "warn", `RECONCILE of framework ${framework.id} ignored: it waits for ${waiting.length} answers already`);
+    return log(
+      turn,
+      "warn",
+      `Ignoring RECONCILE from framework ${framework.id}: ${waiting.length} reconciliation responses are already queued`,
+    );
   reconciling.set(framework.id, { tasks: underWay ? [...waiting, ...asked] : asked, next: 0 });
   if (!underWay) continueAnswering(turn, { kind: "reconcile", frameworkId: framework.id });
 }
@@ -75,7 +79,7 @@ export function reconcileTask(turn: Turn, framework: FrameworkRecord, taskId: st
   const isMigrating = status.state === "TASK_UNKNOWN" && mayBeMigrating(turn.state, framework.id, agentId);
   if (isMigrating && agentId !== undefined) awaitMigratingAgent(turn.state, framework.id, agentId);
   if (isMigrating || isAwaited(turn, agentId))
-    return log(turn, "info", `Reconciliation of task ${taskId} waits for agents that have yet to register again`);
+    return log(turn, "info", `Deferring reconciliation of task ${taskId} until the remaining agents have reregistered`);
   tellStatus(turn, framework, status);
 }
 
@@ -105,7 +109,7 @@ function ofUnknown(turn: Turn, framework: FrameworkRecord, taskId: string, agent
   const sinceMs = unreachableTask?.unreachableSinceMs ?? state.unreachableAgents.get(id ?? "")?.unreachableSinceMs;
   // TASK_GONE would promise that the task has stopped, but a task that was reported lost runs until its agent is back.
   if (state.agents.get(id ?? "")?.connected === false && isUncheckpointed(state, framework.id))
-    return say("TASK_LOST", "lost with its disconnected agent");
+    return say("TASK_LOST", "lost because its agent is disconnected");
   if (id !== undefined && state.agents.has(id)) return say("TASK_GONE", "unknown to the agent");
   if (sinceMs !== undefined) return { ...say("TASK_UNREACHABLE", "unreachable"), unreachable_time: timeInfo(sinceMs) };
   if (id !== undefined && state.goneAgents.has(id)) return say("TASK_GONE_BY_OPERATOR", "gone");

@@ -44,7 +44,7 @@ function forgetRemoved(turn: Turn, agentId: string, frameworkId: string): void {
 
 function ignore(turn: Turn, update: internal.StatusUpdate, because: string): void {
   count(turn, "invalid_status_updates");
-  log(turn, "warn", `${update.status.state} of task ${update.status.task_id.value} not taken in: ${because}`);
+  log(turn, "warn", `Not recording ${update.status.state} for task ${update.status.task_id.value}: ${because}`);
 }
 
 /** The envelope's agent, executor, time and uuid win over what the status says. Without a uuid nobody may acknowledge. */
@@ -72,12 +72,12 @@ export function acknowledgeUpdate(turn: Turn, framework: FrameworkRecord, acknow
   const ignored =
     (!agent && "the agent is not registered") ||
     (!agent?.connected && "the agent is disconnected") ||
-    (task && task.agentId === agent_id.value && !task.forwardedUuid && "no update of the task has been sent yet") ||
+    (task && task.agentId === agent_id.value && !task.forwardedUuid && "no status update has been sent for the task yet") ||
     // An agent of Mesos would abort. Agents of earlier Mesolite releases may have sent such a UUID, and need its acknowledgement.
-    (turn.state.flags.revision && !isValidUuid(uuid) && !sameBytes(task?.forwardedUuid, uuid) && "its UUID is not valid");
+    (turn.state.flags.revision && !isValidUuid(uuid) && !sameBytes(task?.forwardedUuid, uuid) && "the UUID is not valid");
   if (!agent || ignored) {
     count(turn, "invalid_status_update_acknowledgements");
-    return log(turn, "warn", `Acknowledgement by framework ${framework.id} for task ${task_id.value} ignored: ${ignored}`);
+    return log(turn, "warn", `Ignoring the acknowledgement from framework ${framework.id} for task ${task_id.value}: ${ignored}`);
   }
   if (
     task?.agentId === agent.id &&

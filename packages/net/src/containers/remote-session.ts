@@ -184,7 +184,7 @@ function post({ origin, authorization }: Door, types: OutgoingHttpHeaders, body?
     ...nodeConnection(url, connectTimeoutMs),
   });
   // Only until it is connected: a session may be silent for hours.
-  sent.setTimeout(connectTimeoutMs, () => sent.destroy(new Error(`no connection within ${connectTimeoutMs / 1000} s`)));
+  sent.setTimeout(connectTimeoutMs, () => sent.destroy(new Error(`connection timed out after ${connectTimeoutMs / 1000} s`)));
   sent.once("socket", (socket) => {
     if (socket.connecting) socket.once("connect", () => sent.setTimeout(0));
     else sent.setTimeout(0);

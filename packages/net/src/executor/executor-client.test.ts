@@ -210,7 +210,9 @@ test("an executor without checkpoints ends with its agent", async () => {
   const { events, ends } = connect(agent.port, { isCheckpointed: false });
   await vi.waitFor(() => expect(events).toHaveLength(1));
   await agent.close();
-  await vi.waitFor(() => expect(ends).toEqual([expect.stringContaining("without checkpoints an executor ends with its agent")]));
+  await vi.waitFor(() =>
+    expect(ends).toEqual([expect.stringContaining("the executor cannot reconnect because checkpointing is disabled")]),
+  );
 });
 
 test("an agent that does not come back in time is given up", async () => {
@@ -219,14 +221,14 @@ test("an agent that does not come back in time is given up", async () => {
   await vi.waitFor(() => expect(events).toHaveLength(1));
   expect(ends).toEqual([]);
   await agent.close();
-  await vi.waitFor(() => expect(ends).toEqual(["the agent did not come back within 0.1 s"]));
+  await vi.waitFor(() => expect(ends).toEqual(["could not reconnect to the agent within 0.1 s"]));
 });
 
 test.each([400, 401, 403, 501])("an agent that answers %i to the subscription is given up at once", async (status) => {
   const agent = await agentOf();
   agent.refusals.push(status);
   const { ends } = connect(agent.port);
-  await vi.waitFor(() => expect(ends).toEqual([`the agent refuses the subscription: ${status} not now`]));
+  await vi.waitFor(() => expect(ends).toEqual([`the agent rejected the subscription: ${status} not now`]));
   expect(agent.calls).toHaveLength(1);
 });
 
@@ -235,7 +237,7 @@ test("ERROR ends it, and so does a stream that breaks after SHUTDOWN", async () 
   const first = connect(agent.port);
   await vi.waitFor(() => expect(first.events).toHaveLength(1));
   agent.send({ type: "ERROR", error: { message: "somebody else is this executor" } });
-  await vi.waitFor(() => expect(first.ends).toEqual(["the agent says: somebody else is this executor"]));
+  await vi.waitFor(() => expect(first.ends).toEqual(["the agent reported an error: somebody else is this executor"]));
   const second = connect(agent.port);
   await vi.waitFor(() => expect(second.events).toHaveLength(1));
   agent.send({ type: "SHUTDOWN" });
@@ -285,7 +287,7 @@ test("the agent's unix socket comes before its address", async () => {
     return says("HTTP/1.1 400 Bad Request\r\nContent-Length: 0\r\n\r\n");
   }, path);
   const { ends } = connect(other.port, { socketPath: path });
-  await vi.waitFor(() => expect(ends).toEqual(["the agent refuses the subscription: 400 HTTP 400"]));
+  await vi.waitFor(() => expect(ends).toEqual(["the agent rejected the subscription: 400 HTTP 400"]));
   expect(requests[0]).toMatch(/^POST \/slave\(1\)\/api\/v1\/executor HTTP\/1\.1\r\n/);
   expect(other.calls).toEqual([]);
 });

@@ -98,7 +98,7 @@ class Client implements ExecutorClient {
   async message(data: Uint8Array): Promise<CallOutcome> {
     if (!this.#isSubscribed) return { kind: "failed", message: "not subscribed to the agent" };
     if (this.#waitingBytes + data.length > maxWaitingBytes)
-      return { kind: "failed", message: `${maxWaitingBytes} bytes of messages are waiting already` };
+      return { kind: "failed", message: `too many queued messages (limit: ${maxWaitingBytes} bytes)` };
     return this.#send({ type: "MESSAGE", message: { data } }, data.length);
   }
 
@@ -137,7 +137,7 @@ class Client implements ExecutorClient {
       if (error && this.#connection === connection) this.#lost(error.message);
     });
     const ended = (error?: Error): void => {
-      if (this.#connection === connection) this.#lost(error?.message || "it closed the stream");
+      if (this.#connection === connection) this.#lost(error?.message || "the agent closed the stream");
     };
     outcome.body.on("error", ended);
     outcome.body.on("end", () => ended());
@@ -146,7 +146,7 @@ class Client implements ExecutorClient {
   /** An agent that is not ready yet is asked again; any other refusal is for good. */
   #refused(status: number, message: string): void {
     const isPassing = status === 404 || (status >= 500 && status !== 501);
-    const reason = `the agent refuses the subscription: ${status} ${message}`;
+    const reason = `the agent rejected the subscription: ${status} ${message}`;
     if (isPassing) this.#tryAgain(reason);
     else this.#giveUp(reason);
   }
@@ -159,7 +159,7 @@ class Client implements ExecutorClient {
           ? executor.Event.fromJson(JSON.parse(decodeUtf8(record)))
           : executor.Event.decode(record);
     } catch (error) {
-      return this.#lost(`an event can't be read: ${error instanceof Error ? error.message : String(error)}`);
+      return this.#lost(`cannot decode an event: ${error instanceof Error ? error.message : String(error)}`);
     }
     switch (event.type) {
       case "SUBSCRIBED":
@@ -181,7 +181,7 @@ class Client implements ExecutorClient {
         this.#isShuttingDown = true;
         break;
       case "ERROR":
-        return this.#giveUp(`the agent says: ${event.error?.message ?? "no reason given"}`);
+        return this.#giveUp(`the agent reported an error: ${event.error?.message ?? "no reason given"}`);
       default: // What only the executor itself has to do with.
     }
     this.#options.onEvent(event);
@@ -227,9 +227,9 @@ class Client implements ExecutorClient {
   /** Nobody answers, or the stream broke. */
   #lost(reason: string): void {
     const { settings } = this.#options;
-    const what = `lost the agent at ${settings.socketPath ?? settings.agentUrl}: ${reason}`;
+    const what = `lost the connection to the agent at ${settings.socketPath ?? settings.agentUrl}: ${reason}`;
     if (this.#isShuttingDown) this.#giveUp(what);
-    else if (!settings.isCheckpointed) this.#giveUp(`${what}; without checkpoints an executor ends with its agent`);
+    else if (!settings.isCheckpointed) this.#giveUp(`${what}; the executor cannot reconnect because checkpointing is disabled`);
     else this.#tryAgain(what);
   }
 
@@ -247,7 +247,7 @@ class Client implements ExecutorClient {
 
   #waitForAgent(): void {
     const { recoveryTimeoutMs } = this.#options.settings;
-    const late = (): void => this.#giveUp(`the agent did not come back within ${recoveryTimeoutMs / 1_000} s`);
+    const late = (): void => this.#giveUp(`could not reconnect to the agent within ${recoveryTimeoutMs / 1_000} s`);
     this.#patience = setTimeout(late, Math.min(recoveryTimeoutMs, longestTimerMs));
   }
 
@@ -263,7 +263,7 @@ class Client implements ExecutorClient {
     this.#connection = undefined;
     connection?.close();
     for (const waiting of this.#outbox.splice(0)) {
-      this.#settle(waiting, { kind: "failed", message: "the connection to the agent broke" });
+      this.#settle(waiting, { kind: "failed", message: "the connection to the agent was lost" });
     }
   }
 }

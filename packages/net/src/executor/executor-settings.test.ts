@@ -52,12 +52,12 @@ test("an agent that speaks TLS says so as libprocess hears it; its socket needs 
 });
 
 test.each([
-  [{ MESOS_FRAMEWORK_ID: undefined }, /^MESOS_FRAMEWORK_ID is not set: executors are started by an agent/],
+  [{ MESOS_FRAMEWORK_ID: undefined }, /^MESOS_FRAMEWORK_ID is not set: an executor must be started by an agent/],
   [{ MESOS_EXECUTOR_ID: "" }, /^MESOS_EXECUTOR_ID is not set/],
   [{ MESOS_AGENT_ENDPOINT: "somewhere" }, /^MESOS_AGENT_ENDPOINT: expected ip:port, got "somewhere"/],
   [{ MESOS_AGENT_ENDPOINT: "127.0.0.1:99999" }, /^MESOS_AGENT_ENDPOINT: expected ip:port/],
   [{ MESOS_RECOVERY_TIMEOUT: "soon" }, /^MESOS_RECOVERY_TIMEOUT: expected a duration/],
-  [{ MESOS_SUBSCRIPTION_BACKOFF_MAX: "-1secs" }, /^MESOS_SUBSCRIPTION_BACKOFF_MAX: expected a time of at least 0/],
+  [{ MESOS_SUBSCRIPTION_BACKOFF_MAX: "-1secs" }, /^MESOS_SUBSCRIPTION_BACKOFF_MAX: expected a non-negative duration/],
 ])("%o is named", (wrong, sentence) => {
   const found = executorSettings({ ...env, ...wrong });
   expect(found.ok ? "" : found.error).toMatch(sentence);

@@ -29,7 +29,7 @@ export function executorSettings(env: Environment): Result<ExecutorSettings> {
   const needed = ["MESOS_FRAMEWORK_ID", "MESOS_EXECUTOR_ID", "MESOS_AGENT_ENDPOINT"] as const;
   const missing = needed.find((name) => !env[name]);
   if (missing !== undefined)
-    return err(`${missing} is not set: executors are started by an agent, which tells them where it is and who they are`);
+    return err(`${missing} is not set: an executor must be started by an agent, which sets this environment variable`);
   const tls = tlsSettings(env);
   if (!tls.ok) return tls;
   const socketPath = env["MESOS_DOMAIN_SOCKET"] || undefined;
@@ -65,5 +65,5 @@ function agentProcess(pid: string | undefined): string {
 function durationOf(env: Environment, name: string, usual: string): Result<number> {
   const parsed = parseDurationMs(env[name] || usual);
   if (!parsed.ok) return err(`${name}: ${parsed.error}`);
-  return parsed.value < 0 ? err(`${name}: expected a time of at least 0, got "${env[name]}"`) : parsed;
+  return parsed.value < 0 ? err(`${name}: expected a non-negative duration, got "${env[name]}"`) : parsed;
 }

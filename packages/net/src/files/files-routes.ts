@@ -148,7 +148,7 @@ async function withFile<T>(files: AttachedFiles, path: string, use: (file: Conti
 
 function pathIn(request: HttpRequest): string {
   const path = request.query.get("path");
-  if (path === null || path === "") throw new HttpError(400, "Which file? Add path=… to the query\n");
+  if (path === null || path === "") throw new HttpError(400, "Missing query parameter: add path=… to select a file\n");
   return path;
 }
 
@@ -173,7 +173,7 @@ function numberOf(request: HttpRequest, name: string, absent: number, least = -1
 }
 
 function isDirectory(): HttpError {
-  return new HttpError(400, "This is a directory: /files/browse lists it\n");
+  return new HttpError(400, "The path is a directory: use /files/browse to list it\n");
 }
 
 function notFound(): HttpError {

@@ -172,7 +172,7 @@ test("long listings that are still being sent leave no room for more; a page alw
   first.catch(() => {});
   await vi.waitFor(() => expect(lstat).toHaveBeenCalled(), { interval: 1 });
   const refused = await fetch(`${url}?path=/box/many`);
-  expect([refused.status, await refused.text()]).toEqual([503, expect.stringContaining("ask for a page with limit=")]);
+  expect([refused.status, await refused.text()]).toEqual([503, expect.stringContaining("request a page with limit=")]);
   expect((await fetch(`${url}?path=/box/many&limit=9`)).status).toBe(200);
   leave.abort();
   goOn();

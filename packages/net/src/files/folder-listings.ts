@@ -128,7 +128,7 @@ export class FolderListings {
     if (this.#sentEntries + entries > this.#limits.sent)
       throw new HttpError(
         503,
-        "Too many long listings are being sent: ask for a page with limit=… and offset=…, or again later\n",
+        "Too many large directory listings are in progress: request a page with limit=… and offset=…, or retry later\n",
       );
     this.#sentEntries += entries;
     signal.addEventListener("abort", () => (this.#sentEntries -= entries), { once: true });

@@ -25,12 +25,12 @@ export async function collectBody(request: IncomingMessage, maxBytes: number): P
   if (encoding === "" || encoding === "identity") return body;
   const unpack = Object.hasOwn(unpackers, encoding) ? unpackers[encoding] : undefined;
   if (!unpack)
-    throw new HttpError(415, `The Content-Encoding "${encoding.slice(0, 40)}" is not known: send gzip, or the plain body`);
+    throw new HttpError(415, `Unsupported Content-Encoding "${encoding.slice(0, 40)}": use gzip or an uncompressed body`);
   try {
     return await unpack(body, { maxOutputLength: maxBytes });
   } catch (error) {
     if ((error as { code?: string }).code === "ERR_BUFFER_TOO_LARGE") throw tooLarge(maxBytes);
-    throw new HttpError(400, `The body is not the ${encoding} that Content-Encoding says`);
+    throw new HttpError(400, `The body is not valid ${encoding}, as declared by Content-Encoding`);
   }
 }
 
@@ -41,7 +41,7 @@ function collect(request: IncomingMessage, maxBytes: number): Promise<Buffer> {
     let refused = false;
     let ended = false; // "close" follows "end": an error made in vain costs more than the rest of a small request.
     const broken = (): void => {
-      if (!ended && !refused) reject(new HttpError(400, "The connection broke before the body was complete"));
+      if (!ended && !refused) reject(new HttpError(400, "The connection closed before the body was complete"));
     };
     if (request.destroyed && !request.readableEnded) return broken(); // "close" has passed already.
     request.on("data", (chunk: Buffer) => {

@@ -54,7 +54,7 @@ async function handle(
   } catch (error) {
     if (response.destroyed && (error as { name?: unknown }).name === "AbortError") return; // Given up, since nobody waits any more.
     if (!(error instanceof HttpError)) options.onBug?.(error, path);
-    const shown = error instanceof HttpError ? error : new HttpError(500, "Internal error; the log has the details");
+    const shown = error instanceof HttpError ? error : new HttpError(500, "Internal error; see the server log for details");
     const page = options.errorPage(shown, path);
     answer = { ...page, headers: { ...page.headers, ...shown.headers } };
   }

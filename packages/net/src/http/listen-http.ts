@@ -51,7 +51,7 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
     });
   });
   if (options.mayEnd) port.unref();
-  port.on("error", (error) => note(`can't accept a connection: ${error.message}`, "new connections"));
+  port.on("error", (error) => note(`cannot accept a connection: ${error.message}`, "new connections"));
   server.emit("listening"); // It never listens itself, but only this event starts its timeouts and its list of connections.
   const address = port.address();
   return {

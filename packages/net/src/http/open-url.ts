@@ -39,7 +39,7 @@ export async function askUrl(
     const text = await textOf(answer, maxBytes);
     return { status: answer.statusCode ?? 0, text, headers: answer.headers };
   } catch (error) {
-    throw signal?.aborted ? new Error(`no whole answer within ${(deadlineMs ?? 0) / 1000} s`) : error;
+    throw signal?.aborted ? new Error(`no complete response within ${(deadlineMs ?? 0) / 1000} s`) : error;
   }
 }
 
@@ -48,7 +48,7 @@ async function textOf(answer: IncomingMessage, maxBytes: number): Promise<string
   let bytes = 0;
   for await (const chunk of answer as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > maxBytes) throw new Error(`the answer is longer than ${maxBytes} bytes`); // Which closes the connection.
+    if (bytes > maxBytes) throw new Error(`the response is larger than ${maxBytes} bytes`); // Which closes the connection.
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();
@@ -72,7 +72,7 @@ export async function openUrl(url: string, options: QuestionOptions = {}): Promi
     response.on("error", () => {}).destroy(); // Its body may have no end.
     at = new URL(headers.location, at);
   }
-  throw new Error(`${shownUrl(url)} leads in circles`);
+  throw new Error(`too many redirects from ${shownUrl(url)}`);
 }
 
 async function send(
@@ -94,7 +94,7 @@ async function send(
   };
   return new Promise((resolve, reject) => {
     const asked = request(options, resolve);
-    asked.setTimeout(silenceMs, () => asked.destroy(new Error(`no answer within ${silenceMs / 1000} s`)));
+    asked.setTimeout(silenceMs, () => asked.destroy(new Error(`no response within ${silenceMs / 1000} s`)));
     // A name with several addresses fails with an error for each, and no words of its own.
     asked.on("error", (error: NodeJS.ErrnoException) => reject(error.message === "" ? new Error(error.code) : error));
     asked.end(json);

@@ -26,14 +26,14 @@ export function originGuard({ hosts, ports }: OriginGuardOptions): (request: Inc
     const isSecure = isEncrypted(request);
     if (host !== undefined && !isOurHost(host)) {
       const url = `${isSecure ? "https" : "http"}://${hosts[0]}:${ports()[0]}`;
-      return textAnswer(403, `The Host "${host}" is not this server's: use ${url}\n`);
+      return textAnswer(403, `The Host header "${host}" does not match this server: use ${url}\n`);
     }
     const isRead = request.method === "GET" || request.method === "HEAD";
     if (!isRead && origin !== undefined && !isOurOrigin(origin, host, isSecure) && !isOwnPage(request))
-      return textAnswer(403, `The Origin "${origin}" may not change anything here\n`);
+      return textAnswer(403, `Requests from the Origin "${origin}" are not allowed to make changes\n`);
     // A script tag needs no Origin: browsers say by these two whether a foreign page asks (a followed link is a navigation).
     const isForeign = request.headers["sec-fetch-site"] === "cross-site" && request.headers["sec-fetch-mode"] !== "navigate";
-    if (isForeign) return textAnswer(403, "Pages of other sites may not read from here\n");
+    if (isForeign) return textAnswer(403, "Cross-site read requests are not allowed\n");
     return undefined;
   };
 }
@@ -64,5 +64,5 @@ export function rejectForeignPage(request: IncomingMessage): Answer | undefined 
   if (isOwnPage(request) || headers["sec-fetch-site"] === "same-origin") return undefined;
   const from = URL.canParse(origin) ? new URL(origin).host : undefined;
   if (from !== undefined && (from === host || from === headers["x-forwarded-host"])) return undefined;
-  return textAnswer(403, `The Origin "${origin}" may not change anything here\n`);
+  return textAnswer(403, `Requests from the Origin "${origin}" are not allowed to make changes\n`);
 }

@@ -11,7 +11,7 @@ test("at the limit, the oldest connection that has sent nothing is closed", () =
     if (i === 0) socket.emit("data", Buffer.from("G"));
   }
   expect(sockets.map((socket) => socket.destroyed)).toEqual([false, true, false, false]);
-  expect(lines).toEqual([expect.stringContaining("more than 2 connections")]);
+  expect(lines).toEqual([expect.stringContaining("more than 2 open connections")]);
   silent.closeAll();
   expect(sockets.map((socket) => socket.destroyed)).toEqual([false, true, true, true]);
 });

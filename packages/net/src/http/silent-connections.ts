@@ -31,7 +31,7 @@ export class SilentConnections {
     if (!oldest) return;
     this.#sockets.delete(oldest);
     oldest.destroy();
-    this.#onLimit(`more than ${this.#limit} connections are open without having sent anything: closing the oldest`);
+    this.#onLimit(`more than ${this.#limit} open connections have sent no data; closing the oldest`);
   }
 
   closeAll(): void {

@@ -57,7 +57,9 @@ export class Inbound {
         resolve();
       });
     });
-    this.#server.on("error", (error) => this.#options.onNote?.(`can't accept a connection: ${error.message}`, "new connections"));
+    this.#server.on("error", (error) =>
+      this.#options.onNote?.(`cannot accept a connection: ${error.message}`, "new connections"),
+    );
     // It never listens itself, but only this event starts its timeouts and its list of connections.
     this.#http.emit("listening");
   }
@@ -122,7 +124,7 @@ export class Inbound {
       for (const message of messages) this.#deliver(message, socket);
       if (!error) return;
       const peer = socket.remoteAddress ?? "an unknown address";
-      this.#options.onNote?.(`${peer}: ${error.message}; the connection is closed`, peer);
+      this.#options.onNote?.(`${peer}: ${error.message}; closing the connection`, peer);
       socket.destroy();
     };
     socket.on("data", onData);

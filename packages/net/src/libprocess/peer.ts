@@ -106,7 +106,7 @@ export class Peer {
   /** For whoever linked, no reason differs from another; certificates that are no good are for people to mend. */
   #tell(error: Error | null): void {
     const { host, port, onNote } = this.#options;
-    if (isTlsProblem(error)) onNote(`can't connect to ${host}:${port}: ${error.message}`);
+    if (isTlsProblem(error)) onNote(`cannot connect to ${host}:${port}: ${error.message}`);
   }
 
   get #idleMs(): number {
@@ -147,6 +147,6 @@ export class Peer {
     if (nowMs - this.#notedMs < noteEveryMs) return;
     this.#notedMs = nowMs;
     const { host, port, queueBytes, onNote } = this.#options;
-    onNote(`${host}:${port} does not keep up: ${queueBytes} bytes wait for it, further messages are dropped`);
+    onNote(`${host}:${port} is reading too slowly: ${queueBytes} bytes are queued, so further messages are dropped`);
   }
 }

@@ -185,11 +185,12 @@ function answerHandler(timeoutMs: number, tell: (outcome: CallOutcome) => void):
     onRequestStart() {}, // By this the client knows which kind of handler it has.
     onResponseStart(controller, statusCode) {
       status = statusCode;
-      if (status >= 300) late = setTimeout(() => controller.abort(new Error("its refusal does not end")), timeoutMs);
+      if (status >= 300)
+        late = setTimeout(() => controller.abort(new Error("timed out while reading the error response")), timeoutMs);
     },
     onResponseData(controller, chunk) {
       text += chunk.toString("utf8", 0, keptBytes);
-      if (text.length >= keptBytes) controller.abort(new Error("its refusal is too long"));
+      if (text.length >= keptBytes) controller.abort(new Error("the error response is too large"));
     },
     onResponseEnd: end,
     onResponseError: (_controller, error) => (status === 0 ? tell(failed(error)) : end()), // What came before it broke off counts.

@@ -34,7 +34,7 @@ export function masterLocator(text: string, options: LocatorOptions): Result<Mas
     try {
       return masterLocator(options.readFile(path).trim(), options);
     } catch (error) {
-      return err(`can't read the master's address from ${path}: ${error instanceof Error ? error.message : String(error)}`);
+      return err(`cannot read the master's address from ${path}: ${error instanceof Error ? error.message : String(error)}`);
     }
   }
   if (text.startsWith("zk://")) {

@@ -185,7 +185,7 @@ test("refusals and unreachable masters are told and retried; calls meanwhile fai
   expect(await client.call({ type: "SUPPRESS" })).toMatchObject({ kind: "failed" });
   await vi.waitFor(() => expect(events).toHaveLength(1));
   expect(lost).toEqual(
-    Array(2).fill(`false http://${master.url} refuses the subscription: 503 Master has not finished recovery`),
+    Array(2).fill(`false http://${master.url} rejected the subscription: 503 Master has not finished recovery`),
   );
   const nowhere = rig("127.0.0.1:1");
   await vi.waitFor(() => expect(nowhere.lost.length).toBeGreaterThan(1));
@@ -351,13 +351,13 @@ const noRetryMs = 3_600_000;
 test("follows a group's leader, at once", async () => {
   const masters = [await fakeMaster("protobuf", accepting("protobuf")), await fakeMaster("protobuf", accepting("protobuf"))];
   const { client, events, lost, lead } = groupRig({ minBackoffMs: noRetryMs, maxBackoffMs: noRetryMs });
-  await vi.waitFor(() => expect(lost[0]).toBe("false nobody leads"));
+  await vi.waitFor(() => expect(lost[0]).toBe("false no leader is elected"));
   lead(masters[0]);
   await vi.waitFor(() => expect(events).toHaveLength(1));
   lead(masters[1]);
   await vi.waitFor(() => expect(events).toHaveLength(2));
   expect(client.masterUrl).toBe(`http://${masters[1]?.url}`);
-  expect(lost).toContain("true another master leads");
+  expect(lost).toContain("true another master became the leader");
 });
 
 test("the next leader is asked at once also when the last one could not be reached", async () => {
@@ -376,8 +376,8 @@ test("the next leader is asked at once also when the last one could not be reach
 test("a group that can't be watched is tried again", async () => {
   const master = await fakeMaster("protobuf", accepting("protobuf"));
   const { events, lost, lead } = groupRig({}, 2);
-  await vi.waitFor(() => expect(lost).toContain("false nobody leads"));
-  expect(lost.slice(0, 2)).toEqual(Array(2).fill("false can't look for the master: no ensemble"));
+  await vi.waitFor(() => expect(lost).toContain("false no leader is elected"));
+  expect(lost.slice(0, 2)).toEqual(Array(2).fill("false cannot discover the leading master: no ensemble"));
   lead(master);
   await vi.waitFor(() => expect(events).toHaveLength(1));
 });

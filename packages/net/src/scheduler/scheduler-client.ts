@@ -108,7 +108,7 @@ class Client implements SchedulerClient {
     if (!connection || !this.#isSubscribed) return { kind: "failed", message: "not subscribed to a master" };
     const kind = call.type === "ACKNOWLEDGE" ? "acknowledgements" : "others";
     if (this.#waiting[kind] >= mostWaiting[kind])
-      return { kind: "failed", message: `${mostWaiting[kind]} calls are waiting already` };
+      return { kind: "failed", message: `too many queued calls (limit: ${mostWaiting[kind]})` };
     this.#waiting[kind]++;
     const framework_id = call.framework_id ?? (this.#frameworkId === undefined ? undefined : { value: this.#frameworkId });
     const outcome = await connection.call({ ...call, framework_id }, this.#streamId);
@@ -132,7 +132,8 @@ class Client implements SchedulerClient {
           this.#isLooking = true;
           this.#attempt();
         },
-        (error: unknown) => this.#failed(`can't look for the master: ${error instanceof Error ? error.message : String(error)}`),
+        (error: unknown) =>
+          this.#failed(`cannot discover the leading master: ${error instanceof Error ? error.message : String(error)}`),
       );
   }
 
@@ -145,7 +146,10 @@ class Client implements SchedulerClient {
     if (url === this.#connection.url) return;
     const wasSubscribed = this.#isSubscribed;
     this.#drop();
-    this.#options.onDisconnected(url === undefined ? "the master lost its leadership" : "another master leads", wasSubscribed);
+    this.#options.onDisconnected(
+      url === undefined ? "the master lost its leadership" : "another master became the leader",
+      wasSubscribed,
+    );
     this.#attempt();
   }
 
@@ -154,7 +158,7 @@ class Client implements SchedulerClient {
     if (this.#ended || !this.#subscription) return;
     if (!this.#isLooking) return this.#look();
     const url = this.#options.locator.current();
-    if (url === undefined) return this.#failed("nobody leads");
+    if (url === undefined) return this.#failed("no leader is elected");
     const connection = new ApiConnection(
       { ...schedulerApi, headers: this.#login() },
       url,
@@ -185,7 +189,7 @@ class Client implements SchedulerClient {
   #answered(connection: ApiConnection<scheduler.Call>, outcome: SubscribeOutcome): void {
     if (outcome.kind === "failed") return this.#failed(`${connection.url}: ${outcome.message}`);
     if (outcome.kind === "refused")
-      return this.#failed(`${connection.url} refuses the subscription: ${outcome.status} ${outcome.message}`, {
+      return this.#failed(`${connection.url} rejected the subscription: ${outcome.status} ${outcome.message}`, {
         status: outcome.status,
       });
     this.#streamId = outcome.streamId;
@@ -214,7 +218,7 @@ class Client implements SchedulerClient {
           ? scheduler.Event.fromJson(JSON.parse(decodeUtf8(record)))
           : scheduler.Event.decode(record);
     } catch (error) {
-      return this.#failed(`an event can't be read: ${error instanceof Error ? error.message : String(error)}`);
+      return this.#failed(`cannot decode an event: ${error instanceof Error ? error.message : String(error)}`);
     }
     if (event.type === "SUBSCRIBED") {
       this.#isSubscribed = true;

@@ -59,7 +59,7 @@ async function reach(to: Destination, open: () => Promise<Socket>, tls: Tls): Pr
   const secure = await secured(plain, to.host, tls);
   if (secure) return secure;
   if (tls.settings.supportsDowngrade) return open();
-  throw new TlsProblem("it does not speak TLS, or hangs up");
+  throw new TlsProblem("the peer does not use TLS, or closed the connection during the handshake");
 }
 
 function plainSocket({ host, port, socketPath }: Destination): Socket {
@@ -68,5 +68,5 @@ function plainSocket({ host, port, socketPath }: Destination): Socket {
 }
 
 function tooLate(timeoutMs: number): Error {
-  return Object.assign(new Error(`no connection within ${timeoutMs / 1000} s`), { code: "ETIMEDOUT" });
+  return Object.assign(new Error(`connection timed out after ${timeoutMs / 1000} s`), { code: "ETIMEDOUT" });
 }

@@ -56,8 +56,10 @@ test("libprocess messages and HTTP share a port with TLS, and OpenSSL agrees", a
   expect(await run("openssl", "s_client", "-connect", a.node.address, "-CAfile", ca, "-verify_ip", "127.0.0.1")).toMatch(
     /Verify return code: 0 \(ok\)/,
   );
-  expect(await run("curl", "-sS", `http://${a.node.address}/x`)).toBe("This port speaks TLS: use https:// in place of http://\n");
-  expect(a.notes).toEqual([expect.stringMatching(/^127\.0\.0\.1 is turned away: it speaks without TLS/)]);
+  expect(await run("curl", "-sS", `http://${a.node.address}/x`)).toBe(
+    "This port requires TLS: use https:// instead of http://\n",
+  );
+  expect(a.notes).toEqual([expect.stringMatching(/^Rejected a connection from 127\.0\.0\.1: the peer does not use TLS/)]);
 });
 
 test("with SUPPORT_DOWNGRADE a cluster is moved over daemon by daemon: each hears, and reaches, those with and without", async () => {
@@ -96,16 +98,20 @@ test("what a client finds wrong is told in a sentence, and nothing was sent", as
   const stranger = makeAuthority({ name: "a stranger", ...time });
   const plain = await node(tlsFrom({}));
   const cases: [string, Tls | undefined, RegExp][] = [
-    ["another's name", tlsOf(lab.env(["10.0.0.1"])), /its certificate is for IP Address:10\.0\.0\.1, not for 127\.0\.0\.1/],
-    ["too old", tlsOf(lab.env(here, { days: -1 })), /its certificate has expired, or this machine's clock is ahead/],
-    ["too young", tlsOf(lab.env(here, { days: 9 })), /not valid yet, or this machine's clock is behind/],
-    ["a stranger's", tlsOf(lab.env(here, { signer: stranger })), /signed by nobody whom this machine trusts/],
     [
-      "wants a certificate",
-      tlsOf(lab.env(here), { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "1" }),
-      /wants a certificate from whoever connects/,
+      "another's name",
+      tlsOf(lab.env(["10.0.0.1"])),
+      /the peer's certificate is for IP Address:10\.0\.0\.1, not for 127\.0\.0\.1/,
     ],
-    ["speaks no TLS", undefined, /it does not speak TLS/],
+    ["too old", tlsOf(lab.env(here, { days: -1 })), /the peer's certificate has expired, or this machine's clock is ahead/],
+    ["too young", tlsOf(lab.env(here, { days: 9 })), /not valid yet, or this machine's clock is behind/],
+    ["a stranger's", tlsOf(lab.env(here, { signer: stranger })), /not signed by a trusted CA/],
+    [
+      "requires a client certificate",
+      tlsOf(lab.env(here), { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "1" }),
+      /requires a client certificate/,
+    ],
+    ["speaks no TLS", undefined, /the peer does not use TLS/],
   ];
   be(tlsFrom({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) }));
   for (const [, tls, sentence] of cases) {
@@ -124,7 +130,7 @@ test("a server that wants certificates lets in who has one, over HTTP and libpro
   );
   known?.one.send("a", server.pid("x"), "known", new Uint8Array());
   unknown?.one.send("a", server.pid("x"), "unknown", new Uint8Array());
-  await vi.waitFor(() => expect(unknown?.notes[0]).toMatch(/can't connect to .*wants a certificate/));
+  await vi.waitFor(() => expect(unknown?.notes[0]).toMatch(/cannot connect to .*requires a client certificate/));
   expect(messages.map((text) => text.split(" ")[0])).toEqual(["known"]);
 });
 
@@ -144,7 +150,7 @@ test("certificates are read again when their files change", async () => {
   expect(await ask()).toMatch(/is for DNS:localhost/);
   for (const name of ["CERT_FILE", "KEY_FILE"]) copyFileSync(next[`LIBPROCESS_SSL_${name}`]!, env[`LIBPROCESS_SSL_${name}`]!);
   await vi.waitFor(async () => expect(await ask()).toBe("ok"));
-  expect(notes).toEqual([expect.stringContaining("changed, and read again")]);
+  expect(notes).toEqual([expect.stringContaining("reloaded after a change")]);
 });
 
 test("handshakes that stop in the middle are bounded in time and number", async () => {
@@ -174,8 +180,8 @@ test("handshakes that stop in the middle are bounded in time and number", async 
   }
   await vi.waitFor(() => expect(ended).toBe(5));
   expect(entered).toEqual([]);
-  expect(notes).toContain("3 connections wait for their TLS handshake: the oldest are closed");
-  expect(notes).toContain("127.0.0.1 is turned away: its TLS handshake did not end within 0.3 s");
+  expect(notes).toContain("3 TLS handshakes are pending; closing the oldest connections");
+  expect(notes).toContain("Rejected a connection from 127.0.0.1: the TLS handshake timed out after 0.3 s");
 });
 
 test("who connects and leaves without a word holds nothing, also where links may be silent", async () => {
@@ -222,7 +228,7 @@ test("a keystore says whom to trust, as Java's do", async () => {
       ({ status }) => status,
       (error: Error) => error.message,
     );
-    expect(await asked).toEqual(isTrusted ? 200 : expect.stringContaining("signed by nobody whom this machine trusts"));
+    expect(await asked).toEqual(isTrusted ? 200 : expect.stringContaining("not signed by a trusted CA"));
   }
 });
 

@@ -28,9 +28,9 @@ test("what files make is made again when they change, and stays while they are n
   expect(after(1)).toBe(22);
   write("number", "half");
   expect(after(1_000)).toBe(22);
-  expect(notes).toEqual([`${file}: changed, and read again`]); // Somebody may be copying.
+  expect(notes).toEqual([`${file}: reloaded after a change`]); // Somebody may be copying.
   expect(after(1_000) + after(1_000)).toBe(44);
-  expect(notes.slice(1)).toEqual(["! no number. What was read before stays in use"]);
+  expect(notes.slice(1)).toEqual(["! no number. The previously loaded files remain in use"]);
   rmSync(file);
   expect(after(1_000)).toBe(22);
   write("number", "333");

@@ -56,9 +56,9 @@ export class FromFiles<T> {
       this.#made = make();
       this.#seen = seen;
       this.#failures = 0;
-      log.info(`${files.join(", ")}: changed, and read again`);
+      log.info(`${files.join(", ")}: reloaded after a change`);
     } catch (error) {
-      if (++this.#failures === 2) log.warn(`${(error as Error).message}. What was read before stays in use`);
+      if (++this.#failures === 2) log.warn(`${(error as Error).message}. The previously loaded files remain in use`);
     }
   }
 }

@@ -39,17 +39,17 @@ test("files that are no good are refused in a sentence that names them", () => {
   const text = lab.write("text", "hello");
   const cut = lab.write("cut.pem", "-----BEGIN CERTIFICATE-----\nMIIB\n");
   const cases: [IdentityFiles, string][] = [
-    [identity(`${cert}x`, key), `CERT=${cert}x: there is no such file`],
-    [identity(lab.folder, key), `CERT=${lab.folder}: this is a folder`],
-    [identity(text, key), `CERT=${text}: expected certificates as PEM or PKCS12`],
-    [identity(cut, key), `CERT=${cut}: there is no certificate in it that can be read`],
-    [identity(cert, cert), `KEY=${cert}: there is no private key in it`],
-    [identity(cert, otherKey), `KEY=${otherKey}: this key does not belong to the certificate in ${cert}`],
-    [identity(cert, locked), `KEY=${locked}: the key has a password; \`openssl pkey -in ${locked}\` prints it without`],
+    [identity(`${cert}x`, key), `CERT=${cert}x: no such file`],
+    [identity(lab.folder, key), `CERT=${lab.folder}: the path is a directory`],
+    [identity(text, key), `CERT=${text}: expected certificates in PEM or PKCS12 format`],
+    [identity(cut, key), `CERT=${cut}: the file contains no valid certificate`],
+    [identity(cert, cert), `KEY=${cert}: the file contains no private key`],
+    [identity(cert, otherKey), `KEY=${otherKey}: the key does not match the certificate in ${cert}`],
+    [identity(cert, locked), `KEY=${locked}: the key is password-protected; decrypt it with \`openssl pkey -in ${locked}\``],
     [identity(cert, locked, "wrong"), `KEY=${locked}: the password is wrong`],
     [identity(store, store, "wrong"), `CERT=${store}: the password is wrong`],
     [identity(store, store), `CERT=${store}: the password is wrong`],
-    [identity(java, java), `CERT=${java}: this is Java's own format`],
+    [identity(java, java), `CERT=${java}: Java keystores (JKS) are not supported`],
   ];
   for (const [given, sentence] of cases) expect(() => readIdentity(given)).toThrow(sentence);
 });
@@ -58,7 +58,9 @@ test("a certificate has its time, and the sentence thinks of the clock", () => {
   const certificate = new X509Certificate(openLab().authority.certificate);
   expect(validityProblem(certificate, Date.now())).toBeUndefined();
   expect(validityProblem(certificate, Date.now() + 11 * dayMs)).toMatch(
-    /^it expired on \d{4}-\d\d-\d\d, or this machine's clock is ahead$/,
+    /^the certificate expired on \d{4}-\d\d-\d\d, or this machine's clock is ahead$/,
   );
-  expect(validityProblem(certificate, Date.now() - 11 * dayMs)).toMatch(/^it is not valid before .*clock is behind$/);
+  expect(validityProblem(certificate, Date.now() - 11 * dayMs)).toMatch(
+    /^the certificate is not valid before .*clock is behind$/,
+  );
 });

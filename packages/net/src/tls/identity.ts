@@ -27,15 +27,15 @@ export function readIdentity({ certificate, key, password }: IdentityFiles): Ide
   const own = certificateIn(certificate, bytes);
   const keyBytes = key.path === certificate.path ? bytes : readNamed(key);
   if (!own.checkPrivateKey(keyIn(key, keyBytes, password)))
-    throw wrong(key, `this key does not belong to the certificate in ${certificate.path}`);
+    throw wrong(key, `the key does not match the certificate in ${certificate.path}`);
   return { options: { cert: bytes, key: keyBytes, ...(password !== undefined && { passphrase: password }) }, certificate: own };
 }
 
 /** Why a certificate is no good today, though another machine's clock may differ; undefined: it is. */
 export function validityProblem(certificate: X509Certificate, nowMs: number): string | undefined {
   const [from, until] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
-  if (nowMs > until) return `it expired on ${dayOf(until)}, or this machine's clock is ahead`;
-  if (nowMs < from) return `it is not valid before ${dayOf(from)}, or this machine's clock is behind`;
+  if (nowMs > until) return `the certificate expired on ${dayOf(until)}, or this machine's clock is ahead`;
+  if (nowMs < from) return `the certificate is not valid before ${dayOf(from)}, or this machine's clock is behind`;
   return undefined;
 }
 
@@ -45,7 +45,7 @@ export function readNamed(file: NamedFile): Buffer {
     return readFileSync(file.path);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const known = { ENOENT: "there is no such file", EACCES: "this user may not read it", EISDIR: "this is a folder" };
+    const known = { ENOENT: "no such file", EACCES: "permission denied", EISDIR: "the path is a directory" };
     throw wrong(file, known[code as keyof typeof known] ?? message);
   }
 }
@@ -62,21 +62,21 @@ function certificateIn(file: NamedFile, pem: Buffer): X509Certificate {
   try {
     return new X509Certificate(pem);
   } catch {
-    throw wrong(file, "there is no certificate in it that can be read");
+    throw wrong(file, "the file contains no valid certificate");
   }
 }
 
 function keyIn(file: NamedFile, pem: Buffer, password: string | undefined): KeyObject {
-  if (!pem.includes("PRIVATE KEY-----")) throw wrong(file, "there is no private key in it");
+  if (!pem.includes("PRIVATE KEY-----")) throw wrong(file, "the file contains no private key");
   try {
     return createPrivateKey({ key: pem, ...(password !== undefined && { passphrase: password }) });
   } catch {
     const isLocked = pem.includes("ENCRYPTED");
-    if (!isLocked) throw wrong(file, "its private key can't be read");
+    if (!isLocked) throw wrong(file, "cannot parse the private key");
     throw wrong(
       file,
       password === undefined
-        ? `the key has a password; \`openssl pkey -in ${file.path}\` prints it without`
+        ? `the key is password-protected; decrypt it with \`openssl pkey -in ${file.path}\``
         : "the password is wrong",
     );
   }
@@ -89,7 +89,7 @@ function readKeystore(file: NamedFile, pfx: Buffer, passphrase = ""): Identity {
   if (pfx.subarray(0, 4).equals(javaKeystore))
     throw wrong(
       file,
-      `this is Java's own format; \`keytool -importkeystore -srckeystore ${file.path} -destkeystore NEW.p12 -deststoretype pkcs12\` makes a PKCS12 of it`,
+      `Java keystores (JKS) are not supported; convert the file to PKCS12 with \`keytool -importkeystore -srckeystore ${file.path} -destkeystore NEW.p12 -deststoretype pkcs12\``,
     );
   try {
     const { context } = createSecureContext({ pfx, passphrase }) as { context: { getCertificate?: () => Buffer | undefined } };
@@ -103,8 +103,8 @@ function readKeystore(file: NamedFile, pfx: Buffer, passphrase = ""): Identity {
 function keystoreProblem(message: string, path: string): string {
   if (/mac verify/i.test(message)) return "the password is wrong";
   if (/unsupported/i.test(message))
-    return `its encryption is too old; \`openssl pkcs12 -legacy -in ${path} -nodes -out NEW.pem\` makes a PEM of it`;
-  return "expected certificates as PEM or PKCS12";
+    return `the file uses unsupported legacy encryption; convert it to PEM with \`openssl pkcs12 -legacy -in ${path} -nodes -out NEW.pem\``;
+  return "expected certificates in PEM or PKCS12 format";
 }
 
 function dayOf(ms: number): string {

@@ -25,14 +25,14 @@ const noAddresses = { ...openssl, verifiesAddresses: false };
 test.each([
   ["a name that it has", "m.example", ["m.example"], openssl, undefined],
   ["a name that fits a wildcard", "m.lab.example", ["*.lab.example"], openssl, undefined],
-  ["another's name", "m.example", ["x.example"], openssl, "its certificate is for DNS:x.example, not for m.example"],
+  ["another's name", "m.example", ["x.example"], openssl, "the peer's certificate is for DNS:x.example, not for m.example"],
   ["an address that it has", "10.0.0.9", ["10.0.0.9"], openssl, undefined],
   [
     "an address, which does not count",
     "10.0.0.9",
     ["10.0.0.9"],
     noAddresses,
-    /by its address, 10\.0\.0\.9, and LIBPROCESS_SSL_VERIFY_IPADD/,
+    /by its IP address 10\.0\.0\.9, but LIBPROCESS_SSL_VERIFY_IPADD/,
   ],
   ["the name that DNS has for it", "10.0.0.9", ["dns.example"], legacy, undefined],
   [
@@ -40,7 +40,7 @@ test.each([
     "10.0.0.9",
     ["dns.example"],
     openssl,
-    "its certificate is for DNS:dns.example, not for 10.0.0.9",
+    "the peer's certificate is for DNS:dns.example, not for 10.0.0.9",
   ],
   ["a client's name in DNS", undefined, ["dns.example"], legacy, undefined],
   [
@@ -48,7 +48,7 @@ test.each([
     undefined,
     ["x.example"],
     legacy,
-    "its certificate is for DNS:x.example, not for 10.0.0.9 or dns.example",
+    "the peer's certificate is for DNS:x.example, not for 10.0.0.9 or dns.example",
   ],
   ["a name of old, in its subject", "cn.example", [], openssl, undefined],
 ] as const)("%s", async (_, host, hosts, rules, expected) => {
@@ -60,5 +60,5 @@ test.each([
 test("a chain may be as long as VERIFY_DEPTH says", async () => {
   const at = (signers: number) => peerProblem(peer(["a"], signers), "a", { ...openssl, verifyDepth: 1 });
   expect(await at(2)).toBeUndefined(); // The last is trusted: one is in between.
-  expect(await at(3)).toMatch(/^2 certificates stand between its own and one that is trusted.*allows 1$/);
+  expect(await at(3)).toMatch(/^the peer's certificate chain has 2 intermediate certificates.*allows 1$/);
 });

@@ -21,7 +21,7 @@ export async function peerProblem(
   const certificate = socket.getPeerCertificate(true);
   const between = signersBetween(certificate);
   if (between > rules.verifyDepth)
-    return `${between} certificates stand between its own and one that is trusted: LIBPROCESS_SSL_VERIFY_DEPTH allows ${rules.verifyDepth}`;
+    return `the peer's certificate chain has ${between} intermediate certificates, but LIBPROCESS_SSL_VERIFY_DEPTH allows ${rules.verifyDepth}`;
   if (rules.nameScheme === "any") return undefined;
   const isFor = (name: string): boolean => checkServerIdentity(name, certificate) === undefined;
   const names: string[] = [];
@@ -37,8 +37,8 @@ export async function peerProblem(
   }
   const shown = certificate.subjectaltname ?? `CN:${String(certificate.subject?.CN ?? "nobody")}`;
   if (names.length === 0)
-    return `it was connected to by its address, ${host ?? address}, and LIBPROCESS_SSL_VERIFY_IPADD does not let certificates be for addresses`;
-  return `its certificate is for ${shown}, not for ${names.join(" or ")}`;
+    return `the peer was contacted by its IP address ${host ?? address}, but LIBPROCESS_SSL_VERIFY_IPADD is disabled, so IP addresses in certificates are ignored`;
+  return `the peer's certificate is for ${shown}, not for ${names.join(" or ")}`;
 }
 
 /** The last of a chain signs itself, or is not there: either way it is the one that is trusted. */

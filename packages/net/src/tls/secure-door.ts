@@ -95,14 +95,14 @@ export class SecureDoor {
       socket.destroy();
       break;
     }
-    this.#options.note(`${this.#limits.waiting} connections wait for their TLS handshake: the oldest are closed`, "handshakes");
+    this.#options.note(`${this.#limits.waiting} TLS handshakes are pending; closing the oldest connections`, "handshakes");
   }
 
   #tooLate(socket: Socket, peer: string): void {
     this.#forget(peer);
     const isSilent = socket.bytesRead === 0;
     if (isSilent && this.#options.tls.settings.supportsDowngrade) return this.#silent.add(socket);
-    if (!isSilent) this.#tell(socket, `its TLS handshake did not end within ${this.#limits.handshakeMs / 1000} s`);
+    if (!isSilent) this.#tell(socket, `the TLS handshake timed out after ${this.#limits.handshakeMs / 1000} s`);
     socket.destroy();
   }
 
@@ -113,7 +113,7 @@ export class SecureDoor {
       socket.resume();
       return;
     }
-    this.#tell(socket, "it speaks without TLS: an address with https:// is missing there, or LIBPROCESS_SSL_ENABLED");
+    this.#tell(socket, "the peer does not use TLS: it must use an https:// URL or set LIBPROCESS_SSL_ENABLED");
     socket.end(refusal);
     socket.resume(); // What it goes on to say is read, or it would not see the answer.
     socket.setTimeout(refusalMs, () => socket.destroy());
@@ -147,9 +147,9 @@ export class SecureDoor {
     socket.destroy();
   }
 
-  #tell({ remoteAddress = "somebody" }: Socket, problem: string): void {
+  #tell({ remoteAddress = "an unknown address" }: Socket, problem: string): void {
     const address = remoteAddress.replace(/^::ffff:(?=\d+\.)/i, "");
-    this.#options.note(`${address} is turned away: ${problem}`, address);
+    this.#options.note(`Rejected a connection from ${address}: ${problem}`, address);
   }
 
   #forget(peer: string): void {
@@ -158,7 +158,7 @@ export class SecureDoor {
   }
 }
 
-const sentence = "This port speaks TLS: use https:// in place of http://\n";
+const sentence = "This port requires TLS: use https:// instead of http://\n";
 const refusal = `HTTP/1.1 400 Bad Request\r\nContent-Type: text/plain\r\nContent-Length: ${sentence.length}\r\nConnection: close\r\n\r\n${sentence}`;
 /** What the refused has to take it. */
 const refusalMs = 2_000;

@@ -29,11 +29,11 @@ export function openMaterial(settings: TlsSettings, files: IdentityFiles | undef
       const sentence = wrong(files.certificate, problem);
       // A cluster that checks no certificates runs on; what replaces a good one must be good.
       if (!isFirst) throw sentence;
-      log.warn(`${sentence.message}. Peers that check certificates refuse it`);
+      log.warn(`${sentence.message}. Peers that verify certificates will reject it`);
     }
     if (isFirst && files && (statSync(files.key.path).mode & 0o004) !== 0)
       log.warn(
-        `${wrong(files.key, "every user of this machine can read the key in it").message}; \`chmod o= ${files.key.path}\` ends that`,
+        `${wrong(files.key, "the key is readable by every user of this machine").message}; restrict it with \`chmod o= ${files.key.path}\``,
       );
     isFirst = false;
     return materialOf(settings, identity, files?.isTrusted === true);
@@ -61,10 +61,11 @@ function materialOf(settings: TlsSettings, identity: Identity | undefined, isTru
     return { options, context: createSecureContext(options) };
   } catch (error) {
     const { code = "", message } = error as NodeJS.ErrnoException;
-    if (/cipher/i.test(code + message)) throw new TlsProblem(`LIBPROCESS_SSL_CIPHERS=${ciphers}: OpenSSL knows none of them`);
+    if (/cipher/i.test(code + message))
+      throw new TlsProblem(`LIBPROCESS_SSL_CIPHERS=${ciphers}: OpenSSL supports none of these ciphers`);
     if (/curve|ECDH/i.test(code + message))
-      throw new TlsProblem(`LIBPROCESS_SSL_ECDH_CURVES=${curves}: OpenSSL does not know them`);
-    throw new TlsProblem(`the certificates can't be used: ${message}`);
+      throw new TlsProblem(`LIBPROCESS_SSL_ECDH_CURVES=${curves}: OpenSSL does not support these curves`);
+    throw new TlsProblem(`cannot use the certificates: ${message}`);
   }
 }
 
@@ -80,7 +81,7 @@ function trusted({ isEnabled, caFile, caDir }: TlsSettings): string[] {
   const named: string[] = [];
   if (caFile !== undefined) {
     const bytes = readNamed(caFile);
-    if (!bytes.includes("CERTIFICATE-----")) throw wrong(caFile, "expected certificates as PEM");
+    if (!bytes.includes("CERTIFICATE-----")) throw wrong(caFile, "expected certificates in PEM format");
     named.push(bytes.toString());
   }
   if (caDir !== undefined) named.push(...certificatesIn(caDir));
@@ -93,7 +94,7 @@ function certificatesIn(folder: NamedFile): readonly string[] {
   try {
     names = readdirSync(folder.path);
   } catch {
-    throw wrong(folder, "this folder can't be read");
+    throw wrong(folder, "cannot read the directory");
   }
   const found = new Set<string>();
   for (const name of names) {
@@ -104,6 +105,6 @@ function certificatesIn(folder: NamedFile): readonly string[] {
       // Keys, folders and whatever else lies beside the certificates.
     }
   }
-  if (found.size === 0) throw wrong(folder, "there is no certificate in it");
+  if (found.size === 0) throw wrong(folder, "no certificate found");
   return [...found];
 }

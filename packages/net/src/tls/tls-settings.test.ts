@@ -68,12 +68,12 @@ test.each<[string, Record<string, string>, object]>([
 
 test.each<[Record<string, string>, RegExp]>([
   [{ LIBPROCESS_SSL_ENABLED: "yes" }, /^LIBPROCESS_SSL_ENABLED=yes: expected true or false$/],
-  [{ ...on, LIBPROCESS_SSL_VERIFY_DEPTH: "deep" }, /^LIBPROCESS_SSL_VERIFY_DEPTH=deep: expected a number/],
+  [{ ...on, LIBPROCESS_SSL_VERIFY_DEPTH: "deep" }, /^LIBPROCESS_SSL_VERIFY_DEPTH=deep: expected a non-negative number/],
   [{ ...on, LIBPROCESS_SSL_HOSTNAME_VALIDATION_SCHEME: "none" }, /expected legacy or openssl/],
   [{ ...on, LIBPROCESS_SSL_ENABLE_SSL_V3: "1" }, /SSL 3/],
-  [{ ...on, LIBPROCESS_SSL_ENABLE_TLS_V1_2: "0", LIBPROCESS_SSL_ENABLE_TLS_V1_3: "0" }, /no version of TLS is left/],
-  [{ LIBPROCESS_SSL_CERT_FILE: "/c" }, /^LIBPROCESS_SSL_KEY_FILE is missing/],
-  [{ ...on, LIBPROCESS_SSL_KEY_FILE: "/k" }, /^LIBPROCESS_SSL_CERT_FILE is missing/],
+  [{ ...on, LIBPROCESS_SSL_ENABLE_TLS_V1_2: "0", LIBPROCESS_SSL_ENABLE_TLS_V1_3: "0" }, /enable at least one TLS version/],
+  [{ LIBPROCESS_SSL_CERT_FILE: "/c" }, /^LIBPROCESS_SSL_KEY_FILE is required/],
+  [{ ...on, LIBPROCESS_SSL_KEY_FILE: "/k" }, /^LIBPROCESS_SSL_CERT_FILE is required/],
 ])("%j is refused by its name", (env, sentence) => {
   const settings = tlsSettings(env);
   expect(settings.ok ? "" : settings.error).toMatch(sentence);

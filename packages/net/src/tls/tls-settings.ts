@@ -66,18 +66,19 @@ export function tlsSettings(env: Environment): Result<TlsSettings> {
   const requiresCertificates = flag("REQUIRE_CLIENT_CERT", flag("REQUIRE_CERT", false));
   const verifiesServers = flag("VERIFY_SERVER_CERT", flag("VERIFY_CERT", !isEnabled));
   const depth = get("VERIFY_DEPTH") ?? `${usualDepth}`;
-  if (!/^\d{1,3}$/.test(depth)) wrong.push(`LIBPROCESS_SSL_VERIFY_DEPTH=${depth}: expected a number from 0`);
+  if (!/^\d{1,3}$/.test(depth)) wrong.push(`LIBPROCESS_SSL_VERIFY_DEPTH=${depth}: expected a non-negative number`);
   const nameScheme = get("HOSTNAME_VALIDATION_SCHEME") ?? (isEnabled ? "legacy" : "openssl");
   if (nameScheme !== "legacy" && nameScheme !== "openssl")
     wrong.push(`LIBPROCESS_SSL_HOSTNAME_VALIDATION_SCHEME=${nameScheme}: expected legacy or openssl`);
-  if (flag("ENABLE_SSL_V3", false)) wrong.push("LIBPROCESS_SSL_ENABLE_SSL_V3: no program speaks SSL 3 any more; leave it out");
+  if (flag("ENABLE_SSL_V3", false)) wrong.push("LIBPROCESS_SSL_ENABLE_SSL_V3: SSL 3 is not supported; unset this variable");
   const versions = versionFlags.filter(([name, , isUsual]) => flag(name, isUsual)).map(([, version]) => version);
-  if (versions.length === 0) wrong.push("LIBPROCESS_SSL_ENABLE_TLS_V1_2 and _V1_3 are false: no version of TLS is left");
+  if (versions.length === 0)
+    wrong.push("LIBPROCESS_SSL_ENABLE_TLS_V1_2 and _V1_3 are both false: enable at least one TLS version");
   const keyFile = file("KEY_FILE");
   // Machines have an SSL_CERT_FILE without a key: it says whom OpenSSL trusts.
   const certFile = keyFile || env["LIBPROCESS_SSL_CERT_FILE"] ? file("CERT_FILE") : undefined;
-  if (keyFile && !certFile) wrong.push("LIBPROCESS_SSL_CERT_FILE is missing: LIBPROCESS_SSL_KEY_FILE alone is no use");
-  if (certFile && !keyFile) wrong.push("LIBPROCESS_SSL_KEY_FILE is missing: LIBPROCESS_SSL_CERT_FILE alone is no use");
+  if (keyFile && !certFile) wrong.push("LIBPROCESS_SSL_CERT_FILE is required when LIBPROCESS_SSL_KEY_FILE is set");
+  if (certFile && !keyFile) wrong.push("LIBPROCESS_SSL_KEY_FILE is required when LIBPROCESS_SSL_CERT_FILE is set");
   const settings: TlsSettings = {
     isEnabled,
     supportsDowngrade: isEnabled && flag("SUPPORT_DOWNGRADE", false),

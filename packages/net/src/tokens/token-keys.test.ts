@@ -80,32 +80,32 @@ test("a public key is never taken for a secret, in whatever form", () => {
 });
 
 test.each<[string, string | object | Buffer, RegExp]>([
-  ["nothing", "", /^it is empty\. `head -c 32/],
-  ["a password", "s3cret", /^6 bytes are too few for a secret/],
-  ["a private key", pem(rsa.privateKey), /^it is a private key.*openssl pkey/],
-  ["a private key as JSON", jwk(rsa.privateKey), /^it has a private key/],
-  ["half a key", pem(rsa.publicKey).slice(0, 100), /^a key in it has no end$/],
-  ["a key with other letters", pem(rsa.publicKey).replace("MII", "XXX"), /^a key in it can't be read$/],
+  ["nothing", "", /^the file is empty\. `head -c 32/],
+  ["a password", "s3cret", /^a secret of 6 bytes is too short/],
+  ["a private key", pem(rsa.privateKey), /^the file contains a private key.*openssl pkey/],
+  ["a private key as JSON", jwk(rsa.privateKey), /^the file contains a private key/],
+  ["half a key", pem(rsa.publicKey).slice(0, 100), /^a key in the file has no END line$/],
+  ["a key with other letters", pem(rsa.publicKey).replace("MII", "XXX"), /^cannot parse a key in the file$/],
   [
     "a short key",
     pem(generateKeyPairSync("rsa", { modulusLength: 1_024 }).publicKey),
-    /^expected a key for RS256, of 2048 bits or more, or for ES256$/,
+    /^expected an RS256 key of at least 2048 bits, or an ES256 key$/,
   ],
-  ["a key of another kind", pem(generateKeyPairSync("ed25519").publicKey), /^expected a key for RS256/],
-  ["an empty set", { keys: [] }, /^there is no key in it$/],
-  ["a set of texts", { keys: ["text"] }, /^a key in it is no JSON object$/],
-  ["a short secret as JSON", { kty: "oct", k: "c2hvcnQ" }, /^a secret in it has less than 32 bytes$/],
-  ["a large set", { keys: Array(21).fill(jwk(ec.publicKey)) }, /^there are 21 keys in it, and 20 at most are taken$/],
+  ["a key of another kind", pem(generateKeyPairSync("ed25519").publicKey), /^expected an RS256 key/],
+  ["an empty set", { keys: [] }, /^the file contains no key$/],
+  ["a set of texts", { keys: ["text"] }, /^a key in the file is not a JSON object$/],
+  ["a short secret as JSON", { kty: "oct", k: "c2hvcnQ" }, /^a secret in the file is shorter than 32 bytes$/],
+  ["a large set", { keys: Array(21).fill(jwk(ec.publicKey)) }, /^the file contains 21 keys, more than the limit of 20$/],
   [
     "half a set",
     `{"keys": [{"kty": "oct", "k": "${secret.toString("base64url")}"}`,
-    /^line 1, column \d+: the text ends too early/,
+    /^line 1, column \d+: unexpected end of input/,
   ],
-  ["a key of SSH", `ssh-rsa ${"A".repeat(100)}`, /^it is a key of SSH: `ssh-keygen/],
+  ["a key of SSH", `ssh-rsa ${"A".repeat(100)}`, /^SSH keys are not supported: .*`ssh-keygen/],
   [
     "an old encoding",
     Buffer.from('{"keys": "gehe\xefm"}', "latin1"),
-    /^line 1, column \d+: a letter here is not written in UTF-8$/,
+    /^line 1, column \d+: invalid UTF-8 character\. The file may use a legacy encoding/,
   ],
 ])("%s is no key", (_, content, sentence) => {
   const known = parseTokenKeys(Buffer.isBuffer(content) ? content : bytes(content));
@@ -124,10 +124,10 @@ test("whatever is in the file, it is keys or a sentence without a word of it", (
 });
 
 test.each([
-  ["a public key", bytes(pem(rsa.publicKey)), /^it has keys that check tokens\. Expected the one that makes them/],
-  ["a set", bytes({ keys: [{ kty: "oct", k: secret.toString("base64url") }] }), /^it has keys that check tokens/],
-  ["half a key", bytes(pem(rsa.privateKey).slice(0, 200)), /^the private key in it can't be read/],
-  ["a password", bytes("short"), /^5 bytes are too few/],
+  ["a public key", bytes(pem(rsa.publicKey)), /^the file contains verification keys\. Expected a signing key/],
+  ["a set", bytes({ keys: [{ kty: "oct", k: secret.toString("base64url") }] }), /^the file contains verification keys/],
+  ["half a key", bytes(pem(rsa.privateKey).slice(0, 200)), /^cannot parse the private key/],
+  ["a password", bytes("short"), /^a secret of 5 bytes is too short/],
 ])("%s signs nothing", (_, key, sentence) => {
   expect(parseTokenSigner(key)).toEqual({ ok: false, error: expect.stringMatching(sentence) });
 });

@@ -8,7 +8,7 @@ import {
   timingSafeEqual,
   verify,
 } from "node:crypto";
-import { decodeText, err, ok, parseJsonText, type Result, withoutWords } from "@mesolite/base";
+import { decodeText, err, ok, parseJsonText, type Result } from "@mesolite/base";
 import type { KnownSigners, UncheckedToken } from "@mesolite/http-api";
 
 interface TokenKey {
@@ -24,13 +24,13 @@ const leastRsaBits = 2_048;
 /** Each may be tried for a token that does not say which one has signed it. Providers publish two or three. */
 const mostKeys = 20;
 
-export const secretExample = `\`head -c ${leastSecretBytes} /dev/urandom > FILE\` makes a good one`;
+export const secretExample = `Generate a secret with \`head -c ${leastSecretBytes} /dev/urandom > FILE\``;
 
 /** @returns else a sentence without a word of the key */
 export function parseTokenKeys(file: Uint8Array): Result<KnownSigners> {
   const keys = keysIn(file);
   if (!keys.ok) return keys;
-  if (keys.value.length > mostKeys) return err(`there are ${keys.value.length} keys in it, and ${mostKeys} at most are taken`);
+  if (keys.value.length > mostKeys) return err(`the file contains ${keys.value.length} keys, more than the limit of ${mostKeys}`);
   const algorithms = [...new Set(keys.value.map(({ algorithm }) => algorithm))];
   return ok({ algorithms, haveSigned: (token) => keys.value.some((key) => mayHave(key, token) && hasSigned(key, token)) });
 }
@@ -45,44 +45,47 @@ function keysIn(file: Uint8Array): Result<readonly TokenKey[]> {
   const looksLikeJson = /^[^\x20-\x7e]*\s*[{[]\s*["{]/.test(start);
   const looksLikePem = start.includes("-----BEGIN ");
   if (!looksLikeJson && !looksLikePem) return keysInBytes(file);
-  const text = decodeText(file);
-  if (!text.ok) return err(withoutWords(text.error));
+  const text = decodeText(file, undefined, { isSecret: true });
+  if (!text.ok) return err(text.error);
   return looksLikePem ? keysInPem(text.value) : keysInSet(text.value);
 }
 
 /** Some providers show a public key without the lines around it. Taken for a secret it would let in everybody who has seen it. */
 function keysInBytes(file: Uint8Array): Result<readonly TokenKey[]> {
   const text = Buffer.from(file).toString("latin1").trim();
-  if (/^(ssh-|ecdsa-)/.test(text)) return err("it is a key of SSH: `ssh-keygen -e -m PKCS8 -f FILE` makes a PEM of it");
+  if (/^(ssh-|ecdsa-)/.test(text))
+    return err("SSH keys are not supported: convert the key to PEM with `ssh-keygen -e -m PKCS8 -f FILE`");
   for (const bytes of [Buffer.from(file), Buffer.from(text, "base64")]) {
     const key = publicKey({ key: bytes, format: "der", type: "spki" });
     if (key) return listOf(tokenKey(key));
   }
-  if (file.length === 0) return err(`it is empty. ${secretExample}`);
+  if (file.length === 0) return err(`the file is empty. ${secretExample}`);
   if (file.length < leastSecretBytes)
-    return err(`${file.length} bytes are too few for a secret, which who has a token could guess. ${secretExample}`);
+    return err(`a secret of ${file.length} bytes is too short and could be guessed from a token. ${secretExample}`);
   return ok([{ algorithm: "HS256", key: createSecretKey(file) }]);
 }
 
 function keysInPem(text: string): Result<readonly TokenKey[]> {
   if (/-----BEGIN [A-Z ]*PRIVATE KEY/.test(text))
-    return err("it is a private key, for who makes tokens alone: `openssl pkey -in FILE -pubout` has the one that checks them");
+    return err(
+      "the file contains a private key, which only the token issuer should have: extract the public key with `openssl pkey -in FILE -pubout`",
+    );
   const found: TokenKey[] = [];
   for (const [block] of text.matchAll(/-----BEGIN ([A-Z ]+)-----[^-]*-----END \1-----/g)) {
     const key = publicKey(block);
-    const known = key ? tokenKey(key) : err("a key in it can't be read");
+    const known = key ? tokenKey(key) : err("cannot parse a key in the file");
     if (!known.ok) return known;
     found.push(known.value);
   }
-  return found.length > 0 ? ok(found) : err("a key in it has no end");
+  return found.length > 0 ? ok(found) : err("a key in the file has no END line");
 }
 
 function keysInSet(text: string): Result<readonly TokenKey[]> {
-  const parsed = parseJsonText(text);
-  if (!parsed.ok) return err(withoutWords(parsed.error));
+  const parsed = parseJsonText(text, { isSecret: true });
+  if (!parsed.ok) return err(parsed.error);
   const { keys = parsed.value } = parsed.value as { readonly keys?: unknown };
   const found: TokenKey[] = [];
-  let problem = "there is no key in it";
+  let problem = "the file contains no key";
   for (const one of Array.isArray(keys) ? keys : [keys]) {
     // A set may have keys for other purposes, and of kinds that are not here.
     const known = keyOfSet(one);
@@ -93,18 +96,18 @@ function keysInSet(text: string): Result<readonly TokenKey[]> {
 }
 
 function keyOfSet(value: unknown): Result<TokenKey> {
-  if (typeof value !== "object" || value === null) return err("a key in it is no JSON object");
+  if (typeof value !== "object" || value === null) return err("a key in the file is not a JSON object");
   const { kty, k, kid, use, d } = value as Readonly<Record<string, unknown>>;
   const id = typeof kid === "string" ? kid : undefined;
-  if (use !== undefined && use !== "sig") return err("the key in it is not for signatures");
+  if (use !== undefined && use !== "sig") return err("the key in the file is not a signature key");
   if (kty === "oct") {
     const secret = Buffer.from(typeof k === "string" ? k : "", "base64url");
-    if (secret.length < leastSecretBytes) return err(`a secret in it has less than ${leastSecretBytes} bytes`);
+    if (secret.length < leastSecretBytes) return err(`a secret in the file is shorter than ${leastSecretBytes} bytes`);
     return ok({ id, algorithm: "HS256", key: createSecretKey(secret) });
   }
-  if (d !== undefined) return err("it has a private key, which is for who makes tokens alone");
+  if (d !== undefined) return err("the file contains a private key, which only the token issuer should have");
   const key = publicKey({ key: value as JsonWebKey, format: "jwk" });
-  const known = key ? tokenKey(key) : err("a key in it can't be read");
+  const known = key ? tokenKey(key) : err("cannot parse a key in the file");
   return known.ok ? ok({ ...known.value, id }) : known;
 }
 
@@ -120,7 +123,7 @@ function tokenKey(key: KeyObject): Result<TokenKey> {
   const { modulusLength = 0, namedCurve } = key.asymmetricKeyDetails ?? {};
   if (key.asymmetricKeyType === "rsa" && modulusLength >= leastRsaBits) return ok({ algorithm: "RS256", key });
   if (key.asymmetricKeyType === "ec" && namedCurve === "prime256v1") return ok({ algorithm: "ES256", key });
-  return err(`expected a key for RS256, of ${leastRsaBits} bits or more, or for ES256`);
+  return err(`expected an RS256 key of at least ${leastRsaBits} bits, or an ES256 key`);
 }
 
 function listOf(key: Result<TokenKey>): Result<readonly TokenKey[]> {

@@ -12,7 +12,7 @@ export function parseTokenSigner(file: Uint8Array): Result<TokenSigner> {
   if (!known.ok) return known;
   // A set of secrets is for daemons: which one of them signs would be anybody's guess.
   if (known.value.algorithms.join() !== "HS256" || /^\s*[{[]\s*["{]/.test(text))
-    return err("it has keys that check tokens. Expected the one that makes them: a secret, or a private key as PEM");
+    return err("the file contains verification keys. Expected a signing key: a secret, or a private key in PEM format");
   const secret = createSecretKey(file);
   return ok({ algorithm: "HS256", sign: (signed) => createHmac("sha256", secret).update(signed).digest() });
 }
@@ -22,7 +22,7 @@ function signerOfPrivate(text: string): Result<TokenSigner> {
   try {
     key = createPrivateKey(text);
   } catch {
-    return err("the private key in it can't be read; one with a password has to be opened before: `openssl pkey -in FILE`");
+    return err("cannot parse the private key; if it is password-protected, decrypt it first with `openssl pkey -in FILE`");
   }
   const checks = parseTokenKeys(Buffer.from(createPublicKey(key).export({ format: "pem", type: "spki" })));
   if (!checks.ok) return checks;

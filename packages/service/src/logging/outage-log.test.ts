@@ -7,12 +7,12 @@ afterEach(() => void vi.useRealTimers());
 test("tells what lasts, with its latest reason and its beginning, once a minute; what is over soon is not told", () => {
   const lines: string[] = [];
   const log = new OutageLog((line) => lines.push(line));
-  log.tell("nobody leads");
+  log.tell("no leader is elected");
   vi.advanceTimersByTime(4_000);
   log.over();
   vi.advanceTimersByTime(60_000);
   expect(lines).toEqual([]);
-  log.tell("nobody leads");
+  log.tell("no leader is elected");
   vi.advanceTimersByTime(3_000);
   log.tell("connection refused");
   vi.advanceTimersByTime(2_000);

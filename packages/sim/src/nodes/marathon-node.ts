@@ -65,7 +65,7 @@ export interface MarathonRequest {
 /** What is read of an event on the bus. */
 interface BusEvent extends JobEvent {
   readonly plan?: { readonly id: string };
-  readonly reason?: string;
+  readonly reasonCode?: string;
 }
 
 interface Subscription {
@@ -307,8 +307,8 @@ export class MarathonNode implements SchedulerClient {
   }
 
   #publish(event: BusEvent): void {
-    const { eventType, plan, reason } = event;
-    if (eventType === "deployment_failed" && reason?.startsWith("it was not done")) this.#parts.takenBack(this);
+    const { eventType, plan, reasonCode } = event;
+    if (eventType === "deployment_failed" && reasonCode === "deadlineExceeded") this.#parts.takenBack(this);
     if (eventType === "deployment_info" && plan) this.#parts.deploying(this, plan.id);
     if (event.jobId !== undefined) this.#parts.heardOfJob(event);
   }

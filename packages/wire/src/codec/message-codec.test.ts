@@ -179,8 +179,8 @@ describe("refusals say what, where and in which field", () => {
     ["truncated in a number", "10 80", "Truncated number"],
     ["truncated in a text", "0a 05 61", "beyond the end"],
     ["a number without end", "10 ff ff ff ff ff ff ff ff ff ff 01", "more than 10 bytes"],
-    ["a group that ends unbegun", "0c", "never begun"],
-    ["a group that ends as another", "0b 14", "ends as group 2"],
+    ["a group that ends unbegun", "0c", "without a matching start-group tag"],
+    ["a group that ends as another", "0b 14", "is closed by the end tag of group 2"],
     ["wire type 6", "0e", "Unknown wire type 6"],
     ["field number 0", "00 00", "Field number 0"],
   ])("%s", (_, hex, reason) => {

@@ -160,7 +160,7 @@ export class Reader {
       case 5:
         return this.pass(4);
       case 4:
-        return this.fail("End of a group that was never begun");
+        return this.fail("End-group tag without a matching start-group tag");
       default:
         return this.fail(`Unknown wire type ${tag & 7}`);
     }
@@ -177,7 +177,7 @@ export class Reader {
       const tag = this.tag();
       if ((tag & 7) !== 4) this.skip(tag);
       else if (tag >>> 3 === field) break;
-      else this.fail(`Group ${field} ends as group ${tag >>> 3}`);
+      else this.fail(`Group ${field} is closed by the end tag of group ${tag >>> 3}`);
     }
     this.depth--;
   }

@@ -111,14 +111,14 @@ describe("messages from a stream", () => {
     ["POST /master HTTP/1.1\r\n\r\n", "not of the form"],
     ["POST /%zz/x HTTP/1.1\r\nLibprocess-From: a@1.2.3.4:5\r\n\r\n", "percent-encoding"],
     ["POST /a/b HTTP/1.1\r\nHost: x\r\n\r\n", "names a sender"],
-    [`${pong}Origin: null\r\n\r\n`, "a web page"],
+    [`${pong}Origin: null\r\n\r\n`, "web pages"],
     ["POST /a/b HTTP/1.1\r\nLibprocess-From: me\r\n\r\n", "sender 'me'"],
     ["POST /a/b HTTP/1.1\r\nno colon\r\n\r\n", "not a header line"],
     [`${pong}Content-Length: -1\r\n\r\n`, "content length '-1'"],
     [`${pong}Transfer-Encoding: gzip\r\n\r\n`, "'gzip'"],
     [`${pong}Transfer-Encoding: chunked\r\nContent-Length: 2\r\n\r\n`, "both"],
     [`${pong}Transfer-Encoding: chunked\r\n\r\nxyz\r\n`, "chunk size"],
-    [`${pong}Transfer-Encoding: chunked\r\n\r\n1\r\nABCD`, "longer than its size"],
+    [`${pong}Transfer-Encoding: chunked\r\n\r\n1\r\nABCD`, "longer than its declared size"],
   ])("refuses %j", (text, reason) => {
     expect(parse(text).error?.message).toContain(reason);
   });
@@ -133,12 +133,12 @@ describe("messages from a stream", () => {
 
   it("are bounded: heads, lengths, chunks and trailers", () => {
     const limits = { maxHeadBytes: 400, maxBodyBytes: 10 };
-    expect(parse("POST /".padEnd(500, "a"), limits).error?.message).toContain("head over the limit");
-    expect(parse(`${pong}${"X: y\r\n".repeat(60)}`, limits).error?.message).toContain("head over the limit");
+    expect(parse("POST /".padEnd(500, "a"), limits).error?.message).toContain("the headers exceed the limit");
+    expect(parse(`${pong}${"X: y\r\n".repeat(60)}`, limits).error?.message).toContain("the headers exceed the limit");
     expect(parse(`${pong}Content-Length: 11\r\n\r\n`, limits).error?.message).toContain("over the limit of 10");
     const chunked = `${pong}Transfer-Encoding: chunked\r\n\r\n`;
     expect(parse(`${chunked}6\r\naaaaaa\r\n5\r\n`, limits).error?.message).toContain("over the limit of 10");
-    expect(parse(`${chunked}0\r\n${"X: y\r\n".repeat(80)}`, limits).error?.message).toContain("head over the limit");
+    expect(parse(`${chunked}0\r\n${"X: y\r\n".repeat(80)}`, limits).error?.message).toContain("the headers exceed the limit");
     expect(parse(`${chunked}a\r\n0123456789\r\n0\r\n\r\n`, limits).messages).toHaveLength(1);
   });
 });

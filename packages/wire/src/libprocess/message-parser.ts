@@ -129,7 +129,7 @@ export class MessageParser {
     const line = this.queue.takeLine();
     const bytes = line === undefined ? before : before - this.queue.length;
     if (this.headBytes + bytes > this.limits.maxHeadBytes)
-      throw malformed(`head over the limit of ${this.limits.maxHeadBytes} bytes`);
+      throw malformed(`the headers exceed the limit of ${this.limits.maxHeadBytes} bytes`);
     if (line !== undefined) this.headBytes += bytes;
     return line;
   }
@@ -171,7 +171,7 @@ export class MessageParser {
   private readChunk(body: ChunkedBody, size: number): boolean {
     const chunk = this.queue.take(size + 2);
     if (chunk === undefined) return false;
-    if (chunk[size] !== 13 || chunk[size + 1] !== 10) throw malformed("a chunk is longer than its size says");
+    if (chunk[size] !== 13 || chunk[size + 1] !== 10) throw malformed("a chunk is longer than its declared size");
     append(body, chunk, size);
     body.left = undefined;
     // Size lines of long bodies must not add up to the head's limit; each alone is bounded.

@@ -20,7 +20,7 @@ export function parseHead(lines: readonly string[]): RequestHead {
   const { to, name } = parseRequestLine(lines[0] ?? "");
   const headers = parseHeaders(lines.slice(1));
   // Browsers send it with every POST and pages can't leave it out; no libprocess process does.
-  if (headers.has("origin")) throw malformed("an 'Origin' header: it comes from a web page");
+  if (headers.has("origin")) throw malformed("the 'Origin' header is set: requests from web pages are not allowed");
   const userAgent = headers.get("user-agent") ?? "";
   const isLibprocess = userAgent.startsWith(agentPrefix);
   const sender = headers.get("libprocess-from") ?? (isLibprocess ? userAgent.slice(agentPrefix.length) : undefined);
@@ -55,7 +55,7 @@ function framingOf(headers: ReadonlyMap<string, string>): BodyFraming {
   const length = headers.get("content-length");
   if (encoding !== undefined) {
     if (encoding.toLowerCase() !== "chunked") throw malformed(`transfer encoding '${encoding.slice(0, 40)}' is not 'chunked'`);
-    if (length !== undefined) throw malformed("both 'Transfer-Encoding' and 'Content-Length'");
+    if (length !== undefined) throw malformed("both 'Transfer-Encoding' and 'Content-Length' are set");
     return { kind: "chunked" };
   }
   if (length === undefined) return { kind: "length", bytes: 0 };

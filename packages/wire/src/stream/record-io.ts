@@ -72,10 +72,10 @@ export class RecordDecoder {
   private header(): number | undefined {
     const line = this.queue.takeLine();
     if (line === undefined) {
-      if (this.queue.length > maxLengthDigits) throw this.malformed("a record's length has no end");
+      if (this.queue.length > maxLengthDigits) throw this.malformed("a record's length prefix is not terminated");
       return undefined;
     }
-    if (!/^[0-9]{1,16}$/.test(line)) throw this.malformed(`'${line.slice(0, 40)}' is not a record's length`);
+    if (!/^[0-9]{1,16}$/.test(line)) throw this.malformed(`'${line.slice(0, 40)}' is not a valid record length`);
     const length = Number(line);
     if (length > this.maxRecordBytes)
       throw this.malformed(`a record of ${length} bytes is over the limit of ${this.maxRecordBytes}`);

@@ -23,7 +23,7 @@ export function parseZooKeeperAddress(text: string): Result<ZooKeeperAddress> {
   const scheme = /^[^]*?:\/\//.exec(rest)?.[0];
   if (scheme !== undefined) {
     const found = text === rest && !scheme.includes("@") ? `, not with ${JSON.stringify(scheme)}` : "";
-    return err(`a ZooKeeper address begins with zk:// (zk://host1:port1,host2:port2/path)${found}`);
+    return err(`a ZooKeeper address must begin with zk:// (zk://host1:port1,host2:port2/path)${found}`);
   }
   const slash = rest.indexOf("/");
   const path = slash < 0 ? "/" : rest.slice(slash).replace(/(?<=.)\/$/, "");
@@ -33,7 +33,7 @@ export function parseZooKeeperAddress(text: string): Result<ZooKeeperAddress> {
   const at = authority.lastIndexOf("@");
   const credentials = at < 0 ? undefined : authority.slice(0, at);
   if (credentials !== undefined && !/^[^:]+:/.test(credentials)) {
-    return err("what stands before @ in a ZooKeeper address must be user:password");
+    return err("the part before @ in a ZooKeeper address must be user:password");
   }
   const servers: ServerAddress[] = [];
   for (const part of authority.slice(at + 1).split(",")) {
@@ -47,7 +47,7 @@ export function parseZooKeeperAddress(text: string): Result<ZooKeeperAddress> {
 function parseServer(text: string): Result<ServerAddress> {
   const match = /^(?:\[([0-9a-f:.]+)\]|([^:[\]]+))(?::(\d+))?$/i.exec(text);
   const host = match?.[1] ?? match?.[2];
-  if (!match || !host) return err(`"${text}" is not a server of a ZooKeeper address; expected host or host:port`);
+  if (!match || !host) return err(`"${text}" is not a valid ZooKeeper server; expected host or host:port`);
   const port = match[3] === undefined ? defaultPort : Number(match[3]);
   if (port < 1 || port > 65535) return err(`port ${match[3]} of "${text}" is not within 1-65535`);
   return ok({ host, port });

@@ -14,16 +14,16 @@ describe("addresses", () => {
   ])("%s", (text, value) => expect(parseZooKeeperAddress(text)).toEqual({ ok: true, value }));
 
   test.each([
-    ["zk://", '"" is not a server'],
-    ["zk://a:,b", '"a:" is not a server'],
+    ["zk://", '"" is not a valid ZooKeeper server'],
+    ["zk://a:,b", '"a:" is not a valid ZooKeeper server'],
     ["zk://a:99999", "port 99999"],
-    ["zk://a,,b", '"" is not a server'],
-    ["zk://a//b", 'must not have the part ""'],
-    ["http://a", "begins with zk://"],
-    ['"zk://a/mesos"', 'begins with zk:// (zk://host1:port1,host2:port2/path), not with "\\"zk://"'],
-    ["# ours\nzk://a/mesos", "begins with zk://"],
+    ["zk://a,,b", '"" is not a valid ZooKeeper server'],
+    ["zk://a//b", 'must not contain the segment ""'],
+    ["http://a", "must begin with zk://"],
+    ['"zk://a/mesos"', 'must begin with zk:// (zk://host1:port1,host2:port2/path), not with "\\"zk://"'],
+    ["# ours\nzk://a/mesos", "must begin with zk://"],
     ["zk://secret@a", "must be user:password"],
-    ["zk://a/../b", 'part ".."'],
+    ["zk://a/../b", 'segment ".."'],
   ])("%s is refused", (text, why) => {
     const result = parseZooKeeperAddress(text);
     expect(result).toMatchObject({ ok: false, error: expect.stringContaining(why) });

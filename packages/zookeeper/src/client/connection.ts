@@ -62,18 +62,18 @@ export class Connection {
     } catch (error) {
       if (this.#dropped) return;
       this.drop();
-      return this.#listener.closed(`${this.#server} does not speak ZooKeeper's protocol: ${(error as Error).message}`);
+      return this.#listener.closed(`${this.#server} does not use the ZooKeeper protocol: ${(error as Error).message}`);
     }
     for (const frame of frames) if (!this.#dropped) this.#listener.received(frame);
   }
 }
 
-/** Of TLS the reason alone: around it stands where OpenSSL was at that moment. */
-function faultOf(error: Error & { readonly reason?: string }): string {
-  const { reason = error.message } = error;
-  return reason.includes(" alert ")
-    ? `the server ends the handshake, which may want another certificate of us: ${reason}`
-    : reason;
+/** Describes a socket error. For a TLS error it uses only `reason`, because `message` adds OpenSSL's source location. */
+function faultOf(error: Error & { readonly code?: string; readonly reason?: string }): string {
+  const { code = "", reason = error.message } = error;
+  // Node reports an alert with an OpenSSL code when it reads one, and as EPROTO with only OpenSSL's text when a write fails.
+  const isAlert = code.includes("_ALERT_") || (code === "EPROTO" && reason.includes("SSL alert number"));
+  return isAlert ? `the server aborted the TLS handshake and may require a different client certificate: ${reason}` : reason;
 }
 
 /** Files that can't be read now may be there for the next attempt. */

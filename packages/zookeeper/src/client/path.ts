@@ -10,7 +10,7 @@ export function pathFault(path: string): string | undefined {
   if (path.endsWith("/")) return "must not end with /";
   if (path.includes("\0")) return "must not contain NUL";
   const bad = path.split("/").find((part, index) => index > 0 && (part === "" || part === "." || part === ".."));
-  return bad === undefined ? undefined : `must not have the part "${bad}"`;
+  return bad === undefined ? undefined : `must not contain the segment "${bad}"`;
 }
 
 /** Below which node of the server a client lives; "" for the root. Translates paths both ways. */

@@ -118,8 +118,8 @@ export class ZooKeeper {
       let stop = (): void => {};
       const timer = setTimeout(() => {
         stop();
-        const why = this.lastFault === undefined ? "" : `; the last fault: ${this.lastFault}`;
-        reject(new ZooKeeperError("NotSent", `No ZooKeeper server was reached within ${timeoutMs} ms${why}`));
+        const why = this.lastFault === undefined ? "" : `; last error: ${this.lastFault}`;
+        reject(new ZooKeeperError("NotSent", `Could not connect to any ZooKeeper server within ${timeoutMs} ms${why}`));
       }, timeoutMs);
       const look = (state: SessionState): void => {
         if (state.kind === "connecting" || state.kind === "suspended") return;

@@ -38,7 +38,7 @@ export class FrameSplitter {
   #next(): Frame | undefined {
     if (this.#have < 4) return undefined;
     const length = this.#peekLength();
-    if (length < 0) throw new JuteError(`a frame of length ${length}`);
+    if (length < 0) throw new JuteError(`invalid frame length ${length}`);
     if (length > this.#maxBytes) {
       this.#take(4);
       this.#skip = { lengthBytes: length, head: Buffer.alloc(0), left: length };

@@ -45,7 +45,8 @@ export class JuteReader {
   list<T>(read: () => T): T[] {
     const count = this.#length("a vector");
     // Each element takes at least a byte: a count that cannot be true must not make us allocate.
-    if (count > this.remaining) throw new JuteError(`a vector of ${count} elements in ${this.remaining} bytes`);
+    if (count > this.remaining)
+      throw new JuteError(`a vector of ${count} elements does not fit in the remaining ${this.remaining} bytes`);
     const items: T[] = [];
     for (let i = 0; i < count; i++) items.push(read());
     return items;
@@ -53,12 +54,12 @@ export class JuteReader {
 
   #length(what: string): number {
     const length = this.int();
-    if (length < -1) throw new JuteError(`${what} of length ${length}`);
+    if (length < -1) throw new JuteError(`${what} has the invalid length ${length}`);
     return Math.max(0, length);
   }
 
   #take(size: number, what: string): number {
-    if (size > this.remaining) throw new JuteError(`${what} of ${size} bytes where ${this.remaining} are left`);
+    if (size > this.remaining) throw new JuteError(`${what} needs ${size} bytes, but only ${this.remaining} remain`);
     const at = this.#at;
     this.#at += size;
     return at;

@@ -92,7 +92,7 @@ function readChangeResult(type: number, reader: JuteReader): ChangeResult {
     case opCode.check:
       return { kind: "check" };
     default:
-      throw new JuteError(`a multi's result of type ${type}`);
+      throw new JuteError(`unknown result type ${type} in a multi response`);
   }
 }
 
@@ -100,5 +100,5 @@ function serverError(err: number, what: string, path: string | undefined, index?
   const code = errorCodeOf(err);
   const at = path === undefined ? "" : ` ${path}`;
   const number = code === "UnknownServerError" ? ` ${err}` : "";
-  return new ZooKeeperError(code, `ZooKeeper refused ${what}${at}: ${code}${number}`, { path, index });
+  return new ZooKeeperError(code, `ZooKeeper rejected ${what}${at}: ${code}${number}`, { path, index });
 }

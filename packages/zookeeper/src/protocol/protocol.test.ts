@@ -132,7 +132,7 @@ describe("replies", () => {
   test("errors have names; exists answers undefined", () => {
     const refused = answerOf({ kind: "delete", path: "/a", version: 1 }, encodeHeader(1, 1n, -103)).answer;
     expect(refused).toBeInstanceOf(ZooKeeperError);
-    expect(refused).toMatchObject({ code: "BadVersion", path: "/a", message: "ZooKeeper refused delete /a: BadVersion" });
+    expect(refused).toMatchObject({ code: "BadVersion", path: "/a", message: "ZooKeeper rejected delete /a: BadVersion" });
     expect(answerOf({ kind: "exists", path: "/a", watch: false }, encodeHeader(1, 1n, -101)).answer).toBeUndefined();
     const unknown = answerOf({ kind: "sync", path: "/" }, encodeHeader(1, 1n, -999)).answer;
     expect(unknown).toMatchObject({ code: "UnknownServerError", message: expect.stringContaining("-999") });

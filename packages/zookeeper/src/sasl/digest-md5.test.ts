@@ -35,7 +35,7 @@ test.each([
 ])("%j is refused", (challenge) => {
   expect(answerChallenge(challenge, { user: "u", password: "p" }, "c")).toEqual({
     ok: false,
-    error: "asks for it in a way that is not DIGEST-MD5",
+    error: "sent a SASL challenge that is not valid DIGEST-MD5",
   });
 });
 

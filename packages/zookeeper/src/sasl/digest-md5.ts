@@ -31,7 +31,7 @@ export function answerChallenge(
   const serverNonce = asked.get("nonce");
   const isKnown =
     asked.get("algorithm")?.toLowerCase() === "md5-sess" && (asked.get("qop") ?? "auth").split(/ *, */).includes("auth");
-  if (serverNonce === undefined || !isKnown) return err("asks for it in a way that is not DIGEST-MD5");
+  if (serverNonce === undefined || !isKnown) return err("sent a SASL challenge that is not valid DIGEST-MD5");
   const realm = asked.get("realm") ?? usualRealm;
   const isUtf8 = asked.get("charset")?.toLowerCase() === "utf-8";
   const secret = md5(...[user, ":", realm, ":", password].map((text) => bytesOf(text, isUtf8)));

@@ -17,17 +17,17 @@ export type Admitted =
 /** Every bound of a session: how many requests and watches it takes, and how large they may be. */
 export function admit(request: Request, { queue, watches, isOnline }: Room, config: SessionConfig): Admitted {
   const { maxRequests, maxWatches, maxRequestBytes, maxQueuedBytes } = config;
-  if (queue.size >= maxRequests) return refuse("QueueFull", `${maxRequests} requests wait already`);
+  if (queue.size >= maxRequests) return refuse("QueueFull", `too many queued requests (limit: ${maxRequests})`);
   if (request.watchId !== undefined && watches.size >= maxWatches)
-    return refuse("QueueFull", `${maxWatches} watches are set already`);
+    return refuse("QueueFull", `too many watches (limit: ${maxWatches})`);
   const frame = encodeRequest(request.operation);
   const bytes = frame.length - 4;
   if (bytes > maxRequestBytes) {
-    const sizes = `it takes ${bytes} bytes, and a server takes ${maxRequestBytes} at most (jute.maxbuffer)`;
+    const sizes = `the request is ${bytes} bytes, more than the server's limit of ${maxRequestBytes} (jute.maxbuffer)`;
     return refuse("FrameTooLarge", `${sizes}; split it`);
   }
-  if (queue.bytes + frame.length > maxQueuedBytes) return refuse("QueueFull", `requests of ${queue.bytes} bytes wait already`);
-  if (!isOnline && request.onConnectionLoss === "fail") return refuse("NotSent", "no server is connected");
+  if (queue.bytes + frame.length > maxQueuedBytes) return refuse("QueueFull", `the request queue is full (${queue.bytes} bytes)`);
+  if (!isOnline && request.onConnectionLoss === "fail") return refuse("NotSent", "not connected to a server");
   return { ok: true, frame };
 }
 

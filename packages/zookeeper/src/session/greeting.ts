@@ -41,10 +41,12 @@ export class Greeting {
     const reader = new JuteReader(frame);
     const header = readReplyHeader(reader);
     if (this.#asked === "history") return this.#history(header, this.#granted);
-    if (header.err !== 0) return loginFailed("refuses the SASL login: the user or the password is wrong");
+    if (header.err !== 0) return loginFailed("rejected the SASL login: wrong user or password");
     const token = new TextDecoder().decode(reader.buffer());
     if (this.#asked === "challenge") return this.#challenged(token);
-    return token === this.#proof ? this.#askHistory(this.#granted) : loginFailed("does not know the password of the SASL login");
+    return token === this.#proof
+      ? this.#askHistory(this.#granted)
+      : loginFailed("failed to prove that it knows the SASL password");
   }
 
   #granting(reply: ConnectReply): Greeted {
@@ -56,7 +58,7 @@ export class Greeting {
   }
 
   #challenged(token: string): Greeted {
-    if (token === "") return loginFailed("has no SASL: its jaas.conf has no DigestLoginModule");
+    if (token === "") return loginFailed("does not support SASL: its jaas.conf has no DigestLoginModule");
     const answer = this.#sasl?.(token);
     if (!answer?.ok) return loginFailed(answer?.error ?? "");
     this.#asked = "proof";
@@ -74,7 +76,7 @@ export class Greeting {
   #history({ xid, zxid }: ReplyHeader, reply: ConnectReply): Greeted {
     if (xid !== specialXid.ping) return { kind: "none" };
     if (zxid >= (this.#seenZxid ?? 0n)) return { kind: "granted", reply };
-    return expired("the servers have lost what this session saw");
+    return expired("the servers have lost transactions that this session has already seen");
   }
 }
 

@@ -101,7 +101,7 @@ export class RequestQueue {
     const open = [...this.#inFlight.toArray().filter((entry) => !entry.abandoned), ...this.#waiting.toArray()];
     this.#nextDeadlineMs = open.reduce((earliest, entry) => Math.min(earliest, entry.request.deadlineMs), Infinity);
     this.#countBytes();
-    const why = "the deadline passed";
+    const why = "the request timed out";
     return [...late.map((entry) => lostInFlight(entry, why)), ...unsent.map((entry) => notSent(entry, why))];
   }
 
@@ -114,8 +114,10 @@ function lostInFlight({ request }: Entry, cause: string): Failure {
   const read = isRead(request.operation);
   const what = describe(request);
   const error = read
-    ? new ZooKeeperError("ConnectionLoss", `No answer to ${what}: ${cause}; ask again`, { path: pathOf(request.operation) })
-    : new ZooKeeperError("OutcomeUnknown", `No answer to ${what}: ${cause}; it may or may not have happened`, {
+    ? new ZooKeeperError("ConnectionLoss", `No response to ${what}: ${cause}; retry the request`, {
+        path: pathOf(request.operation),
+      })
+    : new ZooKeeperError("OutcomeUnknown", `No response to ${what}: ${cause}; the operation may or may not have been applied`, {
         path: pathOf(request.operation),
       });
   return { id: request.id, error };

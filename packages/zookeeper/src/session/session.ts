@@ -231,10 +231,11 @@ export class Session {
     if (link.kind === "none" && nowMs >= link.retryAtMs) return this.#dial(nowMs);
     if (link.kind === "dialing" && nowMs >= link.giveUpAtMs) {
       this.#servers.timedOut();
-      return this.#lost(`${link.server.host}:${link.server.port} did not answer in time`, nowMs);
+      return this.#lost(`${link.server.host}:${link.server.port} did not respond in time`, nowMs);
     }
     if (link.kind !== "online") return;
-    if (nowMs >= this.#heartbeat.silentAtMs) return this.#lost(`${link.server.host}:${link.server.port} fell silent`, nowMs);
+    if (nowMs >= this.#heartbeat.silentAtMs)
+      return this.#lost(`${link.server.host}:${link.server.port} stopped responding`, nowMs);
     if (nowMs < this.#heartbeat.pingDueMs) return;
     this.#heartbeat.pingSent(nowMs);
     this.#send(encodePing());
@@ -255,7 +256,7 @@ export class Session {
     if (safeUntilMs === undefined || this.#atRisk || nowMs < safeUntilMs) return;
     this.#atRisk = true;
     this.#effects.push({ kind: "reportRisk" });
-    if (this.#link.kind === "online") this.#lost("the server has acknowledged nothing for too long", nowMs);
+    if (this.#link.kind === "online") this.#lost("the server has not acknowledged any request for too long", nowMs);
     else this.#suspend("no server could be reached in time");
   }
 
@@ -285,7 +286,7 @@ export class Session {
       else if (frame.kind === "whole") this.#welcome(frame.bytes, nowMs);
     } catch (error) {
       if (!(error instanceof JuteError)) throw error;
-      this.#lost(`the server sent what can't be read: ${error.message}`, nowMs);
+      this.#lost(`cannot decode the server's response: ${error.message}`, nowMs);
     }
   }
 
@@ -312,7 +313,7 @@ export class Session {
 
   #answered(header: ReplyHeader, frame: Frame, reader: JuteReader, nowMs: number): void {
     const entry = this.#queue.awaiting(header.xid);
-    if (!entry) throw new JuteError(`an answer to request ${header.xid}, whose turn it is not`);
+    if (!entry) throw new JuteError(`out-of-order response to request ${header.xid}`);
     if (entry.request.operation.kind === "closeSession") {
       return this.#end(closed);
     }
@@ -327,7 +328,7 @@ export class Session {
     if (frame.kind === "tooLarge") {
       const error = new ZooKeeperError(
         "FrameTooLarge",
-        `The answer to ${operation.kind} ${pathOf(operation) ?? ""} takes ${frame.lengthBytes} bytes, over this client's maxReplyBytes`,
+        `The response to ${operation.kind} ${pathOf(operation) ?? ""} is ${frame.lengthBytes} bytes, more than this client's maxReplyBytes`,
         { path: pathOf(operation) },
       );
       return void this.#effects.push({ kind: "fail", id, error });
@@ -349,7 +350,7 @@ export class Session {
 
   #addAuth(id: number, scheme: string, auth: Uint8Array): void {
     if (this.#auths.size >= maxCredentials) {
-      const error = new ZooKeeperError("QueueFull", `a session can have ${maxCredentials} credentials`);
+      const error = new ZooKeeperError("QueueFull", `a session can have at most ${maxCredentials} credentials`);
       return void this.#effects.push({ kind: "fail", id, error });
     }
     this.#auths.add(id, scheme, auth);
@@ -358,7 +359,7 @@ export class Session {
   }
 
   #authAnswered(err: number): void {
-    if (err !== 0) return this.#end(loginFailed("refuses the credentials"));
+    if (err !== 0) return this.#end(loginFailed("rejected the credentials"));
     const id = this.#auths.accepted();
     if (id !== undefined) this.#effects.push({ kind: "answer", id, answer: undefined });
   }
@@ -366,7 +367,7 @@ export class Session {
   #close(endSession: boolean): void {
     if (this.#closing) return;
     this.#closing = true;
-    const error = new ZooKeeperError("Closed", "The client was closed before this was sent");
+    const error = new ZooKeeperError("Closed", "The client was closed before the request was sent");
     this.#fail(this.#queue.failWaiting(() => error));
     if (!endSession || this.#link.kind !== "online") return this.#end(closed);
     const operation = { kind: "closeSession" } as const;

@@ -51,7 +51,8 @@ export function stepAuthenticatee(authenticatee: Authenticatee, message: Authent
 }
 
 function start(mechanisms: readonly string[]): AuthenticateeStep {
-  if (!mechanisms.includes(cramMd5)) return fail(`${cramMd5} is not among its mechanisms: ${excerpt(mechanisms.join(", "))}`);
+  if (!mechanisms.includes(cramMd5))
+    return fail(`the master does not support ${cramMd5}, only: ${excerpt(mechanisms.join(", "))}`);
   return {
     authenticatee: { phase: "started" },
     reply: { name: "mesos.internal.AuthenticationStartMessage", body: { mechanism: cramMd5 } },

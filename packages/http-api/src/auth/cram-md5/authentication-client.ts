@@ -36,7 +36,7 @@ export class AuthenticationClient {
   readonly #parts: AuthenticationClientParts;
   #number = 0;
   #master = "";
-  #state: Authenticatee = { phase: "failed", problem: "nothing was asked for yet" };
+  #state: Authenticatee = { phase: "failed", problem: "authentication has not started" };
 
   constructor(parts: AuthenticationClientParts) {
     this.#parts = parts;

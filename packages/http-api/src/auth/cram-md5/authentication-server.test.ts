@@ -47,7 +47,7 @@ test("an answer to another challenge is none", () => {
   challenge(1);
   challenge(2);
   server.hear(peer, "crammd5-authenticator-session(2)", answerTo("<1>"));
-  expect(ended).toEqual([{ pid, number: 2, problem: "there is no principal 'ann' with this secret" }]);
+  expect(ended).toEqual([{ pid, number: 2, problem: "unknown principal 'ann' or wrong secret" }]);
   expect(sent.at(-1)?.message.name).toBe("mesos.internal.AuthenticationFailedMessage");
 });
 

@@ -89,7 +89,7 @@ function outcomeOf(session: AuthenticatorSession): Pick<AuthenticationOutcome, "
     case "completed":
       return { principal: session.principal };
     case "refused":
-      return { problem: `there is no principal '${session.principal}' with this secret` };
+      return { problem: `unknown principal '${session.principal}' or wrong secret` };
     case "failed":
       return { problem: session.problem };
     default:

@@ -72,7 +72,7 @@ const mostAnswerBytes = 4_096;
 function judge(given: Uint8Array, answer: Uint8Array, { credentials, hmacMd5 }: Secrets): AuthenticatorStep {
   const text = answer.length <= mostAnswerBytes ? decodeUtf8(answer) : "";
   const end = text.lastIndexOf(" ");
-  if (end < 0) return fail("The answer is not a principal with a digest");
+  if (end < 0) return fail("The response does not consist of a principal and a digest");
   const principal = text.slice(0, end);
   const secret = credentials.get(principal);
   // Also without a secret, so that the time does not tell which principals there are.

@@ -29,7 +29,7 @@ export type Convert = (agent: AgentRecord, operation: Offer_Operation, asker: As
 export function checked(convert: Convert): Convert {
   return (agent, operation, asker) => {
     const resources = resourcesOfOperation(operation);
-    if (resources.length === 0) return err("it names no resources");
+    if (resources.length === 0) return err("no resources are specified");
     const problem = validateResources(resources) ?? allocationProblem(resources, asker) ?? volumeSupportProblem(agent, resources);
     return problem === undefined ? convert(agent, operation, asker) : err(problem);
   };
@@ -61,13 +61,15 @@ export function completeOperation(operation: Offer_Operation, role?: string): Of
 
 function allocationProblem(resources: readonly Resource[], { role }: Asker): string | undefined {
   const other = resources.find(({ allocation_info }) => allocation_info?.role !== role);
-  return other && `'${other.name}' is allocated to role '${other.allocation_info?.role}', and the offer to role '${role}'`;
+  return (
+    other && `'${other.name}' is allocated to role '${other.allocation_info?.role}', but the offer is allocated to role '${role}'`
+  );
 }
 
 /** Reservations and volumes bear the name of who made them. */
 export function principalProblem(asker: Asker, named: string | undefined, field: string): string | undefined {
   if (asker.principal === undefined || named === undefined || named === asker.principal) return undefined;
-  return `principal '${asker.principal}' asks for it, and ${field} names '${named}'`;
+  return `the request is from principal '${asker.principal}', but ${field} specifies principal '${named}'`;
 }
 
 /** Frameworks reserve for the role that they were offered the resources in. */
@@ -75,5 +77,5 @@ export function roleProblem({ role }: Asker, resource: Resource): string | undef
   const wanted = reservationRole(resource);
   return role === undefined || wanted === role
     ? undefined
-    : `it reserves for role '${wanted}' what was offered to role '${role}'`;
+    : `resources offered to role '${role}' cannot be reserved for role '${wanted}'`;
 }

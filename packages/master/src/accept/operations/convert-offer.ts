@@ -28,7 +28,8 @@ export function convertOffer(convert: Convert): (turn: Turn, accepted: AcceptedO
 function perform(turn: Turn, accepted: AcceptedOffers, given: Offer_Operation, convert: Convert): string | undefined {
   const { framework, agentId, role } = accepted;
   const agent = turn.state.agents.get(agentId);
-  if (!agent?.connected || accepted.isLost) return `Agent ${agentId} is gone, disconnected or has changed`;
+  if (!agent?.connected || accepted.isLost)
+    return `Agent ${agentId} has been removed, is disconnected, or has changed its resources`;
   const unheard = given.id && feedbackProblem(turn, accepted, agent);
   if (unheard !== undefined) return unheard;
   const operation = completeOperation(given, role);
@@ -59,5 +60,5 @@ function feedbackProblem(turn: Turn, { framework }: AcceptedOffers, { id, capabi
     return message;
   }
   if (capabilities.has("RESOURCE_PROVIDER") && capabilities.has("AGENT_OPERATION_FEEDBACK")) return undefined;
-  return `Agent ${id} does not tell how operations end: leave out the operation's 'id'`;
+  return `Agent ${id} does not support operation feedback: omit the operation's 'id'`;
 }

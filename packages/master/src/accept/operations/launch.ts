@@ -62,7 +62,7 @@ export function dropTask(
     rejectTask(turn, framework, task, "TASK_DROPPED", reason, message);
   if (!agent) drop("REASON_AGENT_REMOVED", `Agent ${agentId} has been removed`);
   else if (!agent.connected) drop("REASON_AGENT_DISCONNECTED", `Agent ${agentId} is disconnected`);
-  else drop("REASON_INVALID_OFFERS", `Agent ${agentId} or its resources changed while its offer was being used`);
+  else drop("REASON_INVALID_OFFERS", `Agent ${agentId} or its resources changed while the ACCEPT call was being processed`);
 }
 
 /** Fills in what schedulers may leave out: the allocation's role, the executor's framework, a health check's type. Resources in today's format. */

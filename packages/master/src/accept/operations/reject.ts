@@ -33,7 +33,7 @@ export function rejectOperation(
   agentId?: string,
 ): void {
   const where = agentId === undefined ? "" : ` on agent ${agentId}`;
-  log(turn, "warn", `Operation ${operation.type ?? "UNKNOWN"} of framework ${framework.id}${where} refused: ${message}`);
+  log(turn, "warn", `Operation ${operation.type ?? "UNKNOWN"} of framework ${framework.id}${where} rejected: ${message}`);
   if (!operation.id) return;
   const status = { operation_id: operation.id, state: "OPERATION_ERROR" as const, message };
   tell(turn, framework, {

@@ -9,7 +9,7 @@ export const reserve: Convert = checked((agent, operation, asker) => {
       roleProblem(asker, resource) ??
       principalProblem(asker, resource.reservations?.at(-1)?.principal, "the reservation") ??
       (hasRefinedReservations(resource) && !agent.capabilities.has("RESERVATION_REFINEMENT")
-        ? `agent ${agent.id} does not know reservations within reservations`
+        ? `agent ${agent.id} does not support reservation refinement`
         : undefined);
     if (problem !== undefined) return err(problem);
   }

@@ -37,5 +37,5 @@ function rejectUnsupported(turn: Turn, { framework, agentId }: AcceptedOffers, {
 }
 
 function ignoreUnknown(turn: Turn, { framework }: AcceptedOffers, { isFirst }: OperationPortion): void {
-  if (isFirst) log(turn, "warn", `Framework ${framework.id} accepted an offer with an operation of unknown type: dropped`);
+  if (isFirst) log(turn, "warn", `Dropping an operation of unknown type from framework ${framework.id}`);
 }

@@ -52,7 +52,7 @@ function typeProblem(
       return check.tcp ? undefined : missing(field, check.type, "tcp");
     case "UNKNOWN":
     case undefined:
-      return `Task's '${field}' does not say its 'type': expected COMMAND, HTTP or TCP`;
+      return `Task's '${field}' has no 'type': expected COMMAND, HTTP or TCP`;
   }
 }
 

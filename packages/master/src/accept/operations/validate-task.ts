@@ -30,9 +30,9 @@ export function groupProblem(
 ): string | undefined {
   if (!executor) return "Task group needs an 'executor'";
   if (tasks.length === 0) return "Task group cannot be empty";
-  if (tasks.length > mostInGroup) return `Task group has ${tasks.length} tasks: at most ${mostInGroup} are launched as one`;
+  if (tasks.length > mostInGroup) return `Task group has ${tasks.length} tasks, more than the limit of ${mostInGroup}`;
   const ids = new Set(tasks.map((task) => task.task_id.value));
-  if (ids.size < tasks.length) return "Task group has two tasks with one ID";
+  if (ids.size < tasks.length) return "Task group has two tasks with the same ID";
   const problem = executorProblem(state, accepted, agent, executor, "group");
   if (problem !== undefined) return problem;
   for (const task of tasks) {
@@ -53,7 +53,7 @@ function memberProblem(
   if (executor.type === "DEFAULT" && !task.command) return "'TaskInfo.command' must be set for the default executor";
   if (task.container?.type === "DOCKER") return "Docker containers are not supported in a task group: use type MESOS";
   if (task.container?.network_infos?.length)
-    return "Tasks of a group share the network of their executor: 'NetworkInfos' must be there";
+    return "Tasks in a group share their executor's network: set 'NetworkInfos' on the executor, not on the task";
   return (
     identityProblem(state, accepted, task) ??
     durationsProblem(task) ??
@@ -92,7 +92,7 @@ function identityProblem(state: MasterState, { framework, agentId }: AcceptedOff
   if (tasks?.active.has(id)) return `Task has a duplicate ID: '${id}' is in use`;
   if (tasks?.unreachable.has(id)) return `Task has a duplicate ID: '${id}' is a task on an unreachable agent`;
   if (task.agent_id.value === agentId) return undefined;
-  return `Task names agent ${task.agent_id.value}, but the accepted offers are of agent ${agentId}`;
+  return `Task specifies agent ${task.agent_id.value}, but the accepted offers belong to agent ${agentId}`;
 }
 
 function programProblem(task: TaskInfo): string | undefined {
@@ -147,7 +147,7 @@ function executorProblem(
   const problem = idProblem(id);
   if (problem !== undefined) return `Executor has an invalid ID: ${problem}`;
   if (executor.framework_id?.value !== framework.id) {
-    return `ExecutorInfo names framework '${executor.framework_id?.value}' instead of '${framework.id}'`;
+    return `ExecutorInfo specifies framework '${executor.framework_id?.value}' instead of '${framework.id}'`;
   }
   const type = executor.type ?? "CUSTOM";
   if (type !== "CUSTOM" && launches === "task") return "'ExecutorInfo.type' must be 'CUSTOM' in a LAUNCH operation";

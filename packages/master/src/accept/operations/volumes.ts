@@ -10,7 +10,7 @@ export const create: Convert = checked((agent, operation, asker) => {
   const names = new Set(agent.checkpointed.filter(isPersistentVolume).map(nameOf));
   for (const volume of operation.create?.volumes ?? []) {
     const name = nameOf(volume);
-    const problem = names.has(name) ? `the agent has a volume ${name} already` : volumeProblem(agent, volume, asker);
+    const problem = names.has(name) ? `volume ${name} already exists on the agent` : volumeProblem(agent, volume, asker);
     if (problem !== undefined) return err(problem);
     names.add(name);
   }
@@ -27,7 +27,7 @@ function volumeProblem({ id }: AgentRecord, volume: Resource, asker: Asker): str
   const wrongId = idProblem(persistence?.id ?? "");
   if (wrongId !== undefined) return `the volume's ID is invalid: ${wrongId}`;
   if (volume.shared && !asker.mayShare)
-    return `a framework needs the capability SHARED_RESOURCES for shared volumes on agent ${id}`;
+    return `a framework needs the SHARED_RESOURCES capability to create shared volumes on agent ${id}`;
   return principalProblem(asker, persistence?.principal, "'disk.persistence'") ?? containerPathProblem(volume);
 }
 
@@ -35,13 +35,13 @@ function volumeProblem({ id }: AgentRecord, volume: Resource, asker: Asker): str
 export function containerPathProblem({ disk }: Resource): string | undefined {
   const path = disk?.persistence && disk.volume?.container_path;
   if (path === undefined || (path !== "" && !path.split("/").includes(".."))) return undefined;
-  return `the container path '${path}' of volume '${disk?.persistence?.id}' leads out of the sandbox`;
+  return `the container path '${path}' of volume '${disk?.persistence?.id}' is outside the sandbox`;
 }
 
 /** DESTROY: the volumes' disk is reserved disk again, and their data is gone. */
 export const destroy: Convert = checked((agent, operation) => {
   const used = operation.destroy?.volumes?.find((volume) => agent.used.some((held) => isSameVolume(volume, held)));
-  return used ? err(`a task uses volume '${used.disk?.persistence?.id}'`) : operationConversion(operation);
+  return used ? err(`volume '${used.disk?.persistence?.id}' is in use by a task`) : operationConversion(operation);
 });
 
 /**
