@@ -273,7 +273,7 @@ test.for([
     await marathons[deadMarathon]?.stop("SIGKILL");
     const aliveMaster = masterIps.find((_, i) => i !== leader) ?? "";
     await eventually(
-      "another master became the leader and has both slaves",
+      "another master leads and has both slaves",
       async () => {
         const state = await leaderSeenFrom(aliveMaster);
         return state.pid !== states[0]?.pid && state.activated_slaves === 2;

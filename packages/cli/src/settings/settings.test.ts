@@ -55,7 +55,7 @@ describe("a master and an agent", () => {
     files({ "default/mesos": Buffer.from("# configuración\nLOGS=/var/registró\n", "latin1") });
     expect(() => args("slave", root, env)).toThrow(/default\/mesos: .*invalid UTF-8 character/);
     files({ "default/mesos": "", "mesos-slave/attributes": Buffer.from("rack:é", "latin1") });
-    expect(() => args("slave", root, env)).toThrow(/mesos-slave\/attributes: line 1, column 6: a letter/);
+    expect(() => args("slave", root, env)).toThrow(/mesos-slave\/attributes: line 1, column 6: invalid UTF-8 character/);
   });
 
   test("/etc/mesos/zk alone is enough", () => {

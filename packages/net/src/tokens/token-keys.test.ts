@@ -80,7 +80,7 @@ test("a public key is never taken for a secret, in whatever form", () => {
 });
 
 test.each<[string, string | object | Buffer, RegExp]>([
-  ["nothing", "", /^the file is empty\. `head -c 32/],
+  ["nothing", "", /^the file is empty\. Generate a secret with `head -c 32/],
   ["a password", "s3cret", /^a secret of 6 bytes is too short/],
   ["a private key", pem(rsa.privateKey), /^the file contains a private key.*openssl pkey/],
   ["a private key as JSON", jwk(rsa.privateKey), /^the file contains a private key/],

@@ -40,7 +40,7 @@ test.each([
     /has run twice: a and b/,
   ],
   ["a run ends in two ways", () => history([...began], ["finished", "a"], ["failed", "a"]), /ended twice/],
-  ["a run ends that never began", () => history(["failed", "a"]), /without a matching start-group tag/],
+  ["a run ends that never began", () => history(["failed", "a"]), /never begun/],
   [
     "a run goes on after its end",
     () => history([...began], ["finished", "a"]).checkRecovered(view([run("a", noon)])),
