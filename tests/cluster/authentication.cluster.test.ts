@@ -56,8 +56,8 @@ test("an agent with the right secret runs tasks, also after another master has t
 });
 
 test.each([
-  ["a wrong secret", "agent s3cred", "refused authentication: it has no such principal with this secret (--credential)"],
-  ["no secret", undefined, "is not authenticated. Start it with --credential=FILE"],
+  ["a wrong secret", "agent s3cred", "refused authentication: wrong principal or secret (--credential)"],
+  ["no secret", undefined, "is not authenticated. Start the agent with --credential=FILE"],
 ])("an agent with %s is refused, and says so in one line", async (name, credential, expected) => {
   const scratch = scratchFolder("stranger");
   const agent: Program = start("mesos-agent", [

@@ -63,7 +63,7 @@ test("it runs first, with the instance's variables, and says in its sandbox what
   await run("web", { cmd: `echo left $PORT0 >> ${scratch.path}/web; echo I take my leave; exit 3` });
   await scaleToNone("web");
   await notes("web", /^(\d+)\nleft \1\nended\n$/);
-  const problem = "Its command before the kill failed: it ended with exit status 3, and the sandbox has its output";
+  const problem = "Its command before the kill failed: it failed with exit status 3; its output is in the sandbox";
   await eventually("explain tells of the failure", async () =>
     (await runProgram("mesolite", ["explain", "/web"], { env })).output.includes(problem),
   );

@@ -131,7 +131,7 @@ test.each(["http", "socket"])("an executor launches containers within its own wi
   expect(JSON.parse(new TextDecoder().decode(data))).toEqual([
     [200, ""],
     [200, expect.stringContaining('"exit_status":1792')],
-    [403, expect.stringContaining("An executor may only deal with containers within its own")],
+    [403, expect.stringContaining("An executor may only manage containers nested in its own")],
     [401, expect.stringMatching(/^The token is not a valid JSON Web Token: /)],
   ]);
 });

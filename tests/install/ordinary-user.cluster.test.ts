@@ -71,7 +71,7 @@ test("an ordinary user runs tasks, is told what is missing, and ends them", asyn
       options,
     );
     expect(logs.output).toContain("fetched");
-    expect(logs.output).toContain(`asked for user "root" and runs as "uid ${uid}"`);
+    expect(logs.output).toContain(`requested user "root" but runs as the agent's user "uid ${uid}"`);
   } finally {
     await up.stop("SIGINT");
     const down = await runProgram(setpriv, typed("down"), options);

@@ -61,7 +61,7 @@ test.each(["sending", "receiving"] as const)("%s: a greedy task leaves a modest 
     const { net_rx_rate_limit: limit, net_rx_dropped: dropped } = await statisticsOf("greedy");
     return isHeld(limit, dropped);
   });
-  await greedy.says("held back: it would receive more over e0 than its share of 20 of 100 Mbit/s, while others want theirs");
+  await greedy.says("throttled: it tries to receive more than its share of 20 of 100 Mbit/s on e0 while the link is congested");
 });
 
 test.each(["sending", "receiving"] as const)("%s, told apart by cgroup v2: the same", async (direction) => {
@@ -126,38 +126,48 @@ test("a firewall that starts anew takes the rules away, and they are made again"
 const fast = "--network_link_speed=12500000B";
 
 test.each<[string, readonly string[], string, string]>([
-  ["an interface that isn't there", ["--eth0_name=e7", fast], "", "--eth0_name=e7: there is no such interface; there are lo, e0"],
+  [
+    "an interface that isn't there",
+    ["--eth0_name=e7", fast],
+    "",
+    "--eth0_name=e7: no such interface; the available interfaces are lo, e0",
+  ],
   [
     "an interface without a speed",
     ["--eth0_name=lo"],
     "",
-    "interface lo doesn't tell its speed: give it in bytes a second, as --network_link_speed",
+    "interface lo does not report its speed: set it in bytes per second, such as --network_link_speed",
   ],
-  ["no default route", [fast], "", "name it with --eth0_name"],
+  ["no default route", [fast], "", "no default route: set --eth0_name"],
   [
     "a queue that somebody configured",
     ["--eth0_name=e0", fast],
     "tc qdisc add dev e0 root tbf rate 1gbit burst 64k latency 20ms",
-    "e0 has a queue that somebody configured (tbf ",
+    "e0 already has a custom queueing discipline (tbf ",
   ],
-  ["another agent's queue", ["--eth0_name=e0", fast], "tc qdisc add dev e0 root handle 4d65: htb", "another agent shares out e0"],
+  [
+    "another agent's queue",
+    ["--eth0_name=e0", fast],
+    "tc qdisc add dev e0 root handle 4d65: htb",
+    "another agent manages the queueing discipline of e0",
+  ],
   [
     "neither tc nor nft",
     ["--eth0_name=e0", fast],
     "mount --bind $EMPTY /usr/sbin",
-    "there is no tc on this machine: install iproute2, as with apt-get install iproute2",
+    "tc was not found on this machine: install iproute2, for example with apt-get install iproute2",
   ],
   [
     "a kernel without HTB",
     ["--eth0_name=e0", fast],
     "mount --bind $FAKE/tc /usr/sbin/tc",
-    "e0 can't have an HTB queue, for which the kernel needs sch_htb",
+    "cannot add an HTB queueing discipline to e0; the kernel needs sch_htb",
   ],
   [
     "a kernel without nf_tables",
     ["--eth0_name=e0", fast],
     "mount --bind $FAKE/nft /usr/sbin/nft",
-    "this kernel can't sort packets by cgroup, for which it needs nf_tables",
+    "this kernel cannot classify packets by cgroup; it needs nf_tables",
   ],
 ])("%s: the start ends with one sentence", async (_name, flags, prepare, sentence) => {
   const [empty, fake] = [`${link.folder}/empty`, `${link.folder}/fake`];

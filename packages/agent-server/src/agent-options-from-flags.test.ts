@@ -80,7 +80,7 @@ test.each([
   ["--gc_disk_headroom=-0.1", "expected a fraction from 0.0 to 1.0"],
   ["--disk_watch_interval=0secs", "expected 1secs or more"],
   ["--container_disk_watch_interval=10ms", "agent: --container_disk_watch_interval=10ms: expected 1secs or more"],
-  ["--cgroups_pids_limit=many", "expected how many processes a container may have, such as 4096, or a share"],
+  ["--cgroups_pids_limit=many", "expected the maximum number of processes per container, such as 4096, or a percentage"],
   ["--cgroups_io_limit=fast", "expected limits such as wbps=50MB,riops=1000"],
   ["--domain={}", "agent: --domain: 'fault_domain' is missing"],
   ["--executor_environment_variables=A=1", "expected JSON such as"],

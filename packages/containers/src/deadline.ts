@@ -38,7 +38,7 @@ class LateError extends Error {
   readonly timeoutMs: number;
 
   constructor(timeoutMs: number) {
-    super(`no end within ${timeoutMs} ms`);
+    super(`timed out after ${timeoutMs} ms`);
     this.timeoutMs = timeoutMs;
   }
 }

@@ -193,7 +193,7 @@ test("a service that listens on the container's own loopback passes its checks",
       const command = { kind: "shell", value: "echo 'no data' >&2; exit 4" } as const;
       expect(await check({ kind: "command", command, environment: {}, sandboxDir: spec.sandboxDir })).toMatchObject({
         exitCode: 4,
-        message: "the check's command ended with exit status 4, last line of its output: no data",
+        message: "the check command failed with exit status 4, last line of its output: no data",
       });
       await maker.destroy(spec.containerId);
     }
@@ -397,7 +397,7 @@ test("a kill during a pull ends the launch at once", async () => {
   const launched = maker.launch(spec, 1, (step) => void steps.push(step.kind));
   await expect.poll(() => steps).toContain("pulling");
   await maker.kill(spec.containerId, "SIGTERM");
-  expect(await launched).toMatchObject({ kind: "failed", message: "it was killed while its image was pulled" });
+  expect(await launched).toMatchObject({ kind: "failed", message: "the container was killed while its image was being pulled" });
   expect(steps).toEqual(["pulling"]);
   for (const connection of sockets) connection.destroy();
   silent.close();
@@ -424,7 +424,7 @@ test("recovery: created and not started is void, started and removed is gone", a
 test("no engine: the message names the socket and the flag", async () => {
   const other = await world.make({ socketPath: `${world.directory}/no.sock` });
   await expect(other.checkEngine()).rejects.toThrow(
-    `no Docker Engine answers on ${world.directory}/no.sock: there is no such socket; start one, or set --docker_socket`,
+    `cannot reach the Docker Engine at ${world.directory}/no.sock: the socket does not exist; start it, or set --docker_socket`,
   );
   expect(await other.launch(world.command("true"), 1)).toMatchObject({
     kind: "failed",

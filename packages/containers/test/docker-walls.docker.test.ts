@@ -32,7 +32,9 @@ test("one that outgrows its disk is ended, in its sandbox or outside; one that f
     const limitations = () => fillers.map(({ containerId }) => exits.get(containerId)?.limitation?.message);
     const message = "Disk limit exceeded: Requested: 4MB Used: 6MB";
     await expect.poll(limitations, { timeout: 20_000 }).toEqual([message, message]);
-    await expect.poll(() => held.get(bomb.containerId), { timeout: 10_000 }).toMatch(/^held back: it may have 30 processes/);
+    await expect
+      .poll(() => held.get(bomb.containerId), { timeout: 10_000 })
+      .toMatch(/^throttled: it reached its limit of 30 processes/);
     expect(exits.has(bomb.containerId)).toBe(false);
     const measured = { diskLimitBytes: 4 * 2 ** 20, diskUsedBytes: expect.any(Number) };
     await expect.poll(() => maker.usage(bomb.containerId), { timeout: 10_000 }).toMatchObject(measured);

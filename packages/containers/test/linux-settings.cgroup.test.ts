@@ -92,6 +92,6 @@ test("what the machine can't give fails the launch, with the reason", async () =
   const outcome = await maker.launch(world.command("true", { linux }), 1);
   expect(outcome).toMatchObject({
     kind: "failed",
-    message: expect.stringMatching(/^it could not have its capabilities and resource limits: .*no_such/),
+    message: expect.stringMatching(/^could not set the container's capabilities and resource limits: .*no_such/),
   });
 });

@@ -52,6 +52,6 @@ test("a launch fails when its supervisor exits and leaves an empty record, as it
   const spec = world.command("sleep 1000");
   const record = join(world.directory, "run/containers", spec.containerId, "record.1");
   const launched = await maker.launch(spec, 1, () => writeFileSync(record, ""));
-  expect(launched).toMatchObject({ kind: "failed", message: expect.stringContaining("could not be recorded") as string });
+  expect(launched).toMatchObject({ kind: "failed", message: expect.stringContaining("could not record the launch") as string });
   await maker.close();
 });

@@ -22,7 +22,7 @@ test("the first of many tasks runs before the last one's sandbox is made, and a 
   await Promise.all(specs.map((spec) => maker.kill(spec.containerId, "SIGKILL")));
   const outcomes = await Promise.all(launches);
   expect(prepared).toBeLessThan(100);
-  expect(outcomes.at(-1)).toMatchObject({ kind: "failed", message: "it was killed before it started" });
+  expect(outcomes.at(-1)).toMatchObject({ kind: "failed", message: "the container was killed before it started" });
   for (const { containerId } of specs) await maker.destroy(containerId);
   await maker.close();
 });

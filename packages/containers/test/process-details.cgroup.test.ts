@@ -102,7 +102,7 @@ test("a check that is a command and fails comes with the last line that it wrote
       const { message } = await maker.runProbe(spec.containerId, probe, 20_000);
       return message;
     };
-    const said = "the check's command ended with exit status 3, ";
+    const said = "the check command failed with exit status 3, ";
     expect(await check("echo first; echo 'disk full' >&2; echo; exit 3")).toBe(`${said}last line of its output: disk full`);
     expect(await check("yes | head -c 50000000; printf '\\033[1mlast'; exit 3")).toBe(`${said}last line of its output: [1mlast`);
     expect(await check("exit 3")).toBe(`${said}without output`);

@@ -98,7 +98,7 @@ test("a link in the place of a pod's ephemeral volume is not followed", async ()
   mkdirSync(outside);
   symlinkSync(outside, `${pod.sandboxDir}/scratch`);
   const volumes = [{ hostPath: `${pod.sandboxDir}/scratch/x`, containerPath: "x", readOnly: false, isShared: true }];
-  await expect(launched(containerizer, nestedIn(pod, world.command("true", { volumes })))).rejects.toThrow("is no directory");
+  await expect(launched(containerizer, nestedIn(pod, world.command("true", { volumes })))).rejects.toThrow("is not a directory");
   await containerizer.destroy(pod.containerId);
 });
 

@@ -91,7 +91,9 @@ test("are credentials for an image's registry", async () => {
     expect(await launch(JSON.stringify({ auths }))).toMatchObject({ kind: "started" });
     expect(await launch("hunter2")).toMatchObject({
       kind: "failed",
-      message: expect.stringMatching(/could not pull.*the secret in its pullConfig is no Docker configuration: it is not JSON/),
+      message: expect.stringMatching(
+        /could not pull.*the secret in pullConfig is not a valid Docker configuration: it is not valid JSON/,
+      ),
     });
   } finally {
     docker(socket, "rmi", "-f", `${image}:latest`);

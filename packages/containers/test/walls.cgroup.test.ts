@@ -47,7 +47,7 @@ test("a fork bomb is held at its limit, is told so, and can be killed", async ()
   const bomb = world.command(`sh -c 'bomb() { bomb | bomb & }; bomb' & exec sleep 1000`);
   expect(await maker.launch(bomb, 1)).toMatchObject({ kind: "started" });
   await expect.poll(() => held.map(({ containerId }) => containerId), { timeout: 10_000 }).toContain(bomb.containerId);
-  expect(held[0]?.message).toMatch(/^held back: it may have 30 processes and threads, and .* refused/);
+  expect(held[0]?.message).toMatch(/^throttled: it reached its limit of 30 processes and threads, and .* rejected/);
   expect(cgroups.count(bomb.containerId).processes).toBeLessThanOrEqual(30);
   await maker.destroy(bomb.containerId);
   expect(cgroups.exists(bomb.containerId)).toBe(false);

@@ -39,7 +39,7 @@ void test("a web server never misses a health check beside five tasks that misbe
   match(await ended("memory"), /^Memory limit exceeded/);
   for (const name of ["files", "output"]) match(await ended(name), /^Disk limit exceeded/);
   const heldBack = await eventually("forks is held back", async () => (await appOf("/forks")).app.tasks[0]?.heldBack);
-  match(heldBack, /^held back: it may have 60 processes/);
+  match(heldBack, /^throttled: it reached its limit of 60 processes/);
   equal((await appOf("/loops")).app.tasksRunning, 1);
   const { app } = await appOf(web.id);
   deepEqual(

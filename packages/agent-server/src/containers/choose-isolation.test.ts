@@ -40,7 +40,7 @@ test("without --isolation there is as much of the usual as the machine has, and 
   expect(choose("cpu memory pids")).toMatchObject({ names: usual, cgroups: { version: 2 } });
   const some = choose("cpu memory");
   expect(some).toMatchObject({ names: "cgroups/cpu,cgroups/mem", cgroups: { version: 2 } });
-  expect(some.notLimited).toMatch(/^Tasks run without cgroups\/pids: .* offers no pids controller: /);
+  expect(some.notLimited).toMatch(/^Tasks run without cgroups\/pids: .* has no pids controller: /);
   const none = choose("");
   expect(none).toMatchObject({ names: "posix/cpu,posix/mem", notLimited: expect.stringContaining("no cpu and no memory") });
   expect(none.cgroups).toBeUndefined();
@@ -48,7 +48,7 @@ test("without --isolation there is as much of the usual as the machine has, and 
 
 test("what was asked for and can't be had ends the start with what is missing", () => {
   expect(() => choose("cpu memory", "cgroups/mem,cgroups/pids")).toThrow(
-    /^agent: --isolation=cgroups\/mem,cgroups\/pids: .* offers no pids controller: .*; or remove it from --isolation$/,
+    /^agent: --isolation=cgroups\/mem,cgroups\/pids: .* has no pids controller: .*; or remove it from --isolation$/,
   );
   expect(() => choose("", "cgroups/mem")).toThrow(/; run as root, or choose --isolation=posix\/cpu,posix\/mem$/);
   expect(choose("cpu memory", "cgroups/mem").names).toBe("cgroups/mem");
@@ -60,6 +60,6 @@ test("what was asked for and can't be had ends the start with what is missing", 
 test("with version 1 it says how to mount a controller, where the kernel has it", () => {
   addVersion1();
   expect(() => chooseIsolation({ ...options(), isolation: "cgroups/pids" }, log)).toThrow(
-    /there is no pids controller at .*\/pids: (mkdir -p .* && mount -t cgroup -o pids pids .*\/pids|this kernel|start the kernel)/,
+    /there is no pids controller at .*\/pids: (mkdir -p .* && mount -t cgroup -o pids pids .*\/pids|this kernel|boot the kernel)/,
   );
 });

@@ -77,7 +77,7 @@ export function executorCallProblem(
     return { status: 503, message: "Agent has not finished recovery" };
   const formal = formalProblem(call);
   if (formal !== undefined) return { status: 400, message: `Failed to validate Executor::Call: ${formal}` };
-  if (call.type === undefined || call.type === "UNKNOWN") return { status: 501, message: "This call is not known" };
+  if (call.type === undefined || call.type === "UNKNOWN") return { status: 501, message: "Unknown call type" };
   const frameworkId = call.framework_id.value;
   if (caller && (caller.frameworkId !== frameworkId || caller.executorId !== call.executor_id.value)) return foreignToken(call);
   if (!state.frameworks.has(frameworkId)) return { status: 400, message: `Framework cannot be found: ${frameworkId}` };
@@ -91,7 +91,7 @@ export function executorCallProblem(
 }
 
 function foreignToken({ executor_id, framework_id }: executor.Call): ExecutorCallProblem {
-  const message = `The token is another executor's, not that of ${executor_id.value} of framework ${framework_id.value}`;
+  const message = `The token was not issued to executor ${executor_id.value} of framework ${framework_id.value}`;
   return { status: 403, message };
 }
 

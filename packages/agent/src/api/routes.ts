@@ -32,27 +32,27 @@ const recovered = {
 
 /** Endpoints of the agent process: each also below `/slave(1)`. */
 const agentRows: Rows = {
-  "/state": read("Everything that this agent knows: frameworks, executors, tasks and its flags.", stateParts, recovered),
+  "/state": read("The agent's state: frameworks, executors, tasks and flags.", stateParts, recovered),
   "/flags": route("The flags that this agent was started with.", flagsView),
-  "/health": route("Answers 200 as long as this agent runs.", alive, { realm: "none" }),
+  "/health": route("Returns 200 while the agent is running.", alive, { realm: "none" }),
   "/containers": route(
-    "The running containers with what they use, or with ?container_id= one of them.",
+    "The running containers and their resource usage. Use ?container_id= to select one.",
     containersView,
     recovered,
   ),
-  "/monitor/statistics": route("What each running executor uses.", statisticsView, recovered),
+  "/monitor/statistics": route("The resource usage of each running executor.", statisticsView, recovered),
   // Launches and removals under way are not tracked by step, so that none is ever stuck here.
-  "/containerizer/debug": read("Launches and removals of containers that hang.", () => '{"pending":[]}'),
+  "/containerizer/debug": read("Pending container launches and removals.", () => '{"pending":[]}'),
   "/api/v1": route('The operator API: POST a call such as {"type":"GET_CONTAINERS"}.', operatorApi, {
     realm: "readwrite",
     takesTokens: true,
   }),
-  "/api/v1/executor": route("The API for executors that frameworks bring: SUBSCRIBE, UPDATE, MESSAGE.", executorApi, {
+  "/api/v1/executor": route("The executor API for custom executors: SUBSCRIBE, UPDATE, MESSAGE.", executorApi, {
     realm: "executor",
     takesTokens: true,
   }),
   "/api/v1/resource_provider": route(
-    "The API of resource providers; not there yet.",
+    "The resource provider API (not implemented).",
     { POST: notImplemented },
     { realm: "resource-provider", takesTokens: true },
   ),
@@ -61,7 +61,7 @@ const agentRows: Rows = {
 const common = commonRoutes(metricsJson, metricsText);
 const processRows: Rows = {
   ...common,
-  "/files/browse": { ...common["/files/browse"], about: "The files of a sandbox's folder: ?path=." },
+  "/files/browse": { ...common["/files/browse"], about: "Lists the files of the sandbox directory given by ?path=." },
 };
 
 /** Every path that the agent answers, and how. */

@@ -104,7 +104,9 @@ describe("a task with a health check", () => {
     const lines = () => world.of("noteInSandbox").map(({ line }) => line.replace(/^\S+ mesolite: /, ""));
     fail(2_000, "GET /: connection refused");
     expect(world.last("t").healthy).toBeUndefined();
-    expect(lines()).toEqual(["health check failed: GET /: connection refused (within the grace period: it does not count)"]);
+    expect(lines()).toEqual([
+      "health check failed: GET /: connection refused (within the grace period: not counted as a failure)",
+    ]);
     fail(5_000, "GET /: connection refused");
     expect(world.last("t")).toMatchObject({ state: "TASK_RUNNING", healthy: false, message: "GET /: connection refused" });
     fail(5_000, "GET /: status 500");

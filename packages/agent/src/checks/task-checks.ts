@@ -62,7 +62,7 @@ function healthChecked(turn: Turn, run: TaskRun, result: CheckResult): void {
   const isInconclusive = result.kind === "failed" && result.isInconclusive;
   const outcome = isInconclusive ? skipHealth(run.health) : stepHealth(run.health, reason === undefined, turn.nowMs);
   const isIgnored = reason !== undefined && outcome.report === undefined;
-  const told = isIgnored ? `${reason} (${isInconclusive ? "" : "within the grace period: "}it does not count)` : reason;
+  const told = isIgnored ? `${reason} (${isInconclusive ? "" : "within the grace period: "}not counted as a failure)` : reason;
   const notes = note(turn, run, outcome.next.notes, "health check", told);
   let next: TaskRun = { ...run, health: { ...outcome.next, notes } };
   if (outcome.report === undefined) replaceRun(turn.state, next);
@@ -112,7 +112,7 @@ function reasonOf(result: CheckResult): string | undefined {
   if (isGoodResult(result)) return undefined;
   switch (result.kind) {
     case "command":
-      return result.message ?? `the check's command ended with exit status ${result.exitCode}`;
+      return result.message ?? `the check command failed with exit status ${result.exitCode}`;
     case "http":
       return result.message ?? `HTTP status ${result.statusCode}`;
     case "tcp":

@@ -121,7 +121,7 @@ describe("the container of a command task", () => {
 
   it("says which containerizer is missing", () => {
     expect(errorOf(docker(), { config: { ...config, containerizers: ["mesos"] } })).toContain("--containerizers is 'mesos'");
-    expect(errorOf(commandTask("t"), { config: { ...config, containerizers: ["docker"] } })).toContain("needs 'mesos'");
+    expect(errorOf(commandTask("t"), { config: { ...config, containerizers: ["docker"] } })).toContain("'mesos' is required");
   });
 });
 
@@ -166,14 +166,14 @@ describe("the container of a Docker task", () => {
     const capabilities = { capabilities: ["NET_ADMIN"] } as const;
     const asking: readonly (readonly [Partial<ContainerInfo>, string, string])[] = [
       [{ rlimit_info: { rlimits: [{ type: "RLMT_NOFILE", soft: 9 }] } }, "RLMT_NOFILE", "RLMT_NOFILE"],
-      [{ rlimit_info: { rlimits: [{ soft: 9, hard: 9 }] } }, "does not know", "does not know"],
+      [{ rlimit_info: { rlimits: [{ soft: 9, hard: 9 }] } }, "unknown limit type", "unknown limit type"],
       [
         { linux_info: { effective_capabilities: capabilities, bounding_capabilities: {} } },
-        "not all among its bounding ones: net_admin",
-        "not all among",
+        "not in its bounding set: net_admin",
+        "not in its bounding set",
       ],
-      [{ linux_info: { effective_capabilities: {}, bounding_capabilities: capabilities } }, "", "the same of both"],
-      [{ linux_info: { ipc_mode: "SHARE_PARENT", shm_size: 64 } }, "choose ipc_mode PRIVATE", "choose ipc_mode PRIVATE"],
+      [{ linux_info: { effective_capabilities: {}, bounding_capabilities: capabilities } }, "", "both sets to be equal"],
+      [{ linux_info: { ipc_mode: "SHARE_PARENT", shm_size: 64 } }, "set ipc_mode to PRIVATE", "set ipc_mode to PRIVATE"],
       [{ linux_info: { seccomp: { profile_name: "p" } } }, "seccomp", "security-opt"],
       [{ linux_info: { share_pid_namespace: false } }, "pid namespace", ""],
       [{ network_infos: [{ name: "blue" }] }, "joins a network", ""],
@@ -284,7 +284,7 @@ describe("an image in a container of type MESOS", () => {
 
   it("needs an agent with an engine, and is told so", () => {
     const problem = errorOf(task(), { config: { ...config, containerizers: ["mesos"] } });
-    expect(problem).toContain("Images need a Docker Engine on the agent's machine, and --containerizers=docker,mesos");
+    expect(problem).toContain("Images require a Docker Engine on the agent and --containerizers=docker,mesos");
   });
 });
 
@@ -319,13 +319,15 @@ describe("a persistent volume", () => {
   });
 
   it("that the agent does not have, or another role has, is no reason to start without it", () => {
-    expect(errorOf(task(volume("db")))).toContain("Persistent volume data: this agent does not have it");
+    expect(errorOf(task(volume("db")))).toContain("Persistent volume data: the volume does not exist on this agent");
     const others = [{ ...volume("db"), reservations: [{ type: "DYNAMIC" as const, role: "eng" }] }];
-    expect(errorOf(task(volume("db")), { kept: others })).toContain("Persistent volume data: this agent does not have it");
+    expect(errorOf(task(volume("db")), { kept: others })).toContain(
+      "Persistent volume data: the volume does not exist on this agent",
+    );
   });
 
   it.each(["/etc", "../x", "a/../../x", ""])("does not leave the sandbox for '%s'", (path) => {
-    expect(errorOf(task(volume(path)), { kept })).toContain("must lie in the sandbox");
+    expect(errorOf(task(volume(path)), { kept })).toContain("must be inside the sandbox");
   });
 
   it("is only to be read where the task says so", () => {
@@ -352,11 +354,11 @@ describe("a volume of the container around a task", () => {
   });
 
   it.each(["", "/etc", "../other", "a/../../b"])("does not lead out of it: '%s'", (path) => {
-    expect(errorOf(shared(path), member)).toContain("must lie in the sandbox of the group");
+    expect(errorOf(shared(path), member)).toContain("must be inside the task group's sandbox");
   });
 
   it("needs such a container", () => {
-    expect(errorOf(shared("d"))).toContain("only tasks of a group have one");
+    expect(errorOf(shared("d"))).toContain("only the tasks of a task group have a parent container");
   });
 });
 

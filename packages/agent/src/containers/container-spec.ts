@@ -106,10 +106,9 @@ function terminalOf(container: ContainerInfo | undefined): TerminalSize | undefi
 function chooseContainerizer(task: Launchable, enabled: readonly ("mesos" | "docker")[]): Result<ContainerSpec["containerizer"]> {
   const wanted = containerizerOf(task);
   if (!enabled.includes(wanted)) {
-    const way =
-      wanted === "docker" ? ". Images need a Docker Engine on the agent's machine, and --containerizers=docker,mesos" : "";
-    const why = `it needs '${wanted}', and --containerizers is '${enabled.join(",")}'`;
-    return err(`No containerizer of this agent runs it: ${why}${way}`);
+    const way = wanted === "docker" ? ". Images require a Docker Engine on the agent and --containerizers=docker,mesos" : "";
+    const why = `'${wanted}' is required, but --containerizers is '${enabled.join(",")}'`;
+    return err(`No enabled containerizer supports this container: ${why}${way}`);
   }
   if (task.container?.mesos?.image?.appc) return err("Images of type APPC are not supported: use a Docker image");
   return ok(wanted);
@@ -122,13 +121,13 @@ export function containerizerOf(task: Launchable): ContainerSpec["containerizer"
 export function containerCommand(command: CommandInfo | undefined, containerizer: "mesos" | "docker"): Result<ContainerCommand> {
   const argv = command?.arguments ?? [];
   if (command?.shell !== false) {
-    if (command?.value === undefined) return err("The command is shell text (shell is true), but has no value");
+    if (command?.value === undefined) return err("The command has no value: expected a shell command, because shell is true");
     return ok({ kind: "shell", value: command.value });
   }
   if (containerizer === "docker") {
     return ok({ kind: "image", args: command.value === undefined ? argv : [command.value, ...argv] });
   }
-  if (command.value === undefined) return err("The command has no value: the path of a program is expected where shell is false");
+  if (command.value === undefined) return err("The command has no value: expected the path of a program, because shell is false");
   return ok({ kind: "exec", file: command.value, argv: argv.length === 0 ? [command.value] : argv });
 }
 

@@ -32,10 +32,10 @@ export function dockerSpec(
   const shared = outer.around?.docker;
   const network = shared?.network ?? docker.network ?? "HOST";
   if (network === "HOST" && container.hostname !== undefined) {
-    return err("A container on the HOST network has the host's name: remove hostname, or use another network");
+    return err("A container on the HOST network cannot set a hostname: remove hostname, or use another network");
   }
   const userNetwork = shared?.userNetwork ?? container.network_infos?.[0]?.name;
-  if (network === "USER" && userNetwork === undefined) return err("The USER network needs network_infos with a name");
+  if (network === "USER" && userNetwork === undefined) return err("The USER network requires network_infos with a name");
   const mappings = portMappings(task, docker, network);
   if (!mappings.ok) return mappings;
   const volumes = containerVolumes(container.volumes ?? [], { ...outer, driver: docker.volume_driver });
@@ -66,7 +66,7 @@ function securityParameters({ labels }: Pick<TaskInfo, "labels">): DockerSpec["p
 function portMappings(task: Launchable, docker: ContainerInfo_DockerInfo, network: string): Result<readonly DockerPortMapping[]> {
   const wanted = docker.port_mappings ?? [];
   if (wanted.length === 0) return ok([]);
-  if (network === "HOST" || network === "NONE") return err(`Port mappings need the BRIDGE or a USER network, not ${network}`);
+  if (network === "HOST" || network === "NONE") return err(`Port mappings require a BRIDGE or USER network, not ${network}`);
   const ports = rangesTotal(task.resources ?? [], "ports");
   const mappings: DockerPortMapping[] = [];
   for (const mapping of wanted) {
@@ -75,7 +75,7 @@ function portMappings(task: Launchable, docker: ContainerInfo_DockerInfo, networ
     }
     const protocol = (mapping.protocol ?? "tcp").toLowerCase();
     if (protocol !== "tcp" && protocol !== "udp")
-      return err(`A port mapping's protocol is tcp or udp, not '${mapping.protocol}'`);
+      return err(`The protocol of a port mapping must be tcp or udp, not '${mapping.protocol}'`);
     mappings.push({ hostPort: mapping.host_port, containerPort: mapping.container_port, protocol });
   }
   return ok(mappings);
@@ -110,9 +110,9 @@ function containerVolume(volume: Volume, { driver: oldDriver, sharedDir, around 
     const { path } = source.sandbox_path;
     const who = `Volume ${volume.container_path}`;
     if (sharedDir === undefined)
-      return err(`${who} is of the container around this one, and there is none: only tasks of a group have one`);
+      return err(`${who} refers to the parent container's sandbox, but only the tasks of a task group have a parent container`);
     if (path === "" || path.startsWith("/") || path.split("/").includes(".."))
-      return err(`${who}: '${path}' must lie in the sandbox of the group: a relative path without '..'`);
+      return err(`${who}: '${path}' must be inside the task group's sandbox: use a relative path without '..'`);
     return ok({ ...base, ...(persistentPlace(path, around) ?? { hostPath: `${sharedDir}/${path}`, isShared: true }) });
   }
   const hostPath = volume.host_path ?? (source?.type === "HOST_PATH" ? source.host_path?.path : undefined);

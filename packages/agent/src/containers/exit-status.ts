@@ -43,7 +43,7 @@ export function describeExit(exit: Exit): string {
     case "signaled":
       return `terminated with signal ${signalNames[exit.signal] ?? `Unknown signal ${exit.signal}`}`;
     case "unknown":
-      return "ended and nobody recorded its exit status";
+      return "terminated with an unknown exit status";
   }
 }
 
@@ -88,6 +88,6 @@ export function goneByReboot(framework: FrameworkRecord): Ending {
     state: hasCapability(framework.info, "PARTITION_AWARE") ? "TASK_GONE" : "TASK_LOST",
     source: "SOURCE_AGENT",
     reason: "REASON_AGENT_RESTARTED",
-    message: "The machine was restarted while the task ran",
+    message: "The machine rebooted while the task was running",
   };
 }

@@ -20,7 +20,7 @@ export function linuxSettings({ linux_info = {}, rlimit_info }: ContainerInfo): 
   return ok(Object.keys(settings).length > 0 ? settings : undefined);
 }
 
-const sharedSize = "The container sets shm_size and shares the shared memory of others: choose ipc_mode PRIVATE, or no size";
+const sharedSize = "The container sets shm_size without a private IPC namespace: set ipc_mode to PRIVATE, or remove shm_size";
 
 /** The same for a Docker container, as options of `docker run`. */
 export function linuxParameters(container: ContainerInfo): Result<readonly Parameter[]> {
@@ -34,7 +34,7 @@ export function linuxParameters(container: ContainerInfo): Result<readonly Param
     // The engine gives a container one set for both.
     const { effective = capabilities.bounding, bounding } = capabilities;
     if (effective.length < bounding.length)
-      return err("The container has fewer effective than bounding capabilities: a Docker container has the same of both");
+      return err("The container has fewer effective than bounding capabilities: Docker requires both sets to be equal");
     add("cap-drop", "ALL");
     for (const name of bounding) add("cap-add", name.toUpperCase());
   }
@@ -58,7 +58,7 @@ function capabilitiesOf(info: LinuxInfo): Result<LinuxSettings["capabilities"]> 
   if (!bounding) return ok(undefined);
   const beyond = effective?.filter((name) => !bounding.includes(name)) ?? [];
   if (beyond.length === 0) return ok({ effective, bounding });
-  return err(`The container's effective capabilities are not all among its bounding ones: ${beyond.join(", ")}`);
+  return err(`The container has effective capabilities that are not in its bounding set: ${beyond.join(", ")}`);
 }
 
 function namesOf(info: CapabilityInfo | undefined): readonly string[] | undefined {
@@ -69,9 +69,11 @@ function limitsOf(info: RLimitInfo | undefined): Result<NonNullable<LinuxSetting
   const limits: { name: string; soft: string; hard: string }[] = [];
   for (const { type = "UNKNOWN", soft, hard } of info?.rlimits ?? []) {
     const name = type.slice("RLMT_".length).toLowerCase();
-    if (type === "UNKNOWN") return err("The container's rlimit_info has a limit of a type that this agent does not know");
+    if (type === "UNKNOWN") return err("The container's rlimit_info contains an unknown limit type");
     if ((soft === undefined) !== (hard === undefined) || Number(soft ?? 0) > Number(hard ?? 0))
-      return err(`The container's limit ${type} needs soft and hard, the soft one not above the hard one, or neither for none`);
+      return err(
+        `The container's limit ${type} is invalid: set both soft and hard (soft must not exceed hard), or neither for unlimited`,
+      );
     limits.push({ name, soft: String(soft ?? "unlimited"), hard: String(hard ?? "unlimited") });
   }
   return ok(limits);

@@ -17,7 +17,7 @@ export function secretProblem(what: Launchable): string | undefined {
   const missing = secretsIn(what).find((secret) => !secret?.value);
   if (!missing) return undefined;
   const name = missing.reference?.name;
-  return `It names ${name === undefined ? "a secret" : `the secret '${name}'`} and brings no value, and this agent has no store of secrets`;
+  return `The container references ${name === undefined ? "a secret" : `the secret '${name}'`} without a value, and this agent has no secret store`;
 }
 
 function secretsIn({ command, container }: Launchable): Secret[] {

@@ -19,11 +19,10 @@ export function taskVolumes(resources: Resources, kept: Resources, workDir: stri
 }
 
 function volumeProblem(volume: Resource, kept: Resources): string | undefined {
-  if (!kept.some((one) => isSameVolume(volume, one)))
-    return "this agent does not have it, and the task would start with an empty one";
+  if (!kept.some((one) => isSameVolume(volume, one))) return "the volume does not exist on this agent";
   const path = volume.disk?.volume?.container_path ?? "";
   const isInside = path !== "" && !path.startsWith("/") && !path.split("/").includes("..");
-  return isInside ? undefined : `its container path '${path}' must lie in the sandbox: a relative path without '..'`;
+  return isInside ? undefined : `the container path '${path}' must be inside the sandbox: use a relative path without '..'`;
 }
 
 /** Where a persistent volume lies: `WORK_DIR/volumes/roles/ROLE/ID`, with blanks for the role's slashes; on a disk of its own below that one's root. */

@@ -8,24 +8,24 @@ type Ask = (container: ContainerInfo) => boolean;
 const ofProcesses: readonly (readonly [Ask, string])[] = [
   [
     ({ network_infos = [] }) => network_infos.some(({ name }) => name !== undefined),
-    "joins a network: without an image it uses the host's",
+    "joins a network, but a container without an image can only use the host network",
   ],
-  [({ hostname }) => hostname !== undefined, "sets hostname: a process container has the host's"],
+  [({ hostname }) => hostname !== undefined, "sets hostname, but a process container always uses the host's name"],
   [
     ({ volumes = [] }) => volumes.some(({ mode, source }) => mode === "RO" && !source?.secret),
-    "mounts a volume read-only: without an image it can only link host paths; use RW, or an image",
+    "mounts a volume read-only, but a container without an image can only link host paths: use RW, or an image",
   ],
   [
     ({ volumes = [] }) => volumes.some(({ source }) => source?.docker_volume !== undefined),
-    "has a volume of a Docker volume driver: use a container of type DOCKER",
+    "uses a Docker volume driver, which requires a container of type DOCKER",
   ],
   [
     linuxAsks(namesProfile),
-    "names a seccomp profile: this agent has none; use a container of type DOCKER with the parameter security-opt",
+    "sets a seccomp profile, which process containers do not support: use a container of type DOCKER with the parameter security-opt",
   ],
   [
     linuxAsks(({ share_pid_namespace }) => share_pid_namespace === false),
-    "wants a pid namespace of its own: use one of type DOCKER",
+    "requests its own pid namespace, which requires a container of type DOCKER",
   ],
 ];
 
@@ -33,17 +33,17 @@ const ofProcesses: readonly (readonly [Ask, string])[] = [
 const ofDocker: readonly (readonly [Ask, string])[] = [
   [
     ({ docker, network_infos = [] }) => docker?.network === "USER" && network_infos.length > 1,
-    "joins more than one network: a Docker container starts in one",
+    "joins more than one network, but a Docker container can start in only one",
   ],
   [
     linuxAsks(namesProfile),
-    "names a seccomp profile in linux_info: use Docker's parameter security-opt, with a path on the agent",
+    "sets a seccomp profile in linux_info: use the Docker parameter security-opt with a path on the agent instead",
   ],
 ];
 
 /** @returns a sentence for the task's status that names the first setting which would be ignored, or undefined */
 export function unsupportedSettings(task: Launchable, containerizer: "mesos" | "docker"): string | undefined {
-  if ((scalarTotal(task.resources ?? [], "gpus") ?? 0) > 0) return "The task uses GPUs, which this agent can't give to it";
+  if ((scalarTotal(task.resources ?? [], "gpus") ?? 0) > 0) return "The task requests GPUs, which this agent does not support";
   const { container } = task;
   if (!container) return undefined;
   const found = (containerizer === "docker" ? ofDocker : ofProcesses).find(([asks]) => asks(container));

@@ -65,7 +65,7 @@ export function adopt(turn: Turn, run: TaskRun, pid: number | undefined): void {
   if (!running.kill) return watch(turn, running, !launched);
   const before = running.kill.command === undefined ? undefined : commandBefore(running);
   if (before && running.kill.startedAtMs > turn.nowMs) return runCommand(turn, running, running.kill, before);
-  if (running.kill.command !== undefined) return save(turn, endCommand(turn, running, "it did not end in its time"));
+  if (running.kill.command !== undefined) return save(turn, endCommand(turn, running, "it timed out"));
   turn.effects.push({ kind: "killContainer", containerId: running.containerId, signal: "SIGTERM" });
   armKillTimer(turn, running);
 }
@@ -81,7 +81,7 @@ const goneUnseen: Ending = {
   state: "TASK_FAILED",
   source: "SOURCE_AGENT",
   reason: "REASON_EXECUTOR_TERMINATED",
-  message: "The container disappeared while the agent was not running, and nobody recorded how it ended",
+  message: "The container disappeared while the agent was not running; its exit status is unknown",
 };
 
 /** A container whose launch was on record but never happened: again, unless it was to be killed. */

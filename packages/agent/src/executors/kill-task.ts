@@ -20,15 +20,19 @@ export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
   if (run) return killRun(turn, run, body.kill_policy);
   // Its launch was ignored too. No master takes an answer that names no agent, and it would be repeated for ever.
   if (agentIdOf(turn.state) === undefined)
-    return log(turn, "warn", `Ignoring the kill of task ${taskId}: this agent has not been registered yet`);
+    return log(turn, "warn", `Ignoring the kill request for task ${taskId}: this agent has not been registered yet`);
   const framework = turn.state.frameworks.get(frameworkId) ?? turn.state.completedFrameworks.get(frameworkId);
   if (!framework || framework.terminating) {
-    return log(turn, "warn", `Ignoring the kill of task ${taskId}: framework ${frameworkId} is not known here`);
+    return log(turn, "warn", `Ignoring the kill request for task ${taskId}: framework ${frameworkId} is unknown`);
   }
   const finished = framework.completedExecutors.some((completed) => isOf(completed, taskId));
   // Its terminal update is acknowledged, or on its way: the kill came late, and nothing is to be added.
   if (finished || turn.state.streams.has(streamKey(frameworkId, taskId))) {
-    return log(turn, "info", `Ignoring the kill of task ${taskId} of framework ${frameworkId}: it is over`);
+    return log(
+      turn,
+      "info",
+      `Ignoring the kill request for task ${taskId} of framework ${frameworkId}: the task has already terminated`,
+    );
   }
   // Its launch may have been overtaken by the kill.
   renewVersion(turn);

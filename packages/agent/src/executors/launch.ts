@@ -84,17 +84,19 @@ function nameOf({ tasks, isGroup }: Launch): string {
 function reasonToIgnore(turn: Turn, asked: Launch): { readonly level: "warn" | "error"; readonly why: string } | undefined {
   const { state } = turn;
   const { frameworkId, tasks } = asked;
-  if (!isUsableId(frameworkId)) return { level: "error", why: `'${frameworkId}' is no framework id` };
+  if (!isUsableId(frameworkId)) return { level: "error", why: `'${frameworkId}' is not a valid framework ID` };
   const agentId = agentIdOf(state);
   if (agentId === undefined) return { level: "error", why: "this agent has not been registered yet" };
   // Two masters may each have admitted an agent that had no id yet: it goes on as one of them, and what is meant for the other has no room here.
   const foreign = tasks.find((task) => task.agent_id.value !== agentId);
-  if (foreign) return { level: "warn", why: `it is meant for agent ${foreign.agent_id.value}, and this is ${agentId}` };
+  if (foreign) return { level: "warn", why: `it is addressed to agent ${foreign.agent_id.value}, but this is agent ${agentId}` };
   const existing = state.frameworks.get(frameworkId);
   if (existing?.terminating) return { level: "warn", why: `framework ${frameworkId} is being shut down` };
   const isHere = ({ task_id }: TaskInfo): boolean =>
     existing?.runs.has(task_id.value) === true || state.streams.has(streamKey(frameworkId, task_id.value));
-  return tasks.some(isHere) ? { level: "warn", why: `framework ${frameworkId} has it here already` } : undefined;
+  return tasks.some(isHere)
+    ? { level: "warn", why: `framework ${frameworkId} already has a task with that ID on this agent` }
+    : undefined;
 }
 
 /** Everything that can speak against a launch before anybody looks at what is to run. */
@@ -119,7 +121,7 @@ function launchProblem(turn: Turn, asked: Launch): Refusal | undefined {
   const ids = [...tasks.map((task) => task.task_id.value), ...(executor ? [executor.executor_id.value] : [])];
   const unusable = ids.find((id) => !isUsableId(id));
   if (unusable !== undefined) {
-    const message = `'${unusable}' is no task id: 1 to 255 characters without slashes and control characters are expected, and neither '.' nor '..'`;
+    const message = `'${unusable}' is not a valid task ID: expected 1 to 255 characters without slashes or control characters, other than '.' and '..'`;
     return { state: "TASK_ERROR", reason: "REASON_TASK_INVALID", message };
   }
   const problem = executor && executorProblem(turn, asked, executor.executor_id.value);
@@ -129,9 +131,9 @@ function launchProblem(turn: Turn, asked: Launch): Refusal | undefined {
 
 function executorProblem({ state }: Turn, { frameworkId, isNewExecutor }: Launch, executorId: string): string | undefined {
   const existing = state.frameworks.get(frameworkId)?.executors.get(executorId);
-  if (existing) return takesTasks(existing) ? undefined : `Executor ${executorId} is ending and takes no more tasks`;
+  if (existing) return takesTasks(existing) ? undefined : `Executor ${executorId} is terminating and accepts no more tasks`;
   // The news of its end is on its way: the master would take it for the end of a new one, and give away what that one holds.
-  return isNewExecutor === false ? `Executor ${executorId}, which was to run it, has ended` : undefined;
+  return isNewExecutor === false ? `Executor ${executorId}, which was to run the task, has terminated` : undefined;
 }
 
 /** The master copies the versions that it knew when it offered; another one means that the offer was made of another state of ours. */

@@ -74,7 +74,7 @@ function withRules(owner: Owner, act: <Kind extends Owner>(rules: ContainerRules
 export function onContainerStarted(turn: Turn, event: ContainerStarted): void {
   const owner = turn.state.containers.get(event.containerId);
   if (owner) return withRules(owner, (rules, known) => rules.started(turn, known, event));
-  log(turn, "error", `Container ${event.containerId} started, and no task of this agent wants it: killing it`);
+  log(turn, "error", `Container ${event.containerId} started, but belongs to no task of this agent: killing it`);
   turn.effects.push({ kind: "killContainer", containerId: event.containerId, signal: "SIGKILL" });
 }
 
@@ -95,7 +95,7 @@ function ended(turn: Turn, owner: Owner, exit: Exit, limitation: Limitation | un
   const name = "task" in owner ? `Task ${taskIdOf(owner)}` : `Executor ${owner.executorId}`;
   // The lines after the first are statistics.
   const [reason] = limitation?.message.split("\n", 1) ?? [];
-  if (reason !== undefined) log(turn, "warn", `${name} of framework ${owner.frameworkId} was ended: ${reason}`);
+  if (reason !== undefined) log(turn, "warn", `${name} of framework ${owner.frameworkId} was killed: ${reason}`);
   withRules(owner, (rules, known) => rules.exited(turn, known, exit, limitation));
 }
 

@@ -10,9 +10,9 @@ import { commandBefore } from "../tasks/before-kill.ts";
 /** DrainSlaveMessage. It comes again with every registration until an operator activates the agent. */
 export function onDrain(turn: Turn, { config }: internal.DrainSlaveMessage): void {
   const { state } = turn;
-  if (state.frameworks.size === 0) return log(turn, "info", "Asked to drain: nothing runs here");
+  if (state.frameworks.size === 0) return log(turn, "info", "Drain requested: no tasks are running");
   const drain: Drain = { config, startedAtMs: state.drain?.startedAtMs ?? turn.nowMs };
-  if (!state.drain) log(turn, "warn", "Draining: an operator wants this agent empty, and all its tasks are killed");
+  if (!state.drain) log(turn, "warn", "Draining at an operator's request: killing all tasks");
   state.drain = drain;
   put(turn, drainKey, encodeDrain(drain));
   goOnDraining(turn);
@@ -47,7 +47,7 @@ function policyOf({ config }: Drain, own: KillPolicy | undefined): KillPolicy | 
 export function endDrain(turn: Turn): void {
   const { state } = turn;
   if (!state.drain || state.frameworks.size > 0) return;
-  log(turn, "info", "Drained: nothing runs here any more");
+  log(turn, "info", "Drained: no tasks are running any more");
   state.drain = undefined;
   put(turn, drainKey, undefined);
 }

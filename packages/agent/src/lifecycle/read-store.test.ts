@@ -114,7 +114,7 @@ describe("an agent that comes back after a crash", () => {
     const [exit] = world.of("exit");
     expect(exit?.code).toBe(1);
     expect(exit?.message).toContain("the hostname was host and is now other");
-    expect(exit?.message).toContain("--reconfiguration_policy=any, or make it");
+    expect(exit?.message).toContain("--reconfiguration_policy=any, or register as a new agent");
     expect(world.of("recoverContainers")).toEqual([]);
     expect(world.feed({ kind: "masterDetected", pid: "master@10.0.0.1:5050" })).toEqual([]);
   });
@@ -245,7 +245,7 @@ describe("an agent that comes back after a crash", () => {
   it("names the record of its own that it can't read", () => {
     const world = running().crash();
     world.store.set("agent/info", new Uint8Array([255, 255]));
-    expect(world.start().of("exit")[0]?.message).toContain("the agent's record 'agent/info' cannot be read: ");
+    expect(world.start().of("exit")[0]?.message).toContain("cannot read the agent's checkpoint record 'agent/info': ");
   });
 
   it("becomes a new agent by --recover=cleanup, whatever has changed of it", () => {

@@ -48,7 +48,7 @@ export function readStore(store: ReadonlyMap<string, Uint8Array>, config: AgentC
     try {
       readKey(reader, key, store.get(key) as Uint8Array);
     } catch (error) {
-      return err(`the agent's record '${key}' cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+      return err(`cannot read the agent's checkpoint record '${key}': ${error instanceof Error ? error.message : String(error)}`);
     }
   }
   addCompleted(reader);

@@ -21,8 +21,8 @@ export function onUnregisterRequested(turn: Turn): void {
   const { phase, masterPid } = turn.state;
   if (phase === "terminating" || phase === "cleaning") return;
   if (phase === "recovering")
-    return log(turn, "warn", "Asked to unregister while the containers of before are looked for: ask again in a moment");
-  log(turn, "warn", "Asked to unregister: this agent leaves the cluster, its tasks end");
+    return log(turn, "warn", "Cannot unregister while containers are being recovered: retry in a moment");
+  log(turn, "warn", "Unregistering on request: the agent is leaving the cluster and killing its tasks");
   const agentId = agentIdOf(turn.state);
   if (masterPid !== undefined && agentId !== undefined)
     send(turn, masterPid, { name: "mesos.internal.UnregisterSlaveMessage", body: { agent_id: { value: agentId } } });
@@ -56,7 +56,7 @@ export function exitWhenDone(turn: Turn): void {
     turn.effects.push({
       kind: "exit",
       code: 0,
-      message: "The agent has been shut down, as it was asked: its next start is a new agent",
+      message: "The agent was shut down on request: it will register as a new agent at its next start",
     });
   }
   if (state.phase === "cleaning" && countOpen(turn.state) === 0) {
@@ -64,7 +64,7 @@ export function exitWhenDone(turn: Turn): void {
     turn.effects.push({
       kind: "exit",
       code: 0,
-      message: "Recovery with --recover=cleanup has ended all containers: start the agent again without it, as a new agent",
+      message: "Recovery with --recover=cleanup has killed all containers: restart without that flag to register as a new agent",
     });
   }
 }
@@ -84,6 +84,6 @@ export function onShutdownGraceExpired(turn: Turn): void {
   turn.effects.push({
     kind: "exit",
     code: 1,
-    message: `The agent is shutting down, but ${countOpen(turn.state)} containers did not end`,
+    message: `The agent is shutting down, but ${countOpen(turn.state)} containers did not exit`,
   });
 }

@@ -35,7 +35,7 @@ export function begin(event: AgentStarted, nowMs: number): Beginning {
     return {
       random,
       state: newState(event, nowMs, random, nothing),
-      effects: [exit(`${store.error}. Restore it from a copy, or give the agent an empty --work_dir`)],
+      effects: [exit(`${store.error}. Restore the work directory from a backup, or start the agent with an empty --work_dir`)],
     };
   }
   const rebooted = store.value.bootId !== undefined && store.value.bootId !== event.bootId;
@@ -44,7 +44,7 @@ export function begin(event: AgentStarted, nowMs: number): Beginning {
   const change =
     goesOn && store.value.info
       ? event.isForgotten
-        ? "its identity was removed"
+        ? "its previous agent ID was removed"
         : forbiddenChange(event.config.reconfigurationPolicy, store.value.info, event.agentInfo)
       : undefined;
   if (change !== undefined && !rebooted && !event.isForgotten) {
@@ -62,7 +62,7 @@ export function begin(event: AgentStarted, nowMs: number): Beginning {
   if (!fits.ok) return { random, state: newState(event, nowMs, random, nothing), effects: [exit(noRoomMessage(fits.error))] };
   const recovered = change === undefined ? store.value : { ...nothing, kept, gc: store.value.gc };
   const turn: Turn = { state: newState(event, nowMs, random, recovered), nowMs, random, effects: [], puts: [] };
-  if (change !== undefined) startAfresh(turn, event, `${rebooted ? "the machine was restarted and " : ""}${change}`, store.value);
+  if (change !== undefined) startAfresh(turn, event, `${rebooted ? "the machine rebooted and " : ""}${change}`, store.value);
   else if (recovered.info?.id) turn.effects.push({ kind: "showIdentity", agentId: recovered.info.id.value });
   saveIdentity(turn, event, recovered);
   resumeVolumes(turn);
@@ -83,7 +83,7 @@ const nothing: Recovered = {
 };
 
 function noRoomMessage(problem: string): string {
-  return `The agent's resources have no room for its reservations and volumes: ${problem}. Start it with at least the --resources that it had, or unreserve these before`;
+  return `The agent's resources do not cover its reservations and volumes: ${problem}. Start it with at least its previous --resources, or unreserve these resources first`;
 }
 
 function exit(message: string): AgentEffect {
@@ -93,8 +93,8 @@ function exit(message: string): AgentEffect {
 /** @param wider policies that permit the change */
 function reconfigurationMessage(change: string, wider: readonly string[], { config }: AgentStarted): string {
   return (
-    `The agent's configuration is not what it was registered with: ${change}. --reconfiguration_policy=${config.reconfigurationPolicy} does not permit that: ` +
-    `restore the old value, start with --reconfiguration_policy=${wider.join(" or ")}, or make it a new agent, which ends its tasks: rm -f ${config.workDir}/meta/slaves/latest, or one start with --recover=cleanup`
+    `The agent's configuration has changed since it registered: ${change}. --reconfiguration_policy=${config.reconfigurationPolicy} does not allow this change: ` +
+    `restore the old value, start with --reconfiguration_policy=${wider.join(" or ")}, or register as a new agent, which kills its tasks (run rm -f ${config.workDir}/meta/slaves/latest, or start once with --recover=cleanup)`
   );
 }
 
@@ -141,7 +141,7 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
  * What still runs of the old one is ended with all that this agent does not know; its sandboxes are kept as long as others.
  */
 function startAfresh(turn: Turn, event: AgentStarted, why: string, old: Recovered): void {
-  log(turn, "warn", `Registering as a new agent, for ${why}`);
+  log(turn, "warn", `Registering as a new agent because ${why}`);
   for (const key of event.recovered.keys()) if (!isCompletedKey(key) && key !== keptResourcesKey) put(turn, key, undefined);
   for (const framework of old.frameworks.values()) {
     for (const owner of executorsOf(framework)) keepSandbox(turn, owner, turn.nowMs, new Uint8Array(0));

@@ -24,8 +24,8 @@ export function onApplyOperation(turn: Turn, body: internal.ApplyOperationMessag
     return log(turn, "warn", `Ignoring ${name}: it assumes outdated resource state`);
   const agent_id = { value: agentId };
   if (state.operations.size >= mostOpen) {
-    log(turn, "error", `${name} dropped: ${mostOpen} operations wait for somebody to acknowledge how they ended`);
-    const message = `Agent ${agentId} waits for the acknowledgement of ${mostOpen} operations`;
+    log(turn, "error", `${name} dropped: the status updates of ${mostOpen} operations are still unacknowledged`);
+    const message = `Agent ${agentId} is waiting for the acknowledgement of ${mostOpen} operations`;
     const status = { operation_id: info.id, state: "OPERATION_DROPPED", message, agent_id } as const;
     sendOnce(turn, { framework_id, agent_id, status, operation_uuid: uuid });
     return registerAnew(turn);

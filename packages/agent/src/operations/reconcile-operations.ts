@@ -27,6 +27,6 @@ export function onReconcileOperations(turn: Turn, { operations = [], framework_i
     }
   }
   if (!isMissing) return;
-  log(turn, "warn", "The master counts on operations that this agent has not heard of: registering again");
+  log(turn, "warn", "The master expects operations that this agent has not received: registering again");
   registerAnew(turn);
 }

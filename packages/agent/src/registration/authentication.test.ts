@@ -113,7 +113,7 @@ it("an agent without a credential says once why its master refuses it, and goes 
     world.master({ name: "mesos.internal.AuthenticationErrorMessage", body: { error } });
   }
   expect(complaints(world)).toEqual([
-    `Master ${masterPid} refuses this agent: Agent at slave(1)@10.0.0.2:5051 is not authenticated. Start it with --credential=FILE; still trying`,
+    `Master ${masterPid} rejected this agent: Agent at slave(1)@10.0.0.2:5051 is not authenticated. Start the agent with --credential=FILE; still trying`,
   ]);
   expect(world.sent("RegisterSlaveMessage")).toHaveLength(10);
 });

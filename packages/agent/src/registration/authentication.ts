@@ -35,10 +35,7 @@ export function onAuthenticationEnded(turn: Turn, { number, outcome, problem }: 
       log(turn, "info", `Successfully authenticated with master ${state.masterPid}`);
       return true;
     case "refused":
-      tellOnce(
-        turn,
-        `Master ${state.masterPid} refused authentication: it has no such principal with this secret (--credential)`,
-      );
+      tellOnce(turn, `Master ${state.masterPid} refused authentication: wrong principal or secret (--credential)`);
       return false;
     case "failed":
       tellOnce(turn, `Failed to authenticate with master ${state.masterPid}: ${problem}`);
@@ -51,7 +48,7 @@ export function onRegistrationRefused(turn: Turn, why: string): void {
   const { state } = turn;
   if (state.phase !== "registering") return;
   if (state.config.authentication) state.authentication = { ...state.authentication, isDone: false };
-  else tellOnce(turn, `Master ${state.masterPid} refuses this agent: ${why}. Start it with --credential=FILE`);
+  else tellOnce(turn, `Master ${state.masterPid} rejected this agent: ${why}. Start the agent with --credential=FILE`);
 }
 
 function tellOnce(turn: Turn, why: string): void {

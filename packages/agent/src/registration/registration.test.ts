@@ -139,7 +139,7 @@ describe("registration", () => {
     expect(world.of("log").filter(({ level }) => level !== "info")).toEqual([]);
     world.register();
     world.feed({ kind: "masterDetected" });
-    expect(world.of("log").at(-1)?.message).toContain("No master leads now");
+    expect(world.of("log").at(-1)?.message).toContain("No leading master");
   });
 
   it("keeps the id that it gets, and tells its resources' version", () => {

@@ -57,7 +57,7 @@ export function onMasterDetected(turn: Turn, pid: string | undefined, isBack = f
   state.masterPid = pid;
   if (pid !== undefined && pid !== before) log(turn, "info", `New master detected at ${pid}`); // Mesos's words: scripts look for them.
   if (state.phase === "recovering" || state.phase === "cleaning" || state.phase === "terminating") return;
-  if (before !== undefined && pid === undefined) log(turn, "warn", "No master leads now: waiting for the next one");
+  if (before !== undefined && pid === undefined) log(turn, "warn", "No leading master: waiting for a new one to be elected");
   beginRegistration(turn);
 }
 
@@ -222,7 +222,7 @@ function hasHadExecutors({ frameworks, completedFrameworks }: AgentState): boole
 
 /** The master may hold this agent for another one now, which it pings: it has to hear who is here. */
 function refuseId(turn: Turn, ours: string, theirs: string): void {
-  log(turn, "warn", `Master ${turn.state.masterPid} gives this agent the id ${theirs}: it stays agent ${ours}`);
+  log(turn, "warn", `Master ${turn.state.masterPid} assigned the ID ${theirs} to this agent: keeping the ID ${ours}`);
   if (turn.state.phase === "running") beginRegistration(turn);
 }
 
@@ -278,7 +278,7 @@ export function onPing(turn: Turn, from: string, connected: boolean): void {
   const { state } = turn;
   if (state.phase !== "running" && state.phase !== "registering") return;
   if (!isAtMaster(state, from))
-    return log(turn, "warn", `Ignoring a ping from ${from}: it is not at the leading master's address`);
+    return log(turn, "warn", `Ignoring a ping from ${from}: that is not the leading master's address`);
   sendPong(turn, from);
   if (state.phase !== "running") return;
   if (connected) return armPingTimeout(turn);
@@ -315,7 +315,7 @@ export function onLinkBroken(turn: Turn, pid: string): void {
   if (pid !== turn.state.masterPid) return;
   if (turn.state.phase === "registering") turn.state.isReportCut = true;
   if (turn.state.phase !== "running") return;
-  loseMaster(turn, `The connection to master ${pid} broke`);
+  loseMaster(turn, `Lost the connection to master ${pid}`);
 }
 
 function loseMaster(turn: Turn, why: string): void {

@@ -86,7 +86,7 @@ describe("reservations and volumes of an agent", () => {
     world.overrides = { agentInfo: { ...agentInfo, resources: [free("cpus", 4), free("disk", 500)] } };
     world.overrides = { ...world.overrides, config: { ...world.agent.state.config, reconfigurationPolicy: "any" } };
     world.crash().start();
-    expect(world.of("exit")[0]?.message).toContain("have no room for its reservations and volumes");
+    expect(world.of("exit")[0]?.message).toContain("do not cover its reservations and volumes");
   });
 
   it("are not changed by a master that does not know them: it is told them first", () => {

@@ -63,7 +63,7 @@ function checkpointProblem({ info }: AgentState, resources: Resources): string |
   const problem = validateResources(resources);
   if (problem !== undefined) return problem;
   const unusable = resources.find(({ disk }) => disk?.persistence && !isUsableId(disk.persistence.id));
-  if (unusable) return `'${unusable.disk?.persistence?.id}' is no id for a volume, which becomes the name of a directory`;
+  if (unusable) return `'${unusable.disk?.persistence?.id}' is not a valid volume ID: it must be usable as a directory name`;
   const total = withCheckpointed(info.resources ?? [], resources);
   return total.ok ? undefined : total.error;
 }
@@ -113,7 +113,7 @@ export function retryVolumeSteps(turn: Turn): void {
 /** @param done ids of steps; those that failed are tried again at the next start, and no task gets such a volume */
 export function onVolumesArranged(turn: Turn, done: readonly string[], problems: readonly string[]): void {
   const { kept } = turn.state;
-  for (const problem of problems) log(turn, "error", `A persistent volume is not as it should be: ${problem}`);
+  for (const problem of problems) log(turn, "error", `Failed to create or remove a persistent volume: ${problem}`);
   const finished = kept.steps.filter(({ id }) => done.includes(id));
   if (finished.length === 0) return;
   const moved = finished.flatMap((step) => (step.kind === "remove" ? [step.to] : []));

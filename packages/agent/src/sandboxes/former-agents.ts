@@ -14,7 +14,7 @@ export function onAgentDirectoriesFound(turn: Turn, directories: readonly AgentD
   const own = `${state.config.workDir}/slaves/${agentIdOf(state) ?? ""}`;
   const former = directories.filter(({ path }) => path !== own && !kept.some((one) => one.startsWith(`${path}/`)));
   if (former.length === 0) return;
-  log(turn, "info", `${former.length} directories of former agents are removed when they are old enough`);
+  log(turn, "info", `Scheduled ${former.length} directories of previous agents for garbage collection`);
   const found: GcEntry[] = former.map(({ path, modifiedAtMs }) => ({ path, completedAtMs: modifiedAtMs, removing: false }));
   const all = [...state.gc.values(), ...found].sort((a, b) => a.completedAtMs - b.completedAtMs);
   state.gc.clear(); // It is read in the order of completion.

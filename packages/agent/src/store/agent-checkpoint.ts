@@ -22,6 +22,6 @@ export function encodeKept({ resources, steps, removing }: KeptResources): Uint8
 export function decodeKept(bytes: Uint8Array): KeptResources {
   const { header, message } = decodeRecord(bytes);
   const { version, steps, removing } = header as Omit<KeptResources, "resources"> & { readonly version: number };
-  if (version !== 1) throw new Error(`it has version ${version}, which a newer Mesolite wrote`);
+  if (version !== 1) throw new Error(`the record has version ${version}, which was written by a newer Mesolite`);
   return { resources: normalize(internal.CheckpointResourcesMessage.decode(message).resources ?? []), steps, removing };
 }

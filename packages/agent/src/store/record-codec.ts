@@ -23,7 +23,7 @@ function jsonOf(header: unknown): string {
 /** Throws on bytes that {@link encodeRecord} did not write; recovery turns that into one sentence that names the key. */
 export function decodeRecord(bytes: Uint8Array): { readonly header: unknown; readonly message: Uint8Array } {
   const length = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(0, true);
-  if (4 + length > bytes.length) throw new RangeError(`a header of ${length} bytes in a record of ${bytes.length}`);
+  if (4 + length > bytes.length) throw new RangeError(`invalid header length ${length} in a record of ${bytes.length} bytes`);
   return { header: fromJson(decodeUtf8(bytes, 4, 4 + length)), message: bytes.slice(4 + length) };
 }
 

@@ -62,7 +62,7 @@ describe("a task with a command before the kill", () => {
     world.containerExited("t", { kind: "signaled", signal: 15 });
     world.ackAll("t");
     expect(world.last("t").message).toBe(
-      "Command terminated with signal Terminated. Its command before the kill failed: it ended with exit status 7, and the sandbox has its output",
+      "Command terminated with signal Terminated. Its command before the kill failed: it failed with exit status 7; its output is in the sandbox",
     );
   });
 
@@ -77,7 +77,7 @@ describe("a task with a command before the kill", () => {
     expect(signals(world)).toEqual(["SIGTERM"]);
     world.containerExited("t", { kind: "signaled", signal: 15 });
     world.ackAll("t");
-    expect(world.last("t").message).toContain("Its command before the kill failed: it did not end in its time");
+    expect(world.last("t").message).toContain("Its command before the kill failed: it timed out");
   });
 
   it("runs it once, however often it is killed, and a shorter grace counts", () => {

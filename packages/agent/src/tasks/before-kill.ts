@@ -56,13 +56,13 @@ export function onCommandEnded(turn: Turn, run: TaskRun, result: CheckResult): v
 /** The containerizer says the same, unless it hangs. */
 export function onCommandLate(turn: Turn, run: TaskRun): void {
   if (run.phase !== "running" || turn.nowMs < (run.kill?.startedAtMs ?? 0)) return;
-  save(turn, endCommand(turn, run, "it did not end in its time"));
+  save(turn, endCommand(turn, run, "it timed out"));
 }
 
 function problemOf(result: CheckResult): string | undefined {
   if (result.kind === "failed") return result.message;
   if (result.kind !== "command" || result.exitCode === 0) return undefined;
-  return `it ended with exit status ${result.exitCode}, and the sandbox has its output`;
+  return `it failed with exit status ${result.exitCode}; its output is in the sandbox`;
 }
 
 /** The task's own turn: SIGTERM now, and its whole grace from now on. Returns it as it is to be saved. */
@@ -71,7 +71,7 @@ export function endCommand(turn: Turn, run: TaskRun, problem: string | undefined
   const { command: _ended, ...kill } = run.kill;
   const deadlineMs = turn.nowMs + kill.deadlineMs - kill.startedAtMs;
   const commandProblem = problem && `${beforeKillFailed}: ${problem}`;
-  if (commandProblem !== undefined) log(turn, "warn", `Task ${taskIdOf(run)} is killed. ${commandProblem}`);
+  if (commandProblem !== undefined) log(turn, "warn", `Killing task ${taskIdOf(run)}. ${commandProblem}`);
   const next: TaskRun = { ...run, kill: { ...kill, startedAtMs: turn.nowMs, deadlineMs, commandProblem } };
   turn.effects.push({ kind: "killContainer", containerId: run.containerId, signal: "SIGTERM" });
   armKillTimer(turn, next);

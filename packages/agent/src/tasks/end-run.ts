@@ -108,5 +108,5 @@ const unseen: Ending = {
   state: "TASK_FAILED",
   source: "SOURCE_AGENT",
   reason: "REASON_EXECUTOR_TERMINATED",
-  message: "The container of its group ended",
+  message: "The task group's container terminated",
 };

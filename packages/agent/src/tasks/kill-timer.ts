@@ -24,7 +24,7 @@ export function onKillGraceExpired(turn: Turn, killed: Killed | undefined): void
   if (!killed) return;
   const { containerId, kill, phase } = killed;
   if (!kill || phase === "ended" || turn.nowMs < kill.deadlineMs) return;
-  log(turn, "info", `Container ${containerId} did not end in its grace period: killing it`);
+  log(turn, "info", `Container ${containerId} did not exit within its grace period: killing it`);
   turn.effects.push({ kind: "killContainer", containerId, signal: "SIGKILL" });
   setTimer(turn, killTimerId(containerId), turn.nowMs + killRetryMs, { kind: "killGraceExpired", containerId });
 }

@@ -38,7 +38,7 @@ function logEnd(turn: Turn, { status: { task_id, state, message = "" }, framewor
   const isWell = state === "TASK_FINISHED" || state === "TASK_KILLED";
   // The lines after the first are statistics.
   const [why = ""] = message.split("\n", 1);
-  const text = `Task ${task_id.value} of framework ${framework_id.value} has ended: ${state}${why === "" ? "" : `, ${why}`}`;
+  const text = `Task ${task_id.value} of framework ${framework_id.value} has terminated: ${state}${why === "" ? "" : `, ${why}`}`;
   log(turn, isWell ? "info" : "warn", text);
 }
 
@@ -154,7 +154,7 @@ export function acknowledge(turn: Turn, frameworkId: string, taskId: string, uui
   const stream = turn.state.streams.get(key);
   const head = stream?.pending[0];
   if (!stream || !head?.update.uuid || !sameBytes(head.update.uuid, uuid)) {
-    log(turn, "warn", `Ignoring an acknowledgement for task ${taskId} of framework ${frameworkId}: no such update is on its way`);
+    log(turn, "warn", `Ignoring an acknowledgement for task ${taskId} of framework ${frameworkId}: no such update is pending`);
     return false;
   }
   put(turn, updateKey(frameworkId, taskId, head.sequence), undefined);

@@ -55,7 +55,7 @@ function missingV2(hierarchy: string, wanted: readonly WantedController[]): stri
   const offered = (kernelCgroupFiles.read(`${hierarchy}/cgroup.controllers`) ?? "").trim().split(" ");
   const missing = controllersV2(wanted).filter((name) => !offered.includes(name));
   if (missing.length === 0) return undefined;
-  return `${hierarchy} offers no ${missing.join(" and no ")} controller: ${howToGet(missing[0] ?? "")}`;
+  return `${hierarchy} has no ${missing.join(" and no ")} controller: ${howToGet(missing[0] ?? "")}`;
 }
 
 function missingV1(hierarchy: string, wanted: readonly WantedController[]): string | undefined {
@@ -75,17 +75,20 @@ function missingV1(hierarchy: string, wanted: readonly WantedController[]): stri
 }
 
 /** The lines of /proc/cgroups are name, hierarchy, cgroups, enabled. */
-function howToGet(controller: string, mount = "a container of its own hides it; start the agent on the machine itself"): string {
+function howToGet(
+  controller: string,
+  mount = "the agent seems to run in a container that hides it; start the agent directly on the host",
+): string {
   const known = (kernelCgroupFiles.read("/proc/cgroups") ?? "").split("\n").map((line) => line.split("\t"));
   const names = controller === "io" ? ["io", "blkio"] : [controller];
   const line = known.find(([name = ""]) => names.includes(name));
-  if (line === undefined) return `this kernel is built without it`;
-  return line[3] === "0" ? `start the kernel without cgroup_disable=${line[0]}` : mount;
+  if (line === undefined) return "this kernel was built without it";
+  return line[3] === "0" ? `boot the kernel without cgroup_disable=${line[0]}` : mount;
 }
 
 function whyNot(error: unknown, hierarchy: string): string {
   const { code = "", message } = error as { readonly code?: string; readonly message: string };
-  if (["EACCES", "EPERM"].includes(code)) return `this user can't write cgroups under ${hierarchy}; root can`;
+  if (["EACCES", "EPERM"].includes(code)) return `writing to the cgroups under ${hierarchy} requires root`;
   if (code === "EROFS") return `${hierarchy} is read-only, as in most containers`;
   return `there are no usable cgroups under ${hierarchy} (${message})`;
 }

@@ -140,7 +140,7 @@ function addVolumes(
     if (volume.driver === undefined) continue;
     const other = body.HostConfig["VolumeDriver"];
     if (other !== undefined && other !== volume.driver)
-      return err(`one container can't use two volume drivers, ${JSON.stringify(other)} and ${volume.driver}`);
+      return err(`a container cannot use two volume drivers (${JSON.stringify(other)} and ${volume.driver})`);
     body.HostConfig["VolumeDriver"] = volume.driver;
   }
   return ok(undefined);

@@ -121,7 +121,7 @@ test("a launch whose attach request hangs can be killed, and does not start the 
   const launched = maker.launch(spec, 1);
   await vi.waitFor(() => expect(engine.containers.size).toBe(1), 10_000);
   await maker.kill(spec.containerId, "SIGKILL");
-  expect(await launched).toMatchObject({ kind: "failed", message: "it was killed before it started" });
+  expect(await launched).toMatchObject({ kind: "failed", message: "the container was killed before it started" });
   expect(ended.hasStarted).toBe(false);
   await maker.close();
 });
@@ -174,7 +174,7 @@ test("a volume whose directory the kernel denies fails its launch, and holds up 
   const outcome = await maker.launch({ ...spec, docker: { ...nginxContainer.docker!, volumes } }, 1);
   expect(outcome).toMatchObject({
     kind: "failed",
-    message: expect.stringMatching(/^\/proc\/no:pe can't be made: .*No such file/),
+    message: expect.stringMatching(/^cannot create the directory \/proc\/no:pe: .*No such file/),
   });
   await maker.close();
 });

@@ -142,12 +142,11 @@ export class DockerContainerizer implements Containerizer {
     _attempt: number,
     progress: (step: LaunchProgress) => void = () => {},
   ): Promise<LaunchOutcome> {
-    if (this.#containers.has(spec.containerId)) return failed("a container of this id exists");
+    if (this.#containers.has(spec.containerId)) return failed("a container with this ID already exists");
     if (!/^[A-Za-z0-9][A-Za-z0-9_.-]*$/.test(spec.containerId))
-      return failed(`"${spec.containerId}" can't be the name of a container`);
+      return failed(`"${spec.containerId}" is not a valid container ID`);
     const around = spec.parent === undefined ? undefined : this.#containers.get(spec.parent);
-    if (spec.parent !== undefined && around?.phase !== "running")
-      return failed("the container in which it was to be nested does not run");
+    if (spec.parent !== undefined && around?.phase !== "running") return failed("the parent container is not running");
     const container = newDockerContainer(spec, around);
     this.#containers.set(spec.containerId, container);
     const launched = await launchDocker(withRoom(spec, around), container, this.#parts, progress).catch((error: Error) => ({
@@ -196,7 +195,7 @@ export class DockerContainerizer implements Containerizer {
       await signalContainer(this.#engine, container.engineId, signal === "SIGTERM" ? container.stopSignal : signal);
     } catch (error) {
       if (!isOver(error))
-        this.#options.log(`${signal} did not reach Docker container ${container.name}: ${(error as Error).message}`);
+        this.#options.log(`cannot send ${signal} to Docker container ${container.name}: ${(error as Error).message}`);
     }
   }
 
@@ -207,7 +206,7 @@ export class DockerContainerizer implements Containerizer {
       await signalContainer(this.#engine, container.engineId, String(signal));
       return ok(undefined);
     } catch (error) {
-      return err(`signal ${signal} does not reach Docker container ${container.name}: ${(error as Error).message}`);
+      return err(`cannot send signal ${signal} to Docker container ${container.name}: ${(error as Error).message}`);
     }
   }
 
@@ -225,7 +224,7 @@ export class DockerContainerizer implements Containerizer {
       container.cpuLimit = resources.cpuLimit;
       container.memMiB = resources.memMiB;
     } catch (error) {
-      this.#options.log(`the limits of Docker container ${container.name} stay as they are: ${(error as Error).message}`);
+      this.#options.log(`cannot update the limits of Docker container ${container.name}: ${(error as Error).message}`);
     }
   }
 
@@ -307,7 +306,7 @@ export class DockerContainerizer implements Containerizer {
   async openTerminal(containerId: string): Promise<Result<TerminalInput>> {
     const container = this.#containers.get(containerId);
     if (container?.phase !== "running") return err("the container is not running");
-    if (!container.isTerminal) return err("the container has no terminal to type on: it needs tty_info");
+    if (!container.isTerminal) return err("the container has no terminal: launch it with tty_info");
     return openDockerTerminal(this.#engine, container.engineId);
   }
 

@@ -56,7 +56,7 @@ export async function launchDocker(
   parts: DockerLaunchDependencies,
   progress: (step: LaunchProgress) => void,
 ): Promise<Result<Started>> {
-  if (!spec.docker) return err("it names no Docker image");
+  if (!spec.docker) return err("no Docker image is specified");
   // With --no-switch_user, the users of this machine play no part.
   const runsAs = spec.user === undefined ? spec.docker.user : await engineUser(spec.docker.user);
   const body = createBody(spec, { ...spec.docker, user: runsAs }, parts.settings);
@@ -121,7 +121,7 @@ export async function launchDocker(
   const attached = await within(attachTimeoutMs, (late) => unlessAborted(logs.open(spec.containerId), late), signal).catch(() =>
     err(`the Docker Engine did not respond within ${attachTimeoutMs / 1000} s`),
   );
-  if (signal.aborted) return err("it was killed before it started");
+  if (signal.aborted) return err("the container was killed before it started");
   if (!attached.ok) return err(`cannot attach to the container's output: ${attached.error}`);
   parts.files.markStarting(spec.containerId); // From here on a restarted agent must not assume that it never ran.
   await parts.engine.call({ method: "POST", path: `/containers/${container.name}/start` });
@@ -146,7 +146,7 @@ async function makeSource(path: string): Promise<void> {
     await promisify(execFile)("mkdir", ["-p", "--", path], { env: { PATH: systemPath(), LC_ALL: "C" }, timeout: 10_000 });
   } catch (error) {
     const { stderr, message } = error as Error & { readonly stderr?: string };
-    throw new Error(`${path} can't be made: ${oneLine(stderr || message, 300)}`, { cause: error });
+    throw new Error(`cannot create the directory ${path}: ${oneLine(stderr || message, 300)}`, { cause: error });
   }
 }
 
@@ -161,7 +161,7 @@ async function ensureImage(
   if (!docker.forcePullImage && (await puller.isPresent(image))) return ok(undefined);
   progress({ kind: "pulling", image: image.full });
   const cancelled = new Promise<Result<void>>((resolve) => {
-    const give = () => resolve(err("it was killed while its image was pulled"));
+    const give = () => resolve(err("the container was killed while its image was being pulled"));
     if (signal.aborted) give();
     else signal.addEventListener("abort", give, { once: true });
   });
@@ -174,7 +174,7 @@ function configOf(text: string | undefined): SandboxConfig | undefined {
   try {
     return { config: parseDockerConfig(text) };
   } catch (error) {
-    return { trouble: `the secret in its pullConfig is no Docker configuration: ${(error as Error).message}` };
+    return { trouble: `the secret in pullConfig is not a valid Docker configuration: ${(error as Error).message}` };
   }
 }
 

@@ -21,7 +21,7 @@ export async function probeByExec(
   keep?: (output: SessionOutput) => Promise<void>,
 ): Promise<CheckResult> {
   const { command, environment } = probe;
-  if (!isRunnable(command)) return { kind: "failed", message: "a check needs a command of its own" };
+  if (!isRunnable(command)) return { kind: "failed", message: "a command check must specify a command" };
   const Cmd = command.kind === "shell" ? ["/bin/sh", "-c", command.value] : [command.file, ...command.argv.slice(1)];
   const Env = Object.entries(environment).map(([name, value]) => `${name}=${value}`);
   return within(timeoutMs, async (signal) => {
@@ -75,6 +75,6 @@ async function runExec(
     path: `/exec/${id}/json`,
   });
   return ExitCode === null || Running
-    ? { kind: "failed", message: "the check's command closed its output and goes on" }
+    ? { kind: "failed", message: "the check command closed its output but is still running" }
     : commandResult(ExitCode, last.toString("utf8"));
 }

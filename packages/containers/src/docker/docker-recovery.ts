@@ -46,7 +46,7 @@ export async function inspect(engine: Engine, container: string, signal?: AbortS
     const call = { method: "GET", path: `/containers/${container}/json`, ...(signal && { signal }) } as const;
     const answer = await engine.call<Partial<InspectAnswer> | undefined>(call);
     if (!answer?.State || !answer.Config || !answer.HostConfig || !answer.NetworkSettings)
-      throw new EngineError("the Docker Engine sent a description without the container's state", undefined);
+      throw new EngineError("the Docker Engine's inspect response does not contain the container's state", undefined);
     return answer as InspectAnswer;
   } catch (error) {
     if (error instanceof EngineError && error.status === 404) return undefined;

@@ -32,7 +32,7 @@ export async function openDockerSession(engine: Engine, container: string, spec:
     if (terminal && terminal.rows > 0 && terminal.columns > 0) session.resize(terminal);
     return ok(session);
   } catch (error) {
-    return err(`no session could be opened: ${(error as Error).message}`);
+    return err(`cannot open a session: ${(error as Error).message}`);
   }
 }
 
@@ -49,7 +49,7 @@ export async function openDockerTerminal(engine: Engine, container: string): Pro
       close: () => void connection.destroy(),
     });
   } catch (error) {
-    return err(`the container's terminal can't be reached: ${(error as Error).message}`);
+    return err(`cannot attach to the container's terminal: ${(error as Error).message}`);
   }
 }
 
@@ -95,11 +95,11 @@ class DockerSession implements Session {
   async signal(signal: number): Promise<Result<undefined>> {
     try {
       const { Pid } = await this.#engine.call<{ Pid: number }>({ method: "GET", path: `/exec/${this.#id}/json` });
-      if (!(Pid > 0)) return err("its command has ended");
+      if (!(Pid > 0)) return err("the command has already exited");
       process.kill(Pid, signal); // The engine has no way to do it; the pid is the host's.
       return ok(undefined);
     } catch (error) {
-      return err(`signal ${signal} does not reach its command: ${(error as Error).message}`);
+      return err(`cannot send signal ${signal} to the command: ${(error as Error).message}`);
     }
   }
 

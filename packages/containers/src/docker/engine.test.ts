@@ -39,7 +39,7 @@ test.each(Object.entries(badAnswers))("an engine whose version %s", async (_name
 
 test("an answer without end is not kept", async () => {
   const engine = await engineThat(() => floods("HTTP/1.1 200 OK\r\n\r\n", Buffer.alloc(1024 * 1024, " ")), 60_000);
-  await expect(engine.call(call)).rejects.toThrow("the Docker Engine's answer is longer than 67108864 bytes");
+  await expect(engine.call(call)).rejects.toThrow("the Docker Engine's response exceeds 67108864 bytes");
 });
 
 test("a stream that breaks off says so, and one that is let go ends", async () => {
@@ -56,8 +56,10 @@ test("a stream that breaks off says so, and one that is let go ends", async () =
     }
     return text;
   };
-  await expect(read("/broken", new AbortController())).rejects.toThrow("the connection was closed before the answer ended");
-  await expect(read("/open", new AbortController())).rejects.toThrow("the call was cancelled");
+  await expect(read("/broken", new AbortController())).rejects.toThrow(
+    "the connection was closed before the response was complete",
+  );
+  await expect(read("/open", new AbortController())).rejects.toThrow("the request was cancelled");
 });
 
 test.each([

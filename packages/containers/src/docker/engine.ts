@@ -108,7 +108,7 @@ export class Engine {
     if (socket) return socket;
     await this.#accepted(answer, call.signal);
     answer.destroy();
-    throw new EngineError(`the Docker Engine at ${this.#socketPath} does not open a connection for ${call.path}`, undefined);
+    throw new EngineError(`the Docker Engine at ${this.#socketPath} did not upgrade the connection for ${call.path}`, undefined);
   }
 
   /** Sends it; `failed` is told why there is no answer. */
@@ -126,7 +126,7 @@ export class Engine {
     const { method, path, signal } = call;
     const sent = request({ socketPath: this.#socketPath, method, path: path + query, headers, signal, agent: false });
     sent.on("error", (error) => failed(this.#failed(error, signal)));
-    sent.on("close", () => failed(this.#failed(new Error("it closed the connection without an answer"), signal)));
+    sent.on("close", () => failed(this.#failed(new Error("the connection was closed without a response"), signal)));
     return sent.end(body);
   }
 
@@ -154,10 +154,7 @@ export class Engine {
     try {
       return (text.trim() === "" ? undefined : JSON.parse(text)) as T;
     } catch {
-      throw new EngineError(
-        `the Docker Engine at ${this.#socketPath} sent an answer that is no JSON, or only half of it`,
-        undefined,
-      );
+      throw new EngineError(`the Docker Engine at ${this.#socketPath} sent invalid or truncated JSON`, undefined);
     }
   }
 
@@ -167,16 +164,16 @@ export class Engine {
     const lateMs = lateAfterMs(signal);
     if (lateMs !== undefined)
       return new EngineError(
-        `the Docker Engine at ${this.#socketPath} did not answer within ${lateMs / 1000} s`,
+        `the Docker Engine at ${this.#socketPath} did not respond within ${lateMs / 1000} s`,
         undefined,
         options,
       );
-    if (signal?.aborted) return new EngineError("the call was cancelled", undefined, options);
+    if (signal?.aborted) return new EngineError("the request was cancelled", undefined, options);
     const { code } = error as NodeJS.ErrnoException;
     const why =
-      code === "ENOENT" ? "there is no such socket" : code === "EACCES" ? "this user may not use it" : networkErrorText(error);
+      code === "ENOENT" ? "the socket does not exist" : code === "EACCES" ? "permission denied" : networkErrorText(error);
     return new EngineError(
-      `no Docker Engine answers on ${this.#socketPath}: ${why}; start one, or set --docker_socket`,
+      `cannot reach the Docker Engine at ${this.#socketPath}: ${why}; start it, or set --docker_socket`,
       undefined,
       options,
     );
@@ -193,15 +190,14 @@ async function readText(answer: AsyncIterable<Buffer>): Promise<string> {
   let bytes = 0;
   for await (const chunk of answer) {
     bytes += chunk.length;
-    if (bytes > maxAnswerBytes)
-      throw new EngineError(`the Docker Engine's answer is longer than ${maxAnswerBytes} bytes`, undefined);
+    if (bytes > maxAnswerBytes) throw new EngineError(`the Docker Engine's response exceeds ${maxAnswerBytes} bytes`, undefined);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString("utf8");
 }
 
 function messageOf(text: string, status: number): string {
-  const nothing = `the Docker Engine answered with status ${status}`;
+  const nothing = `the Docker Engine responded with status ${status}`;
   try {
     const { message } = JSON.parse(text) as { message?: unknown };
     return typeof message === "string" ? clip(message) || nothing : clip(text);

@@ -33,7 +33,7 @@ const machines: Readonly<Record<string, Machine>> = {
 /** Makes the image where the engine lacks it. @throws EngineError */
 export async function ensureHolderImage(engine: Engine, machine: string = process.arch): Promise<Result<void>> {
   const found = machines[machine];
-  if (!found) return err(`containers without a command are made for x64 and arm64 alone, and this machine is ${machine}`);
+  if (!found) return err(`containers without a command are supported only on x64 and arm64, and this machine is ${machine}`);
   try {
     await engine.call({ method: "GET", path: `/images/${holderImage}/json` });
   } catch (error) {

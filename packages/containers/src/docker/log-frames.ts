@@ -54,7 +54,7 @@ export class LogFrames {
 function parseEntry({ stream, bytes }: OutputFrame): LogEntry {
   const space = bytes.indexOf(0x20);
   const timeMs = timeOf(bytes, space);
-  if (timeMs === undefined) throw new Error("the Docker Engine sent a log entry without a time");
+  if (timeMs === undefined) throw new Error("the Docker Engine sent a log entry without a timestamp");
   return { stream, timeMs, bytes: bytes.subarray(space + 1) };
 }
 

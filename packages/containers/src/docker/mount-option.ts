@@ -35,10 +35,11 @@ export function parseMount(line: string, bytesOf: (text: string) => number | und
       set("VolumeOptions", "DriverConfig", driver);
     } else if (name === "tmpfs-mode" && /^[0-7]+$/.test(text)) set("TmpfsOptions", "Mode", Number.parseInt(text, 8));
     else if (name === "tmpfs-size" && bytesOf(text) !== undefined) set("TmpfsOptions", "SizeBytes", bytesOf(text));
-    else return err(`the field ${name} is not supported, or not with this value`);
+    else return err(`the field ${name} or its value is not supported`);
   }
-  if (mount.Target === "") return err("it names no target");
-  if (mount.Type === "bind" && !existsSync(mount.Source)) return err(`there is no ${mount.Source || "source"} on the agent`);
+  if (mount.Target === "") return err("the target is missing");
+  if (mount.Type === "bind" && !existsSync(mount.Source))
+    return err(`${mount.Source || "the source"} does not exist on the agent`);
   return ok({ ...mount, ...options });
 }
 

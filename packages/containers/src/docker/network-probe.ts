@@ -50,8 +50,7 @@ function firstGood(first: Promise<CheckResult>, second: Promise<CheckResult>): P
 
 async function probeOutside(container: DockerContainer, probe: NetworkProbe, timeoutMs: number): Promise<CheckResult> {
   const host = hostSeenFromOutside(container, probe.host);
-  if (host === undefined)
-    return { kind: "failed", message: `the container has no address at which ${probe.host} could be asked` };
+  if (host === undefined) return { kind: "failed", message: `cannot check ${probe.host}: the container has no IP address` };
   if (probe.kind === "tcp") return probeTcp({ ...probe, host }, timeoutMs);
   return probeHttp({ ...probe, host }, timeoutMs, (other) => hostSeenFromOutside(container, other));
 }
@@ -69,11 +68,11 @@ async function probeInside(pid: number, probe: NetworkProbe, timeoutMs: number, 
     wantsOutput: true,
   } as const;
   const outcome = await within(timeoutMs, (signal) => runner.runTool(tool, signal));
-  if (outcome.kind === "aborted") return { kind: "failed", message: `${probeText(probe)}: no answer within ${timeoutMs} ms` };
+  if (outcome.kind === "aborted") return { kind: "failed", message: `${probeText(probe)}: no response within ${timeoutMs} ms` };
   const last = outcome.said.trim().split("\n").at(-1) ?? "";
   try {
     return JSON.parse(last) as CheckResult;
   } catch {
-    return { kind: "failed", message: `the container's network can't be entered: ${oneLine(last, 300)}` };
+    return { kind: "failed", message: `cannot enter the container's network namespace: ${oneLine(last, 300)}` };
   }
 }

@@ -11,7 +11,7 @@ export function readOptionFile(path: string): Result<string> {
   try {
     const stat = statSync(path);
     if (!stat.isFile()) return err("it is not a file");
-    if (stat.size > maxBytes) return err(`the file has more than ${maxBytes} bytes`);
+    if (stat.size > maxBytes) return err(`the file is larger than ${maxBytes} bytes`);
     return decodeText(readFileSync(path));
   } catch (error) {
     return err((error as Error).message);
@@ -26,7 +26,7 @@ export function readProfile(path: string): Result<string> {
     return ok(JSON.stringify(JSON.parse(text.value)));
   } catch {
     // What JSON.parse says quotes the file, which may be nobody's business.
-    return err("the file is not JSON");
+    return err("the file is not valid JSON");
   }
 }
 
@@ -36,6 +36,6 @@ export function readPairsFile(path: string): Result<readonly string[]> {
   if (!text.ok) return text;
   const lines = splitLines(text.value).map((line) => line.trimStart());
   const bad = lines.findIndex((line) => !line.startsWith("#") && /^(=|[^=]*\s[^=]*(=|$))/.test(line));
-  if (bad >= 0) return err(`line ${bad + 1} of the file has no name before "=", or one with a space`);
+  if (bad >= 0) return err(`line ${bad + 1} of the file has an empty name before "=", or a name that contains a space`);
   return ok(lines.filter((line) => line !== "" && !line.startsWith("#")));
 }

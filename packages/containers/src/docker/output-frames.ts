@@ -27,7 +27,7 @@ export class OutputFrames {
     let offset = 0;
     while (data.length - offset >= 8) {
       const length = data.readUInt32BE(offset + 4);
-      if (length > maxFrameBytes) throw new Error(`the Docker Engine sent output in a piece of ${length} bytes`);
+      if (length > maxFrameBytes) throw new Error(`the Docker Engine sent an oversized output frame of ${length} bytes`);
       if (data.length - offset - 8 < length) break;
       frames.push({ stream: data[offset] === 2 ? "stderr" : "stdout", bytes: data.subarray(offset + 8, offset + 8 + length) });
       offset += 8 + length;

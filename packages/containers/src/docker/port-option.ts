@@ -15,7 +15,7 @@ export function parsePublished(value: string): Result<readonly PublishedPort[]> 
   const [, ip, host = "", , protocol = "tcp"] = match;
   const isOneOfRange = inside.length === 1 && host.includes("-");
   const outside = host === "" || isOneOfRange ? inside.map(() => host) : portsOf(host);
-  if (outside?.length !== inside.length) return err("expected as many ports of the host as of the container");
+  if (outside?.length !== inside.length) return err("expected the same number of host ports and container ports");
   const address = ip === undefined ? {} : { HostIp: ip.replace(/^\[|\]$/g, "") };
   return ok(
     inside.map((port, i) => ({ port: `${port}/${protocol}`, binding: { ...address, HostPort: String(outside[i] ?? "") } })),

@@ -73,7 +73,7 @@ export class ImagePuller {
       for await (const chunk of stream) {
         const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
         rest = lines.pop() ?? "";
-        if (rest.length > longestLine) throw new Error("the Docker Engine's report on it has a line without end");
+        if (rest.length > longestLine) throw new Error("a line of the Docker Engine's progress report is too long");
         const refused = lines.map(errorIn).find((message) => message !== undefined);
         if (refused !== undefined) return err(`could not pull image ${image.full}: ${refused}`);
       }
@@ -90,7 +90,7 @@ function missing(configs: readonly SandboxConfig[]): string {
   const hasHelpers = configs.some(({ config }) => config && namesHelpers(config));
   const hints = [
     ...configs.flatMap(({ trouble }) => trouble ?? []),
-    ...(hasHelpers ? ["credential helpers (credsStore, credHelpers) are not asked: put the credentials into auths"] : []),
+    ...(hasHelpers ? ["credential helpers (credsStore, credHelpers) are not supported: put the credentials into auths"] : []),
   ];
   return hints.map((hint) => `; ${hint}`).join("");
 }
@@ -102,6 +102,6 @@ function errorIn(line: string): string | undefined {
     const { error } = JSON.parse(line) as { error?: unknown };
     return typeof error === "string" ? error : undefined;
   } catch {
-    return "the Docker Engine broke off in the middle of its report";
+    return "the Docker Engine's progress report was cut off";
   }
 }

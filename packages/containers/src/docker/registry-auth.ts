@@ -21,11 +21,11 @@ export function parseDockerConfig(text: string): DockerConfig {
   try {
     value = JSON.parse(text);
   } catch {
-    throw new Error("it is not JSON");
+    throw new Error("it is not valid JSON");
   }
   if (!isObject(value)) throw new Error("it is not a JSON object");
   const { auths } = value as { auths?: unknown };
-  if (auths !== undefined && !isObject(auths)) throw new Error("its auths are not an object");
+  if (auths !== undefined && !isObject(auths)) throw new Error('"auths" is not an object');
   const entries = Object.values(value);
   const isOld =
     auths === undefined && entries.length > 0 && entries.every((one) => isObject(one) && ("auth" in one || "username" in one));

@@ -55,7 +55,7 @@ export class RemoveLater {
     } catch (error) {
       const status = error instanceof EngineError ? error.status : undefined;
       if (status !== 404) {
-        this.#log(`Docker container ${name} is not removed yet: ${(error as Error).message}`);
+        this.#log(`could not remove Docker container ${name} yet: ${(error as Error).message}`);
         return status !== undefined;
       }
     }

@@ -156,7 +156,8 @@ const addDevice: Setter = (body, value) => {
   const isPermissions = (text: string | undefined): boolean => text !== undefined && /^(?!.*(.).*\1)[rwm]+$/.test(text);
   const permissions = isPermissions(more.at(-1)) ? more.pop() : undefined;
   const [inside, ...rest] = more;
-  if (!host || rest.length > 0) return "expected HOST[:CONTAINER][:PERMISSIONS], with permissions of the letters rwm";
+  if (!host || rest.length > 0)
+    return "expected HOST[:CONTAINER][:PERMISSIONS], where PERMISSIONS is a combination of r, w and m";
   const device = { PathOnHost: host, PathInContainer: inside || host, CgroupPermissions: permissions ?? "rwm" };
   body.HostConfig["Devices"] = [...((body.HostConfig["Devices"] as unknown[] | undefined) ?? []), device];
   return undefined;
@@ -206,7 +207,7 @@ const setLog =
 
 /** no | always | unless-stopped | on-failure[:n]. Restarts by the engine would hide a task's end from the agent. */
 const setRestart: Setter = (_body, value) =>
-  value === "no" || value === "" ? undefined : 'restarting is the framework\'s business; only "no" is accepted';
+  value === "no" || value === "" ? undefined : 'only "no" is supported, because the framework restarts tasks';
 
 const endpoint = (body: ContainerBody) => {
   body.NetworkingConfig ??= { EndpointsConfig: {} };
@@ -350,7 +351,7 @@ const setters: Readonly<Record<string, Setter>> = {
   "shm-size": setBytes("ShmSize"),
   "stop-signal": setConfig("StopSignal"),
   "stop-timeout": (body, value) =>
-    countOf(value) === undefined ? "expected seconds" : void (body["StopTimeout"] = Number(value)),
+    countOf(value) === undefined ? "expected a number of seconds" : void (body["StopTimeout"] = Number(value)),
   "storage-opt": setPair("StorageOpt"),
   sysctl: setPair("Sysctls"),
   tmpfs: addTmpfs,
@@ -395,7 +396,7 @@ export function applyRunOptions(
     const set = setters[shortNames[key] ?? key];
     if (!set) return err(`Docker parameter "${key}" is not supported`);
     const refused = set(body, value);
-    if (refused !== undefined) return err(`Docker parameter "${key}" has the value "${value}": ${refused}`);
+    if (refused !== undefined) return err(`Docker parameter "${key}" has the invalid value "${value}": ${refused}`);
   }
   return ok(undefined);
 }

@@ -28,20 +28,20 @@ test("what docker login left for the agent's own user is read, in either form", 
   put(".dockercfg", { "https://index.docker.io/v1/": { auth: "eA==", email: "x" } });
   expect(readHomeConfig(place).config?.auths).toHaveProperty(["https://index.docker.io/v1/"]);
   put(".docker/config.json", "secret");
-  expect(readHomeConfig(place)).toEqual({ trouble: ".docker/config.json of the agent's user is not used: it is not JSON" });
+  expect(readHomeConfig(place)).toEqual({ trouble: ".docker/config.json of the agent's user was ignored: it is not valid JSON" });
   expect(parseDockerConfig('{"r.example":{"auth":"eA=="}}')).toEqual({ auths: { "r.example": { auth: "eA==" } } });
   expect(parseDockerConfig('{"auths":{},"credsStore":"x"}')).toEqual({ auths: {}, credsStore: "x" });
   expect(parseDockerConfig("{}")).toEqual({});
 });
 
 test.each([
-  ["secret", "it is not JSON"],
+  ["secret", "it is not valid JSON"],
   ["[]", "it is not a JSON object"],
-  [{ auths: 3 }, "its auths are not an object"],
+  [{ auths: 3 }, '"auths" is not an object'],
   [" ".repeat(2 ** 20 + 1), "it is larger than 1048576 bytes"],
 ])("%j is not used", (value, why) => {
   put(".docker/config.json", value);
-  expect(readSandboxConfig(place, undefined)).toEqual({ trouble: `.docker/config.json in the sandbox is not used: ${why}` });
+  expect(readSandboxConfig(place, undefined)).toEqual({ trouble: `.docker/config.json in the sandbox was ignored: ${why}` });
 });
 
 test("what is not the task's own is not read for it", (context) => {
@@ -49,7 +49,7 @@ test("what is not the task's own is not read for it", (context) => {
   mkdirSync(elsewhere);
   writeFileSync(join(elsewhere, "config.json"), JSON.stringify({ auths }));
   symlinkSync(elsewhere, join(place, ".docker"));
-  expect(readSandboxConfig(place, undefined).trouble).toContain("it lies elsewhere");
+  expect(readSandboxConfig(place, undefined).trouble).toContain("its path contains a symbolic link");
   rmSync(join(place, ".docker"));
   mkdirSync(join(place, ".docker"));
   symlinkSync(join(elsewhere, "config.json"), join(place, ".docker/config.json"));

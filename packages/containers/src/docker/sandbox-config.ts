@@ -37,7 +37,7 @@ function readOne(directory: string, name: string, whose: string, uid: number | u
     const text = readOwn(directory, name, uid ?? process.getuid?.());
     return text === undefined ? undefined : { config: parseDockerConfig(text) };
   } catch (error) {
-    return { trouble: `${name} ${whose} is not used: ${(error as Error).message}` };
+    return { trouble: `${name} ${whose} was ignored: ${(error as Error).message}` };
   }
 }
 
@@ -48,7 +48,8 @@ function readOwn(directory: string, name: string, uid: number | undefined): stri
   try {
     const stat = fstatSync(fd);
     // Asked of the open file: a directory above it may be a link, too.
-    if (readlinkSync(`/proc/self/fd/${fd}`) !== `${realpathSync(directory)}/${name}`) throw new Error("it lies elsewhere");
+    if (readlinkSync(`/proc/self/fd/${fd}`) !== `${realpathSync(directory)}/${name}`)
+      throw new Error("its path contains a symbolic link");
     if (!stat.isFile()) throw new Error("it is not a file");
     if (stat.uid !== uid) throw new Error("it does not belong to the task's user");
     if (stat.size > maxBytes) throw new Error(`it is larger than ${maxBytes} bytes`);

@@ -36,10 +36,14 @@ async function flushOutput(timeoutMs?: number): Promise<void> {
 }
 
 test.each<readonly [string, Behaviour, string]>([
-  ["has a line without end", floods(head, "x".repeat(65_536)), "a line without end"],
-  ["stops in the middle", says(`${head}{"status":"Pulling"}\n{"stat`), "broke off in the middle of its report"],
-  ["is no report", says(`${head}<html>\n`), "broke off in the middle of its report"],
-  ["breaks off", says("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{}"), "the connection was closed before the answer ended"],
+  ["has a line without end", floods(head, "x".repeat(65_536)), "progress report is too long"],
+  ["stops in the middle", says(`${head}{"status":"Pulling"}\n{"stat`), "progress report was cut off"],
+  ["is no report", says(`${head}<html>\n`), "progress report was cut off"],
+  [
+    "breaks off",
+    says("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{}"),
+    "the connection was closed before the response was complete",
+  ],
   ["ends with a refusal", says(`${head}{"status":"x"}\n{"error":"no such tag"}`), "no such tag"],
 ])("a pull whose report %s fails with a sentence", async (_name, behaviour, why) => {
   const puller = new ImagePuller(await engineThat("/images/create", behaviour), () => ({}));

@@ -25,12 +25,12 @@ export function callTool(file: string, args: readonly string[], options: ToolOpt
     child.stderr.setEncoding("utf8").on("data", hear);
     child.on("error", (error: NodeJS.ErrnoException) => {
       if (signal.aborted) reject(signal.reason as Error);
-      else reject(error.code === "ENOENT" ? new Error(`this machine has no program "${file}": ${install}`) : error);
+      else reject(error.code === "ENOENT" ? new Error(`the program "${file}" was not found on the agent: ${install}`) : error);
     });
     child.on("close", (status, killedBy) => {
       if (status === 0) return resolve();
       const how = killedBy === null ? `status ${status}` : killedBy;
-      reject(new Error(reasonIn(said) ?? silence ?? `${file} ended with ${how} and said nothing`));
+      reject(new Error(reasonIn(said) ?? silence ?? `${file} failed with ${how} and no output`));
     });
   });
 }

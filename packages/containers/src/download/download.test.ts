@@ -63,21 +63,21 @@ const endless = (text: string) => (socket: Socket) => {
 };
 
 test.each([
-  ["less than it announced", `${head}Content-Length: 50\r\n\r\nhello`, "broke off before all of the 50 bytes"],
-  ["a part of a chunk", `${head}Transfer-Encoding: chunked\r\n\r\n50\r\nhello`, "broke off before the end"],
-  ["nothing", "", "closed the connection without an answer"],
-  ["no HTTP", "220 ftp ready\r\n", "answer is not HTTP"],
+  ["less than it announced", `${head}Content-Length: 50\r\n\r\nhello`, "closed before all 50 bytes"],
+  ["a part of a chunk", `${head}Transfer-Encoding: chunked\r\n\r\n50\r\nhello`, "closed before the download was complete"],
+  ["nothing", "", "closed the connection without a response"],
+  ["no HTTP", "220 ftp ready\r\n", "response is not valid HTTP"],
   ["a 404 whose body trickles for ever", endless("HTTP/1.1 404 No\r\n\r\n"), "status 404"],
-  ["a head without end", endless(`${head}X: `), "did not answer within 0.5 s (--fetcher_stall_timeout)"],
-  ["silence", () => {}, "did not answer within 0.5 s (--fetcher_stall_timeout)"],
+  ["a head without end", endless(`${head}X: `), "did not respond within 0.5 s (--fetcher_stall_timeout)"],
+  ["silence", () => {}, "did not respond within 0.5 s (--fetcher_stall_timeout)"],
   ["half, then silence", (socket: Socket) => socket.write(`${head}\r\nhe`), "nothing for 0.5 s (--fetcher_stall_timeout)"],
-  ["a redirect to itself", "HTTP/1.1 302 Found\r\nLocation: /x\r\n\r\n", "redirects more than 10 times"],
+  ["a redirect to itself", "HTTP/1.1 302 Found\r\nLocation: /x\r\n\r\n", "redirected more than 10 times"],
   [
     "a redirect to a file",
     "HTTP/1.1 302 Found\r\nLocation: file:///etc/passwd\r\n\r\n",
-    "redirects to file: which is not followed",
+    "redirected to the unsupported scheme file:",
   ],
-  ["a redirect to nowhere", "HTTP/1.1 302 Found\r\nLocation: http://\r\n\r\n", "not a URL"],
+  ["a redirect to nowhere", "HTTP/1.1 302 Found\r\nLocation: http://\r\n\r\n", "not a valid URL"],
   ["a redirect without a place", "HTTP/1.1 302 Found\r\n\r\n", "status 302"],
 ] as const)("of a server that sends %s the sentence says so", async (_what, say, part) => {
   const got = await get(say);

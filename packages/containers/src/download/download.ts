@@ -49,17 +49,17 @@ async function follow(url: string, options: DownloadOptions): Promise<IncomingMe
     answer.destroy(); // Its body may have no end.
     const { location } = answer.headers;
     if (![301, 302, 303, 307, 308].includes(answer.statusCode ?? 0) || location === undefined)
-      throw new Error(`the server answered with status ${answer.statusCode} where 200 was expected`);
+      throw new Error(`the server responded with status ${answer.statusCode} instead of 200`);
     if (!URL.canParse(location, current.href))
-      throw new Error(`the server redirects to "${redactUrlIn(location, location)}", which is not a URL`);
+      throw new Error(`the server redirected to "${redactUrlIn(location, location)}", which is not a valid URL`);
     const next = new URL(location, current);
     if (next.protocol !== "http:" && next.protocol !== "https:")
-      throw new Error(`the server redirects to ${next.protocol} which is not followed`);
+      throw new Error(`the server redirected to the unsupported scheme ${next.protocol}`);
     // Another server must not learn them.
     credentials = credentialsIn(next) ?? (next.origin === current.origin ? credentials : undefined);
     current = next;
   }
-  throw new Error(`the server redirects more than ${maxRedirects} times`);
+  throw new Error(`the server redirected more than ${maxRedirects} times`);
 }
 
 async function save(answer: IncomingMessage, target: FileHandle, options: DownloadOptions): Promise<number> {
@@ -81,8 +81,8 @@ async function save(answer: IncomingMessage, target: FileHandle, options: Downlo
     }
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ECONNRESET") throw error;
-    const end = announced === undefined ? "the end" : `all of the ${announced} bytes had come that the server announced`;
-    throw new Error(`the connection broke off before ${end}`, { cause: error });
+    const end = announced === undefined ? "the download was complete" : `all ${announced} bytes were received`;
+    throw new Error(`the connection was closed before ${end}`, { cause: error });
   } finally {
     clearInterval(watch);
   }

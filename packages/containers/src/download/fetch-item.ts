@@ -20,7 +20,7 @@ export function fetchItem(item: FetchItem, options: FetchItemOptions): Promise<n
     const { destination, next } = item;
     const there = await stat(destination).catch(() => undefined);
     if (there?.isDirectory())
-      throw new Error(`"${destination}" in the sandbox is a folder; set destPath (output_file) to the name of a file`);
+      throw new Error(`"${destination}" in the sandbox is a directory; set destPath (output_file) to a file name`);
     await mkdir(dirname(destination), { recursive: true });
     const bytes = await bring(item, { ...options, signal });
     if (next.kind === "chmod") await chmod(destination, 0o755);
@@ -43,7 +43,7 @@ async function bring({ source, destination }: FetchItem, options: FetchItemOptio
     case "notCached":
       throw new Error(source.error);
     case "hadoop": {
-      const install = "it fetches whatever is neither a path nor http; install Hadoop and set --hadoop_home";
+      const install = "it is required for URIs other than paths and HTTP URLs; install Hadoop and set --hadoop_home";
       await callTool(options.hadoop, ["fs", "-copyToLocal", source.url, destination], { ...options, install });
       return (await stat(destination)).size;
     }
@@ -65,7 +65,7 @@ async function copy(from: string, to: string): Promise<Stats> {
 }
 
 function kindOf(found: Stats): string {
-  if (found.isDirectory()) return "a folder";
+  if (found.isDirectory()) return "a directory";
   if (found.isFIFO()) return "a pipe";
   return found.isSocket() ? "a socket" : "a device";
 }

@@ -21,7 +21,7 @@ export async function guardDisk<T>(work: (signal: AbortSignal) => Promise<T>): P
   const look = async (): Promise<void> => {
     const { freeBytes } = await diskHere();
     if (freeBytes < reserve)
-      stop.abort(new Error(`stopped before the disk was full: ${Math.floor(freeBytes / 2 ** 20)} MiB are left`));
+      stop.abort(new Error(`stopped because the disk is almost full: ${Math.floor(freeBytes / 2 ** 20)} MiB are left`));
   };
   // A look that fails says nothing about the room.
   const timer = setInterval(() => void look().catch(() => undefined), lookMs);

@@ -45,7 +45,7 @@ function requestTo(url: URL, options: RequestOptions): ClientRequest {
 function answerOf(request: ClientRequest, timeoutMs: number): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const late = setTimeout(
-      () => request.destroy(new Error(`the server did not answer within ${timeoutMs / 1000} s (--fetcher_stall_timeout)`)),
+      () => request.destroy(new Error(`the server did not respond within ${timeoutMs / 1000} s (--fetcher_stall_timeout)`)),
       timeoutMs,
     );
     const arrived = (answer: IncomingMessage): void => {
@@ -70,7 +70,7 @@ async function tunnel(url: URL, proxy: URL, timeoutMs: number): Promise<Socket> 
   const { statusCode, socket } = await answerOf(requestTo(proxy, { method: "CONNECT", path, headers, agent: false }), timeoutMs);
   if (statusCode === 200) return socket;
   socket.destroy();
-  throw new Error(`the proxy ${proxy.host} answered with status ${statusCode} where 200 was expected`);
+  throw new Error(`the proxy ${proxy.host} responded with status ${statusCode} instead of 200`);
 }
 
 function proxyCredentials(proxy: URL): { readonly "proxy-authorization"?: string } {

@@ -133,7 +133,7 @@ test("plain http is asked of the proxy, https goes through a tunnel, both with t
   for (const host of ["localhost", "127.0.0.1"])
     expect(await get(`https://${host}:${portOf(target)}/file`, there)).toBe("secure");
   expect(asked).toEqual([`CONNECT localhost:${portOf(target)}`, basic, `CONNECT 127.0.0.1:${portOf(target)}`, basic]);
-  expect(await get(`https://localhost:${portOf(target)}/`, there.replace("u:p@", ""))).toContain("answered with status 407");
+  expect(await get(`https://localhost:${portOf(target)}/`, there.replace("u:p@", ""))).toContain("responded with status 407");
 });
 
 test("a server is trusted whose signer this machine trusts", async () => {

@@ -70,7 +70,7 @@ function proxyUrl(text: string | undefined, warn: (message: string) => void): st
   if (/^https?:\/\//i.test(url) && URL.canParse(url)) return url;
   const shown = url.replace(/\/\/.*@/, "//…@"); // It may hold a password.
   warn(
-    `The proxy ${shown} of the environment is not used: expected http://HOST:PORT or https://HOST:PORT; the fetcher asks directly`,
+    `Ignoring the proxy ${shown} from the environment: expected http://HOST:PORT or https://HOST:PORT; the fetcher connects directly`,
   );
   return undefined;
 }

@@ -6,8 +6,8 @@ const failed = (code: string, message: string) => Object.assign(new Error(messag
 
 test.each([
   [failed("ENOSPC", "ENOSPC: no space left on device, write"), "the disk is full (ENOSPC: no space left on device, write)"],
-  [failed("HPE_INVALID", "Parse Error"), "the server's answer is not HTTP (Parse Error)"],
-  [new AggregateError([failed("ECONNREFUSED", "connect ::1")]), "nothing listens there (connect ::1)"],
+  [failed("HPE_INVALID", "Parse Error"), "the response is not valid HTTP (Parse Error)"],
+  [new AggregateError([failed("ECONNREFUSED", "connect ::1")]), "connection refused (connect ::1)"],
   [new Error("two\n lines"), "two lines"],
   [failed("EWHATEVER", ""), "EWHATEVER"],
 ])("%s", (error, sentence) => {

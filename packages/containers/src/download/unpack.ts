@@ -16,8 +16,8 @@ export async function unpack(name: string, options: Pick<ToolOptions, "log" | "s
     if (!(error instanceof UnknownCompression)) throw error;
     return callTool("unzip", ["-o", "-q", `./${name}`], {
       ...options,
-      install: "install unzip, which knows more compressions",
-      silence: `${name} has a compression that unzip does not know`,
+      install: "install unzip, which supports more compression methods",
+      silence: `${name} uses a compression method that unzip does not support`,
     });
   };
   const file = await open(name);
@@ -30,7 +30,7 @@ export async function unpack(name: string, options: Pick<ToolOptions, "log" | "s
     if (kind === "zip" || kind === "unknown") {
       const span = await zipSpan(file);
       if (span !== undefined) return await unzip(name, span, options.signal).catch(unzipOtherwise);
-      if (kind === "zip") throw new Error(`${name} is a zip archive that was cut off: its end is missing`);
+      if (kind === "zip") throw new Error(`${name} is a truncated zip archive`);
       throw new Error(`${name} is neither a tar nor a zip archive; to keep it as it is, set "extract" to false`);
     }
     // Asked before, for tar's own words about it say little.
@@ -54,8 +54,6 @@ export async function gunzip(name: string, into: string, signal: AbortSignal): P
     await pipeline(createReadStream(name), createGunzip(), createWriteStream(into, { mode: 0o644 }), { signal });
   } catch (error) {
     const { code = "", message } = error as NodeJS.ErrnoException;
-    throw code.startsWith("Z_")
-      ? new Error(`${name} is not a whole file of the gzip format: ${message}`, { cause: error })
-      : error;
+    throw code.startsWith("Z_") ? new Error(`${name} is not a complete gzip file: ${message}`, { cause: error }) : error;
   }
 }

@@ -76,7 +76,7 @@ function pathOf(entry: Entry): string {
   // Many packers of Unix machines write UTF-8 and don't say so.
   const packed = isUtf8(raw) ? raw.toString() : getFileNameLowLevel(flags, raw, extraFields, false);
   const name = packed.replaceAll("\\", "/").replace(/^([A-Za-z]:)?\/+/, ""); // As tar: an absolute path begins here.
-  if (validateFileName(name) !== null) throw new Error(`the archive has a file whose name leads out of the sandbox: "${name}"`);
+  if (validateFileName(name) !== null) throw new Error(`the archive contains a path that leads outside the sandbox: "${name}"`);
   return `./${name}`;
 }
 
@@ -94,7 +94,7 @@ async function unpackFile(zip: ZipFile, entry: Entry, path: string, mode: number
   } finally {
     await target.close();
   }
-  if (sum !== entry.crc32) throw new Error(`the archive is damaged: "${path.slice(2)}" is not what was packed`);
+  if (sum !== entry.crc32) throw new Error(`the archive is damaged: "${path.slice(2)}" does not match its checksum`);
   const modified = entry.getLastModDate();
   await utimes(path, modified, modified);
 }
@@ -110,7 +110,7 @@ async function linkTarget(zip: ZipFile, entry: Entry): Promise<string> {
   let length = 0;
   for await (const chunk of (await zip.openReadStreamPromise(entry)) as AsyncIterable<Buffer>) {
     length += chunk.length;
-    if (length > 4096) throw new Error("the archive has a link to a path of more than 4096 bytes");
+    if (length > 4096) throw new Error("the archive contains a link whose target is longer than 4096 bytes");
     parts.push(chunk);
   }
   return Buffer.concat(parts).toString();

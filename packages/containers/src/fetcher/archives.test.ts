@@ -120,13 +120,13 @@ test("a zip of the Windows Explorer's own compression is left to unzip", async (
   expect((await unpacked("x.zip", zip({ name: "x", text: "large", method: 9 }))).read("x")).toBe("large");
 });
 
-const unpackable = existsSync("/usr/bin/unzip") ? "x.zip has a compression that unzip does not know" : "install unzip";
+const unpackable = existsSync("/usr/bin/unzip") ? "x.zip uses a compression method that unzip does not support" : "install unzip";
 
 test.each([
-  ["leads out", zip({ name: "../out", text: "x" }), 'name leads out of the sandbox: "../out"'],
+  ["leads out", zip({ name: "../out", text: "x" }), 'path that leads outside the sandbox: "../out"'],
   ["is damaged", zip({ name: "x", text: "x", crc: 1 }), 'damaged: "x"'],
   ["is packed strangely", zip({ name: "x", text: "x", method: 99 }), unpackable],
-  ["is cut off", zip({ name: "x", text: "x" }).subarray(0, 40), "its end is missing"],
+  ["is cut off", zip({ name: "x", text: "x" }).subarray(0, 40), "is a truncated zip archive"],
 ])("a zip that %s fails with a sentence, in the sandbox too", async (_what, content, part) => {
   const { error, directory, log } = await unpacked("x.zip", content);
   expect(error).toContain(part);
@@ -157,8 +157,8 @@ test.each([
   ["x.tar", tar("x".repeat(5000)).subarray(0, 3000), "Unexpected EOF in archive"],
   ["x.tar", tar("x", "--transform=s,^,../,", "-P"), "Member name contains '..'"],
   ["x.tgz", gzipSync("no tar".repeat(200)), "does not look like a tar archive"],
-  ["x.gz", Buffer.from("no gzip"), "is not a whole file of the gzip format"],
-  ["x.gz", gzipSync("x".repeat(5000)).subarray(0, 20), "is not a whole file of the gzip format"],
+  ["x.gz", Buffer.from("no gzip"), "is not a complete gzip file"],
+  ["x.gz", gzipSync("x".repeat(5000)).subarray(0, 20), "is not a complete gzip file"],
 ])("%s that can't be unpacked: the tool's own reason", async (name, content, part) => {
   expect((await unpacked(name, content)).error).toContain(part);
 });

@@ -42,7 +42,7 @@ test.each([
   ["http://h/..", {}, ".."],
   ["file://host/x", {}, "absolute path"],
   ["ftp://h/x", {}, "ftp"],
-  ["http://", {}, "not a URL"],
+  ["http://", {}, "not a valid URL"],
   ["/a\0b", {}, "NUL"],
   ["x", {}, "--frameworks_home"],
 ] as const)("%j %j is refused", (value, more, part) => {

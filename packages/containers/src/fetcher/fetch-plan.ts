@@ -37,7 +37,7 @@ export function planFetch(uri: FetchUri): Result<FetchPlan> {
 }
 
 function sourceOf(value: string): Result<FetchSource> {
-  if (value.includes("\0") || value.includes("\n")) return err("a URI can't contain NUL or newline characters");
+  if (value.includes("\0") || value.includes("\n")) return err("a URI cannot contain NUL or newline characters");
   const scheme = /^([A-Za-z][A-Za-z0-9+.-]*):\/\//.exec(value)?.[1]?.toLowerCase();
   switch (scheme) {
     case undefined:
@@ -50,10 +50,10 @@ function sourceOf(value: string): Result<FetchSource> {
     }
     case "http":
     case "https":
-      return URL.canParse(value) ? ok({ kind: "http", url: value }) : err("this is not a URL");
+      return URL.canParse(value) ? ok({ kind: "http", url: value }) : err("this is not a valid URL");
     case "ftp":
     case "ftps":
-      return err(`scheme ${scheme} is not supported; offer the file by http, https or a path`);
+      return err(`scheme ${scheme} is not supported; use http, https or a local path`);
     default:
       return ok({ kind: "hadoop", url: value });
   }

@@ -73,7 +73,7 @@ export class FetchProcesses {
     this.#directory = directory;
     rmSync(directory, { recursive: true, force: true });
     this.#server = createServer((socket) => this.#onConnection(socket));
-    this.#server.on("error", (error) => log(`the fetcher can't listen in ${directory}: ${error.message}`));
+    this.#server.on("error", (error) => log(`the fetcher cannot listen in ${directory}: ${error.message}`));
     try {
       this.#listen();
     } catch (error) {
@@ -109,7 +109,7 @@ export class FetchProcesses {
       if (ended.kind === "ended") await Promise.race([gone, sleep(lastWordMs, undefined, { ref: false })]);
       return outcomeOf(running, ended, signal);
     } catch (error) {
-      return { kind: "failed", error: `no fetcher process could be started: ${sentenceOf(error)}` };
+      return { kind: "failed", error: `cannot start a fetcher process: ${sentenceOf(error)}` };
     } finally {
       clearInterval(watch);
       signal.removeEventListener("abort", cancel);
@@ -201,7 +201,7 @@ function outcomeOf(running: Running, ended: ToolOutcome, signal: AbortSignal): F
   if (running.last) return running.last;
   if (signal.aborted) return { kind: "cancelled" };
   if (ended.kind === "aborted")
-    return { kind: "failed", error: `the fetcher process said nothing for ${maxSilenceMs / 1000} s and was ended` };
+    return { kind: "failed", error: `the fetcher process did not respond for ${maxSilenceMs / 1000} s and was killed` };
   const said =
     ended.said === ""
       ? ""
@@ -210,7 +210,7 @@ function outcomeOf(running: Running, ended: ToolOutcome, signal: AbortSignal): F
           .findLast((line) => line.trim() !== "")
           ?.trim()
           .slice(0, maxErrorLength)}`;
-  return { kind: "failed", error: `the fetcher process ended before it was done, with status ${ended.status}${said}` };
+  return { kind: "failed", error: `the fetcher process exited prematurely with status ${ended.status}${said}` };
 }
 
 /** Counts looks and not time: a machine that was suspended has not looked. */

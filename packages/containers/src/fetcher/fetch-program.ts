@@ -26,7 +26,7 @@ let granted: (bytes: number) => void = () => undefined;
 // Node gives each address of a name 250 ms, too little for a server on the other side of the world.
 setDefaultAutoSelectFamilyAttemptTimeout(3000);
 agent.on("error", (error) => {
-  process.stderr.write(`the agent can't be asked what to fetch: ${error.message}\n`);
+  process.stderr.write(`cannot get the list of URIs to fetch from the agent: ${error.message}\n`);
   process.exit(1);
 });
 agent.on("connect", () => agent.on("close", endAll)); // The agent has gone, or gave up.
@@ -51,7 +51,7 @@ function endAll(): void {
 /** Does the work as its user. Never rejects. */
 async function perform(work: FetchWork): Promise<FetchWord> {
   let log = (_text: string): void => undefined;
-  let current = "its URIs";
+  let current = "the URIs";
   try {
     process.chdir(work.directory); // The user may be kept from the directories above.
     if (work.user) giveUpRights(work.user);

@@ -131,10 +131,10 @@ test("the sandbox's stderr names what came and what did not", async () => {
   const { read } = await fetchAll([{ value: `${origin}/file` }, { value: "/nonexistent/x" }]);
   const [came, failed] = read("stderr").split("\n");
   expect(came).toContain(`Fetched ${origin}/file to `);
-  expect(failed).toContain("Could not fetch /nonexistent/x: there is no such file on this machine");
+  expect(failed).toContain("Could not fetch /nonexistent/x: the file does not exist on the agent");
   const cached = await fetchInto(`${origin}/none`, { cache: true });
   expect(cached.error).toContain("status 404");
-  expect(cached.read("stderr")).toContain(`Could not fetch ${origin}/none: the server answered with status 404`);
+  expect(cached.read("stderr")).toContain(`Could not fetch ${origin}/none: the server responded with status 404`);
 });
 
 test("local files are copied, made executable, and put where output_file says", async () => {
@@ -163,14 +163,14 @@ test("what is no file is refused, and so is a place that is a folder", async () 
   execFileSync("mkfifo", [pipe]);
   expect((await fetchInto(`file://${pipe}`)).error).toContain(`${pipe} is a pipe, not a file`);
   expect((await fetchInto("/dev/zero")).error).toContain("/dev/zero is a device, not a file");
-  expect((await fetchInto(place, { outputFile: "x" })).error).toContain(`${place} is a folder, not a file`);
-  expect((await fetchInto("/nonexistent/x")).error).toContain("there is no such file on this machine");
+  expect((await fetchInto(place, { outputFile: "x" })).error).toContain(`${place} is a directory, not a file`);
+  expect((await fetchInto("/nonexistent/x")).error).toContain("the file does not exist on the agent");
   const twice = [{ outputFile: "folder/file" }, { outputFile: "folder" }];
   const { error, directory } = await fetchAll(twice.map((more) => ({ value: `${origin}/file`, ...more })));
-  expect(error).toContain('"folder" in the sandbox is a folder; set destPath (output_file) to the name of a file');
+  expect(error).toContain('"folder" in the sandbox is a directory; set destPath (output_file) to a file name');
   expect(readdirSync(join(directory, "folder"))).toEqual(["file"]);
   const below = [{ outputFile: "file" }, { outputFile: "file/x" }].map((more) => ({ value: `${origin}/file`, ...more }));
-  expect((await fetchAll(below)).error).toContain("a file of that name is in the way");
+  expect((await fetchAll(below)).error).toContain("a file with that name already exists");
 });
 
 test("archives are extracted by their suffix", async () => {
@@ -291,7 +291,7 @@ test("a disk that fills up is the reason, and is not filled to the last", async 
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=16m", "none", disk]);
   try {
     const almost = await fetchAll([{ value: `${origin}/16-MiB-less-80-KiB` }], undefined, join(disk, "a"));
-    expect(almost.error).toContain("stopped before the disk was full");
+    expect(almost.error).toContain("stopped because the disk is almost full");
     expect(readdirSync(almost.directory).toSorted()).toEqual(["stderr", "stdout"]);
     writeFileSync(join(place, "packed"), Buffer.alloc(2 ** 25));
     execFileSync("tar", ["-C", place, "-czf", join(place, "bomb.tgz"), "packed"]);
@@ -308,7 +308,7 @@ test("a fetcher process that falls silent is ended, and a failed fetch", async (
     const fetched = await startTrickling();
     for (const pid of fetcherPids()) process.kill(Number(pid), "SIGSTOP");
     vi.advanceTimersByTime(130_000);
-    expect((await fetched.end).error).toContain("the fetcher process said nothing for 120 s and was ended");
+    expect((await fetched.end).error).toContain("the fetcher process did not respond for 120 s and was killed");
     expect(fetcherPids()).toEqual([]);
   } finally {
     vi.useRealTimers();
@@ -318,7 +318,7 @@ test("a fetcher process that falls silent is ended, and a failed fetch", async (
 test("a fetcher process that dies is a failed fetch", async () => {
   const fetched = await startTrickling();
   for (const pid of fetcherPids()) process.kill(Number(pid), "SIGKILL");
-  expect((await fetched.end).error).toContain("the fetcher process ended before it was done, with status 137");
+  expect((await fetched.end).error).toContain("the fetcher process exited prematurely with status 137");
 });
 
 test("sandboxes may lie deeper than the address of a socket is long", async () => {

@@ -95,7 +95,7 @@ export class Fetcher {
       return ok(undefined);
     }
     this.#counts.failed++;
-    const { uri = "its URIs", error } = failure;
+    const { uri = "the URIs", error } = failure;
     return err(redactUrlIn(`could not fetch ${uri} for container ${order.containerId}: ${error}`, uri));
   }
 
@@ -160,7 +160,7 @@ export class Fetcher {
       this.#makeDirectory();
       await createFor(user, file); // Its user may create nothing in this directory.
     } catch (error) {
-      return { kind: "failed", error: `the cache can't be written: ${sentenceOf(error)}` };
+      return { kind: "failed", error: `cannot write to the fetcher cache: ${sentenceOf(error)}` };
     }
     const work = { ...this.#settings, directory: this.#directory, ...(user && { user }), items: [item], into: "cache" as const };
     return this.#processes.run(work, signal, { onRoom });
@@ -181,7 +181,7 @@ function failureOf(outcome: Exclude<FetchOutcome, { kind: "done" }>, uri: string
     case "cancelled":
       return { uri, error: "the fetch was cancelled" };
     case "noRoom":
-      return { uri, error: "there was no room for it" };
+      return { uri, error: "there is not enough space for the file" };
     case "failed":
       return { uri, error: outcome.error };
   }

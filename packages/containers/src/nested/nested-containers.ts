@@ -136,7 +136,7 @@ export class NestedContainers {
       return err({ message: outcome.message });
     } catch (error) {
       this.#forget(containerId);
-      return err({ message: `it can't be written down: ${(error as Error).message}` });
+      return err({ message: `cannot checkpoint the container: ${(error as Error).message}` });
     }
   }
 
@@ -313,7 +313,8 @@ function entryOf(spec: ContainerSpec): Entry {
 async function* shown({ output }: Session, watchers: ReadonlySet<Readable>): AsyncGenerator<SessionOutput> {
   try {
     for await (const piece of output) {
-      for (const watcher of watchers) if (!watcher.push(piece)) watcher.destroy(new Error("too slow for this output"));
+      for (const watcher of watchers)
+        if (!watcher.push(piece)) watcher.destroy(new Error("the client reads the output too slowly"));
       yield piece;
     }
   } finally {

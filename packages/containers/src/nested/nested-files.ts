@@ -44,7 +44,7 @@ export class NestedFiles {
     return readdirSync(this.#directory).flatMap((name) => {
       const file = `${this.#directory}/${name}`;
       try {
-        if (!name.endsWith(".json")) throw new Error("half written");
+        if (!name.endsWith(".json")) throw new Error("the record is incomplete");
         const text = readFileSync(file, "utf8");
         return [JSON.parse(text, (_key, value: unknown) => (value === infinityText ? Infinity : value)) as NestedRecord];
       } catch {

@@ -8,9 +8,9 @@ export function commandResult(exitCode: number, output: string): CheckResult {
     .map((line) => oneLine(line, 300))
     .findLast((line) => line !== "");
   const said = last === undefined ? "without output" : `last line of its output: ${last}`;
-  return { kind: "command", exitCode, message: `the check's command ended with exit status ${exitCode}, ${said}` };
+  return { kind: "command", exitCode, message: `the check command failed with exit status ${exitCode}, ${said}` };
 }
 
 export function lateCommand(timeoutMs: number): CheckResult {
-  return { kind: "failed", message: `the check's command did not end within ${timeoutMs} ms` };
+  return { kind: "failed", message: `the check command timed out after ${timeoutMs} ms` };
 }

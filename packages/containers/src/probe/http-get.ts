@@ -85,7 +85,7 @@ function ask(url: URL, signal: AbortSignal): Promise<IncomingMessage> {
       resolve(answer);
     });
     sent.on("error", reject);
-    sent.on("close", () => reject(new Error("the connection was closed without an answer")));
+    sent.on("close", () => reject(new Error("the connection was closed without a response")));
     sent.end();
   });
 }

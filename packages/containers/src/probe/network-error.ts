@@ -5,23 +5,23 @@ export function networkErrorText(error: unknown): string {
   const { code = "", message = "", errors } = error as { code?: string; message?: string; errors?: readonly unknown[] };
   const known = sentences[code];
   if (known !== undefined) return known;
-  if (code.startsWith("HPE_")) return `the answer is not HTTP (${oneLine(message.replace(/^Parse Error: /, ""), 100)})`;
+  if (code.startsWith("HPE_")) return `the response is not valid HTTP (${oneLine(message.replace(/^Parse Error: /, ""), 100)})`;
   // Node gathers the failures of several addresses in an error whose own message is empty.
   if (message === "" && errors?.[0] !== undefined) return networkErrorText(errors[0]);
-  return oneLine(message) || code || "it failed without a reason";
+  return oneLine(message) || code || "unknown error";
 }
 
 const sentences: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connection refused",
-  ECONNRESET: "the connection was closed before the answer ended",
-  EPIPE: "the connection was closed before the answer ended",
+  ECONNRESET: "the connection was closed before the response was complete",
+  EPIPE: "the connection was closed before the response was complete",
   EHOSTUNREACH: "no route to this host",
   ENETUNREACH: "no route to this network",
-  ETIMEDOUT: "no connection within the system's time",
+  ETIMEDOUT: "the connection timed out",
   ENOTFOUND: "no such host name",
-  EAI_AGAIN: "the host name can't be looked up now",
-  EPROTO: "the answer is not TLS",
+  EAI_AGAIN: "the DNS lookup failed temporarily",
+  EPROTO: "the server does not use TLS",
   EMFILE: "the agent has no file descriptors left",
-  EADDRNOTAVAIL: "this machine has no such address, or no port left to connect from",
-  HPE_HEADER_OVERFLOW: "the headers of the answer are longer than 300 KB",
+  EADDRNOTAVAIL: "the address is not available on this machine, or no local port is free",
+  HPE_HEADER_OVERFLOW: "the response headers exceed 300 KB",
 };

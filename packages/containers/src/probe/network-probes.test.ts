@@ -59,7 +59,7 @@ test("redirects to hosts of the container's own are asked where they are seen fr
 test.each([
   ["/loop", 5000, "more than 50 times"],
   ["/odd", 5000, "file:"],
-  ["/late", 100, "no answer within 100 ms"],
+  ["/late", 100, "no response within 100 ms"],
 ])("%s does not go on for ever", async (path, timeoutMs, part) => {
   expect(await probeHttp(http(path), timeoutMs)).toEqual({ kind: "failed", message: expect.stringContaining(part) as string });
 });
@@ -70,13 +70,13 @@ test("a path without a slash gets one", async () => {
 
 test("no answer in time, no server, no http: failed, with the URL", async () => {
   const late = await probeHttp(http("/never"), 50);
-  expect(late).toEqual({ kind: "failed", message: `GET http://127.0.0.1:${port}/never: no answer within 50 ms` });
+  expect(late).toEqual({ kind: "failed", message: `GET http://127.0.0.1:${port}/never: no response within 50 ms` });
   expect(await probeHttp(http("/", closedPort), 5000)).toMatchObject({
     kind: "failed",
     message: expect.stringContaining("connection refused"),
   });
   const plain = await probeHttp({ ...http("/200"), scheme: "https" }, 5000);
-  expect(plain).toEqual({ kind: "failed", message: `GET https://127.0.0.1:${port}/200: the answer is not TLS` });
+  expect(plain).toEqual({ kind: "failed", message: `GET https://127.0.0.1:${port}/200: the server does not use TLS` });
 });
 
 test.each([0, 5000.5, 30 * 24 * 3_600_000, 1e12])("a timeout of %d ms is kept", async (timeoutMs) => {

@@ -30,11 +30,11 @@ export async function probeHttp(
         if (next === undefined) return statusResult(url, answer.status);
         if (!next.ok) return failed(next.error);
         const seen = hostSeen(next.value.hostname.replace(/^\[(.*)\]$/, "$1"));
-        if (seen === undefined) return failed("the server redirects to where it can't be asked");
+        if (seen === undefined) return failed("the server redirected to an address that the agent cannot reach");
         next.value.hostname = bracketed(seen);
         url = next.value.href;
       }
-      return failed(`the server redirects more than ${mostRedirects} times`);
+      return failed(`the server redirected more than ${mostRedirects} times`);
     } catch (error) {
       return failed(getErrorText(error, signal, timeoutMs));
     }
@@ -46,8 +46,8 @@ export function getErrorText(error: unknown, signal: AbortSignal, timeoutMs: num
   const status = error instanceof BodyError ? error.status : undefined;
   if (lateAfterMs(signal) !== undefined)
     return status === undefined
-      ? `no answer within ${timeoutMs} ms`
-      : `status ${status}, but the answer did not end within ${timeoutMs} ms`;
+      ? `no response within ${timeoutMs} ms`
+      : `status ${status}, but the response was not complete within ${timeoutMs} ms`;
   const why = networkErrorText(error instanceof BodyError ? error.cause : error);
   return status === undefined ? why : `status ${status}, but then ${why}`;
 }
@@ -75,10 +75,10 @@ function bracketed(host: string): string {
 function redirection(from: string, { status, headers }: GetAnswer): Result<URL> | undefined {
   const { location } = headers;
   if (status < 300 || status > 399 || location === undefined) return undefined;
-  if (!URL.canParse(location, from)) return err(`the server redirects to "${oneLine(location, 200)}", which is not a URL`);
+  if (!URL.canParse(location, from)) return err(`the server redirected to "${oneLine(location, 200)}", which is not a valid URL`);
   const url = new URL(location, from);
   const followed = url.protocol === "http:" || url.protocol === "https:";
-  return followed ? ok(url) : err(`the server redirects to ${oneLine(url.protocol, 50)} which is not followed`);
+  return followed ? ok(url) : err(`the server redirected to the unsupported scheme ${oneLine(url.protocol, 50)}`);
 }
 
 /** @param other ends it, too */
@@ -90,7 +90,7 @@ export function probeTcp(probe: TcpProbe, timeoutMs: number, other?: AbortSignal
     connected: false,
     message: `${where}: ${networkErrorText(error)}`,
   });
-  const late: CheckResult = { kind: "failed", message: `${where}: none within ${timeoutMs} ms` };
+  const late: CheckResult = { kind: "failed", message: `${where}: timed out after ${timeoutMs} ms` };
   return within(
     timeoutMs,
     (signal) =>

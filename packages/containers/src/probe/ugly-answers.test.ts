@@ -30,12 +30,15 @@ test.each([
 
 test("a body that never ends, and one that breaks off, fail with their status", async () => {
   const endless = await get(() => floods("HTTP/1.1 200 OK\r\n\r\n", "x".repeat(65_536)), 200);
-  expect(endless).toEqual({ kind: "failed", message: "GET /health: status 200, but the answer did not end within 200 ms" });
+  expect(endless).toEqual({
+    kind: "failed",
+    message: "GET /health: status 200, but the response was not complete within 200 ms",
+  });
   const trickling = await get(() => stallsAfter("HTTP/1.1 404 Not Found\r\nContent-Length: 9\r\n\r\nx"), 200);
-  expect(trickling).toMatchObject({ message: "GET /health: status 404, but the answer did not end within 200 ms" });
+  expect(trickling).toMatchObject({ message: "GET /health: status 404, but the response was not complete within 200 ms" });
   const broken = await get(() => says("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nx"));
   expect(broken).toMatchObject({
-    message: "GET /health: status 200, but then the connection was closed before the answer ended",
+    message: "GET /health: status 200, but then the connection was closed before the response was complete",
   });
 });
 
@@ -64,7 +67,7 @@ test("a big body is read and thrown away", async () => {
 test("what a stranger sends becomes one line of a message", async () => {
   const far = `file:///${"x".repeat(5_000)}`;
   const result = await get(() => says(`HTTP/1.1 302 Found\r\nLocation: ${far}\r\n\r\n`));
-  expect(result).toMatchObject({ kind: "failed", message: expect.stringContaining("not followed") as string });
+  expect(result).toMatchObject({ kind: "failed", message: expect.stringContaining("unsupported scheme") as string });
   const odd = await get(() => says(`HTTP/1.1 302 Found\r\nLocation: http://[${"x".repeat(5_000)}\r\n\r\n`));
   expect(odd).toMatchObject({ kind: "failed", message: expect.stringMatching(/^[^\n]{0,400}$/) as string });
 });

@@ -27,7 +27,7 @@ function unsupportedPart(plan: LaunchPlan, spec: ContainerSpec, hasCgroups: bool
   for (const { hostPath, containerPath } of [...plan.mounts, ...plan.devices]) {
     if (!existsSync(hostPath)) return `an isolator requires ${hostPath}, which does not exist on the agent`;
     if (!existsSync(containerPath))
-      return `an isolator mounts ${hostPath} at ${containerPath}, but a container without an image needs that mount point to exist on the agent`;
+      return `an isolator mounts ${hostPath} at ${containerPath}, but a process container needs that mount point to exist on the agent`;
   }
   for (const [type, namespace] of Object.entries(plan.namespaces)) {
     if (namespace.kind === "join" && !existsSync(namespace.path))

@@ -29,7 +29,7 @@ export async function probeByCommand(
 ): Promise<CheckResult> {
   const { command, secretVariables, sandboxDir, keepsOutput } = probe;
   const environment = { ...place.plan?.env, ...probe.environment };
-  if (!isRunnable(command)) return { kind: "failed", message: "a check needs a command of its own" };
+  if (!isRunnable(command)) return { kind: "failed", message: "a command check must specify a command" };
   const refused = unrunnable({ command, environment, secretVariables, user: place.user });
   if (refused) return { kind: "failed", message: refused };
   const files = { stdout: join(sandboxDir, "stdout"), stderr: join(sandboxDir, "stderr") };

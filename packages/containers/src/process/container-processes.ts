@@ -38,12 +38,12 @@ export async function signalCommand(
     table.find((entry) => entry.parent === parent && entry.state !== "Z")?.pid;
   let command = commandOf(pid);
   if (hasTerminal) while (command !== undefined && holdsTerminal(command)) command = commandOf(command);
-  if (command === undefined) return err("its command has ended");
+  if (command === undefined) return err("the command has already exited");
   try {
     process.kill(command, signal);
     return ok(undefined);
   } catch (error) {
-    return err(`signal ${signal} does not reach its command: ${(error as Error).message}`);
+    return err(`cannot send signal ${signal} to the command: ${(error as Error).message}`);
   }
 }
 

@@ -36,11 +36,11 @@ export class ContainerTree {
   /** Why a container can't be nested as its spec asks. */
   nestingProblem({ parent, command }: ContainerSpec): string | undefined {
     if (parent === undefined) return undefined;
-    if (command.kind === "none") return "a nested container needs a command";
+    if (command.kind === "none") return "a nested container requires a command";
     const outer = this.get(parent);
     return outer?.phase === "running" && outer.killedWith === undefined
       ? undefined
-      : `container ${parent}, in which it should be nested, does not run`;
+      : `the parent container ${parent} is not running`;
   }
 }
 

@@ -15,7 +15,9 @@ const program = `setsid -f true 2> /dev/null || exit 72
 while IFS= read -r file; do setsid -f /bin/sh "$file" < /dev/null > /dev/null 2>&1; done`;
 
 /** The helper's own statuses. */
-const reasons: Readonly<Record<number, string>> = { 72: "this machine has no setsid with option -f: install util-linux" };
+const reasons: Readonly<Record<number, string>> = {
+  72: "setsid with the option -f was not found on this machine: install util-linux",
+};
 
 /** Restarts wait this long, doubling, while helpers die young; the numbers bound the cost of a machine that can't fork. */
 const firstRestartMs = 50;
@@ -70,7 +72,7 @@ export class LaunchHelper {
       if (gone || this.#closed) return;
       gone = true;
       if (performance.now() - startedMs > youngMs) this.#restartMs = firstRestartMs;
-      this.#options.log(`the launch helper ended (${why}); starting another one`);
+      this.#options.log(`the launch helper exited (${why}); starting a new one`);
       setTimeout(() => this.#restart(), this.#restartMs);
       this.#restartMs = Math.min(this.#restartMs * 2, maxRestartMs);
     };

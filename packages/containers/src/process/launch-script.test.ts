@@ -33,7 +33,7 @@ describe("commandText", () => {
     expect(script).not.toContain("hunter2");
     expect(script).toContain(`exec 9< '/run/e' && ${systemProgram("rm")} -f '/run/e' && . /dev/fd/9`);
     expect(unrunnable(text)).toBeUndefined();
-    expect(unrunnable({ ...text, secretVariables: ["x.y"] })).toMatch(/x\.y can't hold a secret/);
+    expect(unrunnable({ ...text, secretVariables: ["x.y"] })).toMatch(/x\.y cannot hold a secret/);
   });
 
   test("names that the shell itself uses go through env", () => {

@@ -281,13 +281,14 @@ const shellNames = new Set([
 /** Why the system could not run this, or undefined. */
 export function unrunnable(text: Pick<CommandText, "command" | "environment" | "secretVariables" | "user">): string | undefined {
   const words = text.command.kind === "shell" ? [text.command.value] : [text.command.file, ...text.command.argv];
-  if (words.some((word) => word.includes("\0"))) return "the command contains a NUL character, which no program can be given";
+  if (words.some((word) => word.includes("\0")))
+    return "the command contains a NUL character, which cannot be passed to a program";
   // Others travel as arguments, which everybody can read.
   const visible = text.secretVariables?.find((name) => !isPlainName(name) || name === "SHELL");
   if (visible !== undefined)
-    return `the environment variable ${visible} can't hold a secret: give it a name of letters, digits and _ that begins with a letter`;
+    return `the environment variable ${visible} cannot hold a secret: use a name that begins with a letter and contains only letters, digits and _`;
   for (const [name, value] of Object.entries(text.environment)) {
-    if (name === "" || name.includes("=") || name.includes("\0")) return `"${name}" can't be the name of an environment variable`;
+    if (name === "" || name.includes("=") || name.includes("\0")) return `"${name}" is not a valid environment variable name`;
     if (value.includes("\0")) return `the value of environment variable ${name} contains a NUL character`;
   }
   const carrierBytes = text.user ? `${carrierPrefix}${Object.keys(text.environment).length}`.length : 0;

@@ -121,11 +121,11 @@ export class ProcessContainerizer implements Containerizer {
     attempt: number,
     progress: (step: LaunchProgress) => void = () => {},
   ): Promise<LaunchOutcome> {
-    if (this.#containers.get(spec.containerId)) return failed("a container of this id exists");
+    if (this.#containers.get(spec.containerId)) return failed("a container with this ID already exists");
     if (!/^[A-Za-z0-9][A-Za-z0-9._-]*$/.test(spec.containerId))
-      return failed(`"${spec.containerId}" can't be the name of a container`);
+      return failed(`"${spec.containerId}" is not a valid container ID`);
     if (spec.taskId === spec.containerId && this.#isTaken(spec.containerId))
-      return failed("another agent of this machine has a container of this id");
+      return failed("another agent on this machine has a container with this ID");
     const unfit = this.#containers.nestingProblem(spec);
     if (unfit !== undefined) return failed(unfit);
     const container = newProcessContainer(spec, String(attempt));
@@ -169,7 +169,7 @@ export class ProcessContainerizer implements Containerizer {
     const container = this.#containers.get(containerId);
     if (container?.phase === "running" && !container.isHeld) return signalCommand(container, signal);
     if (!container || container.phase === "ended") return err("the container is not running");
-    if (signal !== constants.signals.SIGTERM) return err(`the container runs no command that could hear signal ${signal}`);
+    if (signal !== constants.signals.SIGTERM) return err(`the container has no command to receive signal ${signal}`);
     await this.kill(containerId, "SIGTERM");
     return ok(undefined);
   }
@@ -289,7 +289,7 @@ export class ProcessContainerizer implements Containerizer {
     container.phase = "ended";
     void this.#reportExit(container).catch((error: Error) => {
       container.phase = "running"; // The next visit tries again.
-      this.#rounds.say(container, `it has ended, and what is left of it can't be found yet: ${error.message}`);
+      this.#rounds.say(container, `cannot clean up after its exit yet: ${error.message}`);
     });
   }
 
@@ -371,7 +371,7 @@ export class ProcessContainerizer implements Containerizer {
     try {
       this.#files.endHeld(container.containerId, container.launch, constants.signals[container.killedWith]);
     } catch (error) {
-      this.#rounds.say(container, `its end can't be written down: ${(error as Error).message}`);
+      this.#rounds.say(container, `cannot record its exit: ${(error as Error).message}`);
     }
     this.#settle(container);
   }
@@ -386,7 +386,7 @@ export class ProcessContainerizer implements Containerizer {
   #killForLimit(container: ProcessContainer): void {
     this.kill(container.containerId, "SIGKILL").catch((error: Error) => {
       container.limitation = undefined; // The next visit sees it again.
-      this.#rounds.say(container, `it has met a limit and can't be killed yet: ${error.message}`);
+      this.#rounds.say(container, `it exceeded a limit, but cannot be killed yet: ${error.message}`);
     });
   }
 }

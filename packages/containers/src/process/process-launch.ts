@@ -35,7 +35,7 @@ export interface LaunchDependencies {
   readonly inTurn: LimitFunction;
 }
 
-const killedBefore = "it was killed before it started";
+const killedBefore = "the container was killed before it started";
 
 /** A helper that starts nothing for so long never will: a machine that can't fork. A queue before this launch is no reason to give up. */
 const helperTimeoutMs = 60_000;
@@ -87,10 +87,10 @@ async function makePlace(
 ): Promise<Result<Place>> {
   const { command, containerId, parent } = spec;
   if (cancel.aborted) return err(killedBefore);
-  if (command.kind === "image") return err("the command is an image's own, which only a container with an image has");
+  if (command.kind === "image") return err("no command is specified, and the container has no image to take one from");
   const { environment, secretVariables, linux } = spec;
   if (linux && command.kind === "none")
-    return err("settings of Linux are of containers that run a command, and this one only holds others");
+    return err("Linux settings require a container that runs a command, but this one only holds nested containers");
   const rotation = logs.rotationOf(spec);
   if (!rotation.ok) return rotation;
   const found = await taskUser(spec.user, switchUser);
@@ -203,7 +203,9 @@ async function outcomeOf(
   if (word === "failed") return err(failureText(container, files));
   if (files.claimVoid(container.containerId, container.launch)) {
     runner.forgetSupervisor(key);
-    return err(word === "timeout" ? `no process could be started for it within ${helperTimeoutMs / 1000} s` : killedBefore);
+    return err(
+      word === "timeout" ? `could not start a process for the container within ${helperTimeoutMs / 1000} s` : killedBefore,
+    );
   }
   return (await heard) === "started" ? ok(undefined) : err(failureText(container, files));
 }
@@ -254,19 +256,18 @@ function watchSupervisor(
 
 /** What a supervisor does before the command, by the word that it leaves when it can't. */
 const steps: Readonly<Record<string, string>> = {
-  mount: "have its volumes read-only, or shared memory of its own",
-  settings: "have its capabilities and resource limits",
+  mount: "set up the container's mounts and namespaces",
+  settings: "set the container's capabilities and resource limits",
 };
 
 function failureText(container: ProcessContainer, files: ContainerFiles): string {
   const record = files.readRecord(container.containerId, container.launch);
   if (record?.kind === "failed") {
     const [, step = ""] = /(\w+)$/.exec(record.what) ?? [];
-    return `it could not ${steps[step] ?? "join its cgroups"}: ${record.what}`;
+    return `could not ${steps[step] ?? "join the container's cgroups"}: ${record.what}`;
   }
-  if (record?.kind === "claimed")
-    return "its launch could not be recorded: the disk of the agent's runtime directory may be full";
-  return "it ended before its command started; stderr in the sandbox says why";
+  if (record?.kind === "claimed") return "could not record the launch: the disk of the agent's runtime directory may be full";
+  return "the container exited before its command started; see stderr in the sandbox";
 }
 
 /** What the supervisor says, or that the launch should be given up. */

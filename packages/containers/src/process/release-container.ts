@@ -41,5 +41,5 @@ export async function removeTraces(containerId: string, { files, logs, cgroups, 
   for (const isolator of isolators) await isolator.release?.(containerId);
   const removed = (await cgroups?.remove(containerId)) ?? true;
   if (removed) await files.remove(containerId);
-  else log(`the cgroup of container ${containerId} still has processes: it is left to the agent's next start`);
+  else log(`the cgroup of container ${containerId} still has processes: cleanup will be retried at the agent's next start`);
 }

@@ -78,7 +78,7 @@ export class Rounds {
       }
       this.#troubled = false;
     } catch (error) {
-      this.say(container, `can't tell whether it runs: ${(error as Error).message}`);
+      this.say(container, `cannot determine whether it is running: ${(error as Error).message}`);
     }
   }
 }

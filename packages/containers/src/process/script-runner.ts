@@ -169,7 +169,7 @@ export class ScriptRunner {
         await this.#stopTool(id, file);
         return done({ kind: "aborted" });
       } catch (error) {
-        if (attempt === 0) this.#log(`a check or fetch that took too long can't be ended yet: ${(error as Error).message}`);
+        if (attempt === 0) this.#log(`cannot kill a timed-out check or fetch yet: ${(error as Error).message}`);
         await sleep(abortRetryMs, undefined, { ref: false });
       }
     }

@@ -2,12 +2,15 @@ import { expect, test } from "vitest";
 import { taskUser } from "./system-user.ts";
 
 test.each(["", "no such", "root:x"])("%j is no user, and never half of one", async (name) => {
-  expect(await taskUser(name, true)).toEqual({ ok: false, error: `can't run as user "${name}": "${name}" is not a user name` });
+  expect(await taskUser(name, true)).toEqual({
+    ok: false,
+    error: `cannot run as user "${name}": "${name}" is not a valid user name`,
+  });
 });
 
 test.each([
-  ["0", 'write "root"'],
-  ["00:1", 'write "root"'],
+  ["0", 'use "root"'],
+  ["00:1", 'use "root"'],
   ["4294967296", "must not exceed"],
   ["54321:0", "not a member of this machine's group 0"],
   [`54321:${2 ** 30}`, "not a member"],

@@ -24,7 +24,7 @@ export interface SystemUser {
 export async function taskUser(name: string | undefined, switchUser: boolean): Promise<Result<SystemUser | undefined>> {
   if (name === undefined || !switchUser) return ok(undefined);
   const found = await findSystemUser(name);
-  if (!found.ok) return err(`can't run as user "${name}": ${found.error}`);
+  if (!found.ok) return err(`cannot run as user "${name}": ${found.error}`);
   return ok(found.value.uid === process.getuid?.() ? undefined : found.value);
 }
 
@@ -50,7 +50,7 @@ export async function staysNote(name: string | undefined): Promise<string | unde
   const found = await findSystemUser(name);
   if (found.ok && found.value.uid === uid) return undefined;
   const own = readLines("/etc/passwd").find((fields) => fields[2] === String(uid))?.[0] ?? `uid ${uid}`;
-  return `The task asked for user "${name}" and runs as "${own}", as its agent does: only root's agent can switch users.`;
+  return `The task requested user "${name}" but runs as the agent's user "${own}": only an agent that runs as root can switch users.`;
 }
 
 async function findSystemUser(name: string): Promise<Result<SystemUser>> {
@@ -69,7 +69,7 @@ const noGroup = 65_534;
 /** A number must not be a way around ACLs that forbid `root`, nor a way into a group of this machine such as `disk` or `docker`. */
 function findNumericUser(name: string): Result<SystemUser> {
   const [uid = 0, gid] = name.split(":").map(Number);
-  if (uid === 0) return err('write "root" instead of user id 0');
+  if (uid === 0) return err('use "root" instead of user id 0');
   if (Math.max(uid, gid ?? 0) > maxId) return err(`user and group ids must not exceed ${maxId}`);
   const isTaken = (id: number): boolean =>
     id === 0 || isAccessGroup(id) || readLines("/etc/group").some((fields) => fields[2] === String(id));
@@ -115,7 +115,7 @@ function readLines(file: string): Table["lines"] {
 }
 
 async function askId(name: string): Promise<Result<SystemUser>> {
-  if (!/^[A-Za-z0-9_][A-Za-z0-9_.@-]*\$?$/.test(name)) return err(`"${name}" is not a user name`);
+  if (!/^[A-Za-z0-9_][A-Za-z0-9_.@-]*\$?$/.test(name)) return err(`"${name}" is not a valid user name`);
   try {
     const ask = async (flag: string) => (await promisify(execFile)("id", [flag, name], { timeout: 10_000 })).stdout.trim();
     const [uid, gid, groups] = await Promise.all([ask("-u"), ask("-g"), ask("-G")]);

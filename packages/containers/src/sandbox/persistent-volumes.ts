@@ -81,7 +81,7 @@ async function forEachPersistent(
     try {
       await withDirectory(path, (directory) => use(directory, volume));
     } catch (error) {
-      return err(`the persistent volume at ${volume.containerPath} can't be used: ${(error as Error).message}`);
+      return err(`cannot use the persistent volume at ${volume.containerPath}: ${(error as Error).message}`);
     }
   }
   return ok(undefined);

@@ -24,7 +24,7 @@ export async function makeSharedVolumes(
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       return err(
-        `the shared volume at ${containerPath} ${code === "ENOTDIR" ? "is no directory" : `cannot be created: ${code}`}`,
+        `the shared volume at ${containerPath} ${code === "ENOTDIR" ? "is not a directory" : `cannot be created: ${code}`}`,
       );
     }
   }

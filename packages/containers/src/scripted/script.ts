@@ -45,7 +45,7 @@ export function parseScript(text: string): Result<Script> {
     const equals = part.indexOf("=");
     const [key, value] = equals < 0 ? [part, ""] : [part.slice(0, equals), part.slice(equals + 1)];
     const next = apply(script, key, value);
-    if (!next) return err(`MESOLITE_SCRIPT can't be read at "${part}"`);
+    if (!next) return err(`cannot parse MESOLITE_SCRIPT at "${part}"`);
     script = next;
   }
   return ok(script);
@@ -69,7 +69,7 @@ function apply(script: Script, key: string, value: string): Script | undefined {
     case "oom":
       return ending({ kind: "oom" });
     case "fail":
-      return { ...script, failure: value === "" ? "the script says so" : value };
+      return { ...script, failure: value === "" ? "the script requested this failure" : value };
     case "stubborn":
       return { ...script, stubborn: true };
     default:

@@ -29,7 +29,7 @@ export function scriptedContainerizer(host: ScriptedHost): Containerizer {
     usage: async (containerId: string) => host.usage(containerId),
     runProbe: (containerId: string, probe: CheckProbe, timeoutMs: number) =>
       new Promise<CheckResult>((resolve) => host.runProbe(containerId, probe, timeoutMs, resolve)),
-    openSession: async () => err("a simulated container has no place for a session"),
+    openSession: async () => err("a simulated container does not support sessions"),
     openTerminal: async () => err("a simulated container has no terminal"),
     note: () => undefined, // There is no sandbox.
     async close() {

@@ -70,11 +70,11 @@ export class ScriptedHost {
   /** Calls `done` once: at once for a refusal, else after the script's `start`. */
   launch(spec: ContainerSpec, done: (outcome: LaunchOutcome) => void): void {
     const script = scriptOf(spec);
-    if (this.#containers.has(spec.containerId)) return done(failed("a container of this id exists"));
+    if (this.#containers.has(spec.containerId)) return done(failed("a container with this ID already exists"));
     if (!script.ok) return done(failed(script.error));
     const parent = this.#containers.get(spec.parent ?? "");
     if (spec.parent !== undefined && (parent?.state.kind !== "running" || parent.killedWith !== undefined))
-      return done(failed(`container ${spec.parent}, in which it should be nested, does not run`));
+      return done(failed(`the parent container ${spec.parent} is not running`));
     const container: ScriptedContainer = {
       spec,
       resources: spec,
@@ -96,7 +96,7 @@ export class ScriptedHost {
     if (container.state.kind === "launching") {
       container.stop();
       this.#containers.delete(containerId);
-      return this.#tell(containerId, failed("it was killed before it started"));
+      return this.#tell(containerId, failed("the container was killed before it started"));
     }
     for (const nested of this.#nestedIn(containerId)) this.kill(nested.spec.containerId, signal);
     if (container.spec.command.kind === "none") {
@@ -140,7 +140,7 @@ export class ScriptedHost {
     if (!container) return;
     for (const nested of this.#nestedIn(containerId)) this.destroy(nested.spec.containerId);
     container.stop();
-    if (container.state.kind === "launching") this.#tell(containerId, failed("it was killed before it started"));
+    if (container.state.kind === "launching") this.#tell(containerId, failed("the container was killed before it started"));
     if (container.state.kind === "running") this.#end(container, { containerId, exit: { kind: "signaled", signal: 9 } });
     this.#containers.delete(containerId);
   }
@@ -171,7 +171,7 @@ export class ScriptedHost {
     const runMs = script.ok ? (script.value.runMs ?? Infinity) : 0;
     const limitMs = timerLimit(timeoutMs) ?? Infinity;
     if (runMs > limitMs)
-      this.#clock.after(limitMs, () => done({ kind: "failed", message: `the command did not end within ${timeoutMs} ms` }));
+      this.#clock.after(limitMs, () => done({ kind: "failed", message: `the command timed out after ${timeoutMs} ms` }));
     else this.#clock.after(runMs, () => done({ kind: "command", exitCode }));
   }
 

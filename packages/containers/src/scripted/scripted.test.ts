@@ -141,6 +141,6 @@ test.each([
 });
 
 test("a script that can't be read says where", () => {
-  expect(parseScript("run=5,jump")).toEqual({ ok: false, error: 'MESOLITE_SCRIPT can\'t be read at "jump"' });
+  expect(parseScript("run=5,jump")).toEqual({ ok: false, error: 'cannot parse MESOLITE_SCRIPT at "jump"' });
   expect(parseScript("run=soon").ok).toBe(false);
 });

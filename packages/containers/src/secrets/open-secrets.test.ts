@@ -59,8 +59,8 @@ test("a volume is a file for its reader alone, which ends with the container", a
 });
 
 test.each([
-  ["is no text", closed(Buffer.from([255, 254])), /environment variable DB is no text: give it to the task as a file/],
-  ["was closed with another key", secretPrefix, /environment variable DB can't be opened/],
+  ["is no text", closed(Buffer.from([255, 254])), /environment variable DB is not text: pass it to the task as a file/],
+  ["was closed with another key", secretPrefix, /cannot decrypt the secret in environment variable DB/],
 ])("what %s fails the launch", async (_, DB, message) => {
   const { given, maker } = world();
   expect(await maker.launch({ ...spec, environment: { DB } }, 1)).toMatchObject({

@@ -110,7 +110,7 @@ function openBytes(text: string, where: string, { open }: Opening): Result<Uint8
   const value = open(Buffer.from(text.slice(secretPrefix.length), "base64"));
   return value
     ? ok(value)
-    : err(`the secret in ${where} can't be opened: this agent has lost the key that it had when the task came`);
+    : err(`cannot decrypt the secret in ${where}: the agent no longer has the key that it had when it received the task`);
 }
 
 function openText(text: string, where: string, options: Opening): Result<string> {
@@ -119,6 +119,6 @@ function openText(text: string, where: string, options: Opening): Result<string>
   try {
     return ok(new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes.value));
   } catch {
-    return err(`the secret in ${where} is no text: give it to the task as a file, by a volume`);
+    return err(`the secret in ${where} is not text: pass it to the task as a file in a volume`);
   }
 }

@@ -14,7 +14,7 @@ export class OpenSessions {
     void session.ended.finally(() => this.#sessions.delete(session));
     if (isRunning()) return opened;
     session.close();
-    return err("the container has ended");
+    return err("the container has exited");
   }
 
   /** Resolves when nothing of them runs any more. */

@@ -58,7 +58,7 @@ export async function openProcessSession(spec: SessionSpec, place: ProcessPlace)
     return ok(new ProcessSession(runner, tool, terminal !== undefined, remove));
   } catch (error) {
     remove();
-    return err(`no session could be opened: ${(error as Error).message}`);
+    return err(`cannot open a session: ${(error as Error).message}`);
   }
 }
 

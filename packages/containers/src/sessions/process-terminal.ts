@@ -13,7 +13,7 @@ export function openProcessTerminal(typedFile: string, pid: number, runner: Scri
   try {
     fd = openSync(typedFile, constants.O_WRONLY | constants.O_NONBLOCK);
   } catch {
-    return err("the container has no terminal to type on: it needs tty_info");
+    return err("the container has no terminal: launch it with tty_info");
   }
   const typed = new Socket({ fd, readable: false, writable: true });
   typed.on("error", () => undefined); // Its reader has ended.

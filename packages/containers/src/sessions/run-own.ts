@@ -9,6 +9,6 @@ export async function runOwn(runner: ScriptRunner, argv: readonly [string, ...st
   const [file] = argv;
   const tool = { command: { kind: "exec", file, argv }, environment: { PATH: systemPath() }, cwd: "/" } as const;
   const outcome = await runner.runTool(tool, AbortSignal.timeout(timeoutMs));
-  if (outcome.kind === "aborted") throw new Error(`${file} took too long`);
-  if (outcome.status !== 0) throw new Error(outcome.said.trim() || `${file} ended with status ${outcome.status}`);
+  if (outcome.kind === "aborted") throw new Error(`${file} timed out`);
+  if (outcome.status !== 0) throw new Error(outcome.said.trim() || `${file} failed with exit status ${outcome.status}`);
 }

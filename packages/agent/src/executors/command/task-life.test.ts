@@ -99,7 +99,7 @@ describe("the life of a command task", () => {
     expect(world.last("t").limitation?.resources).toEqual([scalar("mem", 64)]);
     const told = world.of("log").map((line) => line.message);
     expect(told).toContainEqual(
-      expect.stringMatching(/^Task t of framework .* was ended: Memory limit exceeded: Requested: 96MB/),
+      expect.stringMatching(/^Task t of framework .* was killed: Memory limit exceeded: Requested: 96MB/),
     );
   });
 
@@ -133,7 +133,7 @@ describe("the life of a command task", () => {
     world.run(commandTask("secret", {}, { value: "true", environment: { variables: [{ name: "S", type: "SECRET" }] } }));
     expect(world.last("custom")).toMatchObject({ state: "TASK_FAILED", reason: "REASON_CONTAINER_LAUNCH_FAILED" });
     expect(world.last("a/b")).toMatchObject({ state: "TASK_ERROR", reason: "REASON_TASK_INVALID" });
-    expect(world.last("secret").message).toContain("no store of secrets");
+    expect(world.last("secret").message).toContain("no secret store");
     expect(world.of("launchContainer")).toEqual([]);
     world.crash().up();
     expect(world.last("a/b").state).toBe("TASK_ERROR");

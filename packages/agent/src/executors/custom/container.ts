@@ -38,7 +38,7 @@ export function customLaunchFailed(turn: Turn, executor: ExecutorRecord, event: 
 
 /** It was to end before it had started, and never will start. */
 export function endUnstarted(turn: Turn, executor: ExecutorRecord): void {
-  const message = `Executor ${executor.executorId} was ended before it had started`;
+  const message = `Executor ${executor.executorId} was killed before it started`;
   endExecutor(turn, executor, { kind: "unknown" }, { reason: "REASON_EXECUTOR_TERMINATED", message });
 }
 
@@ -61,10 +61,10 @@ function whyItEnded(turn: Turn, { kill, executorId }: ExecutorRecord, exit: Exit
     case "stayedAway":
       return {
         reason: "REASON_EXECUTOR_REREGISTRATION_TIMEOUT",
-        message: `Executor ${executorId} did not come back after its connection to the agent was lost`,
+        message: `Executor ${executorId} did not reconnect after it lost its connection to the agent`,
       };
     default:
-      return { reason: "REASON_EXECUTOR_TERMINATED", message: `${how} before its task was over` };
+      return { reason: "REASON_EXECUTOR_TERMINATED", message: `${how} before its task finished` };
   }
 }
 

@@ -198,7 +198,7 @@ describe("an executor that its framework brought", () => {
     world.containerExited("e", { kind: "exited", code: 3 });
     world.ackAll("a");
     expect(world.last("a")).toMatchObject({ state: "TASK_FAILED", reason: "REASON_EXECUTOR_TERMINATED" });
-    expect(world.last("a").message).toBe("Executor e exited with status 3 before its task was over");
+    expect(world.last("a").message).toBe("Executor e exited with status 3 before its task finished");
     expect(world.sent("ExitedExecutorMessage")).toMatchObject([{ executor_id: { value: "e" }, status: 768 }]);
     world.crash().up();
     const [kept] = world.agent.state.completedFrameworks.get("f-1")?.completedExecutors ?? [];
@@ -515,6 +515,6 @@ describe("a call of an executor", () => {
       executorCallProblem(world.agent.state, { ...call, type: "SUBSCRIBE" }, { ...ids, containerId, ...caller });
     expect(asked({})).toBeUndefined();
     for (const other of [{ frameworkId: "f-2" }, { executorId: "d" }, { containerId: "of-before" }])
-      expect(asked(other)).toEqual({ status: 403, message: "The token is another executor's, not that of e of framework f-1" });
+      expect(asked(other)).toEqual({ status: 403, message: "The token was not issued to executor e of framework f-1" });
   });
 });

@@ -45,7 +45,7 @@ function executorAt(turn: Turn, from: string, frameworkId: string, executorId: s
   log(
     turn,
     "warn",
-    `Ignoring what ${from} says as executor ${executorId} of framework ${frameworkId}: it has not registered as that`,
+    `Ignoring a message from ${from}: it is not registered as executor ${executorId} of framework ${frameworkId}`,
   );
   return undefined;
 }

@@ -53,7 +53,7 @@ function lateVolumeProblem(turn: Turn, { spec }: ExecutorRecord, tasks: readonly
   const late = wanted.value.find((volume) => !isThere(volume));
   return (
     late &&
-    `Its executor runs already, without the persistent volume at ${late.containerPath}: give that to the executor, or to its first task`
+    `The executor is already running without the persistent volume at ${late.containerPath}: add the volume to the executor or to its first task`
   );
 }
 

@@ -19,7 +19,7 @@ export function shutDownCustom(turn: Turn, executor: ExecutorRecord, cause: Kill
 
 /** It has not subscribed, or not come back, in its time. */
 export function killForSilence(turn: Turn, executor: ExecutorRecord): void {
-  log(turn, "warn", `Executor ${executor.executorId} of framework ${executor.frameworkId} does not answer: killing it`);
+  log(turn, "warn", `Executor ${executor.executorId} of framework ${executor.frameworkId} is not responding: killing it`);
   endCustom(turn, executor, executor.hasSubscribed ? "stayedAway" : "neverSubscribed", 0);
 }
 
@@ -61,7 +61,7 @@ function killWaiting(turn: Turn, executor: ExecutorRecord, killed: TaskRun): voi
     (run) => run === killed || (killed.group !== undefined && run.group === killed.group),
   );
   for (const run of together) {
-    const message = "The task was killed before its executor was told of it";
+    const message = "The task was killed before it was delivered to its executor";
     const reason = "REASON_TASK_KILLED_DURING_LAUNCH";
     save(turn, report(turn, { ...run, phase: "ended" }, { state: "TASK_KILLED", source: "SOURCE_AGENT", reason, message }));
     if (framework.terminating) completeRun(turn, run.frameworkId, taskIdOf(run));

@@ -20,7 +20,7 @@ const mostWaiting = 500;
  */
 export function onExecutorUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus): void {
   const { uuid } = status;
-  if (uuid?.length !== 16) return reject(turn, executor, status, "it has no uuid of 16 bytes");
+  if (uuid?.length !== 16) return reject(turn, executor, status, "the update has no valid 16-byte uuid");
   if (status.state === "TASK_STAGING") {
     // The v1 API rejects this call with 400. A v0 driver gets no response, so Mesos shuts the executor down.
     reject(turn, executor, status, "executors must not send this state. Shutting down the executor");
@@ -42,16 +42,17 @@ function reject(turn: Turn, { executorId }: ExecutorRecord, { task_id, state }: 
 function takeUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus, uuid: Uint8Array): string | undefined {
   const framework = turn.state.frameworks.get(executor.frameworkId);
   const run = framework?.runs.get(status.task_id.value);
-  if (!framework || run?.kind !== "hosted" || run.executorId !== executor.executorId) return "it has no such task";
-  if (run.phase === "launching") return "it was not told of that task yet";
+  if (!framework || run?.kind !== "hosted" || run.executorId !== executor.executorId) return "the executor has no such task";
+  if (run.phase === "launching") return "the task has not been delivered to the executor yet";
   const waiting = turn.state.streams.get(streamKey(run.frameworkId, taskIdOf(run)))?.pending ?? [];
   const isKnown =
     run.task.statuses.some((one) => one.uuid && sameBytes(one.uuid, uuid)) ||
     waiting.some(({ update }) => update.uuid && sameBytes(update.uuid, uuid));
   if (isKnown) return undefined; // Its acknowledgement got lost.
-  if (run.phase === "ended") return `the task has ended with ${run.task.state}`;
+  if (run.phase === "ended") return `the task is already in the terminal state ${run.task.state}`;
   const ends = isTerminal(status.state);
-  if (!ends && waiting.length >= mostWaiting) return `${waiting.length} updates of the task wait for its framework already`;
+  if (!ends && waiting.length >= mostWaiting)
+    return `${waiting.length} updates of the task are already waiting for acknowledgement`;
   const update = updateOf(turn, executor, run, status, uuid);
   const updated: TaskRun = { ...run, task: withStatus(run.task, update), ...(ends && { phase: "ended" }) };
   save(turn, updated);

@@ -17,7 +17,7 @@ export function onExecutorSubscribed(turn: Turn, event: ExecutorSubscribed): voi
   const { frameworkId, executorId, connection } = event;
   const executor = findExecutor(turn.state, frameworkId, executorId);
   if (executor?.kind !== "custom" || executor.phase === "ended") {
-    log(turn, "warn", `Executor ${executorId} of framework ${frameworkId} subscribes, but is not known here: it is told to end`);
+    log(turn, "warn", `Unknown executor ${executorId} of framework ${frameworkId} tried to subscribe: shutting it down`);
     return sendAway(turn, event);
   }
   if (executor.connection?.kind === "stream")
@@ -78,7 +78,7 @@ function dropUnknown(turn: Turn, executor: ExecutorRecord, known: ReadonlySet<st
   const state = hasCapability(framework.info, "PARTITION_AWARE") ? "TASK_DROPPED" : "TASK_LOST";
   for (const run of tasksOf(framework, executor.executorId)) {
     if (run.phase !== "running" || run.task.state !== "TASK_STAGING" || known.has(taskIdOf(run))) continue;
-    const message = "The task was lost on its way to its executor, while the agent was away";
+    const message = "The task was not delivered to its executor before the agent was disconnected or restarted";
     save(
       turn,
       report(turn, { ...run, phase: "ended" }, { state, source: "SOURCE_AGENT", reason: "REASON_AGENT_RESTARTED", message }),

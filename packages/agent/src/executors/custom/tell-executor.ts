@@ -37,7 +37,7 @@ function tellDriver(turn: Turn, { frameworkId, executorId }: ExecutorRecord, pid
       return send(turn, pid, { name: "mesos.internal.RunTaskMessage", body });
     }
     case "LAUNCH_GROUP":
-      return log(turn, "error", `Executor ${executorId} has an old driver, which knows no task groups`);
+      return log(turn, "error", `Executor ${executorId} uses an old driver that does not support task groups`);
     case "KILL":
       return send(turn, pid, { name: "mesos.internal.KillTaskMessage", body: { framework_id, ...news.kill } });
     case "ACKNOWLEDGED":

@@ -34,7 +34,7 @@ export function groupLaunchFailed(turn: Turn, executor: ExecutorRecord, event: C
 export function groupExited(turn: Turn, executor: ExecutorRecord, exit: Exit, limitation: Limitation | undefined): void {
   if (executor.phase === "ended") return;
   const reason = limitation?.reason ?? "REASON_EXECUTOR_TERMINATED";
-  const message = limitation?.message ?? `The container of its group ${describeExit(exit)}`;
+  const message = limitation?.message ?? `The task group's container ${describeExit(exit)}`;
   endGroupExecutor(turn, executor, exit, { state: "TASK_FAILED", source: "SOURCE_AGENT", reason, message });
 }
 

@@ -45,8 +45,8 @@ export function launchGroup(turn: Turn, place: LaunchPlace, info: ExecutorInfo, 
 }
 
 function mixed(stranger: TaskInfo): string {
-  const what = containerizerOf(stranger) === "docker" ? "names an image" : "names no image";
-  return `Task ${stranger.task_id.value} ${what}, unlike others of its group: the Docker Engine runs all of them, or none`;
+  const what = containerizerOf(stranger) === "docker" ? "has an image" : "has no image";
+  return `Task ${stranger.task_id.value} ${what}, unlike other tasks of its group: either all tasks of a group run in Docker, or none`;
 }
 
 /** It runs nothing itself: it holds the members' limits, and their sandboxes. */
@@ -61,7 +61,7 @@ function parentSpec(turn: Turn, place: LaunchPlace, info: ExecutorInfo, tasks: r
   const spec = specOf(turn, place, what, { kind: "executor", taskId: executorId, executorId, executor: info });
   if (!spec.ok) return spec;
   if (spec.value.linux)
-    return err("A task group has no settings of Linux here: give its tasks' containers what they need, each its own");
+    return err("Linux settings are not supported on the executor of a task group: set them on the container of each task");
   // The sandbox holds the files of all tasks. It belongs to the agent unless all of them run as the framework's user.
   const hasOtherUsers = hasImages || tasks.some(({ command }) => command?.user && command.user !== spec.value.user);
   return ok({ ...spec.value, command: { kind: "none" }, user: hasOtherUsers ? undefined : spec.value.user });

@@ -187,7 +187,7 @@ describe("a task group", () => {
     const [one] = tasks;
     runGroup(world, [{ ...one!, task_id: { value: "c" } }, commandTask("d")], { executor_id: { value: "other" } });
     expect(world.last("c")).toMatchObject({ state: "TASK_FAILED" });
-    expect(world.last("d").message).toContain("Task d names no image, unlike others of its group");
+    expect(world.last("d").message).toContain("Task d has no image, unlike other tasks of its group");
   });
 
   it("fails whole when the container around it is over its limit", () => {

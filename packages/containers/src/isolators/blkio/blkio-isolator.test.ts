@@ -57,6 +57,8 @@ test("a limit names what it limits, and is one of a disk", () => {
     expect(ioLimit(text, place)).toMatchObject({ error: expect.stringContaining("expected limits such as") });
   const limit = ioLimit("wbps=50MB, riops=1000", place);
   if (limit.ok) expect(limit.value).toMatch(/^\d+:\d+ wbps=52428800 riops=1000$/);
-  else expect(limit.error).toContain("no disk of its own"); // A tmpfs, or a container's layers.
-  expect(ioLimit("wbps=1", "/proc")).toMatchObject({ error: expect.stringContaining("/proc lies on no disk") });
+  else expect(limit.error).toContain("not on a single local block device"); // A tmpfs, or a container's layers.
+  expect(ioLimit("wbps=1", "/proc")).toMatchObject({
+    error: expect.stringContaining("/proc is not on a single local block device"),
+  });
 });

@@ -15,12 +15,11 @@ export function ioLimit(text: string, directory: string): Result<string> {
     const [name = "", value = "", ...rest] = part.trim().split("=");
     const number = /^\d+$/.test(value) ? Number(value) : bytesOf(name, value);
     if (!names.has(name) || !(number >= 1) || rest.length > 0)
-      return err("expected limits such as wbps=50MB,riops=1000, of rbps, wbps, riops and wiops");
+      return err("expected limits such as wbps=50MB,riops=1000; the valid names are rbps, wbps, riops and wiops");
     limits.push(`${name}=${number}`);
   }
   const disk = diskOf(directory);
-  if (disk === undefined)
-    return err(`${directory} lies on no disk of its own that could be limited, but on several, or on another machine's`);
+  if (disk === undefined) return err(`${directory} is not on a single local block device, so its I/O cannot be limited`);
   return ok(`${disk} ${limits.join(" ")}`);
 }
 

@@ -187,7 +187,7 @@ export class DiskWatch {
 
   /** Once, however often it fails. */
   #say(problem: string): void {
-    if (!this.#isTroubled && !this.#isClosed) this.#options.log(`the disk use of tasks can't be measured: ${problem}`);
+    if (!this.#isTroubled && !this.#isClosed) this.#options.log(`cannot measure the disk usage of tasks: ${problem}`);
     this.#isTroubled = true;
   }
 }

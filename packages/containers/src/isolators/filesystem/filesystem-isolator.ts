@@ -29,11 +29,11 @@ async function linkVolumes({ spec, sandbox, user, signal }: PreparedContainer, r
       stderr,
     };
     const outcome = await runner.runTool(tool, signal);
-    if (outcome.kind === "aborted") return err("it was killed before it started");
+    if (outcome.kind === "aborted") return err("the container was killed before it started");
     if (outcome.status !== 0) {
       const who = user === undefined ? "" : ` as user "${user.name}"`;
       return err(
-        `volume ${volume.containerPath} could not be linked into the sandbox${who}, status ${outcome.status}; see stderr in the sandbox`,
+        `could not link volume ${volume.containerPath} into the sandbox${who} (exit status ${outcome.status}); see stderr in the sandbox`,
       );
     }
   }
@@ -48,7 +48,7 @@ function linkCommand(volume: ContainerVolume, sandbox: string): Result<string | 
   if (containerPath === target) return ok(undefined);
   const path = insideSandbox(sandbox, containerPath);
   if (path === undefined)
-    return err(`volume ${containerPath} lies outside the sandbox; give a relative container path, or use an image`);
+    return err(`volume ${containerPath} is outside the sandbox; use a relative container path, or an image`);
   const link = shellQuote(`.${path.slice(sandbox.length)}`.replace(/\/$/, ""));
   // Whatever else stood in the place of a persistent volume would be taken for it, and be lost with the sandbox.
   if (volume.isPersistent)

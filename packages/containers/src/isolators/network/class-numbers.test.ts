@@ -21,7 +21,7 @@ test("what is found in the kernel and belongs to nobody is dead", () => {
 test("when all numbers were given, free ones are found again; when none is free, a container can't start", () => {
   const numbers = new ClassNumbers({});
   for (let i = minors.first; i <= minors.last; i++) numbers.of(String(i));
-  expect(() => numbers.of("one more")).toThrow("more containers than classes");
+  expect(() => numbers.of("one more")).toThrow("no traffic class is left");
   numbers.end("100");
   numbers.free(100);
   expect(numbers.of("one more")).toBe(100);

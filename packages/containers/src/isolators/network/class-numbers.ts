@@ -18,8 +18,7 @@ export class ClassNumbers {
   of(containerId: string): number {
     const known = this.#numbers.get(containerId);
     if (known !== undefined) return known;
-    if (this.#taken.size > minors.last - minors.first)
-      throw new Error("there are more containers than classes of network traffic");
+    if (this.#taken.size > minors.last - minors.first) throw new Error("no traffic class is left for another container");
     while (this.#taken.has(this.#next)) this.#next = this.#next >= minors.last ? minors.first : this.#next + 1;
     this.#numbers.set(containerId, this.#next);
     this.#taken.add(this.#next);

@@ -76,7 +76,7 @@ export async function readCounters({ name }: Link, { known }: Tables): Promise<R
   ]);
   if (!sent.ok) return sent;
   if (!counted.ok) return counted;
-  if (!sent.value.includes(`class htb ${machineClass}`)) return err(`${name} has lost its queue`);
+  if (!sent.value.includes(`class htb ${machineClass}`)) return err(`the queueing discipline of ${name} was removed`);
   const read = readSets(counted.value);
   const none = new Map<number, Count>();
   const [arrivals = none, receipts = none] = [read.get("arrivals"), read.get("receipts")];

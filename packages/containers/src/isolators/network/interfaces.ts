@@ -15,14 +15,14 @@ export interface LinkFlags {
 export function findLink(flags: LinkFlags, read: (path: string) => string | undefined = readKernelFile): Result<Link> {
   const all = interfacesIn(read("/proc/net/dev") ?? "");
   const name = flags.name ?? defaultInterface(read("/proc/net/route") ?? "");
-  if (name === undefined) return err("no default route tells which interface is the public one: name it with --eth0_name");
+  if (name === undefined) return err("cannot determine the public interface, because there is no default route: set --eth0_name");
   if (!all.has(name) || /["\\\s]/.test(name))
-    return err(`--eth0_name=${name}: there is no such interface; there are ${[...all.keys()].join(", ")}`);
+    return err(`--eth0_name=${name}: no such interface; the available interfaces are ${[...all.keys()].join(", ")}`);
   if (flags.speed !== undefined && flags.speed > 0) return ok({ name, speed: flags.speed });
   const mbits = Number(read(`/sys/class/net/${name}/speed`) ?? -1);
   if (mbits > 0) return ok({ name, speed: mbits * bytesPerMbit });
   return err(
-    `interface ${name} doesn't tell its speed: give it in bytes a second, as --network_link_speed=125000000B for 1 Gbit/s`,
+    `interface ${name} does not report its speed: set it in bytes per second, such as --network_link_speed=125000000B for 1 Gbit/s`,
   );
 }
 

@@ -170,7 +170,7 @@ export class LinkShares {
     const { link } = this.#taken;
     const mbits = (bytes: number) => Math.max(1, Math.round(bytes / bytesPerMbit));
     const share = `${mbits(this.#promises().get(id) ?? 0)} of ${mbits(link.speed)} Mbit/s`;
-    return `held back: it would ${held.direction} more over ${link.name} than its share of ${share}, while others want theirs (network/bandwidth)`;
+    return `throttled: it tries to ${held.direction} more than its share of ${share} on ${link.name} while the link is congested (network/bandwidth)`;
   }
 
   async usage(id: string): Promise<LinkUsage | undefined> {
@@ -379,8 +379,8 @@ export class LinkShares {
     const { name } = this.#taken.link;
     const again = await reinstall(this.#taken);
     const trouble = again.ok ? undefined : again.error;
-    if (trouble === undefined) this.#log(`the rules for shares of ${name} are made again: some were missing (${why})`);
-    else if (trouble !== this.#trouble) this.#log(`containers have no shares of ${name} any more: ${trouble}`);
+    if (trouble === undefined) this.#log(`restored missing bandwidth rules for ${name} (${why})`);
+    else if (trouble !== this.#trouble) this.#log(`bandwidth shares on ${name} are no longer enforced: ${trouble}`);
     this.#trouble = trouble;
     return again.ok;
   }

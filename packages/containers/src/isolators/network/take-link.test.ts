@@ -8,13 +8,13 @@ test("an agent that is not root is told so, before anything is touched", async (
   const place = { runtimeDir: tmpdir(), tag: "t", hierarchy: "/none", root: "mesos" };
   expect(await takeLink(place, { name: "lo", speed: 1 })).toMatchObject({
     ok: false,
-    error: expect.stringMatching(/^only root can/),
+    error: expect.stringMatching(/^bandwidth isolation requires root/),
   });
 });
 
 test.each([
   ["datatype mismatch: expected TC classid, expression has type integer", /^nft rejected the rules/],
-  ["Could not process rule: No such file or directory", /^this kernel can't/],
+  ["Could not process rule: No such file or directory", /^this kernel cannot/],
   ["cache initialization failed: Operation not permitted", /CAP_NET_ADMIN/],
 ])("the message for nft's error '%s' names the cause", (nftError, cause) => {
   expect(rulesProblem(nftError, 1)).toMatch(cause);

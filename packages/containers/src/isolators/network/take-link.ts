@@ -28,8 +28,7 @@ export interface TakenLink {
 }
 
 export async function takeLink(place: LinkPlace, flags: LinkFlags): Promise<Result<TakenLink>> {
-  if (process.getuid?.() !== 0)
-    return err("only root can share out the machine's network: run the agent as root, or leave it out");
+  if (process.getuid?.() !== 0) return err("bandwidth isolation requires root: run the agent as root, or remove this isolator");
   const file = new LinkFile(place.runtimeDir, place.tag);
   const found = findLink(flags);
   if (!found.ok) return found;
@@ -119,10 +118,12 @@ async function queueProblem(link: string, isOwn: boolean): Promise<string | unde
   if (!queues.ok) return queues.error;
   const configured = queues.value.find((one) => one.handle !== "0:" && !isIncoming(one));
   if (!configured) return undefined;
-  const remove = `"tc qdisc del dev ${link} root" removes it`;
+  const remove = `remove it with "tc qdisc del dev ${link} root"`;
   if (!isOurs(configured))
-    return `${link} has a queue that somebody configured (${configured.kind} ${configured.handle}), which is not replaced: ${remove}, or --eth0_name names another interface`;
-  return isOwn ? undefined : `another agent shares out ${link}; if there is none any more, ${remove}`;
+    return `${link} already has a custom queueing discipline (${configured.kind} ${configured.handle}), which the agent does not replace: ${remove}, or select another interface with --eth0_name`;
+  return isOwn
+    ? undefined
+    : `another agent manages the queueing discipline of ${link}; if that agent no longer exists, ${remove}`;
 }
 
 async function install(link: Link, tables: Tables, version: 1 | 2): Promise<Result<void>> {
@@ -135,7 +136,7 @@ async function install(link: Link, tables: Tables, version: 1 | 2): Promise<Resu
   const queued = await run("tc", ["-batch", "-"], text);
   if (queued.ok) return ok(undefined);
   return err(
-    `${link.name} can't have an HTB queue, for which the kernel needs sch_htb, as Debian's has it (tc: ${queued.error})`,
+    `cannot add an HTB queueing discipline to ${link.name}; the kernel needs sch_htb, which Debian's kernel includes (tc: ${queued.error})`,
   );
 }
 
@@ -146,7 +147,7 @@ export function rulesProblem(nftError: string, version: 1 | 2): string {
   if (!/could not process rule|not supported|cache initialization/i.test(nftError))
     return `nft rejected the rules that classify packets by cgroup; they are tested with nftables 1.0.6 and 1.1.3 (nft: ${nftError})`;
   const needs = `nf_tables${version === 2 ? " and nft_socket (Linux 5.13)" : ""}`;
-  return `this kernel can't sort packets by cgroup, for which it needs ${needs}, as Debian's has them (nft: ${nftError})`;
+  return `this kernel cannot classify packets by cgroup; it needs ${needs}, which Debian's kernel includes (nft: ${nftError})`;
 }
 
 /** Cgroups are numbered from the machine's root on, whatever part of the tree somebody sees. */
@@ -155,10 +156,10 @@ const rootInode = 1;
 export const nftRoot = "/sys/fs/cgroup";
 
 function hostGroups(hierarchy: string): Result<undefined> {
-  if (!`${hierarchy}/`.startsWith(`${nftRoot}/`)) return err(`nft knows cgroups below ${nftRoot} alone, not in ${hierarchy}`);
+  if (!`${hierarchy}/`.startsWith(`${nftRoot}/`)) return err(`nft supports only cgroups below ${nftRoot}, not in ${hierarchy}`);
   if (statSync(hierarchy).ino === rootInode) return ok(undefined);
   return err(
-    "this agent sees a part of the machine's cgroups only, as in a container: start it outside, or with --cgroupns=host",
+    "the agent sees only a part of the machine's cgroups, as in a container: start it on the host, or with --cgroupns=host",
   );
 }
 
@@ -175,14 +176,14 @@ function mountNetCls(hierarchy: string): Result<void> {
   const directory = `${hierarchy}/net_cls`;
   if (existsSync(`${directory}/cgroup.procs`)) return ok(undefined);
   if (!/^net_cls\t/m.test(readFileSync("/proc/cgroups", "utf8")))
-    return err("this kernel has no cgroup controller net_cls (CONFIG_CGROUP_NET_CLASSID), as Debian's has it");
+    return err("this kernel has no net_cls cgroup controller (CONFIG_CGROUP_NET_CLASSID), which Debian's kernel includes");
   try {
     mkdirSync(directory, { recursive: true });
     execFileSync("mount", ["-t", "cgroup", "-o", "net_cls", "net_cls", directory], { stdio: ["ignore", "ignore", "pipe"] });
     return ok(undefined);
   } catch (error) {
     return err(
-      `the cgroup controller net_cls can't be mounted at ${directory}: ${(error as Error).message.trim().split("\n").at(-1)}`,
+      `cannot mount the net_cls cgroup controller at ${directory}: ${(error as Error).message.trim().split("\n").at(-1)}`,
     );
   }
 }

@@ -38,7 +38,7 @@ function withInput(tool: Tool, args: readonly string[], input: string): readonly
 
 function complaint(tool: Tool, stderr: string, error: Error): string {
   if ((error as NodeJS.ErrnoException).code === "ENOENT")
-    return `there is no ${tool} on this machine: install ${packages[tool]}, as with apt-get install ${packages[tool]}`;
+    return `${tool} was not found on this machine: install ${packages[tool]}, for example with apt-get install ${packages[tool]}`;
   const line = stderr.split("\n").find((one) => /error|can't|cannot|fail|denied|not /i.test(one)) ?? error.message;
   return line.replace(/^.*?Error: /, "").trim();
 }

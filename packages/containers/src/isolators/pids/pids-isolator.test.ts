@@ -25,9 +25,9 @@ test.each([
   expect(Object.fromEntries(files)).toEqual({ [`${directory}/pids.max`]: "50" });
   const news = [0, 0, 1, 9, 10, 99, 2000].map((refused) => {
     files.set(`${directory}/${events}`, `max ${refused}\n`);
-    return isolator.news?.("c1")?.match(/(one|\d+) more/)?.[1];
+    return isolator.news?.("c1")?.match(/(\d+) fork/)?.[1];
   });
-  expect(news).toEqual([undefined, undefined, "one", undefined, "10", undefined, "2000"]);
+  expect(news).toEqual([undefined, undefined, "1", undefined, "10", undefined, "2000"]);
 });
 
 test("after a restart the limit of now counts, but for a container that never had one", async () => {

@@ -46,8 +46,8 @@ export function pidsIsolator(cgroups: Cgroups | undefined, limit: number, hierar
       const rejected = rejectedForks(containerId);
       if (rejected === 0 || rejected < 10 * (reported.get(containerId) ?? 0)) return undefined;
       reported.set(containerId, rejected);
-      const times = rejected === 1 ? "one more was" : `${rejected} more were`;
-      return `held back: it may have ${limit} processes and threads, and ${times} refused (--cgroups_pids_limit)`;
+      const times = rejected === 1 ? "1 fork was" : `${rejected} forks were`;
+      return `throttled: it reached its limit of ${limit} processes and threads, and ${times} rejected (--cgroups_pids_limit)`;
     },
     release(containerId) {
       eventFiles.delete(containerId);

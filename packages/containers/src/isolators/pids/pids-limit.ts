@@ -10,7 +10,9 @@ export function pidsLimit(text: string, most: number): Result<number> {
   const [, number = "", percent] = /^(\d{1,15}(?:\.\d+)?)(%?)$/.exec(text.trim()) ?? [];
   const limit = percent === "%" ? Math.floor((Math.min(Number(number), 100) * most) / 100) : Number(number);
   if (number === "" || !Number.isInteger(limit) || limit < fewest || (percent === "%" && Number(number) > 100))
-    return err(`expected how many processes a container may have, such as 4096, or a share of what the machine can, such as 15%`);
+    return err(
+      "expected the maximum number of processes per container, such as 4096, or a percentage of the machine's limit, such as 15%",
+    );
   return ok(limit);
 }
 

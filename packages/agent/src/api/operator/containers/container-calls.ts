@@ -26,7 +26,7 @@ export function openSession(
   if (hasSecrets({ command, container })) return badRequest(noSecrets);
   const run = containerCommand(command, "mesos");
   if (!run.ok) return badRequest(run.error);
-  if (!isRunnable(run.value)) return badRequest("A session needs a command");
+  if (!isRunnable(run.value)) return badRequest("A session requires a command");
   const size = container?.tty_info?.window_size;
   return {
     kind: "openSession",
@@ -79,13 +79,13 @@ function endMessage({ exit, limitation }: ContainerEnd): agent.Response_WaitCont
 const lastSignal = 64;
 
 export function killContainer({ container_id, signal = 9 }: agent.Call_KillContainer): ContainerAnswer | HttpReply {
-  if (signal < 1 || signal > lastSignal) return badRequest(`There is no signal ${signal}: they are 1 to ${lastSignal}`);
+  if (signal < 1 || signal > lastSignal) return badRequest(`Invalid signal ${signal}: expected a number from 1 to ${lastSignal}`);
   return { kind: "killContainer", containerId: container_id.value, signal };
 }
 
 /** REMOVE_CONTAINER, REMOVE_NESTED_CONTAINER */
 export function removeContainer({ value, parent }: ContainerID, { state }: ApiContext): ContainerAnswer | HttpReply {
-  if (!isUsableId(value)) return badRequest(`'${value}' is no container id`);
+  if (!isUsableId(value)) return badRequest(`'${value}' is not a valid container ID`);
   return { kind: "removeCalled", containerId: value, aloneDir: parent ? undefined : alonePath(state.config.workDir, value) };
 }
 

@@ -40,8 +40,8 @@ export class ContainerInput {
 
   /** What to say when the stream has ended here. */
   end(): HttpReply | undefined {
-    if (!this.#records.atBoundary) return badRequest("The stream ended within a record");
-    return this.#isAttached ? undefined : badRequest("The stream ended before it named a container");
+    if (!this.#records.atBoundary) return badRequest("The stream ended in the middle of a record");
+    return this.#isAttached ? undefined : badRequest("The stream ended before it specified a container");
   }
 
   /** @returns undefined for a sign of life */
@@ -51,7 +51,10 @@ export class ContainerInput {
     const { type, attach_container_input: input } = call.value;
     if (type !== "ATTACH_CONTAINER_INPUT")
       return err(
-        textReply(415, `A stream of records is only for ATTACH_CONTAINER_INPUT, not for ${type ?? "a call without type"}`),
+        textReply(
+          415,
+          `Streaming requests are supported only for ATTACH_CONTAINER_INPUT, not for ${type ?? "a call without a type"}`,
+        ),
       );
     if (!input) return invalid("attach_container_input");
     if (this.#isAttached) return processStep(input);

@@ -56,19 +56,25 @@ describe("with the token of an executor", () => {
       call("ATTACH_CONTAINER_OUTPUT", { container_id: { value: other } }),
     ];
     for (const answer of refused)
-      expect(answer).toMatchObject({ status: 403, body: expect.stringMatching(/own: container [\w-]+ is not within it$/) });
+      expect(answer).toMatchObject({
+        status: 403,
+        body: expect.stringMatching(/own: container [\w-]+ is not nested in the executor's container$/),
+      });
   });
 
   it("a launch runs as the executor's user", () => {
     const { call, own } = world();
     const as = (user: string) => call("LAUNCH_NESTED_CONTAINER", { ...inside("n", own), command: { ...command, user } });
     expect(as("web")).toMatchObject({ kind: "launchCalled", spec: { user: "web" } });
-    expect(as("root")).toMatchObject({ status: 403, body: expect.stringContaining("it runs as web") });
+    expect(as("root")).toMatchObject({ status: 403, body: expect.stringContaining("the executor runs as web") });
   });
 
   it("operators' calls and other endpoints are not for it", () => {
     const { call, executor, context } = world();
-    expect(call("GET_STATE")).toMatchObject({ status: 403, body: expect.stringContaining("GET_STATE is for operators") });
+    expect(call("GET_STATE")).toMatchObject({
+      status: 403,
+      body: expect.stringContaining("GET_STATE is available only to operators"),
+    });
     expect(ask({ ...requestOf("GET /logging/toggle?level=1&duration=5mins"), executor }, context)).toMatchObject({ status: 403 });
   });
 

@@ -18,11 +18,12 @@ export function executorRefusal(
   context: ApiContext,
 ): HttpReply | undefined {
   const id = about?.container_id;
-  if (!id) return refusal(`${type} is for operators`);
+  if (!id) return refusal(`${type} is available only to operators`);
   const isLaunch = type.startsWith("LAUNCH_");
   // Of the containers around one a caller is believed only what nobody knows better.
   const nearest = isLaunch || !isKnown(context, id.value) ? id.parent?.value : id.value;
-  if (!isWithin(context, nearest, executor.containerId)) return refusal(`container ${id.value} is not within it`);
+  if (!isWithin(context, nearest, executor.containerId))
+    return refusal(`container ${id.value} is not nested in the executor's container`);
   return isLaunch
     ? launchRefusal(about.command?.user ?? "", context.state.containers.get(executor.containerId)?.spec)
     : undefined;
@@ -30,11 +31,11 @@ export function executorRefusal(
 
 /** A launch is no way to become somebody else. */
 function launchRefusal(user: string, own: ContainerSpec | undefined): HttpReply | undefined {
-  if (!own) return refusal("it has ended");
+  if (!own) return refusal("the executor has terminated");
   const { user: ownUser = "root" } = own; // The agent's own, which can be anybody.
   return user === "" || ownUser === "root" || user === ownUser
     ? undefined
-    : refusal(`it runs as ${ownUser}, and so does what it launches, not as ${user}`);
+    : refusal(`the executor runs as ${ownUser} and cannot launch a container as ${user}`);
 }
 
 /** Of ATTACH_CONTAINER_INPUT, whose body names its container first. */
@@ -43,11 +44,13 @@ export function inputRefusal(
   executor: ExecutorIdentity,
   context: Pick<ApiContext, "called">,
 ): HttpReply | undefined {
-  return isWithin(context, containerId, executor.containerId) ? undefined : refusal(`container ${containerId} is not within it`);
+  return isWithin(context, containerId, executor.containerId)
+    ? undefined
+    : refusal(`container ${containerId} is not nested in the executor's container`);
 }
 
 function refusal(why: string): HttpReply {
-  return textReply(403, `An executor may only deal with containers within its own: ${why}`);
+  return textReply(403, `An executor may only manage containers nested in its own: ${why}`);
 }
 
 function isKnown({ state, called }: ApiContext, containerId: string): boolean {

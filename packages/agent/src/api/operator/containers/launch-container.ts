@@ -28,9 +28,9 @@ export function launchNested(launch: Launch, context: ApiContext): ContainerAnsw
  */
 export function launchAlone(launch: Launch, context: ApiContext): ContainerAnswer | HttpReply {
   const { value } = launch.container_id;
-  if (!isUsableId(value)) return badRequest(`'${value}' is no container id`);
+  if (!isUsableId(value)) return badRequest(`'${value}' is not a valid container ID`);
   if (toPostRefinement(launch.resources ?? []).some(isReserved))
-    return badRequest("A container that stands alone can't use reserved resources");
+    return badRequest("A standalone container cannot use reserved resources");
   const sandboxDir = alonePath(context.state.config.workDir, value);
   return launchIn({ parentId: undefined, sandboxDir, frameworkId: "", executorId: "", framework: nobodys }, launch, context);
 }
@@ -62,14 +62,14 @@ function launchIn(where: Where, { container_id, ...what }: Launch, { state }: Ap
 const none: readonly never[] = [];
 
 /** What is launched by calls is stored as it is said. */
-export const noSecrets = "A call brings no secrets: only tasks and executors of frameworks get them";
+export const noSecrets = "Containers launched through the agent API cannot use secrets: only tasks and executors can";
 
 function launchProblem({ command, container, resources = [], limits = {} }: Omit<Launch, "container_id">): string | undefined {
   if (hasSecrets({ command, container })) return noSecrets;
   if (containerizerOf({ container }) === "docker")
-    return "A call launches no Docker containers: use docker itself, or a container of type MESOS without an image";
+    return "The agent API cannot launch Docker containers: use docker directly, or a container of type MESOS without an image";
   if (toPostRefinement(resources).some(isPersistentVolume))
-    return "A call gives no persistent volumes to containers: those of a task are in its own sandbox";
+    return "Containers launched through the agent API cannot use persistent volumes: a task's volumes are in the task's own sandbox";
   const limited = limitsProblem(limits, resources);
   return validateResources(resources) ?? (limited && `The container ${limited}`);
 }
@@ -77,7 +77,7 @@ function launchProblem({ command, container, resources = [], limits = {} }: Omit
 /** The running container around one that is to be. */
 export function placeFor(id: ContainerID, context: ApiContext): Result<Place, HttpReply> {
   if (!id.parent) return err(badRequest("Failed to validate agent::Call: Expecting 'container_id.parent' to be present"));
-  if (!isUsableId(id.value)) return err(badRequest(`'${id.value}' is no container id`));
+  if (!isUsableId(id.value)) return err(badRequest(`'${id.value}' is not a valid container ID`));
   const place = findPlace(context, id.parent.value);
   return place ? ok(place) : err(textReply(404, `Container ${id.parent.value} cannot be found`));
 }

@@ -24,7 +24,7 @@ export function streamFormat(request: ApiRequest): Result<StreamFormat, HttpRepl
     if (!accepts(accept, mediaTypes[messages])) continue;
     return messageAccept === undefined
       ? ok({ messages, headers: { "Content-Type": mediaTypes[messages] } })
-      : err(textReply(406, "Expecting 'Message-Accept' to be absent where 'Accept' is not application/recordio"));
+      : err(textReply(406, "Expecting 'Message-Accept' to be absent unless 'Accept' is application/recordio"));
   }
   const allowed = `${mediaTypes.json} or ${mediaTypes.protobuf}`;
   if (!accepts(accept, recordType)) return err(textReply(406, `Expecting 'Accept' to allow ${allowed} or ${recordType}`));
@@ -40,7 +40,7 @@ export function isStreamed(headers: ApiRequest["headers"]): boolean {
 
 export function streamedMessages(headers: ApiRequest["headers"]): Result<ContentFormat, HttpReply> {
   const type = headers["message-content-type"];
-  if (type === undefined) return err(textReply(400, "Expecting 'Message-Content-Type' to be set for a stream of records"));
+  if (type === undefined) return err(textReply(400, "Expecting 'Message-Content-Type' to be set for streaming requests"));
   const format = (["json", "protobuf"] as const).find((one) => mediaTypes[one] === type);
   return format
     ? ok(format)
