@@ -296,7 +296,7 @@ test("a disk that fills up is the reason, and is not filled to the last", async 
     writeFileSync(join(place, "packed"), Buffer.alloc(2 ** 25));
     execFileSync("tar", ["-C", place, "-czf", join(place, "bomb.tgz"), "packed"]);
     const bomb = await fetchAll([{ value: join(place, "bomb.tgz") }], undefined, join(disk, "b"));
-    expect(bomb.error).toMatch(/the disk (is|was) full/);
+    expect(bomb.error).toMatch(/the disk is (almost )?full/);
   } finally {
     execFileSync("umount", [disk]);
   }
