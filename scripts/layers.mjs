@@ -14,7 +14,7 @@ const floors = [
   ["base", "api", "wire", "resources", "http-api", "allocator"],
   ["master", "agent", "marathon"],
   ["runtime", "net", "coordination", "zookeeper", "containers"],
-  ["service"],
+  ["client", "service"],
   ["master-server", "agent-server", "marathon-server"],
   ["cluster", "sim"],
   ["sdk"],

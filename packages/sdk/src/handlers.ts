@@ -25,8 +25,15 @@ export interface SchedulerHandlers {
   onFailure?(event: scheduler.Event_Failure): void | Promise<void>;
   /** The master does not want this framework any more; the scheduler has stopped. Without this handler the error is thrown, uncaught. */
   onError?(message: string): void | Promise<void>;
-  /** The stream broke (`wasSubscribed`), or an attempt to have one failed. Attempts go on by themselves, with growing pauses up to 15 s. */
-  onDisconnected?(reason: string, wasSubscribed: boolean): void | Promise<void>;
+  /**
+   * The stream broke (`wasSubscribed`), or a connection attempt failed. The scheduler retries with a backoff of up to 15 s.
+   * @param rejection the master's response, if it rejected the subscription, for example with status 401
+   */
+  onDisconnected?(
+    reason: string,
+    wasSubscribed: boolean,
+    rejection?: { readonly status: number; readonly message: string },
+  ): void | Promise<void>;
   /** A call that did not get through, for those who don't look at what each call comes to. */
   onCallFailed?(call: scheduler.Call, outcome: Exclude<CallOutcome, { kind: "accepted" }>): void | Promise<void>;
   /** Every event as it came, before its own handler: for logs, and for event types without one (inverse offers). */

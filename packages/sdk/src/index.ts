@@ -1,3 +1,18 @@
+export type {
+  ApiEvent,
+  App,
+  AppInput,
+  Deployment,
+  Group,
+  GroupInput,
+  Job,
+  JobInput,
+  PodDefinition,
+  PodInput,
+  PodStatus,
+  Task as MarathonTask,
+} from "@mesolite/api";
+export { ClientError, type ClientErrorCode, type ClientOptions, type StreamItem, type WriteResult } from "@mesolite/client";
 export type { CallOutcome, ContentKind, MasterLocator } from "@mesolite/net";
 export type {
   AgentID,
@@ -16,6 +31,7 @@ export type {
   TaskStatus,
 } from "@mesolite/wire";
 export { isTerminal } from "@mesolite/wire";
+export { MarathonClient, MasterClient } from "./clients.ts";
 export { Executor, type ExecutorEnd, type ExecutorHandlers, runExecutor } from "./executor.ts";
 export type { ExecutorTask, TaskReport } from "./executor-task.ts";
 export * from "./framework-info.ts";

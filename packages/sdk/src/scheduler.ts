@@ -89,7 +89,7 @@ export class Scheduler {
       minBackoffMs: options.minBackoffMs,
       maxBackoffMs: options.maxBackoffMs,
       onEvent: (event) => this.#received(event),
-      onDisconnected: (reason, wasSubscribed) => this.#disconnected(reason, wasSubscribed),
+      onDisconnected: (...details) => this.#disconnected(...details),
     });
   }
 
@@ -263,10 +263,10 @@ export class Scheduler {
     }
   }
 
-  #disconnected(reason: string, wasSubscribed: boolean): void {
+  #disconnected(...[reason, wasSubscribed, rejection]: Parameters<SchedulerClientOptions["onDisconnected"]>): void {
     // The master closes the stream of a framework that ended: nothing broke.
     if (this.#isTearingDown) return this.stop();
-    run(() => this.#options.onDisconnected?.(reason, wasSubscribed));
+    run(() => this.#options.onDisconnected?.(reason, wasSubscribed, rejection));
   }
 
   #subscribed(event: scheduler.Event_Subscribed): void {

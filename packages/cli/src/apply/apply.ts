@@ -1,6 +1,7 @@
+import type { ApplyResult, DeploymentResult, Job } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
-import { lockedText } from "../cluster/change-request.ts";
+import { lockedText } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
 import { canForecast, forecastOf } from "../plan/forecast.ts";
 import { planReport } from "../plan/plan-report.ts";
@@ -20,7 +21,7 @@ interface Started {
   readonly deploymentId: string | undefined;
 }
 
-type Accepted = { readonly deploymentId: string } | { readonly deploymentIds: readonly (string | null)[] } | SavedJob;
+type Accepted = DeploymentResult | ApplyResult | Job;
 
 /**
  * Prints what the definitions change, sends them to Marathon, and waits until their apps run. If one definition is invalid, none is sent.
@@ -44,7 +45,7 @@ export async function apply(files: readonly string[], options: WaitOptions & Add
         definition,
         parts.map((part, i) => ({ definition: part, deploymentId: ids[i] ?? undefined })),
       );
-    else await print(`${savedText(response as SavedJob)}\n`);
+    else await print(`${savedText(response as Job)}\n`);
   }
   const missing: string[] = [];
   for (const [request, parts] of started) {
@@ -74,14 +75,8 @@ async function follow(
   return missing;
 }
 
-/** A job is saved at once: nothing of it runs until it is due. */
-interface SavedJob {
-  readonly id: string;
-  readonly schedules: readonly { readonly nextRunAt?: string }[];
-  readonly dependencies?: readonly { readonly id: string }[];
-}
-
-function savedText({ id, schedules, dependencies = [] }: SavedJob): string {
+/** A job is saved immediately, without a deployment. */
+function savedText({ id, schedules, dependencies = [] }: Job): string {
   const [next] = schedules
     .flatMap(({ nextRunAt }) => (nextRunAt === undefined ? [] : [Date.parse(nextRunAt)]))
     .toSorted((a, b) => a - b);

@@ -1,4 +1,4 @@
-import { known } from "../cluster/request.ts";
+import { marathonAt, optional } from "../cluster/request.ts";
 import type { Definition } from "./read-definitions.ts";
 
 /** What is read of a job's definition. */
@@ -48,7 +48,7 @@ export async function jobProblems(definitions: readonly Definition[], marathon: 
   for (const { file, job } of defined) {
     const needed = new Set(dependenciesOf(job));
     for (const id of needed) {
-      if (!jobs.has(id)) jobs.set(id, await known<Job>(`${marathon}/v1/jobs/${encodeURIComponent(id)}`, "--marathon"));
+      if (!jobs.has(id)) jobs.set(id, await optional(marathonAt(marathon).jobs.get(id)));
       for (const next of dependenciesOf(jobs.get(id) ?? {})) needed.add(next);
     }
     for (const id of dependenciesOf(job))

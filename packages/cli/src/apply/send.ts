@@ -1,4 +1,4 @@
-import { askToChange } from "../cluster/change-request.ts";
+import { change, marathonAt } from "../cluster/request.ts";
 import type { Definition } from "./read-definitions.ts";
 import { writeErr } from "../terminal/print.ts";
 
@@ -10,21 +10,16 @@ interface Sending {
   readonly isPlanned?: boolean;
 }
 
-/** Sends a definition to where it belongs. @returns the answer's JSON. @throws CommandError with what Marathon says against it */
-export async function send({ file, text: json, route }: Definition, marathon: string, how: Sending): Promise<unknown> {
-  const url = new URL(`${marathon}${route?.path ?? "/v2/apps"}`);
-  if (how.force) url.searchParams.set("force", "true");
-  if (how.dryRun) url.searchParams.set("dryRun", "true");
-  const { text, headers } = await askToChange(url, { json, method: route && (route.method ?? "PUT"), about: file });
-  if (!how.isPlanned) tellWarnings(file, headers["warning"]);
-  const answer = JSON.parse(text) as object;
-  // Of a pod the answer is its definition.
-  const deploymentId = headers["marathon-deployment-id"];
-  return deploymentId === undefined ? answer : { ...answer, deploymentId };
-}
-
-/** Fields that nobody knows, for example. */
-function tellWarnings(file: string, header: unknown): void {
-  for (const [, warning] of String(header ?? "").matchAll(/299 - "((?:[^"\\]|\\.)*)"/g))
-    writeErr(`${file}: ${warning?.replace(/\\(.)/g, "$1")}\n`);
+/** Sends a definition to its route. @returns the body of the response @throws CommandError if Marathon rejects the definition */
+export async function send({ file, text, route }: Definition, marathon: string, how: Sending): Promise<unknown> {
+  const options = { body: text, force: how.force, query: { dryRun: how.dryRun } };
+  const request = marathonAt(marathon).write<object>(
+    route ? (route.method ?? "PUT") : "POST",
+    route?.path ?? "/v2/apps",
+    options,
+  );
+  const { body, deploymentId, warnings } = await change(file, request);
+  if (!how.isPlanned) for (const warning of warnings) writeErr(`${file}: ${warning}\n`);
+  // For a pod, the body is its definition, and only a header has the deployment.
+  return deploymentId === undefined ? body : { ...body, deploymentId };
 }

@@ -1,36 +1,19 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type * as api from "@mesolite/api";
 import { spanText } from "@mesolite/base";
-import { ask, known } from "../cluster/request.ts";
+import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import type { AppExplanation } from "../explain/explanation.ts";
 import { CommandError } from "../report.ts";
 import type { Route } from "./route-of.ts";
-import { affectedBy, type Deployment, listDeployments, unfinishedIn } from "./deployments.ts";
+import { affectedBy, listDeployments, unfinishedIn } from "./deployments.ts";
 
-interface App {
-  readonly id: string;
-  readonly instances: number;
-  /** Then `instances` is how many agents match, and some of them may have no room. */
-  readonly onEveryAgent?: boolean;
+/** What apps and pods have in common here. With `onEveryAgent`, `instances` counts the matching agents, including full ones. */
+interface App extends Pick<api.App, "id" | "instances" | "onEveryAgent"> {
   readonly isPod?: true;
-  readonly version?: string;
-  readonly tasks: readonly {
-    readonly version?: string;
-    readonly state: string;
-    readonly host: string;
-    readonly ports?: readonly number[];
-  }[];
-}
-
-interface Pod {
-  readonly id: string;
-  readonly spec: { readonly scaling: { readonly instances: number } };
-  readonly instances: readonly {
-    readonly status: string;
-    readonly agentHostname?: string;
-    readonly containers: readonly { readonly endpoints: readonly { readonly allocatedHostPort?: number }[] }[];
-  }[];
+  readonly version?: string | undefined;
+  readonly tasks?: readonly Pick<api.Task, "version" | "state" | "host" | "ports">[] | undefined;
 }
 
 const pollMs = 500;
@@ -74,9 +57,10 @@ export async function waitForApps(
     if (isLate) throw new CommandError(lateText(own, limitMs));
     await sleep(pollMs);
   }
-  const found = await known<{ readonly apps: readonly App[] }>(`${marathon}/v2/apps?embed=apps.tasks`, "--marathon");
-  const pods = await known<readonly Pod[]>(`${marathon}/v2/pods/::status`, "--marathon");
-  const apps = [...(found?.apps ?? []), ...(pods ?? []).map(asApp)].filter(({ id }) => isOurs(id));
+  const client = marathonAt(marathon);
+  const found = await optional(client.apps.list({ embed: ["apps.tasks"] }));
+  const pods = await optional(client.pods.statuses());
+  const apps = [...(found ?? []), ...(pods ?? []).map(asApp)].filter(({ id }) => isOurs(id));
   const failed: string[] = [];
   for (const app of apps) {
     await print(`${placesOf(app)}\n`);
@@ -92,15 +76,15 @@ export async function waitForApps(
 async function outdatedText(marathon: string, app: App): Promise<string | undefined> {
   // Scaling also changes the version, so only Marathon can tell whether an older one has another definition.
   if (!app.isPod && runningOf(app).every(({ version }) => version === app.version)) return undefined;
-  const explained = await ask<Partial<AppExplanation>>(`${marathon}/v2/apps${app.id}/explain`, "--marathon");
-  return explained.kind === "found" ? explained.answer.causes?.find(({ kind }) => kind === "outdated")?.text : undefined;
+  const explanation = await bestEffort(marathonAt(marathon).apps.explain(app.id) as Promise<object> as Promise<AppExplanation>);
+  return explanation?.causes?.find(({ kind }) => kind === "outdated")?.text;
 }
 
-function isManuallyPaused({ isPaused, promotesItself }: Deployment): boolean {
+function isManuallyPaused({ isPaused, promotesItself }: api.Deployment): boolean {
   return isPaused === true && !promotesItself;
 }
 
-function lateText(deployment: Deployment, limitMs: number): string {
+function lateText(deployment: api.Deployment, limitMs: number): string {
   const [app = ""] = [
     ...unfinishedIn(deployment).filter((id) => !deployment.pausedApps?.includes(id)),
     ...affectedBy(deployment),
@@ -118,7 +102,7 @@ function canariesRun(app: string): string {
 
 /** Why an app is not as it is wanted, in the words of `explain`; `about` stays the same while they only count seconds. */
 async function reasonOf(marathon: string, app: string): Promise<{ readonly about: string; readonly text: string }> {
-  const explained = await known<AppExplanation>(`${marathon}/v2/apps${app}/explain`, "--marathon");
+  const explained = await optional(marathonAt(marathon).apps.explain(app) as Promise<object> as Promise<AppExplanation>);
   const cause = explained?.causes.find(({ kind }) => kind !== "nothingToLaunch");
   if (!explained || !cause) return { about: "", text: `${app} is being ${explained ? "changed" : "removed"}` };
   const { running, wanted } = explained;
@@ -130,16 +114,16 @@ async function reasonOf(marathon: string, app: string): Promise<{ readonly about
 }
 
 /** An instance of a pod is where one task of an app would be, with the ports of all its containers. */
-function asApp({ id, spec, instances }: Pod): App {
+function asApp({ id, spec, instances }: api.PodStatus): App {
   const tasks = instances.map(({ status, agentHostname = "", containers }) => ({
     state: status === "STABLE" ? "TASK_RUNNING" : status,
     host: agentHostname,
     ports: containers.flatMap(({ endpoints }) => endpoints.flatMap(({ allocatedHostPort }) => allocatedHostPort ?? [])),
   }));
-  return { id, isPod: true, instances: spec.scaling.instances, tasks };
+  return { id, isPod: true, instances: spec.scaling?.instances ?? 1, tasks };
 }
 
-function runningOf({ tasks }: App): App["tasks"] {
+function runningOf({ tasks = [] }: App): NonNullable<App["tasks"]> {
   return tasks.filter(({ state }) => state === "TASK_RUNNING");
 }
 

@@ -1,11 +1,11 @@
 /** Changes for which nobody wants to write a file. */
-import { known } from "../cluster/request.ts";
+import type { Group } from "@mesolite/api";
+import { change, marathonAt, optional } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
-import { removeJob } from "../job/jobs-api.ts";
+import { jobRequest } from "../job/jobs-api.ts";
 import { CommandError } from "../report.ts";
-import { carryOut, type Options } from "./deploy-change.ts";
-import { find, findApp, type Definition, type Found } from "./find-app.ts";
-import { askToChange } from "../cluster/change-request.ts";
+import { deployChange, type Options } from "./deploy-change.ts";
+import { find, findApp, type Found } from "./find-app.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
 import type { Forecast } from "../plan/plan-report.ts";
 import { volumeText } from "../volumes/volume.ts";
@@ -13,22 +13,28 @@ import { findVolumes } from "../volumes/volumes.ts";
 
 export async function scale(name: string, instances: number, options: Options): Promise<void> {
   const { kind, id, definition } = await findApp(name, options.marathon);
-  const change = kind === "pods" ? { ...definition, scaling: { kind: "fixed", instances } } : { instances };
-  await carryOut({ method: "PUT", path: `${kind}${id}`, json: JSON.stringify(change), id }, options);
+  const { apps, pods } = marathonAt(options.marathon);
+  const { force } = options;
+  const request =
+    kind === "pods"
+      ? pods.put(id, { ...definition, scaling: { kind: "fixed", instances } }, { force })
+      : apps.update(id, { instances }, { force });
+  await deployChange({ id }, request, options);
 }
 
 export async function restart(name: string, options: Options): Promise<void> {
   const { kind, id } = await findApp(name, options.marathon);
-  await carryOut({ method: "POST", path: `${kind}${id}/restart`, json: "{}", id }, options);
+  await deployChange({ id }, marathonAt(options.marathon)[kind].restart(id, { force: options.force }), options);
 }
 
 /** An app, a pod, a job, or with `recursive` a group with all that is in it. */
 export async function remove(name: string, options: Options & ConfirmOptions & { readonly recursive?: true }): Promise<void> {
+  const client = marathonAt(options.marathon);
   const found = await find(name, options.marathon);
   if (!found) {
-    const job = name.includes("/") ? undefined : await known(`${options.marathon}/v1/jobs/${name}`, "--marathon");
+    const job = name.includes("/") ? undefined : await optional(client.jobs.get(name));
     if (!job) throw new CommandError(`App${name.includes("/") ? "" : " or job"} ${name} not found`);
-    await removeJob(options, name);
+    await jobRequest(client.jobs.remove(name, { stopRuns: true }));
     return print(`Removed job ${name} with its schedules and history\n`);
   }
   const { kind, id } = found;
@@ -38,9 +44,9 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
       `${id} is a group that contains ${count} ${count === 1 ? "app" : "apps"}. Use --recursive to remove the group and its apps`,
     );
   await confirmDataLoss(found, options);
-  await carryOut({ method: "DELETE", path: `${kind}${id}`, id, isGroup: kind === "groups" }, options);
+  await deployChange({ id, isGroup: kind === "groups" }, client[kind].remove(id, { force: options.force }), options);
   if (!options.wait) return;
-  if (await known(`${options.marathon}/v2/${kind}${id}`, "--marathon"))
+  if (await optional<object>(client[kind].get(id)))
     throw new CommandError(`${id} still exists: another client rolled back its removal`);
   await print(`Removed ${id}\n`);
 }
@@ -49,12 +55,12 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
 async function confirmDataLoss({ kind, id }: Found, options: Options & ConfirmOptions): Promise<void> {
   // Only a Marathon that lists volumes gets the dry run: Apache Marathon would ignore `dryRun` and delete.
   if (!(await findVolumes(options.marathon, id))?.length) return;
-  const { text } = await askToChange(`${options.marathon}/v2/${kind}${id}?dryRun=true`, { method: "DELETE", about: id });
-  const volumes = (JSON.parse(text) as Forecast).apps.flatMap((app) => app.volumes ?? []);
+  const dryRun = marathonAt(options.marathon).write<Forecast>("DELETE", `/v2/${kind}${id}`, { query: { dryRun: true } });
+  const volumes = (await change(id, dryRun)).body.apps.flatMap((app) => app.volumes ?? []);
   for (const volume of volumes) await print(`${volume.appId}: deleting ${volumeText(volume)}\n`, process.stderr);
   if (volumes.length > 0) await confirmDeletion(options);
 }
 
-function sizeOf({ apps = [], pods = [], groups = [] }: Definition): number {
+function sizeOf({ apps = [], pods = [], groups = [] }: Group): number {
   return groups.reduce((sum, group) => sum + sizeOf(group), apps.length + pods.length);
 }

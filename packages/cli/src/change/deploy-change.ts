@@ -1,8 +1,9 @@
+import type { WriteResult } from "@mesolite/client";
 import { routeOf } from "../apply/route-of.ts";
 import { waitForApps } from "../apply/wait-for-apps.ts";
 import type { WaitOptions } from "../apply/wait-options.ts";
 import type { Addresses } from "../cluster/addresses.ts";
-import { askToChange } from "../cluster/change-request.ts";
+import { change } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { failureOf } from "../apply/deployments.ts";
@@ -15,25 +16,14 @@ interface Subject {
   readonly isGroup?: boolean;
 }
 
-interface Change extends Subject {
-  readonly method: "PUT" | "POST" | "DELETE";
-  /** Below /v2. */
-  readonly path: string;
-  readonly json?: string;
+/** Waits for Marathon to accept a change, and then for its deployment, unless --no-wait is set. */
+export async function deployChange(subject: Subject, request: Promise<WriteResult>, options: Options): Promise<void> {
+  await follow(await startDeployment(subject.id, request), subject, options);
 }
 
-/** Asks Marathon for a change, and waits until it is made, as its options say. */
-export async function carryOut(change: Change, options: Options): Promise<void> {
-  await follow(await begin(change, options), change, options);
-}
-
-/** @returns the deployment's id */
-export async function begin({ path, id, method, json }: Change, options: Options): Promise<string> {
-  const url = new URL(`${options.marathon}/v2/${path}`);
-  if (options.force) url.searchParams.set("force", "true");
-  const { text, headers } = await askToChange(url, { method, about: id, ...(json !== undefined && { json }) });
-  const answer = (text === "" ? {} : JSON.parse(text)) as { readonly deploymentId?: string };
-  return String(headers["marathon-deployment-id"] ?? answer.deploymentId);
+/** Waits for Marathon to accept a change. @returns the ID of its deployment */
+export async function startDeployment(id: string, request: Promise<WriteResult>): Promise<string> {
+  return String((await change(id, request)).deploymentId);
 }
 
 /** Waits until a deployment is done, as the options say. */

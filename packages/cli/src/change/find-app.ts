@@ -1,23 +1,12 @@
-import { known } from "../cluster/request.ts";
+import type { App, Group, PodDefinition } from "@mesolite/api";
+import { marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 
-/** The parts of a group, app or pod that are read. */
-export interface Definition {
-  readonly version?: string;
-  readonly upgradeStrategy?: { readonly canary?: unknown };
-  readonly apps?: readonly unknown[];
-  readonly pods?: readonly unknown[];
-  readonly groups?: readonly Definition[];
-}
+export type FoundApp =
+  | { readonly kind: "apps"; readonly id: string; readonly definition: App }
+  | { readonly kind: "pods"; readonly id: string; readonly definition: PodDefinition };
 
-const kinds = ["apps", "pods", "groups"] as const;
-
-export interface Found {
-  readonly kind: (typeof kinds)[number];
-  readonly id: string;
-  /** As Marathon shows it. */
-  readonly definition: Definition;
-}
+export type Found = FoundApp | { readonly kind: "groups"; readonly id: string; readonly definition: Group };
 
 /** The id of what somebody names with or without the slash before it. */
 export function idOf(name: string): string {
@@ -29,15 +18,17 @@ export function idOf(name: string): string {
 /** An app, a pod or a group. */
 export async function find(name: string, marathon: string): Promise<Found | undefined> {
   const id = idOf(name);
-  for (const kind of kinds) {
-    const found = await known<Definition & { readonly app?: Definition }>(`${marathon}/v2/${kind}${id}`, "--marathon");
-    if (found) return { kind, id, definition: found.app ?? found };
-  }
-  return undefined;
+  const client = marathonAt(marathon);
+  const app = await optional(client.apps.get(id));
+  if (app) return { kind: "apps", id, definition: app };
+  const pod = await optional(client.pods.get(id));
+  if (pod) return { kind: "pods", id, definition: pod };
+  const group = await optional(client.groups.get(id));
+  return group && { kind: "groups", id, definition: group };
 }
 
 /** @throws CommandError for what is no app or pod */
-export async function findApp(name: string, marathon: string): Promise<Found> {
+export async function findApp(name: string, marathon: string): Promise<FoundApp> {
   const found = await find(name, marathon);
   if (!found) throw new CommandError(`App ${name} not found. Run "mesolite ps" to list running apps`);
   if (found.kind === "groups") throw new CommandError(`${found.id} is a group. Specify one of its apps`);

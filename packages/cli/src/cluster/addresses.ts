@@ -1,7 +1,7 @@
 import { clusterUrl } from "@mesolite/net";
 import { type Command, Option } from "commander";
 import { CommandError, report } from "../report.ts";
-import { known } from "./request.ts";
+import { marathonAt, optional } from "./request.ts";
 import { type Login, loginByToken, withLogin } from "./credentials.ts";
 
 /** Where to ask: URLs; a name and password before the host are sent as HTTP's basic authentication. */
@@ -79,8 +79,8 @@ async function findMaster(command: Command): Promise<void> {
 
 /** @returns empty: it has none. @throws CommandError when it does not answer */
 export async function masterOf(marathon: string): Promise<string> {
-  const info = await known<{ marathon_config?: { mesos_leader_ui_url?: unknown } } | null>(`${marathon}/v2/info`, "--marathon");
-  const url = info?.marathon_config?.mesos_leader_ui_url;
+  const info = await optional(marathonAt(marathon).info());
+  const url = info?.marathon_config?.["mesos_leader_ui_url"];
   return typeof url === "string" && /^https?:\/\/./.test(url) ? plain(url) : "";
 }
 

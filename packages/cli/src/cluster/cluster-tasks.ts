@@ -2,9 +2,9 @@ import { oneLine } from "@mesolite/base";
 import { shownUrl } from "@mesolite/net";
 import { CommandError } from "../report.ts";
 import type { Addresses } from "./addresses.ts";
-import { ask } from "./request.ts";
+import { attempt, masterAt } from "./request.ts";
 import { marathonTasks } from "./marathon-tasks.ts";
-import { type ClusterState, tasksOf } from "./master-tasks.ts";
+import { tasksOf } from "./master-tasks.ts";
 import type { Task } from "./task.ts";
 
 export interface ClusterTasks {
@@ -17,21 +17,21 @@ export interface ClusterTasks {
 
 /** All tasks that the master knows, also ended ones; without a master those that Marathon knows. @throws CommandError */
 export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> {
-  const asked = await ask<ClusterState>(`${addresses.master}/api/v1`, "--master", { type: "GET_STATE" });
-  if (asked.kind === "found") {
-    const { answer, lacked } = asked;
-    return { tasks: tasksOf(answer), ...(lacked !== undefined && { hidden: hiddenText(lacked, addresses.master) }) };
+  const outcome = await attempt(masterAt(addresses.master).call({ type: "GET_STATE" }));
+  if (outcome.kind === "found") {
+    const { response, lackedPermissions: lacked } = outcome.value;
+    return { tasks: tasksOf(response), ...(lacked.length > 0 && { hidden: hiddenText(lacked, addresses.master) }) };
   }
   const problem =
-    asked.kind === "failed"
-      ? asked.message
+    outcome.kind === "failed"
+      ? outcome.message
       : `${shownUrl(addresses.master)} is not a Mesos master. Set the address with --master http://HOST:PORT`;
   const marathon = await marathonTasks(addresses);
   if (marathon === undefined) throw new CommandError(problem);
   return { tasks: marathon.tasks, problem };
 }
 
-function hiddenText(lacked: string, master: string): string {
-  const rights = oneLine(lacked, 100).replace(", ", " and ");
+function hiddenText(lacked: readonly string[], master: string): string {
+  const rights = oneLine(lacked.join(" and "), 100);
   return `Some tasks may be hidden: at ${shownUrl(master)} you are not authorized for ${rights} on all objects`;
 }

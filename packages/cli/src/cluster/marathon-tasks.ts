@@ -1,39 +1,8 @@
+import type { Task as WireTask, TaskFailure } from "@mesolite/api";
 import type { Addresses } from "./addresses.ts";
-import { ask } from "./request.ts";
+import { bestEffort, marathonAt } from "./request.ts";
 import { hasEnded, plainState } from "./master-tasks.ts";
 import type { Task } from "./task.ts";
-
-interface WireTask {
-  readonly id: string;
-  readonly slaveId?: string;
-  readonly host?: string;
-  readonly ports?: readonly number[];
-  readonly state: string;
-  readonly stagedAt?: string;
-  readonly startedAt?: string;
-  readonly heldBack?: string;
-  readonly healthCheckResults?: readonly { readonly alive: boolean }[];
-  readonly localVolumes?: readonly unknown[];
-}
-
-interface WireFailure {
-  readonly taskId: string;
-  readonly slaveId?: string;
-  readonly host: string;
-  readonly state: string;
-  readonly message: string;
-  readonly timestamp: string;
-}
-
-interface WireApps {
-  readonly apps: readonly {
-    readonly id: string;
-    readonly instances?: number;
-    readonly healthChecks?: readonly unknown[];
-    readonly tasks?: readonly WireTask[];
-    readonly lastTaskFailure?: WireFailure | null;
-  }[];
-}
 
 export interface MarathonTasks {
   readonly frameworkId: string;
@@ -48,22 +17,19 @@ export async function marathonTasks(
   { marathon }: Pick<Addresses, "marathon">,
   silenceMs?: number,
 ): Promise<MarathonTasks | undefined> {
-  const get = async <T>(path: string): Promise<T | undefined> => {
-    const asked = await ask<T>(`${marathon}${path}`, "--marathon", undefined, silenceMs);
-    return asked.kind === "found" ? asked.answer : undefined;
-  };
-  const info = await get<{ readonly frameworkId?: string; readonly name?: string }>("/v2/info");
-  const found = info && (await get<WireApps>("/v2/apps?embed=apps.tasks&embed=apps.lastTaskFailure"));
-  if (found?.apps === undefined) return undefined;
+  const client = marathonAt(marathon, silenceMs);
+  const info = await bestEffort(client.info());
+  const apps = info && (await bestEffort(client.apps.list({ embed: ["apps.tasks", "apps.lastTaskFailure"] })));
+  if (apps === undefined) return undefined;
   const of = { framework: info?.name ?? "marathon", frameworkId: info?.frameworkId ?? "" };
-  const tasks = found.apps.flatMap(({ id: app, instances = 0, healthChecks = [], tasks = [], lastTaskFailure }) => {
+  const tasks = apps.flatMap(({ id: app, instances = 0, healthChecks = [], tasks = [], lastTaskFailure }) => {
     const idle = idleTasks(tasks, instances);
     const failed = lastTaskFailure ? [{ ...failedTask(lastTaskFailure), idle: idle.get(lastTaskFailure.taskId) }] : [];
     const others = tasks.filter(({ id }) => id !== lastTaskFailure?.taskId);
     const present = others.map((task) => ({ ...presentTask(task, healthChecks.length > 0), idle: idle.get(task.id) }));
     return [...present, ...failed].map((task) => ({ ...of, app, ...task }));
   });
-  return { frameworkId: of.frameworkId, apps: new Set(found.apps.map(({ id }) => id)), tasks };
+  return { frameworkId: of.frameworkId, apps: new Set(apps.map(({ id }) => id)), tasks };
 }
 
 /** Instances with data whose task has ended: as many as the app lacks wait, the others are suspended. */
@@ -116,7 +82,7 @@ function presentTask({ id, slaveId = "", host = "", ports = [], ...task }: WireT
   return { ...common, sinceMs, health: results.every(({ alive }) => alive) ? "healthy" : "unhealthy" };
 }
 
-function failedTask({ taskId: id, slaveId = "", host, message, timestamp, ...failure }: WireFailure): OfTask {
+function failedTask({ taskId: id, slaveId = "", host, message, timestamp, ...failure }: TaskFailure): OfTask {
   const state = plainState(failure.state);
   return {
     id,

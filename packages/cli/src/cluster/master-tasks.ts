@@ -1,62 +1,20 @@
-import { type ContainerId, marathonId, type Task } from "./task.ts";
+import type { Json } from "@mesolite/client";
+import type { master, Task as MesosTask } from "@mesolite/wire";
+import { marathonId, type Task } from "./task.ts";
 
-interface Id {
-  readonly value: string;
-}
-
-interface WireStatus {
-  readonly state: string;
-  /** Seconds since the epoch. */
-  readonly timestamp?: number;
-  readonly message?: string;
-  readonly reason?: string;
-  readonly healthy?: boolean;
-  readonly container_status?: { readonly container_id?: ContainerId };
-}
-
-interface WireTask {
-  readonly name: string;
-  readonly task_id: Id;
-  readonly framework_id: Id;
-  readonly executor_id?: Id;
-  readonly agent_id: Id;
-  readonly state: string;
-  readonly statuses?: readonly WireStatus[];
-  readonly health_check?: unknown;
-  readonly resources?: readonly {
-    readonly name: string;
-    readonly ranges?: { readonly range?: readonly { readonly begin: number; readonly end: number }[] };
-  }[];
-}
-
-interface WireFramework {
-  readonly framework_info: { readonly id?: Id; readonly name: string };
-}
-
-interface WireAgent {
-  readonly agent_info: { readonly id?: Id; readonly hostname: string };
-  readonly pid?: string;
-}
-
-/** The parts of the operator API's answer to GET_STATE that are read: only there statuses have their messages. */
-export interface ClusterState {
-  readonly get_state: {
-    readonly get_tasks?: Partial<Record<TaskList, readonly WireTask[]>>;
-    readonly get_frameworks?: Partial<Record<"frameworks" | "completed_frameworks", readonly WireFramework[]>>;
-    readonly get_agents?: { readonly agents?: readonly WireAgent[] };
-  };
-}
+type WireTask = Json<MesosTask>;
+type WireAgent = Json<master.Response_GetAgents_Agent>;
 
 const taskLists = ["tasks", "unreachable_tasks", "orphan_tasks", "completed_tasks"] as const;
-type TaskList = (typeof taskLists)[number];
 
 /** More ports of one task do not help a reader, and a range may have thousands. */
 const maxPorts = 20;
 
 const ended = new Set(["finished", "failed", "killed", "error", "lost", "dropped", "gone", "gone_by_operator"]);
 
-/** All tasks that a master knows, also ended ones. */
-export function tasksOf({ get_state: { get_tasks = {}, get_frameworks = {}, get_agents = {} } }: ClusterState): Task[] {
+/** All tasks in a response to GET_STATE, including terminated ones. Only the operator API has the messages of statuses. */
+export function tasksOf({ get_state = {} }: Json<master.Response>): Task[] {
+  const { get_tasks = {}, get_frameworks = {}, get_agents = {} } = get_state;
   const frameworks = [...(get_frameworks.frameworks ?? []), ...(get_frameworks.completed_frameworks ?? [])];
   const names = new Map(frameworks.map(({ framework_info: { id, name } }) => [id?.value, name]));
   const agents = new Map((get_agents.agents ?? []).map((agent) => [agent.agent_info.id?.value, agent]));

@@ -1,69 +1,105 @@
-import type { IncomingHttpHeaders } from "node:http";
+/** Creates the clients that commands use, and turns their errors into messages that name the option to correct. */
 import { oneLine } from "@mesolite/base";
-import { lackedRightsHeader } from "@mesolite/http-api";
-import { askUrl, isTlsProblem, shownUrl } from "@mesolite/net";
+import { AgentClient, ClientError, codeOfResponse, MarathonClient, MasterClient } from "@mesolite/client";
+import { nodeTransport } from "@mesolite/client/node";
 import { CommandError } from "../report.ts";
 import { problemText } from "./error-text.ts";
 
-export type Answer<T> =
-  /** `lacked`: rights without which something may be left out of it. */
-  | { readonly kind: "found"; readonly answer: T; readonly lacked?: string }
-  | { readonly kind: "unknown" } // 404.
-  /** `lacksRight`: 403, with the right that is missing. */
-  | { readonly kind: "failed"; readonly message: string; readonly lacksRight?: boolean };
+export function marathonAt(url: string, timeoutMs?: number): MarathonClient {
+  return new MarathonClient({ url, timeoutMs, transport: nodeTransport });
+}
+
+export function masterAt(url: string, timeoutMs?: number): MasterClient {
+  return new MasterClient({ url, timeoutMs, transport: nodeTransport });
+}
+
+export function agentAt(url: string, timeoutMs?: number): AgentClient {
+  return new AgentClient({ url, timeoutMs, transport: nodeTransport });
+}
+
+export type Outcome<T> =
+  | { readonly kind: "found"; readonly value: T }
+  | { readonly kind: "notFound" }
+  | { readonly kind: "failed"; readonly message: string; readonly isForbidden: boolean };
+
+/** Waits for a read that is allowed to fail. */
+export async function attempt<T>(request: Promise<T>): Promise<Outcome<T>> {
+  try {
+    return { kind: "found", value: await request };
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    if (error.status === 404) return { kind: "notFound" };
+    return { kind: "failed", message: readErrorText(error), isForbidden: error.code === "forbidden" };
+  }
+}
+
+/** Waits for a read. Returns undefined if the resource or its route does not exist. @throws CommandError for any other failure */
+export async function optional<T>(request: Promise<T>): Promise<T | undefined> {
+  const outcome = await attempt(request);
+  if (outcome.kind === "failed") throw new CommandError(outcome.message);
+  return outcome.kind === "found" ? outcome.value : undefined;
+}
+
+/** Waits for a read that only adds detail. Returns undefined if it fails for any reason. */
+export async function bestEffort<T>(request: Promise<T>): Promise<T | undefined> {
+  const outcome = await attempt(request);
+  return outcome.kind === "found" ? outcome.value : undefined;
+}
 
 /**
- * Asks a server for JSON: GET, or POST where there is something to send. What goes wrong is a sentence that names the option to correct.
- * @param option the option that the address came from
- * @param silenceMs how long nothing may come
+ * Waits for a request that must succeed.
+ * @param rejectionText the message for a rejection by the server, other than a 401
+ * @throws CommandError
  */
-export async function ask<T>(url: string, option: string, send?: unknown, silenceMs?: number): Promise<Answer<T>> {
-  const failed = (message: string): Answer<T> => ({ kind: "failed", message });
-  if (url.startsWith("/")) return failed(`The address of the server is unknown. Set it with ${option} http://HOST:PORT`);
-  const where = shownUrl(url);
-  let status: number;
-  let text: string;
-  let headers: IncomingHttpHeaders;
+export async function required<T>(request: Promise<T>, rejectionText: (error: ClientError) => string): Promise<T> {
   try {
-    ({ status, text, headers } = await askUrl(url, {
-      json: send === undefined ? undefined : JSON.stringify(send),
-      silenceMs,
-      trustsRedirects: true,
-    }));
+    return await request;
   } catch (error) {
-    return failed(noAnswer(error, where, option));
-  }
-  if (status === 404) return { kind: "unknown" };
-  if (status === 401) return failed(wantsLogin(where, option, text));
-  if (status === 403) return { kind: "failed", message: `${where}: ${problemText(text)}`, lacksRight: true };
-  if (status < 200 || status > 299) return failed(`${where} returned ${status}: ${text.slice(0, 300)}`);
-  try {
-    const lacked = headers[lackedRightsHeader.toLowerCase()];
-    return { kind: "found", answer: JSON.parse(text) as T, ...(typeof lacked === "string" && { lacked }) };
-  } catch {
-    return failed(
-      `${where} did not return JSON; another program may be listening there. Set the address with ${option} http://HOST:PORT`,
-    );
+    if (!(error instanceof ClientError)) throw error;
+    const message = accessErrorText(error, error.server) ?? rejectionText(error);
+    throw isMissingRoute(error) ? new MissingRouteError(message) : new CommandError(message);
   }
 }
 
-/** What helps where no answer came, whatever was asked there. @param url without a name and password */
-export function noAnswer(error: unknown, url: string, option: string): string {
-  const server = url.replace(/^(\w+:\/\/[^/]+).*/s, "$1");
-  if (isTlsProblem(error)) return `TLS connection to ${server} failed: ${error.message}`;
-  const isHere = /\/\/(127\.0\.0\.1|localhost)[:/]/.test(`${server}/`);
-  return `No response from ${server}. Set the address with ${option} http://HOST:PORT${isHere ? ', or start a local cluster with "mesolite up"' : ""}`;
+/** Waits for a change of apps. @param subject a file or an ID, which starts the error message @throws CommandError */
+export function change<T>(subject: string, request: Promise<T>): Promise<T> {
+  return required(request, ({ code, body }) =>
+    code === "lockedByDeployment" ? lockedText(subject) : `${subject}: ${problemText(body)}`,
+  );
 }
 
-/** What helps where a server answers 401. @param where without the name and password that it refused @param said by the server */
-export function wantsLogin(where: string, option: string, said: string): string {
-  if (said.startsWith("The token ")) return `${where} rejected the token: ${oneLine(said.trim(), 300)}`;
+/** This Marathon does not have the route: it is Apache Marathon, or an older release of Mesolite. */
+export class MissingRouteError extends CommandError {}
+
+function isMissingRoute({ code }: ClientError): boolean {
+  return code === "routeNotFound" || code === "methodNotAllowed";
+}
+
+export function lockedText(subject: string): string {
+  return `${subject}: another deployment is changing these apps. Use --force to replace it with this change; canaries that are not promoted stay paused`;
+}
+
+function readErrorText(error: ClientError): string {
+  const { code, url, status, body } = error;
+  const rejection = code === "forbidden" ? `${url}: ${problemText(body)}` : `${url} returned ${status}: ${body.slice(0, 300)}`;
+  return accessErrorText(error, url) ?? rejection;
+}
+
+/** The message for a wrong address or wrong credentials. Undefined for any other error. @param where names the server in a 401 */
+export function accessErrorText({ code, service, url, status, body, message }: ClientError, where: string): string | undefined {
+  const option = service === "marathon" ? "--marathon" : "--master";
+  const setAddress = `Set the address with ${option} http://HOST:PORT`;
+  if (url.startsWith("/")) return `The address of the server is unknown. Set it with ${option} http://HOST:PORT`;
+  if (status === 401) return unauthenticatedText(where, option, body);
+  if (code === "invalidResponse") return `${message}; another program may be listening there. ${setAddress}`;
+  if (code !== "unreachable" && code !== "timeout") return status === 0 ? message : undefined;
+  const origin = url.replace(/^(\w+:\/\/[^/]+).*/s, "$1");
+  const isLocal = /\/\/(127\.0\.0\.1|localhost)[:/]/.test(`${origin}/`);
+  return `No response from ${origin}. ${setAddress}${isLocal ? ', or start a local cluster with "mesolite up"' : ""}`;
+}
+
+/** The message for a 401 response. @param where must not contain credentials */
+export function unauthenticatedText(where: string, option: string, body: string): string {
+  if (codeOfResponse(401, body) === "invalidToken") return `${where} rejected the token: ${oneLine(body.trim(), 300)}`;
   return `${where} requires valid credentials. Set MESOLITE_PRINCIPAL and MESOLITE_SECRET, or MESOLITE_TOKEN, or use ${option} http://NAME:PASSWORD@HOST:PORT`;
-}
-
-/** The answer, or undefined for 404. @throws CommandError for anything else */
-export async function known<T>(url: string, option: string, send?: unknown): Promise<T | undefined> {
-  const asked = await ask<T>(url, option, send);
-  if (asked.kind === "failed") throw new CommandError(asked.message);
-  return asked.kind === "found" ? asked.answer : undefined;
 }

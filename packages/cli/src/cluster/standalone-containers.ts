@@ -1,24 +1,8 @@
 import type { Addresses } from "./addresses.ts";
 import { agentSilenceMs, askAgents } from "./query-agents.ts";
-import { ask, known } from "./request.ts";
+import { agentAt, bestEffort, masterAt, optional } from "./request.ts";
 import { agentUrl } from "./credentials.ts";
 import type { ContainerId, Task } from "./task.ts";
-
-interface AgentsAnswer {
-  readonly get_agents?: {
-    readonly agents?: readonly {
-      readonly active?: boolean;
-      readonly pid?: string;
-      readonly agent_info: { readonly id?: { readonly value: string }; readonly hostname: string };
-    }[];
-  };
-}
-
-interface ContainersAnswer {
-  readonly get_containers?: {
-    readonly containers?: readonly { readonly container_id: ContainerId; readonly framework_id?: object }[];
-  };
-}
 
 export interface AloneContainers {
   /** In the words of tasks: they have no framework, and their name is their id. */
@@ -29,14 +13,14 @@ export interface AloneContainers {
 
 /** What operators run beside all tasks. Only agents know it: each is asked. @throws CommandError when the master does not tell which there are */
 export async function aloneContainers({ master }: Pick<Addresses, "master">): Promise<AloneContainers> {
-  const answer = await known<AgentsAnswer>(`${master}/api/v1`, "--master", { type: "GET_AGENTS" });
-  const agents = (answer?.get_agents?.agents ?? []).filter(({ active }) => active !== false);
+  const registered = await optional(masterAt(master).call({ type: "GET_AGENTS" }));
+  const agents = (registered?.response.get_agents?.agents ?? []).filter(({ active }) => active !== false);
   const found = await askAgents(agents, async ({ agent_info: { id, hostname: host }, pid = "" }) => {
     const agentAddress = pid.replace(/^.*@/, "");
-    const call = { type: "GET_CONTAINERS", get_containers: { show_standalone: true } };
-    const asked = await ask<ContainersAnswer>(`${agentUrl(master, agentAddress)}/api/v1`, "--master", call, agentSilenceMs);
-    if (asked.kind !== "found") return undefined;
-    const containers = asked.answer.get_containers?.containers ?? [];
+    const agent = agentAt(agentUrl(master, agentAddress), agentSilenceMs);
+    const result = await bestEffort(agent.call({ type: "GET_CONTAINERS", get_containers: { show_standalone: true } }));
+    if (!result) return undefined;
+    const containers = result.response.get_containers?.containers ?? [];
     const alone = containers.filter(({ framework_id, container_id }) => !framework_id && !container_id.parent);
     return alone.map(({ container_id }) => taskOf(container_id, { host, agentAddress, agentId: id?.value ?? "" }));
   });

@@ -1,7 +1,7 @@
 /** Of a task of a group it lies in its group's. */
 export interface ContainerId {
   readonly value: string;
-  readonly parent?: ContainerId;
+  readonly parent?: ContainerId | undefined;
 }
 
 /** One task of a cluster, as `ps` and `logs` show it. Times in ms since the epoch. */

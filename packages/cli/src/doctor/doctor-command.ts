@@ -2,7 +2,7 @@ import { askUrl, shownUrl } from "@mesolite/net";
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { agentSilenceMs, askAgents } from "../cluster/query-agents.ts";
-import { ask, known } from "../cluster/request.ts";
+import { agentAt, attempt, bestEffort, marathonAt, masterAt, optional } from "../cluster/request.ts";
 import { agentUrl } from "../cluster/credentials.ts";
 import { print } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
@@ -11,15 +11,6 @@ import { missingAclsWarning } from "./missing-acls.ts";
 import { type Checked, diagnose, type Findings } from "./unauthenticated-access.ts";
 import { checkDowngrade, checkHttpPort } from "./plain-text.ts";
 import { checkZooKeeper } from "./zookeeper-access.ts";
-
-interface FlagsAnswer {
-  readonly flags?: Readonly<Record<string, string>>;
-}
-
-interface MarathonInfo {
-  readonly zookeeper_config?: { readonly zk?: unknown };
-  readonly http_config?: { readonly http_port?: unknown };
-}
 
 /** Adds `doctor`. */
 export function addDoctorCommand(program: Command): void {
@@ -43,16 +34,16 @@ export function addDoctorCommand(program: Command): void {
 }
 
 async function examine({ master, marathon }: Addresses): Promise<readonly Checked[]> {
-  const response = await ask<FlagsAnswer>(`${master}/flags`, "--master");
+  const response = await attempt(masterAt(master).flags());
   if (response.kind === "failed") {
-    const prefix = response.lacksRight ? "Authentication and ACLs were not checked: " : "";
+    const prefix = response.isForbidden ? "Authentication and ACLs were not checked: " : "";
     throw new CommandError(prefix + response.message);
   }
-  const found = response.kind === "found" ? response.answer : undefined;
-  const { risks = [], unchecked = [] } = await checkZooKeeper("master", found?.flags?.["zk"]);
+  const flags = response.kind === "found" ? response.value : undefined;
+  const { risks = [], unchecked = [] } = await checkZooKeeper("master", flags?.["zk"]);
   const findings = { risks: [...(await checkDowngrade(master)), ...risks], unchecked };
   return [
-    { kind: "master", name: `master ${shownUrl(master)}`, flags: found?.flags, isReadable: isReadable(master), ...findings },
+    { kind: "master", name: `master ${shownUrl(master)}`, flags, isReadable: isReadable(master), ...findings },
     ...(await marathonsOf(marathon)),
     ...(await agentsOf(master)),
   ];
@@ -71,14 +62,14 @@ async function marathonsOf(marathon: string): Promise<readonly Checked[]> {
 
 /** Checks the HTTP port and the ZooKeeper nodes that Marathon reports in its configuration. */
 async function checkMarathonConfig(marathon: string): Promise<Findings> {
-  const response = await ask<MarathonInfo | null>(`${marathon}/v2/info`, "--marathon", undefined, agentSilenceMs);
-  const info = response.kind === "found" ? response.answer : undefined;
-  const httpPort = info?.http_config?.http_port;
+  const response = await attempt(marathonAt(marathon, agentSilenceMs).info());
+  const info = response.kind === "found" ? response.value : undefined;
+  const httpPort = info?.http_config?.["http_port"];
   if (typeof httpPort !== "number") {
     const reason = response.kind === "failed" ? response.message : "/v2/info does not show the configuration to this user";
     return { unchecked: [`Marathon's HTTP port and ZooKeeper nodes were not checked: ${reason}`] };
   }
-  const { risks = [], unchecked = [] } = await checkZooKeeper("marathon", info?.zookeeper_config?.zk);
+  const { risks = [], unchecked = [] } = await checkZooKeeper("marathon", info?.zookeeper_config?.["zk"]);
   return { risks: [...(marathon.startsWith("https:") ? await checkHttpPort(marathon, httpPort) : []), ...risks], unchecked };
 }
 
@@ -89,12 +80,10 @@ function isReadable(url: string): boolean {
 }
 
 async function agentsOf(master: string): Promise<readonly Checked[]> {
-  const answer = await known<{ slaves?: readonly { hostname: string; pid: string }[] }>(`${master}/slaves`, "--master");
-  const agents = answer?.slaves ?? [];
-  const told = await askAgents(agents, async ({ pid }) => {
+  const agents = (await optional(masterAt(master).agents()))?.slaves ?? [];
+  const told = await askAgents(agents, async ({ pid = "" }) => {
     const url = agentUrl(master, pid.replace(/^.*@/, ""));
-    const found = await ask<FlagsAnswer>(`${url}/flags`, "--master", undefined, agentSilenceMs);
-    const flags = found.kind === "found" ? found.answer.flags : undefined;
+    const flags = await bestEffort(agentAt(url, agentSilenceMs).flags());
     return flags && { flags, isReadable: isReadable(url), risks: await checkDowngrade(url) };
   });
   return agents.map(({ hostname }, i) => ({ kind: "agent", name: `agent ${hostname}`, flags: undefined, ...told[i] }));

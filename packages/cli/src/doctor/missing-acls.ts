@@ -1,11 +1,6 @@
 import { agentSilenceMs } from "../cluster/query-agents.ts";
-import { ask } from "../cluster/request.ts";
+import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { type Checked, headOf } from "./unauthenticated-access.ts";
-
-interface MarathonInfo {
-  /** Empty for a caller that may not view the configuration. */
-  readonly marathon_config?: { readonly framework_name?: string; readonly acls_limit_groups?: boolean };
-}
 
 /** Warns if Marathon's ACLs limit principals to groups while the master or an agent has no ACLs. Returns an empty text otherwise. */
 export async function missingAclsWarning(marathon: string, daemons: readonly Checked[]): Promise<string> {
@@ -13,11 +8,11 @@ export async function missingAclsWarning(marathon: string, daemons: readonly Che
   const missing = mesos.filter(({ flags }) => flags && !flags["acls"]).map(({ name }) => name);
   const unknown = mesos.filter(({ flags }) => !flags).map(({ name }) => name);
   if (missing.length + unknown.length === 0 || !daemons.some(({ kind }) => kind === "marathon")) return "";
-  const info = await ask<MarathonInfo | null>(`${marathon}/v2/info`, "--marathon", undefined, agentSilenceMs);
-  const config = info.kind === "found" ? info.answer?.marathon_config : undefined;
+  // Empty for a caller that may not view the configuration.
+  const config = (await bestEffort(marathonAt(marathon, agentSilenceMs).info()))?.marathon_config;
   const unchecked = unknown.length > 0 ? `ACLs were not checked on ${headOf(unknown)}: /flags could not be read.\n` : "";
-  if (config?.acls_limit_groups) return unchecked + (missing.length > 0 ? warningText(missing) : "");
-  if (config?.framework_name !== undefined) return "";
+  if (config?.["acls_limit_groups"]) return unchecked + (missing.length > 0 ? warningText(missing) : "");
+  if (config?.["framework_name"] !== undefined) return "";
   return unchecked + (missing.length > 0 ? hiddenConfigText(missing) : "");
 }
 

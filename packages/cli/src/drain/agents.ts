@@ -1,24 +1,8 @@
-import { askUrl, shownUrl } from "@mesolite/net";
+import { type AgentSummary as Agent, ClientError, type Json } from "@mesolite/client";
+import { shownUrl } from "@mesolite/net";
 import type { master } from "@mesolite/wire";
-import { known, noAnswer, wantsLogin } from "../cluster/request.ts";
+import { accessErrorText, masterAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
-
-/** The parts of the master's GET /slaves that are read. */
-export interface Agent {
-  readonly id: string;
-  readonly hostname: string;
-  readonly port?: number;
-  /** Connected, and not deactivated. */
-  readonly active?: boolean;
-  readonly deactivated?: boolean;
-  readonly drain_info?: { readonly state: string };
-}
-
-interface Slaves {
-  readonly slaves: readonly Agent[];
-  /** Known to a new master from its registry, and not back yet. */
-  readonly recovered_slaves?: readonly Agent[];
-}
 
 /** More names than that help nobody. */
 const mostNamed = 10;
@@ -45,11 +29,11 @@ export async function findAgent(url: string, name: string): Promise<Agent> {
 
 /** An agent as it is now; undefined while it is out of reach, or gone. */
 export async function lookAt(url: string, id: string): Promise<Agent | undefined> {
-  return (await agentsOf(url, `?slave_id=${encodeURIComponent(id)}`)).find((agent) => agent.id === id);
+  return (await agentsOf(url, id)).find((agent) => agent.id === id);
 }
 
-async function agentsOf(url: string, query = ""): Promise<readonly Agent[]> {
-  const answer = await known<Slaves>(`${url}/slaves${query}`, "--master");
+async function agentsOf(url: string, id?: string): Promise<readonly Agent[]> {
+  const answer = await optional(masterAt(url).agents({ id }));
   if (answer === undefined)
     throw new CommandError(`${shownUrl(url)} is not a Mesos master. Set the address with --master http://HOST:PORT`);
   return [...answer.slaves, ...(answer.recovered_slaves ?? [])];
@@ -61,13 +45,15 @@ function isCalled({ id, hostname, port }: Agent, name: string): boolean {
   );
 }
 
-/** Has the master do something. @returns why it does not; undefined when it has */
-export async function operate(url: string, call: master.Call): Promise<string | undefined> {
+/** Sends an operator call. @returns why the master rejected it, or undefined @throws CommandError if the master does not respond */
+export async function operate(url: string, call: Json<master.Call>): Promise<string | undefined> {
   try {
-    const { status, text } = await askUrl(`${url}/api/v1`, { json: JSON.stringify(call), trustsRedirects: true });
-    if (status === 401) return wantsLogin(shownUrl(url), "--master", text);
-    return status >= 200 && status <= 299 ? undefined : text.trim() || `the master returned ${status}`;
+    await masterAt(url).call(call);
+    return undefined;
   } catch (error) {
-    throw new CommandError(noAnswer(error, shownUrl(url), "--master"));
+    if (!(error instanceof ClientError)) throw error;
+    const text = accessErrorText(error, error.server) ?? error.message;
+    if (error.status === 0) throw new CommandError(text);
+    return text;
   }
 }

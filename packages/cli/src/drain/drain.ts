@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { AgentSummary as Agent, Json } from "@mesolite/client";
 import type { master } from "@mesolite/wire";
 import type { Addresses } from "../cluster/addresses.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { print } from "../terminal/print.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { CommandError } from "../report.ts";
-import { type Agent, findAgent, lookAt, operate } from "./agents.ts";
+import { findAgent, lookAt, operate } from "./agents.ts";
 import { waitingText } from "./waiting-text.ts";
 
 export interface DrainOptions extends Addresses {
@@ -24,7 +25,7 @@ export async function drain(name: string, { grace, gone, ...addresses }: DrainOp
   const { master: url } = addresses;
   const max_grace_period = grace === undefined ? undefined : graceOf(grace);
   const agent = await findAgent(url, name);
-  const call: master.Call = {
+  const call: Json<master.Call> = {
     type: "DRAIN_AGENT",
     drain_agent: { agent_id: { value: agent.id }, max_grace_period, mark_gone: gone === true },
   };

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { openRemoteSession, type RemoteSession, type SessionProblem } from "@mesolite/net";
 import type { Addresses } from "../cluster/addresses.ts";
 import { aloneContainers } from "../cluster/standalone-containers.ts";
-import { wantsLogin } from "../cluster/request.ts";
+import { unauthenticatedText } from "../cluster/request.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { agentUrl } from "../cluster/credentials.ts";
 import { print } from "../terminal/print.ts";
@@ -92,7 +92,7 @@ function problemText(task: Task, agentAddress: string, problem: SessionProblem):
   if (problem.kind === "unreachable")
     return `${name} runs on ${task.host}, but the agent at ${agentAddress} is unreachable from this machine: ${problem.message}`;
   if (problem.status === 404) return `${name} has just terminated: its container no longer exists`;
-  if (problem.status === 401) return wantsLogin(`The agent at ${agentAddress}`, "--master", problem.message);
+  if (problem.status === 401) return unauthenticatedText(`The agent at ${agentAddress}`, "--master", problem.message);
   if (problem.status === 403) return `The agent at ${agentAddress} denied permission to run the command: ${problem.message}`;
   return `The agent at ${agentAddress} could not run the command in ${name}: ${problem.message}`;
 }

@@ -40,7 +40,7 @@ describe("refused in one sentence that names the flag", () => {
     [[...named, "--env=[1]"], /^--env: expected a JSON object/],
     [[...named, "--env={"], /^--env: expected a JSON object/],
     [[...named, `--env={"A": 1}`], /^--env: .*A is 1/],
-    [[...named, "--env=/none.json"], /^--env: can't read the file \/none\.json/],
+    [[...named, "--env=/none.json"], /^--env: cannot read the file \/none\.json/],
     [[...named, "--containerizer=rkt"], /^--containerizer: expected mesos or docker, got "rkt"/],
     [[...named, "--containerizer=docker"], /--docker_image/],
     [[...named, "--content_type=xml"], /^--content_type: expected protobuf or json/],
@@ -54,7 +54,7 @@ describe("refused in one sentence that names the flag", () => {
     [["--task={"], /^--task: expected a TaskInfo as JSON/],
     [["--task=[]"], /^--task: expected a TaskInfo as JSON.*got \[\]/],
     [[`--task={"name": "x"}`], /^--task: expected a TaskInfo as JSON.*task_id/],
-    [["--task=/none.json"], /^--task: can't read the file/],
+    [["--task=/none.json"], /^--task: cannot read the file/],
   ])("%j", (argv, message) => {
     expect(parse(argv)).toMatch(message);
   });

@@ -1,3 +1,4 @@
+import { codeOfResponse } from "@mesolite/client";
 import { type CallOutcome, isTerminal, placeTasks, Scheduler } from "@mesolite/sdk";
 import type { AgentID, Offer, TaskStatus } from "@mesolite/wire";
 import type { ExecuteOptions } from "./execute-options.ts";
@@ -79,7 +80,7 @@ class Execution {
       token: options.token,
       contentKind: options.contentKind,
       onSubscribed: ({ framework_id }) => this.#subscribed(framework_id.value),
-      onDisconnected: (reason, wasSubscribed) => this.#disconnected(reason, wasSubscribed),
+      onDisconnected: (reason, wasSubscribed, rejection) => this.#disconnected(reason, wasSubscribed, rejection),
       onOffers: (offers) => this.#offered(offers),
       onUpdate: (status) => this.#updated(status),
       onError: (message) => this.#fail(`The master terminated the framework: ${message}`),
@@ -119,18 +120,17 @@ class Execution {
     if (this.#isKillWanted) this.#kill();
   }
 
-  #disconnected(reason: string, wasSubscribed: boolean): void {
+  #disconnected(reason: string, wasSubscribed: boolean, rejection?: { readonly status: number; readonly message: string }): void {
     this.#lastReason = reason;
-    if (reason.includes(": 401 ")) return this.#fail(this.#refusal(reason));
+    if (rejection?.status === 401) return this.#fail(this.#unauthenticatedText(rejection.message));
     if (!wasSubscribed) return;
     this.#io.err(`Lost the connection to the master (${reason}); reconnecting`);
     this.#masterDeadline = this.#after(this.#times.lostMs, () => this.#masterMissing());
   }
 
-  #refusal(reason: string): string {
+  #unauthenticatedText(body: string): string {
     const where = `The master at --master=${this.#options.master}`;
-    const [, problem] = /: 401 (The token .*)/.exec(reason) ?? [];
-    if (problem !== undefined) return `${where} rejected the token: ${problem}`;
+    if (codeOfResponse(401, body) === "invalidToken") return `${where} rejected the token: ${body}`;
     return `${where} requires valid credentials. Use --principal and --secret, or set MESOLITE_PRINCIPAL and MESOLITE_SECRET`;
   }
 

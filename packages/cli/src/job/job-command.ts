@@ -3,7 +3,8 @@ import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { endWithReader, print, writeErr } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { jobReport, jobTable, scheduleText } from "./job-table.ts";
-import { type ActiveRun, askJobs, findJob, type Job, type Schedule } from "./jobs-api.ts";
+import { marathonAt } from "../cluster/request.ts";
+import { findJob, type Job, jobRequest, listJobs } from "./jobs-api.ts";
 import { runJob } from "./run-job.ts";
 
 interface ScheduleOptions {
@@ -50,8 +51,7 @@ function act(run: () => Promise<void>): Promise<void> {
 }
 
 async function show(id: string | undefined, { json, ...addresses }: Addresses & { readonly json?: true }): Promise<void> {
-  const found =
-    id === undefined ? await askJobs<readonly Job[]>(addresses, "?embed=activeRuns&embed=history") : await findJob(addresses, id);
+  const found = id === undefined ? await listJobs(addresses) : await findJob(addresses, id);
   if (json) return print(`${JSON.stringify(found, null, 2)}\n`);
   const width = process.stdout.isTTY ? process.stdout.columns : undefined;
   if (!Array.isArray(found)) return print(jobReport(found as Job, Date.now(), width));
@@ -60,10 +60,10 @@ async function show(id: string | undefined, { json, ...addresses }: Addresses & 
 }
 
 async function stop(id: string, run: string | undefined, addresses: Addresses): Promise<void> {
-  const path = `/${encodeURIComponent(id)}/runs`;
-  const runs = run === undefined ? (await askJobs<readonly ActiveRun[]>(addresses, path)).map((active) => active.id) : [run];
+  const { jobs } = marathonAt(addresses.marathon);
+  const runs = run === undefined ? (await jobRequest(jobs.runs(id))).map((active) => active.id) : [run];
   for (const runId of runs) {
-    await askJobs(addresses, `${path}/${encodeURIComponent(runId)}/actions/stop`, { method: "POST" });
+    await jobRequest(jobs.stopRun(id, runId));
     await print(`Stopping run ${runId} of ${id}\n`);
   }
   if (runs.length === 0) writeErr(`${id} has no active runs\n`);
@@ -90,10 +90,11 @@ async function schedule(id: string, cron: string | undefined, options: Addresses
     if (schedules.length === 0) writeErr(`${id} has no schedule. To add one, run: mesolite job schedule ${id} "30 2 * * *"\n`);
     return;
   }
-  if (!before && cron === undefined)
+  const expression = cron || before?.cron;
+  if (expression === undefined)
     throw new CommandError(`${id} has no schedule ${name}. To create it, add a cron expression such as "30 2 * * *"`);
-  const path = `/${encodeURIComponent(id)}/schedules`;
-  const body = { ...before, id: name, ...changes };
-  const saved = await askJobs<Schedule>(options, before ? `${path}/${name}` : path, { method: before ? "PUT" : "POST", body });
-  await print(`${scheduleText(saved, Date.now())}\n`);
+  const { jobs } = marathonAt(options.marathon);
+  const body = { ...before, id: name, cron: expression, ...changes };
+  const saved = await jobRequest(before ? jobs.updateSchedule(id, body) : jobs.addSchedule(id, body));
+  await print(`${scheduleText(saved.body, Date.now())}\n`);
 }

@@ -1,7 +1,8 @@
+import type { FinishedJobRun, JobRun, Schedule } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import { cleanText } from "../terminal/clean-text.ts";
 import { columns } from "../terminal/columns.ts";
-import type { ActiveRun, FinishedRun, Job, Schedule } from "./jobs-api.ts";
+import type { Job } from "./jobs-api.ts";
 
 /** All jobs, one a line. */
 export function jobTable(jobs: readonly Job[], nowMs: number, width?: number): string {
@@ -59,7 +60,7 @@ export function scheduleText({ id, cron, timezone, nextRunAt, enabled }: Schedul
   return `schedule ${id}: ${cleanText(cron)} in ${timezone}, ${enabled ? next : "disabled"}`;
 }
 
-function activeRow({ id, status, createdAt, tasks, isStopping }: ActiveRun, nowMs: number): string[] {
+function activeRow({ id, status, createdAt, tasks, isStopping }: JobRun, nowMs: number): string[] {
   const task = tasks.at(-1);
   const state = isStopping ? "stopping" : status === "STARTING" ? "waiting" : "running";
   const before = tasks.findLast(({ message }) => message !== undefined)?.message;
@@ -69,7 +70,7 @@ function activeRow({ id, status, createdAt, tasks, isStopping }: ActiveRun, nowM
 const reasons = { stopped: "stopped on request", startedTooLate: "not started before its deadline" } as const;
 
 function finishedRow(
-  { id, createdAt, finishedAt, taskCount, lastTask, reason }: FinishedRun,
+  { id, createdAt, finishedAt, taskCount, lastTask, reason }: FinishedJobRun,
   isSuccess: boolean,
   nowMs: number,
 ): string[] {

@@ -1,12 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { FinishedJobRun } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
-import { ask } from "../cluster/request.ts";
+import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import type { AppExplanation } from "../explain/explanation.ts";
 import { CommandError } from "../report.ts";
-import { type ActiveRun, askJobs, findJob, type FinishedRun } from "./jobs-api.ts";
+import { findJob, jobRequest } from "./jobs-api.ts";
 
 const pollMs = 500;
 /** Who has waited for so long wants to know what for. */
@@ -16,7 +17,7 @@ const laterMs = 10_000;
 
 /** Starts a run, and waits until it is over. @throws CommandError when it fails */
 export async function runJob(id: string, { wait, ...addresses }: Addresses & { readonly wait: boolean }): Promise<void> {
-  const run = await askJobs<ActiveRun>(addresses, `/${encodeURIComponent(id)}/runs`, { method: "POST" });
+  const { body: run } = await jobRequest(marathonAt(addresses.marathon).jobs.startRun(id));
   await print(`Started run ${run.id} of ${id}\n`);
   if (!wait) return;
   let told = "";
@@ -24,7 +25,7 @@ export async function runJob(id: string, { wait, ...addresses }: Addresses & { r
   for (;;) {
     await sleep(pollMs);
     const { history } = await findJob(addresses, id);
-    const isIt = (one: FinishedRun): boolean => one.id === run.id;
+    const isIt = (one: FinishedJobRun): boolean => one.id === run.id;
     const done = history.successfulFinishedRuns.find(isIt);
     if (done)
       return print(
@@ -40,13 +41,12 @@ export async function runJob(id: string, { wait, ...addresses }: Addresses & { r
   }
 }
 
-async function failureText(id: string, { reason, lastTask }: FinishedRun, addresses: Addresses): Promise<string> {
+async function failureText(id: string, { reason, lastTask }: FinishedJobRun, addresses: Addresses): Promise<string> {
   if (reason === "stopped") return "The run was stopped";
   const cause = (await explained(id, addresses))?.causes.find((one) => one.taskId === lastTask?.id);
   return [`The run failed: ${lastTask?.message ?? "no message"}`, ...(cause ? stderrLines(cause, id) : [])].join("\n");
 }
 
-async function explained(id: string, { marathon }: Addresses): Promise<AppExplanation | undefined> {
-  const asked = await ask<AppExplanation>(`${marathon}/v1/jobs/${encodeURIComponent(id)}/explain`, "--marathon");
-  return asked.kind === "found" ? asked.answer : undefined;
+function explained(id: string, { marathon }: Addresses): Promise<AppExplanation | undefined> {
+  return bestEffort(marathonAt(marathon).jobs.explain(id) as Promise<object> as Promise<AppExplanation>);
 }

@@ -1,7 +1,6 @@
-import type { IncomingMessage } from "node:http";
-import { openUrl, shownUrl } from "@mesolite/net";
+import type { AgentClient, FilePage as Page } from "@mesolite/client";
 import type { Addresses } from "../cluster/addresses.ts";
-import { ask } from "../cluster/request.ts";
+import { agentAt, attempt } from "../cluster/request.ts";
 import { agentUrl } from "../cluster/credentials.ts";
 import type { Task } from "../cluster/task.ts";
 
@@ -20,7 +19,7 @@ export interface LogFile {
   /** Up to `length` bytes (at most, and usually, 64 KiB) from `offset` on. */
   read(offset: number, length?: number): Promise<LogPage>;
   /** All bytes that it has now, and the offset of the first. */
-  download(): Promise<{ readonly start: number; readonly chunks: AsyncIterable<Buffer> }>;
+  download(): Promise<{ readonly start: number; readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }>;
 }
 
 export interface LogPage {
@@ -35,42 +34,33 @@ export class LogProblem extends Error {
   override readonly name = "LogProblem";
 }
 
-interface Page {
-  readonly offset: number;
-  readonly data: string;
-}
-
 /** Asked through the master or Marathon, so that no route to agents is needed; where neither helps (Apache Mesos), of the agent itself. */
 export function logFile(task: Task, name: string, { master, marathon }: Partial<Addresses>): LogFile {
   const { id, frameworkId, executorId, agentId, agentAddress, container } = task;
   // A task of a group has a sandbox of its own within that of its executor, which has this link to it.
   const place = container?.parent ? `tasks/${id}/` : "";
-  const path = encodeURIComponent(`/frameworks/${frameworkId}/executors/${executorId}/runs/latest/${place}${name}`);
+  const path = `/frameworks/${frameworkId}/executors/${executorId}/runs/latest/${place}${name}`;
   const proxies = [master, marathon].flatMap((server) =>
     server === undefined ? [] : [`${server}/agents/${encodeURIComponent(agentId)}`],
   );
-  let doors = agentAddress === undefined ? proxies : [...proxies, agentUrl(master ?? "", agentAddress)];
+  const urls = agentAddress === undefined ? proxies : [...proxies, agentUrl(master ?? "", agentAddress)];
+  let sources = urls.map((url) => agentAt(url));
 
-  /** The first door that has the file comes first from then on. */
-  const first = async <T>(open: (door: string) => Promise<T | string | undefined>): Promise<T | undefined> => {
+  /** Tries each source in turn. The one that has the file is tried first from then on. */
+  const first = async <T>(request: (source: AgentClient) => Promise<T>): Promise<T | undefined> => {
     const problems: string[] = [];
-    for (const door of doors) {
-      const opened = await open(door);
-      if (typeof opened === "string") problems.push(opened);
-      if (opened === undefined || typeof opened === "string") continue;
-      if (door !== doors[0]) doors = [door, ...doors.filter((other) => other !== door)];
-      return opened;
+    for (const source of sources) {
+      const outcome = await attempt(request(source));
+      if (outcome.kind === "failed") problems.push(outcome.message);
+      if (outcome.kind !== "found") continue;
+      sources = [source, ...sources.filter((other) => other !== source)];
+      return outcome.value;
     }
-    if (problems.length === doors.length) throw new LogProblem(problems[0]);
+    if (problems.length === sources.length) throw new LogProblem(problems[0]);
     return undefined;
   };
   const page = (offset: number, length: number): Promise<Page | undefined> =>
-    first(async (door) => {
-      const url = `${door}/files/read?path=${path}&offset=${offset}&length=${length}`;
-      const asked = await ask<Page>(url, "--master");
-      if (asked.kind === "found") return asked.answer;
-      return asked.kind === "failed" ? asked.message : undefined;
-    });
+    first((source) => source.readFile(path, offset, length));
   const size = async (): Promise<number> => (await page(-1, 0))?.offset ?? 0;
 
   return {
@@ -91,13 +81,8 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
       return wholeCharacters(pageOf(offset, exact, end - exact.offset), end - exact.offset);
     },
     download: async () => {
-      const body = await first(async (door) => {
-        const response = await openUrl(`${door}/files/download?path=${path}&offset=0`).catch((error: Error) => error.message);
-        if (typeof response === "string" || response.statusCode === 200) return response;
-        response.resume();
-        return response.statusCode === 404 ? undefined : `${shownUrl(door)} returned ${response.statusCode}`;
-      });
-      return { start: Number(body?.headers["x-start-offset"] ?? 0), chunks: (body ?? []) as IncomingMessage };
+      const response = await first(({ connection }) => connection.open("GET", "/files/download", { query: { path, offset: 0 } }));
+      return { start: Number(response?.headers["x-start-offset"] ?? 0), chunks: response?.body ?? [] };
     },
   };
 }

@@ -1,4 +1,4 @@
-import { ask } from "../cluster/request.ts";
+import { attempt, bestEffort, marathonAt } from "../cluster/request.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { shortId, type Task } from "../cluster/task.ts";
 import { CommandError } from "../report.ts";
@@ -52,16 +52,15 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
  */
 async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, hidden: string | undefined): Promise<Target> {
   const none = (sentence: string): CommandError => new CommandError(hidden === undefined ? sentence : `${sentence}. ${hidden}`);
-  const job = await ask<{ readonly id?: unknown }>(`${marathon}/v1/jobs/${encodeURIComponent(name)}`, "--marathon");
-  if (job.kind === "found" && job.answer.id === name) {
+  const client = marathonAt(marathon);
+  if ((await bestEffort(client.jobs.get(name)))?.id === name) {
     if (follow !== true) throw none(`${name} has not had any tasks yet. Start it with "mesolite job run ${name}"`);
     return { kind: "app", name, includes: ({ app }) => app === name };
   }
   const appId = `/${name.replace(/^\/+|\/+$/g, "")}`;
-  const path = appId.split("/").map(encodeURIComponent).join("/");
-  const asked = await ask<{ readonly app?: unknown }>(`${marathon}/v2/apps${path}`, "--marathon");
-  if (asked.kind !== "found" || asked.answer.app === undefined) {
-    const unsure = asked.kind === "failed" ? ` Could not check for an app without tasks: ${asked.message}` : "";
+  const outcome = await attempt(client.apps.get(appId));
+  if (outcome.kind !== "found" || outcome.value === undefined) {
+    const unsure = outcome.kind === "failed" ? ` Could not check for an app without tasks: ${outcome.message}` : "";
     throw none(`App, job or task ${name} not found. Run "mesolite ps -a" to list all tasks.${unsure}`);
   }
   if (follow !== true) throw none(`${appId} has not had any tasks yet. Run "mesolite explain ${appId}" to see why`);

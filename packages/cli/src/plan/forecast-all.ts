@@ -1,6 +1,6 @@
 import { jobProblems } from "../apply/jobs-in-order.ts";
 import type { Definition } from "../apply/read-definitions.ts";
-import { MissingRouteError } from "../cluster/change-request.ts";
+import { MissingRouteError } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { forecastOf } from "./forecast.ts";
 import type { Forecast } from "./plan-report.ts";

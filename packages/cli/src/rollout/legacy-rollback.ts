@@ -1,11 +1,11 @@
 /** Rollbacks with Apache Marathon and with older releases of Mesolite, which do not record whether a version was healthy. */
-import { askToChange } from "../cluster/change-request.ts";
-import { known } from "../cluster/request.ts";
+import type { Deployment } from "@mesolite/api";
+import { change, marathonAt, optional } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
-import { begin, carryOut, follow, type Options } from "../change/deploy-change.ts";
-import { findApp, type Found } from "../change/find-app.ts";
+import { deployChange, follow, type Options, startDeployment } from "../change/deploy-change.ts";
+import { findApp, type FoundApp } from "../change/find-app.ts";
 import { CommandError } from "../report.ts";
-import { affectedBy, type Deployment } from "../apply/deployments.ts";
+import { affectedBy } from "../apply/deployments.ts";
 
 /** Rolls back the deployment of an app, or else deploys its previous version. @param to a version to deploy instead */
 export async function legacyRollBack(
@@ -22,25 +22,21 @@ export async function legacyRollBack(
   if (!deployment || to !== undefined)
     return deployVersion(await findApp(id, options.marathon), to, deployment ? { ...options, force: true } : options);
   await print(`Rolling back deployment ${deployment.id} of ${id}\n`);
-  await carryOut({ method: "DELETE", path: `deployments/${deployment.id}`, id }, options);
+  await deployChange({ id }, marathonAt(options.marathon).deployments.rollBack(deployment.id), options);
 }
 
-async function deployVersion({ kind, id, definition }: Found, to: string | undefined, options: Options): Promise<void> {
-  const { marathon } = options;
+async function deployVersion({ kind, id, definition }: FoundApp, to: string | undefined, options: Options): Promise<void> {
+  const client = marathonAt(options.marathon);
+  const { force } = options;
+  const stored = to === undefined ? await optional(client[kind].versions(id)) : undefined;
   // A deployment that was rolled back leaves a version that is newer than the current one.
-  const version = to ?? (await versionsOf(marathon, kind, id)).toSorted().findLast((one) => one < (definition.version ?? ""));
+  const version = to ?? stored?.versions.toSorted().findLast((one) => one < (definition.version ?? ""));
   if (version === undefined) throw new CommandError(`${id} has no earlier version.`);
-  const body = kind === "pods" ? await known(`${marathon}/v2/pods${id}::versions/${version}`, "--marathon") : { version };
-  if (!body) throw new CommandError(`${id} has no version ${version}.`);
+  const pod = kind === "pods" ? await optional(client.pods.version(id, version)) : undefined;
+  if (kind === "pods" && !pod) throw new CommandError(`${id} has no version ${version}.`);
   await print(`${id}: rolling back to version ${version}\n`);
-  const deploymentId = await begin({ method: "PUT", path: `${kind}${id}`, json: JSON.stringify(body), id }, options);
-  if (definition.upgradeStrategy?.canary)
-    await askToChange(`${marathon}/v2/deployments/${deploymentId}/promote`, { method: "POST", json: "{}", about: id });
+  const request = pod ? client.pods.put(id, pod, { force }) : client.apps.update(id, { version }, { force });
+  const deploymentId = await startDeployment(id, request);
+  if (kind === "apps" && definition.upgradeStrategy?.canary) await change(id, client.deployments.promote(deploymentId));
   await follow(deploymentId, { id }, options);
-}
-
-async function versionsOf(marathon: string, kind: Found["kind"], id: string): Promise<readonly string[]> {
-  if (kind === "pods") return (await known<readonly string[]>(`${marathon}/v2/pods${id}::versions`, "--marathon")) ?? [];
-  const found = await known<{ readonly versions: readonly string[] }>(`${marathon}/v2/apps${id}/versions`, "--marathon");
-  return found?.versions ?? [];
 }

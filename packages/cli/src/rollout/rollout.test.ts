@@ -38,7 +38,7 @@ const deployment = { id: "d", affectedApps: ["/web"], currentActions: [] };
 test("promote has the deployment go on that is paused, and refuses where none is", async () => {
   const { asked, options } = await marathon([[{ ...deployment, isPaused: true }], []]);
   await promote("web", options);
-  expect(asked).toEqual(["POST /v2/deployments/d/promote?app=/web {}"]);
+  expect(asked).toEqual(["POST /v2/deployments/d/promote?app=%2Fweb {}"]);
   await expect(promote("/web", options)).rejects.toThrow("/web has no canaries waiting for promotion.");
 });
 

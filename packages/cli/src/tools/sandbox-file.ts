@@ -1,6 +1,6 @@
 import { shownUrl } from "@mesolite/net";
-import { ask } from "../cluster/request.ts";
-import { type ClusterState, tasksOf } from "../cluster/master-tasks.ts";
+import { attempt, masterAt } from "../cluster/request.ts";
+import { tasksOf } from "../cluster/master-tasks.ts";
 import { type LogFile, logFile } from "../logs/log-file.ts";
 import { CommandError } from "../report.ts";
 import { leadingMasterUrl } from "./leading-master.ts";
@@ -18,10 +18,10 @@ export type SandboxFileOptions = Readonly<Record<keyof typeof sandboxFileOptions
 /** A file of a task that runs, or has run. @throws CommandError when there is no such task or file */
 export async function sandboxFile(program: string, { master, framework, task, file }: SandboxFileOptions): Promise<LogFile> {
   const url = await leadingMasterUrl(master, { program, timeoutMs: 5_000 });
-  const asked = await ask<ClusterState>(`${url}/api/v1`, "--master", { type: "GET_STATE" });
-  if (asked.kind !== "found")
-    throw new CommandError(asked.kind === "failed" ? asked.message : `${shownUrl(url)} is not a Mesos master`);
-  const found = tasksOf(asked.answer).find(({ id, frameworkId }) => id === task && frameworkId === framework);
+  const outcome = await attempt(masterAt(url).call({ type: "GET_STATE" }));
+  if (outcome.kind !== "found")
+    throw new CommandError(outcome.kind === "failed" ? outcome.message : `${shownUrl(url)} is not a Mesos master`);
+  const found = tasksOf(outcome.value.response).find(({ id, frameworkId }) => id === task && frameworkId === framework);
   if (!found) throw new CommandError(`Task ${task} of framework ${framework} not found. Run "mesolite ps -a" to list all tasks`);
   const opened = logFile(found, file, { master: url });
   if (!(await opened.exists())) throw new CommandError(`${file}: No such file or directory in the sandbox of ${task}`);

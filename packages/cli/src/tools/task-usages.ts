@@ -1,5 +1,5 @@
 import { shownUrl } from "@mesolite/net";
-import { ask } from "../cluster/request.ts";
+import { agentAt, attempt, masterAt } from "../cluster/request.ts";
 import { agentUrl } from "../cluster/credentials.ts";
 import { CommandError } from "../report.ts";
 import { leadingMasterUrl, type LookForMaster } from "./leading-master.ts";
@@ -53,10 +53,10 @@ export async function taskUsages(
 ): Promise<TaskUsage[]> {
   const { timeoutMs, tell } = look;
   const url = await leadingMasterUrl(master, look);
-  const asked = await ask<WireState>(`${url}/master/state`, "--master", undefined, timeoutMs);
-  if (asked.kind !== "found")
-    throw new CommandError(asked.kind === "failed" ? asked.message : `${shownUrl(url)} is not a Mesos master`);
-  const { frameworks, slaves } = asked.answer;
+  const outcome = await attempt(masterAt(url, timeoutMs).connection.get<WireState>("/master/state"));
+  if (outcome.kind !== "found")
+    throw new CommandError(outcome.kind === "failed" ? outcome.message : `${shownUrl(url)} is not a Mesos master`);
+  const { frameworks, slaves } = outcome.value;
   const all = frameworks.flatMap((framework) => framework.tasks.map((task) => ({ framework, task })));
   const busy = slaves.flatMap((agent) => {
     const tasks = all.filter(({ task }) => task.slave_id === agent.id);
@@ -83,10 +83,10 @@ async function measuredBy(
   timeoutMs: number,
   tell: (line: string) => void,
 ): Promise<ReadonlyMap<string, Statistics>> {
-  const asked = await ask<readonly Measured[]>(`${url}/monitor/statistics`, "--master", undefined, timeoutMs);
-  if (asked.kind !== "found") {
+  const outcome = await attempt(agentAt(url, timeoutMs).connection.get<readonly Measured[]>("/monitor/statistics"));
+  if (outcome.kind !== "found") {
     tell(`The agent at ${shownUrl(url)} did not report resource usage`);
     return new Map();
   }
-  return new Map(asked.answer.map((one) => [`${one.framework_id} ${one.executor_id}`, one.statistics]));
+  return new Map(outcome.value.map((one) => [`${one.framework_id} ${one.executor_id}`, one.statistics]));
 }

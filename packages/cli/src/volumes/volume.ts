@@ -1,15 +1,8 @@
+import type * as api from "@mesolite/api";
 import { cleanText } from "../terminal/clean-text.ts";
 
-/** A persistent volume in Marathon's responses. */
-export interface Volume {
-  readonly id: string;
-  readonly persistenceId: string;
-  readonly appId: string;
-  readonly containerPath: string;
-  readonly sizeMiB?: number;
-  readonly host: string;
-  readonly state: string;
-}
+/** The fields that a volume has both in the list of volumes and in a plan. */
+export type Volume = Pick<api.Volume, "id" | "persistenceId" | "appId" | "containerPath" | "sizeMiB" | "host" | "state">;
 
 export function sizeText({ sizeMiB }: Volume): string {
   return sizeMiB === undefined ? "unknown size" : `${sizeMiB} MiB`;

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Addresses } from "../cluster/addresses.ts";
-import { askToChange } from "../cluster/change-request.ts";
-import { known } from "../cluster/request.ts";
+import { change, marathonAt, optional } from "../cluster/request.ts";
 import { cleanText } from "../terminal/clean-text.ts";
 import { columns } from "../terminal/columns.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
@@ -10,9 +9,8 @@ import { CommandError } from "../report.ts";
 import { sizeText, type Volume, volumeText } from "./volume.ts";
 
 /** Returns undefined if this Marathon has no such route. @param scope an app, a pod or a group */
-export async function findVolumes(marathon: string, scope = "/"): Promise<readonly Volume[] | undefined> {
-  const url = `${marathon}/v2/volumes?app=${encodeURIComponent(scope)}`;
-  return (await known<{ readonly volumes: readonly Volume[] }>(url, "--marathon"))?.volumes;
+export function findVolumes(marathon: string, scope = "/"): Promise<readonly Volume[] | undefined> {
+  return optional(marathonAt(marathon).volumes.list({ app: scope }));
 }
 
 async function requireVolumes(marathon: string, scope?: string): Promise<readonly Volume[]> {
@@ -48,9 +46,9 @@ export async function deleteVolumes(
   const { marathon } = options;
   const all = await requireVolumes(marathon);
   const volumes = [...new Set(names.map((name) => volumeNamed(name, all)))];
-  const request = ({ id, appId }: Volume, query = ""): Promise<unknown> =>
-    askToChange(`${marathon}/v2/volumes/${encodeURIComponent(id)}${query}`, { method: "DELETE", about: appId });
-  for (const volume of volumes) await request(volume, "?dryRun=true");
+  const request = ({ id, appId }: Volume, dryRun?: true): Promise<unknown> =>
+    change(appId, marathonAt(marathon).volumes.remove(id, { dryRun }));
+  for (const volume of volumes) await request(volume, true);
   for (const volume of volumes) await print(`${volume.appId}: deleting ${volumeText(volume)}\n`, process.stderr);
   await confirmDeletion(options);
   for (const volume of volumes) await request(volume);

@@ -10,6 +10,8 @@ export interface QuestionOptions {
   readonly json?: string | undefined;
   readonly method?: "GET" | "POST" | "PUT" | "DELETE" | "OPTIONS" | undefined;
   readonly silenceMs?: number | undefined;
+  /** Sent to every host, including the targets of redirects. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
   /** The `Authorization` header, in place of a name and password in the URL. */
   readonly authorization?: string | undefined;
   /** Whether credentials go where redirects lead, too: a master says in this way who leads. */
@@ -78,7 +80,7 @@ export async function openUrl(url: string, options: QuestionOptions = {}): Promi
 async function send(
   url: URL,
   authorization: { readonly Authorization?: string },
-  { json, method = json === undefined ? "GET" : "POST", silenceMs = usualSilenceMs, signal }: QuestionOptions,
+  { json, method = json === undefined ? "GET" : "POST", silenceMs = usualSilenceMs, signal, headers }: QuestionOptions,
 ): Promise<IncomingMessage> {
   const type = json === undefined ? {} : { "Content-Type": "application/json" };
   const options = {
@@ -86,7 +88,7 @@ async function send(
     hostname: url.hostname.replace(/^\[|\]$/g, ""),
     port: url.port,
     path: `${url.pathname}${url.search}`,
-    headers: { Accept: "application/json", ...type, ...authorization },
+    headers: { Accept: "application/json", ...type, ...authorization, ...headers },
     ...(signal && { signal }),
     ...(url.protocol === "https:"
       ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal)

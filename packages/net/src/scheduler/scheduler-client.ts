@@ -13,7 +13,11 @@ export interface SchedulerClientOptions {
   /** In order, one at a time; must not throw. */
   readonly onEvent: (event: scheduler.Event) => void;
   /** The stream ended or could not be had; another attempt follows by itself. Called once for each stream that was up, and for each failed attempt. */
-  readonly onDisconnected: (reason: string, wasSubscribed: boolean, rejection?: { readonly status: number }) => void;
+  readonly onDisconnected: (
+    reason: string,
+    wasSubscribed: boolean,
+    rejection?: { readonly status: number; readonly message: string },
+  ) => void;
   /** Uniform number in [0, 1) for the jitter of retries. */
   readonly random?: () => number;
   /** Silence for this many heartbeat intervals counts as a broken stream. Default 5, as in Mesos's own client. */
@@ -191,6 +195,7 @@ class Client implements SchedulerClient {
     if (outcome.kind === "refused")
       return this.#failed(`${connection.url} rejected the subscription: ${outcome.status} ${outcome.message}`, {
         status: outcome.status,
+        message: outcome.message,
       });
     this.#streamId = outcome.streamId;
     this.#feedWatchdog();
@@ -238,7 +243,7 @@ class Client implements SchedulerClient {
     this.#watchdog = setTimeout(() => this.#failed(`no heartbeat for ${Math.round(silenceMs / 1_000)} s`), silenceMs);
   }
 
-  #failed(reason: string, rejection?: { readonly status: number }): void {
+  #failed(reason: string, rejection?: { readonly status: number; readonly message: string }): void {
     if (this.#ended) return;
     const wasSubscribed = this.#isSubscribed;
     this.#drop();

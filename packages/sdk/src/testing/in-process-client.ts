@@ -92,7 +92,7 @@ export class InProcessClient implements SchedulerClient {
       closed: () => this.#later(() => this.#disconnected(streamId, "the master closed the stream")),
     };
     if (!this.#master.subscribe(end, { streamId, frameworkId: call.framework_id?.value, subscribe: call.subscribe }))
-      this.#later(() => this.#disconnected(streamId, "no master is leading"));
+      this.#later(() => this.#disconnected(streamId, "no leader is elected"));
   }
 
   /** The master is in the middle of a step: handlers, which may call it, run after that, in order. */

@@ -1,0 +1,111 @@
+import type { ApiError, Violation } from "@mesolite/api";
+import { type ErrorCode, errorCodeOf } from "@mesolite/api/errors";
+
+export type Service = "marathon" | "master" | "agent";
+
+/** The codes of Marathon's API, and those of failures that the client detects. For the master, the code is derived from the status. */
+export type ClientErrorCode =
+  | ErrorCode
+  /** The connection could not be established, or it broke. */
+  | "unreachable"
+  | "timeout"
+  /** The TLS handshake or the verification of the certificate failed. */
+  | "tlsFailed"
+  /** The response does not have the expected format. Probably another program listens at the address. */
+  | "invalidResponse"
+  /** A 401 response that says why the token was rejected. */
+  | "invalidToken";
+
+/** No URL here contains credentials. */
+export interface ErrorContext {
+  readonly service: Service;
+  /** The base URL of the server. */
+  readonly server: string;
+  /** The URL of the request. */
+  readonly url: string;
+}
+
+interface ErrorFields extends ErrorContext {
+  readonly status?: number;
+  readonly body?: string;
+  readonly details?: ApiError["details"];
+  readonly cause?: unknown;
+}
+
+const transientCodes: ReadonlySet<ClientErrorCode> = new Set(["unreachable", "timeout", "tlsFailed", "tooManyRequests"]);
+
+/** Socket errors that occur before the first byte of a request is sent. */
+const connectSyscalls: ReadonlySet<unknown> = new Set(["connect", "getaddrinfo"]);
+
+/** A request that failed. Branch on `code`. For an error response, `message` is the server's message, whose wording may change. */
+export class ClientError extends Error implements ErrorContext {
+  override readonly name = "ClientError";
+  readonly code: ClientErrorCode;
+  readonly service: Service;
+  readonly server: string;
+  readonly url: string;
+  /** The HTTP status, or 0 if no response arrived. */
+  readonly status: number;
+  /** The body of the error response. */
+  readonly body: string;
+  /** The invalid fields of a rejected definition. */
+  readonly violations: readonly Violation[];
+
+  constructor(code: ClientErrorCode, message: string, { service, server, url, status = 0, body = "", ...rest }: ErrorFields) {
+    super(message, rest.cause === undefined ? undefined : { cause: rest.cause });
+    this.code = code;
+    this.service = service;
+    this.server = server;
+    this.url = url;
+    this.status = status;
+    this.body = body;
+    this.violations = Array.isArray(rest.details) ? rest.details : [];
+  }
+
+  /** Whether a later attempt, or another server, may succeed. A write may have been applied all the same, unless `isUnsent`. */
+  get isTransient(): boolean {
+    return transientCodes.has(this.code) || [500, 502, 503, 504].includes(this.status);
+  }
+
+  /** Whether the request certainly did not reach the server. Browsers do not reveal this, so there it is always false. */
+  get isUnsent(): boolean {
+    // `fetch` of Node.js wraps the socket's error.
+    const causes = [this.cause, (this.cause as Error | undefined)?.cause] as (
+      | { syscall?: unknown; code?: unknown }
+      | undefined
+    )[];
+    return this.code === "tlsFailed" || causes.some((one) => connectSyscalls.has(one?.syscall) || one?.code === "ECONNREFUSED");
+  }
+}
+
+/** Converts an error of the transport. */
+export function transportError(context: ErrorContext, cause: unknown): ClientError {
+  const { name, message } = cause instanceof Error ? cause : new Error(String(cause));
+  if (name === "TlsProblem")
+    return new ClientError("tlsFailed", `TLS connection to ${context.server} failed: ${message}`, { ...context, cause });
+  return new ClientError("unreachable", `No response from ${context.url}: ${message}`, { ...context, cause });
+}
+
+/** Converts an error response. Marathon sends JSON, and the master and agents send plain text. */
+export function responseError(context: ErrorContext, status: number, body: string): ClientError {
+  const fields = parseObject(body);
+  const message = typeof fields?.message === "string" ? fields.message : body.trim() || `HTTP status ${status}`;
+  return new ClientError(codeOfResponse(status, body), message, { ...context, status, body, details: fields?.details });
+}
+
+/**
+ * Returns the code of an error response. This is the only place that depends on a server's wording: `errorCodeOf` reads it for Marathon
+ * releases that send no codes, and the plain-text 401 of a daemon has no other sign of a token that was sent as a password.
+ */
+export function codeOfResponse(status: number, body: string): ClientErrorCode {
+  return status === 401 && body.startsWith("The token ") ? "invalidToken" : errorCodeOf(status, parseObject(body) ?? body);
+}
+
+function parseObject(text: string): Partial<ApiError> | undefined {
+  try {
+    const value: unknown = JSON.parse(text);
+    return typeof value === "object" && value !== null ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,261 @@
+import { ClientError, type ErrorContext, responseError, type Service, transportError } from "./client-error.ts";
+import { fetchTransport, type Method, type Transport, type TransportResponse } from "./transport.ts";
+
+export interface ClientOptions {
+  /**
+   * The base URL of the server, or those of all servers of a high-availability setup, in any order. A URL may have a path prefix, and
+   * credentials as `NAME:PASSWORD@` or `:TOKEN@`, which take precedence over the options below. In a browser it may be relative.
+   */
+  readonly url: string | readonly string[];
+  /** For HTTP basic authentication. */
+  readonly credential?: { readonly principal: string; readonly secret: string } | undefined;
+  /** A bearer token, used instead of `credential`. A function is called for every request, so it can renew the token. */
+  readonly token?: string | (() => string) | undefined;
+  /** How long a server may send nothing before the request fails with the code `timeout`. Default 10,000. */
+  readonly timeoutMs?: number | undefined;
+  /** Added to every request except GET requests, for example a CSRF header. */
+  readonly writeHeaders?: Readonly<Record<string, string>> | undefined;
+  readonly transport?: Transport | undefined;
+}
+
+export interface CallOptions {
+  /** Aborts the request. The call then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A list repeats the parameter. `undefined` omits it. */
+export type Query = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
+
+export interface RequestOptions extends CallOptions {
+  readonly query?: Query | undefined;
+  /** Sent as JSON. A string is taken to be JSON text already, so that the server can report syntax errors with their position. */
+  readonly body?: unknown;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** Whether the request changes nothing, and may therefore be repeated on another server. Default: true for GET. */
+  readonly isReadOnly?: boolean | undefined;
+  /** Replaces `timeoutMs` once the response headers have arrived. */
+  readonly bodyTimeoutMs?: number | undefined;
+}
+
+export interface JsonResponse<T> extends Omit<TransportResponse, "body"> {
+  /** Undefined if the response to a write is empty. */
+  readonly body: T;
+}
+
+/** A response whose body is still arriving. The caller must iterate over the body; leaving the loop closes the connection. */
+export interface OpenResponse extends TransportResponse {
+  readonly context: ErrorContext;
+}
+
+interface Server {
+  readonly url: string;
+  readonly authorization: string | undefined;
+}
+
+const maxRedirects = 5;
+/** Larger than the state of the largest clusters. Another program at the same address might send data without end. */
+const maxBodyBytes = 400_000_000;
+
+/**
+ * Sends requests to whichever server of a service is the leader. A request goes first to the server that last responded, follows redirects,
+ * and moves on to the next configured server if one is unavailable. A write moves on only if it cannot have reached the server, so it is
+ * never applied twice.
+ */
+export class Connection {
+  readonly #service: Service;
+  readonly #options: ClientOptions;
+  readonly #servers: readonly Server[];
+  #preferred: Server;
+
+  /** @throws TypeError if the list of URLs is empty */
+  constructor(service: Service, options: ClientOptions) {
+    this.#service = service;
+    this.#options = options;
+    this.#servers = [options.url].flat().map(parseServer);
+    const [first] = this.#servers;
+    if (!first) throw new TypeError("url: expected at least one URL");
+    this.#preferred = first;
+  }
+
+  /** Returns the JSON body of a GET request. @throws ClientError */
+  async get<T>(path: string, options: RequestOptions = {}): Promise<T> {
+    return (await this.request<T>("GET", path, options)).body;
+  }
+
+  /** Sends a request and parses the JSON response. The body is not validated against `T`. @throws ClientError */
+  request<T>(method: Method, path: string, options: RequestOptions = {}): Promise<JsonResponse<T>> {
+    return this.#withFailover(method, path, options, async ({ status, headers, body, context }) => {
+      const text = await readText(body, context);
+      try {
+        const isEmpty = text === "" && !isReadOnly(method, options);
+        return { status, headers, body: (isEmpty ? undefined : JSON.parse(text)) as T };
+      } catch (cause) {
+        throw new ClientError("invalidResponse", `${context.url} did not return JSON`, { ...context, status, cause });
+      }
+    });
+  }
+
+  /** Sends a request for a stream or a download. @throws ClientError */
+  open(method: Method, path: string, options: RequestOptions = {}): Promise<OpenResponse> {
+    return this.#withFailover(method, path, options, (response) => Promise.resolve(response));
+  }
+
+  async #withFailover<T>(
+    method: Method,
+    path: string,
+    options: RequestOptions,
+    read: (response: OpenResponse) => Promise<T>,
+  ): Promise<T> {
+    const target = withQuery(path, options.query);
+    const preferred = this.#preferred;
+    // `DELETE /v2/apps/../groups` would reach another resource, and `DELETE /v2/groups/` the root group.
+    if (/\/\.\.(\/|\?|$)|\/\.?$/.test(path)) {
+      const context = { service: this.#service, server: preferred.url, url: preferred.url + target };
+      throw new ClientError("invalidParameter", `${path}: an ID must not be empty or ".", or contain ".."`, context);
+    }
+    const errors: ClientError[] = [];
+    for (const server of [preferred, ...this.#servers.filter(({ url }) => url !== preferred.url)]) {
+      try {
+        return await read(await this.#followRedirects(server, method, target, options));
+      } catch (error) {
+        if (!(error instanceof ClientError) || !error.isTransient) throw error;
+        // The next request starts elsewhere, even if this one cannot be repeated.
+        const index = this.#servers.findIndex(({ url }) => url === server.url);
+        this.#preferred = this.#servers[(index + 1) % this.#servers.length] ?? server;
+        if (!error.isUnsent && !isReadOnly(method, options)) throw error;
+        errors.push(error);
+      }
+    }
+    // A response, such as "no leader", explains more than a refused connection.
+    throw errors.find(({ status }) => status !== 0) ?? errors[0];
+  }
+
+  async #followRedirects(first: Server, method: Method, target: string, options: RequestOptions): Promise<OpenResponse> {
+    // A standby Marathon proxies writes, so the target of a redirected write is not its leader and must not receive the credentials.
+    const isTrusted = this.#service !== "marathon" || method === "GET";
+    let url = first.url + target;
+    for (let redirects = 0; ; redirects++) {
+      const context = { service: this.#service, server: first.url, url };
+      const mayAuthenticate = isTrusted || redirects === 0 || new URL(url).host === new URL(first.url).host;
+      const authorization = mayAuthenticate ? (first.authorization ?? authorizationOf(this.#options)) : undefined;
+      const { close, ...response } = await this.#send(context, method, authorization, options);
+      const { status, headers } = response;
+      if (status >= 200 && status <= 299) {
+        this.#preferred = isTrusted && url.endsWith(target) ? { ...first, url: url.slice(0, url.length - target.length) } : first;
+        return response;
+      }
+      const { location } = headers;
+      if (status < 300 || status > 399 || location === undefined)
+        throw responseError(context, status, await readText(response.body, context));
+      close();
+      if (redirects === maxRedirects || !URL.canParse(location, url))
+        throw new ClientError("unreachable", `${first.url}: too many redirects, or an invalid one`, context);
+      url = new URL(location, url).href;
+    }
+  }
+
+  async #send(
+    context: ErrorContext,
+    method: Method,
+    authorization: string | undefined,
+    { body, signal, ...options }: RequestOptions,
+  ): Promise<OpenResponse & { readonly close: () => void }> {
+    signal?.throwIfAborted();
+    const { transport = fetchTransport, timeoutMs = 10_000, writeHeaders } = this.#options;
+    const { bodyTimeoutMs = timeoutMs } = options;
+    const controller = new AbortController();
+    const close = (): void => {
+      signal?.removeEventListener("abort", close);
+      controller.abort();
+    };
+    signal?.addEventListener("abort", close);
+
+    /** The timer runs only while waiting for the server, not while the caller processes a chunk. */
+    const within = async <T>(limitMs: number, wait: () => Promise<T>): Promise<T> => {
+      const timer = setTimeout(close, limitMs);
+      try {
+        return await wait();
+      } catch (cause) {
+        const isTimeout = controller.signal.aborted;
+        close();
+        signal?.throwIfAborted();
+        if (!isTimeout) throw transportError(context, cause);
+        throw new ClientError("timeout", `No response from ${context.url} within ${limitMs / 1_000} s`, context);
+      } finally {
+        clearTimeout(timer);
+      }
+    };
+
+    const headers = {
+      ...(method !== "GET" && writeHeaders),
+      ...(body !== undefined && { "Content-Type": "application/json", Accept: "application/json" }),
+      ...(authorization !== undefined && { Authorization: authorization }),
+      ...options.headers,
+    };
+    const text = body === undefined || typeof body === "string" ? body : JSON.stringify(body);
+    const request = { method, url: context.url, headers, body: text, signal: controller.signal };
+    const response = await within(timeoutMs, () => transport({ ...request, timeoutMs: Math.max(timeoutMs, bodyTimeoutMs) }));
+
+    async function* chunks(): AsyncGenerator<Uint8Array> {
+      const iterator = response.body[Symbol.asyncIterator]();
+      const next = (): Promise<IteratorResult<Uint8Array>> => within(bodyTimeoutMs, () => iterator.next());
+      try {
+        for (let chunk = await next(); !chunk.done; chunk = await next()) yield chunk.value;
+      } finally {
+        close();
+      }
+    }
+    return { status: response.status, headers: response.headers, body: chunks(), context, close };
+  }
+}
+
+function isReadOnly(method: Method, options: RequestOptions): boolean {
+  return options.isReadOnly ?? method === "GET";
+}
+
+async function readText(body: AsyncIterable<Uint8Array>, context: ErrorContext): Promise<string> {
+  const decoder = new TextDecoder();
+  let [text, bytes] = ["", 0];
+  for await (const chunk of body) {
+    bytes += chunk.length;
+    if (bytes > maxBodyBytes)
+      throw new ClientError("invalidResponse", `The response from ${context.url} exceeds ${maxBodyBytes} bytes`, context);
+    text += decoder.decode(chunk, { stream: true });
+  }
+  return text + decoder.decode();
+}
+
+/** Separates the credentials from the URL, so that they never appear in an error message. */
+function parseServer(text: string): Server {
+  const [prefix = "", scheme = "", name, password = ""] = /^(\w+:\/\/)([^/:]*)(?::([^/]*))?@/.exec(text) ?? [];
+  const url = (scheme + text.slice(prefix.length)).replace(/\/+$/, "");
+  if (name === undefined || name + password === "") return { url, authorization: undefined };
+  const [principal, secret] = [decode(name), decode(password)];
+  return { url, authorization: authorizationOf(principal === "" ? { token: secret } : { credential: { principal, secret } }) };
+}
+
+function decode(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text; // It contains a literal percent sign.
+  }
+}
+
+function authorizationOf({ credential, token }: Pick<ClientOptions, "credential" | "token">): string | undefined {
+  if (token !== undefined) return `Bearer ${typeof token === "string" ? token : token()}`;
+  if (credential === undefined) return undefined;
+  return `Basic ${btoa(String.fromCharCode(...new TextEncoder().encode(`${credential.principal}:${credential.secret}`)))}`;
+}
+
+function withQuery(path: string, query: Query = {}): string {
+  const pairs = Object.entries(query).flatMap(([name, value]) =>
+    [value ?? []].flat().map((one) => `${name}=${encodeSegment(String(one))}`),
+  );
+  return pairs.length === 0 ? path : `${path}${path.includes("?") ? "&" : "?"}${pairs.join("&")}`;
+}
+
+/** Escapes a path segment or query value. Lone surrogates, on which `encodeURIComponent` throws, are replaced. */
+export function encodeSegment(text: string): string {
+  return encodeURIComponent(text.replace(/\p{Surrogate}/gu, "\uFFFD"));
+}

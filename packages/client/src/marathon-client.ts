@@ -1,0 +1,331 @@
+import type * as api from "@mesolite/api";
+import { ClientError } from "./client-error.ts";
+import { type CallOptions, type ClientOptions, Connection, encodeSegment, type RequestOptions } from "./connection.ts";
+import {
+  parseEvent,
+  reconnecting,
+  requireEventStream,
+  serverSentEvents,
+  type StreamItem,
+  type StreamOptions,
+} from "./event-stream.ts";
+import type { Method } from "./transport.ts";
+
+export interface ChangeOptions extends CallOptions {
+  /** Cancels any deployment in progress for the same apps. Without it, the change fails with the code `lockedByDeployment`. */
+  readonly force?: boolean | undefined;
+}
+
+export interface EmbedOptions<Name extends string = string> extends CallOptions {
+  /** Optional parts of the response to include. */
+  readonly embed?: readonly Name[] | undefined;
+}
+
+export interface WriteResult<Body = unknown> {
+  readonly status: number;
+  readonly body: Body;
+  /** The deployment that the request started. */
+  readonly deploymentId: string | undefined;
+  /** For example, fields that Marathon does not know and has ignored. */
+  readonly warnings: readonly string[];
+}
+
+export interface RollbackOptions extends ChangeOptions {
+  /** Default: the last version that was healthy. */
+  readonly version?: string | undefined;
+}
+
+export interface EventOptions<Type extends api.EventType> extends StreamOptions {
+  /** Default: all types except those of jobs, which Marathon sends only on request. */
+  readonly types?: readonly Type[] | undefined;
+}
+
+export type AppExplanation = api.Infer<typeof api.appExplanationSchema>;
+export type Plan = api.Infer<typeof api.planSchema>;
+
+type JobEmbed = "activeRuns" | "history" | "historySummary";
+
+/** A job with the parts that were requested with `embed`. */
+export type JobWith<Embed extends JobEmbed> = api.Job & Required<Pick<api.Job, Embed>>;
+
+/**
+ * A client for Marathon's REST API. Every method rejects with a `ClientError`. IDs may be given with or without the leading slash.
+ * Routes that Apache Marathon lacks fail there with the code `routeNotFound` or `methodNotAllowed`.
+ */
+export class MarathonClient {
+  /** For routes that have no method here. */
+  readonly connection: Connection;
+
+  constructor(options: ClientOptions) {
+    this.connection = new Connection("marathon", options);
+  }
+
+  info(options?: CallOptions): Promise<api.Info> {
+    return this.connection.get("/v2/info", options);
+  }
+
+  leader(options?: CallOptions): Promise<api.Leader> {
+    return this.connection.get("/v2/leader", options);
+  }
+
+  /** Creates or replaces several apps, pods and groups atomically. */
+  apply(definitions: api.Definitions, options?: ChangeOptions): Promise<WriteResult<api.ApplyResult>> {
+    return this.write("POST", "/v2/apply", { ...options, body: definitions });
+  }
+
+  readonly apps = {
+    list: async (options?: EmbedOptions): Promise<readonly api.App[]> => (await this.#get<api.AppList>("/v2/apps", options)).apps,
+    get: async (id: string, options?: EmbedOptions): Promise<api.App> =>
+      (await this.#get<api.AppResponse>(appPath(id), options)).app,
+    /** Fails with the code `alreadyExists` if the ID is taken. */
+    create: (app: api.AppInput, options?: ChangeOptions): Promise<WriteResult<api.App>> =>
+      this.write("POST", "/v2/apps", { ...options, body: app }),
+    /** Creates or replaces an app. Fields that are omitted return to their defaults. */
+    put: (id: string, app: api.AppInput, options?: ChangeOptions): Promise<WriteResult<api.DeploymentResult>> =>
+      this.write("PUT", appPath(id), { ...options, query: { partialUpdate: false }, body: app }),
+    /** Changes only the given fields, such as `instances`. With only `version`, it deploys that stored version. */
+    update: (
+      id: string,
+      fields: Partial<api.AppInput> | { readonly version: string },
+      options?: ChangeOptions,
+    ): Promise<WriteResult<api.DeploymentResult>> => this.write("PUT", appPath(id), { ...options, body: fields }),
+    /** Newest first. */
+    versions: (id: string, options?: EmbedOptions<"history">): Promise<api.VersionList> =>
+      this.#get(`${appPath(id)}/versions`, options),
+    version: (id: string, version: string, options?: CallOptions): Promise<api.AppDefinition> =>
+      this.#get(`${appPath(id)}/versions/${encodeVersion(version)}`, options),
+    /** Explains why an app or pod is not running as defined. */
+    explain: (id: string, options?: CallOptions): Promise<AppExplanation> => this.#get(`${appPath(id)}/explain`, options),
+    ...this.#lifecycle(appPath),
+  };
+
+  readonly pods = {
+    list: (options?: CallOptions): Promise<readonly api.PodDefinition[]> => this.#get("/v2/pods", options),
+    get: (id: string, options?: CallOptions): Promise<api.PodDefinition> => this.#get(podPath(id), options),
+    statuses: (options?: CallOptions): Promise<readonly api.PodStatus[]> => this.#get("/v2/pods/::status", options),
+    status: (id: string, options?: CallOptions): Promise<api.PodStatus> => this.#get(`${podPath(id)}::status`, options),
+    create: (pod: api.PodInput, options?: ChangeOptions): Promise<WriteResult<api.PodDefinition>> =>
+      this.write("POST", "/v2/pods", { ...options, body: pod }),
+    put: (id: string, pod: api.PodInput | api.PodDefinition, options?: ChangeOptions): Promise<WriteResult<api.PodDefinition>> =>
+      this.write("PUT", podPath(id), { ...options, body: pod }),
+    /** Newest first. */
+    versions: async (id: string, options?: EmbedOptions<"history">): Promise<api.VersionList> => {
+      const response = await this.#get<api.VersionList | readonly string[]>(`${podPath(id)}::versions`, options);
+      return "versions" in response ? response : { versions: response };
+    },
+    version: (id: string, version: string, options?: CallOptions): Promise<api.PodDefinition> =>
+      this.#get(`${podPath(id)}::versions/${encodeVersion(version)}`, options),
+    killInstance: (id: string, instanceId: string, options?: CallOptions): Promise<WriteResult<api.PodInstance>> =>
+      this.write("DELETE", `${podPath(id)}::instances/${encodeSegment(instanceId)}`, options),
+    ...this.#lifecycle(podPath),
+  };
+
+  readonly groups = {
+    /** The ID of the root group is `/`. */
+    get: (id: string, options?: EmbedOptions): Promise<api.Group> => this.#get(groupPath(id), options),
+    /** Creates or replaces a group. Members that the definition omits are removed. */
+    put: (id: string, group: api.GroupInput, options?: ChangeOptions): Promise<WriteResult<api.DeploymentResult>> =>
+      this.write("PUT", groupPath(id), { ...options, body: group }),
+    remove: (id: string, options?: ChangeOptions): Promise<WriteResult> => this.write("DELETE", groupPath(id), options),
+  };
+
+  readonly deployments = {
+    /** The deployments in progress. */
+    list: (options?: EmbedOptions<"waitsFor">): Promise<readonly api.Deployment[]> => this.#get("/v2/deployments", options),
+    /** Starts a deployment that undoes this one. With `force`, only cancels this one. */
+    rollBack: (id: string, options?: ChangeOptions): Promise<WriteResult> => this.write("DELETE", deploymentPath(id), options),
+    /** Promotes the canaries of a deployment, or only those of `app`. */
+    promote: (id: string, { app, signal }: CallOptions & { readonly app?: string } = {}): Promise<WriteResult> =>
+      this.write("POST", `${deploymentPath(id)}/promote`, { signal, query: { app }, body: {} }),
+  };
+
+  readonly tasks = {
+    list: async (options?: CallOptions): Promise<readonly api.Task[]> =>
+      (await this.#get<api.TaskList>("/v2/tasks", options)).tasks,
+    ofApp: async (id: string, options?: CallOptions): Promise<readonly api.Task[]> =>
+      (await this.#get<api.TaskList>(`${appPath(id)}/tasks`, options)).tasks,
+    /** Marathon replaces the tasks, unless `scale` is set. `wipe` also destroys their persistent volumes. */
+    kill: (
+      ids: readonly string[],
+      { scale, wipe, ...options }: ChangeOptions & { readonly scale?: boolean; readonly wipe?: boolean } = {},
+    ): Promise<WriteResult> => this.write("POST", "/v2/tasks/delete", { ...options, query: { scale, wipe }, body: { ids } }),
+  };
+
+  readonly queue = {
+    list: async (options?: EmbedOptions<"lastUnusedOffers">): Promise<readonly api.QueueItem[]> =>
+      (await this.#get<api.Queue>("/v2/queue", options)).queue,
+    /** Resets the launch backoff of an app or pod. */
+    resetDelay: (id: string, options?: CallOptions): Promise<WriteResult> =>
+      this.write("DELETE", `/v2/queue${encodeId(id)}/delay`, options),
+  };
+
+  readonly jobs = {
+    list: <Embed extends JobEmbed = never>(options?: EmbedOptions<Embed>): Promise<readonly JobWith<Embed>[]> =>
+      this.#get("/v1/jobs", options),
+    get: <Embed extends JobEmbed = never>(id: string, options?: EmbedOptions<Embed>): Promise<JobWith<Embed>> =>
+      this.#get(jobPath(id), options),
+    /** Creates or replaces a job together with its schedules. */
+    put: (id: string, job: api.JobInput, options?: CallOptions): Promise<WriteResult<api.Job>> =>
+      this.write("PUT", `/v0/scheduled-jobs/${encodeSegment(id)}`, { ...options, query: { mayCreate: true }, body: job }),
+    /** Fails while the job has active runs, unless `stopRuns` is set. */
+    remove: (id: string, { stopRuns, signal }: CallOptions & { readonly stopRuns?: boolean } = {}): Promise<WriteResult> =>
+      this.write("DELETE", jobPath(id), { signal, query: { stopCurrentJobRuns: stopRuns } }),
+    /** The active runs. */
+    runs: (id: string, options?: CallOptions): Promise<readonly api.JobRun[]> => this.#get(`${jobPath(id)}/runs`, options),
+    startRun: (id: string, options?: CallOptions): Promise<WriteResult<api.JobRun>> =>
+      this.write("POST", `${jobPath(id)}/runs`, { ...options, body: {} }),
+    stopRun: (id: string, runId: string, options?: CallOptions): Promise<WriteResult> =>
+      this.write("POST", `${jobPath(id)}/runs/${encodeSegment(runId)}/actions/stop`, { ...options, body: {} }),
+    addSchedule: (id: string, schedule: api.ScheduleInput, options?: CallOptions): Promise<WriteResult<api.Schedule>> =>
+      this.write("POST", `${jobPath(id)}/schedules`, { ...options, body: schedule }),
+    updateSchedule: (id: string, schedule: api.ScheduleInput, options?: CallOptions): Promise<WriteResult<api.Schedule>> =>
+      this.write("PUT", `${jobPath(id)}/schedules/${encodeSegment(schedule.id)}`, { ...options, body: schedule }),
+    removeSchedule: (id: string, scheduleId: string, options?: CallOptions): Promise<WriteResult> =>
+      this.write("DELETE", `${jobPath(id)}/schedules/${encodeSegment(scheduleId)}`, options),
+    explain: (id: string, options?: CallOptions): Promise<AppExplanation> => this.#get(`${jobPath(id)}/explain`, options),
+  };
+
+  readonly secrets = {
+    list: async (options?: CallOptions): Promise<readonly api.Secret[]> =>
+      (await this.#get<api.SecretList>("/v2/secrets", options)).secrets,
+    /** The status is 201 if the secret is new. */
+    set: (name: string, value: api.SecretInput, options?: CallOptions): Promise<WriteResult<api.Secret>> =>
+      this.write("PUT", secretPath(name), { ...options, body: value }),
+    /** Fails with the code `inUse` while an app or job refers to the secret, unless `force` is set. */
+    remove: (name: string, options?: ChangeOptions): Promise<WriteResult> => this.write("DELETE", secretPath(name), options),
+  };
+
+  readonly volumes = {
+    /** `app` limits the list to an app, a pod or a group. */
+    list: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.Volume[]> =>
+      (await this.connection.get<api.VolumeList>("/v2/volumes", { signal, query: { app } })).volumes,
+    /** Destroys a volume and its data. With `dryRun`, only checks that this is possible. */
+    remove: (id: string, { dryRun, signal }: CallOptions & { readonly dryRun?: boolean } = {}): Promise<WriteResult> =>
+      this.write("DELETE", `/v2/volumes/${encodeSegment(id)}`, { signal, query: { dryRun } }),
+  };
+
+  /** Dry runs: what a change would do. Nothing is changed. */
+  readonly plans = {
+    /**
+     * Apache Marathon has dry runs only for groups: for an app it ignores `dryRun` and makes the change. The probe is therefore a dry run
+     * of an empty update of the root group, to which only Mesolite adds a list of apps.
+     */
+    isSupported: async (options?: CallOptions): Promise<boolean> => {
+      try {
+        return Array.isArray((await this.#dryRun("PUT", "/v2/groups", { ...options, body: {} }))["apps"]);
+      } catch (error) {
+        if (!(error instanceof ClientError && error.code === "forbidden")) throw error;
+        // Every release of Mesolite that has ACLs also has dry runs, and serves this document to every caller.
+        return this.#get("/v2/openapi.json", options).then(
+          () => true,
+          () => false,
+        );
+      }
+    },
+    /** Plans `apply`. This is safe with any Marathon, because one without dry runs does not have the route either. */
+    apply: (definitions: api.Definitions, options?: ChangeOptions): Promise<Plan> =>
+      this.#dryRun("POST", "/v2/apply", { ...options, body: definitions }),
+    /** Plans the rollback of an app or pod. This is safe for the same reason. */
+    rollBack: (kind: "apps" | "pods", id: string, { version, ...options }: RollbackOptions = {}): Promise<Plan> =>
+      this.#dryRun("POST", `/v2/${kind}${encodeId(id)}/rollback`, { ...options, query: { version }, body: {} }),
+  };
+
+  /** The most recent events, oldest first. */
+  recentEvents(options?: CallOptions): Promise<readonly api.ApiEvent[]> {
+    return this.#get("/v2/events/recent", options);
+  }
+
+  /**
+   * Follows Marathon's events until the signal aborts or the caller leaves the loop. After a disconnect the stream resumes behind the last
+   * event received. If that is impossible, as after a failover, it yields `missed`. To keep a copy of the state, read the state at the
+   * first `connected` and at every `missed`.
+   */
+  events<Type extends api.EventType = api.EventType>({ types, ...options }: EventOptions<Type> = {}): AsyncGenerator<
+    StreamItem<api.ApiEvent<Type>>,
+    void
+  > {
+    let lastId: string | undefined;
+    let isFirst = true;
+    return reconnecting<api.ApiEvent<Type>>(
+      (call) =>
+        this.connection
+          .open("GET", "/v2/events", {
+            ...call,
+            query: { event_type: types },
+            headers: { Accept: "text/event-stream", ...(lastId !== undefined && { "Last-Event-ID": lastId }) },
+          })
+          .then(requireEventStream),
+      async function* (response) {
+        // There is no position to resume from before the first event, or with Apache Marathon, whose events have no IDs.
+        if (!isFirst && lastId === undefined) yield { kind: "missed" };
+        isFirst = false;
+        for await (const { type, data, id } of serverSentEvents(response)) {
+          lastId = id;
+          yield type === "events_missed" ? { kind: "missed" } : { kind: "event", event: parseEvent(data, response) };
+        }
+      },
+      options,
+    );
+  }
+
+  /** Sends any write, and collects its deployment ID and warnings. */
+  async write<Body = unknown>(
+    method: Exclude<Method, "GET">,
+    path: string,
+    { force, query, ...options }: RequestOptions & ChangeOptions = {},
+  ): Promise<WriteResult<Body>> {
+    const request = { ...options, query: { force: force ? true : undefined, ...query } };
+    const { status, headers, body } = await this.connection.request<Body>(method, path, request);
+    const deploymentId = headers["marathon-deployment-id"] ?? (body as Partial<api.DeploymentResult> | undefined)?.deploymentId;
+    const warnings = [...(headers["warning"] ?? "").matchAll(/299 - "((?:[^"\\]|\\.)*)"/g)];
+    return { status, body, deploymentId, warnings: warnings.map(([, text = ""]) => text.replace(/\\(.)/g, "$1")) };
+  }
+
+  #get<T>(path: string, { embed, signal }: EmbedOptions = {}): Promise<T> {
+    return this.connection.get(path, { signal, query: { embed } });
+  }
+
+  async #dryRun(method: "POST" | "PUT", path: string, options: RequestOptions & ChangeOptions): Promise<Plan> {
+    const query = { ...options.query, dryRun: true };
+    return (await this.write<Plan>(method, path, { ...options, query, isReadOnly: true })).body;
+  }
+
+  #lifecycle(pathOf: (id: string) => string): Lifecycle {
+    return {
+      restart: (id, options) => this.write("POST", `${pathOf(id)}/restart`, { ...options, body: {} }),
+      rollBack: (id, { version, ...options } = {}) =>
+        this.write("POST", `${pathOf(id)}/rollback`, { ...options, query: { version }, body: {} }),
+      remove: (id, options) => this.write("DELETE", pathOf(id), options),
+    };
+  }
+}
+
+/** The operations that apps and pods share. */
+export interface Lifecycle {
+  /** Replaces all instances, following the upgrade strategy. */
+  readonly restart: (id: string, options?: ChangeOptions) => Promise<WriteResult<api.DeploymentResult>>;
+  /** Rolls back only this app or pod, even if its deployment also changes others. */
+  readonly rollBack: (id: string, options?: RollbackOptions) => Promise<WriteResult<api.DeploymentResult>>;
+  readonly remove: (id: string, options?: ChangeOptions) => Promise<WriteResult>;
+}
+
+/**
+ * Escapes everything except the slashes, so that an ID with `?` or `#` is rejected instead of truncated.
+ * @returns an empty string for the root, otherwise a path with a leading slash
+ */
+function encodeId(id: string): string {
+  if (id === "") return "/"; // The connection rejects this. Only an explicit "/" stands for the root.
+  const segments = id.split("/").filter((segment) => segment !== "");
+  return segments.map((segment) => `/${encodeSegment(segment)}`).join("");
+}
+
+function encodeVersion(version: string): string {
+  return encodeSegment(version).replaceAll("%3A", ":");
+}
+
+const appPath = (id: string): string => `/v2/apps${encodeId(id)}`;
+const podPath = (id: string): string => `/v2/pods${encodeId(id)}`;
+const groupPath = (id: string): string => `/v2/groups${encodeId(id)}`;
+const secretPath = (name: string): string => `/v2/secrets${encodeId(name)}`;
+const jobPath = (id: string): string => `/v1/jobs/${encodeSegment(id)}`;
+const deploymentPath = (id: string): string => `/v2/deployments/${encodeSegment(id)}`;

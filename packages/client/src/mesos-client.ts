@@ -1,0 +1,110 @@
+/** Clients for the HTTP APIs of the Mesos master and agents. */
+import type { agent, master } from "@mesolite/wire";
+import { type CallOptions, type ClientOptions, Connection } from "./connection.ts";
+import { reconnecting, type StreamItem, type StreamOptions } from "./event-stream.ts";
+
+/** A Mesos message in its JSON form, in which bytes are base64 strings. */
+export type Json<Message> = Message extends Uint8Array
+  ? string
+  : Message extends object
+    ? { readonly [Field in keyof Message]: Json<Message[Field]> }
+    : Message;
+
+export interface OperatorResult<Response> {
+  /** Empty for a call that returns nothing. */
+  readonly response: Json<Response>;
+  /** ACL actions that the caller is not granted for all objects. The response may omit objects because of them. */
+  readonly lackedPermissions: readonly string[];
+}
+
+/** An agent in the response of `GET /slaves`. These are the fields that identify it and describe its state. */
+export interface AgentSummary {
+  readonly id: string;
+  readonly hostname: string;
+  readonly port?: number;
+  /** `slave(1)@IP:port`. Absent for a recovered agent. */
+  readonly pid?: string;
+  /** Connected, and not deactivated. */
+  readonly active?: boolean;
+  readonly deactivated?: boolean;
+  readonly drain_info?: { readonly state: string };
+}
+
+export interface AgentList {
+  readonly slaves: readonly AgentSummary[];
+  /** Agents in the registry that have not reregistered since the master was elected. */
+  readonly recovered_slaves?: readonly AgentSummary[];
+}
+
+export interface FilePage {
+  readonly offset: number;
+  readonly data: string;
+}
+
+/** What the master and agents have in common. Every method rejects with a `ClientError`. */
+export class MesosClient<Call extends { readonly type?: string | undefined }, Response> {
+  /** For endpoints that have no method here. */
+  readonly connection: Connection;
+
+  constructor(service: "master" | "agent", options: ClientOptions) {
+    this.connection = new Connection(service, options);
+  }
+
+  /** Sends a call of the v1 operator API. */
+  async call(call: Json<Call>, options?: CallOptions): Promise<OperatorResult<Response>> {
+    const isReadOnly = /^(GET|LIST|READ)_/.test((call as Call).type ?? "");
+    const request = { ...options, body: call, isReadOnly };
+    const { body, headers } = await this.connection.request<Json<Response> | undefined>("POST", "/api/v1", request);
+    const lackedPermissions = headers["mesolite-lacked-rights"]?.split(", ") ?? [];
+    return { response: body ?? ({} as Json<Response>), lackedPermissions };
+  }
+
+  /** The flags that the daemon runs with. Undefined if the response has none. */
+  async flags(options?: CallOptions): Promise<Readonly<Record<string, string>> | undefined> {
+    return (await this.connection.get<{ readonly flags?: Readonly<Record<string, string>> }>("/flags", options)).flags;
+  }
+
+  /** Reads part of a file. The offset -1 returns the size of the file as `offset`. */
+  readFile(path: string, offset: number, length: number, options?: CallOptions): Promise<FilePage> {
+    return this.connection.get("/files/read", { ...options, query: { path, offset, length } });
+  }
+}
+
+/** A client for the leading master. A master that does not lead redirects to the leader. */
+export class MasterClient extends MesosClient<master.Call, master.Response> {
+  constructor(options: ClientOptions) {
+    super("master", options);
+  }
+
+  /** The registered agents, or the one with the given ID. */
+  agents({ id, signal }: CallOptions & { readonly id?: string | undefined } = {}): Promise<AgentList> {
+    return this.connection.get("/slaves", { signal, query: { slave_id: id } });
+  }
+
+  /** Explains why a framework, or the frameworks of a role, receive no offers. */
+  explain(of: { readonly frameworkId?: string; readonly role?: string }, options?: CallOptions): Promise<object> {
+    return this.connection.get("/explain", { ...options, query: { framework_id: of.frameworkId, role: of.role } });
+  }
+
+  /**
+   * Follows the events of the operator API until the signal aborts or the caller leaves the loop. Every connection, also one to a new
+   * leader, starts with a SUBSCRIBED event that contains the whole state, so this stream never yields `missed`.
+   */
+  events(options: StreamOptions = {}): AsyncGenerator<StreamItem<Json<master.Event>>, void> {
+    return reconnecting(
+      (call) => this.connection.open("POST", "/api/v1", { ...call, body: { type: "SUBSCRIBE" }, isReadOnly: true }),
+      async function* (response) {
+        // Loaded on demand, so that the CLI starts without the codecs.
+        yield* (await import("./record-stream.ts")).recordEvents<Json<master.Event>>(response);
+      },
+      options,
+    );
+  }
+}
+
+/** A client for one agent. The URL may also be the proxy that the master and Marathon provide at `/agents/AGENT_ID`. */
+export class AgentClient extends MesosClient<agent.Call, agent.Response> {
+  constructor(options: ClientOptions) {
+    super("agent", options);
+  }
+}

@@ -1,0 +1,16 @@
+import { openUrl } from "@mesolite/net";
+import type { Transport } from "./transport.ts";
+
+/**
+ * The transport for Node.js. It applies the TLS settings of the process (MESOLITE_CA_FILE, LIBPROCESS_SSL_*), and returns redirects, so
+ * that the client learns which server is the leader.
+ */
+export const nodeTransport: Transport = async ({ method, url, headers, body, signal, timeoutMs }) => {
+  const response = await openUrl(url, { method, headers, json: body, signal, silenceMs: timeoutMs, maxRedirects: 0 });
+  response.on("error", () => {}); // The client aborts a response whose body it does not read. A reader still receives the error.
+  return {
+    status: response.statusCode ?? 0,
+    headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, value?.toString()])),
+    body: response,
+  };
+};

@@ -1,0 +1,40 @@
+/** Sends one HTTP request, and resolves when the response headers have arrived. It may follow redirects or return them. */
+export type Transport = (request: TransportRequest) => Promise<TransportResponse>;
+
+export type Method = "GET" | "POST" | "PUT" | "DELETE";
+
+export interface TransportRequest {
+  readonly method: Method;
+  /** Contains no credentials. */
+  readonly url: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string | undefined;
+  /** Aborts the request, and also the body of its response. The client uses it for timeouts. */
+  readonly signal: AbortSignal;
+  /** The longest idle time that the client allows. A transport with a timeout of its own must not use a shorter one. */
+  readonly timeoutMs: number;
+}
+
+export interface TransportResponse {
+  readonly status: number;
+  /** Names are in lower case. */
+  readonly headers: Readonly<Record<string, string | undefined>>;
+  readonly body: AsyncIterable<Uint8Array>;
+}
+
+/**
+ * The transport for browsers. `fetch` follows redirects itself and drops credentials when it goes to another origin, so a Node.js
+ * program should use `nodeTransport`.
+ */
+export const fetchTransport: Transport = async ({ method, url, headers, body, signal }) => {
+  const response = await fetch(url, { method, headers, body: body ?? null, signal });
+  const received: Record<string, string> = {};
+  response.headers.forEach((value, name) => (received[name] = value));
+  return { status: response.status, headers: received, body: chunksOf(response) };
+};
+
+/** Safari cannot iterate over a ReadableStream. */
+async function* chunksOf({ body }: Response): AsyncGenerator<Uint8Array> {
+  const reader = body?.getReader();
+  for (let next = await reader?.read(); next && !next.done; next = await reader?.read()) yield next.value as Uint8Array;
+}
