@@ -14,8 +14,8 @@ const dir = `${scratch.path}/var`;
 const planted = `data:text/javascript,${encodeURIComponent(`
   import { rmSync, statSync } from "node:fs";
   import { workerData } from "node:worker_threads";
-  const file = "${scratch.path}/" + workerData?.part;
-  if (workerData?.part) setInterval(() => {
+  const file = "${scratch.path}/" + workerData?.service;
+  if (workerData?.service) setInterval(() => {
     if (!statSync(file, { throwIfNoEntry: false })) return;
     rmSync(file);
     throw new Error("planted");
@@ -23,14 +23,14 @@ const planted = `data:text/javascript,${encodeURIComponent(`
 
 describe("mesolite up", () => {
   let up: Program;
-  let urls: Record<"master" | "agents" | "marathon", string>;
+  let urls: Record<"master" | "agent" | "marathon", string>;
   let before: unknown;
 
   const running = async (): Promise<unknown> => {
     const { tasks } = await json<{ tasks: { id: string; state: string }[] }>(`${urls.marathon}/v2/apps//s/tasks`);
     return tasks[0]?.state === "TASK_RUNNING" && tasks[0].id;
   };
-  const health = { master: "/health", agents: "/health", marathon: "/ping" };
+  const health = { master: "/health", agent: "/health", marathon: "/ping" };
 
   beforeAll(async () => {
     const [master, agent, marathon] = await freePorts(3);
@@ -38,7 +38,7 @@ describe("mesolite up", () => {
     const more = ["--resources=cpus:7;mem:512", "--attributes=rack:a", "--", "--offer_timeout=5secs", "--max_apps", "1"];
     up = start("mesolite", ["up", "--dir", dir, ...ports, ...more], { env: { NODE_OPTIONS: `--import=${planted}` } });
     const url = (port: number | undefined): string => `http://127.0.0.1:${port}`;
-    urls = { master: url(master), agents: url(agent), marathon: url(marathon) };
+    urls = { master: url(master), agent: url(agent), marathon: url(marathon) };
     await up.says("Ctrl-C ends it");
     await json(`${urls.marathon}/v2/apps`, { method: "POST", body: { id: "/s", cmd: "sleep 1000", cpus: 0.1, mem: 32 } });
     before = await eventually("the task runs", running);
@@ -66,9 +66,9 @@ describe("mesolite up", () => {
   test.each([
     ["marathon", "marathon"],
     ["master", "mesos-master"],
-    ["agents", "mesos-agent"],
+    ["agent", "mesos-agent"],
   ] as const)("%s ends by an exception and comes back; the others go on, and the task too", async (part, name) => {
-    const others = (["master", "agents", "marathon"] as const).filter((other) => other !== part);
+    const others = (["master", "agent", "marathon"] as const).filter((other) => other !== part);
     writeFileSync(`${scratch.path}/${part}`, "");
     const line = `${name} crashed while`;
     await eventually("the screen says so", async () => {

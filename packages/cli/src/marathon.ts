@@ -1,6 +1,6 @@
 // marathon, and bin/start, its old name: a Marathon daemon, with Marathon's flags. Without arguments it looks for them where the package had them.
 import { basename } from "node:path";
-import { marathon } from "./daemon/marathon.ts";
+import { marathonService } from "@mesolite/marathon-server/service";
 import { runDaemon } from "./daemon/run-daemon.ts";
 import { marathonSettings } from "./settings/marathon-settings.ts";
 import { readSettings } from "./settings/read-settings.ts";
@@ -17,4 +17,4 @@ if (
   writeErr(`On this system, "start" is the Marathon launcher. To start the service, run: systemctl start ${args[0]}\n`);
   process.exit(112);
 }
-await runDaemon(marathon, args.length === 0 ? readSettings(marathonSettings) : undefined);
+await runDaemon(marathonService, args.length === 0 ? readSettings(marathonSettings) : undefined);

@@ -1,5 +1,5 @@
 // mesos-agent, and mesos-slave, its old name: an agent daemon, with Mesos's flags.
-import { mesosAgent } from "./daemon/mesos-agent.ts";
+import { agentService } from "@mesolite/agent-server/service";
 import { runDaemon } from "./daemon/run-daemon.ts";
 
-await runDaemon(mesosAgent);
+await runDaemon(agentService);

@@ -1,5 +1,6 @@
 // mesos-init-wrapper: starts a master or an agent with the flags that files below /etc hold, as the services of Mesosphere's packages did.
-import { mesosVersionText, runDaemon } from "./daemon/run-daemon.ts";
+import { mesosVersionText } from "@mesolite/service/define-service";
+import { runDaemon } from "./daemon/run-daemon.ts";
 import { mesosSettings } from "./settings/mesos-settings.ts";
 import { readSettings } from "./settings/read-settings.ts";
 import { writeErr, writeOut } from "./terminal/print.ts";
@@ -27,8 +28,8 @@ switch (daemon) {
   case "agent": {
     process.argv.splice(1, Infinity, `mesos-${daemon}`, ...typed);
     const before = readSettings((root, env) => mesosSettings(daemon, root, env, typed));
-    if (daemon === "master") await runDaemon((await import("./daemon/mesos-master.ts")).mesosMaster, before);
-    else await runDaemon((await import("./daemon/mesos-agent.ts")).mesosAgent, before);
+    if (daemon === "master") await runDaemon((await import("@mesolite/master-server/service")).masterService, before);
+    else await runDaemon((await import("@mesolite/agent-server/service")).agentService, before);
     break;
   }
   case "--version":

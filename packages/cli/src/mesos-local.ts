@@ -1,12 +1,11 @@
 // mesos-local: a master and agents in one process, with the flags of both.
 import { localFlags } from "@mesolite/cluster";
-import { mesosVersionText, runDaemon } from "./daemon/run-daemon.ts";
+import { mesosVersionText } from "@mesolite/service/define-service";
+import { runDaemon } from "./daemon/run-daemon.ts";
 
 await runDaemon({
-  names: ["mesos-local"],
-  specs: localFlags,
-  style: "stout",
+  programs: ["mesos-local"],
+  flags: localFlags,
   version: mesosVersionText,
-  brokenStatus: 1,
   start: async (flags, log) => (await import("@mesolite/cluster/local")).startLocal(flags, log),
 });

@@ -1,5 +1,5 @@
 // mesos-master: a master daemon, with Mesos's flags.
-import { mesosMaster } from "./daemon/mesos-master.ts";
+import { masterService } from "@mesolite/master-server/service";
 import { runDaemon } from "./daemon/run-daemon.ts";
 
-await runDaemon(mesosMaster);
+await runDaemon(masterService);

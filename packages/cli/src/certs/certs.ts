@@ -2,6 +2,7 @@ import { chmodSync, existsSync, readFileSync, renameSync, writeFileSync } from "
 import { isIP } from "node:net";
 import { hostname, networkInterfaces } from "node:os";
 import { join, resolve } from "node:path";
+import { type ServiceName, serviceNamed, services } from "@mesolite/cluster/services";
 import { type KeyPair, makeAuthority, makeCertificate } from "@mesolite/net/make-certificates";
 import { makeDirectory } from "@mesolite/runtime";
 import { CommandError } from "../report.ts";
@@ -19,7 +20,7 @@ const authorityDays = 3_650;
 const loopbackAddresses = 64;
 
 /** Who gets a certificate; `you` is whoever types commands. */
-const owners = ["master", "agent", "marathon", "you"] as const;
+const owners = [...services.map(({ name }) => name), "you" as const];
 
 /**
  * Makes an authority, and certificates for the daemons of a lab; again in the same folder it renews these, and daemons that run take them over.
@@ -53,8 +54,8 @@ export function writeCertificates({ dir, hosts, days }: CertsOptions, nowMs: num
         until,
       });
       write(join(folder, `${owner}.key`), key);
-      // With its key, as Marathon's keystore wants it; who reads only the certificate passes over the key.
-      write(join(folder, `${owner}.pem`), owner === "marathon" ? certificate + key : certificate);
+      // A keystore also contains the key. Programs that read only the certificate ignore it.
+      write(join(folder, `${owner}.pem`), keystoreVariableOf(owner) ? certificate + key : certificate);
       write(join(folder, `${owner}.env`), environmentOf(owner, folder));
     }
     return textOf(folder, all, until, isNew);
@@ -85,7 +86,12 @@ function write(path: string, text: string): void {
   renameSync(`${path}.new`, path);
 }
 
-function environmentOf(owner: (typeof owners)[number], folder: string): string {
+function keystoreVariableOf(owner: ServiceName | "you"): string | undefined {
+  return owner === "you" ? undefined : serviceNamed(owner).security.keystoreVariable;
+}
+
+function environmentOf(owner: ServiceName | "you", folder: string): string {
+  const keystore = keystoreVariableOf(owner);
   const quoted = (name: string): string => `'${join(folder, name).replaceAll("'", `'\\''`)}'`;
   const own = [`LIBPROCESS_SSL_CERT_FILE=${quoted(`${owner}.pem`)}`, `LIBPROCESS_SSL_KEY_FILE=${quoted(`${owner}.key`)}`];
   const lines =
@@ -98,7 +104,7 @@ function environmentOf(owner: (typeof owners)[number], folder: string): string {
           "LIBPROCESS_SSL_VERIFY_SERVER_CERT=true",
           "LIBPROCESS_SSL_VERIFY_IPADD=true",
           "LIBPROCESS_SSL_HOSTNAME_VALIDATION_SCHEME=openssl",
-          ...(owner === "marathon" ? [`MESOSPHERE_KEYSTORE_PATH=${quoted("marathon.pem")}`] : []),
+          ...(keystore ? [`${keystore}=${quoted(`${owner}.pem`)}`] : []),
         ];
   return `${lines.join("\n")}\n`;
 }
@@ -112,7 +118,7 @@ Only you can read them. Other machines need ca.pem and the files of their daemon
 
 Start each daemon with the variables from its environment file:
 
-${line("master", "mesos-master …")}${line("agent", "mesos-agent --master=HOST:5050 …")}${line("marathon", "marathon --master HOST:5050 …")}
+${services.map(({ name, security }) => line(name, security.exampleCommand)).join("")}
 Do the same for commands, or for a local cluster:
 
 ${line("you", "mesolite ps --master https://HOST:5050")}${line("marathon", "mesolite up")}

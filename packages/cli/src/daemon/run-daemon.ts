@@ -1,23 +1,20 @@
-import {
-  type FlagsOutcome,
-  type FlagTable,
-  mesosVersion,
-  parseMarathonFlags,
-  parseStoutFlags,
-  readTextFile,
-} from "@mesolite/runtime";
-import type { DaemonProgram, ReadBefore } from "./daemon-program.ts";
+import type { FlagTable } from "@mesolite/runtime";
+import { type DaemonProgram, parseDaemonFlags } from "@mesolite/service/define-service";
 import { nameStartedBy, showProcessName } from "./program-name.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 
-/** The version line of the programs that stand for Mesos's own. */
-export const mesosVersionText = `mesos ${mesosVersion}`;
+/** The result of reading a daemon's flags from settings files. */
+export interface ReadBefore {
+  /** One line that lists the files and their values. */
+  readonly line: string;
+  readonly warnings: readonly string[];
+}
 
 /** A daemon's program from its arguments to its end. What goes wrong is one sentence on stderr and an exit status that is not 0. */
 export async function runDaemon<Table extends FlagTable>(program: DaemonProgram<Table>, before?: ReadBefore): Promise<void> {
-  const name = nameStartedBy(program.names);
+  const name = nameStartedBy(program.programs);
   showProcessName(name);
-  const outcome = parse(name, program);
+  const outcome = parseDaemonFlags(program, { program: name, argv: process.argv.slice(2), env: process.env });
   if (outcome.kind === "print") return writeOut(outcome.text);
   if (outcome.kind === "refused") {
     writeErr(`${[outcome.message.trimEnd(), ...linesOf(before)].join("\n")}\n`);
@@ -29,16 +26,4 @@ export async function runDaemon<Table extends FlagTable>(program: DaemonProgram<
 
 function linesOf(before: ReadBefore | undefined): readonly string[] {
   return before === undefined ? [] : [`(${before.line})`, ...before.warnings];
-}
-
-function parse<Table extends FlagTable>(program: string, { specs, style, version }: DaemonProgram<Table>): FlagsOutcome<Table> {
-  const input = {
-    program,
-    specs,
-    argv: process.argv.slice(2),
-    env: process.env,
-    readFile: readTextFile,
-    version,
-  };
-  return style === "stout" ? parseStoutFlags(input) : parseMarathonFlags(input);
 }

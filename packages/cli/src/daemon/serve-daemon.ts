@@ -1,7 +1,8 @@
 import { type Daemon, type LogFlags, openLog, StartError, stopInTime, logUncaughtErrors } from "@mesolite/service";
+import type { DaemonProgram } from "@mesolite/service/define-service";
 import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
 import { outliveHangup, outliveOutput } from "./outlive-output.ts";
-import type { DaemonProgram, ReadBefore } from "./daemon-program.ts";
+import type { ReadBefore } from "./run-daemon.ts";
 import { writeErr } from "../terminal/print.ts";
 
 /** A daemon from its log's first line to its end. SIGINT and SIGTERM end it cleanly, SIGUSR1 takes an agent out of its cluster. */
@@ -17,7 +18,7 @@ export async function serveDaemon<Table extends FlagTable>(
   try {
     const log = openLog(name, logFlags);
     opened = log;
-    logUncaughtErrors(name, log, () => process.exit(program.brokenStatus));
+    logUncaughtErrors(name, log, () => process.exit(program.crashExitStatus ?? 1));
     outliveHangup((line) => log.info(line));
     if (before) log.info(before.line);
     for (const warning of [...(before?.warnings ?? []), ...flags.warnings]) log.warn(warning);

@@ -1,28 +1,4 @@
-/** What somebody may do at a daemon whose flag is off, and nobody asks him who he is. */
-const doors = {
-  master: {
-    authenticate_http_frameworks: "run commands on the agents as an HTTP framework",
-    authenticate_frameworks: "run commands on the agents as a libmesos framework",
-    authenticate_agents: "register an agent and receive the secrets of tasks",
-    authenticate_http_readwrite: "tear down frameworks, change quotas, open a terminal in a task",
-    authenticate_http_readonly: "read the cluster state and task logs",
-  },
-  agent: {
-    authenticate_http_readwrite: "run commands in its containers, and kill them",
-    authenticate_http_readonly: "read the logs and files of its tasks",
-    authenticate_http_executors: "impersonate executors and receive the secrets of their tasks",
-  },
-  marathon: {
-    http_credentials: "run commands on the agents as an app",
-  },
-} as const;
-
-/** What encrypts all that passes a daemon's ports. */
-const encryption: Readonly<Record<keyof typeof doors, string>> = {
-  master: "LIBPROCESS_SSL_ENABLED",
-  agent: "LIBPROCESS_SSL_ENABLED",
-  marathon: "--ssl_keystore_path, --disable_http",
-};
+import { type ServiceName, serviceNamed } from "@mesolite/cluster/services";
 
 /** Something that an unauthenticated client can do, and the setting that prevents it. */
 export interface Risk {
@@ -38,7 +14,7 @@ export interface Findings {
 }
 
 export interface Checked extends Findings {
-  readonly kind: keyof typeof doors;
+  readonly kind: ServiceName;
   /** `master http://10.0.0.1:5050`, or a host's name. */
   readonly name: string;
   /** As it tells them; undefined: it does not, and may be open or not. */
@@ -88,10 +64,11 @@ function openDoors(
   isReadable: boolean,
   risks: readonly Risk[],
 ): string[] {
-  const open: (readonly [string, string])[] = Object.entries(doors[kind])
+  const { authenticationFlags, tlsSetting } = serviceNamed(kind).security;
+  const open: (readonly [string, string])[] = Object.entries(authenticationFlags)
     .filter(([flag]) => (flags[flag] ?? "false") === "false")
     .map(([flag, what]) => [`--${flag}`, what]);
-  if (isReadable) open.push([encryption[kind], "read network traffic, including passwords"]);
+  if (isReadable) open.push([tlsSetting, "read network traffic, including passwords"]);
   open.push(...risks.map(({ risk, remedy }) => [remedy, risk] as const));
   const width = Math.max(0, ...open.map(([, what]) => what.length));
   return open.map(([flag, what]) => `  ${what.padEnd(width)}  ${flag}`);

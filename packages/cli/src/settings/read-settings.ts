@@ -1,4 +1,4 @@
-import type { ReadBefore } from "../daemon/daemon-program.ts";
+import type { ReadBefore } from "../daemon/run-daemon.ts";
 import { setLimits } from "./set-limits.ts";
 import { type Settings, settingsLine, settingsRoot } from "./settings.ts";
 import { writeErr } from "../terminal/print.ts";

@@ -1,15 +1,18 @@
 import { delimiter, dirname, relative } from "node:path";
+import { services } from "@mesolite/cluster/services";
 import { type AllInOne, defaultUpOptions, type UpOptions } from "@mesolite/cluster/up";
 
 /** What stands on the screen once everything runs. */
-export function welcome({ masterUrl, agentUrls, marathonUrl, notes }: AllInOne, { dir }: UpOptions, tookMs: number): string {
-  const agents = agentUrls.length === 1 ? agentUrls[0] : `${agentUrls[0]} and ${agentUrls.length - 1} more`;
+export function welcome({ urls, notes }: AllInOne, { dir }: UpOptions, tookMs: number): string {
+  const [masterUrl = "", marathonUrl = ""] = [urls.master[0], urls.marathon[0]];
+  const addresses = services.map(({ name, title }) => {
+    const [first, ...others] = urls[name];
+    return `    ${title.padEnd(14)} ${first}${others.length === 0 ? "" : ` and ${others.length} more`}`;
+  });
   return `
   Mesolite is up (${(tookMs / 1000).toFixed(1)} s); state and logs in ${dir}
 
-    Mesos master   ${masterUrl}
-    Mesos agent    ${agents}
-    Marathon       ${marathonUrl}
+${addresses.join("\n")}
 ${notes.map((note) => `\n  ${note}`).join("")}${notes.length === 0 ? "" : "\n"}
   Try:
     curl -X POST -H "Content-type: application/json" ${marathonUrl}/v2/apps \\

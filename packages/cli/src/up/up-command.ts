@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { defaultUpOptions, maxUpAgents, startAllInOne, type UpOptions } from "@mesolite/cluster/up";
+import { services } from "@mesolite/cluster/services";
+import { defaultUpOptions, maxUpAgents, portOptionOf, startAllInOne, type UpOptions, type UpPorts } from "@mesolite/cluster/up";
 import { InvalidArgumentError, Option, type Command } from "commander";
 import { outliveHangup, outliveOutput } from "../daemon/outlive-output.ts";
 import { showProcessName } from "../daemon/program-name.ts";
@@ -7,7 +8,7 @@ import { report } from "../report.ts";
 import { farewell, welcome } from "./messages.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 
-type Typed = Pick<UpOptions, "dir" | "masterPort" | "agentPort" | "marathonPort" | "agents"> & {
+type Typed = Pick<UpOptions, "dir" | keyof UpPorts | "agents"> & {
   readonly resources?: string;
   readonly attributes?: string;
   readonly cgroups_root?: string;
@@ -42,9 +43,9 @@ export function addUpCommands(program: Command): void {
 
 const options: readonly Option[] = [
   new Option("--dir <path>", "directory for the cluster's state and logs").default(defaultUpOptions.dir).env("MESOLITE_DIR"),
-  portOption("--master-port <port>", "port of the master", defaultUpOptions.masterPort, "MESOLITE_MASTER_PORT"),
-  portOption("--agent-port <port>", "port of the first agent", defaultUpOptions.agentPort, "MESOLITE_AGENT_PORT"),
-  portOption("--marathon-port <port>", "port of Marathon", defaultUpOptions.marathonPort, "MESOLITE_MARATHON_PORT"),
+  ...services.map(({ name, up }) =>
+    portOption(`${portOptionOf(name)} <port>`, up.portHelp, up.defaultPort, `MESOLITE_${name.toUpperCase()}_PORT`),
+  ),
   new Option("--agents <count>", "number of agents on this machine")
     .default(defaultUpOptions.agents)
     .env("MESOLITE_AGENTS")

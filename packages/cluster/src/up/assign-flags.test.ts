@@ -1,21 +1,21 @@
 import { expect, test } from "vitest";
 import { assignFlags } from "./assign-flags.ts";
 
-const nothing = { master: [], agents: [], marathon: [] };
+const nothing = { master: [], agent: [], marathon: [] };
 
 test.each([
   [["--offer_timeout=5secs"], { master: ["--offer_timeout=5secs"] }],
   [["--max_instances_per_offer", "20"], { marathon: ["--max_instances_per_offer=20"] }],
-  [["--NO-switch_user"], { agents: ["--NO-switch_user"] }],
-  [["--disable_checkpoint", "--gc_delay=1mins"], { marathon: ["--disable_checkpoint"], agents: ["--gc_delay=1mins"] }],
+  [["--NO-switch_user"], { agent: ["--NO-switch_user"] }],
+  [["--disable_checkpoint", "--gc_delay=1mins"], { marathon: ["--disable_checkpoint"], agent: ["--gc_delay=1mins"] }],
   [["--slave_ping_timeout=5secs"], { master: ["--slave_ping_timeout=5secs"] }],
   [
     ["--logging_level=ERROR"],
-    { master: ["--logging_level=ERROR"], agents: ["--logging_level=ERROR"], marathon: ["--logging_level=ERROR"] },
+    { master: ["--logging_level=ERROR"], agent: ["--logging_level=ERROR"], marathon: ["--logging_level=ERROR"] },
   ],
   [
     ["--http_credentials=u:p", "--agent.http_credentials=/f"],
-    { marathon: ["--http_credentials=u:p"], agents: ["--http_credentials=/f"] },
+    { marathon: ["--http_credentials=u:p"], agent: ["--http_credentials=/f"] },
   ],
   [["--marathon.logging_level=error"], { marathon: ["--logging_level=error"] }],
 ])("%j goes to whom has it", (words, expected) => {
@@ -23,14 +23,14 @@ test.each([
 });
 
 test.each([
-  ["--work_dir=/x", /--work_dir is set by up: everything lies below --dir/],
+  ["--work_dir=/x", /--work_dir is set by up: use --dir/],
   ["--port=1", /--master-port or --agent-port/],
   ["--http_port=1", /--marathon-port/],
-  ["--zk=zk://h/x", /leave it out/],
-  ["--ofer_timeout=5secs", /no option --ofer_timeout\. Did you mean --offer_timeout\?/],
+  ["--zk=zk://h/x", /remove the flag/],
+  ["--ofer_timeout=5secs", /unknown option --ofer_timeout\. Did you mean --offer_timeout\?/],
   ["--mastr-port=1", /Did you mean --master-port/],
-  ["--marathon.offer_timeout=5secs", /no option --offer_timeout of the marathon/],
-  ["stray", /"stray" belongs to no option/],
+  ["--marathon.offer_timeout=5secs", /unknown option --marathon\.offer_timeout/],
+  ["stray", /unexpected argument "stray"/],
 ])("%s is refused with what to do", (word, sentence) => {
   expect(() => assignFlags([word])).toThrow(sentence);
 });

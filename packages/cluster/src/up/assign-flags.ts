@@ -1,33 +1,21 @@
 import { didYouMean, type FlagSpec } from "@mesolite/runtime";
-import { agentFlags } from "@mesolite/agent-server/flags";
-import { marathonFlags } from "@mesolite/marathon-server/flags";
-import { masterFlags } from "@mesolite/master-server/flags";
 import { StartError } from "@mesolite/service";
-import type { PartFlags, PartName } from "./up-options.ts";
+import type { Service } from "@mesolite/service/define-service";
+import { mapServices, type ServiceName, services } from "../services.ts";
+import { portOptionOf, type ServiceFlags } from "./up-options.ts";
 
-const tables: Readonly<Record<PartName, readonly FlagSpec[]>> = {
-  master: masterFlags,
-  agents: agentFlags,
-  marathon: marathonFlags,
-};
+/** Flags whose meaning differs between daemons, and the daemon that gets them by default. The agent expects a file here, Marathon `user:password`. */
+const defaultOwners: Readonly<Record<string, ServiceName>> = { http_credentials: "marathon" };
 
-/** `--marathon.zk_session_timeout=…`: for one daemon where several have the flag. */
-const prefixes: Readonly<Record<string, PartName>> = { master: "master", agent: "agents", marathon: "marathon" };
+const useDir = "use --dir, which contains all files of the cluster";
+const loopback = "all daemons listen on 127.0.0.1 and are connected automatically; remove the flag";
 
-/** Flags that mean something else in other daemons, which are named where those are meant: an agent's is a file, Marathon's user:password. */
-const meantFor: Readonly<Record<string, PartName>> = { http_credentials: "marathon" };
-
-const below = "everything lies below --dir";
-const loopback = "all parts listen on 127.0.0.1 and know each other; leave it out";
-
-/** Flags that `up` sets itself, and what to do instead. */
-const decided: Readonly<Record<string, string>> = {
-  work_dir: below,
-  runtime_dir: below,
-  log_dir: below,
-  data_dir: below,
-  port: "give --master-port or --agent-port",
-  http_port: "give --marathon-port",
+/** The flags that `up` sets itself, apart from ports, and what the user should do instead. */
+const reserved: Readonly<Record<string, string>> = {
+  work_dir: useDir,
+  runtime_dir: useDir,
+  log_dir: useDir,
+  data_dir: useDir,
   ip: loopback,
   ip_discovery_command: loopback,
   advertise_ip: loopback,
@@ -37,59 +25,63 @@ const decided: Readonly<Record<string, string>> = {
   hostname_lookup: loopback,
   master: loopback,
   zk: loopback,
-  quiet: "only up itself writes on the screen; leave it out",
+  quiet: "the daemons log only to files; remove the flag",
   version: "see mesolite --version",
-  help: "see mesos-master --help, mesos-agent --help and marathon --help",
+  help: `see ${services.map(({ programs }) => `${programs[0]} --help`).join(", ")}`,
 };
 
+const flagPattern = new RegExp(`^--(?:(${services.map(({ name }) => name).join("|")})\\.)?([^=]+)(=.*)?$`, "s");
+
 /**
- * Gives each flag to the daemons whose tables have it.
- * @param words `--name=value`, `--name value`, `--name`, `--no-name`, `--disable_name`, each also with a daemon before the name: `--agent.name`
- * @throws StartError for what no daemon has, or `up` sets itself
+ * Passes each flag to every daemon that has it, or to the one daemon that a prefix names, as in `--agent.name`.
+ * @param words `--name=value`, `--name value`, `--name`, `--no-name` or `--disable_name`
+ * @throws StartError for a flag that no daemon has, or that `up` sets itself
  */
-export function assignFlags(words: readonly string[]): PartFlags {
-  const assigned: Record<PartName, string[]> = { master: [], agents: [], marathon: [] };
+export function assignFlags(words: readonly string[]): ServiceFlags {
+  const assigned = mapServices((): string[] => []);
   for (let i = 0; i < words.length; i++) {
     const word = words[i] ?? "";
-    const match = /^--(?:(master|agent|marathon)\.)?([^=]+)(=.*)?$/s.exec(word);
-    if (!match) throw new StartError(`up: "${word}" belongs to no option. See mesolite up --help`);
+    const match = flagPattern.exec(word);
+    if (!match) throw usageError(`unexpected argument "${word}".`);
     const [, prefix, name = "", typed] = match;
     const next = words[i + 1];
     const hasNext = typed === undefined && next !== undefined && !next.startsWith("--");
     if (hasNext) i++;
     const value = typed ?? (hasNext ? `=${next}` : "");
-    const only = prefix === undefined ? meantFor[name.toLowerCase()] : prefixes[prefix];
-    const parts = (only === undefined ? partNames : [only]).filter((part) => specOf(part, name));
-    const [first] = parts;
-    if (first === undefined)
-      throw new StartError(`up: there is no option --${name}${inPart(prefix)}.${nearest(name)} See mesolite up --help`);
-    const instead = decided[specOf(first, name)?.name ?? ""];
-    if (instead !== undefined) throw new StartError(`up: --${name} is set by up: ${instead}. See mesolite up --help`);
-    for (const part of parts) assigned[part].push(`--${name}${value}`);
+    const only = prefix ?? defaultOwners[name.toLowerCase()];
+    const owners = services.filter((service) => (only === undefined || service.name === only) && specOf(service, name));
+    const spec = owners[0] && specOf(owners[0], name);
+    if (!spec) throw usageError(`unknown option --${prefix === undefined ? "" : `${prefix}.`}${name}.${suggestion(name)}`);
+    const instead = alternativeTo(spec.name);
+    if (instead !== undefined) throw usageError(`--${name} is set by up: ${instead}.`);
+    for (const owner of owners) assigned[owner.name].push(`--${name}${value}`);
   }
   return assigned;
 }
 
-const partNames: readonly PartName[] = ["master", "agents", "marathon"];
+function usageError(problem: string): StartError {
+  return new StartError(`up: ${problem} See mesolite up --help`);
+}
 
-/** Mesos takes names in any case and `--no-name`, Marathon `--disable_name`. */
-function specOf(part: PartName, typed: string): FlagSpec | undefined {
+/** Mesos ignores the case of names and negates with `--no-name`. Marathon negates with `--disable_name`. */
+function specOf({ flags, flagSyntax }: Service, typed: string): FlagSpec | undefined {
   const names =
-    part === "marathon"
+    flagSyntax === "marathon"
       ? [typed, typed.replace(/^disable_/, "")]
       : [typed.toLowerCase(), typed.toLowerCase().replace(/^no-/, "")];
-  return tables[part].find((spec) => names.some((name) => spec.name === name || spec.alias?.includes(name)));
+  return flags.find((spec) => names.some((name) => spec.name === name || spec.alias?.includes(name)));
 }
 
-function inPart(prefix: string | undefined): string {
-  return prefix === undefined ? "" : ` of the ${prefix}`;
+/** Returns what to do instead of a flag that `up` sets itself, or undefined for any other flag. */
+function alternativeTo(flag: string): string | undefined {
+  const portOptions = services.filter(({ up }) => up.portFlag === flag).map(({ name }) => portOptionOf(name));
+  return portOptions.length > 0 ? `use ${portOptions.join(" or ")}` : reserved[flag];
 }
 
-const ownOptions = ["dir", "agents", "master-port", "agent-port", "marathon-port"];
-
-function nearest(name: string): string {
-  const names = partNames
-    .flatMap((part) => tables[part].map((spec) => spec.name))
-    .filter((known) => decided[known] === undefined);
-  return didYouMean(name, [...new Set([...ownOptions, ...names])]);
+function suggestion(typed: string): string {
+  const own = ["dir", "agents", ...services.map(({ name }) => portOptionOf(name).slice(2))];
+  const flags = services
+    .flatMap(({ flags }) => flags.map(({ name }) => name))
+    .filter((name) => alternativeTo(name) === undefined);
+  return didYouMean(typed, [...new Set([...own, ...flags])]);
 }

@@ -1,3 +1,3 @@
-// `mesolite up` as its command needs it. An entry of its own: the thread that supervises loads no daemon's code.
+// The entry point for the `up` command. It is separate, so that the supervisor's thread loads no server code.
 export { type AllInOne, startAllInOne } from "./start-all-in-one.ts";
-export { defaultUpOptions, maxUpAgents, type UpOptions } from "./up-options.ts";
+export { defaultUpOptions, maxUpAgents, portOptionOf, type UpOptions, type UpPorts } from "./up-options.ts";

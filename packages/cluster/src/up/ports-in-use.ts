@@ -2,31 +2,18 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { listenFault } from "@mesolite/net";
 import { portHolderText, StartError } from "@mesolite/service";
-import { agentIp, masterIp, type UpOptions } from "./up-options.ts";
+import { allAddresses, portOptionOf, type UpOptions } from "./up-options.ts";
 
-/** Somebody else listens there. */
-export interface Taken {
-  /** `127.0.0.1:5050` */
-  readonly address: string;
-  readonly sentence: string;
-}
-
-/** All at once: who starts a second cluster is not to learn of one port after the other. */
-export async function portsInUse({ masterPort, agentPort, marathonPort, agents }: UpOptions): Promise<readonly Taken[]> {
-  const wanted = [
-    { ip: masterIp, port: masterPort, flag: "--master-port" },
-    ...Array.from({ length: agents }, (_, index) => ({ ip: agentIp(index), port: agentPort + index, flag: "--agent-port" })),
-    { ip: masterIp, port: marathonPort, flag: "--marathon-port" },
-  ];
-  const found = await Promise.all(
-    wanted.map(async ({ ip, port, flag }): Promise<readonly Taken[]> => {
+/** Returns an error message for each of the cluster's ports that another process uses. */
+export async function portsInUse(options: UpOptions): Promise<readonly string[]> {
+  const messages = await Promise.all(
+    allAddresses(options).map(async ({ service, ip, port }) => {
       const error = await tryListening(ip, port);
-      if (error?.code !== "EADDRINUSE") return []; // Whatever else is wrong the part itself says.
-      const sentence = listenFault(error, ip, port, { address: "", port: flag }, portHolderText(port));
-      return [{ address: `${ip}:${port}`, sentence }];
+      if (error?.code !== "EADDRINUSE") return []; // The daemon reports other errors itself.
+      return [listenFault(error, ip, port, { address: "", port: portOptionOf(service) }, portHolderText(port))];
     }),
   );
-  return found.flat();
+  return messages.flat();
 }
 
 async function tryListening(ip: string, port: number): Promise<NodeJS.ErrnoException | undefined> {
@@ -40,8 +27,8 @@ async function tryListening(ip: string, port: number): Promise<NodeJS.ErrnoExcep
   return undefined;
 }
 
-/** A part that could not start for its port names only that one. */
-export function namingAll(taken: readonly Taken[], error: unknown): unknown {
-  const isForPort = error instanceof StartError && error.code === "addressInUse" && taken.length > 0;
-  return isForPort ? new StartError(taken.map(({ sentence }) => sentence).join("\n"), error.exitStatus, error.code) : error;
+/** A daemon reports only its own port. This lists all ports in use, so that the user can fix them in one attempt. */
+export function withAllPorts(inUse: readonly string[], error: unknown): unknown {
+  const isAboutPort = error instanceof StartError && error.code === "addressInUse" && inUse.length > 0;
+  return isAboutPort ? new StartError(inUse.join("\n"), error.exitStatus, error.code) : error;
 }

@@ -9,12 +9,12 @@ afterAll(() => rmSync(dir, { recursive: true }));
 const file = join(dir, "secrets");
 writeFileSync(file, "ann a\nmarathon m\n");
 
-const given = { master: [`--credentials=${file}`], agents: ["--authenticate_http_readonly"], marathon: [] };
+const given = { master: [`--credentials=${file}`], agent: ["--authenticate_http_readonly"], marathon: [] };
 
 test("agents check what the master checks, and Marathon is one of them", () => {
   expect(shareCredentials(given, dir)).toEqual({
     master: given.master,
-    agents: ["--authenticate_http_readonly", `--http_credentials=${file}`],
+    agent: ["--authenticate_http_readonly", `--http_credentials=${file}`],
     marathon: ["--mesos_authentication_principal=marathon", "--mesos_authentication_secret=m"],
   });
 });
@@ -27,16 +27,16 @@ test("Marathon asks people for them where the master does, unless it has others"
 });
 
 test("agents that must prove who they are get a secret to do it with, which only the daemons' user can read", () => {
-  const { agents } = shareCredentials({ ...given, master: [...given.master, "--authenticate_agents"] }, dir);
-  const path = agents.at(-1)?.replace("--credential=", "") ?? "";
+  const { agent } = shareCredentials({ ...given, master: [...given.master, "--authenticate_agents"] }, dir);
+  const path = agent.at(-1)?.replace("--credential=", "") ?? "";
   expect(JSON.parse(readFileSync(path, "utf8"))).toEqual({ principal: "ann", secret: "a" });
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
 test("their own flags win, and without credentials nothing is added", () => {
-  const own = { ...given, agents: ["--http_credentials=/x"], marathon: ["--disable_mesos_authentication"] };
+  const own = { ...given, agent: ["--http_credentials=/x"], marathon: ["--disable_mesos_authentication"] };
   expect(shareCredentials(own, dir)).toEqual(own);
-  const none = { master: [], agents: ["--authenticate_http_readonly"], marathon: [] };
+  const none = { master: [], agent: ["--authenticate_http_readonly"], marathon: [] };
   expect(shareCredentials(none, dir)).toEqual(none);
 });
 

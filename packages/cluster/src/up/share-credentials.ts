@@ -2,14 +2,14 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Credential, parseCredentials } from "@mesolite/http-api";
 import { readTextFile } from "@mesolite/runtime";
-import type { PartFlags } from "./up-options.ts";
+import type { ServiceFlags } from "./up-options.ts";
 
 /**
  * Who gives the master of `up` --credentials means the whole cluster: agents check the same ones, and so does Marathon where the master asks
  * people for them; agents and Marathon are among those principals. Flags of their own win.
  * @param dir where agents find theirs: their flag names a file that has no other
  */
-export function shareCredentials(flags: PartFlags, dir: string): PartFlags {
+export function shareCredentials(flags: ServiceFlags, dir: string): ServiceFlags {
   const given = flags.master.findLast((word) => /^--credentials=/i.test(word));
   if (given === undefined) return flags;
   const path = given.slice(given.indexOf("=") + 1).replace(/^file:\/\//, "");
@@ -17,13 +17,13 @@ export function shareCredentials(flags: PartFlags, dir: string): PartFlags {
   const login = has(flags.marathon, /^--(disable_)?mesos_authentication/) ? undefined : credentialOf("marathon", path);
   const asksPeople =
     has(flags.master, /^--authenticate_http(_readwrite)?(=true)?$/i) && !has(flags.marathon, /^--http_credentials/);
-  const mustProve = has(flags.master, /^--authenticate_(agents|slaves)\b/i) && !has(flags.agents, /^--credential=/i);
+  const mustProve = has(flags.master, /^--authenticate_(agents|slaves)\b/i) && !has(flags.agent, /^--credential=/i);
   const own = mustProve ? credentialOf("agent", path) : undefined;
   return {
-    master: flags.master,
-    agents: [
-      ...flags.agents,
-      ...(has(flags.agents, /^--http_credentials=/i) ? [] : [`--http_credentials=${path}`]),
+    ...flags,
+    agent: [
+      ...flags.agent,
+      ...(has(flags.agent, /^--http_credentials=/i) ? [] : [`--http_credentials=${path}`]),
       ...(own ? [`--credential=${saved(own, join(dir, "agent-credential.json"))}`] : []),
     ],
     marathon: [

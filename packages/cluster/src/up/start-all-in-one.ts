@@ -1,19 +1,19 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { programBeside } from "@mesolite/base";
+import { must, programBeside } from "@mesolite/base";
 import { Cleanup, makeDir } from "@mesolite/service";
-import { Part } from "./supervisor.ts";
-import { namingAll, portsInUse } from "./ports-in-use.ts";
-import { maxUpAgents, type PartData, type PartFlags, type PartName, type PartReady, type UpOptions } from "./up-options.ts";
+import { mapServices, type ServiceName, serviceNamed, services } from "../services.ts";
+import { portsInUse, withAllPorts } from "./ports-in-use.ts";
+import { Supervisor, type SupervisorOptions } from "./supervisor.ts";
+import { type ComponentData, type ComponentReady, maxUpAgents, type ServiceFlags, type UpOptions } from "./up-options.ts";
 
-/** A whole cluster in this process: each part in a thread of its own, which is started again when it ends. */
+/** A whole cluster in this process. Each service runs in its own thread, which is restarted when it exits. */
 export interface AllInOne {
-  readonly masterUrl: string;
-  readonly agentUrls: readonly string[];
-  readonly marathonUrl: string;
-  /** For the screen: what does not work here, or has no effect. */
+  /** The URL of each instance of each service. */
+  readonly urls: Readonly<Record<ServiceName, readonly string[]>>;
+  /** Warnings for the terminal, about features that are unavailable and flags that have no effect. */
   readonly notes: readonly string[];
-  /** @returns how many tasks go on; undefined when the agents were away and nobody can say */
+  /** @returns the number of tasks that keep running; undefined if the agents were down */
   stop(): Promise<number | undefined>;
 }
 
@@ -34,31 +34,29 @@ async function start(given: UpOptions, tell: (line: string) => void, cleanup: Cl
   makeDir("up", "dir", given.dir);
   const options = { ...given, agents: await agentsNeeded(given) };
   const flags = await assign(options.flags, options.dir);
-  const taken = await portsInUse(options);
-  const part = (name: string, which: PartName, more: { after?: Promise<unknown>; onReady?: () => void } = {}) => {
-    const data: PartData = { part: which, options, flags: flags[which] };
-    return new Part<PartReady>({ name, program, data, tell, ...more });
-  };
+  const inUse = await portsInUse(options);
+  const started = new Map<ServiceName, Promise<ComponentReady>>();
   let runningTasks: number | undefined;
-  const agents = part("mesos-agent", "agents");
-  cleanup.add(async () => {
-    runningTasks = await agents.stop();
+  const supervise = (service: ServiceName, more: Pick<SupervisorOptions<ComponentReady>, "after" | "onReady"> = {}) => {
+    const data: ComponentData = { service, options, flags: flags[service] };
+    const supervisor = new Supervisor<ComponentReady>({ name: serviceNamed(service).programs[0], program, data, tell, ...more });
+    started.set(service, supervisor.started);
+    cleanup.add(async () => {
+      const count = await supervisor.stop();
+      if (service === "agent") runningTasks = count;
+    });
+    return supervisor;
+  };
+  // Services stop in reverse order. The agents stop last, so that the master does not see them disconnect.
+  const agents = supervise("agent");
+  const master = supervise("master", { onReady: () => agents.send({ kind: "masterStarted" }) });
+  for (const { name, up } of services) if (!started.has(name)) supervise(name, up.afterMaster && { after: master.started });
+  const ready = await Promise.all(services.map(({ name }) => must(started.get(name), name))).catch((error: unknown) => {
+    throw withAllPorts(inUse, error);
   });
-  const master = part("mesos-master", "master", { onReady: () => agents.send({ kind: "masterStarted" }) });
-  cleanup.add(async () => void (await master.stop()));
-  // Its thread loads its code meanwhile; a Marathon that finds no master waits before it looks again.
-  const marathon = part("marathon", "marathon", { after: master.started });
-  cleanup.add(async () => void (await marathon.stop()));
-  const [ofMaster, ofAgents, ofMarathon] = await Promise.all([master.started, agents.started, marathon.started]).catch(
-    (error: unknown) => {
-      throw namingAll(taken, error);
-    },
-  );
   return {
-    masterUrl: ofMaster.urls[0] ?? "",
-    agentUrls: ofAgents.urls,
-    marathonUrl: ofMarathon.urls[0] ?? "",
-    notes: [...new Set([...moreAgents(given, options), ...ofMaster.notes, ...ofAgents.notes, ...ofMarathon.notes])],
+    urls: mapServices((service) => ready[services.indexOf(service)]?.urls ?? []),
+    notes: [...new Set([...moreAgents(given, options), ...ready.flatMap(({ notes }) => notes)])],
     stop: async () => {
       await cleanup.run();
       return runningTasks;
@@ -82,9 +80,9 @@ function moreAgents(asked: UpOptions, { agents }: UpOptions): readonly string[] 
     : [`Started ${agents} agents instead of ${asked.agents}, because tasks from a previous run are still running on them.`];
 }
 
-/** The tables of all flags are loaded only for somebody who gives some. */
-async function assign(flags: readonly string[], dir: string): Promise<PartFlags> {
-  if (flags.length === 0) return { agents: [], master: [], marathon: [] };
+/** The code that reads credentials is loaded only if the user gives flags. */
+async function assign(flags: readonly string[], dir: string): Promise<ServiceFlags> {
+  if (flags.length === 0) return mapServices(() => []);
   const { assignFlags } = await import("./assign-flags.ts");
   const { shareCredentials } = await import("./share-credentials.ts");
   return shareCredentials(assignFlags(flags), dir);

@@ -3,7 +3,7 @@ import { createLogger } from "@mesolite/runtime";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { InUseError, StartError } from "@mesolite/service";
-import { agentOptionsOfUp, flagsFile, readAgentFlags } from "./components/agents-component.ts";
+import { agentOptionsOfUp, flagsFile, readAgentFlags } from "./agents-component.ts";
 import { whyNoDocker } from "./docker-availability.ts";
 import type { UpOptions } from "./up-options.ts";
 

@@ -1,11 +1,11 @@
 import { StartError } from "@mesolite/service";
 import { afterEach, expect, test } from "vitest";
-import { Part, type SupervisionTiming } from "./supervisor.ts";
+import { Supervisor, type SupervisionTiming } from "./supervisor.ts";
 
 /** A part that does what `data` says at each start; the screen's lines are told as they come. */
 const program = `data:text/javascript,${encodeURIComponent(`
   import { parentPort, workerData } from "node:worker_threads";
-  parentPort.on("message", ({ kind, lastEnd }) => {
+  parentPort.on("message", ({ kind, lastExit }) => {
     if (kind === "stop" && workerData.stops) {
       parentPort.postMessage({ kind: "stopped", runningTasks: 3 });
       process.exit();
@@ -15,13 +15,13 @@ const program = `data:text/javascript,${encodeURIComponent(`
       parentPort.postMessage({ kind: "ended", why: "the port is taken", exitStatus: 7, code: "addressInUse" });
       process.exit();
     }
-    parentPort.postMessage({ kind: "ready", ready: String(lastEnd) });
+    parentPort.postMessage({ kind: "ready", ready: String(lastExit) });
     if (workerData.throws) throw new Error("planted");
   });`)}`;
 
 const fast: SupervisionTiming = { firstPauseMs: 1, longestPauseMs: 4, goodLifeMs: Infinity, stopLimitMs: 1 };
 
-const parts: Part<string>[] = [];
+const parts: Supervisor<string>[] = [];
 afterEach(async () => {
   for (const part of parts.splice(0)) await part.stop();
 });
@@ -33,7 +33,7 @@ function start(data: object, timing: SupervisionTiming, count = 0) {
   let resolve: () => void = () => {};
   const enough = new Promise<void>((settle) => (resolve = settle));
   const look = (): void => void (lines.length >= count && starts.length >= count && resolve());
-  const part = new Part<string>({
+  const part = new Supervisor<string>({
     name: "mesos-master",
     program,
     data,

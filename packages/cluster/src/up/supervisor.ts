@@ -9,7 +9,7 @@ interface Exit {
 }
 
 /** What a part's thread tells its supervisor. */
-export type FromPart<Ready> =
+export type FromComponent<Ready> =
   | { readonly kind: "ready"; readonly ready: Ready }
   /** Its last words: it ends now. */
   | ({ readonly kind: "ended" } & Exit)
@@ -17,12 +17,12 @@ export type FromPart<Ready> =
   | { readonly kind: "stopped"; readonly runningTasks: number };
 
 /** What it is told. */
-export type ToPart =
-  | { readonly kind: "start"; readonly lastEnd: string | undefined }
+export type ToComponent =
+  | { readonly kind: "start"; readonly lastExit: string | undefined }
   | { readonly kind: "masterStarted" }
   | { readonly kind: "stop" };
 
-export interface PartOptions<Ready> {
+export interface SupervisorOptions<Ready> {
   /** As its log is called: `mesos-master`. */
   readonly name: string;
   /** File URL of the program that runs in the thread; it waits for `start`. */
@@ -64,8 +64,8 @@ const resourceLimits = { maxYoungGenerationSizeMb: 4 };
  * Runs a part of the cluster in a thread of its own, and starts it again when it ends: an exception or a full heap then ends one part and not the
  * cluster. A thread rather than a process: it shares Node itself, some 30 MB a part.
  */
-export class Part<Ready> {
-  readonly #options: PartOptions<Ready>;
+export class Supervisor<Ready> {
+  readonly #options: SupervisorOptions<Ready>;
   readonly #timing: SupervisionTiming;
   readonly #firstStart: FirstStart<Ready>;
   /** Settles with the first start. A part that can't start at first is not tried again: a person waits, and reads why. */
@@ -78,7 +78,7 @@ export class Part<Ready> {
   #stopping = false;
   #runningTasks: number | undefined;
 
-  constructor(options: PartOptions<Ready>) {
+  constructor(options: SupervisorOptions<Ready>) {
     this.#options = options;
     this.#timing = options.timing ?? usualTiming;
     this.#pauseMs = this.#timing.firstPauseMs;
@@ -87,13 +87,13 @@ export class Part<Ready> {
     this.started.catch(() => {}); // Whoever started several looks at one first.
     const worker = this.#run();
     void (options.after ?? Promise.resolve()).then(
-      () => send(worker, { kind: "start", lastEnd: undefined }),
+      () => send(worker, { kind: "start", lastExit: undefined }),
       () => {}, // Nobody will want this one: it is stopped.
     );
   }
 
   /** Told to the part, also while it starts; nobody hears it while it is away. */
-  send(message: ToPart): void {
+  send(message: ToComponent): void {
     if (this.#worker) send(this.#worker, message);
   }
 
@@ -122,7 +122,7 @@ export class Part<Ready> {
     });
     this.#worker = worker;
     let end: Exit | undefined;
-    worker.on("message", (message: FromPart<Ready>) => {
+    worker.on("message", (message: FromComponent<Ready>) => {
       if (message.kind === "ready") this.#ready(message.ready);
       else if (message.kind === "ended") end = message;
       else this.#runningTasks = message.runningTasks;
@@ -154,7 +154,7 @@ export class Part<Ready> {
     const pauseMs = this.#pauseMs;
     this.#pauseMs = Math.min(pauseMs * 2, longestPauseMs);
     this.#options.tell(`${why}. Restarting in ${pauseMs / 1_000} s; tasks keep running`);
-    this.#restart = setTimeout(() => send(this.#run(), { kind: "start", lastEnd: why }), pauseMs);
+    this.#restart = setTimeout(() => send(this.#run(), { kind: "start", lastExit: why }), pauseMs);
   }
 }
 
@@ -171,7 +171,7 @@ function firstStart<Ready>(): FirstStart<Ready> {
   return { settled, resolve: (ready) => resolve(ready), reject: (error) => reject(error) };
 }
 
-function send(worker: Worker, message: ToPart): void {
+function send(worker: Worker, message: ToComponent): void {
   worker.postMessage(message); // oxlint-disable-line unicorn/require-post-message-target-origin -- A thread has no origin.
 }
 

@@ -1,60 +1,61 @@
-// A thread of `mesolite up`: the master, Marathon, or all agents. Waits for its supervisor's word, runs, and tells why it ends.
+// A worker thread of `mesolite up`. It runs one service when the supervisor says so, and reports why it exits.
 import { parentPort, workerData } from "node:worker_threads";
 import { must } from "@mesolite/base";
 import { StartError, type StartErrorCode } from "@mesolite/service";
+import { serviceNamed } from "../services.ts";
+import { type RunningComponent, startComponent } from "./component.ts";
+import type { FromComponent, ToComponent } from "./supervisor.ts";
 import { translateStartError } from "./translate-start-error.ts";
-import type { PartStart, RunningPart } from "./components/running-component.ts";
-import type { FromPart, ToPart } from "./supervisor.ts";
-import type { PartData, PartName, PartReady } from "./up-options.ts";
-
-/** Each thread loads its own part and no other: code is most of what an idle cluster keeps in memory. */
-const parts: Readonly<Record<PartName, () => Promise<{ startPart(start: PartStart): Promise<RunningPart> }>>> = {
-  agents: () => import("./components/agents-component.ts"),
-  master: () => import("./components/master-component.ts"),
-  marathon: () => import("./components/marathon-component.ts"),
-};
+import type { ComponentData, ComponentReady } from "./up-options.ts";
 
 const port = must(parentPort ?? undefined, "a thread's port");
-const data = workerData as PartData;
-const loaded = parts[data.part]();
-let running: Promise<RunningPart> | undefined;
+const data = workerData as ComponentData;
+const loaded = load();
+let running: Promise<RunningComponent> | undefined;
 
-port.on("message", (message: ToPart) => {
-  if (message.kind === "start") running = start(message.lastEnd);
-  else if (message.kind === "masterStarted") void running?.then((part) => part.lookForMaster());
+port.on("message", (message: ToComponent) => {
+  if (message.kind === "start") running = start(message.lastExit);
+  else if (message.kind === "masterStarted") void running?.then((component) => component.onMasterStarted?.());
   else void running?.then(stop);
 });
 
-async function start(lastEnd: string | undefined): Promise<RunningPart> {
-  const { startPart } = await loaded;
+/** Each thread loads only its own server, because code is most of the memory of an idle cluster. */
+async function load(): Promise<typeof startComponent> {
+  if (data.service === "agent") return (await import("./agents-component.ts")).startAgents;
+  await serviceNamed(data.service).up.afterMaster?.preload();
+  return startComponent;
+}
+
+async function start(lastExit: string | undefined): Promise<RunningComponent> {
+  const startLoaded = await loaded;
   try {
-    const part = await startPart({ ...data, lastEnd, end });
-    tell({ kind: "ready", ready: part.ready });
-    void part.failed.then(async ({ reason, exitStatus }) => {
-      await part.stop();
-      end(reason, exitStatus);
+    const component = await startLoaded({ ...data, lastExit, exit });
+    report({ kind: "ready", ready: component.ready });
+    void component.failed.then(async ({ reason, exitStatus }) => {
+      await component.stop();
+      exit(reason, exitStatus);
     });
-    return part;
+    return component;
   } catch (error) {
     if (!(error instanceof StartError)) throw error;
-    const { message, exitStatus, code } = translateStartError(data.part, data.options.dir, error);
-    return end(message, exitStatus, code);
+    const { message, exitStatus, code } = translateStartError(data.service, data.options.dir, error);
+    return exit(message, exitStatus, code);
   }
 }
 
-async function stop(part: RunningPart): Promise<void> {
-  const runningTasks = part.runningTasks();
-  await part.stop();
-  tell({ kind: "stopped", runningTasks });
+async function stop(component: RunningComponent): Promise<void> {
+  const runningTasks = component.runningTasks?.() ?? 0;
+  await component.stop();
+  report({ kind: "stopped", runningTasks });
   process.exit(0);
 }
 
-function tell(message: FromPart<PartReady>): void {
+function report(message: FromComponent<ComponentReady>): void {
   port.postMessage(message);
 }
 
-/** Ends this thread only. */
-function end(why: string, exitStatus = 1, code?: StartErrorCode): never {
-  tell({ kind: "ended", why, exitStatus, code });
+/** Exits only this thread. */
+function exit(why: string, exitStatus = 1, code?: StartErrorCode): never {
+  report({ kind: "ended", why, exitStatus, code });
   return process.exit(exitStatus);
 }

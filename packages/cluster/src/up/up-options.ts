@@ -1,52 +1,66 @@
-/** What `mesolite up` may be told; everything has a default. Goes to other threads: plain data only. */
-export interface UpOptions {
-  /** Everything that the cluster remembers and writes: stores, sandboxes, logs. */
+import { type ServiceName, services } from "../services.ts";
+
+/** `masterPort` and so on. `agentPort` is the port of the first agent, and further agents use the following ports. */
+export type UpPorts = Readonly<Record<`${ServiceName}Port`, number>>;
+
+/** The options of `mesolite up`. They are sent to other threads, so they must be plain data. */
+export interface UpOptions extends UpPorts {
+  /** The directory for all stores, sandboxes and logs. */
   readonly dir: string;
-  readonly masterPort: number;
-  /** Of the first agent; the next ones have the next ports. */
-  readonly agentPort: number;
-  readonly marathonPort: number;
   /** How many agents share this machine's resources. */
   readonly agents: number;
   readonly dockerSocket: string;
-  /** Flags of the daemons, as on their own command lines: `--offer_timeout=5secs`. */
+  /** Flags for the daemons, as on their own command lines: `--offer_timeout=5secs`. */
   readonly flags: readonly string[];
 }
 
 export const defaultUpOptions: UpOptions = {
+  ...(Object.fromEntries(services.map(({ name, up }) => [`${name}Port`, up.defaultPort])) as UpPorts),
   dir: "var",
-  masterPort: 5050,
-  agentPort: 5051,
-  marathonPort: 8080,
   agents: 1,
   dockerSocket: "/var/run/docker.sock",
   flags: [],
 };
 
-/** More agents than loopback addresses and ports would make sense for on one machine. */
+/** Each agent needs a loopback address and a port. */
 export const maxUpAgents = 64;
 
-export const masterIp = "127.0.0.1";
+/** Returns the option of `up` that sets a service's port. */
+export const portOptionOf = (service: ServiceName): string => `--${service}-port`;
 
-/** Loopback addresses: a second agent gets one of its own, so that it has a host name of its own. */
-export const agentIp = (index: number): string => `127.0.0.${index + 1}`;
+export interface Address {
+  readonly ip: string;
+  readonly port: number;
+}
 
-/** The parts of a cluster that end and come back on their own. All agents are one: 64 heaps would cost a GB. */
-export type PartName = "agents" | "master" | "marathon";
+/** Returns where an instance of a service listens. Each agent has its own loopback address, so that it has its own host name. */
+export function addressOf(options: UpOptions, service: ServiceName, index = 0): Address {
+  return { ip: `127.0.0.${index + 1}`, port: options[`${service}Port`] + index };
+}
 
-/** The arguments of each part's daemon. */
-export type PartFlags = Readonly<Record<PartName, readonly string[]>>;
+/** Returns the address of every daemon in the cluster. Only the agent has more than one instance. */
+export function allAddresses(options: UpOptions): readonly (Address & { readonly service: ServiceName })[] {
+  return services.flatMap(({ name }) =>
+    Array.from({ length: name === "agent" ? options.agents : 1 }, (_, index) => ({
+      service: name,
+      ...addressOf(options, name, index),
+    })),
+  );
+}
 
-/** What a part's thread is given. */
-export interface PartData {
-  readonly part: PartName;
+/** The command-line arguments of each service. */
+export type ServiceFlags = Readonly<Record<ServiceName, readonly string[]>>;
+
+/** The input of a component, which is the thread that runs one service. All agents share a thread: 64 heaps would cost 1 GB. */
+export interface ComponentData {
+  readonly service: ServiceName;
   readonly options: UpOptions;
   readonly flags: readonly string[];
 }
 
-/** What a part tells once it runs. */
-export interface PartReady {
+/** What a component reports when it has started. */
+export interface ComponentReady {
   readonly urls: readonly string[];
-  /** For the screen: what does not work here, or has no effect. */
+  /** Warnings for the terminal, about features that are unavailable and flags that have no effect. */
   readonly notes: readonly string[];
 }

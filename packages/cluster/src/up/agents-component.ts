@@ -1,17 +1,26 @@
 import { writeFileSync } from "node:fs";
 import { type AgentDaemon, type AgentOptions, agentOptionsFromFlags, startAgent } from "@mesolite/agent-server";
+import type { AgentServerFlags } from "@mesolite/agent-server/flags";
+import { agentService } from "@mesolite/agent-server/service";
 import { must } from "@mesolite/base";
 import { parseResources } from "@mesolite/resources";
-import { type Logger, parseStoutFlags, readTextFile } from "@mesolite/runtime";
-import { agentFlags, type AgentServerFlags } from "@mesolite/agent-server/flags";
+import type { Logger } from "@mesolite/runtime";
 import { Cleanup } from "@mesolite/service";
-import { agentIp, masterIp, type UpOptions } from "../up-options.ts";
-import { agentShare } from "../../agent-share.ts";
-import { whyNoDocker } from "../docker-availability.ts";
-import { endInWords, guardOf, openPartLog, type PartStart, readFlags, type RunningPart } from "./running-component.ts";
+import { agentShare } from "../agent-share.ts";
+import {
+  type ComponentStart,
+  openComponentLog,
+  overridesOf,
+  placeOf,
+  readFlags,
+  reportCrashes,
+  type RunningComponent,
+} from "./component.ts";
+import { whyNoDocker } from "./docker-availability.ts";
+import type { UpOptions } from "./up-options.ts";
 
-/** All agents of the cluster. */
-export async function startPart(start: PartStart): Promise<RunningPart> {
+/** Starts all agents of the cluster, which share this machine's resources. */
+export async function startAgents(start: ComponentStart): Promise<RunningComponent> {
   const { options } = start;
   const noDocker = await whyNoDocker(options.dockerSocket);
   const agents: AgentDaemon[] = [];
@@ -20,8 +29,8 @@ export async function startPart(start: PartStart): Promise<RunningPart> {
   // One after the other: each starts a launch helper, which costs in proportion to the heap.
   for (let index = 0; index < options.agents; index++) {
     const flags = readAgentFlags(options, index, noDocker === undefined, start.flags);
-    const log = openPartLog(`mesos-agent-${index + 1}`, flags, start);
-    if (index === 0) endInWords("mesos-agent", log, start);
+    const log = openComponentLog(`mesos-agent-${index + 1}`, flags, start);
+    if (index === 0) reportCrashes("mesos-agent", log, start);
     const agent = await startAgent(await agentOptionsOfUp(options, index, flags, log));
     cleanup.add(() => agent.stop());
     agents.push(agent);
@@ -37,7 +46,7 @@ export async function startPart(start: PartStart): Promise<RunningPart> {
     ready: { urls: agents.map((agent) => agent.url), notes },
     failed: Promise.race(agents.map((agent) => agent.failed)),
     runningTasks: () => agents.reduce((sum, agent) => sum + agent.runningTasks(), 0),
-    lookForMaster: () => {
+    onMasterStarted: () => {
       for (const agent of agents) agent.lookForMaster();
     },
     stop: () => cleanup.run(),
@@ -49,27 +58,14 @@ export const flagsFile = (dir: string): string => `${dir}/agent-flags.json`;
 
 /** @param docker whether an engine answers */
 export function readAgentFlags(options: UpOptions, index: number, docker: boolean, argv: readonly string[]): AgentServerFlags {
-  const ip = agentIp(index);
   const env = {
-    MESOS_IP: ip,
-    MESOS_ADVERTISE_IP: ip,
-    MESOS_HOSTNAME: ip,
-    MESOS_PORT: String(options.agentPort + index),
-    MESOS_MASTER: `${masterIp}:${options.masterPort}`,
-    MESOS_WORK_DIR: `${options.dir}/agent-${index + 1}`,
+    ...agentService.up.env(placeOf(options, "agent", index)),
     MESOS_RUNTIME_DIR: `${options.dir}/run`,
     MESOS_FETCHER_CACHE_DIR: `${options.dir}/fetch`,
     MESOS_CONTAINERIZERS: docker ? "mesos,docker" : "mesos",
     MESOS_DOCKER_SOCKET: options.dockerSocket,
-    // A cluster for a while is no service of this machine.
-    MESOS_SYSTEMD_ENABLE_SUPPORT: "false",
-    MESOS_ENFORCE_CONTAINER_DISK_QUOTA: "true",
-    // Nobody waits for a herd here.
-    MESOS_REGISTRATION_BACKOFF_FACTOR: "20ms",
-    // Another number of agents, or more memory in the machine, changes what an agent has.
-    MESOS_RECONFIGURATION_POLICY: "any",
   };
-  return readFlags("mesos-agent", agentFlags, parseStoutFlags, env, argv, readTextFile);
+  return readFlags(agentService, env, argv);
 }
 
 export async function agentOptionsOfUp(
@@ -86,6 +82,6 @@ export async function agentOptionsOfUp(
     ...agent,
     info: { ...agent.info, resources: agentShare(whole, index, options.agents, named) },
     isolation: { ...agent.isolation, usual: "cgroups/cpu,cgroups/mem,cgroups/pids,disk/du" },
-    guardOrigin: guardOf(options),
+    ...overridesOf(options),
   };
 }

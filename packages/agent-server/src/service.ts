@@ -1,0 +1,43 @@
+import { defineService, mesosVersionText } from "@mesolite/service/define-service";
+import { agentFlags } from "./flags.ts";
+
+export const agentService = defineService({
+  name: "agent",
+  title: "Mesos agent",
+  programs: ["mesos-agent", "mesos-slave"],
+  version: mesosVersionText,
+  flags: agentFlags,
+  async start(flags, log, overrides) {
+    const { agentOptionsFromFlags, startAgent } = await import("./index.ts");
+    return startAgent({ ...(await agentOptionsFromFlags(flags, log)), ...overrides });
+  },
+  up: {
+    defaultPort: 5051,
+    portFlag: "port",
+    portHelp: "port of the first agent",
+    env: ({ ip, port, dir, master }) => ({
+      MESOS_IP: ip,
+      MESOS_ADVERTISE_IP: ip,
+      MESOS_HOSTNAME: ip,
+      MESOS_PORT: String(port),
+      MESOS_MASTER: master,
+      MESOS_WORK_DIR: dir,
+      // A temporary cluster is not a system service.
+      MESOS_SYSTEMD_ENABLE_SUPPORT: "false",
+      MESOS_ENFORCE_CONTAINER_DISK_QUOTA: "true",
+      // There are too few agents to overload the master by registering at the same time.
+      MESOS_REGISTRATION_BACKOFF_FACTOR: "20ms",
+      // An agent's resources change with the number of agents and with the machine's memory.
+      MESOS_RECONFIGURATION_POLICY: "any",
+    }),
+  },
+  security: {
+    authenticationFlags: {
+      authenticate_http_readwrite: "run commands in its containers, and kill them",
+      authenticate_http_readonly: "read the logs and files of its tasks",
+      authenticate_http_executors: "impersonate executors and receive the secrets of their tasks",
+    },
+    tlsSetting: "LIBPROCESS_SSL_ENABLED",
+    exampleCommand: "mesos-agent --master=HOST:5050 …",
+  },
+});

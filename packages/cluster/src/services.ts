@@ -1,0 +1,24 @@
+// Every kind of daemon. `mesolite up`, `certs` and `doctor` and the flag reference read this list. Importing it loads no server code.
+import { agentService } from "@mesolite/agent-server/service";
+import { must } from "@mesolite/base";
+import { marathonService } from "@mesolite/marathon-server/service";
+import { masterService } from "@mesolite/master-server/service";
+import type { Service } from "@mesolite/service/define-service";
+
+const definitions = [masterService, agentService, marathonService] as const;
+
+export type ServiceName = (typeof definitions)[number]["name"];
+
+export const services: readonly Service<ServiceName>[] = definitions;
+
+export function serviceNamed(name: ServiceName): Service<ServiceName> {
+  return must(
+    services.find((service) => service.name === name),
+    `the service ${name}`,
+  );
+}
+
+/** Returns an object with one value for each service. */
+export function mapServices<Value>(valueOf: (service: Service<ServiceName>) => Value): Record<ServiceName, Value> {
+  return Object.fromEntries(services.map((service) => [service.name, valueOf(service)])) as Record<ServiceName, Value>;
+}

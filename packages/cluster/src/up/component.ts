@@ -1,0 +1,73 @@
+// Starts one service of `mesolite up` in the current thread.
+import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
+import { type Failure, type LogFlags, logUncaughtErrors, openLog, StartError } from "@mesolite/service";
+import { parseDaemonFlags, type Service, type StartOverrides, type UpPlace } from "@mesolite/service/define-service";
+import { type ServiceName, serviceNamed } from "../services.ts";
+import { addressOf, allAddresses, type ComponentData, type ComponentReady, type UpOptions } from "./up-options.ts";
+
+export interface RunningComponent {
+  readonly ready: ComponentReady;
+  /** Resolves when the component cannot continue. */
+  readonly failed: Promise<Failure>;
+  /** The number of tasks that keep running after `stop`. */
+  runningTasks?(): number;
+  /** Called when the master has started, to cut short a backoff. */
+  onMasterStarted?(): void;
+  stop(): Promise<void>;
+}
+
+export interface ComponentStart extends ComponentData {
+  /** Why the previous thread exited; undefined at the first start. */
+  readonly lastExit: string | undefined;
+  /** Exits the thread. */
+  readonly exit: (reason: string) => never;
+}
+
+/** Starts a service that has a single instance. @throws StartError */
+export async function startComponent(start: ComponentStart): Promise<RunningComponent> {
+  const { options } = start;
+  const service = serviceNamed(start.service);
+  const flags = readFlags(service, service.up.env(placeOf(options, service.name)), start.flags);
+  // Every daemon's table has the logging flags.
+  const log = openComponentLog(service.programs[0], flags as Flags & LogFlags, start);
+  reportCrashes(service.programs[0], log, start);
+  const daemon = await service.start(flags, log, overridesOf(options));
+  return { ready: { urls: [daemon.url], notes: flags.warnings }, failed: daemon.failed, stop: () => daemon.stop() };
+}
+
+export function placeOf(options: UpOptions, service: ServiceName, index = 0): UpPlace {
+  const master = addressOf(options, "master");
+  const dir = `${options.dir}/${service === "agent" ? `agent-${index + 1}` : service}`;
+  return { ...addressOf(options, service, index), dir, master: `${master.ip}:${master.port}` };
+}
+
+/** Accepts changes only from this cluster's own web pages, and only under its own host names. */
+export function overridesOf(options: UpOptions): StartOverrides {
+  const addresses = allAddresses(options);
+  const ports = addresses.map(({ port }) => port);
+  return { guardOrigin: { hosts: [...new Set([...addresses.map(({ ip }) => ip), "localhost"])], ports: () => ports } };
+}
+
+/** Parses a daemon's flags. The settings of `up` take the place of the environment, so the user's flags override them. @throws StartError */
+export function readFlags<Table extends FlagTable>(
+  service: Service<string, Table>,
+  env: Readonly<Record<string, string>>,
+  argv: readonly string[],
+): Flags<Table> {
+  const outcome = parseDaemonFlags(service, { program: service.programs[0], argv, env });
+  if (outcome.kind === "flags") return outcome.flags;
+  throw new StartError(outcome.kind === "refused" ? outcome.message : outcome.text);
+}
+
+/** Opens a daemon's log in the cluster's directory. Only the supervisor writes to the terminal. */
+export function openComponentLog(program: string, flags: Flags & LogFlags, start: ComponentStart): Logger {
+  const log = openLog(program, flags, { logDir: `${start.options.dir}/log`, quiet: true });
+  for (const warning of flags.warnings) log.warn(warning);
+  if (start.lastExit !== undefined) log.warn(`Restarted after a failure: ${start.lastExit}`);
+  return log;
+}
+
+/** Logs an uncaught exception of this thread, and reports it to the supervisor. */
+export function reportCrashes(program: string, log: Logger, { exit }: ComponentStart): void {
+  logUncaughtErrors(program, log, exit, "Tasks keep running; the daemon restarts automatically");
+}

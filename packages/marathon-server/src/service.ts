@@ -1,0 +1,48 @@
+import { defineService } from "@mesolite/service/define-service";
+import { exitStatus } from "./exit-status.ts";
+import { marathonFlags } from "./flags.ts";
+
+const load = () => import("./index.ts");
+
+export const marathonService = defineService({
+  name: "marathon",
+  title: "Marathon",
+  programs: ["marathon"],
+  version: "1.11.24",
+  flags: marathonFlags,
+  flagSyntax: "marathon",
+  crashExitStatus: exitStatus.uncaught,
+  async start(flags, log, overrides) {
+    const { marathonOptionsFromFlags, startMarathon } = await load();
+    return startMarathon({ ...marathonOptionsFromFlags(flags, log), ...overrides });
+  },
+  up: {
+    defaultPort: 8080,
+    portFlag: "http_port",
+    portHelp: "port of Marathon",
+    // A Marathon that finds no master backs off before it retries.
+    afterMaster: { preload: load },
+    env: ({ ip, port, dir, master }) => {
+      // The other variables in the environment are meant for other clusters.
+      const { MESOSPHERE_KEYSTORE_PATH, MESOSPHERE_KEYSTORE_PASS } = process.env;
+      return {
+        ...(MESOSPHERE_KEYSTORE_PATH && { MESOSPHERE_KEYSTORE_PATH }),
+        ...(MESOSPHERE_KEYSTORE_PASS && { MESOSPHERE_KEYSTORE_PASS }),
+        MARATHON_MASTER: master,
+        MARATHON_HOSTNAME: ip,
+        MARATHON_HTTP_ADDRESS: ip,
+        MARATHON_HTTPS_ADDRESS: ip,
+        MARATHON_HTTP_PORT: String(port),
+        MARATHON_DATA_DIR: dir,
+        // The default interval protects a master that has many frameworks. Here it would only delay launches.
+        MARATHON_MIN_REVIVE_OFFERS_INTERVAL: "100",
+      };
+    },
+  },
+  security: {
+    authenticationFlags: { http_credentials: "run commands on the agents as an app" },
+    tlsSetting: "--ssl_keystore_path, --disable_http",
+    keystoreVariable: "MESOSPHERE_KEYSTORE_PATH",
+    exampleCommand: "marathon --master HOST:5050 …",
+  },
+});

@@ -1,0 +1,37 @@
+import { defineService, mesosVersionText } from "@mesolite/service/define-service";
+import { masterFlags } from "./flags.ts";
+
+export const masterService = defineService({
+  name: "master",
+  title: "Mesos master",
+  programs: ["mesos-master"],
+  version: mesosVersionText,
+  flags: masterFlags,
+  async start(flags, log, overrides) {
+    const { masterOptionsFromFlags, startMaster } = await import("./index.ts");
+    return startMaster({ ...(await masterOptionsFromFlags(flags, log)), ...overrides });
+  },
+  up: {
+    defaultPort: 5050,
+    portFlag: "port",
+    portHelp: "port of the master",
+    env: ({ ip, port, dir }) => ({
+      MESOS_IP: ip,
+      MESOS_ADVERTISE_IP: ip,
+      MESOS_HOSTNAME: ip,
+      MESOS_PORT: String(port),
+      MESOS_WORK_DIR: dir,
+    }),
+  },
+  security: {
+    authenticationFlags: {
+      authenticate_http_frameworks: "run commands on the agents as an HTTP framework",
+      authenticate_frameworks: "run commands on the agents as a libmesos framework",
+      authenticate_agents: "register an agent and receive the secrets of tasks",
+      authenticate_http_readwrite: "tear down frameworks, change quotas, open a terminal in a task",
+      authenticate_http_readonly: "read the cluster state and task logs",
+    },
+    tlsSetting: "LIBPROCESS_SSL_ENABLED",
+    exampleCommand: "mesos-master …",
+  },
+});

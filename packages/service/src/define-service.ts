@@ -1,0 +1,98 @@
+// Describes a daemon to the programs that launch it or report on it. `--help`, `--version`, `mesolite certs` and the supervisor of
+// `mesolite up` read these definitions, so a definition imports only its flags, and loads the server in `start`.
+import {
+  type Flags,
+  type FlagsInput,
+  type FlagsOutcome,
+  type FlagTable,
+  type Logger,
+  mesosVersion,
+  parseMarathonFlags,
+  parseStoutFlags,
+  readTextFile,
+} from "@mesolite/runtime";
+import type { Daemon } from "./lifecycle/daemon.ts";
+
+/** What `--version` prints for the programs that replace those of Apache Mesos. */
+export const mesosVersionText = `mesos ${mesosVersion}`;
+
+/** A program in `bin/` that runs until it is stopped. */
+export interface DaemonProgram<Table extends FlagTable = FlagTable> {
+  /** The command names, with the preferred one first. Log files, messages and the process use the name that was invoked. */
+  readonly programs: readonly [string, ...string[]];
+  readonly flags: Table;
+  /** Default: `mesos`, which means `--name=value`, `--no-name` and `MESOS_NAME`. */
+  readonly flagSyntax?: "mesos" | "marathon";
+  /** The output of `--version`. */
+  readonly version: string;
+  /** The exit status after an uncaught exception. Default: 1. */
+  readonly crashExitStatus?: number;
+  /** Loads the server's code and starts it. @throws StartError */
+  start(flags: Flags<Table>, log: Logger, overrides?: StartOverrides): Promise<Daemon>;
+}
+
+/** Options that `mesolite up` sets and that have no flag. */
+export interface StartOverrides {
+  /** Rejects other `Host` and `Origin` headers, so that a web page cannot run commands on the developer's machine. */
+  readonly guardOrigin: { readonly hosts: readonly string[]; readonly ports: () => readonly number[] };
+}
+
+/** One kind of daemon in a cluster. */
+export interface Service<Name extends string = string, Table extends FlagTable = FlagTable> extends DaemonProgram<Table> {
+  /** One lowercase word. It names the certificate files, and `--NAME-port`, `--NAME.FLAG` and the state directory of `mesolite up`. */
+  readonly name: Name;
+  /** The name for people: `Mesos master`. */
+  readonly title: string;
+  readonly up: UpSettings;
+  readonly security: SecuritySettings;
+}
+
+/** How `mesolite up` runs the service. */
+export interface UpSettings {
+  readonly defaultPort: number;
+  /** The daemon's own flag that `--NAME-port` replaces. */
+  readonly portFlag: string;
+  /** The help text of `--NAME-port`. */
+  readonly portHelp: string;
+  /** Returns the flags that `up` sets, as environment variables. The user's flags override them. */
+  readonly env: (place: UpPlace) => Readonly<Record<string, string>>;
+  /** If set, the first start waits until the master runs, and `preload` loads the server's code in the meantime. */
+  readonly afterMaster?: { readonly preload: () => Promise<unknown> };
+}
+
+export interface UpPlace {
+  readonly ip: string;
+  readonly port: number;
+  /** The directory for this daemon's state. */
+  readonly dir: string;
+  /** The master's `host:port`. */
+  readonly master: string;
+}
+
+/** What `mesolite doctor` and `mesolite certs` need to know. */
+export interface SecuritySettings {
+  /** For each flag that requires authentication, what an unauthenticated client can do while the flag is off. */
+  readonly authenticationFlags: Readonly<Record<string, string>>;
+  /** The setting that encrypts the traffic on all of the daemon's ports. */
+  readonly tlsSetting: string;
+  /** For a daemon that reads its certificate and key from one file: the environment variable that names the file. */
+  readonly keystoreVariable?: string;
+  /** The command line that `mesolite certs` shows as an example. */
+  readonly exampleCommand: string;
+}
+
+/** Checks a definition, and infers the type of the flags that `start` receives. */
+export function defineService<const Name extends string, Table extends FlagTable>(
+  service: Service<Name, Table>,
+): Service<Name, Table> {
+  return service;
+}
+
+/** Parses a command line and an environment in the syntax of a daemon. */
+export function parseDaemonFlags<Table extends FlagTable>(
+  { flags, flagSyntax, version }: Omit<DaemonProgram<Table>, "start">,
+  input: Pick<FlagsInput, "program" | "argv" | "env">,
+): FlagsOutcome<Table> {
+  const parse = flagSyntax === "marathon" ? parseMarathonFlags : parseStoutFlags;
+  return parse({ ...input, specs: flags, readFile: readTextFile, version });
+}
