@@ -5,6 +5,7 @@ import { agentResources, parseAttributes, scalarTotal } from "@mesolite/resource
 import { type Logger, readTextFile } from "@mesolite/runtime";
 import {
   aclsFlag,
+  coordinationAddress,
   credentialFlag,
   credentialsFlag,
   disabledEndpoints,
@@ -12,6 +13,7 @@ import {
   firstServer,
   flagTexts,
   hostAddress,
+  isCoordinationUrl,
   locksFromFlags,
   makeDir,
   missingEncryption,
@@ -20,7 +22,6 @@ import {
   StartError,
   unlocked,
   wantsTls,
-  zookeeperAddress,
   zookeeperSecurity,
 } from "@mesolite/service";
 import type { AgentInfo } from "@mesolite/wire";
@@ -36,14 +37,14 @@ import type { AgentServerFlags } from "./flags.ts";
 /** What `mesos-agent`'s flags mean. @throws StartError naming the flag */
 export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger): Promise<AgentOptions> {
   const master = flags.master;
-  const group = master.startsWith("zk://");
+  const group = isCoordinationUrl(master);
   const locator = group ? undefined : masterLocator(master, { readFile: readTextFile });
   if (locator && !locator.ok) throw new StartError(`agent: --master: ${locator.error}`);
   if (master.startsWith("https://") && missingEncryption("agent"))
     throw new StartError(
       `agent: --master=${master}: the master uses TLS, so this agent needs LIBPROCESS_SSL_ENABLED=true, with LIBPROCESS_SSL_CERT_FILE and LIBPROCESS_SSL_KEY_FILE`,
     );
-  const towards = group ? firstServer(zookeeperAddress("agent", "master", master)) : hostOf(locator?.value.current());
+  const towards = group ? firstServer(coordinationAddress("agent", "master", master)) : hostOf(locator?.value.current());
   makeDir("agent", "work_dir", flags.work_dir);
   const workDir = resolve(flags.work_dir);
   const usualRuntimeDir = flags.runtime_dir;

@@ -2,7 +2,7 @@ import type { AgentConfig } from "@mesolite/agent";
 import type { Acls, Credential, Locks } from "@mesolite/http-api";
 import type { DiskWatchOptions, LaunchingOptions, LinkFlags, LinkRules } from "@mesolite/containers";
 import type { Logger } from "@mesolite/runtime";
-import type { ZooKeeperOptions } from "@mesolite/service";
+import type { CoordinationOptions } from "@mesolite/service";
 import type { AgentInfo } from "@mesolite/wire";
 import type { ExecutorTokens } from "./executors/executor-tokens.ts";
 
@@ -15,7 +15,7 @@ export interface AgentOptions {
   /** `host:port` of the master, or what else names one. */
   readonly master: string;
   /** Where the masters' leader is found, when `master` is a `zk://` address. */
-  readonly zookeeper?: ZooKeeperOptions | undefined;
+  readonly zookeeper?: CoordinationOptions | undefined;
   /** Hostname, port, resources and attributes; without an id. */
   readonly info: AgentInfo;
   readonly core: AgentConfig;

@@ -7,7 +7,9 @@ import { type Logger, readTextFile } from "@mesolite/runtime";
 import {
   aclsFlag,
   canOthersRead,
+  coordinationAddress,
   credentialsFlag,
+  isCoordinationUrl,
   makeDir,
   openDoorsNote,
   openSecrets,
@@ -19,7 +21,6 @@ import {
   type SecretBox,
   StartError,
   withoutCredentials,
-  zookeeperAddress,
   zookeeperSecurity,
 } from "@mesolite/service";
 import type { MarathonOptions } from "./marathon-options.ts";
@@ -38,7 +39,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     makeDir("marathon", "data_dir", dataDir);
     log.info(`--zk is not set: storing state in the embedded store in ${dataDir} (--data_dir)`);
   }
-  const usesZooKeeper = zk !== undefined || master.startsWith("zk://");
+  const usesZooKeeper = zk !== undefined || isCoordinationUrl(master);
   const security = usesZooKeeper ? zookeeperSecurity("marathon", flags, log, invalidFlag) : {};
   const session = { sessionTimeoutMs: flags.zk_session_timeout, security };
   const port = flags.http_port;
@@ -56,8 +57,8 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     https,
     dataDir,
     zookeeper: zk === undefined ? undefined : { address: zk, ...session },
-    masterZooKeeper: master.startsWith("zk://")
-      ? { address: zookeeperAddress("marathon", "master", master, invalidFlag), ...session }
+    masterZooKeeper: isCoordinationUrl(master)
+      ? { address: coordinationAddress("marathon", "master", master, invalidFlag), ...session }
       : undefined,
     core: {
       ...withAcls(
@@ -107,16 +108,16 @@ function checkMaster(master: string): void {
     const advice = "an embedded master is not supported; specify host:port, or run mesolite up";
     throw new StartError(`marathon: --master=local: ${advice}`, invalidFlag);
   }
-  if (master.startsWith("zk://")) return;
+  if (isCoordinationUrl(master)) return;
   const locator = masterLocator(master, { readFile: readTextFile });
   if (!locator.ok) throw new StartError(`marathon: --master: ${locator.error}`, invalidFlag);
 }
 
 /** --zk, or, when masters are found in ZooKeeper, the same ensemble's /marathon. Undefined: this Marathon stands alone. */
 function zookeeperOf(flags: MarathonServerFlags, master: string, log: Logger): string | undefined {
-  if (flags.isSet("zk")) return zookeeperAddress("marathon", "zk", flags.zk, invalidFlag);
-  if (!master.startsWith("zk://")) return undefined;
-  const derived = `${zookeeperAddress("marathon", "master", master, invalidFlag).replace(/^(zk:\/\/[^/]+).*$/, "$1")}/marathon`;
+  if (flags.isSet("zk")) return coordinationAddress("marathon", "zk", flags.zk, invalidFlag);
+  if (!isCoordinationUrl(master)) return undefined;
+  const derived = `${coordinationAddress("marathon", "master", master, invalidFlag).replace(/^(\w+:\/\/[^/]+).*$/, "$1")}/marathon`;
   log.info(`--zk is not set: using ${withoutCredentials(derived)} for state and leader election, derived from --master`);
   return derived;
 }

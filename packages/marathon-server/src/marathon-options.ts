@@ -2,7 +2,7 @@ import type { Credential, Credentials, Locks } from "@mesolite/http-api";
 import type { MarathonConfig } from "@mesolite/marathon";
 import type { IdentityFiles } from "@mesolite/net";
 import type { Logger } from "@mesolite/runtime";
-import type { SecretBox, ZooKeeperOptions } from "@mesolite/service";
+import type { SecretBox, CoordinationOptions } from "@mesolite/service";
 
 export interface HttpsOptions {
   /** All addresses when absent. */
@@ -28,9 +28,9 @@ export interface MarathonOptions {
   readonly dataDir: string;
   readonly core: MarathonConfig;
   /** Several Marathons share an ensemble, which holds their state; without it the store of `dataDir` is used. */
-  readonly zookeeper?: ZooKeeperOptions | undefined;
+  readonly zookeeper?: CoordinationOptions | undefined;
   /** Where the masters' leader is found, when the core's `master` is a `zk://` address. */
-  readonly masterZooKeeper?: ZooKeeperOptions | undefined;
+  readonly masterZooKeeper?: CoordinationOptions | undefined;
   /** Of requests that a standby passes on to the leader. */
   readonly proxyTimeouts: { readonly connectTimeoutMs: number; readonly readTimeoutMs: number };
   /** Requests under way at a time; further ones are refused. Absent: as many as come. */

@@ -1,5 +1,6 @@
 import { randomUUID } from "node:crypto";
 import type { RequestListener } from "node:http";
+import { ok } from "@mesolite/base";
 import { basicAuthorization } from "@mesolite/http-api";
 import {
   Marathon,
@@ -9,7 +10,7 @@ import {
   type ProbeEffect,
   withSecretValues,
 } from "@mesolite/marathon";
-import { askUrl, createSchedulerClient, type LeaderWatch, masterLocator, type SchedulerClient, staticFiles } from "@mesolite/net";
+import { askUrl, createSchedulerClient, groupLocator, masterLocator, type SchedulerClient, staticFiles } from "@mesolite/net";
 import { type CoreRunner, nodeEnv, readTextFile, runCore } from "@mesolite/runtime";
 import {
   asMarathonError,
@@ -224,10 +225,7 @@ export class MarathonTerm implements Term {
   #schedulerClient(): SchedulerClient {
     const { options } = this.#parts;
     const { master } = options.core;
-    const locator = masterLocator(master, {
-      readFile: readTextFile,
-      ...(this.#masters ? { watchOf: () => this.#masters as LeaderWatch } : {}),
-    });
+    const locator = this.#masters ? ok(groupLocator(this.#masters)) : masterLocator(master, { readFile: readTextFile });
     if (!locator.ok) throw new StartError(`marathon: --master: ${locator.error}`, exitStatus.invalidFlag);
     return createSchedulerClient({
       locator: locator.value,

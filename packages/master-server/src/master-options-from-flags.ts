@@ -2,6 +2,7 @@ import { defaultMasterFlags, type MasterFlags, parseMinAllocatable, routes } fro
 import type { Logger } from "@mesolite/runtime";
 import {
   aclsFlag,
+  coordinationAddress,
   credentialsFlag,
   disabledEndpoints,
   domainFlag,
@@ -17,7 +18,6 @@ import {
   pagesDir,
   StartError,
   unlocked,
-  zookeeperAddress,
   zookeeperSecurity,
 } from "@mesolite/service";
 import { RateLimits } from "@mesolite/wire";
@@ -56,7 +56,7 @@ export async function masterOptionsFromFlags(flags: MasterServerFlags, log: Logg
       zk === undefined
         ? undefined
         : {
-            address: zookeeperAddress("master", "zk", zk),
+            address: coordinationAddress("master", "zk", zk),
             sessionTimeoutMs: flags.zk_session_timeout,
             security: zookeeperSecurity("master", flags, log),
           },

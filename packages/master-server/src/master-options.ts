@@ -1,7 +1,7 @@
 import type { Credentials, Locks } from "@mesolite/http-api";
 import type { MasterFlags } from "@mesolite/master";
 import type { Logger } from "@mesolite/runtime";
-import type { ZooKeeperOptions } from "@mesolite/service";
+import type { CoordinationOptions } from "@mesolite/service";
 import type { DomainInfo } from "@mesolite/wire";
 
 /** Everything that a master needs to start; made from flags by `masterOptions`, or by hand in tests and `up`. */
@@ -23,7 +23,7 @@ export interface MasterOptions {
   readonly recordMaxBytes?: number | undefined;
   readonly registry: "durable" | "in_memory";
   /** Several masters share an ensemble, which also holds the registry (unless that is in memory). */
-  readonly zookeeper?: ZooKeeperOptions | undefined;
+  readonly zookeeper?: CoordinationOptions | undefined;
   readonly logDir?: string | undefined;
   /** Shown as `/master/log` instead of the file that this daemon writes. */
   readonly externalLogFile?: string | undefined;

@@ -17,7 +17,9 @@ export async function watchMasters(
   const masters = await import("@mesolite/cluster/zookeeper");
   try {
     const security = masters.zookeeperSecurityOfTools(program, { warn: tell });
-    return ok(masters.watchMasters({ address: masters.zookeeperAddress(program, flag, url), sessionTimeoutMs, security }, tell));
+    return ok(
+      masters.watchMasters({ address: masters.coordinationAddress(program, flag, url), sessionTimeoutMs, security }, tell),
+    );
   } catch (error) {
     if (error instanceof masters.StartError) return err(error.message);
     throw error;

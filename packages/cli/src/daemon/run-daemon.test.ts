@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { mesosAgent } from "./mesos-agent.ts";
+import { agentService } from "@mesolite/agent-server/service";
 import { runDaemon } from "./run-daemon.ts";
 
 test("a daemon's process has the name that the daemon was started by", async () => {
@@ -14,6 +14,6 @@ test("a daemon's process has the name that the daemon was started by", async () 
     writeFileSync("/proc/self/comm", name);
   });
   process.argv = ["node", "/usr/sbin/mesos-slave", "--version"];
-  await runDaemon(mesosAgent);
+  await runDaemon(agentService);
   expect(readFileSync("/proc/self/comm", "utf8")).toBe("mesos-slave\n");
 });

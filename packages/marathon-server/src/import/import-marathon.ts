@@ -1,7 +1,7 @@
 import { StoreError, ZkSessions } from "@mesolite/coordination";
 import { isInUse, type OldDefaults, storeOfTakeover, type Takeover, takeOver } from "@mesolite/marathon";
 import type { Log } from "@mesolite/runtime";
-import { StartError, withoutCredentials, zookeeperAddress, zookeeperSecurityOfTools } from "@mesolite/service";
+import { StartError, withoutCredentials, coordinationAddress, zookeeperSecurityOfTools } from "@mesolite/service";
 import { marathonsAt, readOldMarathon } from "./old-marathon.ts";
 import { folderTarget, type Target, zooKeeperTarget } from "./target.ts";
 
@@ -106,7 +106,7 @@ async function withSessions<T>(flag: string, address: string, log: Log, use: (se
     throw new StartError(`${program}: --${flag}=${withoutCredentials(address)}: ${example}`);
   }
   const sessions = new ZkSessions({
-    address: zookeeperAddress(program, flag, address),
+    address: coordinationAddress(program, flag, address),
     security: zookeeperSecurityOfTools(program, log),
     sessionTimeoutMs,
     log: (message) => log.warn(message),

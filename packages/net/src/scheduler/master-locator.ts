@@ -50,7 +50,8 @@ export function masterLocator(text: string, options: LocatorOptions): Result<Mas
   return ok({ current: () => url, start: async () => {}, stop: () => {} });
 }
 
-function groupLocator(group: LeaderWatch): MasterLocator {
+/** Follows the leader of a group of masters. */
+export function groupLocator(group: LeaderWatch): MasterLocator {
   let url: string | undefined;
   let watch: { stop(): void } | undefined;
   return {

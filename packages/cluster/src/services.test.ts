@@ -1,0 +1,27 @@
+import { existsSync } from "node:fs";
+import { expect, test } from "vitest";
+import { services } from "./services.ts";
+import { allAddresses, defaultUpOptions } from "./up/up-options.ts";
+import { placeOf, readFlags } from "./up/component.ts";
+
+const each = services.map((service) => [service.name, service] as const);
+
+test.each(each)("%s has a launcher for each of its command names", (_, { programs }) => {
+  expect(programs.filter((name) => !existsSync(new URL(`../../../bin/${name}`, import.meta.url)))).toEqual([]);
+});
+
+test.each(each)("the definition of %s names only flags that it has", (_, { flags, up, security }) => {
+  const names = flags.map(({ name }) => name);
+  expect(names).toEqual(expect.arrayContaining(["logging_level", up.portFlag, ...Object.keys(security.authenticationFlags)]));
+});
+
+test.each(each)("up sets the port of %s", (name, service) => {
+  const place = placeOf({ ...defaultUpOptions, [`${name}Port`]: 4321 }, name);
+  expect(readFlags(service, service.up.env(place), []).effective()[service.up.portFlag]).toBe("4321");
+});
+
+test("no two daemons of up have the same default port", () => {
+  const ports = allAddresses({ ...defaultUpOptions, agents: 3 }).map(({ port }) => port);
+  expect(ports).toEqual(expect.arrayContaining([5050, 5051, 5052, 5053, 8080]));
+  expect(new Set(ports).size).toBe(ports.length);
+});
