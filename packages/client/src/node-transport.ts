@@ -6,7 +6,8 @@ import type { Transport } from "./transport.ts";
  * that the client learns which server is the leader.
  */
 export const nodeTransport: Transport = async ({ method, url, headers, body, signal, timeoutMs }) => {
-  const response = await openUrl(url, { method, headers, json: body, signal, silenceMs: timeoutMs, maxRedirects: 0 });
+  const silenceMs = 2 * timeoutMs; // The client's own timer must expire first, so that the error has the code `timeout`.
+  const response = await openUrl(url, { method, headers, json: body, signal, silenceMs, maxRedirects: 0 });
   response.on("error", () => {}); // The client aborts a response whose body it does not read. A reader still receives the error.
   return {
     status: response.statusCode ?? 0,
