@@ -112,7 +112,7 @@ async function launchedTasks(cluster, rounds) {
   };
   const floor = () => measureFloor(taskCount);
   const whole = await inTurn({ name: "true x1000", unit: "per_s", rounds, mark: 0.5, markOf: "ratio", ours, floor });
-  const counted = measured.slice(1);
+  const counted = measured.slice(-rounds);
   return [
     whole,
     line({ name: "true x1000 at first", unit: "per_s", rounds: 1, figures: [atFirst.perSecond] }),
