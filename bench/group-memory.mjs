@@ -5,9 +5,10 @@ import { Scheduler, task } from "../packages/sdk/dist/index.js";
 import { startWaitingShells } from "./floor/waiting-shells.mjs";
 import { flagsToTell, heldKiB } from "./held-memory.mjs";
 import { pidsMentioning, processTree, pssKiB, readOrEmpty } from "./process-memory.mjs";
+import { sized } from "./measure.mjs";
 import { eventually, released, startMasterAndAgent } from "./real-cluster.mjs";
 
-const groups = 200;
+const groups = sized(200);
 const tasksInGroup = 3;
 
 /** @returns KiB a group */

@@ -2,10 +2,11 @@
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { readOrEmpty } from "./process-memory.mjs";
+import { sized } from "./measure.mjs";
 import { eventually } from "./real-cluster.mjs";
 
 /** Garbage of the start is collected by then, and what was mapped lazily is. */
-export const settleMs = 5000;
+export const settleMs = sized(5000);
 
 /** Code stays as it was loaded: what a task leaves behind in memory is then all that grows. */
 const sameCode = ["--no-opt", "--no-sparkplug", "--no-flush-bytecode", "--no-lazy-feedback-allocation"];

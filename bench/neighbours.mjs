@@ -55,7 +55,7 @@ export async function* run({ full, words = [] }) {
     const kept = { with: [], without: [] };
     for (let round = 0; round < rounds; round++)
       for (const which of ["with", "without"])
-        kept[which].push(await keptBeside(greed, walls[which], sized(full ? 6000 : 3000, 500)));
+        kept[which].push(await keptBeside(greed, walls[which], sized(full ? 6000 : 3000, 1000)));
     const wasKilled = Object.keys(kept).filter((which) => kept[which].includes(killed));
     yield {
       ...line({ name: greed, unit: "%", rounds, mark: 90, figures: kept.with }),
@@ -64,7 +64,7 @@ export async function* run({ full, words = [] }) {
     };
   }
   const directions = Object.entries(linkMarks).filter(([direction]) => isWanted(direction));
-  if (directions.length > 0) yield* overLink(directions, rounds, sized(full ? 6000 : 3000, 500));
+  if (directions.length > 0) yield* overLink(directions, rounds, sized(full ? 6000 : 3000, 1000));
 }
 
 async function* overLink(directions, rounds, windowMs) {
