@@ -57,7 +57,7 @@ describe("mesolite drain", () => {
     await json(`${marathon}/v2/apps`, { method: "POST", body: { ...definition, id: "/big", cpus: 1.9, instances: 1 } });
     await eventually("explain says why the task waits", async () => {
       const { output: text } = await ask("explain", "/big");
-      return text.includes("an operator drained it");
+      return text.includes("the agent is drained");
     });
     expect((await ask("undrain", drained ?? "")).output).toContain("is active again");
     await eventually("the task runs", async () => {

@@ -121,7 +121,7 @@ test("containers that stand alone are listed, explained, and places as well", as
   expect(await listed("--standalone")).toMatch(/\n- +backup +backup +running +- +- +127\.0\.0\.1 +-\n/);
   expect(await listed()).not.toContain("backup");
   const marathon = `--marathon=${cluster.agentAddress}`; // None: it knows no app.
-  expect((await run(mesolite, ["explain", marathon, "backup"], [])).stderr).toContain("backup is a container that stands alone");
+  expect((await run(mesolite, ["explain", marathon, "backup"], [])).stderr).toContain("backup is a standalone container");
   await call({ type: "KILL_CONTAINER", kill_container: { container_id: launch_container.container_id } });
 });
 

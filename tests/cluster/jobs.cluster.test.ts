@@ -98,7 +98,7 @@ test("one that fails says why, and so does its exit status", async () => {
   expect(status).toBe(1);
   expect(output).toMatch(/The run failed: Command exited with status 3[^]*no database/);
   expect((await typed("explain", "broken")).output).toMatch(
-    /its last run, .*, failed .* ago on .*: Command exited with status 3/,
+    /the last run, .*, failed .* ago on .*: Command exited with status 3/,
   );
 });
 

@@ -121,9 +121,7 @@ test("while its agent is away it is waited for, and explained", { timeout: 120_0
     const { causes } = await json<Explanation>(url("/v2/apps/db/explain"));
     return causes.find(({ kind }) => kind === "waitsForData");
   });
-  expect(cause.text).toBe(
-    "the data of 1 instance is on agent 127.0.0.1, which is unreachable: it stopped answering and has not come back",
-  );
+  expect(cause.text).toBe("the data of 1 instance is on agent 127.0.0.1, which is unreachable");
   await cluster.startAgent();
   await goesOnAs(6);
 });

@@ -43,7 +43,7 @@ test("a cluster that speaks nothing but TLS runs apps, and shows them to people 
   expect((await run("mesolite", "ps")).output).toMatch(/\/web .* running/);
   expect((await run("mesolite", "logs", "/web")).output).toContain("the shop is open"); // Through the master, from the agent.
   expect(await run("mesolite", "exec", "/web", "--", "echo", "inside")).toEqual({ status: 0, output: "inside\n" });
-  expect((await run("mesolite", "explain", "/web")).output).toContain("1 of 1 instance runs");
+  expect((await run("mesolite", "explain", "/web")).output).toContain("1 of 1 instance running");
   expect((await run("mesos-execute", `--master=${urls.MESOLITE_MASTER}`, "--name=once", "--command=true")).status).toBe(0);
   expect((await run("mesos-ps", `--master=${urls.MESOLITE_MASTER}`)).output).toContain("marathon");
 

@@ -49,9 +49,9 @@ test("too big for every agent", async () => {
   expect(agents[0]?.mismatches).toMatchObject([{ reason: "InsufficientCpus", wanted: 64, available: 8 }]);
   expect(agents[0]?.changes).toMatchObject([{ kind: "scalar", resource: "cpus", by: 56 }]);
   const text = await printed("/too-big");
-  expect(text).toContain("56 cpus short (wants 64, offered 8)");
-  expect(text).toContain("even the whole agent has only 8 cpus");
-  expect(text).toMatch(/no agent is large enough: a task wants 64 cpus, and the nearest agent, .*, has 8 cpus in all/);
+  expect(text).toContain("not enough cpus (needs 64, offered 8)");
+  expect(text).toContain("the agent has only 8 cpus");
+  expect(text).toMatch(/no agent is large enough: a task needs 64 cpus, and the closest match, .*, has 8 cpus in total/);
   expect(text).not.toContain("free 56 cpus");
   await it.destroy("/too-big");
 });
@@ -62,7 +62,7 @@ test("accepts only resources of a role that has none", async () => {
   expect(agents[0]?.mismatches).toMatchObject([{ reason: "UnfulfilledRole", accepted: ["dev"], held: ["*"] }]);
   expect(agents[0]?.changes).toMatchObject([{ kind: "acceptRoles", add: ["*"] }]);
   expect(await printed("/dev/wrong-role")).toContain(
-    'its resources are not reserved, and only those reserved for "dev" are accepted',
+    'the offered resources are unreserved, but the app only accepts resources that are reserved for "dev"',
   );
   await it.destroy("/dev/wrong-role");
 });
@@ -111,7 +111,7 @@ test("offers that another framework hoards", async () => {
   const [agent] = master?.agents ?? [];
   expect(agent?.reason).toMatchObject({ holders: [{ frameworkId: hoarder.id, frameworkName: "hoarder", offered: { cpus: 8 } }] });
   expect(agent?.changes).toMatchObject([{ kind: "free" }]);
-  expect(await printed("/starved")).toMatch(/hoarder \(role \*\) has held cpus:8.*in offers that it has not answered/);
+  expect(await printed("/starved")).toMatch(/hoarder \(role \*\) has held cpus:8.*in outstanding offers/);
   await hoarder.end();
   await eventually(
     "the app runs",
@@ -136,7 +136,7 @@ test("a framework that has declined for ten minutes", async () => {
   expect(untilMs - sinceMs).toBe(600_000);
   expect(answer.changes).toMatchObject([{ kind: "wait", untilMs }]);
   expect(await printed("picky")).toMatch(
-    /the framework declined it .* ago\n +To get it offered: wait 1?\d min, or let the framework revive/,
+    /the framework declined an offer .* ago\n +To receive an offer: wait 1?\d min, or make the framework revive/,
   );
   await scheduler.teardown();
 });
@@ -167,7 +167,7 @@ test("an agent that an operator deactivated", async () => {
     ["noOffers"],
     (answer) => answer.master?.agents[0]?.reason.kind === "agentInactive",
   );
-  expect(master?.agents[0]).toMatchObject({ reason: { why: "deactivated" }, text: "an operator deactivated it" });
+  expect(master?.agents[0]).toMatchObject({ reason: { why: "deactivated" }, text: "an operator deactivated the agent" });
   expect(master?.agents[0]?.changes[0]).toEqual({ kind: "activateAgent" });
   await operator({ type: "REACTIVATE_AGENT", reactivate_agent: { agent_id } });
   await it.destroy("/nowhere");
@@ -179,8 +179,8 @@ test("a task that crashes again and again", async () => {
   const [failure, delay] = causes;
   expect(failure).toMatchObject({ kind: "tasksFail", state: "TASK_FAILED" });
   expect(failure?.text).toContain("exited with status 3");
-  expect(delay?.text).toMatch(/the next launch waits another/);
-  expect(await printed("/crashes")).toMatch(/the end of its stderr .*:\n +no database\n/);
+  expect(delay?.text).toMatch(/the next launch is delayed for another/);
+  expect(await printed("/crashes")).toMatch(/last lines of stderr .*:\n +no database\n/);
   await it.destroy("/crashes");
 });
 
@@ -235,6 +235,6 @@ test("an app whose dependency does not come up", async () => {
     kind: "waitsForDeployment",
     blockers: [{ appId: "/shop/db", isDependency: true, wanted: 1, running: 0 }],
   });
-  expect(await printed("shop/web")).toContain("waits for /shop/db, which it depends on (0 of 1 running)");
+  expect(await printed("shop/web")).toContain("is waiting for the dependency /shop/db (0 of 1 running)");
   await json(`${it.marathonUrl}/v2/groups//shop?force=true`, { method: "DELETE" });
 });

@@ -101,10 +101,10 @@ test(
 
     await open("/agents");
     await page.getByRole("table", { name: "Agents" }).getByRole("link").first().click();
-    await page.getByRole("heading", { name: "What its containers use" }).waitFor();
+    await page.getByRole("heading", { name: "Resource usage" }).waitFor();
     await look("agent", page.getByRole("button", { name: "Drain" }));
     await page.getByRole("button", { name: "Deactivate" }).click();
-    await page.getByRole("dialog").getByText("No new tasks come until you reactivate it.").waitFor();
+    await page.getByRole("dialog").getByText("The agent accepts no new tasks until you reactivate it.").waitFor();
     await look("deactivate", page.getByRole("dialog"));
     await page.getByRole("dialog").getByRole("button", { name: "Deactivate" }).click();
     await page.getByText("Deactivated", { exact: true }).waitFor();
@@ -121,9 +121,9 @@ test(
     await row(page, "Roles & quota", "100 CPU").waitFor();
 
     await open("/maintenance");
-    await page.getByRole("button", { name: "Plan a window" }).click();
-    await page.getByLabel("Hosts, one on a line").fill("node-a");
-    await page.getByRole("dialog").getByRole("button", { name: "Plan a window" }).click();
+    await page.getByRole("button", { name: "Schedule maintenance" }).click();
+    await page.getByLabel("Hosts, one per line").fill("node-a");
+    await page.getByRole("dialog").getByRole("button", { name: "Schedule maintenance" }).click();
     await row(page, "Maintenance", "node-a").getByText("Planned").waitFor();
 
     expect(wrong()).toEqual([]);
@@ -217,10 +217,10 @@ test("the page goes on with the next leader when its own is killed", async (cont
     await leader.stop("SIGKILL");
     zookeeper.expireSession(session);
     await foot.getByText(`127.0.0.1:${second}`).waitFor({ timeout: 60_000 });
-    await page.getByText("The master does not answer").waitFor({ state: "hidden" });
+    await page.getByText("The master is not responding").waitFor({ state: "hidden" });
     // One that has nobody to follow it says so, and keeps what it knew.
     await standby.stop("SIGKILL");
-    await page.getByText("The master does not answer").waitFor();
+    await page.getByText("The master is not responding").waitFor();
     await page.getByRole("heading", { name: "ours" }).waitFor();
   } finally {
     await leader.stop("SIGKILL");

@@ -18,7 +18,7 @@ test("the first screen is what React draws then, in both languages; what is type
   const { page, troubles } = browser;
   const { release } = await holdReact(page);
   await page.goto(`${cluster.marathonUrl}/ui/`);
-  await page.getByText("There is no application yet").waitFor();
+  await page.getByText("There are no applications yet").waitFor();
   expect(await isReactThere(page)).toBe(false);
   release();
   await untilReact(page);

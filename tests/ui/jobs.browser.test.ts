@@ -11,7 +11,7 @@ test("a job: create it by form, run it, read what it printed, change when it run
   await using browser = await openBrowser();
   const { page, troubles } = browser;
   await page.goto(`${cluster.marathonUrl}/ui/#/jobs`);
-  await page.getByText("There is no job yet").waitFor();
+  await page.getByText("There are no jobs yet").waitFor();
   await page.getByRole("link", { name: "Create a job" }).click();
   await page.getByLabel("Id", { exact: true }).fill("prod.report");
   await page.getByLabel("Command").fill("echo all is well");
@@ -22,7 +22,7 @@ test("a job: create it by form, run it, read what it printed, change when it run
   await page.getByRole("button", { name: "See the plan" }).click();
   await page.getByRole("button", { name: "Deploy" }).click();
 
-  await page.getByText("It has not run yet").waitFor();
+  await page.getByText("The job has not run yet").waitFor();
   await page.getByRole("button", { name: "Run now" }).click();
   const runs = page.getByRole("table", { name: "Runs" });
   await runs.getByText("Succeeded").waitFor();
@@ -44,7 +44,7 @@ test("a job: create it by form, run it, read what it printed, change when it run
   await row.getByRole("link", { name: "prod.report" }).click();
   await page.getByRole("button", { name: "Delete" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
-  await page.getByText("There is no job yet").waitFor();
+  await page.getByText("There are no jobs yet").waitFor();
   expect(barriers).toEqual([]);
   // 422 is what Marathon says of the 30th of February.
   expect(troubles.filter((trouble) => !trouble.includes("422"))).toEqual([]);

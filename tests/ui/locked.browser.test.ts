@@ -65,7 +65,7 @@ test("who has few rights finds whole pages, and reads at each button that he can
   };
 
   await at("/tasks");
-  await page.getByText("This takes the right view_tasks").waitFor();
+  await page.getByText("This requires the view_tasks permission").waitFor();
   await at("/agents");
   await page.getByRole("row").nth(1).getByRole("link").first().click();
   await lacks("Drain", "drain_agents");
@@ -75,13 +75,13 @@ test("who has few rights finds whole pages, and reads at each button that he can
   await page.getByRole("link", { name: "marathon" }).first().click();
   await lacks("Tear down", "teardown_frameworks");
   await at("/maintenance");
-  await lacks("Plan a window", "get_maintenance_schedules");
+  await lacks("Schedule maintenance", "get_maintenance_schedules");
   await at("/roles");
   await page
     .getByRole("button", { name: /^Change/ })
     .first()
     .click();
-  await page.getByText("This takes the right get_quotas").waitFor();
+  await page.getByText("This requires the get_quotas permission").waitFor();
   // Of what an agent's containers use he asks, and is refused.
   expect(browser.troubles.filter((trouble) => !/401|403/.test(trouble))).toEqual([]);
 });

@@ -23,13 +23,13 @@ test("what somebody else changes between a plan and its button is not lost unsee
   expect((await put({ labels: { team: "shop" } })).status).toBe(200);
   await page.getByText("labels.team").waitFor(); // It would go.
   await page.getByRole("button", { name: "Deploy" }).click();
-  await page.getByText("Somebody else has changed it meanwhile").waitFor();
+  await page.getByText("The definition was changed after you opened this plan").waitFor();
   expect(((await (await fetch(app)).json()) as { app: object }).app).toMatchObject({
     cmd: "sleep 100",
     labels: { team: "shop" },
   });
   await page.getByRole("button", { name: "Deploy" }).click();
-  await page.getByRole("table", { name: "Instances" }).getByText("Running").first().waitFor();
+  await page.getByRole("table", { name: "Instances" }).getByText("Running", { exact: true }).first().waitFor();
   expect(((await (await fetch(app)).json()) as { app: object }).app).toMatchObject({ cmd: "sleep 200", labels: {} });
 });
 
@@ -61,11 +61,11 @@ test("a change that is being made is not planned again: Marathon would refuse it
   await page.getByRole("button", { name: "See the plan" }).click();
   await page.getByText("1 instance starts").waitFor();
   await page.getByRole("button", { name: "Deploy" }).click();
-  await page.getByRole("table", { name: "Instances" }).getByText("Running").waitFor();
+  await page.getByRole("table", { name: "Instances" }).getByText("Running", { exact: true }).first().waitFor();
 
   isBeingMade = false;
-  await page.getByRole("button", { name: "Scale" }).click();
-  await page.getByRole("dialog").getByLabel("Instances").fill("2");
+  await page.getByRole("button", { name: "Scale", exact: true }).click();
+  await page.getByRole("dialog").getByLabel("Instances", { exact: true }).fill("2");
   await page.getByRole("dialog").getByText("1 instance starts").waitFor();
   await page.getByRole("button", { name: "Scale to 2" }).click();
   await page.getByRole("dialog").waitFor({ state: "hidden" });

@@ -26,16 +26,16 @@ test("a pod: create it by a form for each container, in step with its JSON", asy
   await page.getByLabel("Id", { exact: true }).fill("/shop/clock");
   const writer = page.getByRole("region", { name: /^Container (main|writer)/ });
   await writer.getByLabel("Command").fill("echo it begins; while date > data/index.html; do sleep 1; done");
-  await writer.getByLabel("Shared folders").fill("shared=data");
+  await writer.getByLabel("Shared volumes").fill("shared=data");
   await writer.getByLabel("Name").fill("writer");
   await page.getByRole("button", { name: "Add a container" }).click();
   const web = page.getByRole("region", { name: /^Container (container-2|web)/i });
   await web.getByLabel("Command").fill("cd data && exec python3 -m http.server $ENDPOINT_HTTP --bind 127.0.0.1");
   await web.getByLabel("Endpoints").fill("http");
-  await web.getByLabel("Shared folders").fill("shared=data");
+  await web.getByLabel("Shared volumes").fill("shared=data");
   await web.getByLabel("Health check path").fill("/");
   await web.getByLabel("Name").fill("Web!");
-  await web.getByText("has a form that is not allowed").waitFor();
+  await web.getByText("has an invalid format").waitFor();
   await web.getByLabel("Name").fill("web");
   const definitionText = page.getByLabel("JSON of the application");
   const definition = JSON.parse(await definitionText.inputValue()) as {
@@ -91,7 +91,7 @@ test("a pod: what its containers print, its scale, and the end of one instance",
     .first()
     .getByRole("button", { name: /^Kill / })
     .click();
-  await page.getByRole("dialog").getByText("All its containers end with it: writer, web.").waitFor();
+  await page.getByRole("dialog").getByText("All its containers are stopped: writer, web.").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Kill" }).click();
   await containersOf(page).getByRole("link", { name }).waitFor({ state: "hidden" });
   await run(page, 2);
@@ -135,7 +135,7 @@ test("a pod: a bad release is rolled back by its versions; restart and destroy s
   await page.getByRole("menuitem", { name: "Destroy" }).click();
   await page.getByRole("dialog").getByText("1 instance stops").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Destroy" }).click();
-  await page.getByText("There is no application yet").waitFor();
+  await page.getByText("There are no applications yet").waitFor();
   expect(barriers).toEqual([]);
   expect(troubles).toEqual([]);
   expect(await cluster.end()).toEqual({ endedByDown: 0, processes: [] });

@@ -116,7 +116,7 @@ test("a pod keeps its canaries when it is edited, and its versions lead back to 
   await page.getByRole("button", { name: "Was healthy" }).click();
   await page.getByRole("button", { name: "Plan the rollback" }).click();
   // A rollback keeps the instances that still run the target version.
-  await page.getByText("3 instances run on").waitFor();
+  await page.getByText("3 instances keep running").waitFor();
   await page.getByRole("button", { name: "Deploy" }).click();
   await page.getByRole("table", { name: "Containers" }).waitFor();
   expect(await json(`${url}/pair`)).toMatchObject(pod(oldCmd));

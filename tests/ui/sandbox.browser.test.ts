@@ -111,15 +111,15 @@ test("an agent that can't be asked, and a sandbox that is gone, are told in word
     route.fulfill({ status: 502, body: "The agent at 10.0.0.7:5051 does not answer: x" }),
   );
   const alert = page.getByRole("alert");
-  await alert.getByText("The agent can't be reached").waitFor();
-  await alert.getByText("What is shown below was true").waitFor();
+  await alert.getByText("The agent is unreachable").waitFor();
+  await alert.getByText("Last updated").waitFor();
   await table.getByText("file-000001").waitFor();
   await page.unroute("**/files/browse?*");
   await alert.waitFor({ state: "hidden" });
 
   await page.route("**/files/browse?*", (route) => route.fulfill({ status: 404, body: "" }));
-  await alert.getByText("This file or folder is gone").waitFor();
-  await alert.getByRole("button", { name: "Open the sandbox itself" }).click();
+  await alert.getByText("This file or directory no longer exists").waitFor();
+  await alert.getByRole("button", { name: "Open the sandbox root" }).click();
   await alert.getByText("There is no sandbox").waitFor();
 });
 

@@ -26,14 +26,14 @@ test("an app waits for a password: set it from its page, see what uses it, repla
 
   await page.getByRole("link", { name: "Secrets" }).click();
   await row.getByRole("link", { name: "Replace shop/db" }).click();
-  await dialog.getByText("until it is restarted: /web").waitFor();
+  await dialog.getByText("until they are restarted: /web").waitFor();
   await value.fill("a longer one");
   await dialog.getByRole("button", { name: "Set", exact: true }).click();
   await dialog.waitFor({ state: "hidden" });
   await row.getByRole("button", { name: "Delete shop/db" }).click();
   await dialog.getByText("It is used by /web").waitFor();
   await dialog.getByRole("button", { name: "Delete" }).click();
-  await page.getByText("There is no secret yet").waitFor();
+  await page.getByText("There are no secrets yet").waitFor();
 
   await page.getByRole("link", { name: "Set a secret" }).click();
   await dialog.getByRole("textbox", { name: "Name" }).fill("no good name");

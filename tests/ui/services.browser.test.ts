@@ -20,7 +20,7 @@ test("the tutorial's clicks: create by form, plan, deploy, scale, read what it s
   await using browser = await openBrowser();
   const { page, troubles } = browser;
   await page.goto(`${cluster.marathonUrl}/`);
-  await page.getByText("There is no application yet").waitFor();
+  await page.getByText("There are no applications yet").waitFor();
   await page.keyboard.press("c");
   await page.getByLabel("Id", { exact: true }).fill("/shop/web");
   await page.getByLabel("Command").fill(`echo "the shop opens on port $PORT0"; ${server}`);
@@ -35,7 +35,7 @@ test("the tutorial's clicks: create by form, plan, deploy, scale, read what it s
   await eventually("the form has what the JSON has", async () => (await page.getByLabel("Instances").inputValue()) === "2");
   // What was typed is there again after a look at another page.
   await page.getByRole("link", { name: "Applications" }).last().click();
-  await page.getByText("There is no application yet").waitFor();
+  await page.getByText("There are no applications yet").waitFor();
   await page.goBack();
   await page.getByRole("button", { name: "See the plan" }).click();
   await page.getByText("2 instances start").waitFor();
@@ -73,7 +73,7 @@ test("the tutorial's clicks: create by form, plan, deploy, scale, read what it s
   await page.getByRole("menuitem", { name: "Destroy" }).click();
   await page.getByRole("dialog").getByText("3 instances stop").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Destroy" }).click();
-  await page.getByText("There is no application yet").waitFor();
+  await page.getByText("There are no applications yet").waitFor();
   expect(troubles).toEqual([]);
   expect(await cluster.end()).toEqual({ endedByDown: 0, processes: [] });
 });
@@ -91,15 +91,15 @@ test("four stuck apps are explained, and mended by the page's own button", async
   const { page, troubles } = browser;
   for (const [id, why, change] of [
     ["/rack", "rack is r7", "constraint rack IS r7 → rack IS r1"],
-    ["/spread", "each on another hostname", "constraint hostname UNIQUE → hostname MAX_PER 2"],
+    ["/spread", "each on a different hostname", "constraint hostname UNIQUE → hostname MAX_PER 2"],
     ["/disk", "878.91 GiB disk", "disk 878.91 GiB → 4 GiB"],
     ["/cpus", "1,000 CPU", /CPU 1,000 → 3\.\d/],
   ] as const) {
     await page.goto(`${cluster.marathonUrl}/ui/#/apps/${encodeURIComponent(id)}`);
-    const panel = page.getByRole("region", { name: "Why it is not as it should be" });
+    const panel = page.getByRole("region", { name: "Diagnosis" });
     await panel.getByText(why, { exact: true }).waitFor();
     await panel.getByText(change).waitFor();
-    await panel.getByRole("button", { name: "Plan it" }).click();
+    await panel.getByRole("button", { name: "Preview this change" }).click();
     await page.getByRole("button", { name: "Deploy" }).click();
     await panel.waitFor({ state: "hidden" });
     await page.getByRole("table", { name: "Instances" }).getByText("Running").first().waitFor();
@@ -128,7 +128,7 @@ test("a bad release is rolled back, and an old version brought back", async (con
   await page.keyboard.press("d");
   await page.getByRole("button", { name: "Roll back" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Roll back" }).click();
-  await page.getByText("Nothing is changing now").waitFor();
+  await page.getByText("No deployments are in progress").waitFor();
   await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb?tab=configuration`);
   await eventually("the old command is back", async () => (await page.getByLabel("Command").inputValue()) === server);
 
@@ -161,11 +161,11 @@ test("names, labels and what programs print are text; a broken stream is told, a
 
   proxy.cut(true);
   await page.getByText("Live updates stopped").waitFor();
-  await page.getByText("What is shown was true").waitFor();
+  await page.getByText("Last updated").waitFor();
   await page.getByRole("table", { name: "Instances" }).getByText("Running").waitFor();
   proxy.cut(false);
   await page.getByText("Live updates stopped").waitFor({ state: "hidden" });
-  await page.getByText("What is shown was true").waitFor({ state: "hidden" });
+  await page.getByText("Last updated").waitFor({ state: "hidden" });
 });
 
 /** Apps of every kind: some run, some wait, one fails, one rests. */
@@ -218,8 +218,8 @@ test("an application in every look, and the plan that mends it", { tags: ["slow"
       .getByText("GET /similar")
       .first()
       .waitFor();
-    await look("app", page.getByRole("button", { name: "Plan it" }));
-    await page.getByRole("button", { name: "Plan it" }).click();
+    await look("app", page.getByRole("button", { name: "Preview this change" }));
+    await page.getByRole("button", { name: "Preview this change" }).click();
     await look("plan", page.getByRole("heading", { name: "Steps" }));
   });
 });

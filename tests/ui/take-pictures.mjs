@@ -79,9 +79,9 @@ async function takePictures() {
     await page.goto(`${marathon}/ui/#/`);
     await take("apps", 600);
     await page.goto(`${marathon}/ui/#/apps/${encodeURIComponent(waits.id)}`);
-    await page.getByRole("button", { name: "Plan it" }).waitFor();
+    await page.getByRole("button", { name: "Preview this change" }).waitFor();
     await take("app", 792);
-    await page.getByRole("button", { name: "Plan it" }).click();
+    await page.getByRole("button", { name: "Preview this change" }).click();
     await page.getByText("fit now").waitFor();
     await take("plan", 560);
     await page.goto(`http://127.0.0.1:${ports.master}/`);

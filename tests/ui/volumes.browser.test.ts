@@ -62,7 +62,7 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   releaseDryRun();
   await dialog.getByRole("region", { name: "1 volume is deleted with its data" }).getByText(shortId(db)).waitFor();
   await destroy.click();
-  await page.getByText("There is no application yet").waitFor();
+  await page.getByText("There are no applications yet").waitFor();
   expect(barriers).toEqual([]);
   expect(troubles).toEqual([]);
 });

@@ -27,6 +27,7 @@ export * from "./events.ts";
 export * from "./explain.ts";
 export * from "./groups.ts";
 export * from "./jobs.ts";
+export * from "./offer-explanation.ts";
 export * from "./plan.ts";
 export * from "./pods.ts";
 export * from "./queue.ts";

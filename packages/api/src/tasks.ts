@@ -126,7 +126,7 @@ export const readinessCheckResults = array(
   "The results of readiness checks. They exist only during a deployment.",
 );
 
-const volumeSchema = object(
+export const volumeSchema = object(
   {
     id: string("The ID of the volume."),
     persistenceId: string("The Mesos persistence ID, which is the name of the directory on the agent."),

@@ -154,7 +154,9 @@ test("an agent that is to ask executors for tokens needs a good key to sign them
     return start.agentOptions(join(dir, "none"), "127.0.0.1:1", [...lock, `--jwt_secret_key=${file}`], listening);
   };
   const lock = ["--authenticate_http_executors"];
-  await expect(start.agentOptions(join(dir, "none"), "127.0.0.1:1", lock)).rejects.toThrow(/requires a key .* --jwt_secret_key=PATH$/);
+  await expect(start.agentOptions(join(dir, "none"), "127.0.0.1:1", lock)).rejects.toThrow(
+    /requires a key .* --jwt_secret_key=PATH$/,
+  );
   await expect(withKey("")).rejects.toThrow(/^agent: --jwt_secret_key=.*: the file is empty\. Generate a key with `head -c 32 /);
   expect((await withKey("secret")).flagTexts.get("jwt_secret_key")).toBe(join(dir, "key"));
   expect(lines).toEqual([expect.stringMatching(/^--jwt_secret_key=.*: the key has only 6 bytes/)]);

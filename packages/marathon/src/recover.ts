@@ -68,6 +68,7 @@ export function recoverState(
     coverage: new Map(),
     failures: new Map(all<TaskFailure>("failures/").map((failure) => [failure.appId, failure])),
     callbackUrls: new Set(read(storeKeys.callbackUrls) as readonly string[] | undefined),
+    failureReasons: new Map(),
     unknownFields: new Map(all<UnknownFields>("unknown-fields/").map((fields) => [fields.appId, fields])),
     health: newHealthState(),
     kills: newKillState(),

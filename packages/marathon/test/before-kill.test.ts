@@ -43,7 +43,9 @@ test("explain says that an instance is ending, and later what went wrong, also w
     instances: 1,
     host: expect.any(String),
     message: "Its command before the kill runs, for 5 s at most",
-    text: expect.stringMatching(/^1 instance is ending; of the one on \S+: Its command before the kill runs, for 5 s at most$/),
+    text: expect.stringMatching(
+      /^1 instance is stopping; the agent on \S+ reports: Its command before the kill runs, for 5 s at most$/,
+    ),
   });
   const message = "Command terminated with signal Terminated. Its command before the kill failed: it did not end in its time";
   c.update(old, "TASK_KILLED", { message });

@@ -281,20 +281,20 @@ test("explain names the agents without an instance, and what would help", () => 
     };
   };
   c.http("POST", "/v2/apps", shipper());
-  expect(why().causes).toEqual(["Marathon has asked for offers of all agents, to see which ones match"]);
+  expect(why().causes).toEqual(["Marathon has requested offers from all agents to find out which ones match"]);
   c.advance(10_000);
   expect(why()).toEqual({
     wanted: 3,
     running: 1,
     causes: [
-      "2 of 3 agents that match have no instance (b: 0.2 cpus short (wants 0.5, offered 0.3), c: 0.1 cpus short (wants 0.5, offered 0.4))",
+      "2 of 3 matching agents have no instance (b: not enough cpus (needs 0.5, offered 0.3), c: not enough cpus (needs 0.5, offered 0.4))",
     ],
-    help: ["lower its cpus by 0.1 to 0.4: then it fits on c", "lower its cpus by 0.2 to 0.3: then it fits on b"],
+    help: ["lower cpus from 0.5 to 0.4: the app then fits on c", "lower cpus from 0.5 to 0.3: the app then fits on b"],
   });
   expect(c.http("GET", "/v2/queue").json.queue).toMatchObject([{ count: 2, app: { id: "/shipper" } }]);
   c.http("PUT", "/v2/apps//shipper", { cpus: 0.3 });
   c.advance(20_000);
-  expect(why()).toMatchObject({ wanted: 3, running: 3, causes: ["no instance waits for an offer"] });
+  expect(why()).toMatchObject({ wanted: 3, running: 3, causes: ["no instance is waiting for an offer"] });
 });
 
 test("explain says why no agent matches, after a deployment that had nothing to do", () => {
@@ -314,7 +314,7 @@ test("a plan foretells on which agents it starts, and where there is no room", (
   expect(created).toMatchObject({ start: 3, stop: 0, waiting: 1 });
   expect(created.placement.map(({ host }: { host: string }) => host)).toEqual(["a", "c"]);
   expect(created.causes.map(({ text }: { text: string }) => text)).toEqual([
-    "1 of 3 agents that match has no instance (b: 0.2 cpus short (wants 0.5, offered 0.3))",
+    "1 of 3 matching agents has no instance (b: not enough cpus (needs 0.5, offered 0.3))",
   ]);
   c.http("POST", "/v2/apps", shipper());
   c.advance(10_000);

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { withRoom } from "../src/index.ts";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 import type { Json } from "./http-answer.ts";
 
@@ -25,10 +24,10 @@ it("names the shortfall of each agent and the smallest change, the nearest agent
   c.advance(1000);
   const answer = explained(c, "/big");
   expect(answer).toMatchObject({ appId: "/big", wanted: 1, running: 0, scheduled: 1, frameworkId: "framework-1" });
-  expect(answer.causes).toEqual([{ kind: "offersDoNotFit", text: "offers come, but none fits" }]);
+  expect(answer.causes).toEqual([{ kind: "offersDoNotFit", text: "Marathon receives offers, but none of them fits" }]);
   const [near, far] = answer.agents;
-  expect(near.mismatches.map(({ text }: Json) => text)).toEqual(["0.5 cpus short (wants 4.5, offered 4)"]);
-  expect(near.changes.map(({ text }: Json) => text)).toEqual(["lower its cpus by 0.5 to 4, or free 0.5 cpus on the agent"]);
+  expect(near.mismatches.map(({ text }: Json) => text)).toEqual(["not enough cpus (needs 4.5, offered 4)"]);
+  expect(near.changes.map(({ text }: Json) => text)).toEqual(["lower cpus from 4.5 to 4, or free 0.5 cpus on the agent"]);
   expect(far.mismatches[0].text).toBe("constraint rack IS r1 is not met (rack is r0)");
   expect(far.changes.map(({ kind }: Json) => kind)).toEqual(["constraint", "scalar"]);
 });
@@ -38,7 +37,9 @@ it("a misspelt field, until the definition is changed without it, also after a r
   c.http("POST", "/v2/apps", sleepApp("/a", 1, { instance: 3 }));
   c.advance(20_000);
   const text = "in the last change of the definition: unknown field /instance is ignored: did you mean instances?";
-  expect(explained(c, "/a").causes).toContainEqual({ kind: "unknownField", text });
+  expect(explained(c, "/a").causes).toContainEqual(
+    expect.objectContaining({ kind: "unknownField", text, suggestion: "instances" }),
+  );
   c.restart();
   expect(kinds(c, "/a")).toContain("unknownField");
   c.http("PUT", "/v2/apps//a", { instances: 1 });
@@ -54,7 +55,7 @@ it("a crash loop: the failure itself, then the delay", () => {
   const [failure, delay] = explained(c, "/loop").causes;
   expect(failure).toMatchObject({ state: "TASK_FAILED", text: expect.stringContaining("ended") });
   expect(delay.leftMs).toBeGreaterThan(0);
-  expect(delay.text).toMatch(/the next launch waits another .* s/);
+  expect(delay.text).toMatch(/the next launch is delayed for another .* s/);
 });
 
 it("a crash loop that goes on: how often it has failed, and what to mend", () => {
@@ -65,8 +66,10 @@ it("a crash loop that goes on: how often it has failed, and what to mend", () =>
   expect(explained(c, "/loop").help).toMatchObject([{ kind: "wait" }]);
   c.advance(10_000);
   const { causes, help } = explained(c, "/loop");
-  expect(causes.at(-1).text).toMatch(/^its tasks have ended \d+ times in a row, so the next launch waits/);
-  expect(help).toEqual([{ kind: "mend", text: "mend what ends its tasks: their last output tells most" }]);
+  expect(causes.at(-1).text).toMatch(/^tasks exited \d+ times in a row, so the next launch is delayed/);
+  expect(help).toEqual([
+    { kind: "mend", code: "fixTasks", failure: "other", text: "fix the cause of the task failures; check the task logs" },
+  ]);
 });
 
 it("a crash loop while its next task runs: the failure of before, until ten minutes were quiet", () => {
@@ -86,8 +89,13 @@ it("a dependency that does not exist", () => {
   const c = cluster();
   c.http("POST", "/v2/apps", sleepApp("/a", 1, { dependencies: ["/nothere"] }));
   c.advance(20_000);
-  const text = "it depends on /nothere, which does not exist: nothing is waited for";
-  expect(explained(c, "/a").causes).toContainEqual({ kind: "missingDependency", text });
+  const text = "the dependency /nothere does not exist and is ignored";
+  expect(explained(c, "/a").causes).toContainEqual({
+    kind: "missingDependency",
+    dependency: expect.any(String),
+    isBlocking: false,
+    text,
+  });
 });
 
 it("a dependency that does not become healthy", () => {
@@ -104,7 +112,7 @@ it("a dependency that does not become healthy", () => {
     kind: "waitsForDeployment",
     blockers: [{ appId: "/g/db", isDependency: true, wanted: 1, running: 1, good: 0 }],
   });
-  expect(waits.text).toMatch(/waits for \/g\/db, which it depends on \(1 of 1 running, 0 healthy\)/);
+  expect(waits.text).toMatch(/is waiting for the dependency \/g\/db \(1 of 1 running, 0 healthy\)/);
   const [sick] = explained(c, "/g/db").causes;
   expect(sick).toMatchObject({ kind: "unhealthy", instances: 1 });
   expect(sick.text).toMatch(/^1 running instance fails health checks: /);
@@ -126,7 +134,7 @@ it("health checks that fail within the grace period, and when that begins to cou
   const [cause] = explained(c, "/slow").causes;
   expect(cause).toMatchObject({ kind: "healthUnknown", failure: "HTTP status 503 for /" });
   expect(cause.text).toBe(
-    "1 running instance without a passed health check so far: HTTP status 503 for /. Failures count when the grace period is over, in 4 min",
+    "1 running instance has not passed a health check yet: HTTP status 503 for /. Failures count after the grace period, which ends in 4 min",
   );
   c.probe = () => ({ kind: "http", status: 200 });
   c.advance(10_000);
@@ -138,7 +146,7 @@ it("where waiting is the answer it says how long", () => {
   c.outcome = () => ["TASK_STAGING"];
   c.http("POST", "/v2/apps", sleepApp("/fetches"));
   c.advance(60_000);
-  expect(explained(c, "/fetches").causes[0].text).toMatch(/What does not run in another 4 min is launched anew$/);
+  expect(explained(c, "/fetches").causes[0].text).toMatch(/An instance that is not running in 4 min is launched again$/);
 });
 
 it("what the master knows of whole agents: no agent is large enough, and nobody is told to free what is not there", () => {
@@ -148,13 +156,16 @@ it("what the master knows of whole agents: no agent is large enough, and nobody 
   const small = { agentId: "agent-0", hostname: "node-a", total: { cpus: 4, mem: 4096 } };
   const answer = explained(c, "/big");
   const [near] = answer.agents;
-  const exact = withRoom(answer, { largeEnough: 0, nearest: small, agents: [{ ...small, agentId: near.agentId }] }) as Json;
+  const exact = c.explainWith(answer.appId, { largeEnough: 0, nearest: small, agents: [{ ...small, agentId: near.agentId }] });
   expect(exact.causes[0].text).toBe(
-    "no agent is large enough: a task wants 64 cpus, and the nearest agent, node-a, has 4 cpus in all",
+    "no agent is large enough: a task needs 64 cpus, and the closest match, node-a, has 4 cpus in total",
   );
-  expect(exact.agents[0].changes[0].text).toBe("lower its cpus by 60 to 4");
+  expect(exact.agents[0].changes[0].text).toBe("lower cpus from 64 to 4");
   expect(exact.agents).toHaveLength(1); // The master does not know the other any more.
-  const large = withRoom(answer, { largeEnough: 1, agents: [{ ...small, agentId: near.agentId, total: { cpus: 128 } }] }) as Json;
+  const large = c.explainWith(answer.appId, {
+    largeEnough: 1,
+    agents: [{ ...small, agentId: near.agentId, total: { cpus: 128 } }],
+  });
   expect(large.causes).toEqual(answer.causes);
   expect(large.agents[0].changes[0].text).toContain("or free 60 cpus on the agent");
 });
@@ -187,7 +198,9 @@ it("a running task that its agent holds back, until it has ended", () => {
   c.update(id, "TASK_RUNNING", { message: "something else" });
   const [cause] = explained(c, "/bomb").causes;
   expect(cause).toMatchObject({ kind: "heldBack", instances: 1, taskId: id });
-  expect(cause.text).toMatch(/^its task on \S+ is held back: it may have 30 processes$/);
+  expect(cause.text).toMatch(
+    /^1 task has reached a resource limit; the agent on \S+ reports: held back: it may have 30 processes$/,
+  );
   expect(c.http("GET", "/v2/apps//bomb/tasks").json.tasks[0].heldBack).toBe("held back: it may have 30 processes");
   c.update(id, "TASK_FAILED");
   c.advance(60_000);
@@ -202,7 +215,7 @@ it("names tasks that do not end, and a master that cannot be told to end them", 
   c.obeysKills = false;
   c.http("PUT", "/v2/apps//web", { instances: 1 });
   c.advance(5_000);
-  expect(texts()).toEqual(["2 instances are still ending, one on host-0", "no instance waits for an offer"]);
+  expect(texts()).toEqual(["2 instances are still stopping, including one on host-0", "no instance is waiting for an offer"]);
   c.hasMaster = false;
   c.disconnect();
   expect(texts()).toContain("Marathon is not connected to a Mesos master");
@@ -216,7 +229,7 @@ it("says when Marathon asks for offers again, which it does seldom", () => {
   c.advance(100);
   const { causes } = explained(c, "/second");
   expect(causes).toMatchObject([
-    { kind: "asksSoon", text: expect.stringMatching(/^Marathon asks for offers again in \d\.\d s/) },
+    { kind: "asksSoon", text: expect.stringMatching(/^Marathon requests offers again in \d\.\d s/) },
   ]);
   c.advance(10_000);
   expect(kinds(c, "/second")).toEqual(["nothingToLaunch"]);

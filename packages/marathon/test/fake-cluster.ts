@@ -2,6 +2,8 @@
  * A virtual clock, a store and a small Mesos master with agents, to drive the Marathon core through whole stories. It checks on the way
  * what no story may violate: a launch is stored before it is sent, resources are used once, every request is answered once.
  */
+import type { ClusterCapacity } from "@mesolite/api";
+import type { ClusterFacts } from "../src/explain/cluster-facts.ts";
 import type {
   MarathonConfig,
   MarathonEffect,
@@ -88,6 +90,7 @@ export class FakeCluster {
   outcome: (info: TaskInfo) => readonly TaskState[] = () => ["TASK_STARTING", "TASK_RUNNING"];
   /** Whether the master can be asked for a dry run. */
   tellsWhatIsFree = true;
+  #clusterFacts: ClusterFacts = {};
   /** Whether the master responds to a request for the reservations on all agents. */
   listsReservations = true;
   /** Whether a KILL ends the task at once. */
@@ -185,9 +188,12 @@ export class FakeCluster {
     };
     const result = handleApi(this.marathon.state, request, this.nowMs);
     if (result.kind === "answer") return toHttp(result.answer);
+    if (result.kind === "explain") return toHttp(result.answer(this.#clusterFacts));
     if (result.kind === "dryRun") {
       const { roles, answer } = runWhole(result.work);
-      return toHttp(runWhole(answer(this.tellsWhatIsFree ? roles.map((role) => this.prospects(role)) : "no master")));
+      return toHttp(
+        runWhole(answer(this.tellsWhatIsFree ? roles.map((role) => this.prospects(role)) : { code: "notRegistered" })),
+      );
     }
     this.dispatch(result.event);
     while (!this.#replies.has(requestId) && this.fireDue());
@@ -292,6 +298,15 @@ export class FakeCluster {
     const amount = (of: readonly Resource[], name: string): number =>
       of.reduce((sum, one) => (one.name === name ? sum + (one.scalar?.value ?? 0) : sum), 0);
     return ["cpus", "mem"].every((name) => amount(resources, name) <= amount(refused.resources, name));
+  }
+
+  /** Explains an app as if the master had reported this capacity. */
+  explainWith(appId: string, capacity: ClusterCapacity): HttpAnswer["json"] {
+    const offers = { role: "*", text: "", share: 0, roleShare: 0, summary: [], agents: [] };
+    this.#clusterFacts = { master: { offers, capacity, atMs: this.nowMs } };
+    const { json } = this.http("GET", `/v2/apps/${appId}/explain`);
+    this.#clusterFacts = {};
+    return json;
   }
 
   /** What the master says that it could offer. */

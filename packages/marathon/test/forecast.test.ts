@@ -163,7 +163,7 @@ describe("where it would run", () => {
     const c = withWeb();
     c.tellsWhatIsFree = false;
     const { problem, apps } = c.http("PUT", "/v2/apps//web?dryRun=true", { instances: 3 }).json;
-    expect([problem, apps[0].placement, apps[0].start]).toEqual(["no master", undefined, 1]);
+    expect([problem, apps[0].placement, apps[0].start]).toEqual(["Marathon is not registered with a master", undefined, 1]);
   });
 });
 

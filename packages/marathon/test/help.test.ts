@@ -1,18 +1,18 @@
 /** "What would help": what can be done, what is enough by itself, and each thing once. */
+import type { ClusterCapacity } from "@mesolite/api";
 import { describe, expect, it } from "vitest";
-import { type Room, withRoom } from "../src/index.ts";
 import { cluster } from "./cluster.ts";
 import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 import type { Json } from "./http-answer.ts";
-import { helpFor } from "../src/explain/advice.ts";
+import { adviceFor } from "../src/explain/advice.ts";
 
 /** The explanation as a master completes it that knows the agents, of 4 cpus and 4096 MiB each. */
-function explained(c: FakeCluster, id: string, more: Partial<Room> = {}): Json {
+function explained(c: FakeCluster, id: string, more: Partial<ClusterCapacity> = {}): Json {
   const answer = c.http("GET", `/v2/apps/${id}/explain`).json;
   const total = { cpus: 4, mem: 4096, disk: 10_000 };
   const room = c.agents.map(({ id: agentId, hostname }) => ({ agentId, hostname, total }));
   const largeEnough = answer.needs.cpus <= 4 && answer.needs.mem <= 4096 ? room.length : 0;
-  return withRoom(answer, { largeEnough, nearest: room[0]!, agents: room, ...more });
+  return c.explainWith(id, { largeEnough, nearest: room[0]!, agents: room, ...more });
 }
 
 const texts = ({ help }: Json): string[] => help.map(({ text }: Json) => text);
@@ -23,7 +23,7 @@ describe("what would help", () => {
     c.http("POST", "/v2/apps", sleepApp("/big", 1, { cpus: 15 }));
     c.advance(1000);
     expect(texts(explained(c, "/big"))).toEqual([
-      "lower its cpus by 11 to 4: then it fits on host-0",
+      "lower cpus from 15 to 4: the app then fits on host-0",
       "add an agent with at least 15 cpus and 32 mem",
     ]);
   });
@@ -35,7 +35,7 @@ describe("what would help", () => {
     c.http("POST", "/v2/apps", sleepApp("/late", 1, { cpus: 2 }));
     c.advance(1000);
     const answer = explained(c, "/late");
-    expect(texts(answer)).toEqual(["lower its cpus by 1.5 to 0.5: then it fits on host-0", "free 1.5 cpus on host-0"]);
+    expect(texts(answer)).toEqual(["lower cpus from 2 to 0.5: the app then fits on host-0", "free 1.5 cpus on host-0"]);
     const [{ patch }] = answer.help;
     const dry = c.http("PUT", "/v2/apps//late?dryRun=true&force=true", patch);
     expect(dry.json.apps).toMatchObject([{ waiting: 0 }]);
@@ -45,8 +45,8 @@ describe("what would help", () => {
   });
 
   it.each([
-    ["cannot be replaced where it is", {}, "scale it to 4: there is room for no more instances", 4],
-    ["may stop old ones first", { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 }, "lower its cpus by 0.5 to 1", 6],
+    ["cannot be replaced where it is", {}, "scale the app to 4: there is no capacity for more instances", 4],
+    ["may stop old ones first", { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 }, "lower cpus from 1.5 to 1", 6],
   ])("an app of which some instances run, and which %s", (_what, upgradeStrategy, advice, running) => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/six", 6, { cpus: 1.5, upgradeStrategy }));
@@ -73,8 +73,8 @@ describe("what would help", () => {
     c.advance(1000);
     const answer = explained(c, "/torn");
     expect(texts(answer)).toEqual([
-      "change the constraint rack IS r1 to rack IS r0: then it fits on host-0",
-      "change the constraint rack IS r0 to rack IS r1: then it fits on host-1",
+      "change the constraint rack IS r1 to rack IS r0: the app then fits on host-0",
+      "change the constraint rack IS r0 to rack IS r1: the app then fits on host-1",
     ]);
     c.http("PUT", "/v2/apps//torn?force=true", answer.help[0].patch);
     c.advance(20_000);
@@ -87,7 +87,7 @@ describe("what would help", () => {
     c.advance(30_000);
     expect(c.running("/spread")).toHaveLength(2);
     expect(texts(explained(c, "/spread"))).toEqual([
-      "change the constraint hostname UNIQUE to hostname MAX_PER 2: then it fits on host-0",
+      "change the constraint hostname UNIQUE to hostname MAX_PER 2: the app then fits on host-0",
       "add an agent with at least 0.1 cpus and 32 mem",
     ]);
   });
@@ -107,7 +107,9 @@ describe("what would help", () => {
     const answer = explained(c, "/a", { limitLeft: { cpus: 1 } });
     expect(answer.causes).toMatchObject([{ kind: "quotaLimit", role: "*", lacking: { cpus: 4 } }, { kind: "offersDoNotFit" }]);
     expect([answer.agents, texts(answer)]).toEqual([[], ["raise the quota limit of role * by 4 cpus"]]);
-    expect(texts(explained(c, "/a", { headroomLeft: { cpus: 1 } }))).toEqual(["lower guarantees of other roles by 4 cpus"]);
+    expect(texts(explained(c, "/a", { headroomLeft: { cpus: 1 } }))).toEqual([
+      "lower the quota guarantees of other roles by 4 cpus",
+    ]);
   });
 
   it("a port that is taken", () => {
@@ -118,7 +120,7 @@ describe("what would help", () => {
     c.http("POST", "/v2/apps", sleepApp("/second", 1, port));
     c.advance(1000);
     expect(texts(explained(c, "/second"))).toEqual([
-      "let Mesos choose the port, or have an agent offer port 31005: free there, and in its --resources",
+      "use a dynamic port, or make sure that port 31005 is free and in an agent's --resources",
     ]);
   });
 
@@ -129,7 +131,7 @@ describe("what would help", () => {
     c.advance(1000);
     const answer = explained(c, "/both");
     expect(texts(answer)[0]).toBe(
-      "change the constraint hostname IS elsewhere to hostname IS host-0; and lower its cpus by 1 to 4: then it fits on host-0",
+      "change the constraint hostname IS elsewhere to hostname IS host-0; and lower cpus from 5 to 4: the app then fits on host-0",
     );
     c.http("PUT", "/v2/apps//both?force=true", answer.help[0].patch);
     c.advance(20_000);
@@ -146,8 +148,8 @@ describe("what would help", () => {
 
 it("waiting for offers is not the only advice for an app whose tasks fail", () => {
   const causes = [
-    { kind: "tasksFail", text: "", message: "Command exited with status 3" },
-    { kind: "asksSoon", text: "", leftMs: 1700 },
-  ];
-  expect(helpFor({ needs: {}, causes, agents: [] }).map(({ kind }) => kind)).toEqual(["mend", "wait"]);
+    { kind: "tasksFail", message: "Command exited with status 3" },
+    { kind: "asksSoon", leftMs: 1700 },
+  ] as never;
+  expect(adviceFor({ needs: {}, causes, agents: [] }).map(({ kind }) => kind)).toEqual(["mend", "wait"]);
 });

@@ -78,7 +78,7 @@ it("an explanation does not name the app that a deployment waits for", () => {
   c.advance(5_000);
   expect(olga("GET", "/v2/apps/eng/web/explain").text).toContain(hidden);
   const { text } = ann("GET", "/v2/apps/eng/web/explain");
-  expect(text).toContain("waits for apps that you may not view");
+  expect(text).toContain("is waiting for apps that you may not view");
   expect(text).not.toContain("takeover");
 });
 
@@ -117,5 +117,5 @@ it("a dependent job blocks a deletion only for a client that can view it and rem
   expect(ann("POST", "/v1/jobs", job("eng.after", "ops.payroll")).status).toBe(201);
   expect(olga("DELETE", "/v1/jobs/ops.payroll").status).toBe(409);
   expect(otto("DELETE", "/v1/jobs/ops.payroll").status).toBe(200);
-  expect(ann("GET", "/v1/jobs/eng.after/explain").text).toContain("ops.payroll, which does not exist");
+  expect(ann("GET", "/v1/jobs/eng.after/explain").text).toContain("the dependency ops.payroll does not exist");
 });

@@ -481,7 +481,7 @@ describe("explain", () => {
     const { id } = c.http("POST", "/v1/jobs/j/runs").json;
     c.advance(10_000);
     expect(explained(c)).toMatchObject({
-      headline: `j: run ${id}, waits since 10 s`,
+      headline: `j: run ${id} has been waiting for 10 s`,
       wanted: 1,
       causes: [{ kind: "offersDoNotFit" }],
       agents: [{ mismatches: [{ reason: "InsufficientCpus" }] }],
@@ -495,13 +495,13 @@ describe("explain", () => {
   it("says how the last run ended, and what starts the next one", () => {
     const c = withOutcomes("TASK_FAILED");
     c.http("POST", "/v1/jobs", job("j"));
-    expect(texts(c)).toEqual(["it has no schedule: it runs when it is told to (mesolite job run j)"]);
+    expect(texts(c)).toEqual(['the job has no schedule: start it with "mesolite job run j"']);
     c.http("POST", "/v1/jobs/j/schedules", { id: "noon", cron: "0 12 * * *" });
     c.http("POST", "/v1/jobs/j/runs");
     c.advance(10_000);
     expect(texts(c)).toEqual([
-      expect.stringMatching(/^its last run, .*, failed .* ago on host-\d: no message$/),
-      "its schedule noon (0 12 * * *, UTC) is due in 4 h, at 2026-01-31T12:00:00.000Z",
+      expect.stringMatching(/^the last run, .*, failed .* ago on host-\d: no message$/),
+      "the schedule noon (0 12 * * *, UTC) is due in 4 h, at 2026-01-31T12:00:00.000Z",
     ]);
   });
 });

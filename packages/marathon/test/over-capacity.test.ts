@@ -95,7 +95,7 @@ it("an app that waits for its deployment launches as many as there is room for b
     kind: "atOverCapacity",
     launched: 2,
     most: 2,
-    text: "2 instances are launched, and its upgrade strategy allows no more than 2 at once: the next launch waits until there are fewer",
+    text: "2 instances are launched, and the upgrade strategy allows at most 2: the next launch waits until an instance stops",
   });
   c.update(back, "TASK_UNREACHABLE");
   c.advance(5000);

@@ -80,7 +80,7 @@ describe("a deployment waits until the tasks that it launches are ready", () => 
     c.advance(11_000);
     expect(c.running("/g/web")).toHaveLength(0);
     const [waits] = c.http("GET", "/v2/apps//g/web/explain").json.causes;
-    expect(waits.text).toContain("/g/db, which it depends on (1 of 1 running, 1 not ready yet)");
+    expect(waits.text).toContain("the dependency /g/db (1 of 1 running, 1 not ready yet)");
     c.advance(6_000);
     expect(c.running("/g/web")).toHaveLength(1);
   });

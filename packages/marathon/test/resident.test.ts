@@ -282,14 +282,14 @@ describe("explain says where the data is of an instance that cannot start", () =
   it("unreachable", () => {
     const { c, host } = ended();
     c.update(taskOf(c, "/pg"), "TASK_UNREACHABLE");
-    expect(causes(c)[0]).toBe(`waitsForData: the data of 1 instance is on agent ${host}, which cannot be reached`);
+    expect(causes(c)[0]).toBe(`waitsForData: the data of 1 instance is on agent ${host}, which is unreachable`);
   });
 
   it("not offered, whatever else is", () => {
     const { c, host } = ended();
     c.update(taskOf(c, "/pg"), "TASK_KILLED");
     c.advance(60_000);
-    expect(causes(c)).toEqual([`waitsForData: the data of 1 instance is on agent ${host}, which has not offered it yet`]);
+    expect(causes(c)).toEqual([`waitsForData: the data of 1 instance is on agent ${host}, which has not offered the volume yet`]);
     expect(c.http("GET", "/v2/apps//pg/explain").json.agents).toEqual([]);
     expect(c.http("GET", "/v2/queue").json.queue[0].processedOffersSummary.rejectSummaryLastOffers).toContainEqual({
       reason: "NoCorrespondingReservationFound",
@@ -304,7 +304,7 @@ describe("explain says where the data is of an instance that cannot start", () =
     c.http("PUT", "/v2/apps//pg", { cpus: 6 });
     c.advance(60_000);
     expect(causes(c)).toEqual([
-      `waitsForData: the data of 1 instance is on agent ${host}, which cannot run the task: 2 cpus short (wants 6, offered 4)`,
+      `waitsForData: the data of 1 instance is on agent ${host}, which cannot run the task: not enough cpus (needs 6, offered 4)`,
     ]);
   });
 });

@@ -45,7 +45,7 @@ it("that nobody has set are waited for, by apps, pods and jobs", () => {
   expect(c.http("POST", "/v1/jobs/job/runs").status).toBe(201);
   c.advance(20_000);
   expect(c.running()).toEqual([]);
-  const text = "it names the secret shop/db, which nobody has set: mesolite secret set shop/db";
+  const text = "the secret shop/db is not set: mesolite secret set shop/db";
   const planned = (): string => JSON.stringify(c.http("POST", "/v2/apps?dryRun=true", { ...sleepApp("other"), ...web }).json);
   expect(planned()).toContain(text);
   for (const path of ["/v2/apps/web", "/v2/apps/pod"]) expect(causes(c, path)).toMatchObject([{ kind: "waitsForSecrets", text }]);

@@ -25,8 +25,8 @@ test("--whitelist: only agents on its hosts are offered, and offers of others ar
   world.advance(2_000);
   expect(offered()).toEqual([a.id]);
   expect(explained(world)).toContainEqual([
-    "the file of --whitelist does not name its host",
-    "add its host to the file of --whitelist",
+    "the host is not listed in the --whitelist file",
+    "add the host to the --whitelist file",
   ]);
   world.step({ kind: "whitelistRead", hosts: [] });
   const late = world.newAgent(undefined, "host-c").register();
@@ -49,10 +49,7 @@ test("--max_executors_per_agent: an agent with as many is not offered until one 
   world.advance(60_000);
   expect(framework.offers.at(-1)).toBe(offer);
   expect(explained(world)).toEqual([
-    [
-      "it has as many executors as --max_executors_per_agent allows",
-      "wait until one of its executors ends, or raise --max_executors_per_agent",
-    ],
+    ["the agent has reached --max_executors_per_agent", "wait until an executor exits, or raise --max_executors_per_agent"],
   ]);
   agent.update("t1", "TASK_FINISHED");
   const ids = { agent_id: { value: agent.id ?? "" }, framework_id: { value: framework.id ?? "" } };

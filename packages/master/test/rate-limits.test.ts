@@ -63,7 +63,9 @@ describe("--rate_limits", () => {
     const { frameworks } = JSON.parse(textOf(replyOf(requestOf("GET /explain?role=web"), context).body));
     expect(frameworks[0].held).toEqual({
       messages: 2,
-      text: "2 messages wait to be heard: --rate_limits allows principal slow 1 a second",
+      perSecond: 1,
+      principal: "slow",
+      text: "2 messages are throttled: --rate_limits allows 1 per second for principal slow",
     });
     const metrics = JSON.parse(textOf(replyOf(requestOf("GET /metrics/snapshot"), context).body));
     expect(metrics["frameworks/slow/messages_received"]).toBe(3);

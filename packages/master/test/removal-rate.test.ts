@@ -70,6 +70,6 @@ describe("--agent_removal_rate_limit=1/10mins", () => {
     const { master, nowMs } = world;
     const context = contextOf(master.state, { nowMs, allocator: master.allocator });
     const { frameworks } = JSON.parse(textOf(replyOf(requestOf("GET /explain?role=web"), context).body));
-    expect(frameworks[0].roles[0].agents[0].text).toMatch(/the agent did not respond to 5 pings, and --agent_removal_rate_limit/);
+    expect(frameworks[0].roles[0].agents[0].text).toMatch(/the agent did not respond to 5 pings, but --agent_removal_rate_limit/);
   });
 });

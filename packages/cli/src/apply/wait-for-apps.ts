@@ -4,7 +4,6 @@ import { spanText } from "@mesolite/base";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { stderrLines } from "../explain/app-report.ts";
-import type { AppExplanation } from "../explain/explanation.ts";
 import { CommandError } from "../report.ts";
 import type { Route } from "./route-of.ts";
 import { affectedBy, listDeployments, unfinishedIn } from "./deployments.ts";
@@ -76,7 +75,7 @@ export async function waitForApps(
 async function outdatedText(marathon: string, app: App): Promise<string | undefined> {
   // Scaling also changes the version, so only Marathon can tell whether an older one has another definition.
   if (!app.isPod && runningOf(app).every(({ version }) => version === app.version)) return undefined;
-  const explanation = await bestEffort(marathonAt(marathon).apps.explain(app.id) as Promise<object> as Promise<AppExplanation>);
+  const explanation = await bestEffort(marathonAt(marathon).apps.explain(app.id));
   return explanation?.causes?.find(({ kind }) => kind === "outdated")?.text;
 }
 
@@ -102,7 +101,7 @@ function canariesRun(app: string): string {
 
 /** Why an app is not as it is wanted, in the words of `explain`; `about` stays the same while they only count seconds. */
 async function reasonOf(marathon: string, app: string): Promise<{ readonly about: string; readonly text: string }> {
-  const explained = await optional(marathonAt(marathon).apps.explain(app) as Promise<object> as Promise<AppExplanation>);
+  const explained = await optional(marathonAt(marathon).apps.explain(app));
   const cause = explained?.causes.find(({ kind }) => kind !== "nothingToLaunch");
   if (!explained || !cause) return { about: "", text: `${app} is being ${explained ? "changed" : "removed"}` };
   const { running, wanted } = explained;
@@ -110,7 +109,7 @@ async function reasonOf(marathon: string, app: string): Promise<{ readonly about
     `${app}: ${running} of ${wanted} ${wanted === 1 ? "instance" : "instances"} running; ${cause.text}`,
     ...stderrLines(cause, app),
   ];
-  return { about: `${running} ${cause.kind} ${cause.taskId}`, text: text.join("\n") };
+  return { about: `${running} ${cause.kind} ${"taskId" in cause ? cause.taskId : ""}`, text: text.join("\n") };
 }
 
 /** An instance of a pod is where one task of an app would be, with the ports of all its containers. */

@@ -1,5 +1,5 @@
 /** Changes for which nobody wants to write a file. */
-import type { Group } from "@mesolite/api";
+import type { Group, Plan } from "@mesolite/api";
 import { change, marathonAt, optional } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
 import { jobRequest } from "../job/jobs-api.ts";
@@ -7,7 +7,6 @@ import { CommandError } from "../report.ts";
 import { deployChange, type Options } from "./deploy-change.ts";
 import { find, findApp, type Found } from "./find-app.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
-import type { Forecast } from "../plan/plan-report.ts";
 import { volumeText } from "../volumes/volume.ts";
 import { findVolumes } from "../volumes/volumes.ts";
 
@@ -55,7 +54,7 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
 async function confirmDataLoss({ kind, id }: Found, options: Options & ConfirmOptions): Promise<void> {
   // Only a Marathon that lists volumes gets the dry run: Apache Marathon would ignore `dryRun` and delete.
   if (!(await findVolumes(options.marathon, id))?.length) return;
-  const dryRun = marathonAt(options.marathon).write<Forecast>("DELETE", `/v2/${kind}${id}`, { query: { dryRun: true } });
+  const dryRun = marathonAt(options.marathon).write<Plan>("DELETE", `/v2/${kind}${id}`, { query: { dryRun: true } });
   const volumes = (await change(id, dryRun)).body.apps.flatMap((app) => app.volumes ?? []);
   for (const volume of volumes) await print(`${volume.appId}: deleting ${volumeText(volume)}\n`, process.stderr);
   if (volumes.length > 0) await confirmDeletion(options);

@@ -1,7 +1,7 @@
-import type { Forecast, GroupForecast } from "../plan/plan-report.ts";
+import type { Plan, GroupPlan } from "@mesolite/api";
 
 /** How apps differ from their definitions, in the manner of diff: - has what Marathon has, + what the file says. Empty when they don't. */
-export function diffReport({ apps, groups = [] }: Forecast): string {
+export function diffReport({ apps, groups = [] }: Plan): string {
   const changes = [
     ...groups.map((group) => linesOf(group, "group")),
     ...apps.map((app) => linesOf(app, app.isJob ? "job" : app.isPod ? "pod" : "app")),
@@ -9,7 +9,7 @@ export function diffReport({ apps, groups = [] }: Forecast): string {
   return changes.map((lines) => `${lines.join("\n")}\n`).join("");
 }
 
-function linesOf({ id, change, differences }: GroupForecast, kind: string): readonly string[] {
+function linesOf({ id, change, differences }: GroupPlan, kind: string): readonly string[] {
   switch (change) {
     case "create":
       return [`+ ${id}: this ${kind} does not exist in Marathon`];

@@ -1,34 +1,34 @@
+import type { Cause, Explanation, RoleOffers, UnmatchedAgent } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import { shortId } from "../cluster/task.ts";
-import type { AgentMisfit, AppExplanation, Cause, RoleExplanation } from "./explanation.ts";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 import { roleLines, toDo } from "./role-report.ts";
 
-/** Why an app of Marathon is not as it is wanted, in plain words. */
-export function appReport(explanation: AppExplanation, nowMs: number): string {
+/** Formats why an app or job is not running as specified. An older Marathon omits `help` and `waitsForOffers`. */
+export function appReport(explanation: Explanation, nowMs: number): string {
   const { appId, wanted, running, causes, agents, help = [] } = explanation;
   const master = explanation.waitsForOffers === false ? undefined : explanation.master;
   const head = explanation.headline ?? `${appId}: ${countText(explanation)}${waiting(explanation, nowMs)}`;
   const reasons = causes.filter(({ kind }) => kind !== "nothingToLaunch");
-  if (reasons.length === 0) return joined([head, ...(running === wanted ? [] : bullet("nothing is in the way"))]);
+  if (reasons.length === 0) return joined([head, ...(running === wanted ? [] : bullet("no problem was found"))]);
   const role = master !== undefined && "role" in master ? master : undefined;
-  const lines = [head, "", "Why", ...reasons.flatMap((cause) => [...bullet(cause.text), ...stderrLines(cause, appId)])];
-  if (help.length > 0) lines.push("", "What would help", ...help.flatMap(({ text }) => bullet(text)));
-  if (agents.length > 0) lines.push("", "Offers that did not fit, the nearest first", ...misfitLines(agents, nowMs));
+  const lines = [head, "", "Causes", ...reasons.flatMap((cause) => [...bullet(cause.text), ...stderrLines(cause, appId)])];
+  if (help.length > 0) lines.push("", "Suggestions", ...help.flatMap(({ text }) => bullet(text)));
+  if (agents.length > 0) lines.push("", "Offers that did not fit, closest match first", ...misfitLines(agents, nowMs));
   const rest = role && withoutMisfits(role, agents);
-  if (rest !== undefined) lines.push("", `What the master says of role ${rest.role}`, ...roleLines(rest));
-  if (master !== undefined && "problem" in master) lines.push("", "The master's reasons are missing", ...bullet(master.problem));
+  if (rest !== undefined) lines.push("", `Offer status on the master for role ${rest.role}`, ...roleLines(rest));
+  if (master !== undefined && "problem" in master)
+    lines.push("", "The master's offer status is unavailable", ...bullet(master.problem));
   return joined(lines);
 }
 
-function countText({ running, wanted }: AppExplanation): string {
-  const are = (count: number, one: string, more: string): string => `${count} ${count === 1 ? one : more}`;
-  if (running > wanted) return `${are(running, "instance runs", "instances run")}, ${are(wanted, "is", "are")} wanted`;
-  return `${running} of ${are(wanted, "instance runs", "instances run")}`;
+function countText({ running, wanted }: Explanation): string {
+  if (running > wanted) return `${running} ${running === 1 ? "instance" : "instances"} running, target is ${wanted}`;
+  return `${running} of ${wanted} ${wanted === 1 ? "instance" : "instances"} running`;
 }
 
 /** That an offer which did not fit was declined is no news; undefined when nothing else is left to say. */
-function withoutMisfits(role: RoleExplanation, misfits: readonly AgentMisfit[]): RoleExplanation | undefined {
+function withoutMisfits(role: RoleOffers, misfits: readonly UnmatchedAgent[]): RoleOffers | undefined {
   const known = new Set(misfits.map(({ agentId }) => agentId));
   const agents = role.agents.filter(({ agentId, reason }) => reason.kind !== "filtered" || !known.has(agentId));
   const dropped = role.agents.length - agents.length;
@@ -39,29 +39,31 @@ function withoutMisfits(role: RoleExplanation, misfits: readonly AgentMisfit[]):
 }
 
 /** What a task that failed said last. Nobody has to look for it on the agent. */
-export function stderrLines({ kind, stderr, taskId }: Cause, appId: string): string[] {
+export function stderrLines(cause: Cause, appId: string): string[] {
+  if (cause.kind !== "tasksFail" && cause.kind !== "healthUnknown") return [];
+  const { kind, stderr, taskId } = cause;
   if (stderr === undefined) return [];
-  if ("problem" in stderr) return [`    its stderr can't be read: ${stderr.problem}`];
+  if ("problem" in stderr) return [`    cannot read the task's stderr: ${stderr.problem}`];
   // The app's other tasks may run: their logs are not what is meant.
   const task = taskId === undefined ? appId : shortId({ id: taskId });
-  if (stderr.lines.length === 0) return [`    it printed nothing to stderr; "mesolite logs ${task}" shows its stdout`];
-  const head = kind === "tasksFail" ? [`    the end of its stderr ("mesolite logs ${task}" shows all):`] : [];
+  if (stderr.lines.length === 0) return [`    the task's stderr is empty; "mesolite logs ${task}" shows its stdout`];
+  const head = kind === "tasksFail" ? [`    last lines of stderr (run "mesolite logs ${task}" for the full log):`] : [];
   return [...head, ...stderr.lines.map((line) => `      ${line}`)];
 }
 
-function waiting({ scheduled, waitingSinceMs, causes }: AppExplanation, nowMs: number): string {
+function waiting({ scheduled, waitingSinceMs, causes }: Explanation, nowMs: number): string {
   if (scheduled === 0) return "";
   const since = waitingSinceMs === undefined ? "" : ` (for ${spanText(nowMs - waitingSinceMs)})`;
   const isLooking = causes.some(({ kind }) => ["noOffers", "offersDoNotFit", "agentsWithoutInstance"].includes(kind));
-  return `, ${scheduled} ${scheduled === 1 ? "waits" : "wait"} ${isLooking ? "for an offer" : "to be launched"}${since}`;
+  return `, ${scheduled} waiting ${isLooking ? "for an offer" : "to be launched"}${since}`;
 }
 
-function misfitLines(agents: readonly AgentMisfit[], nowMs: number): string[] {
+function misfitLines(agents: readonly UnmatchedAgent[], nowMs: number): string[] {
   const shown = agents.slice(0, maxAgents).flatMap((agent) => {
-    const { host, agentId, atMs, mismatches, changes } = agent;
+    const { host, agentId, atMs = nowMs, mismatches, changes } = agent;
     return [
       ...details(`${host} (${agentId}), offered ${spanText(nowMs - atMs)} ago`, [
-        ...mismatches.map(({ text }) => text),
+        ...mismatches.flatMap(({ text }) => text ?? []),
         ...tooBig(agent),
       ]),
       ...toDo(
@@ -74,11 +76,12 @@ function misfitLines(agents: readonly AgentMisfit[], nowMs: number): string[] {
 }
 
 /** What even the empty agent does not have. */
-function tooBig({ changes, total }: AgentMisfit): string[] {
+function tooBig({ changes, total }: UnmatchedAgent): string[] {
   if (total === undefined) return [];
-  return changes.flatMap(({ resource, wanted = 0 }) => {
-    if (resource === undefined) return [];
+  return changes.flatMap((change) => {
+    if (change.kind !== "scalar") return [];
+    const { resource, wanted } = change;
     const whole = total[resource] ?? 0;
-    return wanted > whole ? [`even the whole agent has only ${whole} ${resource}`] : [];
+    return wanted > whole ? [`the agent has only ${whole} ${resource} in total`] : [];
   });
 }

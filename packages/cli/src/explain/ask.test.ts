@@ -38,7 +38,7 @@ describe("a framework is explained though Marathon's port", () => {
 it("a name that nobody has says what was wrong with Marathon", async () => {
   const addresses = { marathon: `http://${await serverOf(() => [503, "no leader"])}`, master: `http://${await master()}` };
   await expect(findExplanation("flink", addresses)).rejects.toThrow(
-    /No framework or role is called flink.*returned 503: no leader/,
+    /No framework or role is named flink.*returned 503: no leader/,
   );
 });
 

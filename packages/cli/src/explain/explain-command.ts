@@ -10,10 +10,10 @@ import { frameworksReport } from "./role-report.ts";
 export function addExplainCommand(program: Command): void {
   const command = program
     .command("explain")
-    .argument("<name>", "an app's id (/web), a job's, a framework's id or name, or a role")
-    .description("Say in plain words why an app does not run or a framework gets no offers, and what would help");
+    .argument("<name>", "app ID (such as /web), job ID, framework ID or name, or role")
+    .description("Diagnose why an app or job is not running or a framework receives no offers, and suggest fixes");
   addAddresses(command)
-    .option("--json", "print everything, as data")
+    .option("--json", "print the full explanation as JSON")
     .action((name: string, options: Addresses & { readonly json?: true }) => {
       endWithReader();
       return report(() => explain(name, options));

@@ -1,25 +1,25 @@
 import { describe, expect, it } from "vitest";
 import { appReport } from "./app-report.ts";
-import type { AppExplanation, RoleExplanation } from "./explanation.ts";
+import type { Explanation, RoleExplanation } from "@mesolite/api";
 import { frameworksReport } from "./role-report.ts";
 
 const nowMs = 1_000_000;
 
-const app: AppExplanation = {
+const app: Explanation = {
   appId: "/big",
   wanted: 2,
   running: 1,
   scheduled: 1,
   waitingSinceMs: nowMs - 300_000,
-  causes: [{ kind: "offersDoNotFit", text: "offers come, but none fits" }],
+  causes: [{ kind: "offersDoNotFit", text: "Marathon receives offers, but none of them fits" }],
   agents: [
     {
       agentId: "S0",
       host: "node-a",
       atMs: nowMs - 4_000,
       total: { cpus: 8 },
-      mismatches: [{ text: "0.5 cpus short (wants 8.5, offered 8)" }],
-      changes: [{ kind: "scalar", resource: "cpus", wanted: 8.5, text: "lower its cpus by 0.5 to 8" }],
+      mismatches: [{ text: "not enough cpus (needs 8.5, offered 8)" }],
+      changes: [{ kind: "scalar", resource: "cpus", wanted: 8.5, text: "lower cpus from 8.5 to 8" }],
     },
   ],
 };
@@ -42,39 +42,39 @@ const role: RoleExplanation = {
 describe("an app", () => {
   it("that does not fit", () => {
     expect(appReport({ ...app, master: role }, nowMs)).toBe(
-      `/big: 1 of 2 instances run, 1 waits for an offer (for 5 min)
+      `/big: 1 of 2 instances running, 1 waiting for an offer (for 5 min)
 
-Why
-  - offers come, but none fits
+Causes
+  - Marathon receives offers, but none of them fits
 
-Offers that did not fit, the nearest first
+Offers that did not fit, closest match first
     node-a (S0), offered 4 s ago
-      0.5 cpus short (wants 8.5, offered 8)
-      even the whole agent has only 8 cpus
-      To make it fit: lower its cpus by 0.5 to 8
+      not enough cpus (needs 8.5, offered 8)
+      the agent has only 8 cpus in total
+      To make it fit: lower cpus from 8.5 to 8
 
-What the master says of role *
+Offer status on the master for role *
   - 7 agents: nothing free: held by frameworks or reserved for other roles
     node-a (S0)
       nothing is free for this role: hoarder (role *) has held cpus:8 for 3 min
-      To get it offered: free cpus 0.01 on the agent
+      To receive an offer: free cpus 0.01 on the agent
     and 6 more agents
 `,
     );
   });
 
   it("quotes how the stderr of a task that failed ends", () => {
-    const said = (stderr: NonNullable<AppExplanation["causes"][number]["stderr"]>): string =>
+    const said = (stderr: NonNullable<Explanation["causes"][number]["stderr"]>): string =>
       appReport({ ...app, agents: [], causes: [{ kind: "tasksFail", text: "its last task ended", stderr }] }, nowMs);
     expect(said({ lines: ["no database", "giving up"] })).toContain(
       `  - its last task ended
-    the end of its stderr ("mesolite logs /big" shows all):
+    last lines of stderr (run "mesolite logs /big" for the full log):
       no database
       giving up
 `,
     );
-    expect(said({ lines: [] })).toContain('    it printed nothing to stderr; "mesolite logs /big" shows its stdout\n');
-    expect(said({ problem: "its agent is gone" })).toContain("    its stderr can't be read: its agent is gone\n");
+    expect(said({ lines: [] })).toContain('    the task\'s stderr is empty; "mesolite logs /big" shows its stdout\n');
+    expect(said({ problem: "its agent is gone" })).toContain("    cannot read the task's stderr: its agent is gone\n");
   });
 
   it("leaves out that what did not fit was declined", () => {
@@ -84,7 +84,7 @@ What the master says of role *
       appReport({ ...app, master: { ...role, agents, summary: [{ ...declined, agents: count }] } }, nowMs);
     expect(text(1)).not.toContain("the master");
     expect(text(3)).toContain(
-      "What the master says of role *\n  - 2 agents: declined by the framework a while ago\n    and 2 more agents\n",
+      "Offer status on the master for role *\n  - 2 agents: declined by the framework a while ago\n    and 2 more agents\n",
     );
   });
 
@@ -98,20 +98,20 @@ What the master says of role *
 
   it("whose master cannot be asked", () => {
     expect(appReport({ ...app, agents: [], master: { problem: "it answered 404" } }, nowMs)).toContain(
-      "The master's reasons are missing\n  - it answered 404\n",
+      "The master's offer status is unavailable\n  - it answered 404\n",
     );
   });
 
   it("that is as it is wanted", () => {
-    const fine: AppExplanation = {
+    const fine: Explanation = {
       ...app,
       running: 2,
       scheduled: 0,
       agents: [],
       causes: [{ kind: "nothingToLaunch", text: "-" }],
     };
-    expect(appReport(fine, nowMs)).toBe("/big: 2 of 2 instances run\n");
-    expect(appReport({ ...fine, running: 3, wanted: 1 }, nowMs)).toContain("/big: 3 instances run, 1 is wanted\n");
+    expect(appReport(fine, nowMs)).toBe("/big: 2 of 2 instances running\n");
+    expect(appReport({ ...fine, running: 3, wanted: 1 }, nowMs)).toContain("/big: 3 instances running, target is 1\n");
   });
 });
 
@@ -120,7 +120,7 @@ describe("a framework", () => {
     const suppressed: RoleExplanation = {
       role: "dev",
       reason: { kind: "suppressed" },
-      text: "the framework suppressed offers of role dev 3 min ago: it gets none until it revives",
+      text: "the framework suppressed offers of role dev 3 min ago: receives none until it revives them",
       summary: [],
       agents: [],
     };
@@ -128,15 +128,15 @@ describe("a framework", () => {
     expect(frameworksReport({ frameworks: [framework], leftOut: 2 })).toBe(
       `Framework spark (F-1), disconnected
 Role dev
-  - the framework suppressed offers of role dev 3 min ago: it gets none until it revives
+  - the framework suppressed offers of role dev 3 min ago: receives none until it revives them
 Role *
   - 7 agents: nothing free: held by frameworks or reserved for other roles
     node-a (S0)
       nothing is free for this role: hoarder (role *) has held cpus:8 for 3 min
-      To get it offered: free cpus 0.01 on the agent
+      To receive an offer: free cpus 0.01 on the agent
     and 6 more agents
 
-2 more pairs of framework and role are not shown: ask for one framework.
+2 more pairs of framework and role are not shown. Specify a single framework to see them.
 `,
     );
   });

@@ -1,14 +1,15 @@
-import type { ClusterExplanation, FrameworkExplanation, RoleExplanation } from "./explanation.ts";
+import type { FrameworkOffers, OfferExplanation, RoleOffers } from "@mesolite/api";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 
 /** What the master says of frameworks, in plain words. */
-export function frameworksReport({ frameworks, leftOut }: ClusterExplanation): string {
+export function frameworksReport({ frameworks, leftOut }: OfferExplanation): string {
   const lines = frameworks.flatMap((framework) => [...frameworkLines(framework), ""]);
-  if (leftOut > 0) lines.push(`${leftOut} more pairs of framework and role are not shown: ask for one framework.`);
+  if (leftOut > 0)
+    lines.push(`${leftOut} more pairs of framework and role are not shown. Specify a single framework to see them.`);
   return joined(lines);
 }
 
-function frameworkLines({ name, frameworkId, phase, held, unacknowledged, roles }: FrameworkExplanation): string[] {
+function frameworkLines({ name, frameworkId, phase, held, unacknowledged, roles }: FrameworkOffers): string[] {
   const state = phase === "active" ? "" : `, ${phase}`;
   return [
     `Framework ${name} (${frameworkId})${state}`,
@@ -19,14 +20,14 @@ function frameworkLines({ name, frameworkId, phase, held, unacknowledged, roles 
 }
 
 /** Why agents are not offered (more) in one role: the counts, then some agents one by one. */
-export function roleLines({ reason, text, summary, agents }: RoleExplanation): string[] {
+export function roleLines({ reason, text, summary, agents }: RoleOffers): string[] {
   if (reason !== undefined) return bullet(text);
   const counted = summary.flatMap((one) => bullet(`${one.agents} ${one.agents === 1 ? "agent" : "agents"}: ${one.text}`));
   const total = summary.reduce((sum, one) => sum + one.agents, 0);
   const shown = agents.slice(0, maxAgents);
   const named = shown.flatMap((agent) => [
     ...details(`${agent.hostname} (${agent.agentId})`, [agent.text]),
-    ...toDo("To get it offered", agent.changeTexts),
+    ...toDo("To receive an offer", agent.changeTexts),
   ]);
   return [...counted, ...named, ...more(total - shown.length)];
 }

@@ -1,11 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { FinishedJobRun } from "@mesolite/api";
+import type { Explanation, FinishedJobRun } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { stderrLines } from "../explain/app-report.ts";
-import type { AppExplanation } from "../explain/explanation.ts";
 import { CommandError } from "../report.ts";
 import { findJob, jobRequest } from "./jobs-api.ts";
 
@@ -43,10 +42,10 @@ export async function runJob(id: string, { wait, ...addresses }: Addresses & { r
 
 async function failureText(id: string, { reason, lastTask }: FinishedJobRun, addresses: Addresses): Promise<string> {
   if (reason === "stopped") return "The run was stopped";
-  const cause = (await explained(id, addresses))?.causes.find((one) => one.taskId === lastTask?.id);
+  const cause = (await explained(id, addresses))?.causes.find((one) => "taskId" in one && one.taskId === lastTask?.id);
   return [`The run failed: ${lastTask?.message ?? "no message"}`, ...(cause ? stderrLines(cause, id) : [])].join("\n");
 }
 
-function explained(id: string, { marathon }: Addresses): Promise<AppExplanation | undefined> {
-  return bestEffort(marathonAt(marathon).jobs.explain(id) as Promise<object> as Promise<AppExplanation>);
+function explained(id: string, { marathon }: Addresses): Promise<Explanation | undefined> {
+  return bestEffort(marathonAt(marathon).jobs.explain(id));
 }

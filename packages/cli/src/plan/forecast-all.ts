@@ -1,16 +1,16 @@
+import type { Plan } from "@mesolite/api";
 import { jobProblems } from "../apply/jobs-in-order.ts";
 import type { Definition } from "../apply/read-definitions.ts";
 import { MissingRouteError } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { forecastOf } from "./forecast.ts";
-import type { Forecast } from "./plan-report.ts";
 
 /** One request to Marathon, and what it would do. */
 export interface PlannedRequest {
   readonly definition: Definition;
   /** The definitions that the request consists of, if there are several. */
   readonly parts?: readonly Definition[];
-  readonly forecast: Forecast;
+  readonly forecast: Plan;
 }
 
 export interface PlannedRequests {
@@ -24,7 +24,7 @@ export interface PlannedRequests {
  * one by one may conflict with or depend on each other. Each job is a request of its own.
  */
 export async function forecastAll(definitions: readonly Definition[], marathon: string): Promise<PlannedRequests> {
-  const results = new Map<Definition, Forecast | CommandError>();
+  const results = new Map<Definition, Plan | CommandError>();
   // A dry run of each definition reports its errors and warnings with the name of its file.
   for (const definition of definitions) results.set(definition, await attempt(forecastOf(definition, marathon)));
   const parts = definitions.filter(({ route }) => route && !route.isJob);
@@ -51,7 +51,7 @@ export async function forecastAll(definitions: readonly Definition[], marathon: 
   return { requests, refusals };
 }
 
-function attempt(forecast: Promise<Forecast>): Promise<Forecast | CommandError> {
+function attempt(forecast: Promise<Plan>): Promise<Plan | CommandError> {
   return forecast.catch((error: unknown) => {
     if (error instanceof CommandError) return error;
     throw error;

@@ -1,12 +1,12 @@
+import type { Plan } from "@mesolite/api";
 import type { Definition } from "../apply/read-definitions.ts";
 import { send } from "../apply/send.ts";
 import { CommandError } from "../report.ts";
-import type { Forecast } from "./plan-report.ts";
 import { change, marathonAt } from "../cluster/request.ts";
 
 /** What a definition would change by itself. @throws CommandError with what Marathon says against it */
-export async function forecastOf(definition: Definition, marathon: string, { isQuiet = false } = {}): Promise<Forecast> {
-  return (await send(definition, marathon, { dryRun: true, isPlanned: isQuiet })) as Forecast;
+export async function forecastOf(definition: Definition, marathon: string, { isQuiet = false } = {}): Promise<Plan> {
+  return (await send(definition, marathon, { dryRun: true, isPlanned: isQuiet })) as Plan;
 }
 
 /** Whether this Marathon supports dry runs. Apache Marathon ignores `dryRun` for an app and makes the change. */

@@ -10,14 +10,14 @@ export function addPlanCommand(program: Command): void {
   const command = program
     .command("plan")
     .argument("[file...]", filesHelp)
-    .description("Show what apply would do with the same files, and change nothing")
-    .option("-f, --file <file...>", "the same, for hands that are used to it")
-    .option("--json", "print everything as data");
+    .description("Show what apply would do with the same files, without changing anything")
+    .option("-f, --file <file...>", "same as the positional argument")
+    .option("--json", "print the full plan as JSON");
   addAddresses(command)
     .addHelpText(
       "after",
       `
-The files are planned together, as apply sends them. The exit status is 0 when everything fits, 2 when an instance would wait, and 1 when that can't be said.`,
+The files are planned together, as apply sends them. The exit status is 0 if all instances fit, 2 if an instance would wait, and 1 on an error or if the available capacity is unknown.`,
     )
     .action((files: readonly string[], options: PlanOptions & Addresses & { readonly file?: readonly string[] }) => {
       endWithReader();

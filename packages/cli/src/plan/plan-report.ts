@@ -1,75 +1,30 @@
+import type { AppPlan, GroupPlan, Plan, VolumeChange } from "@mesolite/api";
 import { joined } from "../explain/layout.ts";
-import { type Volume, volumeText } from "../volumes/volume.ts";
-
-interface Worded {
-  readonly text: string;
-}
-
-interface Action {
-  readonly action: string;
-  readonly app?: string;
-  readonly pod?: string;
-}
-
-/** The parts of Marathon's answer to a dry run that are printed. */
-export interface Forecast {
-  readonly steps: readonly { readonly actions: readonly Action[] }[];
-  readonly deployments: readonly { readonly id: string }[];
-  readonly apps: readonly AppForecast[];
-  readonly groups?: readonly GroupForecast[];
-  readonly excluded?: readonly (Worded & { readonly agents: number })[];
-  readonly problem?: string;
-}
-
-export type GroupForecast = Pick<AppForecast, "id" | "change" | "differences">;
-
-interface VolumeChange extends Volume {
-  readonly action: "delete" | "retain" | "reuse" | "skip";
-}
-
-interface AppForecast {
-  readonly id: string;
-  readonly change: "create" | "update" | "remove";
-  readonly isJob?: boolean;
-  readonly isPod?: boolean;
-  readonly differences: readonly { readonly path: string; readonly before?: unknown; readonly after?: unknown }[];
-  readonly restarts: boolean;
-  readonly canary?: { readonly instances: number; readonly pauseSeconds?: number };
-  readonly volumes?: readonly VolumeChange[];
-  readonly warnings?: readonly string[];
-  readonly start: number;
-  readonly stop: number;
-  readonly keep: number;
-  readonly placement?: readonly { readonly host: string; readonly instances: number }[];
-  readonly waiting?: number;
-  readonly causes?: readonly (Worded & { readonly kind?: string })[];
-  readonly agents?: readonly { readonly host: string; readonly mismatches: readonly Worded[] }[];
-  readonly help?: readonly Worded[];
-}
+import { volumeText } from "../volumes/volume.ts";
 
 /** What a change would do, in plain words. */
-export function planReport({ apps, groups = [], steps, deployments, excluded = [] }: Forecast): string {
+export function planReport({ apps, groups = [], steps, deployments, excluded = [] }: Plan): string {
   if (apps.length + groups.length === 0) return "Nothing would change.\n";
   const lines = [...groups.map(groupLines), ...apps.map(appLines)].flatMap((one) => [...one, ""]);
   if (steps.length > 1 && apps.length > 1)
-    lines.push("Steps, one after the other", ...steps.map((step, i) => `  ${i + 1}. ${stepText(step)}`), "");
+    lines.push("Steps, in order", ...steps.map((step, i) => `  ${i + 1}. ${stepText(step)}`), "");
   if (apps.some(({ waiting = 0 }) => waiting > 0) && excluded.length > 0)
     lines.push("Agents that are not offered", ...excluded.map(({ agents, text }) => `  - ${agents}: ${text}`), "");
-  if (deployments.length > 0) lines.push("Another deployment changes these apps now: apply needs --force for that.");
+  if (deployments.length > 0) lines.push("Another deployment is changing these apps. To cancel it, use apply --force.");
   return joined(lines);
 }
 
 const groupTexts = { create: "a new group", update: "a changed group", remove: "the group is removed" } as const;
 
-function groupLines({ id, change, differences }: GroupForecast): string[] {
+function groupLines({ id, change, differences }: GroupPlan): string[] {
   return [`${id}: ${groupTexts[change]}`, ...differenceLines(differences)];
 }
 
-function differenceLines(differences: AppForecast["differences"]): string[] {
+function differenceLines(differences: AppPlan["differences"]): string[] {
   return differences.map(({ path, before, after }) => `  ${path.slice(1)}: ${valueText(before)} -> ${valueText(after)}`);
 }
 
-function appLines(app: AppForecast): string[] {
+function appLines(app: AppPlan): string[] {
   const { id, differences, placement = [], waiting = 0, causes = [], agents = [], help = [] } = app;
   const places = placement.map(({ host, instances }) => (instances === 1 ? host : `${host} (${instances})`));
   const hasNamedThem = causes.some(({ kind }) => kind === "agentsWithoutInstance");
@@ -79,17 +34,17 @@ function appLines(app: AppForecast): string[] {
     ...canaryLines(app),
     ...volumeLines(app.volumes ?? []),
     ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),
-    ...(places.length > 0 ? [`  there is room on ${shortened(places).join(", ")}`] : []),
+    ...(places.length > 0 ? [`  fits on ${shortened(places).join(", ")}`] : []),
     ...(waiting > 0 ? [`  ${count(waiting)} would wait`] : []),
     ...causes.map(({ text }) => `  - ${text}`),
     ...(hasNamedThem ? [] : agents)
       .slice(0, maxShown)
       .map(({ host, mismatches }) => `    ${host}: ${mismatches.map(({ text }) => text).join("; ")}`),
-    ...(help.length > 0 ? ["  What would help", ...help.map(({ text }) => `  - ${text}`)] : []),
+    ...(help.length > 0 ? ["  Suggestions", ...help.map(({ text }) => `  - ${text}`)] : []),
   ];
 }
 
-function canaryLines({ id, canary }: AppForecast): string[] {
+function canaryLines({ id, canary }: AppPlan): string[] {
   if (!canary) return [];
   const { instances, pauseSeconds } = canary;
   const until = pauseSeconds === undefined ? `until "mesolite promote ${id}"` : `for ${pauseSeconds} s`;
@@ -115,17 +70,17 @@ function shortened(places: readonly string[]): readonly string[] {
   return places.length <= maxPlaces ? places : [...places.slice(0, maxPlaces), `${places.length - maxPlaces} more agents`];
 }
 
-function whatHappens({ change, restarts, start, stop, keep, isJob }: AppForecast): string {
-  if (isJob) return change === "create" ? "a new job" : "a changed job; its runs that are under way go on as they are";
+function whatHappens({ change, restarts, start, stop, keep, isJob }: AppPlan): string {
+  if (isJob) return change === "create" ? "a new job" : "a changed job; active runs are not affected";
   if (change === "remove") return `removed, with ${count(stop)}`;
   if (restarts && stop === 0) return `${count(start)} started`;
-  if (restarts) return `${count(stop)} replaced by ${start} new${keep > 0 ? `, ${keep} left alone` : ""}`;
+  if (restarts) return `${count(stop)} replaced by ${start} new${keep > 0 ? `, ${keep} unchanged` : ""}`;
   const parts = [
     ...(start > 0 ? [`${count(start)} started`] : []),
-    ...(stop > 0 ? [`${count(stop)} ended`] : []),
-    ...(keep > 0 ? [`${keep} left alone`] : []),
+    ...(stop > 0 ? [`${count(stop)} stopped`] : []),
+    ...(keep > 0 ? [`${keep} unchanged`] : []),
   ];
-  return `${change === "create" ? "new, " : ""}${parts.join(", ") || "no instance"}`;
+  return `${change === "create" ? "new, " : ""}${parts.join(", ") || "no instances"}`;
 }
 
 function count(instances: number): string {
@@ -133,7 +88,7 @@ function count(instances: number): string {
 }
 
 function valueText(value: unknown): string {
-  if (value === undefined) return "nothing";
+  if (value === undefined) return "(not set)";
   const text = JSON.stringify(value);
   return text.length > 100 ? `${text.slice(0, 99)}…` : text;
 }
@@ -149,7 +104,7 @@ const verbs: Readonly<Record<string, string>> = {
   RestartPod: "restart",
 };
 
-function stepText({ actions }: Forecast["steps"][number]): string {
+function stepText({ actions }: Plan["steps"][number]): string {
   const texts = actions.map(({ action, app, pod }) => `${verbs[action] ?? action} ${app ?? pod}`);
   return texts.length > maxPlaces
     ? `${texts.slice(0, maxPlaces).join(", ")} and ${texts.length - maxPlaces} more`

@@ -20,7 +20,7 @@ const web = {
   keep: 0,
   placement: [{ agentId: "S0", host: "node-a", instances: 2 }],
   waiting: 1,
-  causes: [{ kind: "offersDoNotFit", text: "offers come, but none fits" }],
+  causes: [{ kind: "offersDoNotFit", text: "Marathon receives offers, but none of them fits" }],
   agents: [{ host: "node-b", mismatches: [{ text: "1 cpus short" }] }],
   help: [{ text: "free 1 cpus on node-b" }],
 } as const;
@@ -63,7 +63,7 @@ test("a Marathon that would make the change is not sent it", async () => {
 
 test("that nobody knows where it would run is an error, after what is known", async () => {
   const { status, text } = await planned(nothing, { ...nothing, apps: [{ ...web, placement: undefined }], problem: "no master" });
-  expect(status).toBe("Where it would run is not known: no master");
+  expect(status).toBe("Cannot predict the placement: no master");
   expect(text).toContain("/web: 2 instances replaced by 3 new");
 });
 
@@ -87,22 +87,22 @@ test("the report", () => {
 
 /web: 2 instances replaced by 3 new
   cpus: 0.1 -> 2
-  env/A: "1" -> nothing
-  there is room on node-a (2)
+  env/A: "1" -> (not set)
+  fits on node-a (2)
   1 instance would wait
-  - offers come, but none fits
+  - Marathon receives offers, but none of them fits
     node-b: 1 cpus short
-  What would help
+  Suggestions
   - free 1 cpus on node-b
 
-Steps, one after the other
+Steps, in order
   1. remove /old
   2. restart /web
 
 Agents that are not offered
   - 2: drained
 
-Another deployment changes these apps now: apply needs --force for that.
+Another deployment is changing these apps. To cancel it, use apply --force.
 `);
   expect(planReport(nothing)).toBe("Nothing would change.\n");
 });

@@ -25,7 +25,7 @@ export async function plan(files: readonly string[], { json, marathon }: PlanOpt
   else for (const { forecast } of requests) await print(planReport(forecast));
   if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
   const problem = requests.find(({ forecast }) => forecast.problem !== undefined)?.forecast.problem;
-  if (problem !== undefined) throw new CommandError(`Where it would run is not known: ${problem}`);
+  if (problem !== undefined) throw new CommandError(`Cannot predict the placement: ${problem}`);
   return requests.some(({ forecast }) => forecast.apps.some(({ waiting = 0 }) => waiting > 0)) ? wouldWait : 0;
 }
 

@@ -2,7 +2,7 @@ import { seesEverything } from "@mesolite/http-api";
 import type { Master } from "@mesolite/master";
 import { answerRoute, type ApiContext, findRoute } from "@mesolite/master";
 import type { Resource } from "@mesolite/wire";
-import type { ClusterExplanation } from "../explain/explanation.ts";
+import type { OfferExplanation } from "@mesolite/api";
 import { frameworksReport } from "../explain/role-report.ts";
 
 /** Rows of one kind that are printed; more do not help. */
@@ -87,7 +87,7 @@ function amountOf({ scalar, ranges, set }: Resource): number {
 function explanations(master: Master, nowMs: number): string[] {
   return [...master.state.frameworks.keys()].slice(0, maxRows).map((id) => {
     const explanation = get(master, nowMs, "/explain", new Map([["framework_id", id]]));
-    return explanation === undefined ? "" : `Why offers are not made:\n${frameworksReport(explanation as ClusterExplanation)}`;
+    return explanation === undefined ? "" : `Why offers are not made:\n${frameworksReport(explanation as OfferExplanation)}`;
   });
 }
 

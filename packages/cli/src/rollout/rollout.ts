@@ -6,7 +6,7 @@ import { columns } from "../terminal/columns.ts";
 import { print } from "../terminal/print.ts";
 import { follow, type Options, startDeployment } from "../change/deploy-change.ts";
 import { findApp, idOf } from "../change/find-app.ts";
-import { type Forecast, planReport } from "../plan/plan-report.ts";
+import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { legacyRollBack } from "./legacy-rollback.ts";
 
@@ -33,7 +33,7 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
     if (!(error instanceof MissingRouteError)) throw error;
   });
   if (!planned) return legacyRollBack(id, deployment, to, options);
-  await print(planReport({ ...(planned as object as Forecast), deployments: [] }));
+  await print(planReport({ ...planned, deployments: [] }));
   const deploymentId = await startDeployment(id, client[kind].rollBack(id, { version: to }));
   const others = deployment ? affectedBy(deployment).filter((other) => other !== id) : [];
   if (others.length > 0) await print(`Not rolled back: ${others.join(", ")}\n`);

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { DryRun, Prospects } from "@mesolite/marathon";
+import type { DryRun } from "@mesolite/marathon";
 import { expect, onTestFinished, test } from "vitest";
 import { forecastWithCluster } from "./dry-run-with-cluster.ts";
 
@@ -26,15 +26,15 @@ function page(agent: string, more = {}) {
 }
 
 /** Needs as many agents as it has instances, and answers with what it was told. */
-function dryRun(instances: number, roles = ["*"]): DryRun & { readonly told: (readonly Prospects[] | string)[] } {
-  const told: (readonly Prospects[] | string)[] = [];
+function dryRun(instances: number, roles = ["*"]): DryRun & { readonly told: Parameters<DryRun["answer"]>[0][] } {
+  const told: Parameters<DryRun["answer"]>[0][] = [];
   return {
     told,
     roles,
     // oxlint-disable-next-line require-yield -- It has nothing to do.
     *answer(prospects) {
       told.push(prospects);
-      const agents = typeof prospects === "string" ? [] : (prospects[0]?.agents ?? []);
+      const agents = "code" in prospects ? [] : (prospects[0]?.agents ?? []);
       return { status: 200, waiting: Math.max(0, instances - agents.length) };
     },
   };
@@ -55,21 +55,25 @@ test("the master is asked for more agents only when those of the first page have
 });
 
 test.each([
-  ["Apache Mesos has no such answer", [404, "Not Found"], /\/prospects, asked what is free, answered 404/],
+  [
+    "Apache Mesos has no such answer",
+    [404, "Not Found"],
+    { code: "badStatus", status: 404, url: expect.stringMatching(/\/prospects$/) },
+  ],
   [
     "a master that has just been elected does not know its agents",
     [200, page("a", { isPaused: true })],
-    /elected a short while ago/,
+    { code: "masterRecovering" },
   ],
 ] as const)("%s", async (_what, answer, problem) => {
   const run = dryRun(1);
   await forecastWithCluster(run, await master(answer));
-  expect(run.told).toEqual([expect.stringMatching(problem)]);
+  expect(run.told).toMatchObject([problem]);
 });
 
 test("without a master that is said, and for what launches nothing none is needed", async () => {
   const [run, idle] = [dryRun(1), dryRun(0, [])];
   await forecastWithCluster(run, { masterUrl: undefined, frameworkId: undefined });
   await forecastWithCluster(idle, { masterUrl: undefined, frameworkId: undefined });
-  expect([run.told, idle.told]).toEqual([[expect.stringMatching(/not registered with a master/)], [[]]]);
+  expect([run.told, idle.told]).toEqual([[{ code: "notRegistered" }], [[]]]);
 });

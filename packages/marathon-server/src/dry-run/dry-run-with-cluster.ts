@@ -1,5 +1,6 @@
+import type { MasterProblem } from "@mesolite/api";
 import { askUrl, clusterUrl } from "@mesolite/net";
-import type { Answer, DryRun, MarathonState, Prospects } from "@mesolite/marathon";
+import type { Answer, DryRun, MarathonState, Prospects, WithoutProblem } from "@mesolite/marathon";
 import { Offer } from "@mesolite/wire";
 import { inSlices } from "../in-slices.ts";
 
@@ -23,10 +24,8 @@ export async function forecastWithCluster(
   authorization?: string,
 ): Promise<Answer> {
   if (roles.length === 0) return inSlices(answer([]));
-  if (masterUrl === undefined || frameworkId === undefined)
-    return inSlices(answer("Marathon is not registered with a master, so nobody knows what is free"));
-  if (roles.length > maxRoles)
-    return inSlices(answer(`where its apps fit is told of at most ${maxRoles} roles, and they have ${roles.length}`));
+  if (masterUrl === undefined || frameworkId === undefined) return inSlices(answer({ code: "notRegistered" }));
+  if (roles.length > maxRoles) return inSlices(answer({ code: "tooManyRoles", roles: roles.length, maxRoles }));
   const ask = (pages: number): Promise<Told[]> =>
     Promise.all(
       roles.map((role) => prospectsOf({ url: `${clusterUrl(masterUrl)}/prospects`, authorization }, frameworkId, role, pages)),
@@ -36,13 +35,20 @@ export async function forecastWithCluster(
     const found = await inSlices(answer(first));
     return found.waiting > 0 && first.some(({ isWhole }) => !isWhole) ? await inSlices(answer(await ask(maxPages))) : found;
   } catch (error) {
-    if (!(error instanceof MasterProblem)) throw error;
-    return inSlices(answer(error.message));
+    if (!(error instanceof MasterRequestError)) throw error;
+    return inSlices(answer(error.problem));
   }
 }
 
-/** The master did not say what is free. */
-class MasterProblem extends Error {}
+/** The master did not report the available capacity. */
+class MasterRequestError extends Error {
+  readonly problem: WithoutProblem<MasterProblem>;
+
+  constructor(problem: WithoutProblem<MasterProblem>) {
+    super(problem.code);
+    this.problem = problem;
+  }
+}
 
 type Told = Prospects & { readonly isWhole: boolean };
 
@@ -68,11 +74,11 @@ async function prospectsOf(door: Door, frameworkId: string, role: string, pages:
 
 async function pageOf({ url, authorization }: Door, query: URLSearchParams): Promise<Page> {
   const asked = askUrl(`${url}?${query}`, { deadlineMs: timeoutMs, authorization }).catch((error: unknown) => {
-    throw new MasterProblem(`${url} could not be asked what is free: ${error instanceof Error ? error.message : String(error)}`);
+    throw new MasterRequestError({ code: "requestFailed", url, error: error instanceof Error ? error.message : String(error) });
   });
   const { status, text } = await asked;
-  if (status !== 200) throw new MasterProblem(`${url}, asked what is free, answered ${status}: ${text.slice(0, 200)}`);
+  if (status !== 200) throw new MasterRequestError({ code: "badStatus", url, status, body: text.slice(0, 200) });
   const page = JSON.parse(text) as Page;
-  if (page.isPaused) throw new MasterProblem("the master was elected a short while ago, and does not know all of its agents yet");
+  if (page.isPaused) throw new MasterRequestError({ code: "masterRecovering" });
   return page;
 }

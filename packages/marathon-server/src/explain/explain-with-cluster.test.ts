@@ -2,6 +2,9 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { afterEach, describe, expect, test } from "vitest";
+import { factQueryOf } from "../../../marathon/src/explain/cluster-facts.ts";
+import type { Diagnosis } from "../../../marathon/src/explain/diagnose.ts";
+import { explain } from "../../../marathon/src/explain/explain.ts";
 import { explainWithCluster } from "./explain-with-cluster.ts";
 
 const servers: Server[] = [];
@@ -34,14 +37,19 @@ function agentWith(stderr: string | undefined): Promise<string> {
 }
 
 const needs = { cpus: 64, mem: 32, disk: 0, gpus: 0 };
-const failed = { kind: "tasksFail", text: "it failed", taskId: "t1", agentId: "S0" };
+const failed = { kind: "tasksFail", state: "TASK_FAILED", message: "", host: "node-a", atMs: 0, taskId: "t1", agentId: "S0" };
 
-async function explained(causes: readonly unknown[], agentAddress: string | undefined, masterUrl?: string) {
-  const body = JSON.stringify({ role: "*", frameworkId: "F", needs, causes, agents: [] });
-  const cluster = { masterUrl, agentAddress: async () => agentAddress };
-  const answer = await explainWithCluster({ status: 200, body }, cluster);
-  return JSON.parse(String(answer.body));
+async function explained(causes: readonly unknown[], agentAddress: string | undefined, masterUrl?: string, scheduled = 0) {
+  const diagnosis = { role: "*", frameworkId: "F", needs, causes, agents: [], scheduled } as unknown as Diagnosis;
+  const { body } = await explainWithCluster(
+    { query: factQueryOf(diagnosis), answer: (facts) => ({ status: 200, body: JSON.stringify(explain(diagnosis, facts, 0)) }) },
+    { masterUrl, agentAddress: async () => agentAddress },
+  );
+  return JSON.parse(String(body));
 }
+
+const backingOff = { kind: "backingOff", leftMs: 1_000, delayMs: 1_000, failures: 1 };
+const stopping = { kind: "ending", instances: 1, host: "node-a", agentId: "S0" };
 
 describe("the stderr of a task that failed", () => {
   test.each([
@@ -60,9 +68,9 @@ describe("the stderr of a task that failed", () => {
 
   test("that it can't be read is said, and why", async () => {
     const problem = async (address: string | undefined) => (await explained([failed], address)).causes[0].stderr.problem;
-    expect(await problem(await agentWith(undefined))).toBe("its sandbox is gone, or was never made");
-    expect(await problem(undefined)).toBe("its agent is gone");
-    expect(await problem("127.0.0.1:1")).toMatch(/^its agent could not be asked: /);
+    expect(await problem(await agentWith(undefined))).toBe("the sandbox was removed or never created");
+    expect(await problem(undefined)).toBe("the agent is no longer registered");
+    expect(await problem("127.0.0.1:1")).toMatch(/^the request to the agent failed: /);
   });
 });
 
@@ -77,10 +85,9 @@ test("of checks that the agent makes it tells in stderr: a failure that does not
 
 test("an app in back-off has the master's reasons, which do not change its causes", async () => {
   const master = await serve(() => ({ frameworks: [{ roles: [{ role: "*" }] }], room: { largeEnough: 0, agents: [] } }));
-  const causes = [{ kind: "backingOff", text: "later" }];
-  const body = JSON.stringify({ role: "*", frameworkId: "F", needs, causes, agents: [], scheduled: 1 });
-  const answer = await explainWithCluster({ status: 200, body }, { masterUrl: master, agentAddress: async () => undefined });
-  expect(JSON.parse(String(answer.body))).toEqual({ ...JSON.parse(body), master: { role: "*" }, waitsForOffers: false });
+  const withoutMaster = await explained([backingOff], undefined, undefined, 1);
+  expect(withoutMaster).toMatchObject({ master: { code: "notRegistered" }, waitsForOffers: false });
+  expect(await explained([backingOff], undefined, master, 1)).toEqual({ ...withoutMaster, master: { role: "*" } });
 });
 
 test("the master is asked only for an app with instances to launch, and says which agent comes nearest", async () => {
@@ -90,12 +97,12 @@ test("the master is asked only for an app with instances to launch, and says whi
     asked.push(url);
     return { frameworks: [{ roles: [{ role: "*" }] }], room: { largeEnough: 0, nearest, agents: [] } };
   });
-  expect((await explained([{ kind: "backingOff", text: "later" }], undefined, master)).master).toBeUndefined();
+  expect((await explained([backingOff], undefined, master)).master).toBeUndefined();
   expect(asked).toEqual([]);
-  const answer = await explained([{ kind: "offersDoNotFit", text: "none fits" }], undefined, master);
+  const answer = await explained([{ kind: "offersDoNotFit" }], undefined, master);
   expect(answer.master).toEqual({ role: "*" });
   expect(answer.causes[0].text).toMatch(
-    /^no agent is large enough: a task wants 64 cpus, and the nearest agent, node-a, has 2 cpus/,
+    /^no agent is large enough: a task needs 64 cpus, and the closest match, node-a, has 2 cpus/,
   );
   expect(Object.fromEntries(asked[0]?.searchParams ?? [])).toMatchObject({ framework_id: "F", role: "*", cpus: "64", mem: "32" });
 });
@@ -106,14 +113,25 @@ test.each([
 ])("of a task that does not end the master says whether its agent could hear that: %j", async (reason, more) => {
   const agents = [{ text: "it is like that", reason }];
   const master = await serve(() => ({ frameworks: [{ roles: [{ role: "*", agents }] }] }));
-  const ending = { kind: "ending", instances: 1, host: "node-a", agentId: "S0", text: "1 instance is still ending on node-a" };
-  const { causes } = await explained([ending], undefined, master);
-  expect(causes[0].text).toBe(`1 instance is still ending on node-a${more}`);
+  const { causes } = await explained([stopping], undefined, master);
+  expect(causes[0].text).toBe(`1 instance is still stopping on node-a${more}`);
 });
 
 test.each([
-  ["a filter ends by itself", { kind: "filtered", untilMs: 9_000 }, "wait 8 s: what was declined is offered again then"],
-  ["a free agent is offered soon", { kind: "wouldBeOffered" }, "wait: nothing is in the way of an offer"],
+  ["an error code", { "Mesolite-Error-Code": "agentUnreachable" }, "Any wording", ", whose agent is unreachable"],
+  ["the message of an older master", {}, "Agent S0 was marked gone", ", whose agent was marked gone"],
+  ["nothing if the code is not about a lost agent", { "Mesolite-Error-Code": "agentNotFound" }, "Agent S0 was marked gone", ""],
+])("a lost agent is recognized by %s", async (_what, headers, body, expected) => {
+  const server = createServer((_request, response) => response.writeHead(404, headers).end(body));
+  servers.push(server.listen(0, "127.0.0.1"));
+  await once(server, "listening");
+  const { causes } = await explained([stopping], undefined, `127.0.0.1:${(server.address() as AddressInfo).port}`);
+  expect(causes[0].text).toBe(`1 instance is still stopping on node-a${expected}`);
+});
+
+test.each([
+  ["a filter ends by itself", { kind: "filtered", untilMs: 9_000 }, "wait 8 s: the declined resources are then offered again"],
+  ["a free agent is offered soon", { kind: "wouldBeOffered" }, "wait for the next offer: nothing prevents it"],
   ["a full agent needs room for the whole task", { kind: "nothingFree" }, "free 64 cpus and 32 mem on node-a"],
 ])("what helps an app that no offer comes for: %s", async (_what, reason, text) => {
   const total = { cpus: 64, mem: 64 };
@@ -123,6 +141,6 @@ test.each([
     frameworks: [{ roles: [{ role: "*", agents }] }],
     room: { largeEnough: 1, agents: [] },
   }));
-  const { help } = await explained([{ kind: "noOffers", text: "none came" }], undefined, master);
+  const { help } = await explained([{ kind: "noOffers", role: "*" }], undefined, master);
   expect(help.map((one: { text: string }) => one.text)).toEqual([text]);
 });

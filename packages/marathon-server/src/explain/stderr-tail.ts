@@ -1,9 +1,7 @@
+import type { Stderr } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
-import { sandboxOfTask } from "@mesolite/marathon";
+import { sandboxOfTask, type WithoutProblem } from "@mesolite/marathon";
 import { askUrl, clusterUrl } from "@mesolite/net";
-
-/** How a task's stderr ends, for people; or why that is not known. */
-export type Stderr = { readonly lines: readonly string[] } | { readonly problem: string };
 
 const maxLines = 5;
 const maxLineChars = 300;
@@ -16,16 +14,16 @@ const escape = "\u001b";
 const colours = new RegExp(`${escape}\\[[\\d;]{0,40}m`, "g");
 
 /** Reads the end of a task's stderr from the agent that has, or had, it. Never throws. */
-export async function stderrEnd(
+export async function readStderrTail(
   agentAddress: () => Promise<string | undefined>,
   frameworkId: string,
   taskId: string,
   authorization?: string,
-): Promise<Stderr> {
+): Promise<WithoutProblem<Stderr>> {
   const path = `/frameworks/${frameworkId}/${sandboxOfTask(taskId)}/stderr`;
   try {
     const address = await agentAddress();
-    if (address === undefined) return { problem: "its agent is gone" };
+    if (address === undefined) return { code: "agentGone" };
     const read = async (offset: number, length: number): Promise<{ offset: number; data: string } | undefined> => {
       const query = new URLSearchParams({ path, offset: String(offset), length: String(length) });
       const answer = await askUrl(`${clusterUrl(address)}/files/read?${query}`, {
@@ -34,16 +32,16 @@ export async function stderrEnd(
         authorization,
       });
       if (answer.status === 404) return undefined;
-      if (answer.status !== 200) throw new Error(`the agent answered ${answer.status}`);
+      if (answer.status !== 200) throw new Error(`HTTP status ${answer.status}`);
       return JSON.parse(answer.text) as { offset: number; data: string };
     };
     const size = (await read(-1, 0))?.offset;
-    if (size === undefined) return { problem: "its sandbox is gone, or was never made" };
+    if (size === undefined) return { code: "sandboxMissing" };
     const begin = Math.max(0, size - maxBytes);
     const text = size === 0 ? "" : ((await read(begin, maxBytes))?.data ?? "");
     return { lines: lastLines(begin > 0 ? afterFirstBreak(text) : text) };
   } catch (error) {
-    return { problem: `its agent could not be asked: ${error instanceof Error ? error.message : String(error)}` };
+    return { code: "agentRequestFailed", error: error instanceof Error ? error.message : String(error) };
   }
 }
 

@@ -26,7 +26,7 @@ import { artifactDoors } from "../artifacts/artifact-routes.ts";
 import { ArtifactStore } from "../artifacts/artifact-store.ts";
 import type { EventBus } from "../events/event-bus.ts";
 import { indexPage } from "./index-page.ts";
-import { explainWithCluster, isExplainPath } from "../explain/explain-with-cluster.ts";
+import { explainWithCluster } from "../explain/explain-with-cluster.ts";
 import { forecastWithCluster } from "../dry-run/dry-run-with-cluster.ts";
 import { rejectionOnFullDisk } from "../full-disk.ts";
 import { inSlices } from "../in-slices.ts";
@@ -167,9 +167,9 @@ async function answer(
   }
   if (result.kind === "dryRun")
     return toAnswer(await forecastWithCluster(await inSlices(result.work), parts.state(), parts.authorization));
-  if (!isExplainPath(request.method, request.path)) return toAnswer(result.answer);
+  if (result.kind === "answer") return toAnswer(result.answer);
   return toAnswer(
-    await explainWithCluster(result.answer, {
+    await explainWithCluster(result, {
       masterUrl: parts.state().masterUrl,
       agentAddress: parts.agentAddress,
       authorization: parts.authorization,

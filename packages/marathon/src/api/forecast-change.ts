@@ -1,13 +1,15 @@
+import type { AppPlan, MasterProblem, Plan } from "@mesolite/api";
 import type { PreparedUpdate } from "../deployments/update-root.ts";
-import { roomOf } from "../dry-run/agent-sizes.ts";
+import { capacityOf } from "../dry-run/agent-sizes.ts";
 import type { Prospects } from "../dry-run/available-capacity.ts";
 import { forecastOf } from "../dry-run/change-summary.ts";
 import { obstaclesOf } from "../dry-run/obstacles.ts";
 import type { Outcome } from "../dry-run/placement-result.ts";
 import { rehearse } from "../dry-run/simulate-deployment.ts";
 import type { Stage } from "../dry-run/simulated-cluster.ts";
-import { needsOf } from "../explain/explain.ts";
-import { withRoom } from "../explain/with-room.ts";
+import { needsOf } from "../explain/diagnose.ts";
+import { explainPlacement } from "../explain/explain.ts";
+import { renderMasterProblem, type WithoutProblem } from "../explain/messages.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import { stepJson } from "../model/deployment.ts";
 import { type Sees, viewOf } from "../rights/rights.ts";
@@ -15,7 +17,6 @@ import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Moment } from "../turn.ts";
 import { json, refusalAnswer } from "./answers.ts";
-import { causeJson, misfitJson } from "./explain-app.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import type { Change, Params } from "./request.ts";
 
@@ -23,8 +24,8 @@ import type { Change, Params } from "./request.ts";
 export interface DryRun {
   /** Of the apps that are to be launched. What can be offered in them decides where; none: nobody needs to be asked. */
   readonly roles: readonly string[];
-  /** @param prospects of each role; or a sentence why nobody knows */
-  answer(prospects: readonly Prospects[] | string): Sliced<DryRunAnswer>;
+  /** @param prospects of each role; or why they are unknown */
+  answer(prospects: readonly Prospects[] | WithoutProblem<MasterProblem>): Sliced<DryRunAnswer>;
 }
 
 export interface DryRunAnswer extends Answer {
@@ -53,7 +54,8 @@ export function* forecastChange(
   return { roles: [...new Set(launched)], answer: (prospects) => answerOf(now, update.value, prospects, viewOf(state, request)) };
 }
 
-const nothingToShow = "dryRun shows changes of apps and groups; this request would end tasks or a deployment and change none";
+const nothingToShow =
+  "dryRun is not supported for this request, because it stops tasks or a deployment without changing an app or group";
 
 function known(answer: Answer): DryRun {
   // oxlint-disable-next-line require-yield -- It is known.
@@ -66,13 +68,14 @@ function known(answer: Answer): DryRun {
 function* answerOf(
   now: Moment,
   update: PreparedUpdate,
-  prospects: readonly Prospects[] | string,
+  prospects: readonly Prospects[] | WithoutProblem<MasterProblem>,
   sees: Sees,
 ): Sliced<DryRunAnswer> {
   const { steps, lockedBy, apps, groups } = yield* forecastOf(now, update);
-  const isKnown = typeof prospects !== "string";
+  const isKnown = !("code" in prospects);
   const rehearsal = isKnown ? yield* rehearse(now, update.deployment.plan, prospects) : undefined;
   const problem = isKnown ? (rehearsal?.stage.isExhausted ? exhausted : undefined) : prospects;
+  const problemDetail = problem && renderMasterProblem(problem);
   const excluded = isKnown ? (prospects[0]?.excluded ?? []) : undefined;
   const texts: string[] = [];
   let [waiting, explained] = [0, 0];
@@ -83,7 +86,7 @@ function* answerOf(
     const isExplained = outcome !== undefined && lacksSomething(outcome) && ++explained <= maxExplained;
     const found = rehearsal && outcome ? yield* outcomeJson(rehearsal.stage, outcome, now.nowMs, isExplained) : {};
     const start = outcome?.app.onEveryAgent ? { start: outcome.placement.size + outcome.waiting } : {};
-    texts.push(JSON.stringify({ ...app, ...start, ...found }));
+    texts.push(JSON.stringify({ ...app, ...start, ...found } satisfies AppPlan));
     yield 0.1;
   }
   const visibleGroups = groups.filter(({ id }) => sees(id));
@@ -92,8 +95,9 @@ function* answerOf(
     deployments: lockedBy.map((id) => ({ id })),
     groups: visibleGroups.length > 0 ? visibleGroups : undefined,
     excluded,
-    problem,
-  });
+    problem: problemDetail?.problem,
+    problemDetail,
+  } satisfies Omit<Plan, "apps">);
   const body = [`${head.slice(0, -1)},"apps":`, ...arrayPieces(texts, (text) => text), "}"];
   return { status: 200, body, waiting };
 }
@@ -103,23 +107,18 @@ function lacksSomething({ app, waiting, placed }: Outcome): boolean {
   return waiting > 0 || (app.onEveryAgent === true && placed.length === 0);
 }
 
-const exhausted = "so much would be launched that not every agent was tried for it: some of what is said to wait may fit";
+const exhausted = { code: "searchLimitReached" } as const;
 
 /** Apps that are explained; of more a reader needs no reasons. */
 const maxExplained = 20;
 
-function* outcomeJson(stage: Stage, outcome: Outcome, nowMs: number, isExplained: boolean): Sliced<Record<string, unknown>> {
+function* outcomeJson(stage: Stage, outcome: Outcome, nowMs: number, isExplained: boolean): Sliced<Partial<AppPlan>> {
   const { app, waiting } = outcome;
   const placement = [...outcome.placement].map(([agentId, instances]) => ({ agentId, host: stage.hostOf(agentId), instances }));
   if (!isExplained) return { placement, waiting };
-  const { causes, agents } = yield* obstaclesOf(stage, outcome);
-  const explained = {
-    needs: needsOf(app),
-    causes: causes.map((cause) => causeJson(cause, nowMs)),
-    agents: agents.map(misfitJson),
-  };
-  const { causes: exact, agents: nearest, help } = withRoom(explained, roomOf(stage.sites, app));
-  return { placement, waiting, causes: exact, agents: nearest.slice(0, maxNearest), help };
+  const diagnosis = { role: app.role, needs: needsOf(app), ...(yield* obstaclesOf(stage, outcome)) };
+  const { causes, agents, help } = explainPlacement(diagnosis, capacityOf(stage.sites, app), nowMs);
+  return { placement, waiting, causes, agents: agents.slice(0, maxNearest), help };
 }
 
 const maxNearest = 5;

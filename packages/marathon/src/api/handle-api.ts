@@ -6,7 +6,7 @@ import { flag, json } from "./answers.ts";
 import { findRoute, plainPath, withCommonHeaders } from "./find-route.ts";
 import { type DryRun, forecastChange } from "./forecast-change.ts";
 import { parseBody } from "./parse-body.ts";
-import type { ApiRequest, Params } from "./request.ts";
+import type { ApiRequest, Params, PendingExplanation } from "./request.ts";
 import type { Route } from "./routes.ts";
 import { findUnknownFields, isOneDefinition, needsBody } from "./unknown-fields.ts";
 
@@ -19,6 +19,7 @@ export type ApiResult =
       /** What its answer carries besides its own headers. */
       readonly headers?: Readonly<Record<string, string>>;
     }
+  | ({ readonly kind: "explain" } & PendingExplanation)
   /** What a change would do: work that is done in slices, between which everything else goes on. */
   | { readonly kind: "dryRun"; readonly work: Sliced<DryRun> };
 
@@ -42,7 +43,7 @@ export function handleApi(state: MarathonState, request: ApiRequest, nowMs: numb
 }
 
 function serve(state: MarathonState, route: Route, params: Params, request: ApiRequest, nowMs: number): ApiResult {
-  if ("read" in route) return answer(state, route.read(state, params, request, nowMs));
+  if ("read" in route) return readResult(state, route.read(state, params, request, nowMs));
   const { requestId, method, path, query, remoteAddress, principal } = request;
   if (isTooLong(request)) return answer(state, json({ message: "One app, pod or job has at most 1 MiB of JSON" }, 413));
   const body = parseBody(request);
@@ -91,6 +92,11 @@ function* dryRun(state: MarathonState, headers: Answer["headers"], work: Sliced<
       return { ...result, ...withCommonHeaders(state, { ...result, headers: { ...headers, ...result.headers } }) };
     },
   };
+}
+
+function readResult(state: MarathonState, read: Answer | PendingExplanation): ApiResult {
+  if (!("query" in read)) return answer(state, read);
+  return { kind: "explain", query: read.query, answer: (facts) => withCommonHeaders(state, read.answer(facts)) };
 }
 
 function answer(state: MarathonState, result: Answer): ApiResult {

@@ -1,7 +1,7 @@
 /** `/v1/jobs` as Metronome has it: changes. Each is done within one step. */
 import { err, ok, type Result } from "@mesolite/base";
 import { differencesBetween } from "../dry-run/differences.ts";
-import { causeText } from "../explain/explain-text.ts";
+import { renderCause } from "../explain/messages.ts";
 import { planJob } from "../jobs/agenda.ts";
 import { forgetJob, forgetRun, saveJob } from "../jobs/save-jobs.ts";
 import { endEarly, startRun } from "../jobs/start-run.ts";
@@ -101,7 +101,7 @@ function definitionRoute(wanted: Resolve): { readonly write: Write; readonly pre
       if (!change.ok) return refusalAnswer(change.error);
       const { after } = change.value;
       const lacking = lackingSecrets(state, runSpecOf(after, jobPath(after.id), state.config, state.root.version));
-      return json(forecastJob(change.value, lacking ? [{ ...lacking, text: causeText(lacking, nowMs) }] : []));
+      return json(forecastJob(change.value, lacking ? [renderCause(lacking, nowMs)] : []));
     },
   };
 }

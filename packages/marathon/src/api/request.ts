@@ -1,3 +1,4 @@
+import type { ClusterFacts, FactQuery } from "../explain/cluster-facts.ts";
 import type { Answer, ApiRequestEvent, Query } from "../messages.ts";
 import type { SecretSeal } from "../model/stored-secret.ts";
 import type { Sliced } from "../slices.ts";
@@ -36,6 +37,15 @@ export type Params = readonly string[];
 
 /** A read: a pure view of the state. */
 export type Read = (state: MarathonState, params: Params, request: ApiRequest, nowMs: number) => Answer;
+/** A read whose response also needs facts from the master and the agents. */
+export type Explain = (...parameters: Parameters<Read>) => Answer | PendingExplanation;
+
+/** The server fetches the facts of `query` and passes them to `answer`. */
+export interface PendingExplanation {
+  readonly query: FactQuery;
+  readonly answer: (facts: ClusterFacts) => Answer;
+}
+
 /** A small write: done within one step. */
 export type Write = (turn: Turn, params: Params, request: ApiRequestEvent) => Answer;
 /** What a small write would do, where somebody asks for that with `dryRun`. */

@@ -7,8 +7,7 @@ import { getApp, getAppVersion, listApps, listAppTasks, listAppVersions } from "
 import { createApp, deleteApp, patchApps, patchOneApp, putApps, putOneApp, restartApp, restartPod } from "./apps-write.ts";
 import { deleteDeployment, listDeployments, promoteDeployment } from "./deployments.ts";
 import { addCallback, listCallbacks, removeCallback } from "./event-subscriptions.ts";
-import { explainApp } from "./explain-app.ts";
-import { explainJob } from "./explain-job.ts";
+import { explainApp, explainJob } from "./explain.ts";
 import { getGroup, getGroupVersion, listGroupApps, listGroupVersions } from "./groups-read.ts";
 import { createGroup, deleteGroup, patchGroup, putGroup } from "./groups-write.ts";
 import { deleteLeader, getInfo, getLeader, getMetronomeInfo, listPlugins, ping } from "./info.ts";
@@ -25,18 +24,18 @@ import {
   updateScheduledJob,
 } from "./jobs-write.ts";
 import { getMetrics, getPrometheusMetrics } from "./metrics.ts";
-import { openApi, type RoutePath } from "./openapi/openapi.ts";
+import { type RoutePath, openApi } from "./openapi/openapi.ts";
 import { getPod, getPodStatus, getPodVersion, listPods, listPodStatuses, listPodVersions } from "./pods-read.ts";
 import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } from "./pods-write.ts";
 import { listQueue, resetQueueDelay } from "./queue.ts";
-import type { Change, Preview, Read, Write } from "./request.ts";
+import type { Change, Explain, Preview, Read, Write } from "./request.ts";
 import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
 import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
 import { deleteVolume, listVolumes } from "./volumes.ts";
 
 export type Route = RoutePath & { readonly pattern: RegExp } & (
-    | { readonly read: Read }
+    | { readonly read: Read | Explain }
     | { readonly write: Write; readonly preview?: Preview; readonly sealBody?: typeof sealBody }
     | { readonly change: Change }
   );
@@ -51,12 +50,12 @@ function pattern(text: string): RegExp {
   );
 }
 
-function get(path: string, read: Read): Route {
+function get(path: string, read: Read | Explain): Route {
   return { method: "GET", path, pattern: pattern(path), read };
 }
 
 /** A read of one app, for who may see it. Of all below a group, `/eng/*`, everybody gets what he may see. */
-function getApps(path: string, read: Read): Route {
+function getApps(path: string, read: Read | Explain): Route {
   return get(path, (state, params, request, nowMs) => {
     const id = absoluteId(params[0] ?? "");
     const refusal = id.endsWith("/*") ? undefined : forbidden(state, request, "view_apps", id);
@@ -65,7 +64,7 @@ function getApps(path: string, read: Read): Route {
 }
 
 /** A read of what is no app's. */
-function getPart(path: string, part: string, read: Read): Route {
+function getPart(path: string, part: string, read: Read | Explain): Route {
   return get(path, (state, params, request, nowMs) => {
     const refusal = forbidden(state, request, "view_marathon", part);
     return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);
@@ -73,7 +72,7 @@ function getPart(path: string, part: string, read: Read): Route {
 }
 
 /** A read of one job, for who may see it. */
-function getJobs(path: string, read: Read): Route {
+function getJobs(path: string, read: Read | Explain): Route {
   return get(path, (state, params, request, nowMs) => {
     const refusal = forbidden(state, request, "view_apps", jobPath(params[0] ?? ""));
     return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);

@@ -1,10 +1,10 @@
-import type { App } from "../runspec/app/app.ts";
+import type { ClusterCapacity } from "@mesolite/api";
 import { scalarNames, wantedAmount } from "../matching/match-offer.ts";
-import type { Room } from "../explain/explained.ts";
+import type { App } from "../runspec/app/app.ts";
 import type { Site } from "./available-capacity.ts";
 
 /** Which agents would be large enough for a task, were they empty. */
-export function roomOf(sites: readonly Site[], app: App): Room {
+export function capacityOf(sites: readonly Site[], app: App): ClusterCapacity {
   const wanted = scalarNames.map((name) => [name, wantedAmount(app, name)] as const).filter(([, amount]) => amount > 0);
   const agents = sites.map(({ offer, total }) => ({ agentId: offer.agent_id.value, hostname: offer.hostname, total }));
   const lacking = ({ total }: Pick<Site, "total">): number =>

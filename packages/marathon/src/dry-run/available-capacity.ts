@@ -1,9 +1,7 @@
+import type { Amounts, ReasonCount } from "@mesolite/api";
 import { subtractResources, unallocate } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import { reservedRole, unreserved } from "../matching/offer-pool.ts";
-
-/** Resources by name, in their own unit. */
-export type Amounts = Readonly<Record<string, number>>;
 
 /** What a master could offer Marathon in one role, were it asked now. */
 export interface Prospects {
@@ -13,14 +11,7 @@ export interface Prospects {
   readonly limitLeft: Amounts;
   readonly headroomLeft: Amounts;
   /** Agents that are not offered, however much is free there. */
-  readonly excluded: readonly Excluded[];
-}
-
-/** `text` stands after "3 agents: ". */
-export interface Excluded {
-  readonly kind: string;
-  readonly agents: number;
-  readonly text: string;
+  readonly excluded: readonly ReasonCount[];
 }
 
 interface Prospect {

@@ -1,3 +1,4 @@
+import type { AppPlan, GroupPlan } from "@mesolite/api";
 import { conflictsOf, type PreparedUpdate } from "../deployments/update-root.ts";
 import type { DeploymentStep } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, type Instance } from "../model/instance.ts";
@@ -8,8 +9,8 @@ import type { Sliced } from "../slices.ts";
 import { sized } from "../state/coverage.ts";
 import type { Moment } from "../turn.ts";
 import { canariesOf } from "../versions/canaries.ts";
-import { type Difference, differencesBetween, differencesOf } from "./differences.ts";
-import { type VolumeChange, volumeChanges } from "./volume-changes.ts";
+import { differencesBetween, differencesOf } from "./differences.ts";
+import { volumeChanges } from "./volume-changes.ts";
 import { warningsOf } from "./warnings.ts";
 
 /** What a change would do, as far as Marathon knows it by itself. */
@@ -17,37 +18,8 @@ export interface Forecast {
   readonly steps: readonly DeploymentStep[];
   /** Deployments that hold an app of it: without force it would be refused. */
   readonly lockedBy: readonly string[];
-  readonly apps: readonly AppForecast[];
-  readonly groups: readonly GroupForecast[];
-}
-
-/** A group whose settings change, or that is created or removed without any app. */
-export interface GroupForecast {
-  readonly id: string;
-  readonly change: AppForecast["change"];
-  readonly differences: readonly Difference[];
-}
-
-export interface AppForecast extends Moves {
-  readonly id: string;
-  readonly change: "create" | "update" | "remove";
-  readonly isPod?: true | undefined;
-  /** Of an app that is there before and after. */
-  readonly differences: readonly Difference[];
-  /** Whether instances of the old definition give way to new ones. */
-  readonly restarts: boolean;
-  /** The deployment pauses when this many instances are replaced. Without `pauseSeconds` it waits for a promotion. */
-  readonly canary?: { readonly instances: number; readonly pauseSeconds?: number | undefined } | undefined;
-  /** The persistent volumes that the change deletes, retains or reuses. */
-  readonly volumes?: readonly VolumeChange[] | undefined;
-  readonly warnings?: readonly string[] | undefined;
-}
-
-/** Instances that are launched, ended and left alone. */
-interface Moves {
-  readonly start: number;
-  readonly stop: number;
-  readonly keep: number;
+  readonly apps: readonly AppPlan[];
+  readonly groups: readonly GroupPlan[];
 }
 
 export function* forecastOf(
@@ -58,7 +30,7 @@ export function* forecastOf(
   const restarting = new Set(
     plan.steps.flatMap(({ actions }) => actions.filter(({ action }) => action === "RestartApplication").map(({ app }) => app)),
   );
-  const apps: AppForecast[] = [];
+  const apps: AppPlan[] = [];
   for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
     const restarts = restarting.has(id);
     const canaries = restarts && after ? canariesOf(plan, sized(state, after)) : undefined;
@@ -73,7 +45,7 @@ export function* forecastOf(
       restarts,
       canary: canaries === undefined ? undefined : { ...after?.upgradeStrategy.canary, instances: canaries },
       volumes: volumes.length > 0 ? volumes : undefined,
-      warnings: warnings.length > 0 ? warnings : undefined,
+      ...(warnings.length > 0 && { warnings: warnings.map(({ text }) => text), warningDetails: warnings }),
       ...movesOf(
         state.instances.ofApp(id).filter((instance) => counts(instance) && hasLiveTask(instance)),
         after,
@@ -86,13 +58,13 @@ export function* forecastOf(
   return { steps: plan.steps, lockedBy: conflictsOf(state, plan.change).map((conflict) => conflict.plan.id), apps, groups };
 }
 
-function* groupForecasts({ apps, groups }: RootChange): Sliced<readonly GroupForecast[]> {
+function* groupForecasts({ apps, groups }: RootChange): Sliced<readonly GroupPlan[]> {
   const withChangedApps = new Set<string>();
   for (const id of Object.keys(apps)) {
     for (const group of ancestorsOf(id)) withChangedApps.add(group);
     yield 0.01;
   }
-  const found: GroupForecast[] = [];
+  const found: GroupPlan[] = [];
   for (const [id, { before, after }] of Object.entries(groups)) {
     const change = changeOf(before, after);
     const differences = after ? differencesBetween(settingsOf(before), settingsOf(after)) : [];
@@ -106,11 +78,11 @@ function settingsOf(group: GroupNode | null): Pick<GroupNode, "dependencies" | "
   return { dependencies: group?.dependencies ?? [], enforceRole: group?.enforceRole ?? false };
 }
 
-function changeOf<T>(before: T | null, after: T | null): AppForecast["change"] {
+function changeOf<T>(before: T | null, after: T | null): AppPlan["change"] {
   return before === null ? "create" : after === null ? "remove" : "update";
 }
 
-function movesOf(present: readonly Instance[], app: App | null, restarts: boolean): Moves {
+function movesOf(present: readonly Instance[], app: App | null, restarts: boolean): Pick<AppPlan, "start" | "stop" | "keep"> {
   // How many agents match is not known here: so many at least.
   const wanted = app?.onEveryAgent ? present.length : (app?.instances ?? 0);
   const usable = app && restarts ? present.filter((instance) => isNew(app, instance)).length : present.length;

@@ -1,15 +1,6 @@
+import type { Difference } from "@mesolite/api";
 import type { App } from "../runspec/app/app.ts";
 import { definitionToJson } from "../runspec/definition-json.ts";
-
-/** One place where two definitions are not the same. */
-export interface Difference {
-  /** As in the errors of a definition that is refused: `/container/docker/image`, `/healthChecks(0)/path`. */
-  readonly path: string;
-  /** Absent: there was nothing. */
-  readonly before?: unknown;
-  /** Absent: there is nothing any more. */
-  readonly after?: unknown;
-}
 
 /** What is different from one definition of an app to another; versions are left out. */
 export function differencesOf(before: App, after: App): Difference[] {

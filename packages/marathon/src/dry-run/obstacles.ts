@@ -1,6 +1,6 @@
 import { coverageCause } from "../every-agent/coverage-causes.ts";
-import type { Cause } from "../explain/causes.ts";
-import { type AgentMisfit, inOrder, misfitOf } from "../explain/explain.ts";
+import type { CauseData } from "../explain/causes.ts";
+import { type AgentMisfit, inOrder, misfitOf } from "../explain/diagnose.ts";
 import { matchOffer, scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
 import { isPassing } from "../model/mismatch.ts";
@@ -12,9 +12,9 @@ import type { Stage } from "./simulated-cluster.ts";
 
 /** Why instances of an app find no place: as `explain` says it of those that wait already. */
 export interface Obstacles {
-  readonly causes: readonly Cause[];
+  readonly causes: readonly CauseData[];
   /** Agents that lack something. What comes nearest to fitting comes first. */
-  readonly agents: readonly Omit<AgentMisfit, "atMs">[];
+  readonly agents: readonly AgentMisfit[];
 }
 
 /** Agents that are looked at closely; as many as `explain` knows. */
@@ -27,7 +27,7 @@ export function* obstaclesOf(stage: Stage, outcome: Outcome): Sliced<Obstacles> 
   if (lack) return { causes: [...data, lack], agents: [] };
   if (waiting === atHome.length && !isNowhere) return { causes: data, agents: [] };
   if (stage.sites.length === 0) return { causes: [...data, { kind: "noOffers", role: app.role }], agents: [] };
-  const agents: Omit<AgentMisfit, "atMs">[] = [];
+  const agents: AgentMisfit[] = [];
   const covered = new Set(app.onEveryAgent ? placed.map(({ agent }) => agent?.agentId) : []);
   for (const site of nearest(stage, app, covered)) {
     const offer = offerOf(site, app.role);
@@ -35,7 +35,7 @@ export function* obstaclesOf(stage: Stage, outcome: Outcome): Sliced<Obstacles> 
     agents.push(misfitOf(app, offer, result.ok ? [] : result.mismatches, placed, stage.context));
     yield 1;
   }
-  const why: Cause = isNowhere
+  const why: CauseData = isNowhere
     ? { kind: "noAgentMatches" }
     : app.onEveryAgent
       ? withoutInstance(outcome, agents)
@@ -43,7 +43,7 @@ export function* obstaclesOf(stage: Stage, outcome: Outcome): Sliced<Obstacles> 
   return { causes: [...data, why], agents: inOrder(app, agents, placed) };
 }
 
-function withoutInstance({ placed, waiting }: Outcome, agents: readonly Omit<AgentMisfit, "atMs">[]): Cause {
+function withoutInstance({ placed, waiting }: Outcome, agents: readonly AgentMisfit[]): CauseData {
   const lacking = agents.filter(({ mismatches }) => mismatches.length > 0 && mismatches.every(isPassing));
   return coverageCause(placed.length + waiting, waiting, lacking);
 }

@@ -1,3 +1,4 @@
+import type { VolumeChange } from "@mesolite/api";
 import { counts } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -6,14 +7,6 @@ import { dormantOf } from "../scaling/scale-app.ts";
 import type { Moment } from "../turn.ts";
 import { ownedVolumes, retainedVolumes, type VolumeInfo } from "../volumes/list-volumes.ts";
 import { reusableVolumes, usableBy } from "../volumes/reuse-retained.ts";
-
-/**
- * What a change does to a persistent volume. `delete`: it is destroyed. `retain`: it loses its owner and stays. `reuse`: an instance
- * starts on this retained volume. `skip`: this retained volume has the app's id but another role or path, so the app starts without it.
- */
-export interface VolumeChange extends VolumeInfo {
-  readonly action: "delete" | "retain" | "reuse" | "skip";
-}
 
 /** @param isDeleted the change is an explicit delete */
 export function volumeChanges(now: Moment, before: App | null, after: App | null, isDeleted: boolean): readonly VolumeChange[] {

@@ -1,8 +1,9 @@
+import type { PlanWarning, VolumeChange, WithoutText } from "@mesolite/api";
+import { warningText } from "../explain/messages.ts";
 import type { App } from "../runspec/app/app.ts";
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import type { Root } from "../runspec/root.ts";
 import { steadyMs } from "../versions/version-health.ts";
-import type { VolumeChange } from "./volume-changes.ts";
 
 interface Planned {
   /** Running instances are replaced, and the deployment does not pause. */
@@ -11,25 +12,20 @@ interface Planned {
 }
 
 /** Settings of a valid definition that will not have the effect that its author probably expects. */
-export function warningsOf(app: App, root: Root, { replacesAll, volumes }: Planned): readonly string[] {
+export function warningsOf(app: App, root: Root, { replacesAll, volumes }: Planned): readonly PlanWarning[] {
   const { deadlineSeconds = Infinity, canary } = app.upgradeStrategy;
-  const warnings = app.dependencies
+  const warnings: WithoutText<PlanWarning>[] = app.dependencies
     .filter((id) => !root.apps.has(id) && !root.groups.has(id))
-    .map((id) => `the dependency ${id} does not exist and is ignored`);
+    .map((dependency) => ({ code: "missingDependency", dependency }));
   if (deadlineSeconds * 1000 <= steadyMs)
-    warnings.push(
-      `no new instance can meet the deadline of ${deadlineSeconds} s, because it counts only after ${steadyMs / 1000} s`,
-    );
-  if (replacesAll && canary && canary.instances >= app.instances)
-    warnings.push("the canaries cover all instances, so the update runs without a pause");
+    warnings.push({ code: "deadlineTooShort", deadlineSeconds, minSeconds: steadyMs / 1000 });
+  if (replacesAll && canary && canary.instances >= app.instances) warnings.push({ code: "canariesCoverAll" });
   for (const { containerPath, persistent } of localVolumesOf(app)) {
     const reused = volumes.find(
       (one) => one.action === "reuse" && one.containerPath === containerPath && (one.sizeMiB ?? Infinity) < persistent.size,
     );
-    if (reused)
-      warnings.push(
-        `the volume "${containerPath}" keeps its size of ${reused.sizeMiB} MiB, although the definition has ${persistent.size} MiB`,
-      );
+    if (reused?.sizeMiB !== undefined)
+      warnings.push({ code: "volumeKeepsSize", containerPath, sizeMiB: reused.sizeMiB, requestedMiB: persistent.size });
   }
-  return warnings;
+  return warnings.map((warning) => ({ ...warning, text: warningText(warning) }));
 }

@@ -1,27 +1,11 @@
-import type { Mismatch } from "../model/mismatch.ts";
+import type { Cause, WithoutText } from "@mesolite/api";
 import type { App } from "../runspec/app/app.ts";
 import { instancesOf, isLookingAround } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
-/** What keeps an app with `onEveryAgent` from being on some agents, as far as these have to do with it. */
-export type CoverageCause =
-  /** Offers of all agents are under way. */
-  | { readonly kind: "looksForAgents" }
-  /** It starts on the first one that does. */
-  | { readonly kind: "noAgentMatches" }
-  | {
-      readonly kind: "agentsWithoutInstance";
-      readonly matching: number;
-      readonly without: number;
-      /** The first few of them. Without mismatches: it has offered nothing since its last task ended there. */
-      readonly agents: readonly BareAgent[];
-    };
-
-interface BareAgent {
-  readonly agentId: string;
-  readonly host: string;
-  readonly mismatches: readonly Mismatch[];
-}
+/** Why an app with `onEveryAgent` is missing on some agents. */
+type CoverageCause = WithoutText<Extract<Cause, { kind: "looksForAgents" | "noAgentMatches" | "agentsWithoutInstance" }>>;
+type BareAgent = Extract<Cause, { kind: "agentsWithoutInstance" }>["agents"][number];
 
 /** Of more agents a reader needs the number. */
 const maxAgents = 3;

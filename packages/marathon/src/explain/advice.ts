@@ -1,109 +1,96 @@
-import { spanText } from "@mesolite/base";
-import type { Patch } from "../matching/fitting-patch.ts";
-import { type Explained, isSearch, type Room, type Worded } from "./explained.ts";
-import { remedyFor } from "./task-failure.ts";
-import { amountsText, fewerText, lowerText } from "./explain-text.ts";
+import type { Advice, Amounts, ClusterCapacity, FitChange, UnmatchedAgent, WithoutText } from "@mesolite/api";
+import { type CauseData, isOfferCause } from "./causes.ts";
+import type { MasterFacts } from "./cluster-facts.ts";
+import { adviceText } from "./messages.ts";
+import { classifyTaskFailure } from "./uncoded-text.ts";
 
-/** What somebody who wants the app to run can do: each by itself is enough, the smallest first. */
-export type Help =
-  /** It ends by itself: nothing else is asked for. */
-  | { readonly kind: "wait"; readonly leftMs?: number; readonly text: string }
-  /** Its tasks end again and again, and waiting changes nothing. */
-  | { readonly kind: "mend"; readonly text: string }
-  /** `patch` is what a PUT of the app would say. */
-  | { readonly kind: "change"; readonly patch: Patch; readonly host: string; readonly text: string }
-  | { readonly kind: "free"; readonly host: string; readonly text: string }
-  | { readonly kind: "quota"; readonly role: string; readonly text: string }
-  | { readonly kind: "addAgent"; readonly text: string };
+type AdviceData = WithoutText<Advice>;
 
-/** Of more than these nobody chooses. */
-const most = 3;
+interface Findings {
+  readonly needs: Amounts;
+  readonly causes: readonly CauseData[];
+  readonly agents: readonly UnmatchedAgent[];
+}
 
-/** @param room absent: the master was not asked, and nobody knows what whole agents have */
-export function helpFor({ needs, causes, agents }: Explained, room?: Room): Help[] {
-  const failed = causes.find(({ kind }) => kind === "tasksFail");
-  const fixes: Help[] = failed ? [{ kind: "mend", text: remedyFor(failed.message ?? "") }] : [];
-  const delay = causes.find(({ kind }) => kind === "backingOff");
-  if (delay?.leftMs !== undefined) {
-    const { leftMs, failures = 1 } = delay;
-    const wait: Help = { kind: "wait", leftMs, text: `wait ${spanText(leftMs)}: the next launch comes by itself` };
-    return failed && failures > 1 ? fixes : [wait];
+const maxSuggestions = 3;
+
+/**
+ * Returns the actions that would let the app run, smallest first. Each is sufficient by itself.
+ * @param capacity absent if the size of the agents is unknown
+ */
+export function adviceFor(findings: Findings, capacity?: ClusterCapacity): Advice[] {
+  return chooseAdvice(findings, capacity).map(render);
+}
+
+function chooseAdvice({ needs, causes, agents }: Findings, capacity: ClusterCapacity | undefined): AdviceData[] {
+  const failed = causes.find((cause) => cause.kind === "tasksFail");
+  const fixes: AdviceData[] = failed ? [{ kind: "mend", code: "fixTasks", failure: classifyTaskFailure(failed) }] : [];
+  const delay = causes.find((cause) => cause.kind === "backingOff");
+  if (delay) return failed && delay.failures > 1 ? fixes : [{ kind: "wait", code: "launchDelay", leftMs: delay.leftMs }];
+  const revive = causes.find((cause) => cause.kind === "asksSoon");
+  if (revive) return [...fixes, { kind: "wait", code: "reviveInterval", leftMs: revive.leftMs }];
+  const quota = causes.find((cause) => cause.kind === "quotaLimit" || cause.kind === "headroom");
+  if (quota) {
+    const code = quota.kind === "quotaLimit" ? "raiseLimit" : "lowerGuarantees";
+    return [{ kind: "quota", code, role: quota.role, amounts: quota.lacking }];
   }
-  const asked = causes.find(({ kind }) => kind === "asksSoon");
-  if (asked?.leftMs !== undefined)
-    return [...fixes, { kind: "wait", leftMs: asked.leftMs, text: `wait ${spanText(asked.leftMs)}: offers come then` }];
-  const quotas = causes.flatMap(({ kind, role = "", lacking = {} }): Help[] => {
-    if (kind === "quotaLimit")
-      return [{ kind: "quota", role, text: `raise the quota limit of role ${role} by ${amountsText(lacking)}` }];
-    return kind === "headroom"
-      ? [{ kind: "quota", role, text: `lower guarantees of other roles by ${amountsText(lacking)}` }]
-      : [];
-  });
-  if (quotas.length > 0) return quotas;
-  if (!causes.some(({ kind }) => isSearch(kind))) return [];
-  const found = agents.flatMap((agent): Help[] => {
-    const { host, patch, changes, total } = agent;
-    const scalars = changes.filter(({ kind }) => kind === "scalar");
-    const isThere = scalars.every(({ resource = "", wanted = 0 }) => wanted <= (total?.[resource] ?? 0));
-    const parts = changes.map((change) => (change.kind === "scalar" ? lowerText(change, patch) : change.text)).join("; and ");
-    const advice = patch?.instances === undefined ? `${parts}: then it fits on ${host}` : fewerText(patch.instances);
-    const change: Help[] = patch ? [{ kind: "change", patch, host, text: advice }] : [];
-    // Marathon does not know which agent has a port, and uses it.
-    const where = changes.every(({ missing = [] }) => missing.length > 0) ? "" : ` (${host})`;
-    if (scalars.length === 0) return patch ? change : [{ kind: "free", host, text: `${parts}${where}` }];
-    if (scalars.length < changes.length || !isThere) return change;
-    const amounts = Object.fromEntries(scalars.map(({ resource = "", by = 0 }) => [resource, by]));
-    return [...change, { kind: "free", host, text: `free ${amountsText(amounts)} on ${host}` }];
-  });
-  const isMissing = room?.largeEnough === 0 || areAllTaken(agents);
-  const another: Help[] = isMissing
-    ? [{ kind: "addAgent", text: `add an agent with at least ${amountsText(positive(needs))}` }]
-    : [];
-  return [...distinct(found).slice(0, most - another.length), ...another];
+  if (!causes.some(isOfferCause)) return [];
+  const needsAgent = capacity?.largeEnough === 0 || areAllTaken(agents);
+  const addAgent: AdviceData[] = needsAgent ? [{ kind: "addAgent", code: "addAgent", amounts: positive(needs) }] : [];
+  return [...distinct(agents.flatMap(adviceForAgent)).slice(0, maxSuggestions - addAgent.length), ...addAgent];
 }
 
-/** Whether each agent has as many instances as its constraints allow on one host. */
-function areAllTaken(agents: Explained["agents"]): boolean {
-  const isTaken = ({ drop: [field = "", operator = ""] = [] }: Worded): boolean =>
-    /^@?hostname$/.test(field) && /^(UNIQUE|MAX_PER)$/.test(operator);
-  return agents.length > 0 && agents.every(({ changes }) => changes.some(isTaken));
+function adviceForAgent({ host, patch, changes, total }: UnmatchedAgent): AdviceData[] {
+  const changeApp: AdviceData[] = [];
+  if (patch?.instances !== undefined)
+    changeApp.push({ kind: "change", code: "scaleDown", patch, host, instances: patch.instances });
+  else if (patch) changeApp.push({ kind: "change", code: "changeApp", patch, host, changes });
+  const scalars = changes.filter((change) => change.kind === "scalar");
+  if (scalars.length === 0) return patch ? changeApp : [{ kind: "free", code: "changeAgent", host, changes }];
+  const isLargeEnough = scalars.every(({ resource, wanted }) => wanted <= (total?.[resource] ?? 0));
+  if (scalars.length < changes.length || !isLargeEnough) return changeApp;
+  const amounts = Object.fromEntries(scalars.map(({ resource, by }) => [resource, by]));
+  return [...changeApp, { kind: "free", code: "freeResources", host, amounts }];
 }
 
-/** What is read of a master's reasons for not offering agents to a role. */
-export interface RoleReasons {
-  readonly agents?: readonly {
-    readonly hostname: string;
-    readonly reason: { readonly kind: string; readonly untilMs?: number };
-    readonly total: Readonly<Record<string, number>>;
-  }[];
+/** Whether each agent has as many instances as the constraints allow on one host. */
+function areAllTaken(agents: readonly UnmatchedAgent[]): boolean {
+  return agents.length > 0 && agents.every(({ changes }) => changes.some(relaxesHostLimit));
 }
 
-/** For an app that no offer has come for: to wait for one, or to make room on an agent that has none. */
-export function helpToGetOffers({ needs }: Explained, { agents = [] }: RoleReasons, nowMs: number): Help[] {
-  if (agents.some(({ reason }) => reason.kind === "wouldBeOffered"))
-    return [{ kind: "wait", text: "wait: nothing is in the way of an offer" }];
-  const ends = agents.flatMap(({ reason }) => (reason.kind === "filtered" ? (reason.untilMs ?? []) : []));
-  const leftMs = Math.max(0, ends.reduce((first, atMs) => Math.min(first, atMs), Infinity) - nowMs);
-  if (ends.length > 0)
-    return [{ kind: "wait", leftMs, text: `wait ${spanText(leftMs)}: what was declined is offered again then` }];
-  const wanted = positive(needs);
+function relaxesHostLimit(change: FitChange): boolean {
+  const [field = "", operator = ""] = (change.kind === "constraint" && change.drop) || [];
+  return /^@?hostname$/.test(field) && /^(UNIQUE|MAX_PER)$/.test(operator);
+}
+
+/** For an app that has received no offers: wait for one, or free resources on a full agent. */
+export function adviceToGetOffers(needs: Amounts, { offers: { agents }, atMs }: MasterFacts): Advice[] {
+  if (agents.some(({ reason }) => reason.kind === "wouldBeOffered")) return [render({ kind: "wait", code: "nextOffer" })];
+  const filterEnds = agents.flatMap(({ reason }) => (reason.kind === "filtered" ? reason.untilMs : []));
+  if (filterEnds.length > 0)
+    return [render({ kind: "wait", code: "declineFilter", leftMs: Math.max(0, Math.min(...filterEnds) - atMs) })];
+  const amounts = positive(needs);
   const full = agents.find(
     ({ reason: { kind }, total }) =>
       (kind === "nothingFree" || kind === "tooSmall") &&
-      Object.entries(wanted).every(([name, amount]) => amount <= (total[name] ?? 0)),
+      Object.entries(amounts).every(([name, amount]) => amount <= (total[name] ?? 0)),
   );
-  return full ? [{ kind: "free", host: full.hostname, text: `free ${amountsText(wanted)} on ${full.hostname}` }] : [];
+  return full ? [render({ kind: "free", code: "freeResources", host: full.hostname, amounts })] : [];
 }
 
-/** The same advice for several agents is one: the nearest is named. */
-function distinct(all: readonly Help[]): Help[] {
+function render(advice: AdviceData): Advice {
+  return { ...advice, text: adviceText(advice) };
+}
+
+/** Keeps the same advice for several agents only once, for the closest match. */
+function distinct(all: readonly AdviceData[]): AdviceData[] {
   const seen = new Set<string>();
-  return all.filter((one) => {
-    const key = one.kind === "change" ? JSON.stringify(one.patch) : one.kind;
+  return all.filter((advice) => {
+    const key = advice.kind === "change" ? JSON.stringify(advice.patch) : advice.kind;
     return !seen.has(key) && seen.add(key);
   });
 }
 
-function positive(amounts: Explained["needs"]): Record<string, number> {
+function positive(amounts: Amounts): Amounts {
   return Object.fromEntries(Object.entries(amounts).filter(([, amount]) => amount > 0));
 }

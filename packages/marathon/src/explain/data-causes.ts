@@ -1,26 +1,12 @@
+import type { Cause, WithoutText } from "@mesolite/api";
 import { escalatesAtMs } from "../instances/periodic-checks.ts";
 import { volumeSupportMismatches } from "../matching/match-offer.ts";
 import { type Instance, isScheduled, isUnreachable } from "../model/instance.ts";
-import { isForeignAgent, type Mismatch } from "../model/mismatch.ts";
+import { isForeignAgent } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
-/** An instance cannot start, or cannot be reached, and stays where its data is. */
-export interface WaitsForData {
-  readonly kind: "waitsForData";
-  /** How many there are on this agent. */
-  readonly instances: number;
-  readonly agentId: string;
-  readonly host: string;
-  /** The last task of one of them, which `wipe=true` takes to give the data up. */
-  readonly taskId: string;
-  /** `unreachable`: its task may be running there. `notOffered`: whoever knows more of the agent can say why. `missing`: the agent does not have the volume. */
-  readonly why: "unreachable" | "notOffered" | "doesNotFit" | "missing";
-  /** Until an instance without data takes the place; absent where that never happens. */
-  readonly leftMs?: number;
-  /** What the agent lacked when it last offered the data. */
-  readonly mismatches?: readonly Mismatch[];
-}
+export type WaitsForData = WithoutText<Extract<Cause, { kind: "waitsForData" }>>;
 
 /** Agents that are named. Of more, a reader needs the first few. */
 const maxAgents = 10;

@@ -1,4 +1,4 @@
-import type { Patch } from "../matching/fitting-patch.ts";
+import type { Patch } from "@mesolite/api";
 import type { ScalarName } from "../matching/match-offer.ts";
 import type { PlacedInstance } from "../matching/placed-instances.ts";
 import type { FitChange } from "../matching/smallest-fit.ts";
@@ -55,7 +55,7 @@ function wholePatch(
 }
 
 /** The field of a definition that asks for a resource. */
-export function fieldOf(resource: string): string {
+export function fieldOf(resource: ScalarName): "cpus" | "mem" | "disk" | "gpus" | "networkBandwidth" {
   return resource === "network_bandwidth" ? "networkBandwidth" : resource;
 }
 

@@ -6,7 +6,14 @@ import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
 
 /** The failure of an instance's task is what its app's lastTaskFailure says from now on; the log has it too. */
-export function recordTaskFailure(turn: Turn, instance: Instance, state: string, message: string, agentId?: string): void {
+export function recordTaskFailure(
+  turn: Turn,
+  instance: Instance,
+  state: string,
+  message: string,
+  agentId?: string,
+  reason?: string,
+): void {
   const taskId = instance.task?.id ?? "";
   const host = instance.agent?.host;
   log(turn, "warn", `Task ${taskId} on ${host ?? "an unknown host"}: ${state}, ${message || "no message"}`);
@@ -23,6 +30,7 @@ export function recordTaskFailure(turn: Turn, instance: Instance, state: string,
     startedAt: podAt(turn.state.root, instance.appId) && startedAt(instance),
   };
   turn.state.failures.set(instance.appId, failure);
+  turn.state.failureReasons.set(instance.appId, reason);
   turn.persist(storeKeys.failure(instance.appId), failure);
 }
 

@@ -1,16 +1,9 @@
-import { mismatchReasons, type MismatchReason } from "../model/mismatch.ts";
+import { mismatchReasons, type RejectStep } from "@mesolite/api";
+import type { MismatchReason } from "../model/mismatch.ts";
 import type { OfferStats } from "../state/offer-stats.ts";
 
-export interface DeclinedStep {
-  readonly reason: MismatchReason;
-  /** Offers for which this was the first thing wrong. */
-  readonly declined: number;
-  /** Offers that had passed everything before it. */
-  readonly processed: number;
-}
-
 /** A funnel: each step in Marathon's order, with how many offers came to it and how many it stopped. */
-export function rejectFunnel(processed: number, declined: ReadonlyMap<MismatchReason, number>): readonly DeclinedStep[] {
+export function rejectFunnel(processed: number, declined: ReadonlyMap<MismatchReason, number>): readonly RejectStep[] {
   let left = processed;
   return mismatchReasons.flatMap((reason) => {
     const step = { reason, declined: declined.get(reason) ?? 0, processed: left };
@@ -21,7 +14,7 @@ export function rejectFunnel(processed: number, declined: ReadonlyMap<MismatchRe
 }
 
 /** The funnel of the last unused offer of each agent. */
-export function lastOffersFunnel(stats: OfferStats): readonly DeclinedStep[] {
+export function lastOffersFunnel(stats: OfferStats): readonly RejectStep[] {
   const declined = new Map<MismatchReason, number>();
   for (const { mismatches } of stats.lastOffers.values()) {
     const first = mismatches[0]?.reason;

@@ -5,5 +5,6 @@ import { clearTimer, type Turn } from "../turn.ts";
 export function forgetTraces(turn: Turn, id: string): void {
   turn.state.queue.delete(id);
   clearTimer(turn, `backoff/${id}`);
+  turn.state.failureReasons.delete(id);
   if (turn.state.failures.delete(id)) turn.persist(storeKeys.failure(id), undefined);
 }

@@ -1,28 +1,12 @@
+import type { Patch } from "@mesolite/api";
+import { Random } from "@mesolite/base";
 import { fromMillis, toMillis } from "@mesolite/resources";
 import type { Offer } from "@mesolite/wire";
 import type { App } from "../runspec/app/app.ts";
 import { amountOf, matchOffer, type MatchContext } from "./match-offer.ts";
-import { Random } from "@mesolite/base";
 import { OfferPool } from "./offer-pool.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
 import { applyFit, type FitChange } from "./smallest-fit.ts";
-
-/** Fields of a definition that a PUT may change. */
-export type Patch = Partial<
-  Pick<
-    App,
-    | "instances"
-    | "cpus"
-    | "mem"
-    | "disk"
-    | "gpus"
-    | "networkBandwidth"
-    | "constraints"
-    | "role"
-    | "acceptedResourceRoles"
-    | "labels"
-  >
->;
 
 /** The changes as far as they can be made to the app; undefined where that alone does not make it fit into the offer. */
 export function fittingPatch(

@@ -1,42 +1,16 @@
+import type { FitChange as RenderedFitChange, WithoutText } from "@mesolite/api";
 import { Random, unreachable } from "@mesolite/base";
 import { fromMillis, fullDiskAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
 import type { Attribute, Offer, Resource } from "@mesolite/wire";
-import {
-  type ForeignAgent,
-  type ForeignRoles,
-  isForeignAgent,
-  isForeignRoles,
-  isShortage,
-  type Mismatch,
-} from "../model/mismatch.ts";
+import { type ForeignRoles, isForeignAgent, isForeignRoles, isShortage, type Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { constraintValue, constraintValueOfInstance, placeOfOffer } from "./constraint-value.ts";
-import { matchOffer, type MatchContext, type ScalarName } from "./match-offer.ts";
+import { matchOffer, type MatchContext } from "./match-offer.ts";
 import { OfferPool, reservedRole, unreserved } from "./offer-pool.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
 
 /** One thing to change so that a task of the app fits into an offer. */
-export type FitChange =
-  | { readonly kind: "role"; readonly to: string }
-  /** Let the app use what is reserved for these roles too ("*": what is not reserved). */
-  | { readonly kind: "acceptRoles"; readonly add: readonly string[] }
-  /** The app asks for `by` less, or the agent offers `by` more. In the resource's own unit. */
-  | {
-      readonly kind: "scalar";
-      readonly resource: ScalarName;
-      readonly by: number;
-      readonly wanted: number;
-      readonly offered: number;
-    }
-  /** The agent offers these ports, and so many others. */
-  | { readonly kind: "ports"; readonly missing: readonly number[]; readonly more: number }
-  /** Drop a constraint, or loosen it to `instead`. Without `drop`: add `instead`. */
-  | { readonly kind: "constraint"; readonly drop?: readonly string[]; readonly instead?: readonly string[] }
-  /** Absent `endMs`: the maintenance has no end. */
-  | { readonly kind: "maintenance"; readonly startMs: number; readonly endMs?: number }
-  | { readonly kind: "upgradeAgent" }
-  | { readonly kind: "freeDisk" }
-  | { readonly kind: "label"; readonly name: string; readonly value: string };
+export type FitChange = WithoutText<RenderedFitChange>;
 
 interface Case {
   readonly app: App;
@@ -44,7 +18,7 @@ interface Case {
 }
 
 /** What a change answers. Of foreign roles the shortages that come of them are mended; data cannot be elsewhere than it is. */
-type FitMismatch = Exclude<Mismatch, ForeignRoles | ForeignAgent>;
+type FitMismatch = Exclude<Mismatch, ForeignRoles>;
 
 /** Each pass removes everything that is wrong; only a change of the role shows more. */
 const maxPasses = 4;
@@ -127,7 +101,7 @@ function changeFor({ app, offer }: Case, mismatch: FitMismatch, placed: readonly
     case "NoCorrespondingReservationFound":
       return { kind: "upgradeAgent" };
     case "AgentMaintenance":
-      if (mismatch.isDiskFull) return { kind: "freeDisk" };
+      if ("isDiskFull" in mismatch) return { kind: "freeDisk" };
       return { kind: "maintenance", startMs: mismatch.startMs, endMs: endOf(offer) };
     case "InsufficientCpus":
     case "InsufficientMemory":

@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { defaultConfig } from "../config.ts";
 import type { App } from "../runspec/app/app.ts";
 import { newApp, readRawApp } from "../runspec/app/read-app.ts";
-import { fitText, mismatchText } from "../explain/explain-text.ts";
+import { fitText, mismatchText } from "../explain/messages.ts";
 import { matchOffer } from "./match-offer.ts";
 import { OfferPool } from "./offer-pool.ts";
 import { smallestFit } from "./smallest-fit.ts";
@@ -243,10 +243,10 @@ describe("a mismatch", () => {
     const taken = found.ok ? found.match.resources.find(({ name }) => name === "network_bandwidth") : undefined;
     expect(taken?.scalar?.value).toBe(100);
     expect(mismatchText({ ...short, reason: "InsufficientNetworkBandwidth" })).toBe(
-      "70 network_bandwidth short (wants 100, offered 30)",
+      "not enough network_bandwidth (needs 100, offered 30)",
     );
     const [change] = smallestFit(wanting, offering(30), [], context);
-    expect(change && fitText(change)).toBe("lower its networkBandwidth by 70 to 30, or free 70 network_bandwidth on the agent");
+    expect(change && fitText(change)).toBe("lower networkBandwidth from 100 to 30, or free 70 network_bandwidth on the agent");
   });
 
   it("of role stands alone; of maintenance and of scarce GPUs say so", () => {

@@ -21,11 +21,13 @@ const podActions = {
 } as const;
 
 /** As clients are told of it. */
-export function actionJson({ action, app, isPod }: DeploymentAction): Readonly<Record<string, string>> {
+type ActionJson = { readonly action: string; readonly app?: string; readonly pod?: string };
+
+export function actionJson({ action, app, isPod }: DeploymentAction): ActionJson {
   return isPod ? { action: podActions[action], pod: app } : { action, app };
 }
 
-export function stepJson({ actions }: DeploymentStep): unknown {
+export function stepJson({ actions }: DeploymentStep): { readonly actions: readonly ActionJson[] } {
   return { actions: actions.map(actionJson) };
 }
 

@@ -1,6 +1,7 @@
+import type { Cause, WithoutText } from "@mesolite/api";
+import type { MarathonConfig } from "../config.ts";
 import type { App } from "../runspec/app/app.ts";
 import { namedSecrets } from "../runspec/secret-uses.ts";
-import type { MarathonConfig } from "../config.ts";
 
 /** A secret as Marathon has it: whoever reads its store, or the whole of its state, does not learn the value. */
 export interface StoredSecret {
@@ -20,13 +21,7 @@ export interface SecretSeal {
   readonly close: (value: Uint8Array, name: string) => Uint8Array;
 }
 
-export interface LackingSecrets {
-  readonly kind: "waitsForSecrets";
-  /** Nobody has set them. */
-  readonly missing: readonly string[];
-  /** They are there, and this Marathon's key does not open them. */
-  readonly closed: readonly string[];
-}
+export type LackingSecrets = WithoutText<Extract<Cause, { kind: "waitsForSecrets" }>>;
 
 interface Known {
   readonly config: Pick<MarathonConfig, "secretKeyId">;

@@ -205,7 +205,7 @@ const failures: ReadonlySet<Condition> = new Set<Condition>(["Failed", "Error", 
 function recordFailure(turn: Turn, before: Instance, instance: Instance, status: TaskStatus): void {
   const { condition } = instance;
   if (failures.has(condition))
-    recordTaskFailure(turn, instance, taskStateOf[condition], status.message ?? "", status.agent_id?.value);
+    recordTaskFailure(turn, instance, taskStateOf[condition], status.message ?? "", status.agent_id?.value, status.reason);
   else if (condition === "Killed" && status.healthy === false && !isAskedFor(turn.state.kills, before.id))
     tellUnhealthyKill(turn, instance, failureCause(turn.state, before) ?? "the executor reported the task unhealthy");
   else if (condition === "Killed" && status.message?.includes(beforeKillFailed))

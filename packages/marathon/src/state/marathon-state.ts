@@ -39,6 +39,8 @@ export interface MarathonState {
   /** By app with `onEveryAgent`. */
   readonly coverage: Map<string, Coverage>;
   readonly failures: Map<string, TaskFailure>;
+  /** The status reason of each entry of `failures`. It is kept apart and not stored, because clients reject unknown fields in `lastTaskFailure`. */
+  readonly failureReasons: Map<string, string | undefined>;
   /** Addresses that events are posted to, besides those of a flag. */
   readonly callbackUrls: Set<string>;
   /** By app, what the last change of its definition had that nobody knows. */

@@ -44,7 +44,8 @@ export function agentFilesProxy(
     const endpoint = asked.path.split("/").slice(-2).join("/");
     if (!endpoints.has(endpoint)) throw new HttpError(404, "Not found");
     const address = await orBadGateway(`Failed to look up the address of agent ${agentId}`, async () => addressOf(agentId));
-    if (address === undefined) throw new HttpError(404, `There is no agent ${agentId}`);
+    if (address === undefined)
+      throw new HttpError(404, `There is no agent ${agentId}`, { "Mesolite-Error-Code": "agentNotFound" });
     const url = `${clusterUrl(address)}/${endpoint}?${asked.query}`;
     const signal = untilAnswered(asked.response);
     const { authorization } = own ?? asked.headers;

@@ -155,6 +155,7 @@ export class MarathonNode implements SchedulerClient {
     };
     const result = handleApi(marathon.state, request, this.#parts.queue.nowMs);
     if (result.kind === "answer") return finish(result.answer.status);
+    if (result.kind === "explain") return finish(result.answer({}).status);
     if (result.kind === "dryRun") throw new InvariantError("only checkDryRun asks for one");
     checkDryRun(marathon.state, request, this.#parts.queue.nowMs);
     if (this.process.isShortOfSpace) return answered(503);

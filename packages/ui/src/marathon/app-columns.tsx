@@ -8,29 +8,29 @@ import { StateWord } from "../shared/state-word.tsx";
 import type { AppRow } from "./app-rows.ts";
 import { toneOfState } from "./app-state.ts";
 import { RowMenu } from "./row-menu.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** Columns of the list of applications. @param toggle opens or closes a group of the tree */
 export function appColumns(toggle: (group: string) => void): CellColumn<AppRow>[] {
   return [
-    { key: "id", title: words.application, value: (row) => row.id, cell: (row) => <Name row={row} toggle={toggle} /> },
+    { key: "id", title: messages.application, value: (row) => row.id, cell: (row) => <Name row={row} toggle={toggle} /> },
     {
       key: "state",
-      title: words.state,
+      title: messages.state,
       width: "124px",
-      value: (row) => words.states[row.state],
-      cell: (row) => <StateWord tone={toneOfState[row.state]}>{words.states[row.state]}</StateWord>,
+      value: (row) => messages.states[row.state],
+      cell: (row) => <StateWord tone={toneOfState[row.state]}>{messages.states[row.state]}</StateWord>,
     },
     {
       key: "instances",
-      title: words.instancesTitle,
+      title: messages.instancesTitle,
       width: "26%",
       value: (row) => row.running,
       cell: (row) => <Instances row={row} />,
     },
     {
       key: "cpus",
-      title: words.cpu,
+      title: messages.cpu,
       width: "90px",
       numeric: true,
       isOptional: true,
@@ -39,7 +39,7 @@ export function appColumns(toggle: (group: string) => void): CellColumn<AppRow>[
     },
     {
       key: "mem",
-      title: words.memory,
+      title: messages.memory,
       width: "110px",
       numeric: true,
       isOptional: true,
@@ -48,7 +48,7 @@ export function appColumns(toggle: (group: string) => void): CellColumn<AppRow>[
     },
     {
       key: "changed",
-      title: words.changed,
+      title: messages.changed,
       width: "100px",
       isOptional: true,
       value: (row) => row.changedMs,
@@ -56,7 +56,7 @@ export function appColumns(toggle: (group: string) => void): CellColumn<AppRow>[
     },
     {
       key: "menu",
-      title: words.actions,
+      title: messages.actions,
       width: "56px",
       actions: true,
       isOptional: true,
@@ -74,7 +74,7 @@ function Name({ row, toggle }: { row: AppRow; toggle: (group: string) => void })
         <span className="faint">{row.prefix}</span>
         {row.prefix !== "" && <wbr />}
         <b>{row.name}</b>
-        {row.app.pod && <span className="faint"> {words.pod}</span>}
+        {row.app.pod && <span className="faint"> {messages.pod}</span>}
       </PlainLink>
     );
   return (
@@ -86,7 +86,7 @@ function Name({ row, toggle }: { row: AppRow; toggle: (group: string) => void })
 
 function Instances({ row }: { row: AppRow }): ReactNode {
   if (row.wanted === 0 && row.running === 0) return <span className="muted">0</span>;
-  const label = words.runningOf(row.running, row.wanted);
+  const label = messages.runningOf(row.running, row.wanted);
   return (
     <span className="instances">
       <Needles runs={row.runs} label={label} />

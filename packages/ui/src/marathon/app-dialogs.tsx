@@ -6,7 +6,7 @@ import type { App } from "./app.ts";
 import { destruction, instancesBefore, restart, scaling } from "./change.ts";
 import { ChangeDialog } from "./change-dialog.tsx";
 import { AppRollbackDialog } from "./rollouts/rollback-dialogs.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** What a menu of an app can ask for; each says what it will do before it does it. */
 export type AppDialog = "scale" | "suspend" | "resume" | "restart" | "rollBack" | "destroy";
@@ -24,16 +24,18 @@ export function AppDialogs({
   const { app, close } = props;
   switch (dialog) {
     case "scale":
-      return <ScaleTo {...props} title={words.scaleTitle(app.id)} first={app.instances} />;
+      return <ScaleTo {...props} title={messages.scaleTitle(app.id)} first={app.instances} />;
     case "resume":
       return <Resume {...props} />;
     case "suspend":
-      return <ChangeDialog title={words.suspendTitle(app.id)} confirm={words.suspend} change={scaling(app, 0)} close={close} />;
+      return (
+        <ChangeDialog title={messages.suspendTitle(app.id)} confirm={messages.suspend} change={scaling(app, 0)} close={close} />
+      );
     case "restart":
       return (
         <ChangeDialog
-          title={words.restartTitle(app.id)}
-          confirm={words.restartAll(app.instances)}
+          title={messages.restartTitle(app.id)}
+          confirm={messages.restartAll(app.instances)}
           change={restart(app)}
           close={close}
         />
@@ -56,7 +58,7 @@ function Resume({ app, close }: Props): ReactNode {
     gcTime: 0,
   });
   if (data === undefined) return null;
-  return <ScaleTo app={app} close={close} title={words.resumeTitle(app.id)} first={data} />;
+  return <ScaleTo app={app} close={close} title={messages.resumeTitle(app.id)} first={data} />;
 }
 
 function ScaleTo({ app, close, title, first }: Props & { title: string; first: number }): ReactNode {
@@ -65,12 +67,12 @@ function ScaleTo({ app, close, title, first }: Props & { title: string; first: n
   return (
     <ChangeDialog
       title={title}
-      confirm={words.scaleTo(Number(typed))}
+      confirm={messages.scaleTo(Number(typed))}
       change={isChange ? scaling(app, Number(typed)) : undefined}
       close={close}
     >
       <NumberInput
-        label={words.instancesTitle}
+        label={messages.instancesTitle}
         min={0}
         allowDecimal={false}
         value={typed}
@@ -92,14 +94,14 @@ function Destroy({ app, close, onDestroyed }: Props & { onDestroyed: (() => void
   };
   return (
     <ChangeDialog
-      title={words.destroyTitle(app.id)}
-      confirm={words.destroy}
+      title={messages.destroyTitle(app.id)}
+      confirm={messages.destroy}
       isDanger
       change={destruction(app)}
       close={close}
       done={done}
     >
-      <p>{words.destroyPlan}</p>
+      <p>{messages.destroyPlan}</p>
     </ChangeDialog>
   );
 }

@@ -1,14 +1,14 @@
 import type { ReactNode } from "react";
 import { EventList } from "./event-list.tsx";
 import { useEvents } from "./live.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** What happened to one app, as far as Marathon remembers. */
 export function AppEvents({ appId }: { appId: string }): ReactNode {
   const events = useEvents().filter(({ appIds }) => appIds.includes(appId));
   return (
     <>
-      <p className="muted">{words.eventsSince}</p>
+      <p className="muted">{messages.eventsSince}</p>
       <EventList events={events} isOfOneApp />
     </>
   );

@@ -8,7 +8,7 @@ import { SearchBox } from "../shared/search-box.tsx";
 import { info } from "./api.ts";
 import type { App } from "./app.ts";
 import { type Source, mostInstances, readNews, sourcesOf } from "./follow-instances.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** What all instances print, in one list that goes on as they do. @param isWhole a page of its own, with more room and more buttons */
 export function AppLogs({ app, isWhole = false }: { app: App; isWhole?: boolean }): ReactNode {
@@ -25,30 +25,30 @@ export function AppLogs({ app, isWhole = false }: { app: App; isWhole?: boolean 
   return (
     <section className={isWhole ? "app-log whole" : "app-log"}>
       <div className="bar log-bar">
-        {!isWhole && <h2>{words.log}</h2>}
-        <span className="muted opt">{count > mostInstances ? words.logOfNewest(mostInstances) : words.logOfAll}</span>
+        {!isWhole && <h2>{messages.log}</h2>}
+        <span className="muted opt">{count > mostInstances ? messages.logOfNewest(mostInstances) : messages.logOfAll}</span>
         <span className="push" />
         {search !== "" && <span className="muted">{numberText(found.length)}</span>}
-        <SearchBox label={words.searchLog} value={typed} change={setTyped} />
+        <SearchBox label={messages.searchLog} value={typed} change={setTyped} />
         <Button aria-pressed={paused !== undefined} onClick={() => setPaused(paused ? undefined : latest)}>
-          {paused ? words.goOn : words.pause}
+          {paused ? messages.goOn : messages.pause}
         </Button>
         <Button className="opt" aria-pressed={isWrapped} onClick={() => setIsWrapped(!isWrapped)}>
-          {words.wrap}
+          {messages.wrap}
         </Button>
         <Button className="opt" onClick={() => save(log, `${app.id.slice(1).replaceAll("/", "_")}.log`)}>
-          {words.download}
+          {messages.download}
         </Button>
       </div>
       <LogLines
         log={log}
-        label={words.logOf(app.id)}
+        label={messages.logOf(app.id)}
         search={search}
         current={found.at(-1)}
         isWrapped={isWrapped}
         isFollowing={isFollowing && !paused}
         follow={follow}
-        empty={count === 0 ? words.noInstance : read ? words.nothingPrinted : "…"}
+        empty={count === 0 ? messages.noInstance : read ? messages.nothingPrinted : "…"}
       />
     </section>
   );

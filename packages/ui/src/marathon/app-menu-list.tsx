@@ -4,7 +4,7 @@ import type { ReactNode } from "react";
 import { Mantine } from "../shared/mantine.tsx";
 import type { App } from "./app.ts";
 import type { AppDialog } from "./app-dialogs.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly app: App;
@@ -21,23 +21,23 @@ export function AppMenuList({ app, choose, target, setOpen }: Props): ReactNode 
       <Menu opened onChange={setOpen} position="bottom-end">
         <Menu.Target>{target}</Menu.Target>
         <Menu.Dropdown>
-          {!isSuspended && !app.onEveryAgent && <Menu.Item onClick={() => choose("scale")}>{words.scale}</Menu.Item>}
+          {!isSuspended && !app.onEveryAgent && <Menu.Item onClick={() => choose("scale")}>{messages.scale}</Menu.Item>}
           {!app.onEveryAgent && (
             <Menu.Item onClick={() => choose(isSuspended ? "resume" : "suspend")}>
-              {isSuspended ? words.resume : words.suspend}
+              {isSuspended ? messages.resume : messages.suspend}
             </Menu.Item>
           )}
-          {!isSuspended && <Menu.Item onClick={() => choose("restart")}>{words.restart}</Menu.Item>}
+          {!isSuspended && <Menu.Item onClick={() => choose("restart")}>{messages.restart}</Menu.Item>}
           <Menu.Item
             renderRoot={(props) => (
               <Link {...props} to="/apps/$appId" params={{ appId: app.id }} search={{ tab: "configuration" }} />
             )}
           >
-            {words.edit}
+            {messages.edit}
           </Menu.Item>
           <Menu.Divider />
           <Menu.Item className="bad" onClick={() => choose("destroy")}>
-            {words.destroy}
+            {messages.destroy}
           </Menu.Item>
         </Menu.Dropdown>
       </Menu>

@@ -2,7 +2,7 @@ import { type ReactElement, Suspense, lazy, useState } from "react";
 import { withStill } from "../shared/markup.ts";
 import type { App } from "./app.ts";
 import type { AppDialog } from "./app-dialogs.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const AppMenuList = lazy(async () => ({ default: (await import("./app-menu-list.tsx")).AppMenuList }));
 
@@ -28,7 +28,7 @@ export const AppMenu = withStill<Props>(
 
 function dotsOf(app: App, open?: () => void): ReactElement {
   return (
-    <button type="button" className="dots" aria-label={words.actionsOf(app.id)} aria-haspopup="menu" onClick={open}>
+    <button type="button" className="dots" aria-label={messages.actionsOf(app.id)} aria-haspopup="menu" onClick={open}>
       •••
     </button>
   );

@@ -17,7 +17,7 @@ import { Overview } from "./overview.tsx";
 import { RolloutActions } from "./rollouts/rollout-actions.tsx";
 import { useApp } from "./use-app.ts";
 import { Versions } from "./versions.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const AppDialogs = lazy(async () => ({ default: (await import("./app-dialogs.tsx")).AppDialogs }));
 const AppLogs = lazy(async () => ({ default: (await import("./app-logs.tsx")).AppLogs }));
@@ -33,7 +33,7 @@ export function AppPage(): ReactNode {
   return (
     <>
       <Head appId={appId} app={app} queued={queued} atMs={dataUpdatedAt} />
-      <Problem error={error} what={app ? words.oldData : words.noAnswerFromMarathon} />
+      <Problem error={error} what={app ? messages.oldData : messages.noAnswerFromMarathon} />
       {app && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           <Part app={app} queued={queued} />
@@ -63,23 +63,25 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
       <Crumbs appId={appId} />
       <div className="bar app-head">
         <h1>{appId.slice(appId.lastIndexOf("/") + 1)}</h1>
-        {app && state && <StateWord tone={toneOfState[state]}>{words.stateOf(state, app.tasksRunning, app.instances)}</StateWord>}
+        {app && state && (
+          <StateWord tone={toneOfState[state]}>{messages.stateOf(state, app.tasksRunning, app.instances)}</StateWord>
+        )}
         <span className="push" />
         {app && (
           <>
             {isDeploying && <RolloutActions app={app} onRollBack={() => setDialog("rollBack")} />}
             {!app.onEveryAgent && (
               <Button className={secondary} onClick={() => setDialog(app.instances === 0 ? "resume" : "scale")}>
-                {app.instances === 0 ? words.resume : words.scale}
+                {app.instances === 0 ? messages.resume : messages.scale}
               </Button>
             )}
             {app.instances > 0 && (
               <Button className="opt" onClick={() => setDialog("restart")}>
-                {words.restart}
+                {messages.restart}
               </Button>
             )}
             <Link className={`btn ${secondary}`} to="/apps/$appId" params={{ appId }} search={{ tab: "configuration" }}>
-              {words.edit}
+              {messages.edit}
             </Link>
             <AppMenu app={app} choose={setDialog} />
           </>
@@ -98,8 +100,8 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
 function Crumbs({ appId }: { appId: string }): ReactNode {
   const groups = appId.split("/").slice(1, -1);
   return (
-    <nav className="crumbs" aria-label={words.groups}>
-      <Link to="/">{words.applications}</Link>
+    <nav className="crumbs" aria-label={messages.groups}>
+      <Link to="/">{messages.applications}</Link>
       {groups.map((group, i) => (
         <span key={i}>
           {" / "}
@@ -117,12 +119,12 @@ function Part({ app, queued }: { app: App; queued: QueueItem | undefined }): Rea
   const { tab = "overview" } = route.useSearch();
   const known = useQuery(versions(app)).data;
   const tabs = [
-    { key: "overview", text: words.overview },
+    { key: "overview", text: messages.overview },
     { key: "instances", text: listName(app), count: app.tasks?.length ?? 0 },
-    { key: "logs", text: words.logs },
-    { key: "configuration", text: words.configuration },
-    { key: "versions", text: words.versions, ...(known ? { count: known.length } : {}) },
-    { key: "events", text: words.events },
+    { key: "logs", text: messages.logs },
+    { key: "configuration", text: messages.configuration },
+    { key: "versions", text: messages.versions, ...(known ? { count: known.length } : {}) },
+    { key: "events", text: messages.events },
   ];
   return (
     <>
@@ -144,9 +146,9 @@ function Gone({ appId }: { appId: string }): ReactNode {
     <>
       <Crumbs appId={appId} />
       <h1>{appId}</h1>
-      <p className="muted">{words.noSuchApp}</p>
+      <p className="muted">{messages.noSuchApp}</p>
       <Link className="btn" to="/">
-        {words.allApplications}
+        {messages.allApplications}
       </Link>
     </>
   );

@@ -6,7 +6,7 @@ import { Problem } from "../shared/problem.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
 import { type AppRow, stateCounts } from "./app-rows.ts";
 import type { AppState } from "./app-state.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** What the list is narrowed to and how it is shown: it stands in the address. */
 export interface AppsSearch {
@@ -37,21 +37,21 @@ export function AppsLook({ search, change, typed, type, found, isAny, error, atM
   return (
     <>
       <div className="bar">
-        <h1>{words.applications}</h1>
-        <SearchBox className="push" label={words.searchApps} value={typed} change={type} />
+        <h1>{messages.applications}</h1>
+        <SearchBox className="push" label={messages.searchApps} value={typed} change={type} />
         <button
           type="button"
           className="btn opt"
           aria-pressed={isTree}
           onClick={() => change({ view: isTree ? undefined : "tree" })}
         >
-          {words.groupTree}
+          {messages.groupTree}
         </button>
         <PlainLink className="btn main" to="/create">
-          {words.create}
+          {messages.create}
         </PlainLink>
       </div>
-      <Problem error={error} what={found ? words.oldData : words.noAnswerFromMarathon} />
+      <Problem error={error} what={found ? messages.oldData : messages.noAnswerFromMarathon} />
       {found && isAny && <StateChips rows={found} value={search.state} choose={(state) => change({ state })} />}
       {found && (
         <Aged isOld={error !== null} sinceMs={atMs}>
@@ -75,12 +75,12 @@ function StateChips({ rows, value, choose }: ChipsProps): ReactNode {
     value === undefined || counts.some(({ state }) => state === value) ? counts : [...counts, { state: value, count: 0 }];
   return (
     <Chips
-      label={words.state}
+      label={messages.state}
       value={value ?? "all"}
       choose={(next) => choose(next === "all" ? undefined : next)}
       chips={[
-        { value: "all" as const, text: words.all, count: rows.length },
-        ...all.map(({ state, count }) => ({ value: state, text: words.states[state], count })),
+        { value: "all" as const, text: messages.all, count: rows.length },
+        ...all.map(({ state, count }) => ({ value: state, text: messages.states[state], count })),
       ]}
     />
   );
@@ -90,9 +90,9 @@ function StateChips({ rows, value, choose }: ChipsProps): ReactNode {
 export function FirstApp(): ReactNode {
   return (
     <>
-      <p>{words.noAppYet}</p>
+      <p>{messages.noAppYet}</p>
       <PlainLink className="btn main" to="/create">
-        {words.createFirst}
+        {messages.createFirst}
       </PlainLink>
     </>
   );

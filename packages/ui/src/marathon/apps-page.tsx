@@ -8,7 +8,7 @@ import { apps, queue, tasks } from "./api.ts";
 import { appColumns } from "./app-columns.tsx";
 import { type AppRow, appRows, hostsByApp, searchRows, treeRows } from "./app-rows.ts";
 import { AppsLook, type AppsSearch, FirstApp } from "./apps-look.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const route = getRouteApi("/");
 
@@ -27,7 +27,7 @@ export function AppsPage(): ReactNode {
   const [typed, type] = useTyped(search.q ?? "", (q) => change({ q: q === "" ? undefined : q }));
   const found = useSearched(rows, typed);
   const chosen = search.state ? found.filter(({ state }) => state === search.state) : found;
-  useKeys([{ keys: "c", what: words.create, run: () => void navigate({ to: "/create" }) }]);
+  useKeys([{ keys: "c", what: messages.create, run: () => void navigate({ to: "/create" }) }]);
   return (
     <AppsLook
       search={search}
@@ -70,11 +70,11 @@ function AppTable({ rows, isTree, isEmpty }: TableProps): ReactNode {
   const columns = useMemo(() => appColumns((group) => setClosed((now) => toggled(now, group))), []);
   return (
     <DataTable
-      label={words.applications}
+      label={messages.applications}
       rows={shown}
       columns={columns}
       rowKey={(row) => row.id}
-      empty={isEmpty ? <FirstApp /> : words.nothingFound}
+      empty={isEmpty ? <FirstApp /> : messages.nothingFound}
       isOrdered={isTree}
       isFiltered
       isMain

@@ -1,7 +1,8 @@
+import type { Plan } from "@mesolite/api";
 import type { ReactNode } from "react";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
-import { type Change, type Plan, needsForce, send } from "./change.ts";
+import { type Change, needsForce, send } from "./change.ts";
 import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
 import { useAction } from "./use-action.ts";

@@ -1,5 +1,6 @@
+import type { Plan } from "@mesolite/api";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { type Plan, appRollback, needsForce, rollBack, scaling, send } from "./change.ts";
+import { appRollback, needsForce, rollBack, scaling, send } from "./change.ts";
 
 const locked: Plan = { steps: [], deployments: [{ id: "d" }], apps: [] };
 

@@ -1,10 +1,9 @@
+import type { Plan } from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
 import { sendJson } from "../shared/http.ts";
 import { askVersion, askVersions, pathOf } from "./api.ts";
 import type { App, Definition, Instance } from "./app.ts";
-import type { Cause, Misfit } from "./explanation.ts";
 import type { PodDefinition } from "./pod-status.ts";
-import type { VolumeChange } from "./volumes/volume.ts";
 
 /** A request that changes something. It can be asked what it would do before it does it. */
 export interface Change {
@@ -19,46 +18,6 @@ export interface Change {
   readonly isUnforced?: boolean;
   /** The change takes this app out of its deployment, which continues with its other apps. */
   readonly rollsBackApp?: string;
-}
-
-/** What a change would do: the answer of `?dryRun=true`. */
-export interface Plan {
-  readonly steps: readonly { readonly actions: readonly { readonly action: string; readonly app: string }[] }[];
-  /** Deployments that hold the same apps. The change stops them, if it is forced. */
-  readonly deployments: readonly { readonly id: string }[];
-  readonly apps: readonly AppPlan[];
-  /** Why nobody knows where it would run. */
-  readonly problem?: string;
-}
-
-export interface AppPlan {
-  readonly id: string;
-  readonly change: "create" | "update" | "remove";
-  readonly isJob?: boolean;
-  readonly isPod?: boolean;
-  readonly differences: readonly Difference[];
-  readonly restarts: boolean;
-  /** The update pauses after this many instances. Without `pauseSeconds` it waits for a promotion. */
-  readonly canary?: { readonly instances: number; readonly pauseSeconds?: number };
-  readonly volumes?: readonly VolumeChange[];
-  /** In English. */
-  readonly warnings?: readonly string[];
-  readonly start: number;
-  readonly stop: number;
-  readonly keep: number;
-  /** Where new instances would run now; absent where that could not be predicted. */
-  readonly placement?: readonly { readonly agentId: string; readonly host: string; readonly instances: number }[];
-  /** Instances without a place. */
-  readonly waiting?: number;
-  readonly causes?: readonly Cause[];
-  readonly agents?: readonly Misfit[];
-}
-
-/** One of them is absent where there is nothing. */
-export interface Difference {
-  readonly path: string;
-  readonly before?: unknown;
-  readonly after?: unknown;
 }
 
 /** A pod is always sent whole. */

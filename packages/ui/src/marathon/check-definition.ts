@@ -1,6 +1,6 @@
 import { type Detail, HttpError, sendForRemarks } from "../shared/http.ts";
 import type { Change } from "./change.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** What Marathon would say of a definition. */
 export interface Check {
@@ -21,7 +21,7 @@ export async function checkDefinition({ method, path, body, isWhole }: Change): 
     if (!(error instanceof HttpError) || error.status < 400 || error.status >= 500) throw error;
     const details = error.details.map(({ path: at, errors }) => ({
       path: at,
-      errors: errors.map((told) => words.schemaErrors[told] ?? told),
+      errors: errors.map((told) => messages.schemaErrors[told] ?? told),
     }));
     return { details, problems: details.length > 0 ? [] : [error.message], remarks: [] };
   }

@@ -4,7 +4,7 @@ import { Tabs } from "../shared/tabs.tsx";
 import { DefinitionEditor } from "./definition-editor.tsx";
 import { appForm } from "./form-fields.ts";
 import { emptyPod, podForm } from "./pod-fields.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const emptyApp = { id: "/", cmd: "", cpus: 0.1, mem: 64, instances: 1 };
 const route = getRouteApi("/create");
@@ -15,23 +15,23 @@ export function CreatePage(): ReactNode {
   const isPod = tab === "pod";
   const path = isPod ? "pods" : "apps";
   const tabs = [
-    { key: "app", text: words.application },
-    { key: "pod", text: words.podTitle },
+    { key: "app", text: messages.application },
+    { key: "pod", text: messages.podTitle },
   ];
   return (
     <>
       <nav className="crumbs">
-        <Link to="/">{words.applications}</Link> /
+        <Link to="/">{messages.applications}</Link> /
       </nav>
-      <Tabs label={words.create} tabs={tabs} value={tab} />
+      <Tabs label={messages.create} tabs={tabs} value={tab} />
       <DefinitionEditor
         key={tab}
-        heading={isPod ? words.newPod : words.newApp}
+        heading={isPod ? messages.newPod : messages.newApp}
         first={isPod ? emptyPod : emptyApp}
         form={isPod ? podForm : appForm}
         isNew
         changeOf={(body) => ({ method: "POST", path, body })}
-        hint={isPod ? words.createPodHint : words.createHint}
+        hint={isPod ? messages.createPodHint : messages.createHint}
       />
     </>
   );

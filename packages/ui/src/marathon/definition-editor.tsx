@@ -5,7 +5,7 @@ import type { Change } from "./change.ts";
 import { keepDraft, keepTyped, keptTyped } from "./draft.ts";
 import { type Draft, type Form, type FormField, type FormPart, appForm, errorsByField, fieldsOf } from "./form-fields.ts";
 import { useCheck } from "./use-check.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly heading?: string;
@@ -71,11 +71,11 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
         <span className="push" />
         {!isSame && (
           <Button look="quiet" onClick={startOver}>
-            {words.startOver}
+            {messages.startOver}
           </Button>
         )}
         <Button look="main" type="submit" disabled={!parsed.ok || (isSame && !isNew)}>
-          {words.seePlan}
+          {messages.seePlan}
         </Button>
       </div>
       <div className="split editor">
@@ -92,14 +92,14 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
         <div className="json">
           <textarea
             className="mono"
-            aria-label={words.json}
+            aria-label={messages.json}
             spellCheck={false}
             value={text}
             onChange={({ currentTarget }) => type(currentTarget.value)}
           />
           <Remarks
             errors={parsed.ok ? [...errors.others, ...check.problems] : [parsed.error]}
-            remarks={now === base ? check.remarks : [words.changedMeanwhile, ...check.remarks]}
+            remarks={now === base ? check.remarks : [messages.changedMeanwhile, ...check.remarks]}
           />
         </div>
       </div>
@@ -142,7 +142,7 @@ function Part({ part, isNew, ...props }: PartProps & { readonly part: FormPart; 
           <span className="push" />
           {remove && (
             <Button isSmall disabled={isDisabled} onClick={() => change(remove(app))}>
-              {words.remove}
+              {messages.remove}
             </Button>
           )}
         </div>
@@ -182,7 +182,7 @@ function Field({ field, value, error, isDisabled, change }: FieldProps): ReactNo
   const id = useId();
   const [typed, setTyped] = useState({ text: value, value });
   const shown = typed.value === value ? typed.text : value;
-  const { label, hint } = words.form[field.key] ?? { label: field.key };
+  const { label, hint } = messages.form[field.key] ?? { label: field.key };
   const props = {
     id,
     value: shown,
@@ -240,8 +240,8 @@ function parse(text: string): { readonly ok: true; readonly value: Draft } | { r
   try {
     const value: unknown = JSON.parse(text);
     if (typeof value === "object" && value !== null && !Array.isArray(value)) return { ok: true, value: value as Draft };
-    return { ok: false, error: words.noObject };
+    return { ok: false, error: messages.noObject };
   } catch (error) {
-    return { ok: false, error: `${words.noJson} ${error instanceof Error ? error.message : ""}` };
+    return { ok: false, error: `${messages.noJson} ${error instanceof Error ? error.message : ""}` };
   }
 }

@@ -10,16 +10,16 @@ import { StateWord } from "../shared/state-word.tsx";
 import { instanceRuns } from "./app-state.ts";
 import { send, stopping } from "./change.ts";
 import { type Deployment, polledDeployments } from "./deployments.ts";
-import { causeText } from "./cause-text.ts";
+import { causeText } from "./diagnosis/text.ts";
 import { explanation } from "./explanation.ts";
 import { Needles } from "../shared/needles.tsx";
-import { messages } from "./rollouts/messages.ts";
+import { rolloutMessages } from "./rollouts/messages.ts";
 import { PromoteButton } from "./rollouts/promote-button.tsx";
 import { DeploymentRollbackDialog } from "./rollouts/rollback-dialogs.tsx";
 import { useAction } from "./use-action.ts";
 import { useApp } from "./use-app.ts";
 import { MissingVolumeLink } from "./volumes/missing-volume-link.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** What is changing now? Each deployment with its steps, and the way back. */
 export function DeploymentsPage(): ReactNode {
@@ -27,14 +27,14 @@ export function DeploymentsPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{words.deployments}</h1>
+        <h1>{messages.deployments}</h1>
       </div>
-      <Problem error={error} what={data ? words.oldData : words.noAnswerFromMarathon} />
+      <Problem error={error} what={data ? messages.oldData : messages.noAnswerFromMarathon} />
       {data && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           {data.length === 0 && (
             <div className="card empty">
-              {words.noDeployment} <Link to="/events">{words.events}</Link>
+              {messages.noDeployment} <Link to="/events">{messages.events}</Link>
             </div>
           )}
           {data.map((deployment) => (
@@ -55,7 +55,7 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
   // Paused apps come first, so that their buttons are not cut off in a long step.
   const current = currentActions.toSorted((a, b) => Number(paused.has(b.app)) - Number(paused.has(a.app)));
   const [dialog, setDialog] = useState<"rollBack" | "stop" | null>(null);
-  const title = affectedApps.length === 1 ? (affectedApps[0] ?? "") : words.appsChange(affectedApps.length);
+  const title = affectedApps.length === 1 ? (affectedApps[0] ?? "") : messages.appsChange(affectedApps.length);
   const close = (): void => setDialog(null);
   return (
     <section className="card pad deployment" aria-label={title}>
@@ -70,39 +70,41 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
           )}
         </h2>
         <span className="muted">
-          {words.stepOf(currentStep, totalSteps)} · <Ago atMs={Date.parse(version)} />
+          {messages.stepOf(currentStep, totalSteps)} · <Ago atMs={Date.parse(version)} />
         </span>
         <div className="buttons">
           <Button look="quiet" onClick={() => setDialog("stop")}>
-            {words.stopDeployment}
+            {messages.stopDeployment}
           </Button>
-          <Button onClick={() => setDialog("rollBack")}>{words.rollBack}</Button>
+          <Button onClick={() => setDialog("rollBack")}>{messages.rollBack}</Button>
           {pausedApps.length > 1 && <PromoteButton deploymentId={id} appIds={pausedApps} />}
         </div>
       </div>
       <ol className="steps">
         {steps.slice(0, currentStep - 1).map(({ actions }, i) => (
           <li key={i}>
-            <StateWord tone="ok">{words.done}</StateWord>
+            <StateWord tone="ok">{messages.done}</StateWord>
             <span className="muted">{actionsText(actions)}</span>
           </li>
         ))}
         {current.slice(0, mostActions).map((action) => (
           <li key={`${action.action} ${action.app}`}>
             {paused.has(action.app) ? (
-              <StateWord tone="wait">{messages.paused}</StateWord>
+              <StateWord tone="wait">{rolloutMessages.paused}</StateWord>
             ) : (
-              <StateWord tone="busy">{words.atPresent}</StateWord>
+              <StateWord tone="busy">{messages.atPresent}</StateWord>
             )}
             <CurrentAction {...action}>
               {paused.has(action.app) && <PromoteButton deploymentId={id} appIds={[action.app]} isSmall />}
             </CurrentAction>
           </li>
         ))}
-        {currentActions.length > mostActions && <li className="muted">{words.moreApps(currentActions.length - mostActions)}</li>}
+        {currentActions.length > mostActions && (
+          <li className="muted">{messages.moreApps(currentActions.length - mostActions)}</li>
+        )}
         {steps.slice(currentStep, currentStep + mostActions).map(({ actions }, i) => (
           <li key={i}>
-            <StateWord tone="idle">{words.after}</StateWord>
+            <StateWord tone="idle">{messages.after}</StateWord>
             <span className="muted">{actionsText(actions)}</span>
           </li>
         ))}
@@ -114,8 +116,8 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
 }
 
 function actionsText(actions: Deployment["currentActions"]): string {
-  const named = actions.slice(0, 3).map(({ action, app }) => `${words.actionNames[action] ?? action} ${app}`);
-  return [...named, ...(actions.length > 3 ? [words.moreApps(actions.length - 3)] : [])].join(", ");
+  const named = actions.slice(0, 3).map(({ action, app }) => `${messages.actionNames[action] ?? action} ${app}`);
+  return [...named, ...(actions.length > 3 ? [messages.moreApps(actions.length - 3)] : [])].join(", ");
 }
 
 /** What it waits for, in the words of the app's own page. */
@@ -130,13 +132,13 @@ function CurrentAction({
   return (
     <div className="current-action">
       <div className="what">
-        {words.actionNames[action] ?? action}{" "}
+        {messages.actionNames[action] ?? action}{" "}
         <Link to="/apps/$appId" params={{ appId }}>
           {appId}
         </Link>{" "}
         {app && app.instances > 0 && (
           <>
-            <Needles runs={instanceRuns(app, "deploying")} label={words.runningOf(app.tasksRunning, app.instances)} />
+            <Needles runs={instanceRuns(app, "deploying")} label={messages.runningOf(app.tasksRunning, app.instances)} />
             <span className="muted">
               {app.tasksRunning}/{app.instances}
             </span>
@@ -159,15 +161,15 @@ function StopDialog({ deployment, title, close }: { deployment: Deployment; titl
   const stop = useAction(() => send(stopping(deployment.id), "force"), close);
   return (
     <PlanDialog
-      title={words.stopTitle(title)}
-      confirm={words.stopDeployment}
+      title={messages.stopTitle(title)}
+      confirm={messages.stopDeployment}
       isDanger
       isPending={stop.isPending}
       error={stop.error}
       run={() => stop.run(true)}
       close={close}
     >
-      <p>{words.stopPlan}</p>
+      <p>{messages.stopPlan}</p>
     </PlanDialog>
   );
 }

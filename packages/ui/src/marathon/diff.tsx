@@ -1,13 +1,13 @@
+import type { Difference } from "@mesolite/api";
 import type { ReactNode } from "react";
-import type { Difference } from "./change.ts";
 import { type DiffLine, diffLines } from "./differences.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const classOf: Readonly<Record<DiffLine["sign"], string>> = { "+": "add", "-": "del", " ": "" };
 
 /** What of a definition changes, in the colours of every diff. */
 export function Diff({ differences }: { differences: readonly Difference[] }): ReactNode {
-  if (differences.length === 0) return <p className="muted">{words.noDifference}</p>;
+  if (differences.length === 0) return <p className="muted">{messages.noDifference}</p>;
   return (
     <div className="diff">
       {diffLines(differences).map(({ sign, text }, i) => (

@@ -1,4 +1,4 @@
-import type { Difference } from "./change.ts";
+import type { Difference } from "@mesolite/api";
 
 /** What Marathon writes into a definition by itself. */
 const ownFields = new Set(["version", "versionInfo"]);

@@ -6,7 +6,7 @@ import { replacement } from "./change.ts";
 import { DefinitionEditor } from "./definition-editor.tsx";
 import { type Draft, appForm } from "./form-fields.ts";
 import { podForm } from "./pod-fields.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** The definition of an app that is there, to read and to change. */
 export function EditApp({ app }: { app: App }): ReactNode {
@@ -23,7 +23,7 @@ export function EditApp({ app }: { app: App }): ReactNode {
       isNew={false}
       form={app.pod ? podForm : appForm}
       changeOf={(body) => replacement(app, body)}
-      hint={words.editHint}
+      hint={messages.editHint}
     />
   );
 }

@@ -1,6 +1,6 @@
 import { Link } from "@tanstack/react-router";
 import type { ReactNode } from "react";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** A change of a large group names hundreds. */
 const mostApps = 3;
@@ -13,7 +13,7 @@ export function EventApps({ appIds }: { appIds: readonly string[] }): ReactNode 
           {appId}
         </Link>
       ))}
-      {appIds.length > mostApps && <span className="muted">{words.moreApps(appIds.length - mostApps)}</span>}
+      {appIds.length > mostApps && <span className="muted">{messages.moreApps(appIds.length - mostApps)}</span>}
     </span>
   );
 }

@@ -4,9 +4,9 @@ import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-look.tsx";
 import { StateWord } from "../shared/state-word.tsx";
 import { EventApps } from "./event-apps.tsx";
-import { eventTone, eventWords } from "./event-words.ts";
+import { eventTone, eventText } from "./event-text.ts";
 import type { MarathonEvent } from "./marathon-event.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const time = new Intl.DateTimeFormat(locale, { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
 
@@ -15,11 +15,11 @@ export function EventList({ events, isOfOneApp }: { events: readonly MarathonEve
   const columns = useMemo(() => columnsOf(isOfOneApp), [isOfOneApp]);
   return (
     <DataTable
-      label={words.events}
+      label={messages.events}
       rows={events}
       columns={columns}
       rowKey={(event) => String(event.id)}
-      empty={words.noEvent}
+      empty={messages.noEvent}
       isOrdered
       isFiltered
       isMain
@@ -31,7 +31,7 @@ function columnsOf(isOfOneApp: boolean): CellColumn<MarathonEvent>[] {
   return [
     {
       key: "time",
-      title: words.time,
+      title: messages.time,
       width: "90px",
       value: (event) => event.atMs,
       cell: (event) => (
@@ -42,13 +42,13 @@ function columnsOf(isOfOneApp: boolean): CellColumn<MarathonEvent>[] {
     },
     {
       key: "what",
-      title: words.event,
-      value: eventWords,
+      title: messages.event,
+      value: eventText,
       cell: (event) => (
         <details className="event">
           <summary>
             <StateWord tone={eventTone(event)}>{""}</StateWord>
-            {eventWords(event)}
+            {eventText(event)}
           </summary>
           <pre className="mono">{JSON.stringify(event.body, undefined, 2)}</pre>
         </details>
@@ -59,7 +59,7 @@ function columnsOf(isOfOneApp: boolean): CellColumn<MarathonEvent>[] {
       : [
           {
             key: "apps",
-            title: words.application,
+            title: messages.application,
             width: "34%",
             value: (event: MarathonEvent) => event.appIds.join(" "),
             cell: (event: MarathonEvent) => <EventApps appIds={event.appIds} />,

@@ -3,10 +3,10 @@ import { Button } from "../shared/button.tsx";
 import { Chips } from "../shared/chips.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
 import { EventList } from "./event-list.tsx";
-import { eventKind, eventWords } from "./event-words.ts";
+import { eventKind, eventText } from "./event-text.ts";
 import { type EventKind, eventKinds } from "./marathon-event.ts";
 import { useEvents } from "./live.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** What happened? What Marathon remembers, and what it tells as it happens. */
 export function EventsPage(): ReactNode {
@@ -16,27 +16,27 @@ export function EventsPage(): ReactNode {
   const [typed, setTyped] = useState("");
   const events = paused ?? latest;
   const wanted = typed.trim().toLowerCase();
-  const found = events.filter((event) => `${eventWords(event)} ${event.appIds.join(" ")}`.toLowerCase().includes(wanted));
+  const found = events.filter((event) => `${eventText(event)} ${event.appIds.join(" ")}`.toLowerCase().includes(wanted));
   const counts = eventKinds.map((value) => ({ value, count: found.filter((event) => eventKind(event) === value).length }));
   return (
     <>
       <div className="bar">
-        <h1>{words.events}</h1>
-        <span className="muted opt">{words.eventsSince}</span>
-        <SearchBox className="push" label={words.searchEvents} value={typed} change={setTyped} />
+        <h1>{messages.events}</h1>
+        <span className="muted opt">{messages.eventsSince}</span>
+        <SearchBox className="push" label={messages.searchEvents} value={typed} change={setTyped} />
         <Button aria-pressed={paused !== undefined} onClick={() => setPaused(paused ? undefined : latest)}>
-          {paused ? words.goOn : words.pause}
+          {paused ? messages.goOn : messages.pause}
         </Button>
       </div>
       <Chips
-        label={words.event}
+        label={messages.event}
         value={kind}
         choose={setKind}
         chips={[
-          { value: "all" as const, text: words.all, count: found.length },
+          { value: "all" as const, text: messages.all, count: found.length },
           ...counts
             .filter(({ value, count }) => count > 0 || value === kind)
-            .map(({ value, count }) => ({ value, text: words.eventKinds[value], count })),
+            .map(({ value, count }) => ({ value, text: messages.eventKinds[value], count })),
         ]}
       />
       <EventList events={kind === "all" ? found : found.filter((event) => eventKind(event) === kind)} isOfOneApp={false} />

@@ -1,5 +1,6 @@
+import type { Explanation } from "@mesolite/api";
 import { expect, test } from "vitest";
-import { type Explanation, mainCauses, masterNote, obstacles } from "./explanation.ts";
+import { mainCauses, masterNote, obstacles } from "./explanation.ts";
 
 const nothing: Explanation = { wanted: 1, running: 0, scheduled: 1, causes: [], lastOffers: [], agents: [] };
 const held = {
@@ -7,13 +8,14 @@ const held = {
   hostname: "b",
   reason: { kind: "nothingFree" },
   text: "spark holds cpus:8",
+  changes: [{ kind: "free", amounts: { cpus: 0.01 } }],
   changeTexts: ["free cpus 0.01"],
 };
 
 test("offers that did not fit come before agents that were not offered; none is named twice", () => {
   const explanation: Explanation = {
     ...nothing,
-    causes: [{ kind: "offersDoNotFit", text: "offers come, but none fits" }],
+    causes: [{ kind: "offersDoNotFit", text: "Marathon receives offers, but none of them fits" }],
     agents: [
       {
         agentId: "S0",

@@ -1,86 +1,12 @@
+import type { Advice, Cause, Explanation } from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
+import { agentOffersText, offerChangeTexts, roleOffersText } from "../shared/diagnosis/offer-text.ts";
 import { getJson } from "../shared/http.ts";
 import type { QueueItem } from "./api.ts";
-import type { App, Definition } from "./app.ts";
+import type { App } from "./app.ts";
+import { fitChangeText, masterProblemText, mismatchText } from "./diagnosis/text.ts";
 
-interface Worded {
-  readonly text: string;
-}
-
-export interface Cause extends Worded {
-  readonly kind: string;
-  /** For `waitsForData`: why the data is unavailable, on which agent, and for how many instances. */
-  readonly why?: string;
-  readonly host?: string;
-  readonly instances?: number;
-  /** Secrets that it waits for: those that nobody has set, and those that Marathon's key does not open. */
-  readonly missing?: readonly string[];
-  readonly closed?: readonly string[];
-  /** How the stderr of the task that it is about ends. */
-  readonly stderr?: { readonly lines?: readonly string[] };
-}
-
-/** Whether instances wait for a volume that their agent does not have. */
-export function isMissingData({ kind, why }: Cause): boolean {
-  return kind === "waitsForData" && why === "missing";
-}
-
-/** An agent that offered, and why that did not do. */
-export interface Misfit {
-  readonly agentId: string;
-  readonly host: string;
-  readonly mismatches: readonly Worded[];
-  readonly changes: readonly Worded[];
-}
-
-/** A change of the app that is enough by itself. */
-export interface Advice {
-  readonly kind: "change";
-  /** What to send: only the fields that change. */
-  readonly patch: Partial<Definition>;
-  /** Where one more instance fits then. */
-  readonly host: string;
-}
-
-/** One rule, with how many agents came to it and how many it stopped. */
-export interface FunnelStep {
-  readonly reason: string;
-  readonly declined: number;
-  readonly processed: number;
-}
-
-/** The parts of GET /v2/apps/{id}/explain that the page shows: reasons and remedies come with their sentences. */
-export interface Explanation {
-  readonly wanted: number;
-  readonly running: number;
-  readonly scheduled: number;
-  readonly causes: readonly Cause[];
-  /** The last offer of each agent. */
-  readonly lastOffers: readonly FunnelStep[];
-  /** Offers that did not fit, the nearest first. */
-  readonly agents: readonly Misfit[];
-  /** What can be done, the smallest first. */
-  readonly help?: readonly (
-    | Advice
-    | { readonly kind: "mend"; readonly text: string }
-    | { readonly kind: "wait" | "free" | "quota" | "addAgent" }
-  )[];
-  /** Why agents were not offered at all, or why that is not known. */
-  /** If false, `master` is not a reason why the app does not run. */
-  readonly waitsForOffers?: boolean;
-  readonly master?: MasterReasons | { readonly problem: string };
-}
-
-interface MasterReasons {
-  readonly text: string;
-  readonly agents: readonly {
-    readonly agentId: string;
-    readonly hostname: string;
-    readonly reason: { readonly kind: string };
-    readonly text: string;
-    readonly changeTexts: readonly string[];
-  }[];
-}
+export type ChangeAdvice = Extract<Advice, { kind: "change" }>;
 
 /** One agent: what is in the way there, and what would help. */
 export interface Obstacle {
@@ -118,19 +44,24 @@ export function obstacles({ agents, master, waitsForOffers }: Explanation): Obst
   const misfits = agents.map(({ agentId, host, mismatches, changes }) => ({
     agentId,
     host,
-    problems: mismatches.map(({ text }) => text),
-    remedies: changes.map(({ text }) => text),
+    problems: mismatches.map(mismatchText),
+    remedies: changes.map(fitChangeText),
   }));
   const offered = new Set(misfits.map(({ agentId }) => agentId));
   const withheld = (waitsForOffers !== false && master !== undefined && "agents" in master ? master.agents : [])
     .filter(({ agentId, reason }) => !offered.has(agentId) && reason.kind !== "wouldBeOffered")
-    .map(({ agentId, hostname, text, changeTexts }) => ({ agentId, host: hostname, problems: [text], remedies: changeTexts }));
+    .map((agent) => ({
+      agentId: agent.agentId,
+      host: agent.hostname,
+      problems: [agentOffersText(agent)],
+      remedies: offerChangeTexts(agent),
+    }));
   return [...misfits, ...withheld];
 }
 
 /** What is true of all agents, or keeps the page from knowing. */
 export function masterNote({ master, agents, waitsForOffers }: Explanation): string | undefined {
   if (master === undefined || waitsForOffers === false) return undefined;
-  if ("problem" in master) return master.problem;
-  return master.agents.length === 0 && agents.length === 0 ? master.text : undefined;
+  if ("problem" in master) return masterProblemText(master.problem, master);
+  return master.agents.length === 0 && agents.length === 0 ? roleOffersText(master) : undefined;
 }

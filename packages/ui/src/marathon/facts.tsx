@@ -4,7 +4,7 @@ import { PlainLink } from "../shared/plain-link.tsx";
 import type { App, Definition, HealthCheck } from "./app.ts";
 import type { PodContainer, PodDefinition } from "./pod-status.ts";
 import { definedVolumes } from "./volumes/defined-volumes.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** What an app is, in a few lines. @param isWide side by side, where nothing else needs the room */
 export function Facts({ app, isWide = false }: { app: App; isWide?: boolean }): ReactNode {
@@ -19,7 +19,7 @@ export function Facts({ app, isWide = false }: { app: App; isWide?: boolean }): 
       ))}
       {volumes.length > 0 && (
         <div>
-          <dt>{words.volumes}</dt>
+          <dt>{messages.volumes}</dt>
           <dd className="mono">
             <PlainLink to="/volumes" search={{ app: app.id }}>
               {volumes.join("\n")}
@@ -36,29 +36,29 @@ function factsOf(app: Definition): [string, string][] {
   const resources = [
     `${trim(app.cpus)} CPU`,
     mib(app.mem),
-    ...(disk > 0 ? [`${mib(disk)} ${words.disk}`] : []),
+    ...(disk > 0 ? [`${mib(disk)} ${messages.disk}`] : []),
     ...(gpus > 0 ? [`${gpus} GPU`] : []),
   ].join(" · ");
   const facts: [string, string][] = [
-    [words.image, container?.docker?.image ?? ""],
-    [words.command, app.cmd ?? (app.args ?? []).join(" ")],
-    [words.resources, resources],
-    [words.ports, portsText(app)],
-    [words.placement, app.onEveryAgent ? words.onEveryAgent : app.spread ? words.spreadOver(app.spread.join(", ")) : ""],
+    [messages.image, container?.docker?.image ?? ""],
+    [messages.command, app.cmd ?? (app.args ?? []).join(" ")],
+    [messages.resources, resources],
+    [messages.ports, portsText(app)],
+    [messages.placement, app.onEveryAgent ? messages.onEveryAgent : app.spread ? messages.spreadOver(app.spread.join(", ")) : ""],
     constraintsFact(app),
-    [words.health, healthChecks.map(healthText).join("\n")],
+    [messages.health, healthChecks.map(healthText).join("\n")],
     labelsFact(app),
   ];
   return facts.filter(([, value]) => value !== "");
 }
 
 function constraintsFact({ constraints = [] }: Definition): [string, string] {
-  return [words.constraint, constraints.map(constraintText).join("\n")];
+  return [messages.constraint, constraints.map(constraintText).join("\n")];
 }
 
 function labelsFact({ labels = {} }: Definition): [string, string] {
   const lines = Object.entries(labels).map(([name, value]) => (value === "" ? name : `${name}=${value}`));
-  return [words.labels, lines.join("\n")];
+  return [messages.labels, lines.join("\n")];
 }
 
 /** Each container in some lines, then what holds for all. */
@@ -80,7 +80,7 @@ function containerText({ exec, image, resources, endpoints = [], healthCheck }: 
     exec?.command.shell ?? exec?.command.argv?.join(" "),
     `${trim(resources.cpus)} CPU · ${mib(resources.mem)}`,
     ports.join(", "),
-    healthCheck && words.every(check, intervalSeconds),
+    healthCheck && messages.every(check, intervalSeconds),
   ];
   return lines.filter(Boolean).join("\n");
 }
@@ -100,10 +100,10 @@ function portsText({ container, portDefinitions = [], requirePorts }: Definition
 /** `rack UNLIKE r4` as "rack is not r4", where that can be said of it. */
 export function constraintText(constraint: readonly string[]): string {
   const [field = "", operator = "", value = ""] = constraint;
-  return words.constraints[operator]?.(field, value) ?? constraint.join(" ");
+  return messages.constraints[operator]?.(field, value) ?? constraint.join(" ");
 }
 
 function healthText({ protocol = "HTTP", path = "/", command, intervalSeconds = 60 }: HealthCheck): string {
   const what = command ? command.value : protocol.includes("HTTP") ? `GET ${path}` : protocol.replace("MESOS_", "");
-  return words.every(what, intervalSeconds);
+  return messages.every(what, intervalSeconds);
 }

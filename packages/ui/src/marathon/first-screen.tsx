@@ -11,7 +11,7 @@ import { appRows } from "./app-rows.ts";
 import { AppsLook, FirstApp } from "./apps-look.tsx";
 import { podAsApp } from "./pods.ts";
 import type { PodStatus } from "./pod-status.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly apps: readonly App[];
@@ -71,7 +71,7 @@ function FirstRows({ rows, most }: { rows: ReturnType<typeof appRows>; most: num
   });
   return (
     <TableLook
-      label={words.applications}
+      label={messages.applications}
       columns={columns}
       order={order}
       setOrder={later}

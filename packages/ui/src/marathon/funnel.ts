@@ -1,9 +1,9 @@
+import type { RejectStep } from "@mesolite/api";
 import type { Definition } from "./app.ts";
-import type { FunnelStep } from "./explanation.ts";
 
 /** A rule that agents have to pass, and how many were left after it. */
 export interface FunnelRow {
-  readonly rule: "offered" | FunnelStep["reason"];
+  readonly rule: "offered" | RejectStep["reason"];
   readonly left: number;
 }
 
@@ -18,7 +18,7 @@ const resources: Readonly<Record<string, (app: Definition) => boolean>> = {
 };
 
 /** From all agents that offered down to the rule that left none. What the app doesn't ask for is no rule, unless it stopped somebody. */
-export function funnelRows(app: Definition, steps: readonly FunnelStep[]): FunnelRow[] {
+export function funnelRows(app: Definition, steps: readonly RejectStep[]): FunnelRow[] {
   const offered = steps[0]?.processed ?? 0;
   if (offered === 0) return [];
   const asked = steps.filter(({ reason, declined }) => declined > 0 || resources[reason]?.(app));

@@ -1,5 +1,5 @@
 import type { App, Instance } from "./app.ts";
-import { messages } from "./volumes/messages.ts";
+import { volumeMessages } from "./volumes/messages.ts";
 
 /** Whether instances of the app have persistent volumes. */
 export function keepsData({ tasks = [] }: Pick<App, "tasks">): boolean {
@@ -16,5 +16,5 @@ export function isLiveTask({ state }: Pick<Instance, "state">): boolean {
 /** The paths of an instance's volumes, with their agent if the instance is not running. The volumes may be missing there. */
 export function dataText({ localVolumes = [], state, host }: Instance): string {
   const paths = localVolumes.map(({ containerPath }) => containerPath).join(", ");
-  return paths === "" || isLiveTask({ state }) ? paths : messages.pathsOnAgent(paths, host);
+  return paths === "" || isLiveTask({ state }) ? paths : volumeMessages.pathsOnAgent(paths, host);
 }

@@ -4,7 +4,7 @@ import { Problem } from "../shared/problem.tsx";
 import { KillInstance } from "./kill-instance.tsx";
 import { TaskFiles } from "./task-files.tsx";
 import { useApp } from "./use-app.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const route = getRouteApi("/apps/$appId/instances/$taskId");
 
@@ -20,7 +20,7 @@ export function InstancePage(): ReactNode {
   return (
     <>
       <nav className="crumbs">
-        <Link to="/">{words.applications}</Link> /{" "}
+        <Link to="/">{messages.applications}</Link> /{" "}
         <Link to="/apps/$appId" params={{ appId }}>
           {appId}
         </Link>{" "}
@@ -29,8 +29,8 @@ export function InstancePage(): ReactNode {
       <TaskFiles taskId={taskId} agentId={agentId} path={path} open={open}>
         {app && instance && <KillInstance app={app} instance={instance} />}
       </TaskFiles>
-      <Problem error={agentId ? null : error} what={words.agentUnknown} />
-      {app && !agentId && <p className="muted">{words.notRunning}</p>}
+      <Problem error={agentId ? null : error} what={messages.agentUnknown} />
+      {app && !agentId && <p className="muted">{messages.notRunning}</p>}
     </>
   );
 }

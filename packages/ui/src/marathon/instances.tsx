@@ -11,7 +11,7 @@ import { dataText, keepsData } from "./instance-data.ts";
 import { KillInstance } from "./kill-instance.tsx";
 import { instanceName } from "./instance-name.ts";
 import { type Usage, useUsage } from "./usage.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly app: App;
@@ -34,7 +34,7 @@ export function Instances({ app, queued, most }: Props): ReactNode {
       columns={columns}
       rowKey={(row) => row.id}
       initialOrder={{ key: app.pod ? "id" : "since", descending: false }}
-      empty={words.noInstance}
+      empty={messages.noInstance}
       isFiltered={rows.length < 20}
     />
   );
@@ -44,7 +44,7 @@ export function Instances({ app, queued, most }: Props): ReactNode {
       {table}
       <p>
         <Link to="/apps/$appId" params={{ appId: app.id }} search={{ tab: "instances" }}>
-          {app.pod ? words.allContainers(app.tasks?.length ?? 0) : words.allInstances(app.tasks?.length ?? 0)}
+          {app.pod ? messages.allContainers(app.tasks?.length ?? 0) : messages.allInstances(app.tasks?.length ?? 0)}
         </Link>
       </p>
     </>
@@ -53,7 +53,7 @@ export function Instances({ app, queued, most }: Props): ReactNode {
 
 /** An instance of a pod is all its containers: they are what is listed. */
 export function listName({ pod }: App): string {
-  return pod ? words.containers : words.instancesTitle;
+  return pod ? messages.containers : messages.instancesTitle;
 }
 
 /** The less, the more somebody should look at it. */
@@ -81,45 +81,45 @@ function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>
   return [
     {
       key: "id",
-      title: app.pod ? words.container : words.instance,
+      title: app.pod ? messages.container : messages.instance,
       value: (row) => row.id,
-      cell: (row) => (isNext(row) ? <span className="muted">{words.next}</span> : <Name app={app} instance={row} />),
+      cell: (row) => (isNext(row) ? <span className="muted">{messages.next}</span> : <Name app={app} instance={row} />),
     },
     {
       key: "state",
-      title: words.state,
+      title: messages.state,
       value: (row) => (isNext(row) ? "" : row.state),
       cell: (row) =>
         isNext(row) ? (
-          <StateWord tone="wait">{row.isDelayed ? words.states.delayed : words.waitingCount(row.count)}</StateWord>
+          <StateWord tone="wait">{row.isDelayed ? messages.states.delayed : messages.waitingCount(row.count)}</StateWord>
         ) : (
           <State instance={row} />
         ),
     },
     {
       key: "host",
-      title: words.address,
+      title: messages.address,
       value: (row) => (isNext(row) ? "" : row.host),
       cell: (row) => (isNext(row) ? <span className="muted">–</span> : <Endpoints instance={row} />),
     },
     ...(hasData
-      ? [{ key: "data", title: words.data, isOptional: true, value: (row: Row) => (isNext(row) ? "" : dataText(row)) }]
+      ? [{ key: "data", title: messages.data, isOptional: true, value: (row: Row) => (isNext(row) ? "" : dataText(row)) }]
       : []),
     ...(app.healthChecks?.length
-      ? [{ key: "health", title: words.health, isOptional: true, value: healthWord, cell: (row: Row) => <Health row={row} /> }]
+      ? [{ key: "health", title: messages.health, isOptional: true, value: healthWord, cell: (row: Row) => <Health row={row} /> }]
       : []),
     // Agents measure a pod's instance as a whole.
     ...(app.pod ? [] : usageColumns(usage)),
     {
       key: "since",
-      title: words.since,
+      title: messages.since,
       isOptional: true,
       value: (row) => (isNext(row) ? Infinity : sinceMs(row)), // What waits comes last.
       cell: (row) => (Number.isFinite(sinceMs(row)) ? <span className="muted">{<Since atMs={sinceMs(row)} />}</span> : ""),
     },
     {
       key: "kill",
-      title: words.actions,
+      title: messages.actions,
       actions: true,
       isOptional: true,
       value: () => "",
@@ -133,14 +133,14 @@ function usageColumns(usage: ReadonlyMap<string, Usage>): CellColumn<Row>[] {
   return [
     {
       key: "cpu",
-      title: words.cpuUsed,
+      title: messages.cpuUsed,
       ...optional,
       value: (row) => usage.get(row.id)?.cpus ?? 0,
       cell: (row) => shown(usage.get(row.id)?.cpus, trim),
     },
     {
       key: "mem",
-      title: words.memoryUsed,
+      title: messages.memoryUsed,
       ...optional,
       value: (row) => usage.get(row.id)?.memMiB ?? 0,
       cell: (row) => shown(usage.get(row.id)?.memMiB, mib),
@@ -180,12 +180,12 @@ function Name({ app, instance }: { app: App; instance: Instance }): ReactNode {
           to="/apps/$appId/instances/$taskId"
           params={{ appId: app.id, taskId: id }}
           search={{ agent: slaveId }}
-          aria-label={words.filesOf(name)}
+          aria-label={messages.filesOf(name)}
         >
           {shownName}
         </Link>
       )}
-      {isOld && <span className="old-version">{words.oldVersion}</span>}
+      {isOld && <span className="old-version">{messages.oldVersion}</span>}
     </span>
   );
 }
@@ -207,7 +207,7 @@ function State({ instance }: { instance: Instance }): ReactNode {
   return (
     <>
       <StateWord tone={isUnhealthy ? "bad" : (taskTones[instance.state] ?? "bad")}>
-        {isUnhealthy ? words.states.unhealthy : (words.taskStates[instance.state] ?? instance.state)}
+        {isUnhealthy ? messages.states.unhealthy : (messages.taskStates[instance.state] ?? instance.state)}
       </StateWord>
       {why && <div className="why-task">{why}</div>}
     </>
@@ -221,14 +221,14 @@ function healthOf({ healthCheckResults = [] }: Instance): boolean | undefined {
 
 function healthWord(row: Row): string {
   const health = isNext(row) ? undefined : healthOf(row);
-  return health === undefined ? "" : health ? words.healthy : words.unhealthy;
+  return health === undefined ? "" : health ? messages.healthy : messages.unhealthy;
 }
 
 function Health({ row }: { row: Row }): ReactNode {
   const word = healthWord(row);
   if (word === "")
-    return isNext(row) || row.healthCheckResults === undefined ? "" : <span className="muted">{words.notChecked}</span>;
-  return <span className={word === words.healthy ? "ok" : "bad"}>{word}</span>;
+    return isNext(row) || row.healthCheckResults === undefined ? "" : <span className="muted">{messages.notChecked}</span>;
+  return <span className={word === messages.healthy ? "ok" : "bad"}>{word}</span>;
 }
 
 function Endpoints({ instance }: { instance: Instance }): ReactNode {

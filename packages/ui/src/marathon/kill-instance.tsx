@@ -5,8 +5,8 @@ import { killInstance } from "./change.ts";
 import { isLiveTask, keepsData } from "./instance-data.ts";
 import { instanceName } from "./instance-name.ts";
 import { useAction } from "./use-action.ts";
-import { messages } from "./volumes/messages.ts";
-import { words } from "./words.ts";
+import { volumeMessages } from "./volumes/messages.ts";
+import { messages } from "./messages.ts";
 
 const PlanDialog = lazy(async () => ({ default: (await import("../shared/plan-dialog.tsx")).PlanDialog }));
 
@@ -26,10 +26,10 @@ export function KillInstance({ app, instance, isSmall = false }: Props): ReactNo
       <Button
         isSmall={isSmall}
         look={isSmall ? "quiet" : undefined}
-        aria-label={words.killOf(name)}
+        aria-label={messages.killOf(name)}
         onClick={() => setOpen(true)}
       >
-        {words.kill}
+        {messages.kill}
       </Button>
       <Suspense>{isOpen && <Ask app={app} instance={instance} name={name} close={() => setOpen(false)} />}</Suspense>
     </>
@@ -42,17 +42,17 @@ function Ask({ app, instance, name, close }: Props & { readonly name: string; re
   const containers = (app.tasks ?? []).filter((one) => one.container?.instanceId === instanceId && isLiveTask(one));
   return (
     <PlanDialog
-      title={words.killTitle(name)}
-      confirm={words.kill}
+      title={messages.killTitle(name)}
+      confirm={messages.kill}
       isDanger
       isPending={kill.isPending}
       error={kill.error}
       run={() => kill.run(false)}
       close={close}
     >
-      <p>{keepsData({ tasks: [instance] }) ? messages.killKeepsData : words.killPlan}</p>
+      <p>{keepsData({ tasks: [instance] }) ? volumeMessages.killKeepsData : messages.killPlan}</p>
       {instanceId !== undefined && (
-        <p>{words.killContainers(containers.map(({ container }) => container?.name ?? "").join(", "))}</p>
+        <p>{messages.killContainers(containers.map(({ container }) => container?.name ?? "").join(", "))}</p>
       )}
     </PlanDialog>
   );

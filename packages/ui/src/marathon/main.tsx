@@ -19,7 +19,7 @@ import { AppsPage } from "./apps-page.tsx";
 import { deployments } from "./deployments.ts";
 import { useBrokenSince, useLiveEvents } from "./live.ts";
 import { type VolumeState, volumeStates } from "./volumes/volume.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 type Search = Record<string, unknown>;
 
@@ -127,7 +127,7 @@ const router = createRouter({
     ...[deploymentsRoute, events, ...ofJobs, secrets, volumes],
   ]),
   history: createHashHistory(),
-  defaultNotFoundComponent: () => <p>{words.noSuchPage}</p>,
+  defaultNotFoundComponent: () => <p>{messages.noSuchPage}</p>,
   defaultPreload: "intent",
   scrollRestoration: true,
 });
@@ -171,7 +171,7 @@ function Shell(): ReactNode {
 function LeaderName({ address }: { address: string }): ReactNode {
   return (
     <>
-      {words.leader} <span className="mono">{address}</span>
+      {messages.leader} <span className="mono">{address}</span>
     </>
   );
 }

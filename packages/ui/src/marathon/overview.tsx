@@ -4,7 +4,7 @@ import type { App } from "./app.ts";
 import { Facts } from "./facts.tsx";
 import { Instances, listName } from "./instances.tsx";
 import { WhyPanel, useWhy } from "./why-panel.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const AppLogs = lazy(async () => ({ default: (await import("./app-logs.tsx")).AppLogs }));
 
@@ -17,7 +17,7 @@ export function Overview({ app, queued }: { app: App; queued: QueueItem | undefi
         <div className="split">
           <WhyPanel app={app} why={why} queued={queued} />
           <section className="card pad">
-            <h2>{words.definition}</h2>
+            <h2>{messages.definition}</h2>
             <Facts app={app} />
           </section>
         </div>

@@ -1,9 +1,9 @@
+import type { AppPlan, Plan } from "@mesolite/api";
 import { Fragment, type ReactNode } from "react";
 import { Needles } from "../shared/needles.tsx";
-import { causeText } from "./cause-text.ts";
-import type { AppPlan, Plan } from "./change.ts";
+import { causeText, masterProblemText } from "./diagnosis/text.ts";
+import { messages } from "./messages.ts";
 import { MissingVolumeLink } from "./volumes/missing-volume-link.tsx";
-import { words } from "./words.ts";
 
 /** Machines beyond these say nothing new. */
 const mostAgents = 24;
@@ -11,7 +11,8 @@ const mostAgents = 24;
 /** Where new instances would run, as far as the cluster's free room tells now, and what would have to wait. */
 export function Placement({ plan }: { plan: Plan }): ReactNode {
   const starting = plan.apps.filter(({ placement, start }) => placement !== undefined && start > 0);
-  if (starting.length === 0) return plan.problem === undefined ? null : <p className="muted">{plan.problem}</p>;
+  if (starting.length === 0)
+    return plan.problem === undefined ? null : <p className="muted">{masterProblemText(plan.problem, plan.problemDetail)}</p>;
   return starting.map((app) => <AppPlacement key={app.id} app={app} isNamed={starting.length > 1} />);
 }
 
@@ -20,7 +21,7 @@ function AppPlacement({ app, isNamed }: { app: AppPlan; isNamed: boolean }): Rea
   return (
     <>
       {isNamed && <h3>{id}</h3>}
-      <p className={waiting > 0 ? "bad" : "muted"}>{words.fits(start - waiting, start)}</p>
+      <p className={waiting > 0 ? "bad" : "muted"}>{messages.fits(start - waiting, start)}</p>
       <div className="machines">
         {placement.slice(0, mostAgents).map(({ agentId, host, instances }) => (
           <div key={agentId} className="machine">
@@ -28,11 +29,11 @@ function AppPlacement({ app, isNamed }: { app: AppPlan; isNamed: boolean }): Rea
               <span className="mono">{host}</span>
               <span>{instances}</span>
             </p>
-            <Needles runs={[{ tone: "ok", count: instances }]} label={words.instances(instances)} />
+            <Needles runs={[{ tone: "ok", count: instances }]} label={messages.instances(instances)} />
           </div>
         ))}
       </div>
-      {placement.length > mostAgents && <p className="muted">{words.moreAgents(placement.length - mostAgents)}</p>}
+      {placement.length > mostAgents && <p className="muted">{messages.moreAgents(placement.length - mostAgents)}</p>}
       {waiting > 0 &&
         causes.map((cause) => (
           <Fragment key={cause.kind + cause.text}>

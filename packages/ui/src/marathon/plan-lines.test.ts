@@ -1,5 +1,5 @@
+import type { AppPlan } from "@mesolite/api";
 import { expect, test } from "vitest";
-import type { AppPlan } from "./change.ts";
 import { planLines } from "./plan-lines.ts";
 
 const update: AppPlan = { id: "/web", change: "update", differences: [], restarts: true, start: 4, stop: 4, keep: 0 };
@@ -7,7 +7,10 @@ const textsOf = (plan: Partial<AppPlan>): string[] => planLines({ ...update, ...
 const pause = "The update pauses until you promote it; the other instances keep the old version";
 
 test("an update without canaries has no pause", () => {
-  expect(textsOf({})).toEqual(["4 new instances start beside the old", "4 old instances stop, each when a new one is ready"]);
+  expect(textsOf({})).toEqual([
+    "4 new instances start alongside the old ones",
+    "4 old instances stop, each when a new one is ready",
+  ]);
 });
 
 test("canaries start first, and the other instances follow after the pause", () => {

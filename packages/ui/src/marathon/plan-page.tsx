@@ -1,18 +1,19 @@
+import type { Plan } from "@mesolite/api";
 import { useQueryClient } from "@tanstack/react-query";
 import { Link, useNavigate, useRouter } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { apps } from "./api.ts";
-import { type Plan, isSameChange, needsForce, planOf, send } from "./change.ts";
+import { isSameChange, needsForce, planOf, send } from "./change.ts";
 import { Diff } from "./diff.tsx";
 import { type Draft, dropDraft, keptDraft } from "./draft.ts";
+import { messages } from "./messages.ts";
 import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
 import { useAction } from "./use-action.ts";
 import { usePlan } from "./use-plan.ts";
 import { PlannedVolumes } from "./volumes/planned-volumes.tsx";
-import { words } from "./words.ts";
 
 /** What will happen? A prepared change, before the one button that makes it. */
 export function PlanPage(): ReactNode {
@@ -20,9 +21,9 @@ export function PlanPage(): ReactNode {
   if (draft) return <Prepared draft={draft} />;
   return (
     <>
-      <h1>{words.plan}</h1>
+      <h1>{messages.plan}</h1>
       <p className="muted">
-        {words.noDraft} <Link to="/">{words.applications}</Link>
+        {messages.noDraft} <Link to="/">{messages.applications}</Link>
       </p>
     </>
   );
@@ -42,7 +43,7 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
       if (read && !isSameChange(read, latest)) {
         // Somebody else has changed the app since, and would lose that unseen.
         setRead(latest);
-        throw new Error(words.changesDiffer);
+        throw new Error(messages.changesDiffer);
       }
       await send(draft.change, force ? "force" : undefined);
     },
@@ -61,18 +62,18 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{words.planOf(draft.title)}</h1>
+        <h1>{messages.planOf(draft.title)}</h1>
         <div className="buttons">
           <Button look="quiet" onClick={() => history.back()}>
-            {words.backToEdit}
+            {messages.backToEdit}
           </Button>
           <Button look="main" isPending={deploy.isPending} disabled={!plan} onClick={() => deploy.run(isForced)}>
-            {words.deploy}
+            {messages.deploy}
           </Button>
         </div>
       </div>
-      <Problem error={error} what={words.refused} />
-      <Problem error={deploy.error} what={words.notDeployed} />
+      <Problem error={error} what={messages.refused} />
+      <Problem error={deploy.error} what={messages.notDeployed} />
       {plan && <PlannedVolumes plan={plan} />}
       {plan && <Forecast plan={plan} draft={draft} />}
     </>
@@ -83,13 +84,13 @@ function Forecast({ plan, draft }: { plan: Plan; draft: Draft }): ReactNode {
   const hasPlacement = plan.apps.some(({ placement, start }) => start > 0 && (placement ?? plan.problem) !== undefined);
   const what = (
     <>
-      <h2>{words.whatChanges}</h2>
+      <h2>{messages.whatChanges}</h2>
       <Changes plan={plan} draft={draft} />
     </>
   );
   const steps = (
     <>
-      <h2>{words.steps}</h2>
+      <h2>{messages.steps}</h2>
       <div className="card pad">
         <PlanSteps plan={plan} change={draft.change} />
       </div>
@@ -109,7 +110,7 @@ function Forecast({ plan, draft }: { plan: Plan; draft: Draft }): ReactNode {
         <div className="apart">{steps}</div>
       </div>
       <div>
-        <h2>{words.whereItRuns}</h2>
+        <h2>{messages.whereItRuns}</h2>
         <div className="card pad">
           <Placement plan={plan} />
         </div>
@@ -124,7 +125,7 @@ function Changes({ plan, draft }: { plan: Plan; draft: Draft }): ReactNode {
   return plan.apps.map(({ id, change, differences }) => (
     <div key={id} className="change">
       {plan.apps.length > 1 && <h3>{id}</h3>}
-      {change === "update" ? <Diff differences={differences} /> : <p className="muted">{words.changes[change]}</p>}
+      {change === "update" ? <Diff differences={differences} /> : <p className="muted">{messages.changes[change]}</p>}
     </div>
   ));
 }

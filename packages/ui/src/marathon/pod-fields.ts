@@ -13,12 +13,12 @@ import {
   text,
 } from "./form-fields.ts";
 import type { PodConstraint } from "./pod-status.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** Views of a pod's JSON, as those of an app's: the pod, and each of its containers. */
 export const podForm: Form = {
   partsOf: (pod) => [podPart, ...containersOf(pod).map((container, i, all) => containerPart(container, i, all.length))],
-  add: { text: words.addContainer, to: (pod) => ({ ...pod, containers: [...containersOf(pod), newContainer(pod)] }) },
+  add: { text: messages.addContainer, to: (pod) => ({ ...pod, containers: [...containersOf(pod), newContainer(pod)] }) },
 };
 
 export const emptyPod: Draft = {
@@ -60,7 +60,7 @@ function packedConstraint([fieldName = "", operator = "", value]: readonly strin
 function containerPart({ name }: Draft, index: number, count: number): FormPart {
   const path = `/containers/${index}`;
   return {
-    title: words.containerNamed(typeof name === "string" ? name : ""),
+    title: messages.containerNamed(typeof name === "string" ? name : ""),
     basics: [text("name", `${path}/name`), command(path), image(path), endpoints(path)],
     amounts: [
       number("cpus", `${path}/resources/cpus`),

@@ -5,7 +5,7 @@ import { FileBrowser } from "../shared/file-browser.tsx";
 import { sandboxFiles, sandboxPath } from "../shared/sandbox.ts";
 import { info } from "./api.ts";
 import { executorOf, instanceName } from "./instance-name.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly taskId: string;
@@ -29,7 +29,7 @@ export function TaskFiles({ taskId, agentId, path, open, children }: Props): Rea
         <span className="push" />
         {["stdout", "stderr", ""].map((file) => (
           <Button key={file} aria-pressed={path === file} onClick={() => open(file)}>
-            {file === "" ? words.allFiles : file}
+            {file === "" ? messages.allFiles : file}
           </Button>
         ))}
         {children}

@@ -1,5 +1,6 @@
+import type { Plan } from "@mesolite/api";
 import { useIsMutating, useQuery, type UseQueryResult } from "@tanstack/react-query";
-import { type Change, type Plan, planOf } from "./change.ts";
+import { type Change, planOf } from "./change.ts";
 
 /**
  * The plan of a change, kept up to date until the change is sent. Its own events come before its answer: planned again then, a new app

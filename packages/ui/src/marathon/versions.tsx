@@ -11,8 +11,8 @@ import { Diff } from "./diff.tsx";
 import { differencesOf } from "./differences.ts";
 import { keepDraft } from "./draft.ts";
 import { defaultVersion } from "./rollouts/default-version.ts";
-import { messages } from "./rollouts/messages.ts";
-import { words } from "./words.ts";
+import { rolloutMessages } from "./rollouts/messages.ts";
+import { messages } from "./messages.ts";
 
 /** No event reports that the current version has become healthy. */
 const pollMs = 5000;
@@ -39,17 +39,17 @@ export function Versions({ app }: { app: App }): ReactNode {
               >
                 <Ago atMs={Date.parse(version)} />
                 {version === current && health === "never" ? (
-                  <StateWord tone="wait">{messages.notHealthyYet}</StateWord>
+                  <StateWord tone="wait">{rolloutMessages.notHealthyYet}</StateWord>
                 ) : (
-                  <StateWord tone={tones[health]}>{messages.health[health]}</StateWord>
+                  <StateWord tone={tones[health]}>{rolloutMessages.health[health]}</StateWord>
                 )}
-                <span className="muted">{version === current ? words.current : new Date(version).toLocaleString()}</span>
+                <span className="muted">{version === current ? messages.current : new Date(version).toLocaleString()}</span>
               </button>
             </li>
           ))}
         </ul>
       </div>
-      <div>{shown === undefined ? <p className="muted">{words.oneVersion}</p> : <Comparison app={app} target={shown} />}</div>
+      <div>{shown === undefined ? <p className="muted">{messages.oneVersion}</p> : <Comparison app={app} target={shown} />}</div>
     </div>
   );
 }
@@ -65,13 +65,13 @@ function Comparison({ app, target: { version, health } }: { app: App; target: St
   return (
     <>
       <div className="bar">
-        <h2>{words.backTo(new Date(version).toLocaleString())}</h2>
+        <h2>{messages.backTo(new Date(version).toLocaleString())}</h2>
         <span className="push" />
         <Button look="main" disabled={!then} onClick={rollBack}>
-          {words.planRollBack}
+          {messages.planRollBack}
         </Button>
       </div>
-      {health !== "healthy" && <p className={tones[health]}>{messages.healthNotes[health]}</p>}
+      {health !== "healthy" && <p className={tones[health]}>{rolloutMessages.healthNotes[health]}</p>}
       {now && then && <Diff differences={differencesOf(now, then)} />}
     </>
   );

@@ -1,29 +1,21 @@
+import type { Explanation } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { Button } from "../shared/button.tsx";
+import { sentence } from "../shared/diagnosis/translate.ts";
+import { mib, trim } from "../shared/format.ts";
+import { changesOf, type AdvisedChange } from "./advised-changes.ts";
 import type { QueueItem } from "./api.ts";
 import type { App } from "./app.ts";
-import { causeText, sentence } from "./cause-text.ts";
 import { resetDelay, scaling } from "./change.ts";
+import { CauseDetails } from "./diagnosis/cause-details.tsx";
+import { failureAdviceText } from "./diagnosis/text.ts";
 import { keepDraft } from "./draft.ts";
-import {
-  type Advice,
-  type Cause,
-  type Explanation,
-  explanation,
-  isUnfinished,
-  mainCauses,
-  masterNote,
-  obstacles,
-} from "./explanation.ts";
+import { type ChangeAdvice, explanation, isUnfinished, mainCauses, masterNote, obstacles } from "./explanation.ts";
 import { Funnel } from "./funnel-bars.tsx";
-import { changesOf, type MendChange } from "./mend.ts";
-import { SetLinks } from "./secrets/set-links.tsx";
+import { messages } from "./messages.ts";
 import { useAction } from "./use-action.ts";
-import { MissingVolumeLink } from "./volumes/missing-volume-link.tsx";
-import { words } from "./words.ts";
-import { mib, trim } from "../shared/format.ts";
 
 /** Why the app is not as it is wanted: undefined when it is, "asked" until the answer is there. */
 export function useWhy(app: App, queued: QueueItem | undefined): Explanation | "asked" | undefined {
@@ -44,8 +36,8 @@ interface Props {
 export function WhyPanel({ app, why, queued }: Props): ReactNode {
   const missing = Math.max(0, app.instances - app.tasksRunning);
   return (
-    <section className="card pad why" aria-label={words.why}>
-      <h2>{missing > 0 ? words.whyMissing(missing) : words.why}</h2>
+    <section className="card pad why" aria-label={messages.why}>
+      <h2>{missing > 0 ? messages.whyMissing(missing) : messages.why}</h2>
       {why === "asked" ? <p className="muted">{"…"}</p> : <Reasons app={app} why={why} queued={queued} />}
     </section>
   );
@@ -53,31 +45,19 @@ export function WhyPanel({ app, why, queued }: Props): ReactNode {
 
 function Reasons({ app, why, queued }: Props & { readonly why: Explanation }): ReactNode {
   const advice = why.help?.find((help) => help.kind === "change");
-  const mend = why.help?.find((help) => help.kind === "mend");
+  const fix = why.help?.find((help) => help.kind === "mend");
   const note = masterNote(why);
   return (
     <>
       {mainCauses(why).map((cause) => (
-        <CauseText key={cause.kind + cause.text} app={app} cause={cause} />
+        <CauseDetails key={cause.kind + cause.text} appId={app.id} cause={cause} />
       ))}
       {why.agents.length > 0 && <Funnel app={app} why={why} />}
-      {note !== undefined && <p>{note}</p>}
-      {mend && <p className="remedy">{sentence(mend.text)}</p>}
+      {note !== undefined && <p>{sentence(note)}</p>}
+      {fix && <p className="remedy">{failureAdviceText(fix)}</p>}
       {(queued?.delay.timeLeftSeconds ?? 0) > 0 && <LaunchNow app={app} />}
       {advice ? <Fix app={app} advice={advice} /> : <Obstacles why={why} />}
     </>
-  );
-}
-
-function CauseText({ app, cause }: { app: App; cause: Cause }): ReactNode {
-  const lines = cause.stderr?.lines ?? [];
-  return (
-    <div className="cause">
-      <p>{causeText(cause)}</p>
-      {lines.length > 0 && <pre className="last-words">{lines.join("\n")}</pre>}
-      {cause.kind === "waitsForSecrets" && <SetLinks {...cause} />}
-      <MissingVolumeLink appId={app.id} cause={cause} />
-    </div>
   );
 }
 
@@ -86,12 +66,12 @@ function LaunchNow({ app }: { app: App }): ReactNode {
   const reset = useAction(() => resetDelay(app.id));
   return (
     <Button isSmall isPending={reset.isPending} onClick={() => reset.run(false)}>
-      {words.launchNow}
+      {messages.launchNow}
     </Button>
   );
 }
 
-function Fix({ app, advice }: { app: App; advice: Advice }): ReactNode {
+function Fix({ app, advice }: { app: App; advice: ChangeAdvice }): ReactNode {
   const changes = changesOf(app, advice);
   const navigate = useNavigate();
   const plan = (): void => {
@@ -108,36 +88,36 @@ function Fix({ app, advice }: { app: App; advice: Advice }): ReactNode {
   return (
     <div className="fix">
       <span>
-        <b>{words.smallestChange}</b> {changes.map(mendText).join(words.and)}
+        <b>{messages.smallestChange}</b> {changes.map(changeText).join(messages.and)}
         {!isFewer && (
           <>
             {" "}
-            {words.fitsOn} <span className="mono">{advice.host}</span>
-            {words.fitsNow}
+            {messages.fitsOn} <span className="mono">{advice.host}</span>
+            {messages.fitsNow}
           </>
         )}
       </span>
       <Button look="main" onClick={plan}>
-        {words.planIt}
+        {messages.planIt}
       </Button>
     </div>
   );
 }
 
-function mendText(change: MendChange): string {
+function changeText(change: AdvisedChange): string {
   switch (change.kind) {
     case "amount": {
       const show = change.field === "mem" || change.field === "disk" ? mib : trim;
-      return `${words.fields[change.field]} ${show(change.from)} → ${show(change.to)}`;
+      return `${messages.fields[change.field]} ${show(change.from)} → ${show(change.to)}`;
     }
     case "instances":
-      return words.mendInstances(change.from, change.to);
+      return messages.mendInstances(change.from, change.to);
     case "constraint":
-      return words.mendConstraint(change.from, change.to);
+      return messages.mendConstraint(change.from, change.to);
     case "role":
-      return words.mendRole(change.to);
+      return messages.mendRole(change.to);
     case "label":
-      return words.mendLabel(change.text);
+      return messages.mendLabel(change.text);
     default:
       return change satisfies never;
   }
@@ -153,11 +133,11 @@ function Obstacles({ why }: { why: Explanation }): ReactNode {
     <ul className="obstacles">
       {rows.slice(0, maxRows).map((row) => (
         <li key={row.agentId}>
-          <span className="mono">{row.host}</span> {row.problems.join("; ")}
-          {row.remedies.length > 0 && <div className="muted">{sentence(row.remedies.join("; "))}</div>}
+          <span className="mono">{row.host}</span> {row.problems.join(messages.listSeparator)}
+          {row.remedies.length > 0 && <div className="muted">{sentence(row.remedies.join(messages.listSeparator))}</div>}
         </li>
       ))}
-      {rows.length > maxRows && <li className="muted">{words.moreAgents(rows.length - maxRows)}</li>}
+      {rows.length > maxRows && <li className="muted">{messages.moreAgents(rows.length - maxRows)}</li>}
     </ul>
   );
 }

@@ -4,7 +4,7 @@ import { PlanDialog } from "../shared/plan-dialog.tsx";
 import type { Agent } from "./cluster/cluster.ts";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
 import { RightButton } from "./rights.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 type Act = "drain" | "deactivate" | "reactivate";
 
@@ -14,7 +14,7 @@ export function AgentActions({ agent, tasks }: { agent: Agent; tasks: number }):
   const isOffered = agent.state === "active" || agent.state === "disconnected";
   const drain = (
     <RightButton needs={["drain_agents"]} onClick={() => setAct("drain")}>
-      {words.drain}
+      {messages.drain}
     </RightButton>
   );
   return (
@@ -22,7 +22,7 @@ export function AgentActions({ agent, tasks }: { agent: Agent; tasks: number }):
       {isOffered ? (
         <>
           <RightButton needs={["deactivate_agents"]} onClick={() => setAct("deactivate")}>
-            {words.deactivate}
+            {messages.deactivate}
           </RightButton>
           {drain}
         </>
@@ -31,7 +31,7 @@ export function AgentActions({ agent, tasks }: { agent: Agent; tasks: number }):
           {agent.state === "deactivated" && drain}
           {agent.state !== "draining" && (
             <RightButton needs={["reactivate_agents"]} look="main" onClick={() => setAct("reactivate")}>
-              {words.reactivate}
+              {messages.reactivate}
             </RightButton>
           )}
         </>
@@ -65,7 +65,7 @@ function Asking({ act, agent, tasks, close }: AskingProps): ReactNode {
       <div className="form">
         <p>{what}</p>
         {act === "drain" && tasks > 0 && (
-          <NumberInput label={words.grace} placeholder={words.graceDefault} min={0} value={grace} onChange={setGrace} />
+          <NumberInput label={messages.grace} placeholder={messages.graceDefault} min={0} value={grace} onChange={setGrace} />
         )}
       </div>
     </PlanDialog>
@@ -79,11 +79,11 @@ function texts(
 ): { readonly title: string; readonly what: string; readonly confirm: string } {
   switch (act) {
     case "drain":
-      return { title: words.drainTitle(host), what: words.drainWhat(tasks), confirm: words.drain };
+      return { title: messages.drainTitle(host), what: messages.drainWhat(tasks), confirm: messages.drain };
     case "deactivate":
-      return { title: words.deactivateTitle(host), what: words.deactivateWhat(tasks), confirm: words.deactivate };
+      return { title: messages.deactivateTitle(host), what: messages.deactivateWhat(tasks), confirm: messages.deactivate };
     case "reactivate":
-      return { title: words.reactivateTitle(host), what: words.reactivateWhat, confirm: words.reactivate };
+      return { title: messages.reactivateTitle(host), what: messages.reactivateWhat, confirm: messages.reactivate };
   }
 }
 

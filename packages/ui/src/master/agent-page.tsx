@@ -19,7 +19,7 @@ import { Meters } from "./meters.tsx";
 import { type AgentResources, type Reserved, reservedOn } from "./reserved.ts";
 import { agentState, hostOf } from "./states.ts";
 import { TaskTable } from "./task-table.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const UsageCharts = lazy(async () => ({ default: (await import("./usage-charts.tsx")).UsageCharts }));
 
@@ -36,15 +36,15 @@ export function AgentPage(): ReactNode {
   );
   const running = here.filter((row) => !isEnded(tasks.state[row] ?? ""));
   const tabs = [
-    { key: "overview", text: words.overview },
-    { key: "tasks", text: words.tasks, count: running.length },
-    { key: "reservations", text: words.reservations },
-    { key: "log", text: words.log },
+    { key: "overview", text: messages.overview },
+    { key: "tasks", text: messages.tasks, count: running.length },
+    { key: "reservations", text: messages.reservations },
+    { key: "log", text: messages.log },
   ];
   return (
     <>
       <div className="crumbs">
-        <Link to={"/agents" as never}>{words.agents}</Link> {"/"}
+        <Link to={"/agents" as never}>{messages.agents}</Link> {"/"}
       </div>
       <div className="bar tight">
         <h1>{agent ? `${agent.host}:${agent.port}` : hostOf(cluster, agentId)}</h1>
@@ -52,14 +52,19 @@ export function AgentPage(): ReactNode {
         <span className="push" />
         {agent && <AgentActions agent={agent} tasks={running.length} />}
       </div>
-      <Tabs label={words.agent} tabs={tabs} value={tab} />
+      <Tabs label={messages.agent} tabs={tabs} value={tab} />
       <Loading>
-        {!agent && <p className="hint">{words.noSuchAgent}</p>}
+        {!agent && <p className="hint">{messages.noSuchAgent}</p>}
         {tab === "overview" && agent && <Overview agent={agent} cluster={cluster} />}
         {(tab === "tasks" || (tab === "overview" && (!agent || running.length > 0))) && (
           <section className={tab === "overview" ? "section" : undefined}>
-            {tab === "overview" && <h2>{words.tasks}</h2>}
-            <TaskTable cluster={cluster} rows={tab === "tasks" || !agent ? here : running} empty={words.noTasks} without="host" />
+            {tab === "overview" && <h2>{messages.tasks}</h2>}
+            <TaskTable
+              cluster={cluster}
+              rows={tab === "tasks" || !agent ? here : running}
+              empty={messages.noTasks}
+              without="host"
+            />
           </section>
         )}
         {tab === "reservations" && <Reservations agentId={agentId} revision={cluster.revisions.agents} />}
@@ -72,8 +77,8 @@ export function AgentPage(): ReactNode {
 function Overview({ agent, cluster }: { agent: Agent; cluster: Cluster }): ReactNode {
   const facts = [
     ...Object.entries(agent.attributes),
-    [words.id, agent.id],
-    [words.registered, new Date(agent.sinceMs).toLocaleString()],
+    [messages.id, agent.id],
+    [messages.registered, new Date(agent.sinceMs).toLocaleString()],
   ];
   return (
     <>
@@ -108,11 +113,11 @@ function Reservations({ agentId, revision }: { agentId: string; revision: number
       <Problem error={error} />
       {data && (
         <DataTable
-          label={words.reservations}
+          label={messages.reservations}
           rows={data.slaves.flatMap(reservedOn)}
           columns={reservedColumns}
           rowKey={({ key }) => key}
-          empty={words.nothingReserved}
+          empty={messages.nothingReserved}
         />
       )}
     </>
@@ -120,11 +125,11 @@ function Reservations({ agentId, revision }: { agentId: string; revision: number
 }
 
 const reservedColumns: readonly CellColumn<Reserved>[] = [
-  { key: "role", title: words.role, value: ({ role }) => role },
-  { key: "name", title: words.resource, value: ({ name }) => name },
-  { key: "amount", title: words.amount, value: ({ amount }) => amount },
-  { key: "volume", title: words.volume, value: ({ volume }) => volume },
-  { key: "use", title: words.inUse, value: ({ isUsed }) => (isUsed ? words.byTask : ""), isOptional: true },
+  { key: "role", title: messages.role, value: ({ role }) => role },
+  { key: "name", title: messages.resource, value: ({ name }) => name },
+  { key: "amount", title: messages.amount, value: ({ amount }) => amount },
+  { key: "volume", title: messages.volume, value: ({ volume }) => volume },
+  { key: "use", title: messages.inUse, value: ({ isUsed }) => (isUsed ? messages.byTask : ""), isOptional: true },
 ];
 
 function AgentLog({ agentId }: { agentId: string }): ReactNode {

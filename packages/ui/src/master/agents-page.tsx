@@ -13,7 +13,7 @@ import { useListSearch } from "./list-search.ts";
 import { Loading } from "./loading.tsx";
 import { UsedOf } from "./meters.tsx";
 import { agentState, shortAgentId } from "./states.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const states = ["unreachable", "active", "draining", "drained", "deactivated", "disconnected"] as const;
 
@@ -32,7 +32,7 @@ export function AgentsPage(): ReactNode {
   }, [all, q, state]);
   const columns = useMemo(() => columnsWith((agent) => tasks.get(agent.id)?.length ?? 0), [tasks]);
   const chips = [
-    { value: "", text: words.all, count: all.length },
+    { value: "", text: messages.all, count: all.length },
     ...states
       .map((value) => ({ value, text: agentState(value).text, count: all.filter((agent) => agent.state === value).length }))
       .filter(({ value, count }) => count > 0 || value === state),
@@ -40,17 +40,17 @@ export function AgentsPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{words.agents}</h1>
-        <SearchBox className="push" label={words.searchAgents} value={q} change={(text) => change({ q: text })} />
+        <h1>{messages.agents}</h1>
+        <SearchBox className="push" label={messages.searchAgents} value={q} change={(text) => change({ q: text })} />
       </div>
       <Loading>
-        <Chips label={words.state} chips={chips} value={state} choose={(value) => change({ state: value })} />
+        <Chips label={messages.state} chips={chips} value={state} choose={(value) => change({ state: value })} />
         <DataTable
-          label={words.agents}
+          label={messages.agents}
           rows={rows}
           columns={columns}
           rowKey={(agent) => agent.id}
-          empty={all.length === 0 ? words.noAgents : words.noSuchTasks}
+          empty={all.length === 0 ? messages.noAgents : messages.noSuchTasks}
           isFiltered
           isMain
         />
@@ -98,7 +98,7 @@ function columnsWith(tasksOn: (agent: Listed) => number): CellColumn<Listed>[] {
   return [
     {
       key: "host",
-      title: words.host,
+      title: messages.host,
       value: addressOf,
       cell: (agent) => (
         <PlainLink to="/agents/$agentId" params={{ agentId: agent.id }}>
@@ -108,15 +108,15 @@ function columnsWith(tasksOn: (agent: Listed) => number): CellColumn<Listed>[] {
     },
     {
       key: "state",
-      title: words.state,
+      title: messages.state,
       width: "130px",
       value: ({ state }) => agentState(state).text,
       cell: ({ state }) => <StateWord tone={agentState(state).tone}>{agentState(state).text}</StateWord>,
     },
-    { key: "tasks", title: words.tasks, width: "76px", numeric: true, isOptional: true, value: tasksOn },
+    { key: "tasks", title: messages.tasks, width: "76px", numeric: true, isOptional: true, value: tasksOn },
     {
       key: "cpus",
-      title: words.cpu,
+      title: messages.cpu,
       width: "170px",
       numeric: true,
       value: ({ used }) => used.cpus,
@@ -124,7 +124,7 @@ function columnsWith(tasksOn: (agent: Listed) => number): CellColumn<Listed>[] {
     },
     {
       key: "mem",
-      title: words.memory,
+      title: messages.memory,
       width: "230px",
       numeric: true,
       isOptional: true,
@@ -133,7 +133,7 @@ function columnsWith(tasksOn: (agent: Listed) => number): CellColumn<Listed>[] {
     },
     {
       key: "attributes",
-      title: words.attributes,
+      title: messages.attributes,
       width: "150px",
       isOptional: true,
       value: ({ attributes }) => attributesText(attributes),
@@ -141,7 +141,7 @@ function columnsWith(tasksOn: (agent: Listed) => number): CellColumn<Listed>[] {
     },
     {
       key: "since",
-      title: words.registered,
+      title: messages.registered,
       width: "110px",
       numeric: true,
       isOptional: true,

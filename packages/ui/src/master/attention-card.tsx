@@ -5,7 +5,7 @@ import { StateWord, type Tone } from "../shared/state-word.tsx";
 import { type Attention, attention } from "./cluster/attention.ts";
 import type { Agent, Cluster } from "./cluster/cluster.ts";
 import { shortAgentId } from "./states.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const mostShown = 8;
 
@@ -15,9 +15,9 @@ export function AttentionCard({ cluster }: { cluster: Cluster }): ReactNode {
   const items = attention(cluster, nowMs);
   return (
     <section className="card pad">
-      <h2>{words.attention}</h2>
+      <h2>{messages.attention}</h2>
       {items.length === 0 ? (
-        <span className="muted">{words.allWell}</span>
+        <span className="muted">{messages.allWell}</span>
       ) : (
         <ol className="steps">
           {items.slice(0, mostShown).map((item, i) => {
@@ -33,7 +33,7 @@ export function AttentionCard({ cluster }: { cluster: Cluster }): ReactNode {
               </li>
             );
           })}
-          {items.length > mostShown && <li className="muted">{words.moreOfIt(String(items.length - mostShown))}</li>}
+          {items.length > mostShown && <li className="muted">{messages.moreOfIt(String(items.length - mostShown))}</li>}
         </ol>
       )}
     </section>
@@ -54,34 +54,34 @@ function lineOf(item: Attention, nowMs: number): Line {
     case "unreachable": {
       const { agent, tasks } = item;
       const name = agent.host || shortAgentId(agent.id);
-      const text = words.unreachableFor(name, span(nowMs - agent.sinceMs), tasks);
-      return { word: words.unreachable, tone: "bad", text, to: "/tasks", search: { q: agent.id } };
+      const text = messages.unreachableFor(name, span(nowMs - agent.sinceMs), tasks);
+      return { word: messages.unreachable, tone: "bad", text, to: "/tasks", search: { q: agent.id } };
     }
     case "disconnected":
-      return ofAgent(item.agent, words.disconnected, "bad", words.disconnectedAgent(item.agent.host, item.tasks));
+      return ofAgent(item.agent, messages.disconnected, "bad", messages.disconnectedAgent(item.agent.host, item.tasks));
     case "unhealthy":
-      return ofTasks(words.unhealthy, words.unhealthyTasks(item.name, item.tasks), item.search);
+      return ofTasks(messages.unhealthy, messages.unhealthyTasks(item.name, item.tasks), item.search);
     case "failing":
-      return ofTasks(words.failing, words.failingTasks(item.name, item.tasks), item.search);
+      return ofTasks(messages.failing, messages.failingTasks(item.name, item.tasks), item.search);
     case "frameworkAway":
       return {
-        word: words.away,
+        word: messages.away,
         tone: "wait",
-        text: words.frameworkAway(item.name),
+        text: messages.frameworkAway(item.name),
         to: "/frameworks/$frameworkId",
         params: { frameworkId: item.id },
       };
     case "held":
       return {
-        word: words.held,
+        word: messages.held,
         tone: "idle",
-        text: words.heldLong(item.name, trim(item.cpus), span(nowMs - item.sinceMs)),
+        text: messages.heldLong(item.name, trim(item.cpus), span(nowMs - item.sinceMs)),
         to: "/offers",
       };
     case "draining":
-      return ofAgent(item.agent, words.draining, "wait", words.drainingAgent(item.agent.host, item.tasks));
+      return ofAgent(item.agent, messages.draining, "wait", messages.drainingAgent(item.agent.host, item.tasks));
     case "drained":
-      return ofAgent(item.agent, words.drained, "idle", words.drainedAgent(item.agent.host));
+      return ofAgent(item.agent, messages.drained, "idle", messages.drainedAgent(item.agent.host));
   }
 }
 

@@ -13,9 +13,9 @@ import { useListSearch } from "./list-search.ts";
 import { Loading } from "./loading.tsx";
 import { agentState, frameworkState, type ShownState, taskState } from "./states.ts";
 import { sandboxOf, sandboxRoute } from "./task-table.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
-const subjects = { task: words.taskEvents, agent: words.agentEvents, framework: words.frameworkEvents } as const;
+const subjects = { task: messages.taskEvents, agent: messages.agentEvents, framework: messages.frameworkEvents } as const;
 type Subject = keyof typeof subjects;
 
 /** What happened? */
@@ -37,7 +37,7 @@ export function EventsPage(): ReactNode {
   }, [events, revisions.events, q, subject]);
   const columns = useMemo(() => columnsOf(cluster), [cluster]);
   const chips = [
-    { value: "", text: words.all, count: events.length },
+    { value: "", text: messages.all, count: events.length },
     ...(Object.keys(subjects) as Subject[]).map((value) => ({
       value,
       text: subjects[value],
@@ -47,18 +47,18 @@ export function EventsPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{words.events}</h1>
-        <SearchBox className="push" label={words.searchEvents} value={q} change={(text) => change({ q: text })} />
+        <h1>{messages.events}</h1>
+        <SearchBox className="push" label={messages.searchEvents} value={q} change={(text) => change({ q: text })} />
       </div>
       <Loading>
-        <Chips label={words.what} chips={chips} value={subject} choose={(value) => change({ state: value })} />
+        <Chips label={messages.what} chips={chips} value={subject} choose={(value) => change({ state: value })} />
         <DataTable
-          label={words.events}
+          label={messages.events}
           rows={rows}
           columns={columns}
           rowKey={keyOf}
           initialOrder={{ key: "time", descending: true }}
-          empty={words.noEvents}
+          empty={messages.noEvents}
           isFiltered
           isMain
         />
@@ -94,22 +94,27 @@ function columnsOf(cluster: Cluster): CellColumn<ClusterEvent>[] {
   return [
     {
       key: "time",
-      title: words.time,
+      title: messages.time,
       width: "172px",
       value: ({ atMs }) => atMs,
       cell: ({ atMs }) => <time dateTime={new Date(atMs).toISOString()}>{timeText(atMs)}</time>,
     },
     {
       key: "state",
-      title: words.state,
+      title: messages.state,
       width: "130px",
       value: (event) => shownState(event).text,
       cell: (event) => <StateWord tone={shownState(event).tone}>{shownState(event).text}</StateWord>,
     },
-    { key: "name", title: words.what, value: ({ name }) => name, cell: (event) => <Subject event={event} cluster={cluster} /> },
+    {
+      key: "name",
+      title: messages.what,
+      value: ({ name }) => name,
+      cell: (event) => <Subject event={event} cluster={cluster} />,
+    },
     {
       key: "message",
-      title: words.details,
+      title: messages.details,
       width: "44%",
       isOptional: true,
       value: ({ message = "" }) => message,

@@ -12,7 +12,7 @@ import { OffersExplained } from "./offers-explained.tsx";
 import { useOperatorCalls } from "./operator-call.ts";
 import { frameworkState } from "./states.ts";
 import { TaskTable } from "./task-table.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** One framework: who it is, and what it runs. */
 export function FrameworkPage(): ReactNode {
@@ -28,15 +28,15 @@ export function FrameworkPage(): ReactNode {
   const ended = own.filter((row) => isEnded(tasks.state[row] ?? ""));
   const running = own.filter((row) => !isEnded(tasks.state[row] ?? ""));
   const tabs = [
-    { key: "tasks", text: words.tasks, count: running.length },
-    { key: "ended", text: words.ended, count: ended.length },
-    ...(framework && framework.state !== "completed" ? [{ key: "offers", text: words.offers }] : []),
-    { key: "details", text: words.details },
+    { key: "tasks", text: messages.tasks, count: running.length },
+    { key: "ended", text: messages.ended, count: ended.length },
+    ...(framework && framework.state !== "completed" ? [{ key: "offers", text: messages.offers }] : []),
+    { key: "details", text: messages.details },
   ];
   return (
     <>
       <div className="crumbs">
-        <Link to={"/frameworks" as never}>{words.frameworks}</Link> {"/"}
+        <Link to={"/frameworks" as never}>{messages.frameworks}</Link> {"/"}
       </div>
       <div className="bar tight">
         <h1>{framework?.name ?? frameworkId}</h1>
@@ -45,12 +45,17 @@ export function FrameworkPage(): ReactNode {
         {framework && <WebPage url={framework.webUi} />}
         {framework && framework.state !== "completed" && <TearDown framework={framework} tasks={running.length} />}
       </div>
-      <Tabs label={words.framework} tabs={tabs} value={tab} />
+      <Tabs label={messages.framework} tabs={tabs} value={tab} />
       <Loading>
-        {!framework && <p className="hint">{words.noSuchFramework}</p>}
+        {!framework && <p className="hint">{messages.noSuchFramework}</p>}
         {tab === "offers" && <OffersExplained frameworkId={frameworkId} />}
         {(tab === "tasks" || tab === "ended") && (
-          <TaskTable cluster={cluster} rows={tab === "ended" ? ended : running} empty={words.noSuchTasks} without="framework" />
+          <TaskTable
+            cluster={cluster}
+            rows={tab === "ended" ? ended : running}
+            empty={messages.noSuchTasks}
+            without="framework"
+          />
         )}
         {tab === "details" && framework && <Details framework={framework} />}
       </Loading>
@@ -63,19 +68,19 @@ function WebPage({ url }: { url: string }): ReactNode {
   if (!/^https?:\/\//.test(url)) return null;
   return (
     <a className="btn" href={url} rel="noreferrer">
-      {words.webPage}
+      {messages.webPage}
     </a>
   );
 }
 
 function Details({ framework: { id, user, host, roles, webUi, sinceMs } }: { framework: Framework }): ReactNode {
   const facts = [
-    [words.id, id],
-    [words.user, user],
-    [words.host, host],
-    [words.role, roles.join(", ")],
-    [words.webPage, webUi],
-    [words.registered, sinceMs ? new Date(sinceMs).toLocaleString() : ""],
+    [messages.id, id],
+    [messages.user, user],
+    [messages.host, host],
+    [messages.role, roles.join(", ")],
+    [messages.webPage, webUi],
+    [messages.registered, sinceMs ? new Date(sinceMs).toLocaleString() : ""],
   ];
   return (
     <div className="card pad">
@@ -83,7 +88,7 @@ function Details({ framework: { id, user, host, roles, webUi, sinceMs } }: { fra
         {facts.map(([name, value]) => (
           <div key={name} className="fact">
             <dt>{name}</dt>
-            <dd>{value || words.none}</dd>
+            <dd>{value || messages.none}</dd>
           </div>
         ))}
       </dl>
@@ -99,22 +104,22 @@ function TearDown({ framework: { id, name, mayEnd }, tasks }: { framework: Frame
     <>
       <Button
         disabled={!mayEnd}
-        title={mayEnd ? undefined : words.takesRight("teardown_frameworks")}
+        title={mayEnd ? undefined : messages.takesRight("teardown_frameworks")}
         onClick={() => setIsOpen(true)}
       >
-        {words.teardown}
+        {messages.teardown}
       </Button>
       {isOpen && (
         <PlanDialog
-          title={words.teardownTitle(name)}
-          confirm={words.teardown}
+          title={messages.teardownTitle(name)}
+          confirm={messages.teardown}
           isDanger
           isPending={isPending}
           error={error}
           run={() => mutate([{ type: "TEARDOWN", teardown: { framework_id: { value: id } } }])}
           close={close}
         >
-          {words.teardownWhat(tasks)}
+          {messages.teardownWhat(tasks)}
         </PlanDialog>
       )}
     </>

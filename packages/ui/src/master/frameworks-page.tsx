@@ -15,7 +15,7 @@ import { useListSearch } from "./list-search.ts";
 import { Loading } from "./loading.tsx";
 import { frameworkState } from "./states.ts";
 import { useLack } from "./rights.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** Who asks for resources, and who holds how much? */
 export function FrameworksPage(): ReactNode {
@@ -37,26 +37,26 @@ export function FrameworksPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{words.frameworks}</h1>
-        <SearchBox className="push" label={words.searchFrameworks} value={q} change={(text) => change({ q: text })} />
+        <h1>{messages.frameworks}</h1>
+        <SearchBox className="push" label={messages.searchFrameworks} value={q} change={(text) => change({ q: text })} />
       </div>
       <Loading>
         <Chips
-          label={words.state}
+          label={messages.state}
           chips={[
-            { value: "", text: words.activeFrameworks, count: all.length - ended.length },
-            { value: "ended", text: words.ended, count: ended.length },
+            { value: "", text: messages.activeFrameworks, count: all.length - ended.length },
+            { value: "ended", text: messages.ended, count: ended.length },
           ]}
           value={state}
           choose={(value) => change({ state: value })}
         />
         <DataTable
-          label={words.frameworks}
+          label={messages.frameworks}
           rows={rows}
           columns={columns}
           rowKey={({ id }) => id}
           initialOrder={{ key: state === "ended" ? "since" : "share", descending: true }}
-          empty={hidden ?? words.noFramework}
+          empty={hidden ?? messages.noFramework}
           isFiltered
           isMain
         />
@@ -72,7 +72,7 @@ function columnsWith(shares: ReadonlyMap<string, FrameworkShare>): CellColumn<Fr
   return [
     {
       key: "name",
-      title: words.name,
+      title: messages.name,
       value: ({ name }) => name,
       cell: ({ id, name }) => (
         <PlainLink to="/frameworks/$frameworkId" params={{ frameworkId: id }}>
@@ -82,24 +82,24 @@ function columnsWith(shares: ReadonlyMap<string, FrameworkShare>): CellColumn<Fr
     },
     {
       key: "state",
-      title: words.state,
+      title: messages.state,
       width: "130px",
       value: ({ state }) => frameworkState(state).text,
       cell: ({ state }) => <StateWord tone={frameworkState(state).tone}>{frameworkState(state).text}</StateWord>,
     },
-    { key: "roles", title: words.role, width: "18%", isOptional: true, value: ({ roles }) => roles.join(", ") },
+    { key: "roles", title: messages.role, width: "18%", isOptional: true, value: ({ roles }) => roles.join(", ") },
     {
       key: "share",
-      title: words.share,
+      title: messages.share,
       width: "78px",
       numeric: true,
       value: (framework) => of(framework)?.share ?? 0,
       cell: (framework) => percent.format(of(framework)?.share ?? 0),
     },
-    { key: "tasks", title: words.tasks, width: "76px", numeric: true, isOptional: true, value: (f) => of(f)?.tasks ?? 0 },
+    { key: "tasks", title: messages.tasks, width: "76px", numeric: true, isOptional: true, value: (f) => of(f)?.tasks ?? 0 },
     {
       key: "cpus",
-      title: words.cpu,
+      title: messages.cpu,
       width: "76px",
       numeric: true,
       isOptional: true,
@@ -108,7 +108,7 @@ function columnsWith(shares: ReadonlyMap<string, FrameworkShare>): CellColumn<Fr
     },
     {
       key: "mem",
-      title: words.memory,
+      title: messages.memory,
       width: "104px",
       numeric: true,
       isOptional: true,
@@ -117,12 +117,12 @@ function columnsWith(shares: ReadonlyMap<string, FrameworkShare>): CellColumn<Fr
     },
     {
       key: "since",
-      title: words.since,
+      title: messages.since,
       width: "110px",
       numeric: true,
       isOptional: true,
       value: ({ sinceMs, endedMs }) => endedMs || sinceMs,
-      cell: ({ sinceMs, endedMs }) => (endedMs || sinceMs ? <Ago atMs={endedMs || sinceMs} /> : words.none),
+      cell: ({ sinceMs, endedMs }) => (endedMs || sinceMs ? <Ago atMs={endedMs || sinceMs} /> : messages.none),
     },
   ];
 }

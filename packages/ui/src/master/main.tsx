@@ -14,11 +14,11 @@ import { Ago } from "../shared/ago.tsx";
 import { Banner, StreamBanner } from "../shared/banner.tsx";
 import { Frame } from "../shared/frame.tsx";
 import { mountPage } from "../shared/page.tsx";
-import { words as shared } from "../shared/words.ts";
+import { messages as shared } from "../shared/messages.ts";
 import type { Cluster } from "./cluster/cluster.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { OverviewPage } from "./overview-page.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const root = createRootRoute({ component: Shell });
 const page = (path: string, component: RouteComponent): AnyRoute => createRoute({ getParentRoute: () => root, path, component });
@@ -102,7 +102,7 @@ function Shell(): ReactNode {
     >
       {isLost && (
         <Banner isBad>
-          <span>{words.lostMaster}</span>
+          <span>{messages.lostMaster}</span>
           <span className="muted">
             <Ago atMs={connection.sinceMs} />
           </span>

@@ -13,7 +13,7 @@ import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
 import { type Right, RightButton, useLack } from "./rights.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 type Act = "takeDown" | "bringUp" | "remove";
 
@@ -35,21 +35,21 @@ export function MaintenancePage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{words.maintenance}</h1>
+        <h1>{messages.maintenance}</h1>
         <span className="push" />
         <RightButton needs={replaces} look="main" onClick={() => setIsPlanning(true)}>
-          {words.plan}
+          {messages.plan}
         </RightButton>
       </div>
-      <p className="hint">{words.maintenanceHint}</p>
+      <p className="hint">{messages.maintenanceHint}</p>
       <Loading>
         <DataTable
-          label={words.maintenance}
+          label={messages.maintenance}
           rows={cluster.machines}
           columns={columns}
           rowKey={keyOf}
           initialOrder={{ key: "start", descending: false }}
-          empty={hidden ?? words.noMaintenance}
+          empty={hidden ?? messages.noMaintenance}
         />
       </Loading>
       {isPlanning && <PlanWindow machines={cluster.machines} close={() => setIsPlanning(false)} />}
@@ -70,18 +70,22 @@ const dateTime = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyl
 
 function columnsWith(ask: (act: Act, machine: Machine) => void): readonly CellColumn<Machine>[] {
   return [
-    { key: "name", title: words.machine, value: nameOf, cell: (machine) => <b>{nameOf(machine)}</b> },
+    { key: "name", title: messages.machine, value: nameOf, cell: (machine) => <b>{nameOf(machine)}</b> },
     {
       key: "state",
-      title: words.state,
+      title: messages.state,
       width: "116px",
       value: ({ mode }) => mode,
       cell: ({ mode }) =>
-        mode === "DOWN" ? <StateWord tone="idle">{words.down}</StateWord> : <StateWord tone="wait">{words.planned}</StateWord>,
+        mode === "DOWN" ? (
+          <StateWord tone="idle">{messages.down}</StateWord>
+        ) : (
+          <StateWord tone="wait">{messages.planned}</StateWord>
+        ),
     },
     {
       key: "start",
-      title: words.start,
+      title: messages.start,
       width: "24%",
       isOptional: true,
       value: ({ startMs }) => startMs,
@@ -89,15 +93,15 @@ function columnsWith(ask: (act: Act, machine: Machine) => void): readonly CellCo
     },
     {
       key: "duration",
-      title: words.duration,
+      title: messages.duration,
       width: "20%",
       isOptional: true,
       value: ({ durationMs }) => durationMs,
-      cell: ({ durationMs }) => (durationMs > 0 ? span(durationMs) : words.forGood),
+      cell: ({ durationMs }) => (durationMs > 0 ? span(durationMs) : messages.forGood),
     },
     {
       key: "acts",
-      title: words.edit,
+      title: messages.edit,
       width: "190px",
       actions: true,
       value: () => "",
@@ -119,8 +123,13 @@ function columnsWith(ask: (act: Act, machine: Machine) => void): readonly CellCo
 
 function Act({ ask, act, machine }: { ask: (act: Act, machine: Machine) => void; act: Act; machine: Machine }): ReactNode {
   return (
-    <RightButton needs={rights[act]} isSmall aria-label={`${words[act]}: ${nameOf(machine)}`} onClick={() => ask(act, machine)}>
-      {words[act]}
+    <RightButton
+      needs={rights[act]}
+      isSmall
+      aria-label={`${messages[act]}: ${nameOf(machine)}`}
+      onClick={() => ask(act, machine)}
+    >
+      {messages[act]}
     </RightButton>
   );
 }
@@ -137,14 +146,14 @@ function Asking({ act, machine, cluster, close }: AskingProps): ReactNode {
   const tasks = tasksOn(cluster, machine);
   const name = nameOf(machine);
   const { title, what } = {
-    takeDown: { title: words.takeDownTitle(name), what: words.takeDownWhat(tasks) },
-    bringUp: { title: words.bringUpTitle(name), what: words.bringUpWhat },
-    remove: { title: words.removeTitle(name), what: words.removeWhat },
+    takeDown: { title: messages.takeDownTitle(name), what: messages.takeDownWhat(tasks) },
+    bringUp: { title: messages.bringUpTitle(name), what: messages.bringUpWhat },
+    remove: { title: messages.removeTitle(name), what: messages.removeWhat },
   }[act];
   return (
     <PlanDialog
       title={title}
-      confirm={words[act]}
+      confirm={messages[act]}
       isDanger={act === "takeDown" && tasks > 0}
       isPending={isPending}
       error={error}
@@ -208,11 +217,11 @@ function PlanWindow({ machines, close }: { machines: readonly Machine[]; close: 
     mutate([scheduleOf([...others, ...planned])]);
   };
   return (
-    <PlanDialog title={words.plan} confirm={words.plan} isPending={isPending} error={error} run={run} close={close}>
+    <PlanDialog title={messages.plan} confirm={messages.plan} isPending={isPending} error={error} run={run} close={close}>
       <div className="form">
-        <p className="muted">{words.planWhat}</p>
+        <p className="muted">{messages.planWhat}</p>
         <Textarea
-          label={words.machines}
+          label={messages.machines}
           autosize
           minRows={3}
           required
@@ -220,13 +229,13 @@ function PlanWindow({ machines, close }: { machines: readonly Machine[]; close: 
           onChange={(event) => setHosts(event.currentTarget.value)}
         />
         <TextInput
-          label={words.start}
+          label={messages.start}
           type="datetime-local"
           required
           value={start}
           onChange={(event) => setStart(event.currentTarget.value)}
         />
-        <NumberInput label={words.minutes} min={1} value={minutes} onChange={setMinutes} />
+        <NumberInput label={messages.minutes} min={1} value={minutes} onChange={setMinutes} />
       </div>
     </PlanDialog>
   );

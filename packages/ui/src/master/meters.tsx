@@ -1,13 +1,13 @@
 import type { ReactNode } from "react";
 import { mib, trim } from "../shared/format.ts";
 import { type Kind, ratio, type Room } from "./cluster/summary.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 export const kindWords: Readonly<Record<Kind, string>> = {
-  cpus: words.cpu,
-  mem: words.memory,
-  disk: words.disk,
-  gpus: words.gpu,
+  cpus: messages.cpu,
+  mem: messages.memory,
+  disk: messages.disk,
+  gpus: messages.gpu,
 };
 
 /** "3.5" CPUs, "2 GiB" of memory. */
@@ -35,7 +35,7 @@ function Meter({ kind, room: { total, used, offered } }: { kind: Kind; room: Roo
       <div className="meter-head">
         <h2>{kindWords[kind]}</h2>
         <span className="push muted">
-          <b>{text(used[kind])}</b> {words.of("", text(total[kind]))}
+          <b>{text(used[kind])}</b> {messages.of("", text(total[kind]))}
         </span>
       </div>
       <div className="meter">
@@ -44,13 +44,13 @@ function Meter({ kind, room: { total, used, offered } }: { kind: Kind; room: Roo
       </div>
       <div className="legend">
         <span>
-          {words.used} {text(used[kind])}
+          {messages.used} {text(used[kind])}
         </span>
         <span>
-          {words.offered} {text(offered[kind])}
+          {messages.offered} {text(offered[kind])}
         </span>
         <span>
-          {words.free} {text(free)}
+          {messages.free} {text(free)}
         </span>
       </div>
     </div>
@@ -61,11 +61,11 @@ const nearlyFull = 0.9;
 
 /** "3.2 of 8" with a thin meter, for a row. */
 export function UsedOf({ kind, used, total }: { kind: Kind; used: number; total: number }): ReactNode {
-  if (total === 0) return words.none;
+  if (total === 0) return messages.none;
   const part = ratio(used, total);
   return (
     <span className="bar-cell">
-      {words.of(amountText(kind, used), amountText(kind, total))}
+      {messages.of(amountText(kind, used), amountText(kind, total))}
       <span className="meter opt" aria-hidden>
         <i className={part > nearlyFull ? "full" : undefined} style={{ width: `${100 * part}%` }} />
       </span>

@@ -1,34 +1,14 @@
+import type { AgentOffers, OfferExplanation, RoleOffers } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { DataTable } from "../shared/data-table.tsx";
-import type { CellColumn } from "../shared/table-look.tsx";
+import { agentOffersText, offerChangeTexts, reasonCountText, roleOffersText } from "../shared/diagnosis/offer-text.ts";
 import { getJson } from "../shared/http.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { Problem } from "../shared/problem.tsx";
+import type { CellColumn } from "../shared/table-look.tsx";
 import { ratio } from "./cluster/summary.ts";
-import { words } from "./words.ts";
-
-/** The parts of the master's GET /explain that the page shows. */
-interface Explanation {
-  readonly agents: { readonly registered: number };
-  readonly frameworks: readonly { readonly roles: readonly RoleAnswer[] }[];
-}
-
-interface RoleAnswer {
-  readonly role: string;
-  /** Why no agent at all can be offered. */
-  readonly reason?: unknown;
-  readonly text: string;
-  readonly summary: readonly { readonly kind: string; readonly agents: number; readonly text: string }[];
-  readonly agents: readonly AgentAnswer[];
-}
-
-interface AgentAnswer {
-  readonly agentId: string;
-  readonly hostname: string;
-  readonly text: string;
-  readonly changeTexts: readonly string[];
-}
+import { messages } from "./messages.ts";
 
 /** The master keeps no record of it: it is asked what holds at the moment. */
 const askMs = 3_000;
@@ -37,7 +17,7 @@ const askMs = 3_000;
 export function OffersExplained({ frameworkId }: { frameworkId: string }): ReactNode {
   const { data, error } = useQuery({
     queryKey: ["explain", frameworkId],
-    queryFn: ({ signal }) => getJson<Explanation>(`./explain?framework_id=${encodeURIComponent(frameworkId)}`, signal),
+    queryFn: ({ signal }) => getJson<OfferExplanation>(`./explain?framework_id=${encodeURIComponent(frameworkId)}`, signal),
     refetchInterval: askMs,
   });
   return (
@@ -50,11 +30,11 @@ export function OffersExplained({ frameworkId }: { frameworkId: string }): React
             <Rules answer={role} agents={data.agents.registered} />
             {role.agents.length > 0 && (
               <DataTable
-                label={words.agents}
+                label={messages.agents}
                 rows={role.agents}
                 columns={columns}
                 rowKey={({ agentId }) => agentId}
-                empty={words.noAgents}
+                empty={messages.noAgents}
               />
             )}
           </section>
@@ -63,20 +43,21 @@ export function OffersExplained({ frameworkId }: { frameworkId: string }): React
   );
 }
 
-function Rules({ answer: { role, reason, text, summary }, agents }: { answer: RoleAnswer; agents: number }): ReactNode {
+function Rules({ answer, agents }: { answer: RoleOffers; agents: number }): ReactNode {
+  const { role, reason, summary } = answer;
   return (
     <div className="card pad rules">
-      <h2>{words.offersOfRole(role)}</h2>
-      {(reason !== undefined || summary.length === 0) && <p>{text || words.nothingInTheWay}</p>}
+      <h2>{messages.offersOfRole(role)}</h2>
+      {(reason !== undefined || summary.length === 0) && <p>{roleOffersText(answer) || messages.nothingInTheWay}</p>}
       {reason === undefined && (
         <div className="rule-counts">
           {summary.map((rule) => (
             <div key={rule.kind} className="fact">
-              <span>{rule.text}</span>
+              <span>{reasonCountText(rule)}</span>
               <span className="meter">
                 <i style={{ width: `${100 * ratio(rule.agents, agents)}%` }} />
               </span>
-              <span className="muted num">{words.agentsOf(rule.agents)}</span>
+              <span className="muted num">{messages.agentsOf(rule.agents)}</span>
             </div>
           ))}
         </div>
@@ -85,10 +66,10 @@ function Rules({ answer: { role, reason, text, summary }, agents }: { answer: Ro
   );
 }
 
-const columns: readonly CellColumn<AgentAnswer>[] = [
+const columns: readonly CellColumn<AgentOffers>[] = [
   {
     key: "host",
-    title: words.agent,
+    title: messages.agent,
     width: "18%",
     value: ({ hostname }) => hostname,
     cell: ({ agentId, hostname }) => (
@@ -97,13 +78,13 @@ const columns: readonly CellColumn<AgentAnswer>[] = [
       </PlainLink>
     ),
   },
-  { key: "why", title: words.whyNot, value: ({ text }) => text },
+  { key: "why", title: messages.whyNot, value: agentOffersText },
   {
     key: "help",
-    title: words.whatHelps,
+    title: messages.whatHelps,
     width: "36%",
     isOptional: true,
-    value: ({ changeTexts }) => changeTexts.join("; "),
-    cell: ({ changeTexts }) => <span className="muted">{changeTexts.join("; ")}</span>,
+    value: (agent) => offerChangeTexts(agent).join(messages.listSeparator),
+    cell: (agent) => <span className="muted">{offerChangeTexts(agent).join(messages.listSeparator)}</span>,
   },
 ];

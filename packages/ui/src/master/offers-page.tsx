@@ -8,7 +8,7 @@ import type { Cluster, Offer } from "./cluster/cluster.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
 import { hostOf } from "./states.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** Who holds resources in offers, and since when? */
 export function OffersPage(): ReactNode {
@@ -18,18 +18,18 @@ export function OffersPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{words.offers}</h1>
-        <span className="muted">{words.offersOf(rows.length)}</span>
+        <h1>{messages.offers}</h1>
+        <span className="muted">{messages.offersOf(rows.length)}</span>
       </div>
-      <p className="hint">{words.offersHint}</p>
+      <p className="hint">{messages.offersHint}</p>
       <Loading>
         <DataTable
-          label={words.offers}
+          label={messages.offers}
           rows={rows}
           columns={columns}
           rowKey={({ id }) => id}
           initialOrder={{ key: "since", descending: false }}
-          empty={words.noOffers}
+          empty={messages.noOffers}
           isMain
         />
       </Loading>
@@ -42,7 +42,7 @@ function columnsOf(cluster: Cluster): CellColumn<Offer>[] {
   return [
     {
       key: "framework",
-      title: words.heldBy,
+      title: messages.heldBy,
       value: framework,
       cell: (offer) => (
         <PlainLink to="/frameworks/$frameworkId" params={{ frameworkId: offer.frameworkId }}>
@@ -52,14 +52,14 @@ function columnsOf(cluster: Cluster): CellColumn<Offer>[] {
     },
     {
       key: "since",
-      title: words.since,
+      title: messages.since,
       width: "116px",
       value: ({ sinceMs }) => sinceMs,
       cell: ({ sinceMs }) => <Ago atMs={sinceMs} />,
     },
     {
       key: "host",
-      title: words.agent,
+      title: messages.agent,
       width: "24%",
       value: ({ agentId }) => hostOf(cluster, agentId),
       cell: ({ agentId }) => (
@@ -68,10 +68,10 @@ function columnsOf(cluster: Cluster): CellColumn<Offer>[] {
         </PlainLink>
       ),
     },
-    { key: "role", title: words.role, width: "14%", isOptional: true, value: ({ role }) => role },
+    { key: "role", title: messages.role, width: "14%", isOptional: true, value: ({ role }) => role },
     {
       key: "cpus",
-      title: words.cpu,
+      title: messages.cpu,
       width: "70px",
       numeric: true,
       value: ({ amounts }) => amounts.cpus,
@@ -79,7 +79,7 @@ function columnsOf(cluster: Cluster): CellColumn<Offer>[] {
     },
     {
       key: "mem",
-      title: words.memory,
+      title: messages.memory,
       width: "100px",
       numeric: true,
       isOptional: true,
@@ -88,7 +88,7 @@ function columnsOf(cluster: Cluster): CellColumn<Offer>[] {
     },
     {
       key: "disk",
-      title: words.disk,
+      title: messages.disk,
       width: "100px",
       numeric: true,
       isOptional: true,

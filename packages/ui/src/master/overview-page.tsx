@@ -7,7 +7,7 @@ import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
 import { Meters } from "./meters.tsx";
 import { frameworkTones, Topology } from "./topology.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** Is there room, and who has it? */
 export function OverviewPage(): ReactNode {
@@ -15,11 +15,11 @@ export function OverviewPage(): ReactNode {
   const room = useMemo(() => roomOf(cluster), [cluster, revision]);
   const shares = useMemo(() => frameworkShares(cluster, room.total), [cluster, revision, room]);
   const { agents, tasks, about } = cluster;
-  const sums = [words.agentsOf(agents.size), words.frameworksOf(shares.length), words.tasksOf(tasks.size - tasks.ended)];
+  const sums = [messages.agentsOf(agents.size), messages.frameworksOf(shares.length), messages.tasksOf(tasks.size - tasks.ended)];
   return (
     <>
       <div className="bar">
-        <h1>{about?.cluster || words.cluster}</h1>
+        <h1>{about?.cluster || messages.cluster}</h1>
         <span className="muted">{sums.join(" · ")}</span>
       </div>
       <Loading>
@@ -42,18 +42,18 @@ const mostShown = 12;
 function Shares({ shares }: { shares: readonly FrameworkShare[] }): ReactNode {
   const tones = frameworkTones(shares.map(({ framework }) => framework.id));
   const isShared = shares.filter((share) => share.tasks > 0).length > 1; // Then the agents' tasks have the same colours.
-  if (shares.length === 0) return <div className="card empty">{words.noFramework}</div>;
+  if (shares.length === 0) return <div className="card empty">{messages.noFramework}</div>;
   return (
     <div className="card">
-      <table className="table" aria-label={words.frameworks}>
+      <table className="table" aria-label={messages.frameworks}>
         <thead>
           <tr>
-            <th>{words.framework}</th>
-            <th className="num" title={words.shareHint}>
-              {words.share}
+            <th>{messages.framework}</th>
+            <th className="num" title={messages.shareHint}>
+              {messages.share}
             </th>
-            <th className="num">{words.tasks}</th>
-            <th className="opt">{words.role}</th>
+            <th className="num">{messages.tasks}</th>
+            <th className="opt">{messages.role}</th>
           </tr>
         </thead>
         <tbody>

@@ -2,7 +2,7 @@ import type { ClusterLine } from "@mesolite/master";
 import type { ComponentProps, ReactNode } from "react";
 import { Button } from "../shared/button.tsx";
 import { useCluster } from "./cluster/use-cluster.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 export type Right = NonNullable<ClusterLine["about"]>["lacks"][number];
 
@@ -10,7 +10,7 @@ export type Right = NonNullable<ClusterLine["about"]>["lacks"][number];
 export function useLack(needed: readonly Right[]): string | undefined {
   const lacks = useCluster().cluster.about?.lacks ?? [];
   const missing = needed.find((right) => lacks.includes(right));
-  return missing && words.takesRight(missing);
+  return missing && messages.takesRight(missing);
 }
 
 interface Props extends ComponentProps<typeof Button> {

@@ -11,7 +11,7 @@ import { useCluster } from "./cluster/use-cluster.ts";
 import { amountText, kindWords } from "./meters.tsx";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
 import { type Right, useLack } from "./rights.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 type Scalars = Readonly<Record<string, number>>;
 
@@ -35,16 +35,16 @@ export function RolesPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{words.roles}</h1>
+        <h1>{messages.roles}</h1>
       </div>
       <Problem error={error} />
       {data && (
         <DataTable
-          label={words.roles}
+          label={messages.roles}
           rows={data.roles}
           columns={columnsWith(setEdited)}
           rowKey={({ name }) => name}
-          empty={hidden ?? words.noRoles}
+          empty={hidden ?? messages.noRoles}
           isMain
         />
       )}
@@ -84,7 +84,7 @@ function scalarsText(scalars: Scalars): string {
     if (amount === undefined) return [];
     return [kind === "mem" ? amountText(kind, amount) : `${amountText(kind, amount)} ${kindWords[kind]}`];
   });
-  return parts.length === 0 ? words.none : parts.join(", ");
+  return parts.length === 0 ? messages.none : parts.join(", ");
 }
 
 function positive(scalars: Scalars): Scalars {
@@ -93,11 +93,11 @@ function positive(scalars: Scalars): Scalars {
 
 function columnsWith(edit: (role: Role) => void): readonly CellColumn<Role>[] {
   return [
-    { key: "name", title: words.role, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
-    { key: "weight", title: words.weight, width: "72px", numeric: true, value: ({ weight }) => weight },
+    { key: "name", title: messages.role, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
+    { key: "weight", title: messages.weight, width: "72px", numeric: true, value: ({ weight }) => weight },
     {
       key: "frameworks",
-      title: words.frameworks,
+      title: messages.frameworks,
       width: "104px",
       numeric: true,
       isOptional: true,
@@ -105,14 +105,14 @@ function columnsWith(edit: (role: Role) => void): readonly CellColumn<Role>[] {
     },
     {
       key: "allocated",
-      title: words.inUseNow,
+      title: messages.inUseNow,
       width: "25%",
       value: ({ allocated }) => allocated["cpus"] ?? 0,
       cell: ({ allocated }) => scalarsText(positive(allocated)),
     },
     {
       key: "guarantee",
-      title: words.guarantee,
+      title: messages.guarantee,
       width: "18%",
       isOptional: true,
       value: ({ quota }) => quota?.guarantee["cpus"] ?? 0,
@@ -120,7 +120,7 @@ function columnsWith(edit: (role: Role) => void): readonly CellColumn<Role>[] {
     },
     {
       key: "limit",
-      title: words.limit,
+      title: messages.limit,
       width: "18%",
       isOptional: true,
       value: ({ quota }) => quota?.limit["cpus"] ?? 0,
@@ -128,16 +128,16 @@ function columnsWith(edit: (role: Role) => void): readonly CellColumn<Role>[] {
     },
     {
       key: "edit",
-      title: words.edit,
+      title: messages.edit,
       width: "96px",
       actions: true,
       value: () => "",
       cell: (role) => {
         const { lacks = [], name } = role;
-        const lack = lacks.length > 1 ? words.takesRight(lacks.join(", ")) : undefined;
+        const lack = lacks.length > 1 ? messages.takesRight(lacks.join(", ")) : undefined;
         return (
-          <Button isSmall disabled={!!lack} title={lack} onClick={() => edit(role)} aria-label={`${words.edit}: ${name}`}>
-            {words.edit}
+          <Button isSmall disabled={!!lack} title={lack} onClick={() => edit(role)} aria-label={`${messages.edit}: ${name}`}>
+            {messages.edit}
           </Button>
         );
       },
@@ -170,29 +170,36 @@ function EditRole({ role, close }: { role: Role; close: () => void }): ReactNode
     mutate(calls);
   };
   return (
-    <PlanDialog title={words.editRole(name)} confirm={words.save} isPending={isPending} error={error} run={run} close={close}>
+    <PlanDialog
+      title={messages.editRole(name)}
+      confirm={messages.save}
+      isPending={isPending}
+      error={error}
+      run={run}
+      close={close}
+    >
       <div className="form">
         <NumberInput
-          label={words.weight}
-          description={lacks.includes("update_weights") ? words.takesRight("update_weights") : words.weightHint}
+          label={messages.weight}
+          description={lacks.includes("update_weights") ? messages.takesRight("update_weights") : messages.weightHint}
           disabled={lacks.includes("update_weights")}
           min={0.01}
           value={newWeight}
           onChange={setWeight}
         />
         {quotaRight !== undefined ? (
-          <p className="muted">{words.takesRight(quotaRight)}</p>
+          <p className="muted">{messages.takesRight(quotaRight)}</p>
         ) : mayHaveQuota ? (
           <>
-            <p className="muted">{words.quotaHint}</p>
+            <p className="muted">{messages.quotaHint}</p>
             <div className="quota">
               <span />
-              <b>{words.guarantee}</b>
-              <b>{words.limit}</b>
+              <b>{messages.guarantee}</b>
+              <b>{messages.limit}</b>
               {quotaKinds.map((kind) => (
                 <QuotaRow
                   key={kind}
-                  text={kind === "mem" || kind === "disk" ? `${kindWords[kind]}, ${words.megabytes}` : kindWords[kind]}
+                  text={kind === "mem" || kind === "disk" ? `${kindWords[kind]}, ${messages.megabytes}` : kindWords[kind]}
                   guarantee={guarantee[kind] ?? ""}
                   limit={limit[kind] ?? ""}
                   changeGuarantee={(value) => setGuarantee({ ...guarantee, [kind]: value })}
@@ -202,11 +209,11 @@ function EditRole({ role, close }: { role: Role; close: () => void }): ReactNode
             </div>
             <label className="check">
               <input type="checkbox" checked={force} onChange={(event) => setForce(event.currentTarget.checked)} />
-              {words.forceQuota}
+              {messages.forceQuota}
             </label>
           </>
         ) : (
-          <p className="muted">{words.noQuotaBelow}</p>
+          <p className="muted">{messages.noQuotaBelow}</p>
         )}
       </div>
     </PlanDialog>
@@ -225,8 +232,8 @@ function QuotaRow({ text, guarantee, limit, changeGuarantee, changeLimit }: Quot
   return (
     <>
       <span>{text}</span>
-      <NumberInput aria-label={`${text}, ${words.guarantee}`} min={0} value={guarantee} onChange={changeGuarantee} />
-      <NumberInput aria-label={`${text}, ${words.limit}`} min={0} value={limit} onChange={changeLimit} />
+      <NumberInput aria-label={`${text}, ${messages.guarantee}`} min={0} value={guarantee} onChange={changeGuarantee} />
+      <NumberInput aria-label={`${text}, ${messages.limit}`} min={0} value={limit} onChange={changeLimit} />
     </>
   );
 }

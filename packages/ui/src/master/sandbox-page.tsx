@@ -8,7 +8,7 @@ import { isEnded } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { placeOf } from "./old-links.ts";
 import { hostOf, taskState } from "./states.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const Terminal = lazy(async () => ({ default: (await import("./terminal.tsx")).Terminal }));
 
@@ -37,8 +37,8 @@ export function SandboxPage(): ReactNode {
   const shown = row === undefined ? undefined : taskState(tasks.state[row] ?? "", tasks.health[row]);
   const tab = search.tab === "terminal" ? "terminal" : "files";
   const tabs = [
-    { key: "files", text: words.sandbox },
-    ...(isRunning || tab === "terminal" ? [{ key: "terminal", text: words.terminal }] : []),
+    { key: "files", text: messages.sandbox },
+    ...(isRunning || tab === "terminal" ? [{ key: "terminal", text: messages.terminal }] : []),
   ];
   const framework = cluster.frameworks.get(frameworkId)?.name ?? frameworkId;
   return (
@@ -59,7 +59,7 @@ export function SandboxPage(): ReactNode {
         {row !== undefined && <span className="muted">{tasks.message[row]}</span>}
         {row !== undefined && tasks.name[row] !== taskId && <span className="mono muted task-id">{taskId}</span>}
       </div>
-      <Tabs label={words.task} tabs={tabs} value={tab} />
+      <Tabs label={messages.task} tabs={tabs} value={tab} />
       {tab === "files" ? (
         <Files
           agentId={agentId}
@@ -88,7 +88,7 @@ export function OldFilePage(): ReactNode {
   const { agentId = "" } = useParams({ strict: false }) as { agentId?: string };
   const { path = "" } = useSearch({ strict: false }) as Search;
   const place = placeOf(String(path));
-  if (!place) return <p className="hint">{words.noSandbox}</p>;
+  if (!place) return <p className="hint">{messages.noSandbox}</p>;
   return (
     <>
       <div className="bar">

@@ -1,6 +1,6 @@
 import type { Tone } from "../shared/state-word.tsx";
 import type { AgentState, Cluster, FrameworkState } from "./cluster/cluster.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** A state as people see it: the same words and colours on every page. */
 export interface ShownState {
@@ -9,21 +9,21 @@ export interface ShownState {
 }
 
 const ofTasks: Readonly<Record<string, ShownState>> = {
-  TASK_STAGING: { text: words.starting, tone: "busy" },
-  TASK_STARTING: { text: words.starting, tone: "busy" },
-  TASK_RUNNING: { text: words.running, tone: "ok" },
-  TASK_KILLING: { text: words.stopping, tone: "wait" },
-  TASK_FINISHED: { text: words.finished, tone: "idle" },
-  TASK_KILLED: { text: words.killed, tone: "idle" },
-  TASK_FAILED: { text: words.failed, tone: "bad" },
-  TASK_ERROR: { text: words.invalid, tone: "bad" },
-  TASK_LOST: { text: words.lost, tone: "bad" },
-  TASK_DROPPED: { text: words.lost, tone: "bad" },
-  TASK_UNREACHABLE: { text: words.unreachable, tone: "bad" },
-  TASK_GONE: { text: words.gone, tone: "bad" },
-  TASK_GONE_BY_OPERATOR: { text: words.gone, tone: "idle" },
+  TASK_STAGING: { text: messages.starting, tone: "busy" },
+  TASK_STARTING: { text: messages.starting, tone: "busy" },
+  TASK_RUNNING: { text: messages.running, tone: "ok" },
+  TASK_KILLING: { text: messages.stopping, tone: "wait" },
+  TASK_FINISHED: { text: messages.finished, tone: "idle" },
+  TASK_KILLED: { text: messages.killed, tone: "idle" },
+  TASK_FAILED: { text: messages.failed, tone: "bad" },
+  TASK_ERROR: { text: messages.invalid, tone: "bad" },
+  TASK_LOST: { text: messages.lost, tone: "bad" },
+  TASK_DROPPED: { text: messages.lost, tone: "bad" },
+  TASK_UNREACHABLE: { text: messages.unreachable, tone: "bad" },
+  TASK_GONE: { text: messages.gone, tone: "bad" },
+  TASK_GONE_BY_OPERATOR: { text: messages.gone, tone: "idle" },
 };
-const unhealthy: ShownState = { text: words.unhealthy, tone: "bad" };
+const unhealthy: ShownState = { text: messages.unhealthy, tone: "bad" };
 
 /** @param health 0 when its check fails */
 export function taskState(state: string, health = -1): ShownState {
@@ -32,13 +32,13 @@ export function taskState(state: string, health = -1): ShownState {
 }
 
 const ofAgents: Readonly<Record<AgentState | "gone" | "unreachable", ShownState>> = {
-  unreachable: { text: words.unreachable, tone: "bad" },
-  active: { text: words.active, tone: "ok" },
-  deactivated: { text: words.deactivated, tone: "idle" },
-  disconnected: { text: words.disconnected, tone: "bad" },
-  draining: { text: words.draining, tone: "wait" },
-  drained: { text: words.drained, tone: "idle" },
-  gone: { text: words.gone, tone: "bad" },
+  unreachable: { text: messages.unreachable, tone: "bad" },
+  active: { text: messages.active, tone: "ok" },
+  deactivated: { text: messages.deactivated, tone: "idle" },
+  disconnected: { text: messages.disconnected, tone: "bad" },
+  draining: { text: messages.draining, tone: "wait" },
+  drained: { text: messages.drained, tone: "idle" },
+  gone: { text: messages.gone, tone: "bad" },
 };
 
 export function agentState(state: string): ShownState {
@@ -46,11 +46,11 @@ export function agentState(state: string): ShownState {
 }
 
 const ofFrameworks: Readonly<Record<FrameworkState, ShownState>> = {
-  active: { text: words.active, tone: "ok" },
-  inactive: { text: words.inactive, tone: "wait" },
-  disconnected: { text: words.disconnected, tone: "bad" },
-  recovered: { text: words.recovered, tone: "wait" },
-  completed: { text: words.completed, tone: "idle" },
+  active: { text: messages.active, tone: "ok" },
+  inactive: { text: messages.inactive, tone: "wait" },
+  disconnected: { text: messages.disconnected, tone: "bad" },
+  recovered: { text: messages.recovered, tone: "wait" },
+  completed: { text: messages.completed, tone: "idle" },
 };
 
 export function frameworkState(state: string): ShownState {

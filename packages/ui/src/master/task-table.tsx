@@ -9,7 +9,7 @@ import type { Cluster } from "./cluster/cluster.ts";
 import type { Tasks } from "./cluster/tasks.ts";
 import { hostOf, taskState } from "./states.ts";
 import { useLack } from "./rights.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly cluster: Cluster;
@@ -31,7 +31,7 @@ export function TaskTable({ cluster, rows, empty, isMain, without }: Props): Rea
   );
   return (
     <DataTable
-      label={words.tasks}
+      label={messages.tasks}
       rows={rows}
       columns={columns}
       rowKey={(row) => `${cluster.tasks.frameworkId[row]} ${cluster.tasks.id[row]}`}
@@ -66,7 +66,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
   return [
     {
       key: "name",
-      title: words.name,
+      title: messages.name,
       value: (row) => tasks.name[row] ?? "",
       cell: (row) => {
         const { params, search } = sandboxOf(tasks, row);
@@ -79,7 +79,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
     },
     {
       key: "state",
-      title: words.state,
+      title: messages.state,
       width: "138px",
       value: (row) => shown(row).text,
       cell: (row) => (
@@ -90,7 +90,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
     },
     {
       key: "id",
-      title: words.id,
+      title: messages.id,
       width: "24%",
       isOptional: true,
       value: (row) => tasks.id[row] ?? "",
@@ -100,10 +100,10 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
         </span>
       ),
     },
-    { key: "host", title: words.host, width: "15%", isOptional: true, value: host },
+    { key: "host", title: messages.host, width: "15%", isOptional: true, value: host },
     {
       key: "framework",
-      title: words.framework,
+      title: messages.framework,
       width: "11%",
       isOptional: true,
       value: (row) => frameworks.get(tasks.frameworkId[row] ?? "")?.name ?? "",
@@ -111,7 +111,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
     },
     {
       key: "cpus",
-      title: words.cpu,
+      title: messages.cpu,
       width: "62px",
       numeric: true,
       isOptional: true,
@@ -120,7 +120,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
     },
     {
       key: "mem",
-      title: words.memory,
+      title: messages.memory,
       width: "92px",
       numeric: true,
       isOptional: true,
@@ -129,11 +129,11 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
     },
     {
       key: "since",
-      title: words.since,
+      title: messages.since,
       width: "104px",
       numeric: true,
       value: (row) => tasks.sinceMs[row] ?? 0,
-      cell: (row) => (tasks.sinceMs[row] ? <Ago atMs={tasks.sinceMs[row] ?? 0} /> : words.none),
+      cell: (row) => (tasks.sinceMs[row] ? <Ago atMs={tasks.sinceMs[row] ?? 0} /> : messages.none),
     },
   ];
 }

@@ -8,15 +8,15 @@ import { useListSearch } from "./list-search.ts";
 import { Loading } from "./loading.tsx";
 import { hostOf, taskState } from "./states.ts";
 import { TaskTable } from "./task-table.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const groups = ["running", "starting", "trouble", "ended"] as const;
 type Group = (typeof groups)[number];
 const groupTexts: Readonly<Record<Group, string>> = {
-  running: words.running,
-  starting: words.starting,
-  trouble: words.trouble,
-  ended: words.ended,
+  running: messages.running,
+  starting: messages.starting,
+  trouble: messages.trouble,
+  ended: messages.ended,
 };
 
 /** What runs, and where? */
@@ -32,18 +32,23 @@ export function TasksPage(): ReactNode {
     return sums;
   }, [groupOf]);
   const chips = [
-    { value: "", text: words.all, count: groupOf.length },
+    { value: "", text: messages.all, count: groupOf.length },
     ...groups.map((value) => ({ value, text: groupTexts[value], count: counts.get(value) ?? 0 })),
   ];
   return (
     <>
       <div className="bar">
-        <h1>{words.tasks}</h1>
-        <SearchBox className="push" label={words.searchTasks} value={q} change={(text) => change({ q: text })} />
+        <h1>{messages.tasks}</h1>
+        <SearchBox className="push" label={messages.searchTasks} value={q} change={(text) => change({ q: text })} />
       </div>
       <Loading>
-        <Chips label={words.state} chips={chips} value={state} choose={(value) => change({ state: value })} />
-        <TaskTable cluster={cluster} rows={rows} empty={state === "" && q === "" ? words.noTasks : words.noSuchTasks} isMain />
+        <Chips label={messages.state} chips={chips} value={state} choose={(value) => change({ state: value })} />
+        <TaskTable
+          cluster={cluster}
+          rows={rows}
+          empty={state === "" && q === "" ? messages.noTasks : messages.noSuchTasks}
+          isMain
+        />
       </Loading>
     </>
   );

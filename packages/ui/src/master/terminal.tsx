@@ -5,7 +5,7 @@ import { type ReactNode, useEffect, useRef, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import { errorText, ownPage } from "../shared/http.ts";
 import { Problem } from "../shared/problem.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** A shell in a task's container, through the master. */
 export function Terminal({ frameworkId, taskId }: { frameworkId: string; taskId: string }): ReactNode {
@@ -20,7 +20,7 @@ export function Terminal({ frameworkId, taskId }: { frameworkId: string; taskId:
     const resized = new ResizeObserver(() => screen.fit.fit());
     resized.observe(place.current);
     talk(screen.terminal, new URLSearchParams({ framework_id: frameworkId, task_id: taskId }), left.signal).then(
-      () => setEnd({ text: words.terminalEnded }),
+      () => setEnd({ text: messages.terminalEnded }),
       (error: unknown) => {
         if (!left.signal.aborted) setEnd({ text: "", error: error instanceof Error ? error : new Error(String(error)) });
       },
@@ -34,10 +34,10 @@ export function Terminal({ frameworkId, taskId }: { frameworkId: string; taskId:
   return (
     <>
       <div className="bar">
-        <span className="muted">{end?.text || words.terminalHint}</span>
+        <span className="muted">{end?.text || messages.terminalHint}</span>
         {end && (
           <Button isSmall onClick={() => setAttempt(attempt + 1)}>
-            {words.again}
+            {messages.again}
           </Button>
         )}
       </div>
@@ -78,7 +78,7 @@ async function talk(terminal: Screen, task: URLSearchParams, signal: AbortSignal
   try {
     for (let piece = await reader.read(); !piece.done; piece = await reader.read()) terminal.write(piece.value);
   } catch {
-    throw new Error(words.terminalBroke);
+    throw new Error(messages.terminalBroke);
   }
 }
 

@@ -6,9 +6,9 @@ import type { Cluster } from "./cluster/cluster.ts";
 import { frameworkShares, ratio, roomOf } from "./cluster/summary.ts";
 import { isEnded } from "./cluster/tasks.ts";
 import { type Grid, gridOf, hit, inset, layOut, type Mark, type Tile } from "./topology-layout.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
-const kindTexts = { cpus: words.cpu, mem: words.memory, disk: words.disk } as const;
+const kindTexts = { cpus: messages.cpu, mem: messages.memory, disk: messages.disk } as const;
 type ShownKind = keyof typeof kindTexts;
 
 /** Colours of the greatest frameworks; the others share the last. `frameworkTones` gives tables the same ones. */
@@ -47,9 +47,9 @@ export function Topology({ cluster, revision }: { cluster: Cluster; revision: nu
   return (
     <section className="card pad">
       <div className="topology-head">
-        <h2>{words.agents}</h2>
-        <span className="muted topology-hint">{hovered === undefined ? words.hoverHint : describe(cluster, hovered)}</span>
-        <span className="choices push" role="group" aria-label={words.by}>
+        <h2>{messages.agents}</h2>
+        <span className="muted topology-hint">{hovered === undefined ? messages.hoverHint : describe(cluster, hovered)}</span>
+        <span className="choices push" role="group" aria-label={messages.by}>
           {(Object.keys(kindTexts) as ShownKind[]).map((name) => (
             <button key={name} type="button" className="btn small" aria-pressed={name === kind} onClick={() => setKind(name)}>
               {kindTexts[name]}
@@ -78,7 +78,7 @@ function describe({ tasks }: Cluster, row: number): string {
     count++;
     agents.add(tasks.agentId[other] ?? "");
   }
-  return words.hovered(tasks.name[row] ?? "", words.tasksOf(count), words.agentsOf(agents.size));
+  return messages.hovered(tasks.name[row] ?? "", messages.tasksOf(count), messages.agentsOf(agents.size));
 }
 
 interface CanvasProps {
@@ -120,7 +120,7 @@ function Canvas({ cluster, revision, kind, hovered, hover }: CanvasProps): React
       ref={canvas}
       className="topology"
       role="img"
-      aria-label={words.topologyLabel(words.agentsOf(cluster.agents.size), kindTexts[kind])}
+      aria-label={messages.topologyLabel(messages.agentsOf(cluster.agents.size), kindTexts[kind])}
       style={{ height: grid.height }}
       onPointerMove={(event) => {
         const found = find(event);

@@ -7,7 +7,7 @@ import { useScheme } from "../shared/use-scheme.ts";
 import type { Agent } from "./cluster/cluster.ts";
 import { kindWords } from "./meters.tsx";
 import { type ContainerUsage, type Sample, sampleOf } from "./usage.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const lookMs = 2_000;
 const keptSamples = 60;
@@ -17,10 +17,10 @@ export function UsageCharts({ agent }: { agent: Agent }): ReactNode {
   const { samples, error } = useSamples(agent.id);
   return (
     <section className="section">
-      <h2>{words.usage}</h2>
+      <h2>{messages.usage}</h2>
       {error ? (
         <p className="hint">
-          {words.usageFailed}: {error.message}
+          {messages.usageFailed}: {error.message}
         </p>
       ) : (
         <div className="split even">
@@ -86,11 +86,11 @@ function Chart({ kind, samples, most }: { kind: "cpus" | "mem"; samples: readonl
   useEffect(() => {
     plot.current?.setData([samples.map(({ at }) => at), samples.map((sample) => sample[kind])]);
   }, [samples, kind, most, scheme]);
-  const text = last === undefined ? words.connecting : kind === "mem" ? mib(last) : trim(last);
+  const text = last === undefined ? messages.connecting : kind === "mem" ? mib(last) : trim(last);
   return (
     <div className="card pad">
       <div className="meter-head">
-        <span className="muted">{words.usageOf(kindWords[kind])}</span>
+        <span className="muted">{messages.usageOf(kindWords[kind])}</span>
         <b className="push">{text}</b>
       </div>
       <div ref={place} role="img" aria-label={`${kindWords[kind]}: ${text}`} />

@@ -2,7 +2,7 @@ import { type PointerEvent, type ReactNode, useSyncExternalStore } from "react";
 import { ago, span } from "./format.ts";
 import { locale } from "./language.ts";
 import { withStill } from "./markup.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** "3 min ago" for a moment in milliseconds since the epoch, kept true while it is on the page. The exact moment is its title. */
 export function Ago({ atMs }: { atMs: number }): ReactNode {
@@ -20,7 +20,7 @@ function tellMoment({ currentTarget }: PointerEvent<HTMLTimeElement>): void {
 }
 
 function sinceText(atMs: number, nowMs: number): string {
-  return nowMs - atMs < 60_000 ? words.now : span(nowMs - atMs);
+  return nowMs - atMs < 60_000 ? messages.now : span(nowMs - atMs);
 }
 
 interface Props {

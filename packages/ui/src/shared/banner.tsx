@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { Ago } from "./ago.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** What is true of the whole page: something is broken, since when, what happens next. */
 export function Banner({ isBad, children }: { isBad?: boolean; children: ReactNode }): ReactNode {
@@ -16,7 +16,7 @@ export function StreamBanner({ sinceMs }: { sinceMs: number | undefined }): Reac
   if (sinceMs === undefined) return null;
   return (
     <Banner>
-      <span>{words.streamBroken}</span>
+      <span>{messages.streamBroken}</span>
       <span className="muted">
         <Ago atMs={sinceMs} />
       </span>
@@ -30,7 +30,7 @@ export function Aged({ isOld, sinceMs, children }: { isOld: boolean; sinceMs: nu
     <>
       {isOld && (
         <p className="muted" role="status">
-          {words.oldSince} <Ago atMs={sinceMs} />
+          {messages.oldSince} <Ago atMs={sinceMs} />
         </p>
       )}
       <div className={isOld ? "aged" : undefined}>{children}</div>

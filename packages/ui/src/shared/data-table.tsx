@@ -5,7 +5,7 @@ import { numberText } from "./language.ts";
 import { type Order, orderRows } from "./row-order.ts";
 import { SearchBox } from "./search-box.tsx";
 import { type CellColumn, TableLook, firstOrder, rowHeightPx } from "./table-look.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props<Row> {
   readonly rows: readonly Row[];
@@ -40,9 +40,9 @@ export function DataTable<Row>(props: Props<Row>): ReactNode {
     <>
       {!isFiltered && (rows.length >= filterFromRows || filter !== "") && (
         <div className="bar">
-          <SearchBox value={filter} change={setFilter} label={`${words.search}: ${label}`} />
+          <SearchBox value={filter} change={setFilter} label={`${messages.search}: ${label}`} />
           <span className="muted" role="status">
-            {words.shownOf(numberText(index.length), numberText(rows.length))}
+            {messages.shownOf(numberText(index.length), numberText(rows.length))}
           </span>
         </div>
       )}
@@ -122,8 +122,8 @@ function ArrowKeys({ table, count, reveal }: ArrowProps): null {
     focusRow(table, at, 5);
   };
   useKeys([
-    { keys: "ArrowDown", what: words.keyUpDown, run: () => move(1) },
-    { keys: "ArrowUp", what: words.keyUpDown, run: () => move(-1) },
+    { keys: "ArrowDown", what: messages.keyUpDown, run: () => move(1) },
+    { keys: "ArrowUp", what: messages.keyUpDown, run: () => move(-1) },
   ]);
   return null;
 }

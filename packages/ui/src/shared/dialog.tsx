@@ -1,7 +1,7 @@
 import { Modal } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Mantine } from "./mantine.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly title: string;
@@ -14,7 +14,7 @@ interface Props {
 export function Dialog({ title, close, size = 520, children }: Props): ReactNode {
   return (
     <Mantine>
-      <Modal opened onClose={close} title={title} size={size} closeButtonProps={{ "aria-label": words.close }}>
+      <Modal opened onClose={close} title={title} size={size} closeButtonProps={{ "aria-label": messages.close }}>
         {children}
       </Modal>
     </Mantine>

@@ -5,7 +5,7 @@ import { Ago } from "./ago.tsx";
 import { DataTable } from "./data-table.tsx";
 import type { CellColumn } from "./table-look.tsx";
 import { FileName } from "./file-name.tsx";
-import { words } from "./file-words.ts";
+import { messages } from "./file-messages.ts";
 import { bytes } from "./format.ts";
 import { HttpError } from "./http.ts";
 import { LogView } from "./log-view.tsx";
@@ -50,11 +50,11 @@ export function FileBrowser({ files, root, path, open }: Props): ReactNode {
       )}
       {data?.kind === "folder" && (
         <DataTable
-          label={words.files}
+          label={messages.files}
           rows={data.page.entries}
           columns={cells}
           rowKey={(file) => file.path}
-          empty={words.emptyFolder}
+          empty={messages.emptyFolder}
         />
       )}
     </div>
@@ -64,9 +64,9 @@ export function FileBrowser({ files, root, path, open }: Props): ReactNode {
 function Steps({ path, open }: Pick<Props, "path" | "open">): ReactNode {
   const steps = path.split("/").filter((step) => step !== "");
   return (
-    <nav className="files-path" aria-label={words.pathLabel}>
+    <nav className="files-path" aria-label={messages.pathLabel}>
       <button type="button" className="link" onClick={() => open("")}>
-        {words.sandbox}
+        {messages.sandbox}
       </button>
       {steps.map((step, i) => (
         <Fragment key={steps.slice(0, i + 1).join("/")}>
@@ -102,13 +102,13 @@ function columns(files: SandboxFiles, open: (name: string) => void): CellColumn<
   return [
     {
       key: "name",
-      title: words.name,
+      title: messages.name,
       value: (file) => baseName(file.path),
       cell: (file) => <Entry file={file} open={open} />,
     },
     {
       key: "size",
-      title: words.size,
+      title: messages.size,
       width: "110px",
       value: (file) => file.size,
       numeric: true,
@@ -116,7 +116,7 @@ function columns(files: SandboxFiles, open: (name: string) => void): CellColumn<
     },
     {
       key: "mtime",
-      title: words.changed,
+      title: messages.changed,
       width: "130px",
       isOptional: true,
       value: (file) => file.mtime,
@@ -125,23 +125,23 @@ function columns(files: SandboxFiles, open: (name: string) => void): CellColumn<
     },
     {
       key: "mode",
-      title: words.mode,
+      title: messages.mode,
       width: "110px",
       isOptional: true,
       value: (file) => file.mode,
       cell: (file) => <span className="mono muted">{file.mode}</span>,
     },
-    { key: "owner", title: words.owner, width: "130px", isOptional: true, value: (file) => `${file.uid}:${file.gid}` },
+    { key: "owner", title: messages.owner, width: "130px", isOptional: true, value: (file) => `${file.uid}:${file.gid}` },
     {
       key: "get",
-      title: words.download,
+      title: messages.download,
       width: "110px",
       actions: true,
       value: () => "",
       cell: (file) =>
         file.mode.startsWith("-") ? (
-          <a href={files.downloadUrl(file.path)} aria-label={words.downloadOf(baseName(file.path))}>
-            {words.download}
+          <a href={files.downloadUrl(file.path)} aria-label={messages.downloadOf(baseName(file.path))}>
+            {messages.download}
           </a>
         ) : null,
     },
@@ -155,7 +155,8 @@ function Entry({ file, open }: { file: SandboxFile; open: (name: string) => void
   if (!isFolder && !file.mode.startsWith("-"))
     return (
       <span className="muted">
-        <FileName name={name} /> <span className="files-note">{file.mode.startsWith("l") ? words.leadsOut : words.noFile}</span>
+        <FileName name={name} />{" "}
+        <span className="files-note">{file.mode.startsWith("l") ? messages.leadsOut : messages.noFile}</span>
       </span>
     );
   return (

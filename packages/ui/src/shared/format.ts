@@ -1,5 +1,5 @@
 import { numberText } from "./language.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** "1.5 GiB" for a number of MiB. */
 export function mib(value: number): string {
@@ -14,16 +14,16 @@ export function trim(value: number): string {
 
 /** "3 min ago" for a moment in milliseconds since the epoch. */
 export function ago(atMs: number, nowMs: number): string {
-  return words.ago(span(nowMs - atMs));
+  return messages.ago(span(nowMs - atMs));
 }
 
 /** "3 min" for milliseconds. */
 export function span(ms: number): string {
   const secs = Math.max(0, Math.round(ms / 1000));
-  if (secs < 60) return words.seconds(secs);
-  if (secs < 3600) return words.minutes(Math.round(secs / 60));
-  if (secs < 86_400) return words.hours(Math.round(secs / 3600));
-  return words.days(Math.round(secs / 86_400));
+  if (secs < 60) return messages.seconds(secs);
+  if (secs < 3600) return messages.minutes(Math.round(secs / 60));
+  if (secs < 86_400) return messages.hours(Math.round(secs / 3600));
+  return messages.days(Math.round(secs / 86_400));
 }
 
 export function bytes(value: number): string {

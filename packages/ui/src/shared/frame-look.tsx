@@ -3,7 +3,7 @@ import { numberText, switchLanguage } from "./language.ts";
 import { PlainLink } from "./plain-link.tsx";
 import { type RailEntry, type Side, isWithin, pageAt, railEntries } from "./rail.ts";
 import { type Scheme, chooseScheme } from "./scheme.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 export interface RailProps {
   /** Whose daemon serves this page. */
@@ -31,14 +31,14 @@ interface Props extends RailProps {
 export function FrameLook({ isMoreShown, showMore, children, ...rail }: Props): ReactNode {
   return (
     <div className="shell">
-      <nav className="rail" aria-label={words.main}>
+      <nav className="rail" aria-label={messages.main}>
         <PlainLink className="brand" to="/">
           <Mark />
           {"Mesolite"}
         </PlainLink>
         <RailLinks {...rail} />
         <button type="button" className="rail-link rail-more" aria-expanded={isMoreShown} onClick={showMore}>
-          {words.more}
+          {messages.more}
         </button>
         <RailFoot {...rail} />
       </nav>
@@ -53,10 +53,10 @@ export function RailLinks(props: RailProps): ReactNode {
 
 function Half({ half, side, otherUrl, counts, page }: RailProps & { half: Side }): ReactNode {
   const isOwn = half === side;
-  const missing = otherUrl === undefined ? words.looking : half === "services" ? words.noMarathon : words.noMaster;
+  const missing = otherUrl === undefined ? messages.looking : half === "services" ? messages.noMarathon : messages.noMaster;
   return (
     <>
-      <p className="half">{words[half]}</p>
+      <p className="half">{messages[half]}</p>
       {!isOwn && typeof otherUrl !== "string" ? (
         <p className="missing">{missing}</p>
       ) : (
@@ -96,15 +96,15 @@ export function RailFoot({ isLive, foot, scheme }: RailProps): ReactNode {
     <div className="rail-foot">
       <p role="status">
         <span className={isLive ? "dot" : "dot off"} />
-        {isLive ? words.live : words.notLive}
+        {isLive ? messages.live : messages.notLive}
         {foot !== undefined && <> · {foot}</>}
       </p>
       <div className="choices">
         <button type="button" onClick={switchLanguage}>
-          {words.otherLanguage}
+          {messages.otherLanguage}
         </button>
         <button type="button" onClick={() => chooseScheme(scheme === "dark" ? "light" : "dark")}>
-          {scheme === "dark" ? words.toLight : words.toDark}
+          {scheme === "dark" ? messages.toLight : messages.toDark}
         </button>
       </div>
     </div>

@@ -4,7 +4,7 @@ import { FrameLook, RailFoot, RailLinks, type RailProps } from "./frame-look.tsx
 import { useKeys } from "./keys.ts";
 import { type RailEntry, pageAt, railEntries } from "./rail.ts";
 import { useScheme } from "./use-scheme.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 type FrameProps = Omit<RailProps, "page" | "scheme"> & { readonly children: ReactNode };
 
@@ -47,9 +47,9 @@ function useRailKeys({ side, otherUrl }: Pick<RailProps, "side" | "otherUrl">, h
     if (url !== undefined) location.assign(url);
   };
   useKeys([
-    { keys: "?", what: words.keyHelp, run: help },
+    { keys: "?", what: messages.keyHelp, run: help },
     ...railEntries.flatMap((entry) =>
-      entry.keys === undefined ? [] : [{ keys: entry.keys, what: words.goTo(entry.text), run: () => go(entry) }],
+      entry.keys === undefined ? [] : [{ keys: entry.keys, what: messages.goTo(entry.text), run: () => go(entry) }],
     ),
   ]);
 }

@@ -1,14 +1,19 @@
+import { messages } from "./messages.ts";
+
 /** A request that failed: `message` is what the server said, or the status in words. Status 0: no answer came. */
 export class HttpError extends Error {
   override readonly name = "HttpError";
   readonly status: number;
   /** What is wrong with which part of what was sent, as far as the server says so. */
   readonly details: readonly Detail[];
+  /** The error code of an endpoint that may respond in plain text. */
+  readonly code: string | undefined;
 
-  constructor(status: number, message: string, details: readonly Detail[] = []) {
+  constructor(status: number, message: string, details: readonly Detail[] = [], code?: string) {
     super(message);
     this.status = status;
     this.details = details;
+    this.code = code;
   }
 }
 
@@ -71,11 +76,16 @@ async function ask(path: string, init: RequestInit): Promise<Response> {
     response = await fetch(path, init);
   } catch (error) {
     if (init.signal?.aborted) throw error;
-    throw new HttpError(0, "No answer came: the server is not running, or not reachable from here.");
+    throw new HttpError(0, messages.noAnswer);
   }
   if (response.ok) return response;
   const text = await response.text();
-  throw new HttpError(response.status, errorText(text, response), detailsIn(text));
+  throw new HttpError(
+    response.status,
+    errorText(text, response),
+    detailsIn(text),
+    response.headers.get("Mesolite-Error-Code") ?? undefined,
+  );
 }
 
 interface MarathonError {

@@ -1,7 +1,7 @@
 import { Fragment, type ReactNode } from "react";
 import { Dialog } from "./dialog.tsx";
 import { keysInUse } from "./keys.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const shown: Readonly<Record<string, string>> = { ArrowDown: "↓", ArrowUp: "↑" };
 
@@ -9,7 +9,7 @@ const shown: Readonly<Record<string, string>> = { ArrowDown: "↓", ArrowUp: "�
 export function KeyHelp({ close }: { close: () => void }): ReactNode {
   const bindings = [...new Map(keysInUse().map((binding) => [binding.keys, binding])).values()];
   return (
-    <Dialog title={words.keysTitle} close={close}>
+    <Dialog title={messages.keysTitle} close={close}>
       <dl className="keys">
         {bindings.map(({ keys, what }) => (
           <Fragment key={keys}>

@@ -1,6 +1,6 @@
 import { type ReactNode, useDeferredValue, useMemo, useState } from "react";
 import { Button } from "./button.tsx";
-import { words } from "./file-words.ts";
+import { messages } from "./file-messages.ts";
 import { bytes } from "./format.ts";
 import { numberText } from "./language.ts";
 import { LogLines } from "./log-lines.tsx";
@@ -42,7 +42,7 @@ export function LogView({ files, path }: { files: SandboxFiles; path: string }):
           }}
         >
           <SearchBox
-            label={words.searchLog}
+            label={messages.searchLog}
             value={typed}
             change={(text) => {
               setTyped(text);
@@ -53,12 +53,12 @@ export function LogView({ files, path }: { files: SandboxFiles; path: string }):
           {search !== "" && (
             <>
               <span className="muted" role="status">
-                {found.length === 0 ? words.noMatch : words.matches(numberText(place + 1), numberText(found.length))}
+                {found.length === 0 ? messages.noMatch : messages.matches(numberText(place + 1), numberText(found.length))}
               </span>
-              <Button isSmall aria-label={words.previous} onClick={() => setAt(place - 1)}>
+              <Button isSmall aria-label={messages.previous} onClick={() => setAt(place - 1)}>
                 {"↑"}
               </Button>
-              <Button isSmall aria-label={words.next} onClick={() => setAt(place + 1)}>
+              <Button isSmall aria-label={messages.next} onClick={() => setAt(place + 1)}>
                 {"↓"}
               </Button>
             </>
@@ -66,13 +66,13 @@ export function LogView({ files, path }: { files: SandboxFiles; path: string }):
         </form>
         <span className="push" />
         <Button aria-pressed={isPaused} onClick={() => setPaused(isPaused ? undefined : latest)}>
-          {isPaused ? words.goOn : words.pause}
+          {isPaused ? messages.goOn : messages.pause}
         </Button>
         <Button aria-pressed={isWrapped} onClick={() => setIsWrapped(!isWrapped)}>
-          {words.wrap}
+          {messages.wrap}
         </Button>
         <a className="btn" href={files.logDownloadUrl(path)}>
-          {words.download}
+          {messages.download}
         </a>
       </div>
       {skippedBytes > 0 && !isPaused && (
@@ -84,19 +84,19 @@ export function LogView({ files, path }: { files: SandboxFiles; path: string }):
             setPages(pages + pageStep);
           }}
         >
-          {words.earlier(bytes(skippedBytes))}
+          {messages.earlier(bytes(skippedBytes))}
         </button>
       )}
       {log && (
         <LogLines
           log={log}
-          label={words.contents}
+          label={messages.contents}
           search={search}
           current={found[place]}
           isWrapped={isWrapped}
           isFollowing={isFollowing && !isPaused}
           follow={follow}
-          empty={words.empty}
+          empty={messages.empty}
         />
       )}
     </>

@@ -3,7 +3,7 @@ import { useQueries } from "@tanstack/react-query";
 import { useVirtualizer } from "@tanstack/react-virtual";
 import { type ReactNode, type RefObject, useLayoutEffect, useRef, useState } from "react";
 import type { CellColumn } from "./table-look.tsx";
-import { words } from "./file-words.ts";
+import { messages } from "./file-messages.ts";
 import { numberText } from "./language.ts";
 import { SearchBox } from "./search-box.tsx";
 import type { SandboxFile, SandboxFiles } from "./sandbox.ts";
@@ -64,7 +64,7 @@ export function LongFolder({ files, path, total: firstTotal, columns, problem }:
       {problem(error, newest.dataUpdatedAt)}
       <div className="bar">
         <SearchBox
-          label={words.findLabel}
+          label={messages.findLabel}
           value={typed}
           change={(text) => {
             setTyped(text);
@@ -72,12 +72,12 @@ export function LongFolder({ files, path, total: firstTotal, columns, problem }:
           }}
         />
         <span className="muted" role="status">
-          {contains === "" ? words.entries(numberText(total)) : words.found(numberText(total))}
-          {total > mostRows ? words.firstShown(numberText(mostRows)) : ""}
+          {contains === "" ? messages.entries(numberText(total)) : messages.found(numberText(total))}
+          {total > mostRows ? messages.firstShown(numberText(mostRows)) : ""}
         </span>
       </div>
       <div ref={scroller} className="card files-long">
-        <table className="table sticky fixed" aria-label={words.files} aria-rowcount={total + 1}>
+        <table className="table sticky fixed" aria-label={messages.files} aria-rowcount={total + 1}>
           <thead>
             <tr>
               {columns.map(({ title, actions, width, ...column }) => (

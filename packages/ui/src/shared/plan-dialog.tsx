@@ -2,7 +2,7 @@ import type { ReactNode } from "react";
 import { Button } from "./button.tsx";
 import { Dialog } from "./dialog.tsx";
 import { Problem } from "./problem.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly title: string;
@@ -33,7 +33,7 @@ export function PlanDialog({ title, confirm, isDanger, isDisabled, isPending, er
         {children}
         <Problem error={error ?? null} />
         <div className="dialog-actions">
-          <Button onClick={close}>{words.cancel}</Button>
+          <Button onClick={close}>{messages.cancel}</Button>
           <Button type="submit" look={isDanger ? "danger" : "main"} disabled={isDisabled} isPending={isPending}>
             {confirm}
           </Button>

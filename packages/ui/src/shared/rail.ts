@@ -1,4 +1,4 @@
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** Which daemon serves a page: Marathon the services', the master the cluster's. */
 export type Side = "services" | "cluster";
@@ -22,24 +22,24 @@ export const railEntries: readonly RailEntry[] = [
   {
     key: "applications",
     side: "services",
-    text: words.applications,
+    text: messages.applications,
     path: "/",
     keys: "g a",
     covers: ["/apps", "/create", "/plan"],
   },
-  { key: "jobs", side: "services", text: words.jobs, path: "/jobs", keys: "g j", isWide: true },
-  { key: "secrets", side: "services", text: words.secrets, path: "/secrets", keys: "g s", isWide: true },
-  { key: "volumes", side: "services", text: words.volumes, path: "/volumes", keys: "g p", isWide: true },
-  { key: "deployments", side: "services", text: words.deployments, path: "/deployments", keys: "g d" },
-  { key: "events", side: "services", text: words.events, path: "/events", keys: "g e", isWide: true },
-  { key: "overview", side: "cluster", text: words.overview, path: "/", keys: "g o" },
-  { key: "agents", side: "cluster", text: words.agents, path: "/agents", keys: "g n" },
-  { key: "tasks", side: "cluster", text: words.tasks, path: "/tasks", keys: "g t", isWide: true },
-  { key: "frameworks", side: "cluster", text: words.frameworks, path: "/frameworks", keys: "g f", isWide: true },
-  { key: "roles", side: "cluster", text: words.roles, path: "/roles", keys: "g r", isWide: true },
-  { key: "offers", side: "cluster", text: words.offers, path: "/offers", isWide: true },
-  { key: "clusterEvents", side: "cluster", text: words.events, path: "/events", keys: "g v", isWide: true },
-  { key: "maintenance", side: "cluster", text: words.maintenance, path: "/maintenance", keys: "g m", isWide: true },
+  { key: "jobs", side: "services", text: messages.jobs, path: "/jobs", keys: "g j", isWide: true },
+  { key: "secrets", side: "services", text: messages.secrets, path: "/secrets", keys: "g s", isWide: true },
+  { key: "volumes", side: "services", text: messages.volumes, path: "/volumes", keys: "g p", isWide: true },
+  { key: "deployments", side: "services", text: messages.deployments, path: "/deployments", keys: "g d" },
+  { key: "events", side: "services", text: messages.events, path: "/events", keys: "g e", isWide: true },
+  { key: "overview", side: "cluster", text: messages.overview, path: "/", keys: "g o" },
+  { key: "agents", side: "cluster", text: messages.agents, path: "/agents", keys: "g n" },
+  { key: "tasks", side: "cluster", text: messages.tasks, path: "/tasks", keys: "g t", isWide: true },
+  { key: "frameworks", side: "cluster", text: messages.frameworks, path: "/frameworks", keys: "g f", isWide: true },
+  { key: "roles", side: "cluster", text: messages.roles, path: "/roles", keys: "g r", isWide: true },
+  { key: "offers", side: "cluster", text: messages.offers, path: "/offers", isWide: true },
+  { key: "clusterEvents", side: "cluster", text: messages.events, path: "/events", keys: "g v", isWide: true },
+  { key: "maintenance", side: "cluster", text: messages.maintenance, path: "/maintenance", keys: "g m", isWide: true },
 ];
 
 /** Whether a page belongs to an entry, and the entry is shown as where one is. */

@@ -1,4 +1,4 @@
-import { words } from "./file-words.ts";
+import { messages } from "./file-messages.ts";
 import { bytes } from "./format.ts";
 import type { SandboxFiles } from "./sandbox.ts";
 
@@ -36,5 +36,5 @@ export async function readPage(
 
 /** Returns the line that a log view shows in place of deleted output. */
 export function deletedLine(deletedBytes: number): string {
-  return `\n[${words.deletedByRotation(bytes(deletedBytes))}]\n`;
+  return `\n[${messages.deletedByRotation(bytes(deletedBytes))}]\n`;
 }

@@ -1,6 +1,6 @@
 import type { ReactNode } from "react";
 import { Ago } from "./ago.tsx";
-import { words } from "./file-words.ts";
+import { messages } from "./file-messages.ts";
 import { HttpError } from "./http.ts";
 import { Problem } from "./problem.tsx";
 
@@ -21,12 +21,12 @@ export function SandboxProblem({ error, isRoot, shownSinceMs, openRoot }: Props)
     <Problem error={new Error(text)} what={what}>
       {shownSinceMs > 0 && (
         <p>
-          {words.shownBelow} <Ago atMs={shownSinceMs} />
+          {messages.shownBelow} <Ago atMs={shownSinceMs} />
         </p>
       )}
       {!isRoot && error instanceof HttpError && error.status === 404 && (
         <button type="button" className="link" onClick={openRoot}>
-          {words.openRoot}
+          {messages.openRoot}
         </button>
       )}
     </Problem>
@@ -38,15 +38,15 @@ export function sandboxProblem(error: Error, isRoot: boolean): { readonly what: 
   const status = error instanceof HttpError ? error.status : undefined;
   if (status === 502 || status === 503)
     return {
-      what: words.agentAway,
-      text: `${error.message}\n${words.agentAwayWhat}`,
+      what: messages.agentAway,
+      text: `${error.message}\n${messages.agentAwayWhat}`,
     };
-  if (status === 404 && error.message.startsWith("There is no agent"))
+  if (error instanceof HttpError && error.code === "agentNotFound")
     return {
-      what: words.agentGone,
-      text: words.agentGoneWhat,
+      what: messages.agentGone,
+      text: messages.agentGoneWhat,
     };
-  if (status !== 404) return { what: words.unreadable, text: error.message };
-  if (!isRoot) return { what: words.fileGone, text: words.fileGoneWhat };
-  return { what: words.noSandbox, text: words.noSandboxWhat };
+  if (status !== 404) return { what: messages.unreadable, text: error.message };
+  if (!isRoot) return { what: messages.fileGone, text: messages.fileGoneWhat };
+  return { what: messages.noSandbox, text: messages.noSandboxWhat };
 }

@@ -1,7 +1,7 @@
 import { type ReactNode, type Ref, useRef } from "react";
 import { useKeys } from "./keys.ts";
 import { withStill } from "./markup.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly value: string;
@@ -14,7 +14,7 @@ interface Props {
 /** `/` leads into it, Escape empties it and leads out. */
 export const SearchBox = withStill<Props>((props) => {
   const input = useRef<HTMLInputElement>(null);
-  useKeys([{ keys: "/", what: words.keySearch, run: () => input.current?.focus() }]);
+  useKeys([{ keys: "/", what: messages.keySearch, run: () => input.current?.focus() }]);
   return <Look {...props} input={input} />;
 }, Look);
 

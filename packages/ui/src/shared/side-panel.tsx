@@ -1,7 +1,7 @@
 import { Drawer } from "@mantine/core";
 import type { ReactNode } from "react";
 import { Mantine } from "./mantine.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   readonly title: string;
@@ -14,7 +14,7 @@ interface Props {
 export function SidePanel({ title, isOpen, close, children }: Props): ReactNode {
   return (
     <Mantine>
-      <Drawer opened={isOpen} onClose={close} title={title} position="right" closeButtonProps={{ "aria-label": words.close }}>
+      <Drawer opened={isOpen} onClose={close} title={title} position="right" closeButtonProps={{ "aria-label": messages.close }}>
         {children}
       </Drawer>
     </Mantine>

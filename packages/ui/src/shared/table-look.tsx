@@ -1,6 +1,6 @@
 import type { Key, ReactNode, Ref } from "react";
 import type { Column, Order } from "./row-order.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 export interface CellColumn<Row> extends Column<Row> {
   /** What to show; the plain value when absent. */
@@ -71,7 +71,7 @@ export function TableLook<Row>({ label, columns, order, setOrder, ...props }: Pr
           {count === 0 && (
             <tr>
               <td className="empty" colSpan={columns.length}>
-                {words.nothingFound}
+                {messages.nothingFound}
               </td>
             </tr>
           )}

@@ -22,7 +22,7 @@ import {
   requestOf,
 } from "../../../test/cluster.ts";
 import type { OfferRecord } from "../../state/index.ts";
-import type { ClusterExplanation } from "./cluster-explanation.ts";
+import type { OfferExplanation } from "@mesolite/api";
 
 const traits: FrameworkTraits = {
   multiRole: true,
@@ -51,10 +51,10 @@ function cluster(total = "cpus:4;mem:4096", used: ReadonlyMap<string, Resources>
   return allocator;
 }
 
-function explain(query: string, allocator: Allocator, more: Parameters<typeof contextOf>[1] = {}): ClusterExplanation {
+function explain(query: string, allocator: Allocator, more: Parameters<typeof contextOf>[1] = {}): OfferExplanation {
   const reply = replyOf(requestOf(`GET /explain?${query}`), contextOf(state, { allocator, ...more }));
   expect(reply.status).toBe(200);
-  return JSON.parse(textOf(reply.body)) as ClusterExplanation;
+  return JSON.parse(textOf(reply.body)) as OfferExplanation;
 }
 
 function refusal(query: string): string {
@@ -92,8 +92,8 @@ describe("GET /explain", () => {
     const [agent] = explain(`framework_id=${groupFramework}`, allocator).frameworks[0]?.roles[0]?.agents ?? [];
     const name = state.frameworks.get(commandFramework)?.info.name;
     expect(agent?.text).toBe(
-      "only disk:2048 is free, an offer needs at least cpus 0.01 or mem 32; " +
-        `${name} (role ${role}) has held cpus:4; mem:4096 for 3 min; what else is free is reserved for ops`,
+      "only disk:2048 is free, and an offer needs at least cpus 0.01 or mem 32; " +
+        `${name} (role ${role}) has held cpus:4; mem:4096 for 3 min; the other free resources are reserved for ops`,
     );
     expect(agent?.reason).toMatchObject({ kind: "tooSmall", holders: [{ frameworkName: name, offered: {} }] });
   });
@@ -105,13 +105,15 @@ describe("GET /explain", () => {
       explain(`framework_id=${id}`, allocator).frameworks[0]?.roles[0]?.agents[0]?.text;
     const name = state.frameworks.get(commandFramework)?.info.name;
     expect(text(cluster(undefined, used), groupFramework)).toBe(
-      `nothing is in the way, but ${name} (role ${role}) comes first, by share or for a guarantee`,
+      `nothing prevents an offer, but ${name} (role ${role}) comes first, because of a lower share or a quota guarantee`,
     );
-    expect(text(cluster(undefined, used), commandFramework)).toBe("nothing is in the way: it is offered in the next round");
+    expect(text(cluster(undefined, used), commandFramework)).toBe(
+      "nothing prevents an offer: the agent is offered in the next allocation round",
+    );
     const limited = cluster(undefined, used);
     limited.updateQuota(role, { guarantees: new Map(), limits: limitsFromNumbers({ cpus: 0, mem: 16 }) });
     expect(text(limited, commandFramework)).toMatch(
-      new RegExp(`^the quota limit of role .* \\(cpus 0 and mem 16\\) leaves too little for an offer: it consumes `),
+      new RegExp(`^the quota limit of role .* \\(cpus 0 and mem 16\\) leaves too little for an offer: the role consumes `),
     );
   });
 
@@ -121,8 +123,8 @@ describe("GET /explain", () => {
     for (const offer of offers) allocator.recover({ ...offer, filters: { refuseSeconds: 120 } }, nowMs - 8000);
     const declined = offers[0]?.frameworkId ?? "";
     const [agent] = explain(`framework_id=${declined}&agent_id=${agentId}`, allocator).frameworks[0]?.roles[0]?.agents ?? [];
-    expect(agent?.text).toBe("the framework declined it 8 s ago");
-    expect(agent?.changeTexts).toEqual(["wait 112 s, or let the framework revive offers"]);
+    expect(agent?.text).toBe("the framework declined an offer 8 s ago");
+    expect(agent?.changeTexts).toEqual(["wait 112 s, or make the framework revive offers"]);
   });
 
   it("counts machines that are down for maintenance, whose agents are in no list", () => {
@@ -140,7 +142,7 @@ describe("GET /explain", () => {
       const { frameworks } = explain(`framework_id=${groupFramework}`, allocator, { state: { ...state, agents } });
       return frameworks[0]?.roles[0]?.agents[0]?.text;
     });
-    expect(texts).toEqual([expect.stringMatching(/drains it/), expect.stringMatching(/drained it/)]);
+    expect(texts).toEqual([expect.stringMatching(/is draining/), expect.stringMatching(/is drained/)]);
   });
 
   it("tells a deactivated agent from one that is not connected", () => {
@@ -151,7 +153,7 @@ describe("GET /explain", () => {
       const context = { state: { ...state, agents } };
       return explain(`framework_id=${groupFramework}`, allocator, context).frameworks[0]?.roles[0]?.agents[0]?.text;
     });
-    expect(texts).toEqual(["an operator deactivated it", "it is not connected to the master"]);
+    expect(texts).toEqual(["an operator deactivated the agent", "the agent is not connected to the master"]);
   });
 
   it("is bounded by what one moment allows: so many pairs that 100,000 looks do, and the agents named are shared among them", () => {
@@ -172,7 +174,7 @@ describe("GET /explain", () => {
       const large = { ...state, frameworks: new Map(many), agents: new Map([[agentId, agent], ...crowd]) };
       asked.length = 0;
       const reply = replyOf(requestOf(`GET /explain?role=many${query}`), contextOf(large, { allocator }));
-      return [asked.length, asked[0]?.limit, (JSON.parse(textOf(reply.body)) as ClusterExplanation).leftOut];
+      return [asked.length, asked[0]?.limit, (JSON.parse(textOf(reply.body)) as OfferExplanation).leftOut];
     };
     expect(ask(10, 3, "")).toEqual([3, 9, 0]);
     expect(ask(10_000, 12, "")).toEqual([10, 3, 2]);
@@ -212,17 +214,17 @@ describe("GET /explain", () => {
     const agent = { hostname: "agent.example", multiRole: true, hierarchicalRole: true, region: undefined };
     allocator.addAgent({ id: agentId, traits: agent, total: res("cpus:0.67;mem:64"), used: new Map(), active: true }, 0);
     expect(explain(`framework_id=${groupFramework}`, allocator).frameworks[0]?.roles[0]?.agents[0]?.changeTexts).toEqual([
-      "let the framework take less (it wants at least cpus 16), or use a larger agent: this one has only cpus 0.67 in all",
+      "lower the framework's minimum offer size (cpus 16), or use a larger agent: this one has only cpus 0.67 in total",
     ]);
   });
 
   it("refuses in a sentence what it cannot explain", () => {
-    expect(refusal("")).toMatch(/^400 Name what to explain/);
+    expect(refusal("")).toMatch(/^400 Specify a framework or a role/);
     expect(refusal(`framework_id=${groupFramework}&limit=1000`)).toMatch(/^400 .*'limit'/);
-    expect(refusal("framework_id=nobody")).toMatch(/^404 No framework nobody/);
-    expect(refusal(`framework_id=${endedFramework}`)).toMatch(/^404 .* has ended/);
+    expect(refusal("framework_id=nobody")).toMatch(/^404 Unknown framework nobody/);
+    expect(refusal(`framework_id=${endedFramework}`)).toMatch(/^404 .* was removed/);
     expect(refusal("role=nobodys")).toMatch(/^404 No framework is subscribed to role nobodys/);
-    expect(refusal(`framework_id=${groupFramework}&agent_id=none`)).toMatch(/^404 No agent none/);
+    expect(refusal(`framework_id=${groupFramework}&agent_id=none`)).toMatch(/^404 Unknown agent none/);
   });
 });
 

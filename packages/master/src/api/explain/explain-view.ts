@@ -1,4 +1,13 @@
-import type { AgentExplanation, AgentReason, Holder, RoleExplanation } from "@mesolite/allocator";
+import type {
+  AgentOffers,
+  ClusterCapacity,
+  FrameworkOffers,
+  OfferExplanation,
+  OfferReason,
+  ReasonCount,
+  RoleOffers,
+} from "@mesolite/api";
+import type { AgentExplanation, AgentReason, Holder as AllocatorHolder, RoleExplanation } from "@mesolite/allocator";
 import { type ApiRequest, badRequest, forbidden, jsonReply, textReply, userOf, type Viewer } from "@mesolite/http-api";
 import { type Quantities, quantitiesFromNumbers, quantitiesOf, quantitiesToNumbers } from "@mesolite/resources";
 import { type OfferBan, offerBan } from "../../accounting/offer-ban.ts";
@@ -7,17 +16,18 @@ import { throttleOfFramework } from "../../schedulers/rate-limits.ts";
 import type { FrameworkRecord, MasterState } from "../../state/index.ts";
 import type { ApiAnswer } from "../../views/api-response.ts";
 import type { ApiContext } from "../../views/context.ts";
-import type {
-  AgentAnswer,
-  ClusterExplanation,
-  FrameworkExplanation,
-  HolderAnswer,
-  ReasonAnswer,
-  ReasonCount,
-  RoleAnswer,
-} from "./cluster-explanation.ts";
-import { changeText, throttledText, lostText, reasonText, roleReasonText, summaryText, unbanText } from "./reason-text.ts";
-import { type Room, roomFor } from "./room.ts";
+import {
+  changeText,
+  hiddenRole,
+  type Holder,
+  throttledText,
+  lostText,
+  reasonText,
+  roleReasonText,
+  summaryText,
+  unbanText,
+} from "./messages.ts";
+import { capacityFor } from "./capacity.ts";
 import { unacknowledged } from "./unacknowledged.ts";
 
 /**
@@ -41,9 +51,9 @@ const scalars = ["cpus", "mem", "disk", "gpus", "network_bandwidth"] as const;
 export function explainView({ query }: ApiRequest, context: ApiContext): ApiAnswer {
   const [frameworkId, role, agentId] = [query.get("framework_id"), query.get("role"), query.get("agent_id")];
   if (frameworkId === undefined && role === undefined)
-    return badRequest("Name what to explain: /explain?framework_id=ID, /explain?role=ROLE, or both");
+    return badRequest("Specify a framework or a role: /explain?framework_id=ID, /explain?role=ROLE, or both");
   const limit = limitOf(query.get("limit"));
-  if (limit === undefined) return badRequest(`Query parameter 'limit' is a number of agents from 0 to ${maxAgents}`);
+  if (limit === undefined) return badRequest(`Query parameter 'limit' must be a number of agents from 0 to ${maxAgents}`);
   const wanted = wantedOf(query);
   if (typeof wanted === "string") return badRequest(wanted);
   const { state, viewer } = context;
@@ -51,19 +61,23 @@ export function explainView({ query }: ApiRequest, context: ApiContext): ApiAnsw
   if (refusal !== undefined) return forbidden(refusal);
   if (frameworkId !== undefined && !state.frameworks.has(frameworkId))
     return textReply(404, unknownFramework(state, frameworkId));
-  if (agentId !== undefined && !state.agents.has(agentId)) return textReply(404, unknownAgent(state, agentId));
+  if (agentId !== undefined && !state.agents.has(agentId)) return agentNotFound(state, agentId);
   const all = pairsOf(state, frameworkId, role);
   const pairs = all.filter((pair) => seesFramework(viewer, pair.framework.info) && viewer.may("view_roles", pair.role));
   const hidden = pairs.length === 0 && all[0] && explainRefusal(context, all[0].framework.id, all[0].role);
   if (hidden) return forbidden(hidden);
   if (pairs.length === 0) return textReply(404, `No framework is subscribed to role ${role ?? ""}`);
   const asked = (query.get("agents") ?? "").split(",").slice(0, maxAgents);
-  const room = wanted && { room: { ...roomFor(wanted, state.agents, asked), ...quotaLeft(context, frameworkId, role) } };
+  const room = wanted && { room: { ...capacityFor(wanted, state.agents, asked), ...quotaLeft(context, frameworkId, role) } };
   return jsonReply(JSON.stringify({ ...explanationOf(context, pairs, agentId, limit), ...room }));
 }
 
 /** What a framework may use in a role over all agents. */
-function quotaLeft({ allocator, viewer }: ApiContext, frameworkId: string | undefined, role: string | undefined): Partial<Room> {
+function quotaLeft(
+  { allocator, viewer }: ApiContext,
+  frameworkId: string | undefined,
+  role: string | undefined,
+): Partial<ClusterCapacity> {
   if (frameworkId === undefined || role === undefined || !viewer.may("get_quotas", role)) return {};
   const { limitLeft, headroomLeft } = allocator.prospects({ frameworkId, role, limit: 0 }) ?? {};
   return { ...(limitLeft && { limitLeft }), ...(headroomLeft && { headroomLeft }) };
@@ -75,7 +89,8 @@ function wantedOf(query: ApiRequest["query"]): Quantities | string | undefined {
   for (const name of scalars) {
     const text = query.get(name);
     if (text === undefined) continue;
-    if (!/^\d{1,12}(\.\d{1,9})?$/.test(text)) return `Query parameter '${name}' is how much of it a task wants, such as 0.5`;
+    if (!/^\d{1,12}(\.\d{1,9})?$/.test(text))
+      return `Query parameter '${name}' must be the amount that one task needs, such as 0.5`;
     numbers[name] = Number(text);
   }
   return Object.keys(numbers).length === 0 ? undefined : quantitiesFromNumbers(numbers);
@@ -104,15 +119,19 @@ export function explainRefusal(
 
 function unknownFramework({ completedFrameworks }: MasterState, id: string): string {
   return completedFrameworks.has(id)
-    ? `Framework ${id} has ended: it was torn down, or did not come back within its failover timeout`
-    : `No framework ${id} is known`;
+    ? `Framework ${id} was removed: it was torn down, or did not reregister within its failover timeout`
+    : `Unknown framework ${id}`;
 }
 
-function unknownAgent({ unreachableAgents, recoveredAgents, goneAgents }: MasterState, id: string): string {
-  if (unreachableAgents.has(id)) return `Agent ${id} is unreachable: it stopped answering and has not come back`;
-  if (recoveredAgents.has(id)) return `Agent ${id} has not come back since this master was elected`;
-  if (goneAgents.has(id)) return `Agent ${id} was marked gone`;
-  return `No agent ${id} is known`;
+/** An older Marathon recognizes these messages by the prefix "Agent ID ", and quotes the rest. */
+function agentNotFound({ unreachableAgents, recoveredAgents, goneAgents }: MasterState, id: string): ApiAnswer {
+  const notFound = (code: string, message: string): ApiAnswer => textReply(404, message, { "Mesolite-Error-Code": code });
+  if (unreachableAgents.has(id))
+    return notFound("agentUnreachable", `Agent ${id} is unreachable: it stopped responding and has not reregistered`);
+  if (recoveredAgents.has(id))
+    return notFound("agentRecovered", `Agent ${id} has not reregistered since this master was elected`);
+  if (goneAgents.has(id)) return notFound("agentGone", `Agent ${id} was marked gone`);
+  return notFound("agentNotFound", `Unknown agent ${id}`);
 }
 
 function pairsOf(state: MasterState, frameworkId: string | undefined, role: string | undefined): Pair[] {
@@ -128,7 +147,7 @@ function explanationOf(
   pairs: readonly Pair[],
   agentId: string | undefined,
   limit: number,
-): ClusterExplanation {
+): OfferExplanation {
   const { agents, recoveredAgents, unreachableAgents } = context.state;
   const perPair = agentId === undefined ? Math.max(1, agents.size) : 1;
   const looked = pairs.slice(0, Math.max(1, Math.min(maxPairs, Math.floor(maxLooks / perPair))));
@@ -156,10 +175,12 @@ function explanationOf(
 function heldMessages(
   { flags: { rateLimits }, throttles }: MasterState,
   framework: FrameworkRecord,
-): Pick<FrameworkExplanation, "held"> {
+): Pick<FrameworkOffers, "held"> {
   const throttled = rateLimits && throttleOfFramework(throttles, rateLimits, framework);
   const messages = throttled?.waiting.length ?? 0;
-  return throttled && messages > 0 ? { held: { messages, text: throttledText(messages, throttled.limit) } } : {};
+  if (!throttled || messages === 0) return {};
+  const { perSecond, principal } = throttled.limit;
+  return { held: { messages, perSecond, principal, text: throttledText(messages, throttled.limit) } };
 }
 
 function explainPair(
@@ -168,7 +189,7 @@ function explainPair(
   role: string,
   agentId: string | undefined,
   limit: number,
-): RoleAnswer {
+): RoleOffers {
   const [explained] = allocator.explain({ frameworkId: framework.id, role, agentId, limit }, nowMs) ?? [];
   const { share = 0, roleShare = 0, counts = {} } = explained ?? {};
   const reason = reasonOf(state, allocator.isPaused, explained);
@@ -182,13 +203,13 @@ function explainPair(
   return { role, reason, text, share, roleShare, summary, agents };
 }
 
-function reasonOf(state: MasterState, isPaused: boolean, explained: RoleExplanation | undefined): RoleAnswer["reason"] {
+function reasonOf(state: MasterState, isPaused: boolean, explained: RoleExplanation | undefined): RoleOffers["reason"] {
   if (explained?.reason !== undefined) return explained.reason;
   if (isPaused) return { kind: "recovering" };
   return state.agents.size === 0 ? { kind: "noAgents" } : undefined;
 }
 
-function roleText(summary: RoleAnswer["summary"]): string {
+function roleText(summary: RoleOffers["summary"]): string {
   return summary.map(({ agents, text }) => `${agents} ${agents === 1 ? "agent" : "agents"}: ${text}`).join("; ");
 }
 
@@ -197,11 +218,11 @@ function agentAnswer(
   viewer: Viewer,
   { agentId, reason, changes }: AgentExplanation,
   nowMs: number,
-): AgentAnswer {
+): AgentOffers {
   const agent = state.agents.get(agentId);
   const answered = answerOf(state, viewer, agentId, reason);
   const removal = state.removals.get(agentId);
-  const lost = removal && { because: removal.because, text: lostText(removal.because) };
+  const lost = removal && { kind: removal.kind, because: removal.because, text: lostText(removal.because) };
   const text = reasonText(answered, nowMs);
   return {
     agentId,
@@ -217,7 +238,7 @@ function agentAnswer(
   };
 }
 
-function answerOf(state: MasterState, viewer: Viewer, agentId: string, reason: AgentReason): ReasonAnswer {
+function answerOf(state: MasterState, viewer: Viewer, agentId: string, reason: AgentReason): OfferReason {
   switch (reason.kind) {
     case "agentInactive":
       return { kind: "agentInactive", why: banOf(state, agentId) };
@@ -244,7 +265,7 @@ function banOf(state: MasterState, agentId: string): OfferBan {
   return (agent && offerBan(state, agent)) ?? "notConnected";
 }
 
-function holderAnswer(state: MasterState, viewer: Viewer, agentId: string, holder: Holder): HolderAnswer {
+function holderAnswer(state: MasterState, viewer: Viewer, agentId: string, holder: AllocatorHolder): Holder {
   const offered = offeredTo(state, agentId, holder.frameworkId, holder.role);
   return { ...holder, ...seenNames(state, viewer, holder), offered };
 }
@@ -259,11 +280,11 @@ interface Named {
 function seenNames(state: MasterState, viewer: Viewer, { frameworkId, role }: Omit<Named, "frameworkName">): Named {
   const names = { frameworkId, frameworkName: nameOf(state, frameworkId), role: seenRole(viewer, role) };
   if (seesFrameworkId(viewer, state, frameworkId)) return names;
-  return { ...names, frameworkId: "", frameworkName: "a framework that is hidden from you" };
+  return { ...names, frameworkId: "", frameworkName: "a hidden framework" };
 }
 
 function seenRole(viewer: Viewer, role: string): string {
-  return viewer.may("view_roles", role) ? role : "that is hidden from you";
+  return viewer.may("view_roles", role) ? role : hiddenRole;
 }
 
 function nameOf(state: MasterState, frameworkId: string): string {

@@ -16,7 +16,7 @@ import type { AgentRecord, FrameworkRecord, MasterState } from "../../state/inde
 import type { ApiAnswer } from "../../views/api-response.ts";
 import type { ApiContext } from "../../views/context.ts";
 import { explainRefusal } from "./explain-view.ts";
-import { summaryText } from "./reason-text.ts";
+import { summaryText } from "./messages.ts";
 
 /** Agents a page: some 5 ms of writing. */
 const pageSize = 500;
@@ -30,13 +30,13 @@ export function prospectsView({ query }: ApiRequest, context: ApiContext): ApiAn
   const { state, allocator, viewer } = context;
   const [frameworkId, role, from] = [query.get("framework_id"), query.get("role"), query.get("from") ?? "0"];
   if (frameworkId === undefined || role === undefined)
-    return badRequest("Name a framework and a role: /prospects?framework_id=ID&role=ROLE");
-  if (!/^\d{1,9}$/.test(from)) return badRequest("Query parameter 'from' is the 'next' of the page before");
+    return badRequest("Specify a framework and a role: /prospects?framework_id=ID&role=ROLE");
+  if (!/^\d{1,9}$/.test(from)) return badRequest("Query parameter 'from' must be the value of 'next' in the previous page");
   const refusal = explainRefusal(context, frameworkId, role);
   if (refusal !== undefined) return forbidden(refusal);
   const framework = state.frameworks.get(frameworkId);
   const found = allocator.prospects({ frameworkId, role, from: Number(from), limit: pageSize });
-  if (framework === undefined || found === undefined) return textReply(404, `No framework ${frameworkId} is known`);
+  if (framework === undefined || found === undefined) return textReply(404, `Unknown framework ${frameworkId}`);
   const agents = found.agents.flatMap(({ agentId, resources }) => {
     const agent = state.agents.get(agentId);
     if (!agent) return [];

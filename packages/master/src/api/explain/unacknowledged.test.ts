@@ -14,7 +14,7 @@ test("tells of tasks whose updates a framework leaves without an acknowledgement
   agent.update("t1", "TASK_FINISHED");
   expect(told()).toBeUndefined();
   world.advance(20_000);
-  expect(told()).toMatch(/^1 task waits until the framework acknowledges an update, for up to \d+ s: /);
+  expect(told()).toMatch(/^1 task has a status update that the framework has not acknowledged for up to \d+ s: /);
   framework.acknowledge(framework.lastStatus);
   expect(told()).toBeUndefined();
 });

@@ -1,8 +1,8 @@
-import { spanText } from "@mesolite/base";
+import type { FrameworkOffers } from "@mesolite/api";
 import { isTerminal } from "@mesolite/wire";
 import type { MasterState } from "../../state/index.ts";
 import type { TaskRecord } from "../../state/task.ts";
-import type { FrameworkExplanation } from "./cluster-explanation.ts";
+import { unacknowledgedText } from "./messages.ts";
 
 /** Schedulers acknowledge within milliseconds; agents repeat after ten seconds what nobody has acknowledged. */
 const longMs = 10_000;
@@ -12,7 +12,7 @@ export function unacknowledged(
   { tasks }: Pick<MasterState, "tasks">,
   frameworkId: string,
   nowMs: number,
-): Pick<FrameworkExplanation, "unacknowledged"> {
+): Pick<FrameworkOffers, "unacknowledged"> {
   let [count, sinceMs] = [0, nowMs];
   for (const task of tasks.get(frameworkId)?.active.values() ?? []) {
     const toldAtMs = (task.statuses.at(-1)?.timestamp ?? Infinity) * 1000;
@@ -21,9 +21,7 @@ export function unacknowledged(
     sinceMs = Math.min(sinceMs, toldAtMs);
   }
   if (count === 0) return {};
-  const who = count === 1 ? "1 task waits" : `${count} tasks wait`;
-  const text = `${who} until the framework acknowledges an update, for up to ${spanText(nowMs - sinceMs)}: before that it hears nothing more of ${count === 1 ? "it" : "them"}`;
-  return { unacknowledged: { tasks: count, text } };
+  return { unacknowledged: { tasks: count, sinceMs, text: unacknowledgedText(count, nowMs - sinceMs) } };
 }
 
 /** Its agent has newer to tell; or it has ended, which is forgotten once it is acknowledged. */

@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import { DefinitionEditor } from "../definition-editor.tsx";
 import { jobForm } from "./job-fields.ts";
 import type { Job } from "./jobs.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const empty = { id: "", run: { cmd: "", cpus: 0.1, mem: 64, disk: 0 }, schedules: [] };
 
@@ -12,15 +12,15 @@ export function CreateJobPage(): ReactNode {
   return (
     <>
       <nav className="crumbs">
-        <Link to="/jobs">{words.jobs}</Link> /
+        <Link to="/jobs">{messages.jobs}</Link> /
       </nav>
       <DefinitionEditor
-        heading={words.newJob}
+        heading={messages.newJob}
         first={empty}
         form={jobForm}
         isNew
         changeOf={(body) => ({ method: "POST", path: "../v1/jobs", body })}
-        hint={words.jobHint}
+        hint={messages.jobHint}
       />
     </>
   );
@@ -35,7 +35,7 @@ export function EditJob({ job }: { job: Job }): ReactNode {
       title={job.id}
       isNew={false}
       changeOf={(body) => ({ method: "PUT", path: `../v0/scheduled-jobs/${job.id}`, body })}
-      hint={words.jobHint}
+      hint={messages.jobHint}
     />
   );
 }

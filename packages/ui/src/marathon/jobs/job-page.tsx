@@ -1,3 +1,4 @@
+import type { Explanation } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
@@ -8,13 +9,11 @@ import { getJson } from "../../shared/http.ts";
 import { Problem } from "../../shared/problem.tsx";
 import { Tabs } from "../../shared/tabs.tsx";
 import { isGone } from "../api.ts";
-import { causeText } from "../cause-text.ts";
-import type { Cause } from "../explanation.ts";
-import { SetLinks } from "../secrets/set-links.tsx";
+import { CauseDetails } from "../diagnosis/cause-details.tsx";
 import { useAction } from "../use-action.ts";
 import { JobRuns } from "./job-runs.tsx";
 import { type Job, type Schedule, deleteJob, jobQuery, runNow } from "./jobs.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const EditJob = lazy(async () => ({ default: (await import("./job-editor.tsx")).EditJob }));
 const PlanDialog = lazy(async () => ({ default: (await import("../../shared/plan-dialog.tsx")).PlanDialog }));
@@ -27,14 +26,14 @@ export function JobPage(): ReactNode {
   const { data: job, error, dataUpdatedAt } = useQuery(jobQuery(jobId));
   if (isGone(error)) return <Gone jobId={jobId} />;
   const tabs = [
-    { key: "runs", text: words.runs },
-    { key: "configuration", text: words.configuration },
+    { key: "runs", text: messages.runs },
+    { key: "configuration", text: messages.configuration },
   ];
   return (
     <>
       <Crumbs />
       <Head jobId={jobId} job={job} />
-      <Problem error={error} what={job ? words.oldData : words.noAnswerFromMarathon} />
+      <Problem error={error} what={job ? messages.oldData : messages.noAnswerFromMarathon} />
       {job && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           <Tabs label={jobId} tabs={tabs} value={tab} />
@@ -57,7 +56,7 @@ export function JobPage(): ReactNode {
 function Crumbs(): ReactNode {
   return (
     <nav className="crumbs">
-      <Link to="/jobs">{words.jobs}</Link> /
+      <Link to="/jobs">{messages.jobs}</Link> /
     </nav>
   );
 }
@@ -73,13 +72,13 @@ function Head({ jobId, job }: { jobId: string; job: Job | undefined }): ReactNod
         {job && (
           <>
             <Button look="quiet" onClick={() => setDeleting(true)}>
-              {words.deleteJob}
+              {messages.deleteJob}
             </Button>
             <Link className="btn" to="/jobs/$jobId" params={{ jobId }} search={{ tab: "configuration" }}>
-              {words.edit}
+              {messages.edit}
             </Link>
             <Button look="main" isPending={run.isPending} onClick={() => run.run(false)}>
-              {words.runNow}
+              {messages.runNow}
             </Button>
           </>
         )}
@@ -98,16 +97,16 @@ function Delete({ job, close }: { job: Job; close: () => void }): ReactNode {
   );
   return (
     <PlanDialog
-      title={words.deleteTitle(job.id)}
-      confirm={words.deleteJob}
+      title={messages.deleteTitle(job.id)}
+      confirm={messages.deleteJob}
       isDanger
       isPending={remove.isPending}
       error={remove.error}
       run={() => remove.run(false)}
       close={close}
     >
-      <p>{words.deletePlan}</p>
-      {job.activeRuns.length > 0 && <p>{words.deleteStops(job.activeRuns.length)}</p>}
+      <p>{messages.deletePlan}</p>
+      {job.activeRuns.length > 0 && <p>{messages.deleteStops(job.activeRuns.length)}</p>}
     </PlanDialog>
   );
 }
@@ -116,7 +115,7 @@ function Delete({ job, close }: { job: Job; close: () => void }): ReactNode {
 function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
   const { data: why } = useQuery({
     queryKey: ["jobs", job.id, "explain"],
-    queryFn: ({ signal }) => getJson<{ causes: readonly Cause[] }>(`../v1/jobs/${job.id}/explain`, signal),
+    queryFn: ({ signal }) => getJson<Explanation>(`../v1/jobs/${job.id}/explain`, signal),
   });
   const causes = (why?.causes ?? []).filter(({ kind }) => !told.has(kind));
   return (
@@ -127,14 +126,10 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
           <span className="mono">{schedule.cron}</span> {schedule.timezone} · <b>{dueText(schedule, nowMs)}</b>
         </p>
       ))}
-      {job.dependencies.length > 0 && <p>{words.afterJobs(job.dependencies.map(({ id }) => id).join(", "))}</p>}
-      {job.schedules.length + job.dependencies.length === 0 && <p className="muted">{words.byHand}</p>}
+      {job.dependencies.length > 0 && <p>{messages.afterJobs(job.dependencies.map(({ id }) => id).join(", "))}</p>}
+      {job.schedules.length + job.dependencies.length === 0 && <p className="muted">{messages.byHand}</p>}
       {causes.map((cause) => (
-        <div key={cause.kind} className="cause">
-          <p>{causeText(cause)}</p>
-          {cause.kind === "waitsForSecrets" && <SetLinks {...cause} />}
-          {(cause.stderr?.lines ?? []).length > 0 && <pre className="last-words">{cause.stderr?.lines?.join("\n")}</pre>}
-        </div>
+        <CauseDetails key={cause.kind + cause.text} appId={job.id} cause={cause} />
       ))}
     </section>
   );
@@ -144,8 +139,8 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
 const told = new Set(["nothingToLaunch", "noSchedule", "disabled", "notDue", "waitsForJobs"]);
 
 function dueText({ enabled, nextRunAt }: Schedule, nowMs: number): string {
-  if (!enabled || nextRunAt === undefined) return words.disabled;
-  return words.inTime(span(Date.parse(nextRunAt) - nowMs));
+  if (!enabled || nextRunAt === undefined) return messages.disabled;
+  return messages.inTime(span(Date.parse(nextRunAt) - nowMs));
 }
 
 function Gone({ jobId }: { jobId: string }): ReactNode {
@@ -153,9 +148,9 @@ function Gone({ jobId }: { jobId: string }): ReactNode {
     <>
       <Crumbs />
       <h1>{jobId}</h1>
-      <p className="muted">{words.noSuchJob}</p>
+      <p className="muted">{messages.noSuchJob}</p>
       <Link className="btn" to="/jobs">
-        {words.allJobs}
+        {messages.allJobs}
       </Link>
     </>
   );

@@ -10,7 +10,7 @@ import { StateWord } from "../../shared/state-word.tsx";
 import { type Action, useAction } from "../use-action.ts";
 import { type RunRow, runRows, toneOfRun } from "./job-rows.ts";
 import { type Job, stopRun } from "./jobs.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** The runs of a job, the newest first, each with the way to what it printed. */
 export function JobRuns({ job }: { job: Job }): ReactNode {
@@ -18,17 +18,17 @@ export function JobRuns({ job }: { job: Job }): ReactNode {
   return (
     <>
       <div className="bar">
-        <h2 className="apart">{words.runs}</h2>
+        <h2 className="apart">{messages.runs}</h2>
         <span className="push" />
         {job.activeRuns.length > 0 && <StopButton stop={stop} />}
       </div>
       <Problem error={stop.error} />
       <DataTable
-        label={words.runs}
+        label={messages.runs}
         rows={runRows(job)}
         columns={columns(job.id)}
         rowKey={({ id }) => id}
-        empty={words.noRunYet}
+        empty={messages.noRunYet}
         isOrdered
         isMain
       />
@@ -39,7 +39,7 @@ export function JobRuns({ job }: { job: Job }): ReactNode {
 function StopButton({ stop }: { stop: Action }): ReactNode {
   return (
     <Button isSmall isPending={stop.isPending} onClick={() => stop.run(false)}>
-      {words.stopRun}
+      {messages.stopRun}
     </Button>
   );
 }
@@ -48,36 +48,36 @@ function columns(jobId: string): CellColumn<RunRow>[] {
   return [
     {
       key: "state",
-      title: words.state,
+      title: messages.state,
       width: "120px",
-      value: ({ state }) => words[state],
-      cell: ({ state }) => <StateWord tone={toneOfRun[state]}>{words[state]}</StateWord>,
+      value: ({ state }) => messages[state],
+      cell: ({ state }) => <StateWord tone={toneOfRun[state]}>{messages[state]}</StateWord>,
     },
     {
       key: "began",
-      title: words.began,
+      title: messages.began,
       width: "130px",
       value: ({ beganMs }) => beganMs,
       cell: ({ beganMs }) => <Ago atMs={beganMs} />,
     },
     {
       key: "took",
-      title: words.took,
+      title: messages.took,
       width: "90px",
       numeric: true,
       value: ({ tookMs }) => tookMs ?? 0,
       cell: ({ tookMs }) => (tookMs === undefined ? "" : span(tookMs)),
     },
-    { key: "tries", title: words.tries, width: "80px", numeric: true, isOptional: true, value: ({ tries }) => tries },
-    { key: "host", title: words.host, width: "18%", isOptional: true, value: ({ task }) => task?.host ?? "" },
+    { key: "tries", title: messages.tries, width: "80px", numeric: true, isOptional: true, value: ({ tries }) => tries },
+    { key: "host", title: messages.host, width: "18%", isOptional: true, value: ({ task }) => task?.host ?? "" },
     {
       key: "message",
-      title: words.lastWords,
-      value: ({ reason, task }) => (reason ? words.reasons[reason] : (task?.message ?? "")),
+      title: messages.lastWords,
+      value: ({ reason, task }) => (reason ? messages.reasons[reason] : (task?.message ?? "")),
     },
     {
       key: "log",
-      title: words.log,
+      title: messages.log,
       width: "70px",
       actions: true,
       value: () => "",
@@ -99,9 +99,9 @@ function LogLink({ jobId, runId, taskId, agentId = "" }: LogProps): ReactNode {
       to="/jobs/$jobId/tasks/$taskId"
       params={{ jobId, taskId }}
       search={{ agent: agentId }}
-      label={words.filesOf(runId)}
+      label={messages.filesOf(runId)}
     >
-      {words.log}
+      {messages.log}
     </PlainLink>
   );
 }

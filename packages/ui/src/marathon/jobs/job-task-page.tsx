@@ -1,7 +1,7 @@
 import { Link, getRouteApi } from "@tanstack/react-router";
 import type { ReactNode } from "react";
 import { TaskFiles } from "../task-files.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const route = getRouteApi("/jobs/$jobId/tasks/$taskId");
 
@@ -13,7 +13,7 @@ export function JobTaskPage(): ReactNode {
   return (
     <>
       <nav className="crumbs">
-        <Link to="/jobs">{words.jobs}</Link> /{" "}
+        <Link to="/jobs">{messages.jobs}</Link> /{" "}
         <Link to="/jobs/$jobId" params={{ jobId }}>
           {jobId}
         </Link>{" "}

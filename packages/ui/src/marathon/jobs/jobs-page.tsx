@@ -11,7 +11,7 @@ import { Problem } from "../../shared/problem.tsx";
 import { StateWord } from "../../shared/state-word.tsx";
 import { type JobRow, jobRow } from "./job-rows.ts";
 import { jobs } from "./jobs.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 /** Did everything run that was due? All jobs, how each ended last, and when it runs next. */
 export function JobsPage(): ReactNode {
@@ -19,21 +19,21 @@ export function JobsPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{words.jobs}</h1>
+        <h1>{messages.jobs}</h1>
         <span className="push" />
         <Link className="btn main" to="/jobs/create">
-          {words.createJob}
+          {messages.createJob}
         </Link>
       </div>
-      <Problem error={error} what={data ? words.oldData : words.noAnswerFromMarathon} />
+      <Problem error={error} what={data ? messages.oldData : messages.noAnswerFromMarathon} />
       {data && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           <DataTable
-            label={words.jobs}
+            label={messages.jobs}
             rows={data.map(jobRow)}
             columns={columns(dataUpdatedAt)}
             rowKey={({ job }) => job.id}
-            empty={words.noJobYet}
+            empty={messages.noJobYet}
             isMain
           />
         </Aged>
@@ -46,7 +46,7 @@ function columns(nowMs: number): CellColumn<JobRow>[] {
   return [
     {
       key: "id",
-      title: words.job,
+      title: messages.job,
       value: ({ job }) => job.id,
       cell: ({ job }) => (
         <PlainLink to="/jobs/$jobId" params={{ jobId: job.id }}>
@@ -56,39 +56,39 @@ function columns(nowMs: number): CellColumn<JobRow>[] {
     },
     {
       key: "last",
-      title: words.lastRun,
+      title: messages.lastRun,
       width: "24%",
       value: ({ last }) => last?.atMs ?? 0,
       cell: ({ last }) =>
         last ? (
           <>
-            <StateWord tone={last.isSuccess ? "ok" : "bad"}>{last.isSuccess ? words.succeeded : words.failed}</StateWord>{" "}
+            <StateWord tone={last.isSuccess ? "ok" : "bad"}>{last.isSuccess ? messages.succeeded : messages.failed}</StateWord>{" "}
             <span className="muted">
               <Ago atMs={last.atMs} />
             </span>
           </>
         ) : (
-          <span className="muted">{words.neverRan}</span>
+          <span className="muted">{messages.neverRan}</span>
         ),
     },
     {
       key: "now",
-      title: words.atPresentTitle,
+      title: messages.atPresentTitle,
       width: "20%",
       value: ({ running, waiting }) => running + waiting,
       cell: ({ running, waiting }) => (
         <>
-          {running > 0 && <StateWord tone="busy">{words.runningCount(running)}</StateWord>}{" "}
-          {waiting > 0 && <StateWord tone="wait">{words.waitingRuns(waiting)}</StateWord>}
+          {running > 0 && <StateWord tone="busy">{messages.runningCount(running)}</StateWord>}{" "}
+          {waiting > 0 && <StateWord tone="wait">{messages.waitingRuns(waiting)}</StateWord>}
         </>
       ),
     },
-    { key: "next", title: words.nextRun, width: "20%", value: ({ nextMs }) => nextMs, cell: (row) => nextText(row, nowMs) },
+    { key: "next", title: messages.nextRun, width: "20%", value: ({ nextMs }) => nextMs, cell: (row) => nextText(row, nowMs) },
   ];
 }
 
 function nextText({ job: { schedules, dependencies }, nextMs }: JobRow, nowMs: number): string {
-  if (nextMs < Infinity) return words.inTime(span(nextMs - nowMs));
-  if (dependencies.length > 0) return words.afterJobs(dependencies.map(({ id }) => id).join(", "));
-  return schedules.length > 0 ? words.disabled : words.byHand;
+  if (nextMs < Infinity) return messages.inTime(span(nextMs - nowMs));
+  if (dependencies.length > 0) return messages.afterJobs(dependencies.map(({ id }) => id).join(", "));
+  return schedules.length > 0 ? messages.disabled : messages.byHand;
 }

@@ -2,7 +2,7 @@ import { catalogue, plural } from "../../shared/language.ts";
 import type { VersionHealth } from "../api.ts";
 
 /** Texts about canaries, promotions, rollbacks and the health of versions. */
-export const messages = catalogue({
+export const rolloutMessages = catalogue({
   en: {
     // Plans
     canariesStart: (n: number) => `${plural(n, "canary instance")} of the new version ${n === 1 ? "starts" : "start"} first`,

@@ -3,8 +3,8 @@ import { Button } from "../../shared/button.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import { promote } from "../change.ts";
 import { useAction } from "../use-action.ts";
-import { words } from "../words.ts";
-import { messages } from "./messages.ts";
+import { messages } from "../messages.ts";
+import { rolloutMessages } from "./messages.ts";
 
 interface Props {
   readonly deploymentId: string;
@@ -24,13 +24,13 @@ export function PromoteButton({ deploymentId, appIds, isSmall = false }: Props):
       <Button
         look="main"
         isSmall={isSmall}
-        aria-label={only && messages.promoteApp(only)}
+        aria-label={only && rolloutMessages.promoteApp(only)}
         isPending={promotion.isPending}
         onClick={() => promotion.run(false)}
       >
-        {only === undefined ? messages.promoteAll(appIds.length) : words.promote}
+        {only === undefined ? rolloutMessages.promoteAll(appIds.length) : messages.promote}
       </Button>
-      <Problem error={promotion.error} what={messages.notPromoted} />
+      <Problem error={promotion.error} what={rolloutMessages.notPromoted} />
     </>
   );
 }

@@ -1,17 +1,18 @@
+import type { Plan } from "@mesolite/api";
 import type { ReactNode } from "react";
 import type { App } from "../app.ts";
-import { type Plan, appRollback, rollBack } from "../change.ts";
 import { ChangeDialog } from "../change-dialog.tsx";
+import { appRollback, rollBack } from "../change.ts";
 import { Diff } from "../diff.tsx";
-import { words } from "../words.ts";
-import { messages } from "./messages.ts";
+import { messages } from "../messages.ts";
+import { rolloutMessages } from "./messages.ts";
 
 /** Rolls back one app or pod to the last version that worked. */
 export function AppRollbackDialog({ app, close }: { app: App; close: () => void }): ReactNode {
   return (
     <ChangeDialog
-      title={words.rollBackTitle(app.id)}
-      confirm={words.rollBack}
+      title={messages.rollBackTitle(app.id)}
+      confirm={messages.rollBack}
       change={appRollback(app)}
       summary={({ apps: [planned] }) =>
         planned?.change === "update" ? <Diff differences={planned.differences} /> : planned && <AffectedApps apps={[planned]} />
@@ -25,12 +26,12 @@ export function AppRollbackDialog({ app, close }: { app: App; close: () => void 
 export function DeploymentRollbackDialog({ id, title, close }: { id: string; title: string; close: () => void }): ReactNode {
   return (
     <ChangeDialog
-      title={words.rollBackTitle(title)}
-      confirm={words.rollBack}
+      title={messages.rollBackTitle(title)}
+      confirm={messages.rollBack}
       change={rollBack(id)}
       summary={({ apps }) => (
         <>
-          <p>{messages.deploymentScope(apps.length)}</p>
+          <p>{rolloutMessages.deploymentScope(apps.length)}</p>
           <AffectedApps apps={apps} />
         </>
       )}
@@ -44,7 +45,7 @@ function AffectedApps({ apps }: Pick<Plan, "apps">): ReactNode {
     <ul className="affected-apps">
       {apps.map(({ id, change }) => (
         <li key={id}>
-          <b>{id}</b> {messages.effects[change]}
+          <b>{id}</b> {rolloutMessages.effects[change]}
         </li>
       ))}
     </ul>

@@ -3,7 +3,7 @@ import type { ReactNode } from "react";
 import { Button } from "../../shared/button.tsx";
 import type { App } from "../app.ts";
 import { polledDeployments } from "../deployments.ts";
-import { words } from "../words.ts";
+import { messages } from "../messages.ts";
 import { PromoteButton } from "./promote-button.tsx";
 
 /** The buttons of an app or pod that has a deployment in progress. They affect no other app of that deployment. */
@@ -14,7 +14,7 @@ export function RolloutActions({ app, onRollBack }: { app: App; onRollBack: () =
   return (
     <>
       {paused && <PromoteButton deploymentId={paused.id} appIds={[app.id]} />}
-      <Button onClick={onRollBack}>{words.rollBack}</Button>
+      <Button onClick={onRollBack}>{messages.rollBack}</Button>
     </>
   );
 }

@@ -11,7 +11,7 @@ import type { CellColumn } from "../../shared/table-look.tsx";
 import { useAction } from "../use-action.ts";
 import { type Secret, deleteSecret, secrets } from "./secrets.ts";
 import { Users, usersText } from "./users.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 const SetSecret = lazy(async () => ({ default: (await import("./set-secret.tsx")).SetSecret }));
 const PlanDialog = lazy(async () => ({ default: (await import("../../shared/plan-dialog.tsx")).PlanDialog }));
@@ -26,21 +26,21 @@ export function SecretsPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{words.secrets}</h1>
+        <h1>{messages.secrets}</h1>
         <span className="push" />
         <Link className="btn main" to="/secrets" search={{ set: "" }}>
-          {words.setOne}
+          {messages.setOne}
         </Link>
       </div>
-      <Problem error={error} what={data ? words.oldData : words.noAnswerFromMarathon} />
+      <Problem error={error} what={data ? messages.oldData : messages.noAnswerFromMarathon} />
       {data && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           <DataTable
-            label={words.secrets}
+            label={messages.secrets}
             rows={data}
             columns={columns(remove)}
             rowKey={({ name }) => name}
-            empty={words.noSecretYet}
+            empty={messages.noSecretYet}
             isMain
           />
         </Aged>
@@ -62,37 +62,42 @@ export function SecretsPage(): ReactNode {
 
 function columns(remove: (secret: Secret) => void): CellColumn<Secret>[] {
   return [
-    { key: "name", title: words.secret, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
+    { key: "name", title: messages.secret, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
     {
       key: "users",
-      title: words.usedBy,
+      title: messages.usedBy,
       value: usersText,
       cell: (secret) => (
         <>
           <Users {...secret} />
-          {secret.problem !== undefined && <p className="bad">{secret.problem}</p>}
+          {secret.problem !== undefined && <p className="bad">{messages.cannotDecrypt}</p>}
         </>
       ),
     },
     {
       key: "changed",
-      title: words.changedAt,
+      title: messages.changedAt,
       isOptional: true,
       value: ({ changedAt }) => Date.parse(changedAt),
       cell: ({ changedAt }) => <Ago atMs={Date.parse(changedAt)} />,
     },
     {
       key: "actions",
-      title: words.actions,
+      title: messages.actions,
       actions: true,
       value: () => "",
       cell: (secret) => (
         <>
-          <PlainLink className="btn quiet small" to="/secrets" search={{ set: secret.name }} label={words.replaceOf(secret.name)}>
-            {words.replaceValue}
+          <PlainLink
+            className="btn quiet small"
+            to="/secrets"
+            search={{ set: secret.name }}
+            label={messages.replaceOf(secret.name)}
+          >
+            {messages.replaceValue}
           </PlainLink>
-          <Button isSmall look="quiet" aria-label={words.removeOf(secret.name)} onClick={() => remove(secret)}>
-            {words.remove}
+          <Button isSmall look="quiet" aria-label={messages.removeOf(secret.name)} onClick={() => remove(secret)}>
+            {messages.remove}
           </Button>
         </>
       ),
@@ -106,16 +111,16 @@ function Delete({ secret, close }: { secret: Secret; close: () => void }): React
   const remove = useAction(() => deleteSecret(name, isUsed), close);
   return (
     <PlanDialog
-      title={words.removeTitle(name)}
-      confirm={words.remove}
+      title={messages.removeTitle(name)}
+      confirm={messages.remove}
       isDanger
       isPending={remove.isPending}
       error={remove.error}
       run={() => remove.run(false)}
       close={close}
     >
-      <p>{words.removePlan}</p>
-      {isUsed && <p>{words.removeHurts(usersText(secret))}</p>}
+      <p>{messages.removePlan}</p>
+      {isUsed && <p>{messages.removeHurts(usersText(secret))}</p>}
     </PlanDialog>
   );
 }

@@ -3,7 +3,7 @@ import { PlanDialog } from "../../shared/plan-dialog.tsx";
 import { useAction } from "../use-action.ts";
 import { type Secret, setSecret } from "./secrets.ts";
 import { usersText } from "./users.tsx";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 interface Props {
   /** Empty: whoever sets it chooses one. */
@@ -22,8 +22,8 @@ export function SetSecret({ name, present, close }: Props): ReactNode {
   const ids = { name: useId(), value: useId() };
   return (
     <PlanDialog
-      title={present ? words.replaceTitle(name) : words.setOne}
-      confirm={words.set}
+      title={present ? messages.replaceTitle(name) : messages.setOne}
+      confirm={messages.set}
       isPending={set.isPending}
       error={set.error}
       run={() => set.run(false)}
@@ -32,11 +32,11 @@ export function SetSecret({ name, present, close }: Props): ReactNode {
       <div className="form">
         {!present && (
           <div className="field">
-            <label htmlFor={ids.name}>{words.name}</label>
+            <label htmlFor={ids.name}>{messages.name}</label>
             <input
               id={ids.name}
               value={typedName}
-              placeholder={words.nameHint}
+              placeholder={messages.nameHint}
               required
               spellCheck={false}
               autoComplete="off"
@@ -46,7 +46,7 @@ export function SetSecret({ name, present, close }: Props): ReactNode {
           </div>
         )}
         <div className="field">
-          <label htmlFor={ids.value}>{words.value}</label>
+          <label htmlFor={ids.value}>{messages.value}</label>
           <textarea
             id={ids.value}
             className={isShown ? "mono" : "mono concealed"}
@@ -62,11 +62,11 @@ export function SetSecret({ name, present, close }: Props): ReactNode {
         <div className="field flag">
           <label>
             <input type="checkbox" checked={isShown} onChange={({ currentTarget }) => setShown(currentTarget.checked)} />
-            {words.showValue}
+            {messages.showValue}
           </label>
         </div>
         {present && present.apps.length > 0 && (
-          <p className="muted">{words.restartNeeded(usersText({ ...present, jobs: [] }))}</p>
+          <p className="muted">{messages.restartNeeded(usersText({ ...present, jobs: [] }))}</p>
         )}
       </div>
     </PlanDialog>

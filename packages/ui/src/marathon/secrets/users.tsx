@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { PlainLink } from "../../shared/plain-link.tsx";
 import type { Secret } from "./secrets.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 type Used = Pick<Secret, "apps" | "jobs">;
 
@@ -15,7 +15,7 @@ export function Users({ apps, jobs }: Used): ReactNode {
     ...jobs.slice(0, Math.max(0, most - apps.length)).map((id) => ({ id, to: "/jobs/$jobId", params: { jobId: id } })),
   ];
   const more = apps.length + jobs.length - links.length;
-  if (links.length === 0) return <span className="muted">{words.nothing}</span>;
+  if (links.length === 0) return <span className="muted">{messages.nothing}</span>;
   return (
     <>
       {links.map(({ id, to, params }, i) => (
@@ -26,7 +26,7 @@ export function Users({ apps, jobs }: Used): ReactNode {
           </PlainLink>
         </span>
       ))}
-      {more > 0 && <span className="muted"> {words.andMore(more)}</span>}
+      {more > 0 && <span className="muted"> {messages.andMore(more)}</span>}
     </>
   );
 }
@@ -35,5 +35,5 @@ export function Users({ apps, jobs }: Used): ReactNode {
 export function usersText({ apps, jobs }: Used): string {
   const all = [...apps, ...jobs];
   const more = all.length - most;
-  return all.slice(0, most).join(", ") + (more > 0 ? ` ${words.andMore(more)}` : "");
+  return all.slice(0, most).join(", ") + (more > 0 ? ` ${messages.andMore(more)}` : "");
 }

@@ -1,11 +1,12 @@
+import type { Volume } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import { useAction } from "../use-action.ts";
-import { messages } from "./messages.ts";
-import { type Volume, shortId } from "./volume.ts";
+import { volumeMessages } from "./messages.ts";
 import { VolumeName } from "./volume-name.tsx";
+import { shortId } from "./volume.ts";
 import { deleteVolume, deletionDryRun } from "./volumes.ts";
 
 /** Asks for confirmation before it deletes a volume. A dry run reports a missing permission, or that the volume is in use again. */
@@ -15,8 +16,8 @@ export function DeleteVolume({ volume, close }: { volume: Volume; close: () => v
   const { state, containerPath, appId } = current ?? volume;
   return (
     <PlanDialog
-      title={messages.deleteTitle(shortId(volume))}
-      confirm={messages.deleteVolume}
+      title={volumeMessages.deleteTitle(shortId(volume))}
+      confirm={volumeMessages.deleteVolume}
       isDanger
       isDisabled={!current || error !== null}
       isPending={deletion.isPending}
@@ -27,9 +28,11 @@ export function DeleteVolume({ volume, close }: { volume: Volume; close: () => v
       <p>
         <VolumeName volume={volume} />
       </p>
-      <p>{state === "missing" ? messages.recordIsRemoved : <b>{messages.dataIsDestroyed(containerPath, appId)}</b>}</p>
-      {state === "suspended" && <p>{messages.instanceIsRemoved}</p>}
-      <Problem error={error} what={messages.cannotDelete} />
+      <p>
+        {state === "missing" ? volumeMessages.recordIsRemoved : <b>{volumeMessages.dataIsDestroyed(containerPath, appId)}</b>}
+      </p>
+      {state === "suspended" && <p>{volumeMessages.instanceIsRemoved}</p>}
+      <Problem error={error} what={volumeMessages.cannotDelete} />
     </PlanDialog>
   );
 }

@@ -4,7 +4,7 @@ import type { RetentionReason, VolumeAction, VolumeState } from "./volume.ts";
 const byCount = (n: number, one: string, many: string): string => (n === 1 ? one : many);
 
 /** Texts about persistent volumes. */
-export const messages = catalogue({
+export const volumeMessages = catalogue({
   en: {
     volume: "Volume",
     owner: "Owner",
@@ -65,8 +65,6 @@ export const messages = catalogue({
     description: (path: string, owner: string, agent: string) => `"${path}" of ${owner} on ${agent}`,
     showAll: (n: number) => `Show all ${numberText(n)}`,
     // The page of an app
-    dataIsMissing: (n: number, host: string) =>
-      `The data of ${plural(n, "instance")} no longer exists on agent ${host}. To start on an empty volume, delete the missing one.`,
     showMissing: (n: number) => byCount(n, "Show the missing volume", "Show the missing volumes"),
     pathsOnAgent: (paths: string, host: string) => `${paths} on ${host}`,
     killKeepsData: "The instance restarts on the same agent and keeps its persistent volumes.",
@@ -119,7 +117,6 @@ export const messages = catalogue({
     },
     description: (path, owner, agent) => `${owner} 的“${path}”，位于 ${agent}`,
     showAll: (n) => `显示全部 ${numberText(n)} 个`,
-    dataIsMissing: (n, host) => `${n} 个实例的数据在代理节点 ${host} 上已不存在。如需使用空卷启动，请删除缺失的卷。`,
     showMissing: () => "查看缺失的卷",
     pathsOnAgent: (paths, host) => `${paths}，位于 ${host}`,
     killKeepsData: "该实例会在同一代理节点上重启，并保留其持久卷。",

@@ -1,9 +1,9 @@
+import type { Plan, Volume } from "@mesolite/api";
 import { type ReactNode, useState } from "react";
 import { Button } from "../../shared/button.tsx";
-import type { Plan } from "../change.ts";
-import { messages } from "./messages.ts";
-import { type Volume, type VolumeAction, volumeActions } from "./volume.ts";
+import { volumeMessages } from "./messages.ts";
 import { VolumeName } from "./volume-name.tsx";
+import { type VolumeAction, volumeActions } from "./volume.ts";
 
 /** Names the persistent volumes that a change deletes, retains, reuses or skips. */
 export function PlannedVolumes({ plan }: { plan: Plan }): ReactNode {
@@ -20,11 +20,11 @@ const maxCollapsed = 5;
 function VolumeGroup({ action, volumes }: { action: VolumeAction; volumes: readonly Volume[] }): ReactNode {
   const [isExpanded, setExpanded] = useState(false);
   const shown = isExpanded ? volumes : volumes.slice(0, maxCollapsed);
-  const title = messages.planned[action](volumes.length);
+  const title = volumeMessages.planned[action](volumes.length);
   return (
     <section className={`planned-volumes ${action}`} aria-label={title}>
       <b>{title}</b>
-      <p>{messages.plannedNotes[action]}</p>
+      <p>{volumeMessages.plannedNotes[action]}</p>
       <ul>
         {shown.map((volume) => (
           <li key={volume.id}>
@@ -34,7 +34,7 @@ function VolumeGroup({ action, volumes }: { action: VolumeAction; volumes: reado
       </ul>
       {shown.length < volumes.length && (
         <Button isSmall onClick={() => setExpanded(true)}>
-          {messages.showAll(volumes.length)}
+          {volumeMessages.showAll(volumes.length)}
         </Button>
       )}
     </section>

@@ -1,18 +1,19 @@
+import type { Volume } from "@mesolite/api";
 import { Button } from "../../shared/button.tsx";
 import { mib } from "../../shared/format.ts";
 import { PlainLink } from "../../shared/plain-link.tsx";
 import type { CellColumn } from "../../shared/table-look.tsx";
-import { words } from "../words.ts";
-import { messages } from "./messages.ts";
-import { type Volume, agentName, shortId } from "./volume.ts";
+import { messages } from "../messages.ts";
+import { volumeMessages } from "./messages.ts";
 import { VolumeStatus } from "./volume-status.tsx";
+import { agentName, shortId } from "./volume.ts";
 
 /** @param appIds the apps and pods that exist; the last owner of a retained volume usually does not */
 export function volumeColumns(appIds: ReadonlySet<string>, onDelete: (volume: Volume) => void): CellColumn<Volume>[] {
   return [
     {
       key: "owner",
-      title: messages.owner,
+      title: volumeMessages.owner,
       width: "18%",
       value: ({ appId }) => appId,
       cell: ({ appId }) =>
@@ -26,7 +27,7 @@ export function volumeColumns(appIds: ReadonlySet<string>, onDelete: (volume: Vo
     },
     {
       key: "id",
-      title: messages.volume,
+      title: volumeMessages.volume,
       width: "96px",
       isOptional: true,
       value: ({ id }) => id,
@@ -36,10 +37,10 @@ export function volumeColumns(appIds: ReadonlySet<string>, onDelete: (volume: Vo
         </span>
       ),
     },
-    { key: "path", title: messages.path, width: "10%", isOptional: true, value: ({ containerPath }) => containerPath },
+    { key: "path", title: volumeMessages.path, width: "10%", isOptional: true, value: ({ containerPath }) => containerPath },
     {
       key: "agent",
-      title: messages.agent,
+      title: volumeMessages.agent,
       width: "15%",
       isOptional: true,
       value: agentName,
@@ -47,30 +48,30 @@ export function volumeColumns(appIds: ReadonlySet<string>, onDelete: (volume: Vo
     },
     {
       key: "size",
-      title: messages.size,
+      title: volumeMessages.size,
       width: "100px",
       isOptional: true,
       numeric: true,
       value: ({ sizeMiB = 0 }) => sizeMiB,
-      cell: ({ sizeMiB }) => (sizeMiB === undefined ? messages.unknownSize : mib(sizeMiB)),
+      cell: ({ sizeMiB }) => (sizeMiB === undefined ? volumeMessages.unknownSize : mib(sizeMiB)),
     },
     {
       key: "state",
-      title: words.state,
-      value: ({ state }) => messages.states[state],
+      title: messages.state,
+      value: ({ state }) => volumeMessages.states[state],
       cell: (volume) => <VolumeStatus volume={volume} />,
     },
     {
       key: "actions",
-      title: words.actions,
+      title: messages.actions,
       width: "88px",
       actions: true,
       value: () => "",
       cell: (volume) =>
         volume.state !== "in-use" &&
         volume.state !== "deleting" && (
-          <Button isSmall look="quiet" aria-label={messages.deleteLabel(shortId(volume))} onClick={() => onDelete(volume)}>
-            {messages.delete}
+          <Button isSmall look="quiet" aria-label={volumeMessages.deleteLabel(shortId(volume))} onClick={() => onDelete(volume)}>
+            {volumeMessages.delete}
           </Button>
         ),
     },

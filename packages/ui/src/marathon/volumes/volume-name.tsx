@@ -1,7 +1,8 @@
+import type { Volume } from "@mesolite/api";
 import type { ReactNode } from "react";
 import { mib } from "../../shared/format.ts";
-import { messages } from "./messages.ts";
-import { type Volume, agentName, shortId } from "./volume.ts";
+import { volumeMessages } from "./messages.ts";
+import { agentName, shortId } from "./volume.ts";
 
 /** Identifies a volume in one line: its id, path, owner, agent and size. */
 export function VolumeName({ volume }: { volume: Volume }): ReactNode {
@@ -11,7 +12,7 @@ export function VolumeName({ volume }: { volume: Volume }): ReactNode {
       <span className="mono" title={id}>
         {shortId(volume)}
       </span>
-      {` · ${messages.description(containerPath, appId, agentName(volume))}`}
+      {` · ${volumeMessages.description(containerPath, appId, agentName(volume))}`}
       {sizeMiB !== undefined && (
         <>
           {" · "}

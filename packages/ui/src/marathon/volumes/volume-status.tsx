@@ -1,8 +1,9 @@
+import type { Volume } from "@mesolite/api";
 import type { ReactNode } from "react";
 import { Ago } from "../../shared/ago.tsx";
 import { StateWord, type Tone } from "../../shared/state-word.tsx";
-import { messages } from "./messages.ts";
-import type { Volume, VolumeState } from "./volume.ts";
+import { volumeMessages } from "./messages.ts";
+import type { VolumeState } from "./volume.ts";
 
 const tones: Readonly<Record<VolumeState, Tone>> = {
   "in-use": "ok",
@@ -18,7 +19,7 @@ export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
   const note = noteOf(volume);
   return (
     <>
-      <StateWord tone={tones[state]}>{messages.states[state]}</StateWord>{" "}
+      <StateWord tone={tones[state]}>{volumeMessages.states[state]}</StateWord>{" "}
       {state === "retained" && retainedAt !== undefined && (
         <span className="muted">
           <Ago atMs={Date.parse(retainedAt)} />
@@ -31,6 +32,6 @@ export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
 
 function noteOf({ state, retainedBecause }: Volume): string | undefined {
   if (state === "in-use") return undefined;
-  if (state === "retained") return retainedBecause && messages.retentionReasons[retainedBecause];
-  return messages.stateNotes[state];
+  if (state === "retained") return retainedBecause && volumeMessages.retentionReasons[retainedBecause];
+  return volumeMessages.stateNotes[state];
 }

@@ -1,3 +1,4 @@
+import type { Volume } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi, useNavigate } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useMemo, useState } from "react";
@@ -6,10 +7,10 @@ import { type Chip, Chips } from "../../shared/chips.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import { apps, isGone } from "../api.ts";
-import { words } from "../words.ts";
-import { messages } from "./messages.ts";
-import { type Volume, type VolumeState, volumeStates } from "./volume.ts";
+import { messages } from "../messages.ts";
+import { volumeMessages } from "./messages.ts";
 import { volumeColumns } from "./volume-columns.tsx";
+import { type VolumeState, volumeStates } from "./volume.ts";
 import { volumes } from "./volumes.ts";
 
 const DeleteVolume = lazy(async () => ({ default: (await import("./delete-volume.tsx")).DeleteVolume }));
@@ -23,14 +24,14 @@ export function VolumesPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{app === undefined ? words.volumes : messages.volumesOf(app)}</h1>
+        <h1>{app === undefined ? messages.volumes : volumeMessages.volumesOf(app)}</h1>
         {app !== undefined && (
           <Link className="btn push" to="/volumes">
-            {messages.showAllVolumes}
+            {volumeMessages.showAllVolumes}
           </Link>
         )}
       </div>
-      {isGone(error) ? <Banner>{messages.unsupported}</Banner> : <Problem error={error} what={messages.notLoaded} />}
+      {isGone(error) ? <Banner>{volumeMessages.unsupported}</Banner> : <Problem error={error} what={volumeMessages.notLoaded} />}
       {data && (
         <Aged isOld={error !== null} sinceMs={dataUpdatedAt}>
           <VolumeList all={data} onDelete={select} />
@@ -56,20 +57,20 @@ function VolumeList({ all, onDelete }: { all: readonly Volume[]; onDelete: (volu
   if (all.length === 0)
     return (
       <div className="card empty">
-        <p>{app === undefined ? messages.noVolumes : messages.noVolumesOf(app)}</p>
-        <p>{messages.onlyPermitted}</p>
+        <p>{app === undefined ? volumeMessages.noVolumes : volumeMessages.noVolumesOf(app)}</p>
+        <p>{volumeMessages.onlyPermitted}</p>
       </div>
     );
   return (
     <div className="volumes">
-      <Chips label={words.state} chips={chipsOf(all, state)} value={state ?? "all"} choose={filter} />
+      <Chips label={messages.state} chips={chipsOf(all, state)} value={state ?? "all"} choose={filter} />
       <DataTable
-        label={words.volumes}
+        label={messages.volumes}
         rows={rows}
         columns={columns}
         rowKey={({ id }) => id}
         initialOrder={{ key: "owner", descending: false }}
-        empty={words.nothingFound}
+        empty={messages.nothingFound}
         isMain
       />
     </div>
@@ -80,11 +81,11 @@ function VolumeList({ all, onDelete }: { all: readonly Volume[]; onDelete: (volu
 function chipsOf(all: readonly Volume[], selected: VolumeState | undefined): Chip<VolumeState | "all">[] {
   const chips = volumeStates.map((value) => ({
     value,
-    text: messages.states[value],
+    text: volumeMessages.states[value],
     count: all.filter(({ state }) => state === value).length,
   }));
   return [
-    { value: "all", text: words.all, count: all.length },
+    { value: "all", text: messages.all, count: all.length },
     ...chips.filter(({ value, count }) => count > 0 || value === selected),
   ];
 }

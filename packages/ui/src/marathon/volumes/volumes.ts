@@ -1,7 +1,7 @@
+import type { Volume } from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
 import { getJson, sendJson } from "../../shared/http.ts";
 import { isGone } from "../api.ts";
-import type { Volume } from "./volume.ts";
 
 /** Marathon sends no events for volumes. */
 const pollMs = 5000;

@@ -1,7 +1,7 @@
 import type { Tone } from "../shared/state-word.tsx";
 import { instanceName } from "./instance-name.ts";
 import type { EventKind, MarathonEvent } from "./marathon-event.ts";
-import { words } from "./words.ts";
+import { messages } from "./messages.ts";
 
 export function eventKind({ type }: Pick<MarathonEvent, "type">): EventKind {
   if (type.includes("health")) return "health";
@@ -12,20 +12,20 @@ export function eventKind({ type }: Pick<MarathonEvent, "type">): EventKind {
 }
 
 /** An event as a sentence; of one that has none its type. */
-export function eventWords({ type, body }: Pick<MarathonEvent, "type" | "body">): string {
+export function eventText({ type, body }: Pick<MarathonEvent, "type" | "body">): string {
   const text = (name: string): string => String(body[name] ?? "");
   if (type === "status_update_event") {
     const state = text("taskStatus");
     const why = text("message");
-    return `${instanceName(text("taskId"))} ${words.taskStates[state] ?? state}${text("host") && ` · ${text("host")}`}${why && `: ${why}`}`;
+    return `${instanceName(text("taskId"))} ${messages.taskStates[state] ?? state}${text("host") && ` · ${text("host")}`}${why && `: ${why}`}`;
   }
   if (type === "instance_health_changed_event" || type === "health_status_changed_event") {
-    return `${instanceName(text("instanceId"))} ${(body["healthy"] ?? body["alive"]) ? words.healthy : words.unhealthy}`;
+    return `${instanceName(text("instanceId"))} ${(body["healthy"] ?? body["alive"]) ? messages.healthy : messages.unhealthy}`;
   }
-  if (type === "deployment_failed") return `${words.eventTypes[type] ?? type}: ${text("reason")}`;
+  if (type === "deployment_failed") return `${messages.eventTypes[type] ?? type}: ${text("reason")}`;
   if (type.startsWith("job"))
-    return `${words.eventTypes[type] ?? type}: ${text("jobId")}${text("message") && ` · ${text("message")}`}`;
-  return words.eventTypes[type] ?? type;
+    return `${messages.eventTypes[type] ?? type}: ${text("jobId")}${text("message") && ` · ${text("message")}`}`;
+  return messages.eventTypes[type] ?? type;
 }
 
 const badStates = new Set(["TASK_FAILED", "TASK_LOST", "TASK_ERROR", "TASK_UNREACHABLE", "TASK_DROPPED", "TASK_GONE"]);

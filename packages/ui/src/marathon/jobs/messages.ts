@@ -1,5 +1,5 @@
 import { catalogue, plural } from "../../shared/language.ts";
-import { words as marathon } from "../words.ts";
+import { messages as marathon } from "../messages.ts";
 
 /** What the pages of jobs say beside the words of all of Marathon's pages. */
 const own = catalogue({
@@ -7,7 +7,7 @@ const own = catalogue({
     job: "Job",
     createJob: "Create a job",
     newJob: "New job",
-    noJobYet: "There is no job yet. A job runs to completion: by hand, or by a schedule.",
+    noJobYet: "There are no jobs yet. A job runs to completion, either on demand or on a schedule.",
     searchJobs: "Search jobs",
     lastRun: "Last run",
     atPresentTitle: "Now",
@@ -24,26 +24,26 @@ const own = catalogue({
     inTime: (time: string) => `in ${time}`,
     afterJobs: (ids: string) => `after ${ids}`,
     disabled: "Disabled",
-    byHand: "By hand",
+    byHand: "On demand",
     runNow: "Run now",
     stopRun: "Stop",
     deleteJob: "Delete",
     deleteTitle: (id: string) => `Delete ${id}?`,
     deletePlan: "The job, its schedules and its history are removed.",
-    deleteStops: (n: number) => `${plural(n, "run")} under way ${n === 1 ? "is" : "are"} stopped.`,
+    deleteStops: (n: number) => `${plural(n, "active run")} ${n === 1 ? "is" : "are"} stopped.`,
     runs: "Runs",
     run: "Run",
-    began: "Began",
-    took: "Took",
+    began: "Started",
+    took: "Duration",
     tries: "Tasks",
     host: "Host",
     lastWords: "Last message",
-    reasons: { stopped: "Somebody stopped it", startedTooLate: "It found no place in time" },
-    noSuchJob: "There is no such job: it was deleted, or never created.",
+    reasons: { stopped: "Stopped on request", startedTooLate: "Not placed before the starting deadline" },
+    noSuchJob: "This job does not exist. It was deleted or never created.",
     allJobs: "All jobs",
-    noRunYet: "It has not run yet.",
-    jobHint: "A time such as 30 2 * * 1-5 is 2:30 on working days. Without one the job runs by hand.",
-    whyJob: "What to know",
+    noRunYet: "The job has not run yet.",
+    jobHint: "The cron expression 30 2 * * 1-5 means 2:30 on weekdays. Without a schedule, the job runs on demand.",
+    whyJob: "Diagnosis",
   },
   zh: {
     job: "作业",
@@ -89,4 +89,4 @@ const own = catalogue({
   },
 });
 
-export const words = { ...marathon, ...own };
+export const messages = { ...marathon, ...own };

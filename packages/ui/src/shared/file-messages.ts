@@ -1,7 +1,7 @@
 import { catalogue } from "./language.ts";
 
 /** What views of files and logs say. */
-export const words = catalogue({
+export const messages = catalogue({
   en: {
     files: "sandbox files",
     sandbox: "sandbox",
@@ -13,9 +13,9 @@ export const words = catalogue({
     owner: "Owner",
     download: "Download",
     downloadOf: (name: string) => `Download ${name}`,
-    emptyFolder: "The folder is empty.",
-    leadsOut: "leads outside or nowhere",
-    noFile: "no file",
+    emptyFolder: "The directory is empty.",
+    leadsOut: "broken or external link",
+    noFile: "not a regular file",
     find: "Find by name",
     findLabel: "Find sandbox files by name",
     entries: (n: string) => `${n} entries`,
@@ -30,24 +30,23 @@ export const words = catalogue({
     next: "Next match",
     previous: "Previous match",
     pause: "Pause",
-    goOn: "Go on",
+    goOn: "Resume",
     wrap: "Wrap",
     earlier: (size: string) => `Show earlier lines (${size} more)`,
     deletedByRotation: (size: string) => `${size} not shown: the log was rotated`,
     // Problems
-    shownBelow: "What is shown below was true",
-    openRoot: "Open the sandbox itself",
-    agentAway: "The agent can't be reached",
-    agentAwayWhat: "Sandboxes stay on their agent: this page goes on by itself once it answers.",
-    agentGone: "The agent is gone",
-    agentGoneWhat:
-      "The master has no agent of this id now: it is unreachable, or was removed. Its disk may still have the sandbox, below its --work_dir.",
+    shownBelow: "Last updated",
+    openRoot: "Open the sandbox root",
+    agentAway: "The agent is unreachable",
+    agentAwayWhat: "Sandboxes are stored on their agent. This page reloads automatically when the agent responds.",
+    agentGone: "The agent is not registered",
+    agentGoneWhat: "The agent is unreachable or was removed. The sandbox may still exist in its --work_dir.",
     unreadable: "The sandbox could not be read",
-    fileGone: "This file or folder is gone",
+    fileGone: "This file or directory no longer exists",
     fileGoneWhat: "The task removed or renamed it, or its sandbox was removed.",
     noSandbox: "There is no sandbox",
     noSandboxWhat:
-      "The task has not started yet, or its sandbox was removed: agents remove those of ended tasks after --gc_delay, and sooner when their disk is full.",
+      "The task has not started yet, or its sandbox was removed: agents remove the sandboxes of terminated tasks after --gc_delay, or sooner if their disk is full.",
   },
   zh: {
     files: "沙箱文件",

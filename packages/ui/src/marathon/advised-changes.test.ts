@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { changesOf } from "./mend.ts";
+import { changesOf } from "./advised-changes.ts";
 
 const app = {
   id: "/x",

@@ -1,7 +1,7 @@
 import { catalogue, plural } from "./language.ts";
 
 /** What all pages say. */
-export const words = catalogue({
+export const messages = catalogue({
   en: {
     // The rail
     main: "Main",
@@ -22,31 +22,31 @@ export const words = catalogue({
     maintenance: "Maintenance",
     more: "More",
     noMarathon: "Marathon is not registered with this master.",
-    noMaster: "Marathon has no master now.",
-    looking: "Looking for it…",
+    noMaster: "Marathon is not connected to a master.",
+    looking: "Searching…",
     otherLanguage: "中文",
     toDark: "Dark",
     toLight: "Light",
     live: "Live",
     notLive: "Not live",
     leader: "leader",
-    noSuchPage: "There is no such page.",
+    noSuchPage: "Page not found.",
     // Parts
     search: "Search",
     close: "Close",
     cancel: "Cancel",
-    retry: "Try now",
+    retry: "Retry now",
     now: "now",
     keysTitle: "Keyboard",
     keySearch: "search",
-    keyHelp: "this list",
-    keyUpDown: "row by row",
+    keyHelp: "show this list",
+    keyUpDown: "move between rows",
     goTo: (page: string) => `go to ${page}`,
     shownOf: (shown: string, all: string) => `${shown} of ${all}`,
     nothingFound: "Nothing matches.",
-    streamBroken: "Live updates stopped. This page asks every few seconds until they are back.",
-    oldSince: "What is shown was true",
-    noAnswer: "No answer came: the server is not running, or not reachable from here.",
+    streamBroken: "Live updates stopped. This page polls every few seconds until they resume.",
+    oldSince: "Last updated",
+    noAnswer: "The server did not respond. It is not running or is unreachable.",
     // Numbers
     ago: (time: string) => `${time} ago`,
     seconds: (amount: number) => `${amount} s`,

@@ -1,5 +1,5 @@
 import { catalogue } from "../../shared/language.ts";
-import { words as marathon } from "../words.ts";
+import { messages as marathon } from "../messages.ts";
 
 /** What the page of secrets says beside the words of all of Marathon's pages. */
 const own = catalogue({
@@ -7,8 +7,9 @@ const own = catalogue({
     secret: "Secret",
     setOne: "Set a secret",
     noSecretYet:
-      "There is no secret yet. Apps and jobs name passwords and keys that are kept here: nobody is shown their values.",
+      "There are no secrets yet. Store passwords and keys here and refer to them in apps and jobs. Their values are never displayed.",
     changedAt: "Set",
+    cannotDecrypt: "Encrypted with another key",
     usedBy: "Used by",
     nothing: "Nothing",
     andMore: (n: number) => `and ${n} more`,
@@ -16,22 +17,24 @@ const own = catalogue({
     replaceOf: (name: string) => `Replace ${name}`,
     remove: "Delete",
     removeOf: (name: string) => `Delete ${name}`,
-    replaceTitle: (name: string) => `A new value for ${name}`,
+    replaceTitle: (name: string) => `Replace the value of ${name}`,
     set: "Set",
     name: "Name",
     nameHint: "shop/db",
     value: "Value",
-    showValue: "Show what I type",
-    restartNeeded: (users: string) => `What runs keeps the old value until it is restarted: ${users}.`,
+    showValue: "Show the value",
+    restartNeeded: (users: string) => `Running tasks keep the old value until they are restarted: ${users}.`,
     removeTitle: (name: string) => `Delete ${name}?`,
-    removePlan: "Nobody can bring its value back.",
-    removeHurts: (users: string) => `It is used by ${users}. What runs goes on; new tasks wait until it is set again.`,
+    removePlan: "The value cannot be recovered.",
+    removeHurts: (users: string) =>
+      `It is used by ${users}. Running tasks are not affected, but new tasks wait until the secret is set again.`,
   },
   zh: {
     secret: "密钥",
     setOne: "设置密钥",
     noSecretYet: "还没有密钥。应用和作业引用保存在这里的密码和密钥：任何人都看不到它们的值。",
     changedAt: "设置于",
+    cannotDecrypt: "无法解密：加密时使用的是另一把密钥",
     usedBy: "使用者",
     nothing: "无",
     andMore: (n) => `以及另外 ${n} 个`,
@@ -52,4 +55,4 @@ const own = catalogue({
   },
 });
 
-export const words = { ...marathon, ...own };
+export const messages = { ...marathon, ...own };

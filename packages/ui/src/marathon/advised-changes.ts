@@ -1,8 +1,8 @@
 import type { Definition } from "./app.ts";
-import type { Advice } from "./explanation.ts";
+import type { ChangeAdvice } from "./explanation.ts";
 
 /** One field of an app that somebody is advised to change. */
-export type MendChange =
+export type AdvisedChange =
   | { readonly kind: "amount"; readonly field: Amount; readonly from: number; readonly to: number }
   | { readonly kind: "instances"; readonly from: number; readonly to: number }
   | { readonly kind: "constraint"; readonly from: string | undefined; readonly to: string | undefined }
@@ -13,11 +13,11 @@ const amounts = ["cpus", "mem", "disk", "gpus", "networkBandwidth"] as const;
 type Amount = (typeof amounts)[number];
 
 /** What is different with Marathon's advice. */
-export function changesOf(app: Definition, { patch }: Advice): readonly MendChange[] {
+export function changesOf(app: Definition, { patch }: ChangeAdvice): readonly AdvisedChange[] {
   const { instances, constraints, role, acceptedResourceRoles, labels = {} } = patch;
   return [
     ...(instances === undefined ? [] : [{ kind: "instances", from: app.instances, to: instances } as const]),
-    ...amounts.flatMap((field): MendChange[] => {
+    ...amounts.flatMap((field): AdvisedChange[] => {
       const to = patch[field];
       return to === undefined ? [] : [{ kind: "amount", field, from: app[field] ?? 0, to }];
     }),
@@ -30,7 +30,7 @@ export function changesOf(app: Definition, { patch }: Advice): readonly MendChan
   ];
 }
 
-function constraintChanges(before: NonNullable<Definition["constraints"]>, after: typeof before): MendChange[] {
+function constraintChanges(before: NonNullable<Definition["constraints"]>, after: typeof before): AdvisedChange[] {
   const [old, now] = [before, after].map((all) => all.map((constraint) => constraint.join(" "))) as [string[], string[]];
   const [dropped, added] = [missingIn(now, old), missingIn(old, now)];
   return Array.from({ length: Math.max(dropped.length, added.length) }, (_, i) => ({

@@ -1,0 +1,277 @@
+/** The master's GET /explain: why a framework is not offered more resources. `kind` is the code of each reason, and `text` renders it in English. */
+import {
+  array,
+  boolean,
+  enumOf,
+  type Infer,
+  integer,
+  literal,
+  number,
+  object,
+  record,
+  string,
+  union,
+  unknown,
+} from "./schema.ts";
+
+/** The value of a role that the caller may not view. No real role has this name, because role names cannot contain spaces. */
+export type HiddenRole = "that is hidden from you";
+
+export const amountsSchema = record(number(), "Amounts by resource name, each in the unit of its resource.");
+export type Amounts = Infer<typeof amountsSchema>;
+
+export const textSchema = string("The same information in English. The wording may change between releases.");
+
+const role = string("The role.");
+const sinceMs = number("When this began, in milliseconds since the epoch.");
+const untilMs = number("When this ends, in milliseconds since the epoch.");
+
+const resources = array(
+  object(
+    {
+      name: string("The resource name."),
+      scalar: object({ value: number("The amount.") }, "The value of a scalar resource.").optional(),
+      type: string("SCALAR, RANGES or SET.").optional(),
+      ranges: unknown("The value of a range resource.").optional(),
+      set: unknown("The value of a set resource.").optional(),
+      reservations: unknown("The reservation stack.").optional(),
+      allocation_info: unknown("The role that the resource is allocated to.").optional(),
+      disk: unknown("The volume or the source of a disk resource.").optional(),
+      revocable: unknown("Present if the resource is revocable.").optional(),
+      shared: unknown("Present if the resource is shared.").optional(),
+    },
+    "A Mesos v1 Resource.",
+  ),
+  "The resources.",
+);
+
+const framework = {
+  frameworkId: string("The framework ID. Empty if the caller may not view the framework."),
+  frameworkName: string("The framework name."),
+  role,
+};
+
+const allocation = {
+  holders: array(
+    object(
+      { ...framework, resources, sinceMs, offered: amountsSchema.describe("The part that is in outstanding offers.") },
+      "A framework that holds resources.",
+    ),
+    "The frameworks that hold resources on the agent.",
+  ),
+  reservedFor: array(string(), "The other roles for which free resources are reserved."),
+};
+
+const offerReasonSchema = union(
+  [
+    object(
+      {
+        kind: literal("agentInactive"),
+        why: enumOf(["notConnected", "deactivated", "draining", "drained", "notListed", "manyExecutors"], "The cause."),
+      },
+      "The agent is not offered to any framework.",
+    ),
+    object({ kind: literal("constraint") }, "The framework's offer constraints exclude the agent."),
+    object({ kind: literal("nothingFree"), ...allocation }, "No resources are free for the role."),
+    object(
+      {
+        kind: literal("tooSmall"),
+        free: resources,
+        least: array(amountsSchema, "An offer must contain at least one of these."),
+        ...allocation,
+      },
+      "The free resources are below the minimum for an offer.",
+    ),
+    object({ kind: literal("gpus") }, "The agent has GPUs, and the framework lacks the GPU_RESOURCES capability."),
+    object(
+      {
+        kind: literal("region"),
+        agentRegion: string("The agent's region."),
+        masterRegion: string("The master's region.").optional(),
+      },
+      "The agent is in a remote region, and the framework lacks the REGION_AWARE capability.",
+    ),
+    object({ kind: literal("incapable") }, "The free resources require a capability that the framework lacks."),
+    object(
+      {
+        kind: literal("quotaLimit"),
+        role,
+        limit: amountsSchema.describe("The limit. Requires the get_quotas permission.").optional(),
+        consumed: amountsSchema.describe("The role's consumption. Requires the get_quotas permission.").optional(),
+      },
+      "The role has reached its quota limit.",
+    ),
+    object({ kind: literal("headroom"), required: amountsSchema }, "The free resources are held for quota guarantees."),
+    object({ kind: literal("multiRole") }, "The agent does not support MULTI_ROLE frameworks."),
+    object({ kind: literal("hierarchicalRole") }, "The agent does not support hierarchical roles."),
+    object({ kind: literal("filtered"), sinceMs, untilMs }, "The framework declined an offer from the agent."),
+    object(
+      {
+        kind: literal("wouldBeOffered"),
+        resources,
+        ahead: integer("The number of frameworks that are offered the agent earlier."),
+        first: object(framework, "The first of those frameworks.").optional(),
+        isDrawn: boolean("True if the random sorter decides the order.").optional(),
+      },
+      "Nothing prevents an offer.",
+    ),
+  ],
+  "Why an agent is not offered to a framework.",
+).named("OfferReason");
+export type OfferReason = Infer<typeof offerReasonSchema>;
+
+const offerChangeSchema = union(
+  [
+    object({ kind: literal("activateAgent") }, "Make the agent available again."),
+    object({ kind: literal("relaxOfferConstraints") }, "Relax the framework's offer constraints."),
+    object({ kind: literal("free"), amounts: amountsSchema }, "Free resources on the agent."),
+    object(
+      { kind: literal("enlarge"), amounts: amountsSchema, least: amountsSchema, total: amountsSchema },
+      "The agent's total is below the framework's minimum.",
+    ),
+    object(
+      { kind: literal("frameworkCapabilities"), capabilities: array(string(), "The capabilities.") },
+      "Add capabilities to the framework.",
+    ),
+    object({ kind: literal("agentCapability"), capability: string("The capability.") }, "Upgrade the agent."),
+    object({ kind: literal("raiseLimit"), role, amounts: amountsSchema }, "Raise a quota limit."),
+    object({ kind: literal("lowerGuarantees"), amounts: amountsSchema }, "Lower unsatisfied quota guarantees."),
+    object({ kind: literal("wait"), untilMs }, "Wait until a decline filter expires."),
+  ],
+  "A change that is needed before the agent is offered.",
+).named("OfferChange");
+export type OfferChange = Infer<typeof offerChangeSchema>;
+
+export const agentOffersSchema = object(
+  {
+    agentId: string("The agent ID."),
+    hostname: string("The agent's host name."),
+    reason: offerReasonSchema,
+    text: textSchema,
+    lost: object(
+      {
+        kind: enumOf(["silent", "away"], "Whether the agent missed pings or did not reregister.").optional(),
+        because: textSchema,
+        text: textSchema,
+      },
+      "Present while --agent_removal_rate_limit delays the removal of the agent.",
+    ).optional(),
+    changes: array(offerChangeSchema, "The changes that are needed together for an offer."),
+    changeTexts: array(string(), "The changes in English."),
+    total: amountsSchema.describe("The agent's total resources."),
+  },
+  "Why one agent is not offered.",
+).named("AgentOffers");
+export type AgentOffers = Infer<typeof agentOffersSchema>;
+
+export const reasonCountSchema = object(
+  {
+    kind: enumOf(
+      [
+        "agentInactive",
+        "constraint",
+        "nothingFree",
+        "tooSmall",
+        "gpus",
+        "region",
+        "incapable",
+        "quotaLimit",
+        "headroom",
+        "multiRole",
+        "hierarchicalRole",
+        "filtered",
+        "wouldBeOffered",
+        "machineDown",
+      ],
+      "The reason.",
+    ),
+    agents: integer("The number of agents."),
+    text: textSchema,
+  },
+  "The number of agents that are not offered for one reason.",
+).named("ReasonCount");
+export type ReasonCount = Infer<typeof reasonCountSchema>;
+
+export const roleOffersSchema = object(
+  {
+    role,
+    reason: union(
+      [
+        object({ kind: literal("notSubscribed") }, "The framework is not subscribed to the role."),
+        object({ kind: literal("inactive"), sinceMs }, "The framework is disconnected or inactive."),
+        object({ kind: literal("suppressed"), sinceMs }, "The framework suppressed offers."),
+        object({ kind: literal("recovering") }, "The master waits for agents after a failover."),
+        object({ kind: literal("noAgents") }, "No agent is registered."),
+      ],
+      "Present if no agent can be offered. `agents` is then empty.",
+    ).optional(),
+    text: textSchema,
+    share: number("The framework's weighted dominant share within the role."),
+    roleShare: number("The role's weighted dominant share."),
+    summary: array(reasonCountSchema, "All agents counted by reason, most frequent first."),
+    agents: array(agentOffersSchema, "A sample of the agents."),
+  },
+  "Why a framework is not offered more resources in one role.",
+).named("RoleOffers");
+export type RoleOffers = Infer<typeof roleOffersSchema>;
+
+export const agentSizeSchema = object(
+  { agentId: string("The agent ID."), hostname: string("The agent's host name."), total: amountsSchema },
+  "The total resources of an agent.",
+).named("AgentSize");
+export type AgentSize = Infer<typeof agentSizeSchema>;
+
+const clusterCapacitySchema = object(
+  {
+    largeEnough: integer("The number of agents whose total resources are enough for the task."),
+    nearest: agentSizeSchema.describe("If no agent is large enough, the agent that comes closest.").optional(),
+    agents: array(agentSizeSchema, "The requested agents that are registered."),
+    limitLeft: amountsSchema.describe("What the role's quota limit still allows.").optional(),
+    headroomLeft: amountsSchema.describe("What the guarantees of other roles still allow.").optional(),
+  },
+  "Whether a task would fit on an empty agent. Present if the request specifies the resources of a task.",
+);
+export type ClusterCapacity = Infer<typeof clusterCapacitySchema>;
+
+const frameworkOffersSchema = object(
+  {
+    frameworkId: string("The framework ID."),
+    name: string("The framework name."),
+    phase: string("The framework's connection state."),
+    held: object(
+      {
+        messages: integer("The number of queued messages."),
+        perSecond: number("The rate limit."),
+        principal: string("The principal. Absent for the default limit.").optional(),
+        text: textSchema,
+      },
+      "Present while --rate_limits throttles the scheduler's messages.",
+    ).optional(),
+    unacknowledged: object(
+      { tasks: integer("The number of tasks."), sinceMs, text: textSchema },
+      "Present while status updates wait for an acknowledgement.",
+    ).optional(),
+    roles: array(roleOffersSchema, "The explanation for each role."),
+  },
+  "Why a framework is not offered more resources.",
+);
+export type FrameworkOffers = Infer<typeof frameworkOffersSchema>;
+
+export const offerExplanationSchema = object(
+  {
+    atMs: number("The master's time, in milliseconds since the epoch."),
+    agents: object(
+      {
+        registered: integer("Registered agents."),
+        recovered: integer("Agents that have not reregistered since the failover."),
+        unreachable: integer("Unreachable agents."),
+      },
+      "The number of agents in each state.",
+    ),
+    frameworks: array(frameworkOffersSchema, "The requested frameworks."),
+    room: clusterCapacitySchema.optional(),
+    leftOut: integer("The number of pairs of framework and role that were omitted to limit the response."),
+  },
+  "The response of the master's GET /explain.",
+);
+export type OfferExplanation = Infer<typeof offerExplanationSchema>;

@@ -1,0 +1,33 @@
+/** The explain endpoints of apps and jobs. Both are Mesolite extensions. */
+import { factQueryOf } from "../explain/cluster-facts.ts";
+import { diagnoseJob } from "../explain/diagnose-job.ts";
+import { diagnoseApp, type Diagnosis } from "../explain/diagnose.ts";
+import { explain } from "../explain/explain.ts";
+import { forbidden, viewOf } from "../rights/rights.ts";
+import { absoluteId } from "../runspec/path-id.ts";
+import { json, refusalAnswer } from "./answers.ts";
+import { getApp } from "./apps-read.ts";
+import { jobNotFound } from "./jobs-read.ts";
+import type { Explain, PendingExplanation } from "./request.ts";
+
+/** If an app is itself named "explain", the path refers to that app. */
+export const explainApp: Explain = (state, [path = ""], request, nowMs) => {
+  const id = absoluteId(path);
+  const isApp = state.root.apps.has(`${id}/explain`);
+  const refusal = forbidden(state, request, "view_apps", isApp ? `${id}/explain` : id);
+  if (refusal) return refusalAnswer(refusal);
+  if (isApp) return getApp(state, [`${id}/explain`], request, nowMs);
+  const app = state.root.apps.get(id);
+  if (!app) return refusalAnswer({ kind: "appNotFound", id });
+  return pending(diagnoseApp(state, app, nowMs, viewOf(state, request)), nowMs);
+};
+
+export const explainJob: Explain = (state, [id = ""], request, nowMs) => {
+  const job = state.jobs.jobs.get(id);
+  if (!job) return refusalAnswer(jobNotFound(id));
+  return pending(diagnoseJob(state, job, nowMs, viewOf(state, request)), nowMs);
+};
+
+function pending(diagnosis: Diagnosis, nowMs: number): PendingExplanation {
+  return { query: factQueryOf(diagnosis), answer: (facts) => json(explain(diagnosis, facts, nowMs)) };
+}

@@ -1,0 +1,89 @@
+import { hasLiveTask } from "../model/instance.ts";
+import { type ActiveRun, mostRunsAtOnce } from "../model/job-run.ts";
+import type { Job } from "../runspec/job/job.ts";
+import { enforcedJobRole } from "../runspec/job/run-spec.ts";
+import { nextAfter } from "../runspec/job/timetable.ts";
+import { timestampOf } from "../runspec/timestamp.ts";
+import { historyOf, marksOf, wallMs } from "../state/job-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import type { CauseData } from "./causes.ts";
+import { diagnoseApp, type Diagnosis } from "./diagnose.ts";
+import { jobHeadline } from "./messages.ts";
+
+/** Diagnoses an active run like an app. Without an active run, reports how the last run failed and what starts the next one. */
+export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayView: (appId: string) => boolean): Diagnosis {
+  const { id } = job;
+  const active = state.jobs.runs.ofJob(id);
+  const shown = active.find((run) => isWaiting(state, run)) ?? active[0];
+  const skipped = skippedRun(state, job, wallMs(state, nowMs));
+  if (!shown)
+    return {
+      appId: id,
+      jobId: id,
+      frameworkId: state.frameworkId,
+      role: enforcedJobRole(id, state.root.groups, state.config) ?? state.config.mesosRole,
+      headline: jobHeadline(id),
+      wanted: 0,
+      running: 0,
+      scheduled: 0,
+      needs: {},
+      agents: [],
+      causes: [
+        ...skipped,
+        ...lastFailure(state, job, nowMs),
+        ...missingDependencies(state, job),
+        ...nextRun(job, wallMs(state, nowMs)),
+      ],
+    };
+  const { run, spec } = shown;
+  const diagnosis = diagnoseApp(state, spec, nowMs, mayView);
+  const ageMs = nowMs - run.createdAtMs;
+  return {
+    ...diagnosis,
+    appId: id,
+    jobId: id,
+    runId: run.id,
+    headline: jobHeadline(id, { id: run.id, isWaiting: isWaiting(state, shown), ageMs, activeRuns: active.length }),
+    causes: [...diagnosis.causes, ...skipped],
+  };
+}
+
+function isWaiting({ instances }: MarathonState, { spec }: ActiveRun): boolean {
+  return !instances.ofApp(spec.id).some(hasLiveTask);
+}
+
+function lastFailure({ jobs }: MarathonState, { id }: Job, nowMs: number): CauseData[] {
+  const { failed, lastSuccessAtMs = -Infinity } = historyOf(jobs, id);
+  const [run] = failed;
+  if (!run || run.finishedAtMs < lastSuccessAtMs) return [];
+  const { id: runId, ends, finishedAtMs: atMs } = run;
+  if (ends === "stopped" || ends === "startedTooLate") return [{ kind: ends, runId, agoMs: nowMs - atMs }];
+  const task = run.tasks.at(-1);
+  const { host = "", message = "", agentId } = task ?? {};
+  return [{ kind: "tasksFail", runId, atMs, host, message, taskId: task?.id, agentId }];
+}
+
+function skippedRun({ jobs }: MarathonState, { id }: Job, nowMs: number): CauseData[] {
+  const { skipped } = marksOf(jobs, id);
+  if (!skipped) return [];
+  const agoMs = nowMs - skipped.dueAtMs;
+  return [skipped.why === "tooMany" ? { kind: "tooMany", agoMs, maxRuns: mostRunsAtOnce } : { kind: skipped.why, agoMs }];
+}
+
+function missingDependencies({ jobs }: MarathonState, { dependencies }: Job): CauseData[] {
+  return dependencies
+    .filter(({ id }) => !jobs.jobs.has(id))
+    .map(({ id }) => ({ kind: "missingDependency", dependency: id, isBlocking: true }));
+}
+
+function nextRun({ id, schedules, dependencies }: Job, nowMs: number): CauseData[] {
+  if (dependencies.length > 0) return [{ kind: "waitsForJobs", jobIds: dependencies.map((dependency) => dependency.id) }];
+  if (schedules.length === 0) return [{ kind: "noSchedule", jobId: id }];
+  return schedules.map((schedule) => {
+    const named = { scheduleId: schedule.id, cron: schedule.cron, timezone: schedule.timezone };
+    if (!schedule.enabled) return { kind: "disabled", ...named };
+    const nextMs = nextAfter(schedule, nowMs);
+    if (nextMs === undefined) return { kind: "over", ...named };
+    return { kind: "notDue", ...named, leftMs: nextMs - nowMs, dueAt: timestampOf(nextMs) };
+  });
+}

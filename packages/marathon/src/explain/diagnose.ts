@@ -1,0 +1,124 @@
+import type { Amounts, Explanation, Patch } from "@mesolite/api";
+import type { Offer } from "@mesolite/wire";
+import { lastOffersFunnel, rejectFunnel } from "../launch-queue/reject-summary.ts";
+import { fittingPatch } from "../matching/fitting-patch.ts";
+import type { MatchContext } from "../matching/match-offer.ts";
+import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
+import { type FitChange, smallestFit } from "../matching/smallest-fit.ts";
+import { hasLiveTask } from "../model/instance.ts";
+import { isForeignRoles, isShortage, type Mismatch } from "../model/mismatch.ts";
+import type { App } from "../runspec/app/app.ts";
+import { instancesOf } from "../state/coverage.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { type CauseData, causesOf, isOfferCause, waitingSpec } from "./causes.ts";
+import { patchForAll } from "./patch-for-all.ts";
+import { parseUnknownField } from "./uncoded-text.ts";
+
+/** What Marathon's own state shows about an app or job. It is a snapshot, so it stays valid while facts are fetched. */
+export interface Diagnosis extends Omit<Explanation, "causes" | "agents" | "help" | "master" | "waitsForOffers"> {
+  readonly causes: readonly CauseData[];
+  readonly agents: readonly AgentMisfit[];
+}
+
+export interface AgentMisfit {
+  readonly agentId: string;
+  readonly host: string;
+  /** The time of the offer. Absent in a dry run. */
+  readonly atMs?: number;
+  readonly mismatches: readonly Mismatch[];
+  /** All of them together, and no less, would have let a task use the offer. Empty: it would fit now. */
+  readonly changes: readonly FitChange[];
+  /** Where the app can be made to fit now without the agent: what to change of its definition, so that all its instances run. */
+  readonly patch?: Patch | undefined;
+}
+
+/** @param mayView whether the caller may view another app */
+export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayView: (appId: string) => boolean): Diagnosis {
+  const entry = state.queue.get(app.id);
+  const stats = entry?.stats;
+  const causes = causesOf(state, app, nowMs);
+  // Earlier offers are irrelevant unless the app is being matched against offers now.
+  const isLooking = causes.some((cause) => cause.kind !== "noOffers" && isOfferCause(cause));
+  return {
+    appId: app.id,
+    role: app.role,
+    wanted: instancesOf(state, app),
+    running: state.instances.ofApp(app.id).filter(({ condition }) => condition === "Running").length,
+    scheduled: entry?.scheduled ?? 0,
+    waitingSinceMs: entry?.scheduled ? entry.sinceMs : undefined,
+    needs: needsOf(waitingSpec(state, app)),
+    frameworkId: state.frameworkId,
+    causes: [...definitionCauses(state, app), ...causes.map((cause) => visiblePart(cause, mayView))],
+    lastTaskFailure: state.failures.get(app.id),
+    processedOffers: stats?.processed ?? 0,
+    sinceLaunchAttempt: rejectFunnel(stats?.processed ?? 0, stats?.declined ?? new Map()),
+    lastOffers: stats ? lastOffersFunnel(stats) : [],
+    agents: isLooking ? misfits(state, waitingSpec(state, app), nowMs) : [],
+  };
+}
+
+/** Probable typos, which Marathon ignores: an app with one instance instead of three may have a misspelled `instances`. */
+function definitionCauses({ unknownFields, root }: MarathonState, { id, dependencies }: App): CauseData[] {
+  const warnings = unknownFields.get(id)?.texts ?? [];
+  const missing = dependencies.filter((dependency) => !root.apps.has(dependency) && !root.groups.has(dependency));
+  return [
+    ...warnings.map((warning): CauseData => ({ kind: "unknownField", warning, ...parseUnknownField(warning) })),
+    ...missing.map((dependency): CauseData => ({ kind: "missingDependency", dependency, isBlocking: false })),
+  ];
+}
+
+function visiblePart(cause: CauseData, mayView: (appId: string) => boolean): CauseData {
+  if (cause.kind !== "waitsForDeployment") return cause;
+  const blockers = cause.blockers.filter(({ appId }) => mayView(appId));
+  return blockers.length === cause.blockers.length ? cause : { ...cause, blockers, hasHiddenBlockers: true };
+}
+
+export function needsOf({ cpus, mem, disk, gpus, networkBandwidth }: App): Amounts {
+  return { cpus, mem, disk, gpus, ...(networkBandwidth !== undefined && { network_bandwidth: networkBandwidth }) };
+}
+
+function misfits(state: MarathonState, app: App, nowMs: number): AgentMisfit[] {
+  const { config, homeRegion } = state;
+  const placed = placedInstances(state, app);
+  const offers = [...(state.queue.get(app.id)?.stats.lastOffers.values() ?? [])];
+  const found = offers.map(({ offer, mismatches, atMs }) => ({
+    ...misfitOf(app, offer, mismatches, placed, { config, homeRegion, nowMs }),
+    atMs,
+  }));
+  return inOrder(app, found, state.instances.ofApp(app.id).filter(hasLiveTask));
+}
+
+/**
+ * What comes nearest to fitting first, with patches that are for the whole app.
+ * @param placed all instances that have a place, of whatever definition
+ */
+export function inOrder(app: App, misfits: readonly AgentMisfit[], placed: readonly PlacedInstance[]): AgentMisfit[] {
+  return misfits
+    .map((misfit) => ({ ...misfit, patch: patchForAll(app, misfit, misfits, placed) }))
+    .sort((a, b) => effort(a.changes) - effort(b.changes));
+}
+
+/** What an offer lacks for one more task of the app, and the least that would make it fit. */
+export function misfitOf(
+  app: App,
+  offer: Offer,
+  mismatches: readonly Mismatch[],
+  placed: readonly PlacedInstance[],
+  context: Omit<MatchContext, "random">,
+): AgentMisfit {
+  const changes = smallestFit(app, offer, placed, context);
+  const patch = fittingPatch(app, offer, changes, placed, context);
+  return { agentId: offer.agent_id.value, host: offer.hostname, mismatches: causesAmong(mismatches), changes, patch };
+}
+
+/** Where the app accepts nothing of what an agent has, everything is short, and that alone is why. */
+function causesAmong(mismatches: readonly Mismatch[]): readonly Mismatch[] {
+  return mismatches.some(isForeignRoles) ? mismatches.filter((mismatch) => !isShortage(mismatch)) : mismatches;
+}
+
+/** Fewer changes are nearer; among equals, the smaller part of what is wanted. Always below 1 for amounts. */
+function effort(changes: readonly FitChange[]): number {
+  const part = (change: FitChange): number =>
+    change.kind === "scalar" ? change.by / Math.max(change.wanted, change.by) / 10 : 0;
+  return changes.reduce((sum, change) => sum + 1 + part(change), 0);
+}

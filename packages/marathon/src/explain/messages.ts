@@ -1,0 +1,461 @@
+/** The English catalogue: renders the codes and parameters of Marathon's diagnoses, advice and warnings as the `text` of API responses. */
+import type {
+  Advice,
+  AgentSize,
+  AgentStatus,
+  Amounts,
+  Cause,
+  FitChange,
+  MasterProblem,
+  Mismatch,
+  Patch,
+  PlanWarning,
+  Stderr,
+  TaskFailureKind,
+  WithoutText,
+} from "@mesolite/api";
+import { spanText, unreachable } from "@mesolite/base";
+import { fieldOf } from "./patch-for-all.ts";
+
+type CauseOf<K extends Cause["kind"]> = WithoutText<Extract<Cause, { kind: K }>>;
+type ChangeOf<K extends FitChange["kind"]> = WithoutText<Extract<FitChange, { kind: K }>>;
+
+export function renderCause(cause: WithoutText<Cause>, nowMs: number): Cause {
+  return { ...cause, text: causeText(cause, nowMs) };
+}
+
+function causeText(cause: WithoutText<Cause>, nowMs: number): string {
+  switch (cause.kind) {
+    case "nothingToLaunch":
+      return "no instance is waiting for an offer";
+    case "notConnected":
+      return "Marathon is not connected to a Mesos master";
+    case "backingOff":
+      return `${cause.failures > 1 ? `tasks exited ${cause.failures} times in a row` : "a task exited"}, so the next launch is delayed for another ${spanText(cause.leftMs)} (current backoff: ${spanText(cause.delayMs)})`;
+    case "waitsForSecrets":
+      return secretsText(cause);
+    case "noLaunchTokens":
+      return "Marathon has reached its launch rate limit and is waiting for launched tasks to start";
+    case "atOverCapacity":
+      return `${are(cause.launched)} launched, and the upgrade strategy allows at most ${cause.most}: the next launch waits until an instance stops`;
+    case "waitsForDeployment":
+      return deploymentText(cause);
+    case "waitsForPromotion":
+      return `the canaries are running, and the update continues when ${cause.promotesItself ? "the pause ends or " : ""}you promote them: mesolite promote ${cause.appId}`;
+    case "outdated":
+      return `${count(cause.instances, "instance runs", "instances run")} another version, because a deployment was cancelled. "mesolite restart ${cause.appId}" deploys the current definition, and "mesolite rollback ${cause.appId}" returns to the previous one`;
+    case "tasksFail":
+      return failureText(cause, nowMs);
+    case "unhealthy":
+      return `${count(cause.instances, "running instance fails", "running instances fail")} health checks${detail(cause.failure)}`;
+    case "healthUnknown":
+      return healthUnknownText(cause);
+    case "heldBack":
+      return `${count(cause.instances, "task has", "tasks have")} reached a resource limit; the agent on ${cause.host} reports: ${cause.message}`;
+    case "beforeKill":
+      return `${are(cause.instances)} stopping; the agent on ${cause.host} reports: ${cause.message}`;
+    case "ending":
+      return stoppingText(cause);
+    case "notReady":
+      return `${count(cause.instances, "running instance has", "running instances have")} not passed the readiness check yet${detail(cause.failure)}`;
+    case "notSteady":
+      return `${count(cause.instances, "new instance")} must keep running for another ${spanText(cause.leftMs)} before the deployment continues`;
+    case "starting":
+      return `${count(cause.instances, "instance has", "instances have")} been starting for ${spanText(nowMs - cause.sinceMs)}: images and files are being fetched, or the agent is slow. An instance that is not running in ${spanText(cause.leftMs)} is launched again`;
+    case "unreachable":
+      return `${are(cause.instances)} on an unreachable agent${cause.leftMs === undefined ? "" : `: replacement starts in ${spanText(cause.leftMs)} unless the agent reconnects`}`;
+    case "waitsForData":
+      return dataText(cause);
+    case "quotaLimit":
+      return `another task would exceed the quota limit of role ${cause.role} by ${amountsText(cause.lacking)}`;
+    case "headroom":
+      return `the free resources are held for the quota guarantees of other roles: role ${cause.role} needs another ${amountsText(cause.lacking)}`;
+    case "looksForAgents":
+      return "Marathon has requested offers from all agents to find out which ones match";
+    case "noAgentMatches":
+      return "no agent matches so far: an instance starts as soon as one does";
+    case "agentsWithoutInstance":
+      return withoutInstanceText(cause);
+    case "asksSoon":
+      return `Marathon requests offers again in ${spanText(cause.leftMs)} (--min_revive_offers_interval)`;
+    case "noOffers":
+      return cause.nearest
+        ? tooLargeText(cause.nearest, cause.needs)
+        : `Marathon has received no offers for role ${cause.role} since the app was queued`;
+    case "offersDoNotFit":
+      return cause.nearest ? tooLargeText(cause.nearest, cause.needs) : "Marathon receives offers, but none of them fits";
+    case "unknownField":
+      return `in the last change of the definition: ${cause.warning}`;
+    case "missingDependency":
+      return `the dependency ${cause.dependency} does not exist${cause.isBlocking ? ": remove the dependency" : " and is ignored"}`;
+    case "stopped":
+      return `the last run, ${cause.runId}, was stopped on request ${spanText(cause.agoMs)} ago`;
+    case "startedTooLate":
+      return `the last run, ${cause.runId}, failed ${spanText(cause.agoMs)} ago: it could not be placed within startingDeadlineSeconds`;
+    case "missed":
+      return skippedText(cause.agoMs, "Marathon had no leader until startingDeadlineSeconds had passed");
+    case "forbidden":
+      return skippedText(cause.agoMs, "the previous run was still active, and the schedule forbids concurrent runs");
+    case "tooMany":
+      return skippedText(cause.agoMs, `the job already had ${cause.maxRuns} active runs`);
+    case "waitsForJobs":
+      return `the job runs after these jobs succeed: ${cause.jobIds.join(", ")}`;
+    case "noSchedule":
+      return `the job has no schedule: start it with "mesolite job run ${cause.jobId}"`;
+    case "disabled":
+      return `${scheduleName(cause)} is disabled`;
+    case "over":
+      return `${scheduleName(cause)} has no future runs`;
+    case "notDue":
+      return `${scheduleName(cause)} is due in ${spanText(cause.leftMs)}, at ${cause.dueAt}`;
+    default:
+      return unreachable(cause);
+  }
+}
+
+function secretsText({ missing, closed }: CauseOf<"waitsForSecrets">): string {
+  const commands = (names: readonly string[]): string => names.map((name) => `mesolite secret set ${name}`).join("; ");
+  const secrets = (names: readonly string[]): string => `the ${plural(names.length, "secret")} ${names.join(", ")}`;
+  const parts: string[] = [];
+  if (missing.length > 0) parts.push(`${secrets(missing)} ${plural(missing.length, "is", "are")} not set: ${commands(missing)}`);
+  if (closed.length > 0)
+    parts.push(
+      `Marathon cannot decrypt ${secrets(closed)}: restart Marathon with the previous --secret_key_file, or set a new value: ${commands(closed)}`,
+    );
+  return parts.join("; and ");
+}
+
+function failureText({ runId, atMs, host, state, message }: CauseOf<"tasksFail">, nowMs: number): string {
+  const when = `${spanText(nowMs - atMs)} ago${host === "" ? "" : ` on ${host}`}`;
+  if (runId !== undefined) return `the last run, ${runId}, failed ${when}: ${message || "no message"}`;
+  // Mesos appends pages of kernel statistics after an empty line.
+  return `the last task ended ${when} with ${state}${detail(message.split("\n\n", 1)[0])}`;
+}
+
+const agentStates = {
+  unreachable: "is unreachable",
+  recovered: "has not reregistered since the master was elected",
+  gone: "was marked gone",
+} satisfies Record<Exclude<AgentStatus["kind"], "registered">, string>;
+
+function dataText({ instances, host, why, leftMs, mismatches = [], agentStatus }: CauseOf<"waitsForData">): string {
+  const data = `the data of ${count(instances, "instance")}`;
+  if (why === "missing")
+    return `${data} no longer exists on agent ${host}. To start without that data, delete the missing volume: see "mesolite volumes"`;
+  const state =
+    agentStatus && agentStatus.kind !== "registered"
+      ? agentStates[agentStatus.kind]
+      : {
+          unreachable: "is unreachable",
+          notOffered: "has not offered the volume yet",
+          doesNotFit: `cannot run the task: ${mismatches.map(mismatchText).join("; ")}`,
+        }[why];
+  const reason = agentStatus?.kind === "registered" ? `: ${agentStatus.offers.text}` : "";
+  const replacement = leftMs === undefined ? "" : `. A replacement without the data starts in ${spanText(leftMs)}`;
+  return `${data} is on agent ${host}, which ${state}${reason}${replacement}`;
+}
+
+function stoppingText({ instances, host, agentStatus }: CauseOf<"ending">): string {
+  const text = `${are(instances)} still stopping${instances === 1 ? "" : ", including one"} on ${host}`;
+  if (agentStatus === undefined) return text;
+  if (agentStatus.kind !== "registered") return `${text}, whose agent ${agentStates[agentStatus.kind]}`;
+  const { reason } = agentStatus.offers;
+  const isDisconnected = reason.kind === "agentInactive" && reason.why === "notConnected";
+  return isDisconnected ? `${text}, whose agent is not connected to the master` : text;
+}
+
+function healthUnknownText({ instances, failure, graceLeftMs }: CauseOf<"healthUnknown">): string {
+  const subject = count(instances, "running instance has", "running instances have");
+  if (failure === undefined || graceLeftMs === undefined) return `${subject} no health check result yet`;
+  return `${subject} not passed a health check yet: ${failure}. Failures count after the grace period, which ends in ${spanText(graceLeftMs)}`;
+}
+
+function withoutInstanceText({ matching, without, agents }: CauseOf<"agentsWithoutInstance">): string {
+  const named = agents.map(
+    ({ host, mismatches }) => `${host}: ${mismatches.map(mismatchText).join("; ") || "no offer since the last task exited"}`,
+  );
+  const more = without > agents.length ? `, and ${without - agents.length} more` : "";
+  return `${without} of ${count(matching, "matching agent")} ${plural(without, "has", "have")} no instance (${named.join(", ")}${more})`;
+}
+
+function deploymentText({ blockers, hasHiddenBlockers, step, totalSteps }: CauseOf<"waitsForDeployment">): string {
+  const named = blockers.map(({ appId, isDependency, wanted, good, running, notReady }) => {
+    const state = [
+      `${running} of ${wanted} running`,
+      ...(good < running ? [`${good} healthy`] : []),
+      ...(notReady > 0 ? [`${notReady} not ready yet`] : []),
+    ];
+    return `${isDependency ? "the dependency " : ""}${appId} (${state.join(", ")})`;
+  });
+  if (hasHiddenBlockers) named.push("apps that you may not view");
+  const waiting = named.length === 0 ? "" : ` and is waiting for ${named.join(", ")}`;
+  return `the deployment is at step ${step} of ${totalSteps}${waiting}`;
+}
+
+function tooLargeText({ hostname, total }: AgentSize, needs: Amounts = {}): string {
+  const short = Object.entries(needs).filter(([name, amount]) => amount > (total[name] ?? 0));
+  const available = Object.fromEntries(short.map(([name]) => [name, total[name] ?? 0]));
+  return `no agent is large enough: a task needs ${amountsText(Object.fromEntries(short))}, and the closest match, ${hostname}, has ${amountsText(available)} in total`;
+}
+
+function skippedText(agoMs: number, reason: string): string {
+  return `the run that was due ${spanText(agoMs)} ago was skipped: ${reason}`;
+}
+
+function scheduleName({ scheduleId, cron, timezone }: CauseOf<"disabled" | "over" | "notDue">): string {
+  return `the schedule ${scheduleId} (${cron}, ${timezone})`;
+}
+
+/** @param run the active run that is explained, if there is one */
+export function jobHeadline(
+  jobId: string,
+  run?: { readonly id: string; readonly isWaiting: boolean; readonly ageMs: number; readonly activeRuns: number },
+): string {
+  if (!run) return `${jobId}: no active run`;
+  const others = run.activeRuns > 1 ? ` (one of ${run.activeRuns})` : "";
+  return `${jobId}: run ${run.id}${others} has been ${run.isWaiting ? "waiting" : "active"} for ${spanText(run.ageMs)}`;
+}
+
+const scalarNames = {
+  InsufficientCpus: "cpus",
+  InsufficientMemory: "mem",
+  InsufficientDisk: "disk",
+  InsufficientGpus: "gpus",
+  InsufficientNetworkBandwidth: "network_bandwidth",
+} as const;
+
+/** Shown after the name of the agent. */
+export function mismatchText(mismatch: Mismatch): string {
+  switch (mismatch.reason) {
+    case "UnfulfilledRole":
+      return "held" in mismatch
+        ? `the offered resources are ${reservedText(mismatch.held)}, but the app only accepts resources that are ${reservedText(mismatch.accepted)}`
+        : `the offer is for role ${mismatch.offered}, but the app has role ${mismatch.wanted}`;
+    case "UnfulfilledConstraint":
+      return `constraint ${mismatch.constraint.join(" ")} is not met (${mismatch.constraint[0]} is ${mismatch.found ?? "not set"})`;
+    case "NoCorrespondingReservationFound":
+      return mismatch.needsUpgrade
+        ? "the agent's version does not support persistent volumes: upgrade the agent"
+        : "the volumes of the waiting instances are on other agents";
+    case "AgentMaintenance":
+      return "isDiskFull" in mismatch ? "the agent's disk is full" : "the agent is in or near a maintenance window";
+    case "InsufficientCpus":
+    case "InsufficientMemory":
+    case "InsufficientDisk":
+    case "InsufficientGpus":
+    case "InsufficientNetworkBandwidth":
+      return `not enough ${scalarNames[mismatch.reason]} (needs ${mismatch.wanted}, offered ${mismatch.available})`;
+    case "InsufficientPorts":
+      return mismatch.missing.length > 0
+        ? `${portList(mismatch.missing)} ${plural(mismatch.missing.length, "is", "are")} in use or outside the agent's port ranges`
+        : `not enough ports (needs ${mismatch.wanted}, offered ${mismatch.available})`;
+    case "DeclinedScarceResources":
+      return "the agent is kept for apps that request GPUs";
+    default:
+      return unreachable(mismatch);
+  }
+}
+
+function reservedText(roles: readonly string[]): string {
+  const named = roles.filter((role) => role !== "*").map((role) => `"${role}"`);
+  return [
+    ...(named.length > 0 ? [`reserved for ${named.join(" and ")}`] : []),
+    ...(roles.includes("*") ? ["unreserved"] : []),
+  ].join(" or ");
+}
+
+export function fitText(change: WithoutText<FitChange>): string {
+  switch (change.kind) {
+    case "role":
+      return `change the role to ${change.to}`;
+    case "acceptRoles":
+      return `add ${change.add.map((role) => `"${role}"`).join(" and ")} to acceptedResourceRoles`;
+    case "scalar":
+      return scalarText(change);
+    case "ports":
+      return portsText(change);
+    case "constraint":
+      return constraintText(change);
+    case "maintenance":
+      return change.endMs === undefined
+        ? "end the agent's maintenance"
+        : `wait until the maintenance ends at ${new Date(change.endMs).toISOString()}`;
+    case "upgradeAgent":
+      return "upgrade the agent to a release that supports persistent volumes";
+    case "freeDisk":
+      return "free disk space in the agent's work directory";
+    case "label":
+      return `set the label ${change.name} to ${change.value}`;
+    default:
+      return unreachable(change);
+  }
+}
+
+/** Never suggests freeing more than the agent has in total. */
+function scalarText(change: ChangeOf<"scalar">): string {
+  const { resource, by, wanted, total = wanted } = change;
+  const free = `free ${by} ${resource} on the agent`;
+  const canLower = rounded(wanted - by) > 0;
+  if (total >= wanted) return canLower ? `${lowerText(change)}, or ${free}` : free;
+  if (canLower) return lowerText(change);
+  return total === 0
+    ? `use another agent: this one has no ${resource}`
+    : `lower ${fieldOf(resource)} to ${total} or less, and free that amount on the agent`;
+}
+
+/** @param patch has the lower amount at which all instances fit, rather than just one more */
+function lowerText({ resource, by, wanted }: ChangeOf<"scalar">, patch: Patch = {}): string {
+  const field = fieldOf(resource);
+  return `lower ${field} from ${wanted} to ${rounded(patch[field] ?? wanted - by)}`;
+}
+
+function portsText({ missing, more }: ChangeOf<"ports">): string {
+  const fixed = `use a dynamic port, or make sure that ${portList(missing)} ${plural(missing.length, "is", "are")} free and in an agent's --resources`;
+  return [...(missing.length > 0 ? [fixed] : []), ...(more > 0 ? [`free ${count(more, "more port")} on the agent`] : [])].join(
+    ", and ",
+  );
+}
+
+function constraintText({ drop, instead }: ChangeOf<"constraint">): string {
+  if (drop === undefined) return `add the constraint ${instead?.join(" ") ?? ""}`;
+  return instead === undefined
+    ? `remove the constraint ${drop.join(" ")}`
+    : `change the constraint ${drop.join(" ")} to ${instead.join(" ")}`;
+}
+
+const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
+  diskFull: "free disk space on the agent",
+  memoryLimit: "raise mem: the tasks exceed their memory limit",
+  diskLimit: "raise disk: the tasks exceed their disk limit",
+  commandNotFound: "fix the command: the program was not found on the agent or in the image",
+  commandNotExecutable: "fix the command: the program is not executable",
+  fetchFailed: "check the URIs in fetch: a download failed",
+  unknownUser: "set user to an account that exists on the agents",
+  imageFailed: "check the image name and the registry credentials",
+  healthCheckFailed: "fix the health check, or the problem that it detects",
+  other: "fix the cause of the task failures; check the task logs",
+};
+
+const delayEnds = {
+  launchDelay: "the next launch is automatic",
+  reviveInterval: "Marathon then requests offers again",
+  declineFilter: "the declined resources are then offered again",
+} as const;
+
+export function adviceText(advice: WithoutText<Advice>): string {
+  switch (advice.code) {
+    case "launchDelay":
+    case "reviveInterval":
+    case "declineFilter":
+      return `wait ${spanText(advice.leftMs)}: ${delayEnds[advice.code]}`;
+    case "nextOffer":
+      return "wait for the next offer: nothing prevents it";
+    case "fixTasks":
+      return failureAdvice[advice.failure];
+    case "changeApp": {
+      const parts = advice.changes.map((change) => (change.kind === "scalar" ? lowerText(change, advice.patch) : change.text));
+      return `${parts.join("; and ")}: the app then fits on ${advice.host}`;
+    }
+    case "scaleDown":
+      return `scale the app to ${advice.instances}: there is no capacity for more instances`;
+    case "freeResources":
+      return `free ${amountsText(advice.amounts)} on ${advice.host}`;
+    case "changeAgent": {
+      // A fixed port can be made available on any agent.
+      const isAnyAgent = advice.changes.every((change) => change.kind === "ports" && change.missing.length > 0);
+      return `${advice.changes.map(({ text }) => text).join("; and ")}${isAnyAgent ? "" : ` (${advice.host})`}`;
+    }
+    case "raiseLimit":
+      return `raise the quota limit of role ${advice.role} by ${amountsText(advice.amounts)}`;
+    case "lowerGuarantees":
+      return `lower the quota guarantees of other roles by ${amountsText(advice.amounts)}`;
+    case "addAgent":
+      return `add an agent with at least ${amountsText(advice.amounts)}`;
+    default:
+      return unreachable(advice);
+  }
+}
+
+export function warningText(warning: WithoutText<PlanWarning>): string {
+  switch (warning.code) {
+    case "missingDependency":
+      return `the dependency ${warning.dependency} does not exist and is ignored`;
+    case "deadlineTooShort":
+      return `no new instance can meet the deadline of ${warning.deadlineSeconds} s, because an instance must run for ${warning.minSeconds} s before it counts`;
+    case "canariesCoverAll":
+      return "the canaries cover all instances, so the update runs without a pause";
+    case "volumeKeepsSize":
+      return `the volume "${warning.containerPath}" keeps its size of ${warning.sizeMiB} MiB, although the definition has ${warning.requestedMiB} MiB`;
+    default:
+      return unreachable(warning);
+  }
+}
+
+/** The code and parameters of a failed lookup, before it is rendered. */
+export type WithoutProblem<T> = T extends unknown ? Omit<T, "problem"> : never;
+
+export function renderMasterProblem(problem: WithoutProblem<MasterProblem>): MasterProblem {
+  return { ...problem, problem: masterProblemText(problem) };
+}
+
+function masterProblemText(problem: WithoutProblem<MasterProblem>): string {
+  switch (problem.code) {
+    case "notRegistered":
+      return "Marathon is not registered with a master";
+    case "requestFailed":
+      return `the request to ${problem.url} failed: ${problem.error}`;
+    case "badStatus":
+      return `${problem.url} returned ${problem.status}: ${problem.body}`;
+    case "frameworkMissing":
+      return `the response of ${problem.url} does not include Marathon's framework`;
+    case "masterRecovering":
+      return "the master was elected recently and is still waiting for agents to reregister";
+    case "tooManyRoles":
+      return `a dry run can place apps of at most ${problem.maxRoles} roles, but this change has ${problem.roles}`;
+    case "searchLimitReached":
+      return "the change is too large to try every agent, so some instances that are reported as waiting may fit";
+    default:
+      return unreachable(problem);
+  }
+}
+
+export function renderStderr(stderr: WithoutProblem<Stderr>): Stderr {
+  if ("lines" in stderr) return stderr;
+  const problem = {
+    agentGone: "the agent is no longer registered",
+    sandboxMissing: "the sandbox was removed or never created",
+    agentRequestFailed: `the request to the agent failed: ${stderr.error}`,
+  }[stderr.code];
+  return { ...stderr, problem };
+}
+
+/** "2 cpus and 64 mem" */
+function amountsText(amounts: Amounts): string {
+  return Object.entries(amounts)
+    .map(([name, amount]) => `${amount} ${name}`)
+    .join(" and ");
+}
+
+function portList(ports: readonly number[]): string {
+  return `${plural(ports.length, "port")} ${ports.join(", ")}`;
+}
+
+function detail(text = ""): string {
+  return text === "" ? "" : `: ${text}`;
+}
+
+function are(instances: number): string {
+  return count(instances, "instance is", "instances are");
+}
+
+function count(amount: number, one: string, many?: string): string {
+  return `${amount} ${plural(amount, one, many)}`;
+}
+
+function plural(amount: number, one: string, many = `${one}s`): string {
+  return amount === 1 ? one : many;
+}
+
+function rounded(amount: number): number {
+  return Math.round(amount * 1000) / 1000;
+}

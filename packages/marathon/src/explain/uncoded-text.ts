@@ -1,0 +1,58 @@
+/**
+ * The only place where explain interprets wording. This text has no code: it comes from Mesos or Mesolite agents of any version, from Docker,
+ * or from the store.
+ */
+import type { Cause, TaskFailureKind } from "@mesolite/api";
+import { beforeKillFailed, beforeKillRuns } from "@mesolite/base";
+
+const failuresByReason: ReadonlyMap<string | undefined, TaskFailureKind> = new Map([
+  ["REASON_CONTAINER_LIMITATION_MEMORY", "memoryLimit"],
+  ["REASON_CONTAINER_LIMITATION_DISK", "diskLimit"],
+]);
+
+/** The first match wins. */
+const failuresByMessage: readonly (readonly [RegExp, TaskFailureKind])[] = [
+  [/disk is full/, "diskFull"],
+  [/^Memory limit exceeded/, "memoryLimit"],
+  [/exited with status 127\b/, "commandNotFound"],
+  [/exited with status 126\b/, "commandNotExecutable"],
+  [/fetch/i, "fetchFailed"],
+  [/\b(as|no) user\b/, "unknownUser"],
+  [/\b(image|pull)/i, "imageFailed"],
+  [/health check/i, "healthCheckFailed"],
+];
+
+/** Classifies a task's status update by its reason, or by its message if the reason is absent or too general. */
+export function classifyTaskFailure({
+  reason,
+  message,
+}: {
+  readonly reason?: string;
+  readonly message: string;
+}): TaskFailureKind {
+  return failuresByReason.get(reason) ?? failuresByMessage.find(([pattern]) => pattern.test(message))?.[1] ?? "other";
+}
+
+export function reportsBeforeKillRunning(statusMessage = ""): boolean {
+  return statusMessage.startsWith(beforeKillRuns);
+}
+
+export function reportsBeforeKillFailure(statusMessage: string): boolean {
+  return statusMessage.includes(beforeKillFailed);
+}
+
+/** Whether the agent, rather than the task, wrote this line of the task's stderr. */
+export function isAgentLogLine(line: string): boolean {
+  return line.includes(" mesolite: ");
+}
+
+type UnknownField = Pick<Extract<Cause, { kind: "unknownField" }>, "path" | "suggestion" | "parent">;
+
+/** Recovers the parameters of an unknown-field warning. The released formats of the store and of recorded events have only the sentence. */
+export function parseUnknownField(warning: string): UnknownField {
+  return {
+    path: /field (\/.*?) is ignored/.exec(warning)?.[1],
+    suggestion: /did you mean (\S+)\?$/.exec(warning)?.[1],
+    parent: /belongs in(?:to)? (\S+)$/.exec(warning)?.[1],
+  };
+}

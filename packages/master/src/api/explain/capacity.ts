@@ -1,0 +1,35 @@
+import type { AgentSize, ClusterCapacity } from "@mesolite/api";
+import { type Quantities, quantitiesContain, quantitiesOf, quantitiesToNumbers } from "@mesolite/resources";
+import type { AgentRecord } from "../../state/index.ts";
+
+/** Whether a task would fit on any agent if that agent were empty. */
+export function capacityFor(
+  wanted: Quantities,
+  agents: ReadonlyMap<string, AgentRecord>,
+  asked: readonly string[],
+): ClusterCapacity {
+  let largeEnough = 0;
+  let nearest: AgentRecord | undefined;
+  let smallest = Number.POSITIVE_INFINITY;
+  for (const agent of agents.values()) {
+    const total = quantitiesOf(agent.total);
+    if (quantitiesContain(total, wanted)) largeEnough += 1;
+    const part = lackingPart(wanted, total);
+    if (part >= smallest) continue;
+    smallest = part;
+    nearest = agent;
+  }
+  const named = asked.flatMap((id) => agents.get(id) ?? []).map(agentSize);
+  return { largeEnough, ...(largeEnough > 0 || nearest === undefined ? {} : { nearest: agentSize(nearest) }), agents: named };
+}
+
+/** Each resource counts by the part of it that is missing. */
+function lackingPart(wanted: Quantities, total: Quantities): number {
+  let part = 0;
+  for (const [name, millis] of wanted) part += Math.max(0, millis - (total.get(name) ?? 0)) / millis;
+  return part;
+}
+
+function agentSize({ id, info, total }: AgentRecord): AgentSize {
+  return { agentId: id, hostname: info.hostname, total: quantitiesToNumbers(quantitiesOf(total)) };
+}

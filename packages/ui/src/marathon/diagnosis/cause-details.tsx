@@ -1,0 +1,18 @@
+import type { Cause } from "@mesolite/api";
+import type { ReactNode } from "react";
+import { SetLinks } from "../secrets/set-links.tsx";
+import { MissingVolumeLink } from "../volumes/missing-volume-link.tsx";
+import { causeText } from "./text.ts";
+
+/** A cause with the end of the task's stderr, and links to the pages on which it can be fixed. */
+export function CauseDetails({ appId, cause }: { appId: string; cause: Cause }): ReactNode {
+  const lines = "stderr" in cause && cause.stderr && "lines" in cause.stderr ? cause.stderr.lines : [];
+  return (
+    <div className="cause">
+      <p>{causeText(cause)}</p>
+      {lines.length > 0 && <pre className="last-words">{lines.join("\n")}</pre>}
+      {cause.kind === "waitsForSecrets" && <SetLinks {...cause} />}
+      <MissingVolumeLink appId={appId} cause={cause} />
+    </div>
+  );
+}

@@ -1,0 +1,44 @@
+import { expect, test, vi } from "vitest";
+
+// The language is chosen when the modules load, and other test files share them.
+vi.resetModules();
+vi.stubGlobal("document", { cookie: "mesolite-language=zh" });
+vi.stubGlobal("navigator", { language: "zh-CN" });
+const { causeText, failureAdviceText, masterProblemText, mismatchText, warningTexts } = await import("./text.ts");
+const { agentOffersText, offerChangeTexts } = await import("../../shared/diagnosis/offer-text.ts");
+vi.unstubAllGlobals();
+vi.resetModules();
+
+const text = "English text";
+
+test("renders diagnoses and advice in Chinese from their parameters", () => {
+  expect(causeText({ kind: "backingOff", failures: 3, leftMs: 8000, delayMs: 16_000, text })).toBe(
+    "任务已连续退出 3 次，将在 8 秒后再次启动（当前退避时间为 16 秒）。",
+  );
+  expect(mismatchText({ reason: "InsufficientMemory", wanted: 2048, available: 512, text })).toBe(
+    "内存不足（需要 2 GiB，可用 512 MiB）",
+  );
+  expect(failureAdviceText({ kind: "mend", code: "fixTasks", failure: "memoryLimit", text })).toBe(
+    "任务超出了内存限制，请调高 mem。",
+  );
+  expect(masterProblemText(text, { code: "notRegistered", problem: text })).toBe("Marathon 尚未注册到主节点");
+});
+
+test("quotes the message of a task unchanged", () => {
+  const failure = { state: "TASK_FAILED", host: "a", atMs: Date.now(), message: "Command exited with status 3\n\ndetails" };
+  expect(causeText({ kind: "tasksFail", ...failure, text })).toMatch(/任务消息：“Command exited with status 3”。$/);
+});
+
+test("translates the placeholders for a hidden framework and a hidden role", () => {
+  const role = "that is hidden from you";
+  const holder = { frameworkId: "", frameworkName: "a hidden framework", role, resources: [], sinceMs: Date.now(), offered: {} };
+  const reason = { kind: "nothingFree", holders: [holder], reservedFor: [role] };
+  const agent = { reason, text, changes: [{ kind: "free", amounts: { mem: 32 } }], changeTexts: [text] };
+  expect(agentOffersText(agent)).not.toMatch(/[a-z]/);
+  expect(offerChangeTexts(agent)).toEqual(["在该节点上释放资源：内存 32 MiB"]);
+});
+
+test("falls back to the server's text if the code is unknown or absent", () => {
+  expect(causeText({ kind: "addedLater", text })).toContain(text);
+  expect(warningTexts({ warnings: [text] })).toEqual([text]);
+});

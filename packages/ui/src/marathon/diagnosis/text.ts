@@ -1,0 +1,33 @@
+/** Marathon's diagnoses, advice and warnings in the UI's language. */
+import type { Advice, AppPlan, Cause, FitChange, MasterProblem, Mismatch } from "@mesolite/api";
+import { sentence, translate } from "../../shared/diagnosis/translate.ts";
+import { plural } from "../../shared/language.ts";
+import * as zh from "./zh.ts";
+
+export function causeText(cause: Cause): string {
+  return sentence(translate(cause, withoutCommands(cause), zh.cause));
+}
+
+/** The server's text for these causes names CLI commands, for which the UI has buttons. */
+function withoutCommands(cause: Cause): string {
+  if (cause.kind === "waitsForPromotion")
+    return "The canaries are running. The other instances are replaced after you promote the update, or after pauseSeconds if that is set.";
+  if (cause.kind !== "waitsForData" || cause.why !== "missing") return cause.text;
+  return `The data of ${plural(cause.instances, "instance")} no longer exists on agent ${cause.host}. To start on an empty volume, delete the missing one.`;
+}
+
+export const mismatchText = (mismatch: Mismatch): string => translate(mismatch, mismatch.text ?? mismatch.reason, zh.mismatch);
+export const fitChangeText = (change: FitChange): string => translate(change, change.text, zh.fitChange);
+
+export function failureAdviceText(advice: Extract<Advice, { kind: "mend" }>): string {
+  return sentence(translate(advice, advice.text, ({ failure }) => zh.failureAdvice[failure]));
+}
+
+export function warningTexts({ warnings = [], warningDetails }: AppPlan): string[] {
+  return warnings.map((text, i) => translate(warningDetails?.[i], text, zh.warning));
+}
+
+/** @param detail absent if an older leader responded */
+export function masterProblemText(english: string, detail: MasterProblem | undefined): string {
+  return translate(detail, english, zh.masterProblem);
+}

@@ -1,0 +1,231 @@
+/** The Chinese catalogue of Marathon's diagnoses, advice and warnings. Output of a task, a check, an agent or Docker is quoted unchanged. */
+import type { AgentStatus, Cause, FitChange, MasterProblem, Mismatch, PlanWarning, TaskFailureKind } from "@mesolite/api";
+import { agentOffers, amounts, quantity, resourceName, since } from "../../shared/diagnosis/offers-zh.ts";
+import { renderer } from "../../shared/diagnosis/translate.ts";
+import { mib, span } from "../../shared/format.ts";
+
+type CauseOf<Kind> = Extract<Cause, { kind: Kind }>;
+
+function quoted(label: string, output = ""): string {
+  return output === "" ? "" : `。${label}：“${output}”`;
+}
+
+function shortage(name: string): (item: { readonly wanted: number; readonly available: number }) => string {
+  const subject = resourceName(name).replace(/\w$/, "$& ");
+  return ({ wanted, available }) => `${subject}不足（需要 ${quantity(name, wanted)}，可用 ${quantity(name, available)}）`;
+}
+
+function reservations(roles: readonly string[]): string {
+  return roles.map((role) => (role === "*" ? "未预留" : `预留给角色 ${role} `)).join("或");
+}
+
+export const mismatch = renderer<Mismatch, "reason">("reason", {
+  UnfulfilledRole: (item) =>
+    "held" in item
+      ? `邀约中只有${reservations(item.held)}的资源，而应用只接受${reservations(item.accepted)}的资源`
+      : `邀约属于角色 ${item.offered}，而应用的角色是 ${item.wanted}`,
+  UnfulfilledConstraint: ({ constraint, found }) =>
+    `不满足约束 ${constraint.join(" ")}（该节点的 ${constraint[0]} ${found === undefined ? "未设置" : `为 ${found}`}）`,
+  NoCorrespondingReservationFound: ({ needsUpgrade }) =>
+    needsUpgrade ? "该节点需要升级才能支持持久卷" : "等待中的实例的持久卷都在其他节点上",
+  AgentMaintenance: (item) => ("isDiskFull" in item ? "该节点的磁盘已满" : "该节点正在维护或即将维护"),
+  InsufficientCpus: shortage("cpus"),
+  InsufficientMemory: shortage("mem"),
+  InsufficientDisk: shortage("disk"),
+  InsufficientGpus: shortage("gpus"),
+  InsufficientNetworkBandwidth: shortage("network_bandwidth"),
+  InsufficientPorts: (item) =>
+    item.missing.length > 0 ? `端口 ${item.missing.join("、")} 已被占用，或不在该节点的端口范围内` : shortage("ports")(item),
+  DeclinedScarceResources: () => "该节点只留给申请了 GPU 的应用",
+});
+
+function mismatches(all: readonly Mismatch[] = []): string {
+  return all.map((item) => mismatch(item) ?? item.reason).join("；");
+}
+
+function scalarChange({ resource, by, wanted, total = wanted }: Extract<FitChange, { kind: "scalar" }>): string {
+  const field = resource === "network_bandwidth" ? "networkBandwidth" : resource;
+  const rest = Math.round((wanted - by) * 1000) / 1000;
+  const lower = `将 ${field} 从 ${wanted} 调低到 ${rest}`;
+  const free = `在该节点上释放资源：${amounts({ [resource]: by })}`;
+  if (total >= wanted) return rest > 0 ? `${lower}，或${free}` : free;
+  if (rest > 0) return lower;
+  return total === 0
+    ? `改用其他节点：该节点没有 ${resource} 资源`
+    : `将 ${field} 调低到不超过 ${total}，并在该节点上释放相应的资源`;
+}
+
+export const fitChange = renderer<FitChange, "kind">("kind", {
+  role: ({ to }) => `将角色改为 ${to}`,
+  acceptRoles: ({ add }) => `在 acceptedResourceRoles 中加入 ${add.map((role) => `"${role}"`).join("、")}`,
+  scalar: scalarChange,
+  ports: ({ missing, more }) =>
+    [
+      ...(missing.length > 0 ? [`改用动态端口，或确保端口 ${missing.join("、")} 空闲且包含在某个节点的 --resources 中`] : []),
+      ...(more > 0 ? [`在该节点上再释放 ${more} 个端口`] : []),
+    ].join("，并"),
+  constraint: ({ drop, instead }) => {
+    if (drop === undefined) return `添加约束 ${instead?.join(" ")}`;
+    return instead === undefined ? `删除约束 ${drop.join(" ")}` : `将约束 ${drop.join(" ")} 改为 ${instead.join(" ")}`;
+  },
+  maintenance: ({ endMs }) =>
+    endMs === undefined ? "结束该节点的维护" : `等待维护于 ${new Date(endMs).toLocaleString("zh")} 结束`,
+  upgradeAgent: () => "将该节点升级到支持持久卷的版本",
+  freeDisk: () => "清理该节点工作目录所在的磁盘",
+  label: ({ name, value }) => `将标签 ${name} 设为 ${value}`,
+});
+
+const agentStates: Readonly<Record<Exclude<AgentStatus["kind"], "registered">, string>> = {
+  unreachable: "已失联",
+  recovered: "在主节点切换后尚未重新注册",
+  gone: "已被标记为永久下线",
+};
+
+function waitsForData({ instances, host, why, leftMs, agentStatus, ...rest }: CauseOf<"waitsForData">): string {
+  if (why === "missing") return `节点 ${host} 上已没有 ${instances} 个实例的数据。如需用空卷启动，请删除丢失的卷`;
+  const own = {
+    unreachable: "已失联",
+    notOffered: "的邀约中还没有出现这些卷",
+    doesNotFit: `无法运行此任务：${mismatches(rest.mismatches)}`,
+  }[why];
+  const state =
+    agentStatus?.kind === "registered"
+      ? `${own}：${agentOffers(agentStatus.offers) ?? agentStatus.offers.text}`
+      : ((agentStatus && agentStates[agentStatus.kind]) ?? own);
+  const replacement = leftMs === undefined ? "" : `。${span(leftMs)}后将启动不带这些数据的替代实例`;
+  return `${instances} 个实例的数据位于节点 ${host}，而该节点${state}${replacement}`;
+}
+
+function stopping({ instances, host, agentStatus }: CauseOf<"ending">): string {
+  const text = `${instances} 个实例仍在停止中，${instances > 1 ? "其中一个" : ""}位于节点 ${host}`;
+  if (agentStatus === undefined) return text;
+  if (agentStatus.kind !== "registered") return `${text}，该节点${agentStates[agentStatus.kind]}`;
+  const { reason } = agentStatus.offers;
+  return reason.kind === "agentInactive" && reason.why === "notConnected" ? `${text}，该节点未连接到主节点` : text;
+}
+
+function waitsForDeployment({ step, totalSteps, blockers, hasHiddenBlockers }: CauseOf<"waitsForDeployment">): string {
+  const named = blockers.map(({ appId, isDependency, wanted, running, good, notReady }) => {
+    const health = `${good < running ? `，${good} 个健康` : ""}${notReady > 0 ? `，${notReady} 个尚未就绪` : ""}`;
+    return `${isDependency ? "依赖项" : "应用"} ${appId}（${running}/${wanted} 运行中${health}）`;
+  });
+  if (hasHiddenBlockers) named.push("您无权查看的应用");
+  return `部署进行到第 ${step} 步（共 ${totalSteps} 步）${named.length > 0 ? `，正在等待${named.join("、")}` : ""}`;
+}
+
+function tooLarge({ nearest, needs = {} }: CauseOf<"noOffers" | "offersDoNotFit">): string | undefined {
+  if (!nearest) return undefined;
+  const short = Object.entries(needs).filter(([name, amount]) => amount > (nearest.total[name] ?? 0));
+  const total = Object.fromEntries(short.map(([name]) => [name, nearest.total[name] ?? 0]));
+  return `没有足够大的节点：每个任务需要 ${amounts(Object.fromEntries(short))}，而最接近的节点 ${nearest.hostname} 总共只有 ${amounts(total)}`;
+}
+
+function skipped(agoMs: number, reason: string): string {
+  return `原定于 ${span(agoMs)}前的运行已被跳过：${reason}`;
+}
+
+function schedule({ scheduleId, cron, timezone }: CauseOf<"disabled" | "over" | "notDue">): string {
+  return `定时计划 ${scheduleId}（${cron}，${timezone}）`;
+}
+
+export const cause = renderer<Cause, "kind">("kind", {
+  nothingToLaunch: () => "没有实例在等待资源邀约",
+  notConnected: () => "Marathon 未连接到 Mesos 主节点",
+  backingOff: ({ failures, leftMs, delayMs }) =>
+    `任务${failures > 1 ? `已连续退出 ${failures} 次` : "已退出"}，将在 ${span(leftMs)}后再次启动（当前退避时间为 ${span(delayMs)}）`,
+  noLaunchTokens: () => "Marathon 已达到启动速率上限，正在等待已启动的任务进入运行状态",
+  waitsForSecrets: ({ missing, closed }) =>
+    [
+      ...(missing.length > 0 ? [`密钥 ${missing.join("、")} 尚未设置`] : []),
+      ...(closed.length > 0
+        ? [`Marathon 无法解密密钥 ${closed.join("、")}：请用原来的 --secret_key_file 重启 Marathon，或重新设置其值`]
+        : []),
+    ].join("；"),
+  atOverCapacity: ({ launched, most }) =>
+    `已启动 ${launched} 个实例，而升级策略最多允许 ${most} 个，需等有实例停止后才能继续启动`,
+  waitsForDeployment,
+  waitsForPromotion: ({ promotesItself }) =>
+    `金丝雀实例已在运行。${promotesItself ? "暂停结束或" : ""}您确认继续更新后，才会替换其余实例`,
+  outdated: ({ instances }) =>
+    `由于部署被取消，有 ${instances} 个实例运行的不是当前版本。重启可部署当前定义，回滚可恢复上一个版本`,
+  tasksFail: ({ runId, atMs, host, state, message = "" }) => {
+    const when = `于 ${since(atMs)}前${host ? `在节点 ${host} 上` : ""}`;
+    const what = runId === undefined ? `最近一个任务${when}终止，状态为 ${state}` : `最近一次运行（${runId}）${when}失败`;
+    // Mesos appends pages of kernel statistics after an empty line.
+    return `${what}${quoted("任务消息", message.split("\n\n", 1)[0])}`;
+  },
+  unhealthy: ({ instances, failure }) => `${instances} 个运行中的实例未通过健康检查${quoted("检查结果", failure)}`,
+  healthUnknown: ({ instances, failure, graceLeftMs }) =>
+    failure === undefined || graceLeftMs === undefined
+      ? `${instances} 个运行中的实例还没有健康检查结果`
+      : `${instances} 个运行中的实例尚未通过健康检查，${span(graceLeftMs)}后宽限期结束，届时开始计入失败${quoted("检查结果", failure)}`,
+  heldBack: ({ instances, host, message }) => `${instances} 个任务已达到资源限制${quoted(`节点 ${host} 报告`, message)}`,
+  beforeKill: ({ instances, host }) =>
+    `${instances} 个实例正在执行停止前命令（beforeKill），${instances > 1 ? "其中一个" : ""}位于节点 ${host}`,
+  ending: stopping,
+  notReady: ({ instances, failure }) => `${instances} 个运行中的实例尚未通过就绪检查${quoted("检查结果", failure)}`,
+  notSteady: ({ instances, leftMs }) => `${instances} 个新实例需再稳定运行 ${span(leftMs)}，部署才会继续`,
+  starting: ({ instances, sinceMs, leftMs }) =>
+    `${instances} 个实例已启动 ${since(sinceMs)}但尚未运行：可能正在拉取镜像和文件，或节点响应较慢。${span(leftMs)}后仍未运行的实例将被重新启动`,
+  unreachable: ({ instances, leftMs }) =>
+    `${instances} 个实例所在的节点已失联${leftMs === undefined ? "" : `。若节点未恢复，将在 ${span(leftMs)}后开始替换`}`,
+  waitsForData,
+  quotaLimit: ({ role, lacking }) => `再启动一个任务会超出角色 ${role} 的配额上限（尚缺：${amounts(lacking)}）`,
+  headroom: ({ role, lacking }) => `空闲资源需留作其他角色的配额保证，角色 ${role} 无法使用（尚缺：${amounts(lacking)}）`,
+  looksForAgents: () => "Marathon 已向所有节点请求邀约，以确定哪些节点符合条件",
+  noAgentMatches: () => "目前没有符合条件的节点，一旦出现就会在其上启动实例",
+  agentsWithoutInstance: ({ matching, without, agents }) => {
+    const named = agents.map((agent) => `${agent.host}：${mismatches(agent.mismatches) || "上一个任务退出后尚未收到邀约"}`);
+    const more = without > agents.length ? [`另有 ${without - agents.length} 个节点`] : [];
+    return [`${matching} 个符合条件的节点中有 ${without} 个没有实例`, ...named, ...more].join("。");
+  },
+  asksSoon: ({ leftMs }) => `Marathon 将在 ${span(leftMs)}后再次请求资源邀约（--min_revive_offers_interval）`,
+  noOffers: (item) => tooLarge(item) ?? `自排队以来，Marathon 尚未收到角色 ${item.role} 的资源邀约`,
+  offersDoNotFit: (item) => tooLarge(item) ?? "Marathon 收到了资源邀约，但都不满足要求",
+  unknownField: ({ path, suggestion, parent }) =>
+    `上次修改定义时包含未知字段${path ? ` ${path}` : ""}，已被忽略${parent ? `。该字段应放在 ${parent} 中` : ""}${suggestion ? `。您是否想写 ${suggestion}？` : ""}`,
+  missingDependency: ({ dependency, isBlocking }) => `依赖项 ${dependency} 不存在，${isBlocking ? "请删除此依赖" : "已被忽略"}`,
+  stopped: ({ runId, agoMs }) => `最近一次运行（${runId}）于 ${span(agoMs)}前被手动停止`,
+  startedTooLate: ({ runId, agoMs }) =>
+    `最近一次运行（${runId}）于 ${span(agoMs)}前失败：未能在 startingDeadlineSeconds 内调度到节点`,
+  missed: ({ agoMs }) => skipped(agoMs, "直到 startingDeadlineSeconds 到期，Marathon 都没有选出领导者"),
+  forbidden: ({ agoMs }) => skipped(agoMs, "上一次运行尚未结束，而定时计划禁止并发运行"),
+  tooMany: ({ agoMs, maxRuns }) => skipped(agoMs, `该作业已有 ${maxRuns} 次运行尚未结束`),
+  waitsForJobs: ({ jobIds }) => `该作业会在以下作业成功后运行：${jobIds.join("、")}`,
+  noSchedule: () => "该作业没有定时计划，需手动运行",
+  disabled: (item) => `${schedule(item)}已停用`,
+  over: (item) => `${schedule(item)}不会再触发`,
+  notDue: (item) => `${schedule(item)}将在 ${span(item.leftMs)}后触发`,
+});
+
+export const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
+  diskFull: "请清理节点的磁盘空间",
+  memoryLimit: "任务超出了内存限制，请调高 mem",
+  diskLimit: "任务超出了磁盘限制，请调高 disk",
+  commandNotFound: "节点或镜像中找不到该程序，请检查命令",
+  commandNotExecutable: "该程序不可执行，请检查命令",
+  fetchFailed: "文件下载失败，请检查 fetch 中的地址",
+  unknownUser: "请将 user 设为节点上存在的用户",
+  imageFailed: "请检查镜像名称和镜像仓库的凭据",
+  healthCheckFailed: "请修正健康检查的配置，或解决它发现的问题",
+  other: "请查看任务日志，排查任务失败的原因",
+};
+
+export const warning = renderer<PlanWarning, "code">("code", {
+  missingDependency: ({ dependency }) => `依赖项 ${dependency} 不存在，将被忽略`,
+  deadlineTooShort: ({ deadlineSeconds, minSeconds }) =>
+    `新实例至少运行 ${minSeconds} 秒才算成功，因此无法满足 ${deadlineSeconds} 秒的期限`,
+  canariesCoverAll: () => "金丝雀实例已涵盖全部实例，因此更新不会暂停",
+  volumeKeepsSize: ({ containerPath, sizeMiB, requestedMiB }) =>
+    `卷“${containerPath}”将保持现有的 ${mib(sizeMiB)}，不会扩大到定义中的 ${mib(requestedMiB)}`,
+});
+
+export const masterProblem = renderer<MasterProblem, "code">("code", {
+  notRegistered: () => "Marathon 尚未注册到主节点",
+  requestFailed: ({ url, error }) => `请求 ${url} 失败${quoted("错误信息", error)}`,
+  badStatus: ({ url, status, body }) => `${url} 返回了状态码 ${status}${quoted("响应内容", body)}`,
+  frameworkMissing: ({ url }) => `${url} 的响应中没有 Marathon 框架`,
+  masterRecovering: () => "主节点刚刚当选，仍在等待代理节点重新注册",
+  tooManyRoles: ({ roles, maxRoles }) => `最多只能预测 ${maxRoles} 个角色的调度位置，而此更改涉及 ${roles} 个`,
+  searchLimitReached: () => "此更改规模过大，未能尝试所有节点，因此部分显示为等待的实例实际上可能放得下",
+});

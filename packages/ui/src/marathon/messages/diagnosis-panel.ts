@@ -1,0 +1,68 @@
+import { catalogue, plural } from "../../shared/language.ts";
+
+export const diagnosisPanelMessages = catalogue({
+  en: {
+    why: "Diagnosis",
+    whyMissing: (n: number) => `Why ${plural(n, "instance")} ${n === 1 ? "is" : "are"} not running`,
+    noneLeft: (n: number, rule: string) =>
+      `${plural(n, "agent")} offered resources. ${n === 1 ? "It does not have" : "None has"} ${{ InsufficientCpus: "enough CPUs left", InsufficientMemory: "enough memory left", InsufficientDisk: "enough disk left", InsufficientGpus: "enough GPUs left", InsufficientPorts: "the required ports", UnfulfilledConstraint: "the attributes that the constraints require" }[rule] ?? "the required resources"}.`,
+    agentCount: (n: number) => plural(n, "agent"),
+    rules: {
+      offered: "offered",
+      UnfulfilledRole: "role and reservations",
+      UnfulfilledConstraint: "constraints",
+      NoCorrespondingReservationFound: "persistent volumes",
+      AgentMaintenance: "no maintenance or full disk",
+      InsufficientNetworkBandwidth: "network bandwidth",
+      InsufficientPorts: "ports",
+      DeclinedScarceResources: "not kept for GPU apps",
+    },
+    fields: { cpus: "CPU", mem: "memory", disk: "disk", gpus: "GPU", networkBandwidth: "Mbit/s" },
+    smallestChange: "Suggested change:",
+    and: " and ",
+    fitsOn: "fits on",
+    fitsNow: " now.",
+    listSeparator: "; ",
+    planIt: "Preview this change",
+    launchNow: "Launch now",
+    mendConstraint: (from: string | undefined, to: string | undefined) =>
+      to === undefined
+        ? `without the constraint ${from}`
+        : from === undefined
+          ? `constraint ${to}`
+          : `constraint ${from} → ${to}`,
+    mendInstances: (from: number, to: number) => `${to} instances instead of ${from}: there is no capacity for more.`,
+    mendRole: (role: string) => `resources of role ${role}`,
+    mendLabel: (label: string) => `label ${label}`,
+  },
+  zh: {
+    why: "诊断",
+    whyMissing: (n) => `为什么 ${n} 个实例没有运行`,
+    noneLeft: (n, rule) =>
+      `${n} 个代理节点提供了资源，但都没有${{ InsufficientCpus: "足够的 CPU", InsufficientMemory: "足够的内存", InsufficientDisk: "足够的磁盘", InsufficientGpus: "足够的 GPU", InsufficientPorts: "所需的端口", UnfulfilledConstraint: "约束所要求的属性" }[rule] ?? "所需的资源"}。`,
+    agentCount: (n) => `${n} 个节点`,
+    rules: {
+      offered: "提供资源",
+      UnfulfilledRole: "角色与预留",
+      UnfulfilledConstraint: "约束",
+      NoCorrespondingReservationFound: "持久卷",
+      AgentMaintenance: "不在维护中且磁盘未满",
+      InsufficientNetworkBandwidth: "网络带宽",
+      InsufficientPorts: "端口",
+      DeclinedScarceResources: "GPU 留给其他应用",
+    },
+    fields: { cpus: "CPU", mem: "内存", disk: "磁盘", gpus: "GPU", networkBandwidth: "Mbit/s" },
+    smallestChange: "建议的更改：",
+    and: "，并且 ",
+    fitsOn: "现在可放在",
+    fitsNow: "。",
+    listSeparator: "；",
+    planIt: "查看计划",
+    launchNow: "立即启动",
+    mendConstraint: (from, to) =>
+      to === undefined ? `去掉约束 ${from}` : from === undefined ? `约束 ${to}` : `约束 ${from} → ${to}`,
+    mendInstances: (from, to) => `${to} 个实例，而不是 ${from} 个：集群容量只够运行这么多。`,
+    mendRole: (role) => `使用角色 ${role} 的资源`,
+    mendLabel: (label) => `标签 ${label}`,
+  },
+});

@@ -1,0 +1,68 @@
+import { catalogue, plural } from "../../shared/language.ts";
+
+export const agentMessages = catalogue({
+  en: {
+    searchAgents: "Search host, ID, attribute",
+    noAgents: "No agent has registered yet.",
+    noSuchAgent: "No agent with this ID is registered. It is unreachable or was removed.",
+    drain: "Drain",
+    deactivate: "Deactivate",
+    reactivate: "Reactivate",
+    drainTitle: (name: string) => `Drain ${name}`,
+    drainWhat: (tasks: number) =>
+      tasks === 0
+        ? "No tasks are running on this agent. It accepts no new tasks until you reactivate it."
+        : `${tasks === 1 ? "Its task is" : `All ${tasks} tasks are`} stopped, and Marathon restarts its tasks on other agents. The agent accepts no new tasks until you reactivate it. A drain in progress cannot be cancelled.`,
+    grace: "Maximum grace period in seconds",
+    graceDefault: "each task's own setting",
+    deactivateTitle: (name: string) => `Deactivate ${name}`,
+    deactivateWhat: (tasks: number) =>
+      `The agent accepts no new tasks until you reactivate it. ${tasks === 0 ? "No tasks are running on it." : `Its ${plural(tasks, "task")} ${tasks === 1 ? "keeps" : "keep"} running.`}`,
+    reactivateTitle: (name: string) => `Reactivate ${name}`,
+    reactivateWhat: "Its resources are offered again, and tasks may start on it immediately.",
+    usage: "Resource usage",
+    usageOf: (kind: string) => `${kind}, last 2 minutes`,
+    noUsage: "There are no running containers to measure.",
+    usageFailed: "The agent's resource usage could not be loaded",
+    nothingReserved: "Nothing is reserved on this agent.",
+    resource: "Resource",
+    amount: "Amount",
+    volume: "Persistent volume",
+    inUse: "In use",
+    byTask: "by a task",
+    noAttributes: "none",
+    registered: "Registered",
+  },
+  zh: {
+    searchAgents: "搜索主机、标识、属性",
+    noAgents: "还没有代理节点注册。",
+    noSuchAgent: "主节点目前没有此标识的代理节点：它已失联或被移除。",
+    drain: "排空",
+    deactivate: "停用",
+    reactivate: "重新启用",
+    drainTitle: (name: string) => `排空 ${name}`,
+    drainWhat: (tasks: number) =>
+      tasks === 0
+        ? "那里没有任务运行。重新启用之前，它不会接收新任务。"
+        : `那里的 ${tasks} 个任务将被终止，Marathon 会在别处启动它自己的任务。重新启用之前不会有新任务。排空开始后无法撤销。`,
+    grace: "任务结束的最长时间（秒）",
+    graceDefault: "按各任务的设置",
+    deactivateTitle: (name: string) => `停用 ${name}`,
+    deactivateWhat: (tasks: number) =>
+      `重新启用之前不会有新任务。${tasks === 0 ? "那里现在没有任务运行。" : `那里的 ${tasks} 个任务继续运行。`}`,
+    reactivateTitle: (name: string) => `重新启用 ${name}`,
+    reactivateWhat: "它的资源将重新被邀约，任务可能立即在那里启动。",
+    usage: "容器的实际用量",
+    usageOf: (kind: string) => `${kind}，最近 2 分钟`,
+    noUsage: "那里没有可测量的容器。",
+    usageFailed: "代理节点没有给出容器的用量",
+    nothingReserved: "此节点上没有预留资源。",
+    resource: "资源",
+    amount: "数量",
+    volume: "持久卷",
+    inUse: "使用中",
+    byTask: "由任务使用",
+    noAttributes: "无",
+    registered: "注册于",
+  },
+});

@@ -1,0 +1,51 @@
+import { catalogue, plural } from "../../shared/language.ts";
+
+export const maintenanceMessages = catalogue({
+  en: {
+    noMaintenance: "No maintenance is scheduled.",
+    takesRight: (right: string) => `This requires the ${right} permission, which you do not have.`,
+    maintenanceHint: "When a machine is scheduled for maintenance, its offers include the maintenance window.",
+    machine: "Machine",
+    start: "Start",
+    duration: "Duration",
+    forGood: "indefinite",
+    plan: "Schedule maintenance",
+    planWhat:
+      "Frameworks are asked to vacate these machines, but no tasks are stopped. Drain the agents before you shut the machines down.",
+    machines: "Hosts, one per line",
+    minutes: "Duration in minutes",
+    takeDown: "Take down",
+    takeDownTitle: (name: string) => `Take ${name} down`,
+    takeDownWhat: (tasks: number) =>
+      `${tasks === 0 ? "No tasks are running on this machine." : `This stops ${plural(tasks, "running task")}.`} Its agents leave the cluster and cannot register until you bring the machine up.`,
+    bringUp: "Bring up",
+    bringUpTitle: (name: string) => `Bring ${name} up`,
+    bringUpWhat: "Its agents can register again, and the machine is removed from the schedule.",
+    remove: "Remove",
+    removeTitle: (name: string) => `Remove ${name} from the schedule`,
+    removeWhat: "Its offers no longer include a maintenance window.",
+  },
+  zh: {
+    noMaintenance: "没有计划离线的机器。",
+    takesRight: (right: string) => `这需要 ${right} 权限，您没有该权限。`,
+    maintenanceHint: "机器列入计划后，其邀约会说明它何时离线。",
+    machine: "机器",
+    start: "开始",
+    duration: "时长",
+    forGood: "直到恢复为止",
+    plan: "计划维护窗口",
+    planWhat: "框架会被请求离开这些机器，但不会强制收回资源：关机前请先排空代理节点。",
+    machines: "主机，每行一个",
+    minutes: "所需分钟数",
+    takeDown: "下线",
+    takeDownTitle: (name: string) => `将 ${name} 下线`,
+    takeDownWhat: (tasks: number) =>
+      `${tasks === 0 ? "那里没有任务运行。" : `仍在那里运行的 ${tasks} 个任务将结束。`}其代理节点离开集群，机器重新上线之前无法返回。`,
+    bringUp: "上线",
+    bringUpTitle: (name: string) => `将 ${name} 重新上线`,
+    bringUpWhat: "其代理节点可以重新注册，机器从计划中移除。",
+    remove: "移除",
+    removeTitle: (name: string) => `将 ${name} 从计划中移除`,
+    removeWhat: "其邀约不再说明它将离线。",
+  },
+});

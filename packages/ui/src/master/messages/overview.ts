@@ -1,0 +1,45 @@
+import { catalogue, plural } from "../../shared/language.ts";
+
+export const overviewMessages = catalogue({
+  en: {
+    by: "by",
+    hoverHint: "hover over a task to highlight its application on all agents",
+    hovered: (name: string, tasks: string, agents: string) => `${name}: ${tasks} on ${agents}`,
+    topologyLabel: (agents: string, kind: string) =>
+      `${agents}, with the ${kind} allocation of each. The Agents page shows the same data as a table.`,
+    attention: "Needs attention",
+    allWell: "All agents are connected, and no tasks are unhealthy or failing.",
+    moreOfIt: (n: string) => `and ${n} more`,
+    noFramework: "No framework is registered.",
+    unreachableFor: (name: string, time: string, tasks: number) =>
+      `${name} for ${time}${tasks > 0 ? `, affecting ${plural(tasks, "task")}` : ""}`,
+    disconnectedAgent: (name: string, tasks: number) =>
+      `${name} is not connected${tasks > 0 ? `; its ${plural(tasks, "task")} ${tasks === 1 ? "keeps" : "keep"} running` : ""}`,
+    unhealthyTasks: (name: string, tasks: number) =>
+      `${name}: ${plural(tasks, "task")} ${tasks === 1 ? "fails its" : "fail their"} health check`,
+    failingTasks: (name: string, tasks: number) => `${name} failed ${tasks} times in 10 min`,
+    frameworkAway: (name: string) => `${name} has no scheduler; its tasks keep running`,
+    heldLong: (name: string, cpus: string, time: string) => `${name} has held ${cpus} CPUs in offers for ${time}`,
+    drainingAgent: (name: string, tasks: number) => `${name} is waiting for ${plural(tasks, "task")} to stop`,
+    drainedAgent: (name: string) => `${name} is drained and accepts no tasks`,
+  },
+  zh: {
+    by: "按",
+    hoverHint: "将鼠标移到任务上，可看到其应用的所有任务",
+    hovered: (name: string, tasks: string, agents: string) => `${name}：${tasks}，位于 ${agents}`,
+    topologyLabel: (agents: string, kind: string) => `${agents}，按${kind}显示占用情况。“代理节点”页面以表格形式显示相同内容。`,
+    attention: "需要关注",
+    allWell: "没有：所有节点在线，所有任务正常。",
+    moreOfIt: (n: string) => `以及另外 ${n} 项`,
+    noFramework: "没有已注册的框架。",
+    unreachableFor: (name: string, time: string, tasks: number) =>
+      `${name} 已失联 ${time}${tasks > 0 ? `，涉及 ${tasks} 个任务` : ""}`,
+    disconnectedAgent: (name: string, tasks: number) => `${name} 未连接${tasks > 0 ? `；其 ${tasks} 个任务继续运行` : ""}`,
+    unhealthyTasks: (name: string, tasks: number) => `${name}：${tasks} 个任务未通过健康检查`,
+    failingTasks: (name: string, tasks: number) => `${name} 在 10 分钟内失败 ${tasks} 次`,
+    frameworkAway: (name: string) => `${name} 没有调度器；其任务继续运行`,
+    heldLong: (name: string, cpus: string, time: string) => `${name} 在邀约中占用 ${cpus} 个 CPU 已 ${time}`,
+    drainingAgent: (name: string, tasks: number) => `${name} 正在等待 ${tasks} 个任务结束`,
+    drainedAgent: (name: string) => `${name} 已清空，不再接收任务`,
+  },
+});

@@ -1,0 +1,30 @@
+import { catalogue } from "../../shared/language.ts";
+
+export const roleMessages = catalogue({
+  en: {
+    searchRoles: "Search roles",
+    noRoles: "No role is in use.",
+    edit: "Change",
+    none: "–",
+    editRole: (role: string) => `Role ${role}`,
+    weightHint: "A role of weight 2 gets twice the share of one of weight 1.",
+    quotaHint: "Leave a field empty for no guarantee or no limit. Running tasks are not affected.",
+    save: "Save",
+    forceQuota: "Force the quota even if it conflicts with cluster capacity or current usage",
+    noQuotaBelow: "Only top-level roles can have a quota.",
+    megabytes: "MiB",
+  },
+  zh: {
+    searchRoles: "搜索角色",
+    noRoles: "没有使用中的角色。",
+    edit: "修改",
+    none: "–",
+    editRole: (role: string) => `角色 ${role}`,
+    weightHint: "权重为 2 的角色得到的份额是权重为 1 的两倍。",
+    quotaHint: "留空表示没有保障或没有上限。已运行的任务继续运行。",
+    save: "保存",
+    forceQuota: "即使集群或该角色已使用更多，也进行设置",
+    noQuotaBelow: "只有顶层角色可以有配额。",
+    megabytes: "MiB",
+  },
+});
