@@ -106,6 +106,18 @@ export async function* serverSentEvents({ body, context, status }: OpenResponse)
   }
 }
 
+/** Parses a RecordIO stream of JSON events. */
+export async function* recordEvents<Event>(response: OpenResponse): AsyncGenerator<StreamItem<Event>> {
+  const { RecordDecoder } = await import("./record-decoder.ts");
+  const [decoder, text] = [new RecordDecoder(), new TextDecoder()];
+  const { context, status } = response;
+  for await (const chunk of response.body) {
+    const { records, error } = decoder.push(chunk);
+    for (const record of records) yield { kind: "event", event: parseEvent(text.decode(record), response) };
+    if (error) throw new ClientError("invalidResponse", `${context.url}: ${error.message}`, { ...context, status });
+  }
+}
+
 export function parseEvent<Event>(json: string, { context, status }: OpenResponse): Event {
   try {
     return JSON.parse(json) as Event;

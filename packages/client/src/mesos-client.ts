@@ -1,7 +1,7 @@
 /** Clients for the HTTP APIs of the Mesos master and agents. */
 import type { agent, master } from "@mesolite/wire";
 import { type CallOptions, type ClientOptions, Connection } from "./connection.ts";
-import { reconnecting, type StreamItem, type StreamOptions } from "./event-stream.ts";
+import { reconnecting, recordEvents, type StreamItem, type StreamOptions } from "./event-stream.ts";
 
 /** A Mesos message in its JSON form, in which bytes are base64 strings. */
 export type Json<Message> = Message extends Uint8Array
@@ -93,10 +93,7 @@ export class MasterClient extends MesosClient<master.Call, master.Response> {
   events(options: StreamOptions = {}): AsyncGenerator<StreamItem<Json<master.Event>>, void> {
     return reconnecting(
       (call) => this.connection.open("POST", "/api/v1", { ...call, body: { type: "SUBSCRIBE" }, isReadOnly: true }),
-      async function* (response) {
-        // Loaded on demand, so that the CLI starts without the codecs.
-        yield* (await import("./record-stream.ts")).recordEvents<Json<master.Event>>(response);
-      },
+      recordEvents<Json<master.Event>>,
       options,
     );
   }

@@ -98,8 +98,15 @@ export function accessErrorText({ code, service, url, status, body, message }: C
   return `No response from ${origin}. ${setAddress}${isLocal ? ', or start a local cluster with "mesolite up"' : ""}`;
 }
 
+/** The message for a 401 response that rejects a token. Undefined for any other 401. @param where must not contain credentials */
+export function invalidTokenText(where: string, body: string): string | undefined {
+  return codeOfResponse(401, body) === "invalidToken" ? `${where} rejected the token: ${oneLine(body.trim(), 300)}` : undefined;
+}
+
 /** The message for a 401 response. @param where must not contain credentials */
 export function unauthenticatedText(where: string, option: string, body: string): string {
-  if (codeOfResponse(401, body) === "invalidToken") return `${where} rejected the token: ${oneLine(body.trim(), 300)}`;
-  return `${where} requires valid credentials. Set MESOLITE_PRINCIPAL and MESOLITE_SECRET, or MESOLITE_TOKEN, or use ${option} http://NAME:PASSWORD@HOST:PORT`;
+  return (
+    invalidTokenText(where, body) ??
+    `${where} requires valid credentials. Set MESOLITE_PRINCIPAL and MESOLITE_SECRET, or MESOLITE_TOKEN, or use ${option} http://NAME:PASSWORD@HOST:PORT`
+  );
 }

@@ -1,4 +1,4 @@
-import { cleanText } from "../terminal/clean-text.ts";
+import { cleanText } from "../terminal/print.ts";
 import { shortId, type Task } from "../cluster/task.ts";
 
 /** More names than that help nobody. */

@@ -1,6 +1,6 @@
-import { codeOfResponse } from "@mesolite/client";
 import { type CallOutcome, isTerminal, placeTasks, Scheduler } from "@mesolite/sdk";
 import type { AgentID, Offer, TaskStatus } from "@mesolite/wire";
+import { invalidTokenText } from "../cluster/request.ts";
 import type { ExecuteOptions } from "./execute-options.ts";
 import { OfferReport } from "./offer-report.ts";
 import { statusLines } from "./status-lines.ts";
@@ -130,8 +130,10 @@ class Execution {
 
   #unauthenticatedText(body: string): string {
     const where = `The master at --master=${this.#options.master}`;
-    if (codeOfResponse(401, body) === "invalidToken") return `${where} rejected the token: ${body}`;
-    return `${where} requires valid credentials. Use --principal and --secret, or set MESOLITE_PRINCIPAL and MESOLITE_SECRET`;
+    return (
+      invalidTokenText(where, body) ??
+      `${where} requires valid credentials. Use --principal and --secret, or set MESOLITE_PRINCIPAL and MESOLITE_SECRET`
+    );
   }
 
   #masterMissing(): void {

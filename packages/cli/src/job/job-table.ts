@@ -1,6 +1,6 @@
 import type { FinishedJobRun, JobRun, Schedule } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
-import { cleanText } from "../terminal/clean-text.ts";
+import { cleanText } from "../terminal/print.ts";
 import { columns } from "../terminal/columns.ts";
 import type { Job } from "./jobs-api.ts";
 

@@ -1,7 +1,6 @@
 import { StringDecoder } from "node:string_decoder";
 import type { Writable } from "node:stream";
-import { openColourAt, terminalText } from "../terminal/clean-text.ts";
-import { print } from "../terminal/print.ts";
+import { openColourAt, print, terminalText } from "../terminal/openColourAt, print, terminalText.ts";
 
 /** A line that has no end is printed in pieces of this size. */
 const maxLineChars = 65_536;

@@ -1,7 +1,6 @@
 import { spanText } from "@mesolite/base/span-text";
-import { cleanText } from "../terminal/clean-text.ts";
 import { shortId, type Task } from "../cluster/task.ts";
-import { writeErr } from "../terminal/print.ts";
+import { cleanText, writeErr } from "../terminal/print.ts";
 
 /** Beside the log, so that what is piped on is the log alone. */
 export function note(text: string): void {

@@ -1,5 +1,5 @@
 import { spanText } from "@mesolite/base/span-text";
-import { cleanText } from "../terminal/clean-text.ts";
+import { cleanText } from "../terminal/print.ts";
 import { columns } from "../terminal/columns.ts";
 import { instanceKey, lastEnded, marathonId, shortId, type Task } from "../cluster/task.ts";
 

@@ -1,5 +1,5 @@
 import type * as api from "@mesolite/api";
-import { cleanText } from "../terminal/clean-text.ts";
+import { cleanText } from "../terminal/print.ts";
 
 /** The fields that a volume has both in the list of volumes and in a plan. */
 export type Volume = Pick<api.Volume, "id" | "persistenceId" | "appId" | "containerPath" | "sizeMiB" | "host" | "state">;

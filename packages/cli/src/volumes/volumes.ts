@@ -1,10 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Addresses } from "../cluster/addresses.ts";
 import { change, marathonAt, optional } from "../cluster/request.ts";
-import { cleanText } from "../terminal/clean-text.ts";
 import { columns } from "../terminal/columns.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
-import { print } from "../terminal/print.ts";
+import { cleanText, print } from "../terminal/cleanText, print.ts";
 import { CommandError } from "../report.ts";
 import { sizeText, type Volume, volumeText } from "./volume.ts";
 
