@@ -1,5 +1,7 @@
-// Allocation cycle with declines: A agents partly used, F frameworks in one role. Each round every offer of the round
-// before has been declined for ever, then one cycle over all agents is timed. `node bench/allocation.mjs [--full]`
+// Times one allocation cycle over A partly used agents and F frameworks in one role. Before each round, every offer of the
+// previous round is declined permanently.
+//
+//   node bench/allocation.mjs [--full]
 import { Random } from "../packages/base/dist/index.js";
 import { Allocator } from "../packages/allocator/dist/index.js";
 import { allocate as markAllocated, parseResources } from "../packages/resources/dist/index.js";
@@ -8,8 +10,9 @@ import { inTurn, median, runDirectly, sized } from "./measure.mjs";
 
 const CASES = [
   { name: "10000x1000", agents: 10_000, frameworks: 1000, mark: 30, reasons: false },
-  // Asked after each cycle: why does one framework not get them? Every agent is judged and counted, 25 told in detail.
-  // `question` is the part of the median that this takes, in ms; `questionRatio` its share, which should not be above 0.05.
+  // After each cycle, one framework asks the allocator why it received no offers. All agents are evaluated, and 25 are reported
+  // in detail. `question` is the time that this adds to the median, in ms. `questionRatio` is its share of the median; the target
+  // is 0.05.
   { name: "10000x1000+reasons", agents: 10_000, frameworks: 1000, mark: 30, reasons: true },
   { name: "20000x2000", agents: 20_000, frameworks: 2000, mark: 80, reasons: false },
   { name: "50000x6000", agents: 50_000, frameworks: 6000, mark: 250, reasons: false },
@@ -30,7 +33,7 @@ export async function* run({ full = false } = {}) {
     yield await measure({ ...shape, agents: sized(shape.agents), frameworks: sized(shape.frameworks) }, full ? 21 : 7);
 }
 
-/** Cycles of a small cluster, so that the code is compiled as it is in a master, which allocates every second. */
+/** Runs cycles on a small cluster so that the JIT compiles the code, as it does in a master that allocates every second. */
 function warmUp() {
   const ours = makeOurs({ agents: 1000, frameworks: 100, reasons: true });
   for (let round = 0; round < 40; round++) timedRound(ours, round);
@@ -52,7 +55,7 @@ async function measure({ name, mark, ...shape }, rounds) {
   return { ...line, question: Number(question.toPrecision(3)), questionRatio: Number((question / line.median).toPrecision(2)) };
 }
 
-/** Times one cycle, then declines what it offered. `expected`: how many offers there must be. */
+/** Times one cycle, then declines its offers. `expected` is the required number of offers. */
 function timedRound({ cycle, decline }, round, expected) {
   const start = performance.now();
   const offers = cycle(round);
@@ -95,7 +98,7 @@ function makeOurs({ agents, frameworks, reasons }) {
   };
 }
 
-/** 31000-32000 cut in 16: every second port singly, the last range stretched to the end. */
+/** Splits the ports 31000-32000 into 16 ranges: 15 single ports with gaps between them, and one range for the rest. */
 function fragments() {
   const singles = Array.from({ length: 15 }, (_, i) => `${31000 + 2 * i}-${31000 + 2 * i}`);
   return [...singles, "31030-32000"].join(",");

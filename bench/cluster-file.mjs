@@ -1,11 +1,11 @@
-// The agents and tasks of re-registration messages in a file, for a floor that holds them.
+// Writes the agents and tasks of re-registration messages to a file, which floor/held-cluster.mjs loads.
 import { closeSync, openSync, writeSync } from "node:fs";
 import { AgentInfo, internal, Task } from "../packages/wire/dist/index.js";
 import { range, reregistration } from "./reregistration.mjs";
 
 const kinds = { agent: 0, task: 1 };
 
-/** See floor/held-cluster.mjs for the records. */
+/** The record format is described in floor/held-cluster.mjs. */
 export function writeClusterFile(path, { agents, ...shape }) {
   const file = openSync(path, "w");
   for (const index of range(agents)) {

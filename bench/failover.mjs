@@ -1,7 +1,9 @@
-// Master failover: agents with tasks register again at a fresh master; timed from the first message to the last acknowledgement. Messages are
-// prepared beforehand as bytes. `2000` and `40000` in one process, `2000 tcp` over loopback with a socket an agent, agents in a process of their
-// own; each round is a master process that has just started, whose code is not compiled yet. The floor decodes the same bytes, puts the tasks
-// into Maps and encodes the acknowledgements; that of `2000 tcp` does so in a process that has just started too, over as many sockets.
+// Master failover: agents with tasks re-register with a new master, timed from the first message to the last acknowledgement. The
+// messages are encoded in advance.
+//
+// `2000` and `40000` run in one process. `2000 tcp` uses one loopback socket per agent, and starts a new master process for each
+// round, so its code is not compiled yet. The floor decodes the same bytes, stores the tasks in Maps and encodes the
+// acknowledgements. For `2000 tcp` the floor is also a new process with the same number of sockets.
 //
 //   node bench/failover.mjs [--full]
 import { Master, defaultMasterFlags } from "../packages/master/dist/index.js";
@@ -46,7 +48,7 @@ function messagesOf({ agents, ...shape }) {
   return range(agents).map((index) => reregistration({ index, port: 5051, ...shape }));
 }
 
-/** A master's core under its real driver; the wire's codecs on both sides of it. */
+/** Runs the master core in its real driver, including message decoding and encoding. */
 async function inProcess(messages) {
   const core = new Master();
   let acknowledged = 0;
@@ -81,7 +83,7 @@ async function inProcess(messages) {
   await runner.idle();
   const name = "mesos.internal.ReregisterSlaveMessage";
   const startMs = performance.now();
-  // As many at a time as a read of a socket brings; the next when these are done.
+  // Dispatch about as many messages as one socket read delivers, then yield to the event loop.
   for (let at = 0; at < messages.length; at += 100) {
     for (let i = at; i < Math.min(at + 100, messages.length); i++) {
       const body = internal.ReregisterSlaveMessage.decode(messages[i]);

@@ -1,19 +1,19 @@
-// What a cluster costs when it does nothing, what a running task costs besides itself, and how soon the first task runs.
+// Measures the memory of an idle cluster, the overhead of a running task, and start-up times.
 //
-// `up idle`: PSS of all processes of `mesolite up` (master, agent, Marathon), some seconds after it has started. Floor: of a Node process that only
-// listens on as many ports.
-// `per task supervisor`: PSS of what runs for a command task and is not the task: its supervising shell. Floor: a shell that waits for a child.
-// `per task held`: what a master and an agent of their own hold for each of 1,000 running tasks: growth of the used heap and of buffers, garbage
-// collected before and after. Not RSS, whose slack of some MB is larger than the figure. As many tasks have come and gone before, the framework is
-// connected before, and both run without what compiles hot code and forgets cold code: that comes and goes by up to a KB a task, and no task holds it.
-// Floor: their bytes, found by id.
-// `task group of three`: what a group of three `sleep` costs besides these: PSS of all processes around them, and what its agent holds for it. Floor:
-// as many shells that wait for a child.
-// `first task`: from the start of `mesolite up` in an empty directory until Marathon shows a task running that was posted to it. Floor: a process
-// that serves HTTP and starts a shell for what is posted.
-// `test cluster`: a cluster of three agents within a test (docs/frameworks/testing.md), from the call until its agents are registered.
-// `start …`: a program from its start to its end, printing its version or explaining an app. Floor: a Node process that does nothing, or
-// makes the same requests.
+// `up idle`: PSS of all processes of `mesolite up` (master, agent, Marathon) a few seconds after it starts. Floor: a Node process
+// that only listens on the same number of ports.
+// `per task supervisor`: PSS of the shell that supervises a command task. Floor: a shell that waits for a child.
+// `per task held`: growth of the heap and buffers of a master and an agent for each of 1,000 running tasks, after garbage
+// collection. RSS is not used, because its slack of several MB exceeds the figure. As a warm-up, the framework connects and runs
+// the same number of tasks first. JIT compilation and bytecode flushing are disabled, because they vary by up to 1 KB per task.
+// Floor: the encoded tasks, indexed by ID.
+// `task group of three`: overhead of a group of three `sleep` tasks: PSS of the surrounding processes, plus the agent's memory
+// for the group. Floor: the same number of shells that wait for a child.
+// `first task`: time from starting `mesolite up` in an empty directory until Marathon reports a posted task as running. Floor: a
+// process that serves HTTP and starts a shell.
+// `test cluster`: time until the three agents of an in-process cluster (docs/frameworks/testing.md) are registered.
+// `start …`: run time of a program that prints its version or explains an app. Floor: a Node process that does nothing, or sends
+// the same requests.
 //
 //   node bench/footprint.mjs [--full]
 import { execFileSync, spawn } from "node:child_process";
@@ -26,7 +26,7 @@ import { Scheduler, task } from "../packages/sdk/dist/index.js";
 import { testCluster } from "../packages/sdk/dist/testing/index.js";
 import { startWaitingShells } from "./floor/waiting-shells.mjs";
 import { groupFloorKiB, groupKiB } from "./group-memory.mjs";
-import { flagsToTell, heldKiB, settleMs } from "./held-memory.mjs";
+import { memoryReportFlags, heldKiB, settleMs } from "./held-memory.mjs";
 import { inTurn, line, runDirectly, sized } from "./measure.mjs";
 import { pidsMentioning, processTree, pssKiB } from "./process-memory.mjs";
 import {
@@ -45,17 +45,17 @@ const taskCount = sized(1000);
 const bin = join(import.meta.dirname, "../bin");
 
 export async function* run({ full = false } = {}) {
-  const place = mkdtempSync(join(tmpdir(), "mesolite-bench-"));
+  const scratchDir = mkdtempSync(join(tmpdir(), "mesolite-bench-"));
   try {
-    yield* starts(join(place, "start"), full ? 31 : 11);
+    yield* starts(join(scratchDir, "start"), full ? 31 : 11);
     yield await inTurn({ name: "test cluster", unit: "ms", rounds: full ? 31 : 11, mark: 100, ours: testClusterMs });
     const rounds = full ? 5 : 2;
-    const idle = (round) => withUp(join(place, `idle${round}`), idlePssMiB);
+    const idle = (round) => withUp(join(scratchDir, `idle${round}`), idlePssMiB);
     yield await inTurn({ name: "up idle", unit: "MB", rounds, mark: 150, ours: idle, floor: idleFloorMiB });
     const costs = [];
     const floors = [];
     for (let round = 0; round < (full ? 3 : 1); round++) {
-      costs.push(await taskCosts(join(place, `tasks${round}`)));
+      costs.push(await taskCosts(join(scratchDir, `tasks${round}`)));
       floors.push(await taskFloors());
     }
     const columns = (name) => ({
@@ -65,7 +65,7 @@ export async function* run({ full = false } = {}) {
     });
     yield line({ name: "per task supervisor", unit: "KB", mark: 1024, ...columns("supervisorKiB") });
     yield line({ name: "per task held", unit: "KB", mark: 2, ...columns("heldKiB") });
-    const group = (round) => groupKiB(join(place, `group${round}`));
+    const group = (round) => groupKiB(join(scratchDir, `group${round}`));
     yield await inTurn({
       name: "task group of three",
       unit: "KB",
@@ -74,7 +74,7 @@ export async function* run({ full = false } = {}) {
       ours: group,
       floor: groupFloorKiB,
     });
-    const first = (round) => withUp(join(place, `first${round}`), firstTaskMs);
+    const first = (round) => withUp(join(scratchDir, `first${round}`), firstTaskMs);
     yield await inTurn({
       name: "first task",
       unit: "ms",
@@ -84,7 +84,7 @@ export async function* run({ full = false } = {}) {
       floor: firstTaskFloorMs,
     });
   } finally {
-    rmSync(place, { recursive: true, force: true });
+    rmSync(scratchDir, { recursive: true, force: true });
   }
 }
 
@@ -118,7 +118,7 @@ async function* starts(directory, rounds) {
   });
 }
 
-/** Of a Node process with these arguments, which has to succeed. */
+/** Returns the run time of a Node process with these arguments. Throws if the process fails. */
 async function runMs(args) {
   const startedMs = performance.now();
   const child = spawn(process.execPath, args, { stdio: "ignore" });
@@ -172,11 +172,14 @@ async function firstTaskFloorMs() {
   }
 }
 
-/** Runs sleeping tasks on a cluster of their own. @returns KiB a task: PSS of the supervisors, what master and agent hold */
+/**
+ * Runs sleeping tasks on a new cluster.
+ * @returns KiB per task: the PSS of the supervisors, and the memory of master and agent
+ */
 async function taskCosts(directory) {
   const cluster = await startMasterAndAgent(directory, {
     agentFlags: [`--resources=cpus:${taskCount};mem:${64 * taskCount}`],
-    nodeFlags: flagsToTell(`${directory}/held`),
+    nodeFlags: memoryReportFlags(`${directory}/held`),
   });
   try {
     const daemons = [cluster.master.pid, cluster.agent.pid];
@@ -196,7 +199,7 @@ async function taskCosts(directory) {
   }
 }
 
-/** The same of bare shells, and of the bytes alone. */
+/** Returns the floors for `taskCosts`: bare shells, and only the encoded tasks. */
 async function taskFloors() {
   const { pids, stop } = await startWaitingShells(taskCount);
   const supervisorKiB = pssKiB(pids) / taskCount;
@@ -207,8 +210,8 @@ async function taskFloors() {
 }
 
 /**
- * A framework with an offer that is large enough for all the sleeping tasks.
- * @returns what starts them, and waits until all of them run; what ends them
+ * Starts a framework and waits for an offer that fits all sleeping tasks.
+ * @returns `start`, which launches them and waits until all are running, and `end`, which kills them
  */
 async function offerForSleepers(master) {
   let running = 0;

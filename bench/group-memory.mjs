@@ -1,9 +1,9 @@
-// What a task group of three `sleep` costs besides these: PSS of the shells around them, of one group alone on its agent, and what the agent holds
-// for each of 200 more.
+// Measures the overhead of a task group of three `sleep` tasks: the PSS of the shells around a single group, plus the agent's
+// memory per group, averaged over 200 groups.
 import { mkdirSync } from "node:fs";
 import { Scheduler, task } from "../packages/sdk/dist/index.js";
 import { startWaitingShells } from "./floor/waiting-shells.mjs";
-import { flagsToTell, heldKiB } from "./held-memory.mjs";
+import { memoryReportFlags, heldKiB } from "./held-memory.mjs";
 import { pidsMentioning, processTree, pssKiB, readOrEmpty } from "./process-memory.mjs";
 import { sized } from "./measure.mjs";
 import { eventually, released, startMasterAndAgent } from "./real-cluster.mjs";
@@ -11,16 +11,16 @@ import { eventually, released, startMasterAndAgent } from "./real-cluster.mjs";
 const groups = sized(200);
 const tasksInGroup = 3;
 
-/** @returns KiB a group */
+/** @returns KiB per group */
 export async function groupKiB(directory) {
   mkdirSync(directory, { recursive: true });
   const file = `${directory}/held`;
   const room = `--resources=cpus:${groups};mem:${256 * groups};disk:${2 * groups}`;
-  const cluster = await startMasterAndAgent(directory, { agentFlags: [room], nodeFlags: flagsToTell(file) });
+  const cluster = await startMasterAndAgent(directory, { agentFlags: [room], nodeFlags: memoryReportFlags(file) });
   const supervisors = () => pidsMentioning(`${directory}/run/containers/`);
   try {
     const sleepers = await groupLauncher(cluster.address);
-    await sleepers.launch(groups); // The first ones leave behind more than themselves.
+    await sleepers.launch(groups); // Warm-up: the first groups also allocate memory that later groups reuse.
     await sleepers.end();
     await released(directory);
     const again = await groupLauncher(cluster.address);
@@ -41,7 +41,7 @@ export async function groupKiB(directory) {
   }
 }
 
-/** As many shells that wait: each task is a shell's child, as its framework asks, and that one has to be waited for. */
+/** The floor has two waiting shells per task: the one that the task's command asks for, and one that supervises it. */
 export async function groupFloorKiB() {
   const { pids, stop } = await startWaitingShells(2 * tasksInGroup);
   const floorKiB = pssKiB(pids);
@@ -49,7 +49,7 @@ export async function groupFloorKiB() {
   return floorKiB;
 }
 
-/** A framework that launches groups of sleeping tasks, and waits until all of them run. */
+/** A framework that launches groups of sleeping tasks and waits until all are running. */
 async function groupLauncher(master) {
   let running = 0;
   let offers = [];

@@ -1,6 +1,7 @@
-// Idle cycles: 10,000 agents, 1000 frameworks, and next to nothing to do. `suppressed`: 990 frameworks want no offers, the ten others have refused
-// all agents for ever. `filtered`: fifty have refused everything, the rest holds still, so that 500,000 filters stand in the way (all thousand
-// would be ten million, two gigabytes of them). Before each cycle one agent changes: its cycle is timed. The floor looks once at every agent.
+// Idle allocation cycles with 10,000 agents and 1,000 frameworks. `suppressed`: 990 frameworks have suppressed offers, and the
+// other ten have declined all agents permanently. `filtered`: 50 have declined everything and the rest are suppressed, which
+// gives 500,000 filters (all 1,000 would need ten million filters and 2 GB). One agent changes before each timed cycle. The floor
+// visits every agent once.
 //
 //   node bench/idle.mjs [--full]
 import { Random } from "../packages/base/dist/index.js";

@@ -1,7 +1,7 @@
-// What it costs to ask a master in secret, and by name: CPU time of the master for one small request (GET_HEALTH), over connections that are
-// kept, and over a new one each time. Five masters are asked in turn: with and without TLS, with and without passwords, and with a token
-// that an identity provider could have signed (ES256). The floor of each case is
-// the same without either. Certificates are those of `mesolite certs` (ECDSA, P-256).
+// The cost of TLS and authentication: the master's CPU time for one small request (GET_HEALTH), over persistent and over new
+// connections. Five masters are measured in turn: with and without TLS, with and without passwords, and with an ES256 token such
+// as an identity provider issues. The floor is the master without TLS and authentication. The certificates come from `mesolite
+// certs`.
 //
 //   node bench/locks.mjs [--full]
 import { execFileSync } from "node:child_process";
@@ -66,7 +66,7 @@ async function* measure(masters, rounds, count) {
   }
 }
 
-/** Microseconds that the master's process takes for one. */
+/** Returns the master's CPU time per request, in microseconds. */
 async function cpuOfRequest({ pid, port, ca, isSecure, login }, count, keepAlive) {
   const agent = new (isSecure ? SecureAgent : Agent)({ keepAlive, maxSockets: clients, ca });
   const request = isSecure ? secureRequest : plainRequest;
@@ -76,7 +76,7 @@ async function cpuOfRequest({ pid, port, ca, isSecure, login }, count, keepAlive
     "Content-Length": body.length,
     ...(login && { Authorization: login }),
   };
-  const ask = () =>
+  const sendRequest = () =>
     new Promise((resolve, reject) => {
       const asked = request({ host: "127.0.0.1", port, path: "/api/v1", method: "POST", agent, headers }, (answer) => {
         if (answer.statusCode !== 200) reject(new Error(`status ${answer.statusCode}`));
@@ -85,17 +85,17 @@ async function cpuOfRequest({ pid, port, ca, isSecure, login }, count, keepAlive
       asked.on("error", reject).end(body);
     });
   let left = count;
-  const askOn = async () => {
-    while (left-- > 0) await ask();
+  const runClient = async () => {
+    while (left-- > 0) await sendRequest();
   };
   const beforeUs = cpuOf(pid);
-  await Promise.all(Array.from({ length: clients }, askOn));
+  await Promise.all(Array.from({ length: clients }, runClient));
   const usedUs = cpuOf(pid) - beforeUs;
   agent.destroy();
   return usedUs / count;
 }
 
-/** In ticks of 10 ms: there are thousands of requests. */
+/** Returns the CPU time of a process in microseconds. The resolution of 10 ms is enough for thousands of requests. */
 function cpuOf(pid) {
   const fields = readFileSync(`/proc/${pid}/stat`, "utf8")
     .replace(/^.*\) /, "")
@@ -105,9 +105,9 @@ function cpuOf(pid) {
 
 async function startMaster(directory, { name, isSecure, isLocked }, login) {
   const [port] = await freePorts(1);
-  const folder = join(directory, name);
-  const flags = [`--work_dir=${folder}`, "--ip=127.0.0.1", "--no-hostname_lookup", `--port=${port}`];
-  const locks = isLocked
+  const workDir = join(directory, name);
+  const flags = [`--work_dir=${workDir}`, "--ip=127.0.0.1", "--no-hostname_lookup", `--port=${port}`];
+  const authFlags = isLocked
     ? [
         "--authenticate_http_readwrite",
         `--credentials=${join(directory, "credentials")}`,
@@ -116,7 +116,7 @@ async function startMaster(directory, { name, isSecure, isLocked }, login) {
     : [];
   const variables = readFileSync(join(directory, "certs/master.env"), "utf8").trim().replaceAll("'", "").split("\n");
   const env = isSecure ? { ...process.env, ...Object.fromEntries(variables.map((text) => text.split("="))) } : process.env;
-  const { pid, stop, check } = startProgram("mesos-master", [...flags, ...locks], [], env);
+  const { pid, stop, check } = startProgram("mesos-master", [...flags, ...authFlags], [], env);
   const master = { pid, port, ca: readFileSync(join(directory, "certs/ca.pem")), isSecure, login, stop };
   await eventually(async () => (await cpuOfRequest(master, 1, false)) >= 0, [{ check }]);
   return master;

@@ -1,13 +1,16 @@
-// Marathon with a master of its own and 1,000 simulated agents, whose tasks run at once. Its state is stored on disk as always.
+// Marathon with a real master and 1,000 simulated agents whose tasks start immediately. Marathon stores its state on disk as
+// usual.
 //
-// `50000 instances`: four apps, from the first POST until Marathon has 50,000 tasks running. Instances an offer, launch tokens and overdue launches are
-// what the flags below say: the defaults launch 100 in 30 s. The floor is how long as many tasks take a framework that fills each offer and keeps
-// nothing, with the same master and agents (case `http` of pipeline.mjs).
-// `10000 apps`: as many apps of one instance by 100 clients that POST at the same time, until the last is answered; `p99 of POST`: of these answers.
-// `one more of 20000`: a POST of one app where there are so many, until it is answered.
-// `reads`: GET /v2/apps of 1,000 apps over 10 connections, while nothing changes. `reads, changing`: while an app is scaled ten times a second. The floor
-// is a bare node:http server that answers with the same bytes.
-// `fan-out`: events a second to 1,000 subscribers in another process, one of which reads nothing. The floor writes the same bytes to each.
+// `50000 instances`: four apps, from the first POST until Marathon reports 50,000 running tasks. The flags below raise the launch
+// limits, because the defaults allow 100 launches in 30 s. Floor: the time that a stateless framework needs to launch as many
+// tasks with the same master and agents (case `http` of pipeline.mjs).
+// `10000 apps`: 100 concurrent clients POST 10,000 single-instance apps; time until the last response. `p99 of POST` is the
+// latency of those requests.
+// `one more of 20000`: latency of a POST when 20,000 apps exist.
+// `reads`: GET /v2/apps with 1,000 apps over 10 connections. `reads, changing`: the same while an app is scaled ten times a
+// second. Floor: a bare node:http server that returns the same bytes.
+// `fan-out`: events per second to 1,000 subscribers in another process, one of which never reads. Floor: writing the same bytes
+// to each subscriber.
 //
 //   node bench/marathon.mjs [--full]
 import { Agent, createServer, request } from "node:http";
@@ -124,7 +127,7 @@ async function posted(marathon, count, clients) {
         portDefinitions: [],
       };
       const askedMs = performance.now();
-      const { status, bytes } = await ask(`${marathon}/v2/apps`, agent, JSON.stringify(app));
+      const { status, bytes } = await send(`${marathon}/v2/apps`, agent, JSON.stringify(app));
       if (status !== 201) throw new Error(`POST was answered with ${status}, ${bytes} bytes`);
       times.push(performance.now() - askedMs);
     }
@@ -135,7 +138,10 @@ async function posted(marathon, count, clients) {
   return { elapsedMs, p99Ms: times.toSorted((a, b) => a - b)[Math.floor(times.length * 0.99)] };
 }
 
-/** @returns how long each of a hundred apps takes that come one after the other, to 20,000 */
+/**
+ * Creates 20,000 apps, then posts 100 more one at a time.
+ * @returns the latency of each of those requests
+ */
 async function oneMore(marathon) {
   const app = { cmd: "sleep 1000", instances: 0, portDefinitions: [] };
   const groups = Array.from({ length: sized(200) }, (_, i) => ({
@@ -148,7 +154,7 @@ async function oneMore(marathon) {
   const times = [];
   for (let i = 0; i < 100; i++) {
     const askedMs = performance.now();
-    const { status } = await ask(`${marathon}/v2/apps`, agent, JSON.stringify({ ...app, id: `/more/app-${i}` }));
+    const { status } = await send(`${marathon}/v2/apps`, agent, JSON.stringify({ ...app, id: `/more/app-${i}` }));
     if (status !== 201) throw new Error(`POST was answered with ${status}`);
     times.push(performance.now() - askedMs);
   }
@@ -156,14 +162,14 @@ async function oneMore(marathon) {
   return times;
 }
 
-/** @returns answers a second over ten connections in two seconds */
+/** @returns responses per second over ten connections, measured for two seconds */
 async function reads(address) {
   const agent = new Agent({ keepAlive: true, maxSockets: 10 });
   const untilMs = performance.now() + sized(2_000);
   let answers = 0;
   const client = async () => {
     while (performance.now() < untilMs) {
-      const { status } = await ask(`${address}/v2/apps`, agent);
+      const { status } = await send(`${address}/v2/apps`, agent);
       if (status !== 200) throw new Error(`GET was answered with ${status}`);
       answers++;
     }
@@ -195,7 +201,7 @@ async function changing(marathon, measure) {
   }
 }
 
-function ask(url, agent, body) {
+function send(url, agent, body) {
   return new Promise((resolve, reject) => {
     const options = body === undefined ? { agent } : { agent, method: "POST", headers: { "Content-Type": "application/json" } };
     const asked = request(url, options, (response) => {
@@ -213,15 +219,15 @@ const subscribers = sized(1_000);
 const events = 400;
 const event = JSON.stringify({ eventType: "status_update_event", taskId: "t".repeat(400) });
 
-/** @param start makes a listener for subscribers, and what sends an event to all of them */
+/** @param start returns a request listener for subscribers, and a function that publishes one event to all of them */
 async function fanOut(start) {
   const { attach, publish } = start();
   return withServer(attach, async (address) => {
     const { child, stop } = startChild("event-readers.mjs", [address, String(subscribers)]);
-    const heard = (what) => new Promise((resolve) => child.on("message", (message) => message === what && resolve()));
-    await heard("connected");
+    const received = (what) => new Promise((resolve) => child.on("message", (message) => message === what && resolve()));
+    await received("connected");
     child.send(events);
-    const done = heard("done");
+    const done = received("done");
     const startMs = performance.now();
     for (let i = 0; i < events; i++) {
       publish();

@@ -1,4 +1,5 @@
-// What all benchmarks share: ours (A) and the floor (B) in turn, several rounds, medians and their ratio.
+// Shared by all benchmarks: alternates between Mesolite and the floor for several rounds, and reports the medians and their
+// ratio.
 
 /** `--smoke` runs every case once at a small size, only to show that the benchmark still works. It reports no figures. */
 export const isSmoke = process.argv.includes("--smoke");
@@ -18,8 +19,8 @@ export function median(values) {
 }
 
 /**
- * Runs `ours` and `floor` in turn, `rounds` times after one uncounted round; each returns (or resolves to) its figure.
- * @returns a line of the benchmark's format, without its name
+ * Alternates between `ours` and `floor` for `rounds` rounds, after one warm-up round. Each returns its measurement.
+ * @returns a result line without the benchmark's name
  */
 export async function inTurn({ name, unit, rounds, mark, markOf, ours, floor }) {
   const a = [];
@@ -34,7 +35,7 @@ export async function inTurn({ name, unit, rounds, mark, markOf, ours, floor }) 
   return line({ name, unit, rounds, mark, markOf, figures: a, floors: b });
 }
 
-/** `markOf`: "ratio" when the mark is one of the ratio, and not of the median. */
+/** Builds a result line. `mark` is the target; `markOf` is "ratio" if the target applies to the ratio instead of the median. */
 export function line({ name, unit, rounds, mark, markOf, figures, floors = [] }) {
   const own = median(figures);
   const floor = floors.length > 0 ? median(floors) : undefined;
@@ -49,7 +50,7 @@ export function line({ name, unit, rounds, mark, markOf, figures, floors = [] })
   };
 }
 
-/** When the file is run itself, prints its lines. `words`: its arguments without flags. */
+/** Runs the benchmark if its file is the main program. `run` receives the positional arguments as `words`. */
 export async function runDirectly(name, url, run) {
   if (process.argv[1] === undefined || new URL(`file://${process.argv[1]}`).href !== url) return;
   const words = process.argv.slice(2).filter((argument) => !argument.startsWith("--"));

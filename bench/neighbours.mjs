@@ -1,13 +1,14 @@
-// What a modest task keeps of its due beside a greedy one.
+// Measures how much of its share a modest task keeps next to a greedy task.
 //
-// Both run on one core of a small machine: the modest one has 4 shares of it, the greedy one 1, which takes all that it can get of one thing. Kept is
-// the smaller of two parts, in percent: of the CPU time that is due (four fifths of what both used), and of the times when it could start a
-// process and write a file. `without` is the same on an agent without isolation, in turn; `killed` says with which of the two it did not survive.
+// Both run on one core of a small machine. The modest task has 4 CPU shares; the greedy task has 1 and uses as much as it can of
+// one resource. The result is the smaller of two percentages: of the CPU time that the modest task is entitled to (four fifths of
+// the total), and of its successful attempts to start a process and write a file. `without` is the result on an agent without
+// isolation. `killed` lists the configurations in which the modest task was killed.
 //
-// `sending` and `receiving` are about a link of 100 Mbit/s, on which the modest task has one connection and the greedy one sixteen: kept is the
-// part of the 80 Mbit/s that are due.
+// `sending` and `receiving` use a 100 Mbit/s link, with one connection for the modest task and sixteen for the greedy one. The
+// result is the percentage of the modest task's 80 Mbit/s share.
 //
-//   node bench/neighbours.mjs [--full] [GREED ...]     only those whose name contains one of the words
+//   node bench/neighbours.mjs [--full] [CASE ...]     only cases whose name contains one of the words
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,26 +22,29 @@ import { eventually, freePorts, getJson, startMasterAndAgent } from "./real-clus
 const machine = { memoryMiB: 1200, processes: 500, diskMiB: 300 };
 const resources = "--resources=cpus:5;mem:1000;disk:250";
 
-const walls = {
+const isolationFlags = {
   with: [
     "--isolation=cgroups/cpu,cgroups/mem,cgroups/pids,disk/du",
     "--enforce_container_disk_quota",
-    "--cgroups_pids_limit=75", // 15 % of this small machine's.
+    "--cgroups_pids_limit=75", // 15 % of the small machine's process limit.
   ],
   without: ["--isolation=posix/cpu,posix/mem"],
 };
 
 const greeds = ["busy loops", "memory", "forks", "files"];
 
-const linkWalls = {
+const linkIsolationFlags = {
   with: ["--isolation=cgroups/cpu,cgroups/mem,network/bandwidth", "--eth0_name=e0", "--network_link_speed=12500000B"],
   without: ["--isolation=cgroups/cpu,cgroups/mem"],
 };
 
-/** With what part of its due a modest task can live: who receives can only be held back by dropping what has come already. */
+/**
+ * Targets in percent of the share. Receiving has a lower target, because inbound traffic can only be throttled by dropping
+ * packets.
+ */
 const linkMarks = { sending: 80, receiving: 70 };
 
-/** What each of the two gets of the machine. */
+/** The resources of the two tasks. */
 export const shares = {
   modest: { cpus: 4, memMiB: 300, diskMiB: 60 },
   greedy: { cpus: 1, memMiB: 200, diskMiB: 60 },
@@ -55,7 +59,7 @@ export async function* run({ full, words = [] }) {
     const kept = { with: [], without: [] };
     for (let round = 0; round < rounds; round++)
       for (const which of ["with", "without"])
-        kept[which].push(await keptBeside(greed, walls[which], sized(full ? 6000 : 3000, 1000)));
+        kept[which].push(await keptBeside(greed, isolationFlags[which], sized(full ? 6000 : 3000, 1000)));
     const wasKilled = Object.keys(kept).filter((which) => kept[which].includes(killed));
     yield {
       ...line({ name: greed, unit: "%", rounds, mark: 90, figures: kept.with }),
@@ -75,7 +79,7 @@ async function* overLink(directions, rounds, windowMs) {
     const kept = { with: [], without: [] };
     for (let round = 0; round < rounds; round++)
       for (const which of ["with", "without"]) {
-        const args = [direction, String(windowMs), ...linkWalls[which], resources, "--no-systemd_enable_support"];
+        const args = [direction, String(windowMs), ...linkIsolationFlags[which], resources, "--no-systemd_enable_support"];
         kept[which].push(Number(await onLink(`mesolite-bench-${process.pid}`, program, args)));
       }
     yield {
@@ -85,28 +89,28 @@ async function* overLink(directions, rounds, windowMs) {
   }
 }
 
-/** Rejects when somebody ends the benchmark: the small machine must not stay behind. */
+/** Rejects when the benchmark is interrupted, so that the small machine is still removed. */
 const interrupted = new Promise((_, reject) => {
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => reject(new Error(`ended by ${signal}`)));
 });
 interrupted.catch(() => {});
 
-/** What a task that was killed has kept. */
+/** The result for a task that was killed. */
 const killed = 0;
 
 async function keptBeside(greed, flags, windowMs) {
-  const place = mkdtempSync(join(tmpdir(), "mesolite-bench-"));
+  const directory = mkdtempSync(join(tmpdir(), "mesolite-bench-"));
   const name = `mesolite-bench-${process.pid}`;
-  const small = smallMachine(name, join(place, "agent"), machine);
+  const small = smallMachine(name, join(directory, "agent"), machine);
   let cluster;
   try {
     const agentFlags = [...flags, resources, `--cgroups_root=${name}/containers`, "--no-systemd_enable_support"];
-    cluster = await startMasterAndAgent(place, { agentFlags, onAgent: (pid) => small.join(pid) });
+    cluster = await startMasterAndAgent(directory, { agentFlags, onAgent: (pid) => small.join(pid) });
     return await Promise.race([measure(cluster, small, greed, windowMs), interrupted]);
   } finally {
     await cluster?.stop();
     await small.remove();
-    rmSync(place, { recursive: true, force: true });
+    rmSync(directory, { recursive: true, force: true });
   }
 }
 
@@ -122,27 +126,27 @@ async function measure({ address, agent }, small, greed, windowMs) {
   await eventually(async () => (await sample()).served > 0, [agent]);
   const greedy = launch.task({ name: "greedy", command: `${program("greedy-task.mjs")} '${greed}'`, ...shares.greedy });
   try {
-    await Promise.race([greedy, agent.ended]); // Without walls the agent may be killed before it can tell.
-    await sleep(2 * windowMs); // Until it has taken what it can get.
+    await Promise.race([greedy, agent.ended]); // Without isolation, the agent may be killed before it reports the launch.
+    await sleep(2 * windowMs); // Give the greedy task time to reach its peak usage.
     for (;;) {
       const startedMs = performance.now();
       const before = await sample();
       await sleep(windowMs);
       const after = await sample();
-      // A machine that was stopped meanwhile, as virtual ones are, counts that time as used by whoever ran.
+      // Repeat the measurement if the virtual machine was paused: the pause is counted as CPU time of whichever task was running.
       if (performance.now() - startedMs > 2 * windowMs) continue;
       const used = (key) => after[key] - before[key];
       const due = shares.modest.cpus / (shares.modest.cpus + shares.greedy.cpus);
       return 100 * Math.min(1, used("cpuMs") / (due * used("allMs")), used("served") / used("asked"));
     }
   } catch {
-    return killed; // Nobody answers any more.
+    return killed; // The modest task no longer responds.
   } finally {
     await launch.end();
   }
 }
 
-/** A framework that launches one task after the other. */
+/** A framework that launches one task at a time. */
 export async function launcher(master) {
   let wanted;
   const scheduler = new Scheduler({
@@ -171,7 +175,7 @@ export async function launcher(master) {
   };
 }
 
-/** The fields after the name; utime and stime are in hundredths of a second. */
+/** Reads utime and stime from /proc, which counts them in hundredths of a second. */
 function processCpuMs(pid) {
   try {
     const fields = readFileSync(`/proc/${pid}/stat`, "latin1")
@@ -179,7 +183,7 @@ function processCpuMs(pid) {
       .split(" ");
     return (Number(fields[11]) + Number(fields[12])) * 10;
   } catch {
-    return 0; // It was killed, too.
+    return 0; // The process was killed.
   }
 }
 

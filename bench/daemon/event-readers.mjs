@@ -1,6 +1,6 @@
-// Subscribers of an event stream, in a process of their own; the first of them reads nothing. Says "connected", and "done" when each of the others has
-// heard as many events as it is then told.
-//   argv[2]: where to subscribe; argv[3]: how many
+// Subscribes to an event stream many times, in a separate process. The first subscriber never reads. Sends "connected" to the
+// parent, and "done" when all other subscribers have received the number of events that the parent specified.
+//   argv[2]: the stream's URL; argv[3]: the number of subscribers
 import { get } from "node:http";
 
 const [address, count] = [process.argv[2], Number(process.argv[3])];
@@ -18,10 +18,10 @@ for (let i = 0; i < count; i++) {
 }
 
 function read(response) {
-  let heard = 0;
+  let received = 0;
   response.on("data", (chunk) => {
     for (let at = chunk.indexOf(end); at >= 0; at = chunk.indexOf(end, at + 1))
-      if (++heard === wanted && --left === 0) process.send("done");
+      if (++received === wanted && --left === 0) process.send("done");
   });
 }
 

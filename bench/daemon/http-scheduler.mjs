@@ -1,5 +1,5 @@
-// A framework on the v1 scheduler API in protobuf that fills every offer with tasks and acknowledges every update. Its calls go out on one
-// kept connection, one behind the other without waiting for the answers, as HTTP/1.1 allows, but for a bound.
+// A framework on the v1 scheduler API (protobuf) that fills every offer with tasks and acknowledges every update. It pipelines a
+// limited number of calls on one persistent HTTP/1.1 connection.
 import { once } from "node:events";
 import { request } from "node:http";
 import { connect } from "node:net";
@@ -7,10 +7,10 @@ import { RecordDecoder, scheduler } from "../../packages/wire/dist/index.js";
 import { accept, acknowledgement, frameworkInfo } from "../pipeline-messages.mjs";
 
 const protobuf = "application/x-protobuf";
-/** Calls without an answer: a master refuses what comes when 10,000 requests wait. */
-const mostUnanswered = 5_000;
+/** Limit on pending calls. The master rejects requests when 10,000 are queued. */
+const maxPendingCalls = 5_000;
 
-/** `firstOffer` resolves with the moment of the first offer; `failed` rejects when a call is refused, or the connection breaks. */
+/** `firstOffer` resolves with the time of the first offer. `failed` rejects when a call is rejected or the connection closes. */
 export async function startHttpScheduler(master) {
   const [host, port] = master.split(":");
   const calls = connect({ host, port: Number(port), noDelay: true });
@@ -20,22 +20,22 @@ export async function startHttpScheduler(master) {
   calls.on("error", fail);
   calls.on("close", () => fail(new Error("the master closed the connection of the calls")));
   const waiting = [];
-  let unanswered = 0;
+  let pendingCalls = 0;
   const write = (body) => {
-    unanswered++;
+    pendingCalls++;
     const head = `POST /api/v1/scheduler HTTP/1.1\r\nHost: ${master}\r\nContent-Type: ${protobuf}\r\nAccept: ${protobuf}\r\n`;
     calls.write(`${head}Mesos-Stream-Id: ${streamId}\r\nContent-Length: ${body.length}\r\n\r\n`, "latin1");
     calls.write(body);
   };
-  const answers = new Answers();
+  const responses = new ResponseCounter();
   calls.on("data", (chunk) => {
     try {
-      unanswered -= answers.push(chunk);
+      pendingCalls -= responses.push(chunk);
     } catch (error) {
       fail(error);
     }
     calls.cork();
-    for (const body of waiting.splice(0, mostUnanswered - unanswered)) write(body);
+    for (const body of waiting.splice(0, maxPendingCalls - pendingCalls)) write(body);
     calls.uncork();
   });
   const headers = { "Content-Type": protobuf, Accept: protobuf };
@@ -47,7 +47,7 @@ export async function startHttpScheduler(master) {
   let frameworkId;
   const call = (message) => {
     const body = scheduler.Call.encode({ framework_id: frameworkId, ...message });
-    if (unanswered < mostUnanswered) write(body);
+    if (pendingCalls < maxPendingCalls) write(body);
     else waiting.push(body);
   };
   let offered;
@@ -77,11 +77,14 @@ export async function startHttpScheduler(master) {
   };
 }
 
-/** Counts the answers of a connection. @throws Error for one that is not "202 Accepted" without a body */
-class Answers {
+/**
+ * Counts the responses on a connection.
+ * @throws Error for any response other than an empty "202 Accepted"
+ */
+class ResponseCounter {
   #text = "";
 
-  /** @returns how many heads this chunk completes */
+  /** @returns the number of responses that this chunk completes */
   push(chunk) {
     const heads = (this.#text + chunk.toString("latin1")).split("\r\n\r\n");
     this.#text = heads.pop();

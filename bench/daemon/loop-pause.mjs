@@ -1,4 +1,5 @@
-// The longest pause of the event loop between two asks: measured in turns, as a timer's own resolution would hide the first milliseconds.
+// Measures the longest pause of the event loop. It samples on every loop iteration, because a timer's resolution would hide short
+// pauses.
 
 export class LoopPause {
   #longestMs = 0;
@@ -9,19 +10,19 @@ export class LoopPause {
     this.#watching = true;
     this.#lastMs = performance.now();
     this.#longestMs = 0;
-    setImmediate(this.#look);
+    setImmediate(this.#sample);
   }
 
-  /** @returns milliseconds since `watch` */
+  /** @returns the longest pause since `watch` was called, in milliseconds */
   report() {
     this.#watching = false;
     return this.#longestMs;
   }
 
-  #look = () => {
+  #sample = () => {
     const nowMs = performance.now();
     this.#longestMs = Math.max(this.#longestMs, nowMs - this.#lastMs);
     this.#lastMs = nowMs;
-    if (this.#watching) setImmediate(this.#look);
+    if (this.#watching) setImmediate(this.#sample);
   };
 }

@@ -1,5 +1,6 @@
-// A whole master daemon, for benchmarks that talk to it over the network. Says its address to the parent and ends with it.
-//   argv[2]: JSON of core flags that differ from the defaults; argv[3]: where the web pages are
+// A complete master daemon for benchmarks that use the network. Sends its address to the parent process, and exits when the
+// parent does.
+//   argv[2]: core flags that differ from the defaults, as JSON; argv[3]: the directory of the web UI
 import { defaultMasterFlags } from "../../packages/master/dist/index.js";
 import { startMaster } from "../../packages/master-server/dist/index.js";
 import { createLogger } from "../../packages/runtime/dist/index.js";

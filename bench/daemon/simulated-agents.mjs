@@ -1,4 +1,4 @@
-// Simulated agents as far as registration goes: they register again at a master and answer its pings. In the process of whoever starts them.
+// Simulated agents that only re-register with a master and respond to its pings. They run in the caller's process.
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { encodeMessage, MessageParser, parseUpid } from "../../packages/wire/dist/index.js";
@@ -27,7 +27,10 @@ export async function startSimulatedAgents() {
   const { port } = server.address();
   const upid = (index) => ({ id: `slave(${index})`, host: "127.0.0.1", port });
   return {
-    /** Registers all of them over `connections` sockets. Resolves with the milliseconds from the first byte to the last acknowledgement. */
+    /**
+     * Re-registers all agents over `connections` sockets. Resolves with the milliseconds from the first byte to the last
+     * acknowledgement.
+     */
     async reregister({ master, agents, connections, ...shape }) {
       const to = parseUpid(`master@${master}`);
       const name = "mesos.internal.ReregisterSlaveMessage";

@@ -1,14 +1,17 @@
-// Starts the programs of this folder as child processes.
+// Starts the programs in this directory as child processes.
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 
-/** A master in a process of its own. `flags`: core flags that differ from the defaults; `pages`: the folder of the web pages, if it is to serve some. */
+/**
+ * Starts a master in a child process. `flags` are the core flags that differ from the defaults; `pages` is the optional directory
+ * of the web UI.
+ */
 export function startMasterProcess(flags = {}, ...pages) {
   return startWatched("master.mjs", [JSON.stringify(flags), ...pages]);
 }
 
-/** The floor of large answers, in a process of its own; each has so many bytes. */
+/** Starts the floor for large responses in a child process. Each response has `bodyBytes` bytes. */
 export function startChunkServer(bodyBytes) {
   return startWatched("../floor/chunk-server.mjs", [String(bodyBytes)]);
 }
@@ -19,9 +22,9 @@ async function startWatched(name, args) {
   return {
     address,
     url: `http://${address}`,
-    /** From now on pauses of its event loop are measured. */
+    /** Starts measuring the pauses of the child's event loop. */
     watch: () => child.send("watch"),
-    /** `{longestMs}`, the longest pause since `watch`; of a master `{cpuMs, rssMB}` as well. */
+    /** Returns `{longestMs}`, the longest pause since `watch`. A master also reports `{cpuMs, rssMB}`. */
     async report() {
       child.send("report");
       return (await once(child, "message"))[0];
@@ -33,7 +36,7 @@ async function startWatched(name, args) {
   };
 }
 
-/** The floor of a master, in a process of its own. `api`: where its scheduler API is. */
+/** Starts the floor for a master in a child process. `api` is the address of its scheduler API. */
 export async function startBareMaster() {
   const { child, stop } = startChild("../floor/bare-master.mjs", []);
   const [{ address, api }] = await once(child, "message");
@@ -47,7 +50,7 @@ export async function startBareMaster() {
   };
 }
 
-/** Forks a program; `stop` waits for its end, and kills it when that takes too long. */
+/** Forks a program. `stop` waits for it to exit, and kills it after 5 s. */
 export function startChild(name, args) {
   const execArgv = process.env["BENCH_CHILD_ARGV"]?.split(" ") ?? [];
   const child = fork(join(import.meta.dirname, name), args, { stdio: ["ignore", "inherit", "inherit", "ipc"], execArgv });

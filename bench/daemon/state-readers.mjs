@@ -1,4 +1,4 @@
-// Clients that read /state again and again and throw it away. argv: url, how many.
+// Clients that read /state in a loop and discard it. Arguments: the master's URL and the number of clients.
 import { once } from "node:events";
 import { Agent, request } from "node:http";
 

@@ -1,17 +1,17 @@
-// Simulated agents that run tasks: whatever they are given runs at once. All on one port, in the process of whoever starts them.
+// Simulated agents that immediately report every task as running. They share one port and run in the caller's process.
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { encodeMessage, internal, MessageParser, parseUpid } from "../../packages/wire/dist/index.js";
 import { agentInfo, runningUpdate } from "../pipeline-messages.mjs";
 
-/** Resolves when all are registered. */
+/** Resolves when all agents are registered. */
 export async function startTaskAgents({ master, agents }) {
   const [host, masterPort] = master.split(":");
   const to = parseUpid(`master@${master}`);
   const sockets = new Set();
   let acknowledgements = 0;
   let registered = 0;
-  let look = () => {};
+  let checkCondition = () => {};
   const server = createServer((socket) => {
     sockets.add(socket);
     socket.on("error", () => {});
@@ -20,7 +20,7 @@ export async function startTaskAgents({ master, agents }) {
       outgoing.cork();
       for (const message of parser.push(chunk).messages) receive(message);
       outgoing.uncork();
-      look();
+      checkCondition();
     });
   });
   server.listen(0, "127.0.0.1");
@@ -53,8 +53,8 @@ export async function startTaskAgents({ master, agents }) {
   };
   const until = (condition) =>
     new Promise((resolve) => {
-      look = () => condition() && resolve();
-      look();
+      checkCondition = () => condition() && resolve();
+      checkCondition();
     });
   for (let i = 0; i < agents; i++) send(`slave(${i})`, to, "RegisterSlaveMessage", agentInfo(i, port));
   await until(() => registered === agents);

@@ -1,5 +1,5 @@
-// The least that an allocation cycle has to do: for every agent read what is free, find the framework with the lowest
-// share that has not refused the agent, charge it, and make an offer object with a resource object per kind.
+// The minimum work of an allocation cycle. For every agent: read its free resources, find the framework with the lowest share
+// that has not declined the agent, charge that framework, and build an offer with one object per resource.
 
 /** @param {{agents: number, frameworks: number}} shape */
 export function makeFloor({ agents, frameworks }) {
@@ -30,7 +30,7 @@ export function makeFloor({ agents, frameworks }) {
     heap[i] = first;
   };
 
-  /** Takes the framework with the lowest share out of the heap. */
+  /** Removes the framework with the lowest share from the heap. */
   const pop = () => {
     const first = heap[0];
     heap[0] = heap[--heaped];
@@ -48,7 +48,10 @@ export function makeFloor({ agents, frameworks }) {
   };
 
   const passed = [];
-  /** For the framework with the lowest share that has not refused the agent, if there is one; it is the heap's first. */
+  /**
+   * Calls `act` with the lowest-share framework that has not declined the agent, if any. That framework is at the top of the heap
+   * during the call.
+   */
   const withFirstWilling = (agent, act) => {
     const hasRefused = (framework) => (refused[framework][agent >> 5] & (1 << (agent & 31))) !== 0;
     for (;;) {
@@ -69,7 +72,7 @@ export function makeFloor({ agents, frameworks }) {
     siftDown();
   };
 
-  /** One cycle; the offers are refused for ever before the next. */
+  /** Runs one cycle. The caller declines its offers permanently before the next cycle. */
   const cycle = () => {
     const offers = [];
     for (let agent = 0; agent < agents; agent++) {

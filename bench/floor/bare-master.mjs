@@ -1,5 +1,6 @@
-// The least that a master does on the wire: it decodes what comes, looks up where it has to go, encodes it and sends it on. It decides nothing, and
-// remembers only what it needs for that. libprocess on one port, the v1 scheduler API on another; one framework.
+// The minimum network work of a master: decode a message, look up its destination, encode it and forward it. It makes no
+// decisions and stores only routing data. It serves libprocess on one port and the v1 scheduler API on another, for one
+// framework.
 import { createServer as createHttpServer } from "node:http";
 import { connect, createServer } from "node:net";
 import { encodeMessage, encodeRecord, internal, MessageParser, scheduler } from "../../packages/wire/dist/index.js";
@@ -7,13 +8,13 @@ import { encodeMessage, encodeRecord, internal, MessageParser, scheduler } from 
 const protobuf = "application/x-protobuf";
 const frameworkId = { value: "F" };
 const self = { id: "master", host: "127.0.0.1", port: 0 };
-const agents = new Map(); // By id: where it listens, and what it offers.
+const agents = new Map(); // By agent ID: the agent's address and its offer.
 const tasks = new Map();
 const sockets = new Map();
 let framework;
 let stream;
 
-/** What one turn of the loop sends on a socket is one write. */
+/** Combines everything sent on a socket in one event loop iteration into one write. */
 function corked(socket) {
   if (socket.writableCorked > 0) return socket;
   socket.cork();
@@ -34,7 +35,7 @@ function send(to, name, body) {
   corked(socket).write(encodeMessage({ from: self, to, name: `mesos.internal.${name}`, body: internal[name].encode(body) }));
 }
 
-function tell(event) {
+function sendEvent(event) {
   corked(stream).write(encodeRecord(scheduler.Event.encode(event)));
 }
 
@@ -53,7 +54,7 @@ function receive({ name, from, body }) {
       return send(from, "SlaveReregisteredMessage", { agent_id: agent.id });
     }
     case "StatusUpdateMessage":
-      return tell({ type: "UPDATE", update: { status: internal.StatusUpdateMessage.decode(body).update.status } });
+      return sendEvent({ type: "UPDATE", update: { status: internal.StatusUpdateMessage.decode(body).update.status } });
   }
 }
 
@@ -62,9 +63,9 @@ function called({ type, subscribe, accept, acknowledge }, response) {
     framework = { ...subscribe.framework_info, id: frameworkId };
     response.writeHead(200, { "Content-Type": protobuf, "Mesos-Stream-Id": "s" });
     stream = response;
-    tell({ type: "SUBSCRIBED", subscribed: { framework_id: frameworkId, heartbeat_interval_seconds: 15 } });
+    sendEvent({ type: "SUBSCRIBED", subscribed: { framework_id: frameworkId, heartbeat_interval_seconds: 15 } });
     const offers = [...agents.values()].map(({ offer }, i) => ({ id: { value: `O${i}` }, framework_id: frameworkId, ...offer }));
-    return tell({ type: "OFFERS", offers: { offers } });
+    return sendEvent({ type: "OFFERS", offers: { offers } });
   }
   response.writeHead(202, { "Content-Length": "0" }).end();
   for (const { launch } of accept?.operations ?? []) {

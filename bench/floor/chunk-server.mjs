@@ -1,6 +1,7 @@
-// The least that a large answer takes: a bare node:http server that writes the same prepared chunk until the body is as long as a master's, and waits
-// whenever the client is slow. Any other path has an empty answer. The longest pause of its loop is what the machine gives.
-//   argv[2]: bytes of a body
+// The minimum work of a large response: a bare node:http server that repeats one prepared chunk until the body is as long as a
+// master's, respecting backpressure. Other paths return an empty response. Its longest event loop pause is the baseline of the
+// machine.
+//   argv[2]: the size of the body in bytes
 import { createServer } from "node:http";
 import { LoopPause } from "../daemon/loop-pause.mjs";
 

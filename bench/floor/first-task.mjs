@@ -1,4 +1,5 @@
-// The least that runs a task which somebody posts: one process that serves HTTP and starts a supervising shell for it, which says when the task runs.
+// The minimum needed to run a posted task: one process that serves HTTP and starts a supervising shell, which reports when the
+// task is running.
 //   argv[2]: the port
 import { spawn } from "node:child_process";
 import { createServer } from "node:http";
@@ -14,7 +15,7 @@ server.listen(Number(process.argv[2]), "127.0.0.1");
 
 function start() {
   const script = `/bin/sh -c "sleep 1000" & echo running; wait`;
-  // A group of its own, so that all of it can be ended.
+  // Use a separate process group, so that the shell and the task can be killed together.
   supervisor = spawn("/bin/sh", ["-c", script], { stdio: ["ignore", "pipe", "ignore"], detached: true });
   supervisor.stdout.once("data", () => (state = "TASK_RUNNING"));
 }

@@ -1,9 +1,10 @@
-// The least that a master holds of a cluster: the bytes of its agents and tasks, found by id. Says how much memory is resident then.
-//   argv[2]: a file of records: kind (0 agent, 1 task), length of the id, id, length of the bytes (4), bytes
+// The minimum memory that a master needs for a cluster: the encoded agents and tasks, indexed by ID. Reports its resident memory
+// to the parent.
+//   argv[2]: a file of records: kind (0 agent, 1 task), ID length, ID, data length (4 bytes), data
 import { readFileSync } from "node:fs";
 
 const bytes = readFileSync(process.argv[2]);
-/** By kind: from the id to where the length of its bytes stands. */
+/** For each kind, maps an ID to the offset of the record's data length. */
 const places = [new Map(), new Map()];
 for (let at = 0; at < bytes.length;) {
   const lengthAt = at + 2 + bytes[at + 1];

@@ -1,7 +1,7 @@
-// The least that a master and an agent hold of a task that they are to answer for: each a Map from its id to a place in a slab, where its state,
-// the uuid of its last status and the bytes of its TaskInfo and its TaskStatus stand. Prints the bytes that both take: used heap and buffers, garbage
-// collected. In a process of its own, started with --expose-gc.
-//   argv[2]: how many tasks
+// The minimum memory that a master and an agent need per task. Each has a Map from the task ID to an offset in one buffer, which
+// holds the state, the UUID of the last status, and the encoded TaskInfo and TaskStatus. Prints the bytes of heap and buffers
+// that both use after garbage collection. Start it with --expose-gc.
+//   argv[2]: the number of tasks
 import { randomUUID } from "node:crypto";
 import { task } from "../../packages/sdk/dist/index.js";
 import { TaskInfo, TaskStatus } from "../../packages/wire/dist/index.js";
@@ -46,15 +46,15 @@ function heldBytes() {
 }
 
 const count = Number(process.argv[2]);
-// Written out and read: one string each, as ids are that came over the network.
+// Copy each ID through a buffer to get a flat string, like an ID read from the network.
 const makeIds = () => Array.from({ length: count }, () => Buffer.from(`sleep.${randomUUID()}`).toString("latin1"));
-/** Master and agent: two processes, so neither has the other's strings. */
+/** The master and the agent are separate processes, so they must not share strings. */
 const makeTables = () => {
   const ids = makeIds();
   return [ids, ids.map((id) => Buffer.from(id).toString("latin1"))].map(makeTable);
 };
 
-const gone = makeTables(); // Compiles the code.
+const gone = makeTables(); // Warm-up: compiles the code.
 gone.length = 0;
 const before = heldBytes();
 const tables = makeTables();

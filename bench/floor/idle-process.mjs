@@ -1,4 +1,4 @@
-// The least that a cluster in one process can be while nothing happens: something that listens.
+// The minimum for an idle single-process cluster: a process that only listens.
 //   argv: the ports
 import { createServer } from "node:net";
 

@@ -1,10 +1,13 @@
-// The least that a client of ZooKeeper does: requests encoded beforehand go to a bare socket, and of the answers only the error codes are read.
+// The minimum work of a ZooKeeper client: write pre-encoded requests to a socket, and read only the error codes of the responses.
 import { connect } from "node:net";
 import { FrameSplitter } from "../../packages/zookeeper/dist/jute/frame-splitter.js";
 import { encodeRequest, stampXid } from "../../packages/zookeeper/dist/protocol/encode-request.js";
 import { encodeConnectRequest, noSession } from "../../packages/zookeeper/dist/protocol/handshake.js";
 
-/** @returns milliseconds from the first request to the last answer, with at most `window` requests on their way, in a session of its own */
+/**
+ * Runs the operations in a new session, with at most `window` requests in flight.
+ * @returns milliseconds from the first request to the last response
+ */
 export async function timeRaw({ port, operations, window }) {
   const frames = operations.map((operation, i) => {
     const request = encodeRequest(operation);
@@ -15,7 +18,7 @@ export async function timeRaw({ port, operations, window }) {
   const splitter = new FrameSplitter(1 << 20);
   let startMs = 0;
   await new Promise((resolve, reject) => {
-    let answered = -1; // The first frame answers the handshake.
+    let answered = -1; // The first frame is the handshake response.
     let sent = 0;
     socket.on("error", reject);
     socket.on("close", () => reject(new Error("the server closed the connection")));
@@ -35,7 +38,9 @@ export async function timeRaw({ port, operations, window }) {
   return performance.now() - startMs;
 }
 
-/** After the xid and the zxid stands an error code; a multi that was refused has none there, but a first result of type -1. */
+/**
+ * The error code follows the xid and the zxid. A rejected multi has no error code there; its first result has type -1 instead.
+ */
 function isRefusal(answer, kind) {
   const view = new DataView(answer.buffer, answer.byteOffset, answer.byteLength);
   return view.getInt32(12) !== 0 || (kind === "multi" && view.getInt32(16) === -1);

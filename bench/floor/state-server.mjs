@@ -1,6 +1,7 @@
-// The least that a state answer takes: a bare node:http server that streams `JSON.stringify` of plain task objects, with as much content as a
-// master shows of a task. As fast as it can, without regard for other requests. /metrics/snapshot is one object of numbers, written afresh each time.
-//   argv[2], argv[3]: how many tasks, and how many metrics
+// The minimum work of a /state response: a bare node:http server that streams `JSON.stringify` of plain task objects with as much
+// content as a master reports. It does not yield to other requests. /metrics/snapshot is one object of numbers, serialized for
+// every request.
+//   argv[2]: the number of tasks; argv[3]: the number of metrics
 import { createServer } from "node:http";
 
 const labels = Array.from({ length: 10 }, (_, i) => ({ key: `key${i}`, value: `value${i}` }));

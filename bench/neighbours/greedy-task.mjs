@@ -1,10 +1,10 @@
-// A task that takes all that it can get of one thing, and never gives up.
+// A task that uses as much as it can of one resource, and keeps retrying.
 import { spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 
 const kinds = {
   "busy loops": () => times(8, () => start("while :; do :; done")),
-  // Many small ones: the kernel would rather end a large one.
+  // Use many small processes, because the OOM killer prefers large ones.
   memory: () => setInterval(() => start("(head -c 20000000 /dev/zero; sleep 1000) | tail -c 20000001"), 50),
   forks: () => setInterval(() => times(20, () => start("exec sleep 1000")), 10),
   files: () => {
@@ -28,6 +28,6 @@ function attempt(act) {
   try {
     act();
   } catch {
-    // Nothing is left: it tries again.
+    // The resource is exhausted; the next interval retries.
   }
 }

@@ -1,5 +1,5 @@
-// Prints what a modest task with one connection keeps of its due of the link e0, in percent, beside a greedy one with sixteen:
-// `link-program.mjs DIRECTION WINDOW_MS AGENT_FLAG ...`
+// Prints the percentage of its share of link e0 that a task with one connection keeps next to a task with sixteen.
+//   link-program.mjs DIRECTION WINDOW_MS AGENT_FLAG ...
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,21 +16,21 @@ const port = direction === "sending" ? 9000 : 9001;
 const command = (name, connections) =>
   `exec ${process.execPath} ${traffic} ${farAddress} ${port} ${connections} ${join(place, name)}`;
 
-// The agent's own queue has the speed of the link then.
+// With the isolator, the agent's own qdisc limits the link speed.
 if (agentFlags.some((flag) => flag.includes("network/bandwidth"))) execFileSync("tc", ["qdisc", "del", "dev", "e0", "root"]);
 const cluster = await startMasterAndAgent(place, { agentFlags });
 const launch = await launcher(cluster.address);
 try {
   await launch.task({ name: "greedy", command: command("greedy", 16), ...shares.greedy });
   await launch.task({ name: "modest", command: command("modest", 1), ...shares.modest });
-  await sleep(2 * windowMs); // Until it has taken what it can get.
+  await sleep(2 * windowMs); // Give the greedy task time to reach its peak usage.
   const [before, after] = [movedBy("modest"), await sleep(windowMs).then(() => movedBy("modest"))];
   const mbits = ((after.bytes - before.bytes) * 8) / 1000 / (after.atMs - before.atMs);
   const due = (linkMbits * shares.modest.cpus) / (shares.modest.cpus + shares.greedy.cpus);
   console.log(100 * Math.min(1, mbits / due));
 } finally {
   await launch.end();
-  await sleep(1000); // The agent ends the tasks.
+  await sleep(1000); // Give the agent time to kill the tasks.
   await cluster.stop();
   rmSync(place, { recursive: true, force: true });
 }
