@@ -135,7 +135,7 @@ test("a start with certificates that are no good is one sentence", async () => {
   const cases: [Record<string, string>, RegExp][] = [
     [{ LIBPROCESS_SSL_ENABLED: "true" }, /LIBPROCESS_SSL_CERT_FILE and LIBPROCESS_SSL_KEY_FILE are missing/],
     [{ ...good, LIBPROCESS_SSL_KEY_FILE: "" }, /LIBPROCESS_SSL_KEY_FILE is required/],
-    [{ ...good, LIBPROCESS_SSL_CERT_FILE: "/nowhere" }, /LIBPROCESS_SSL_CERT_FILE=\/nowhere: there is no such file/],
+    [{ ...good, LIBPROCESS_SSL_CERT_FILE: "/nowhere" }, /LIBPROCESS_SSL_CERT_FILE=\/nowhere: no such file/],
     [{ ...good, LIBPROCESS_SSL_KEY_FILE: `${certificates}/agent.key` }, /the key does not match the certificate/],
     [{ ...good, LIBPROCESS_SSL_CA_FILE: text }, /LIBPROCESS_SSL_CA_FILE=\S+: expected certificates in PEM format/],
     [{ ...good, LIBPROCESS_SSL_CIPHERS: "ROT13" }, /LIBPROCESS_SSL_CIPHERS=ROT13: OpenSSL supports none of these ciphers/],
