@@ -1,5 +1,7 @@
 /** One isolator changes the launch of real tasks under both containerizers. */
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type CheckProbe, ok } from "@mesolite/base";
@@ -85,7 +87,12 @@ describe.each(["mesos", "docker"] as const)("%s containerizer", (name) => {
     await opened.pop()?.close();
     const second = await open(name, {}, hooks);
     const found = (await second.recover([spec])).get(spec.containerId);
+    const server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.77");
     try {
+      await once(server, "listening");
+      const { port } = server.address() as AddressInfo;
+      const tcp = await second.runProbe(spec.containerId, { kind: "tcp", host: "127.0.0.1", port }, 20_000);
+      expect(tcp).toMatchObject({ connected: true });
       const pid = found?.kind === "running" ? found.pid : undefined;
       expect(readlinkSync(`/proc/${pid}/ns/net`)).not.toBe(readlinkSync("/proc/self/ns/net"));
       const value = `[ "$FROM_ISOLATOR" = yes ] && [ -f ${directory}/mounted/file ] && [ -c ${directory}/device ]`;
@@ -98,6 +105,7 @@ describe.each(["mesos", "docker"] as const)("%s containerizer", (name) => {
       expect(await second.runProbe(spec.containerId, check, 20_000)).toMatchObject({ exitCode: 0 });
       await second.updateResources(spec.containerId, { cpus: 0.2, memMiB: 64 });
     } finally {
+      server.close();
       await second.destroy(spec.containerId);
     }
     expect(calls).toEqual(["started true", "recover true", "update 0.2", "release"]);

@@ -127,7 +127,7 @@ describe("an operation that the master tells", () => {
   it.each<[string, Offer_Operation, string, string]>([
     ["takes more than there is", reserve(reserved("cpus", 40)), "OPERATION_DROPPED", "is not contained in"],
     ["makes a volume with an id that leads elsewhere", create(volume("../v", 50)), "OPERATION_ERROR", "not a valid volume ID"],
-    ["is none that converts resources", { type: "CREATE_DISK" }, "OPERATION_ERROR", "reserves, creates and resizes nothing"],
+    ["is none that converts resources", { type: "CREATE_DISK" }, "OPERATION_ERROR", "is not a reservation or volume operation"],
   ])("changes nothing when it %s: the master hears why, and what is here", (_, operation, state, message) => {
     const world = up();
     apply(world, 1, reserve(reserved("disk", 50)));

@@ -1,4 +1,4 @@
-import { type AgentInfo, DrainConfig, type internal, type NetworkInfo, type Operation } from "@mesolite/wire";
+import type { AgentInfo, DrainConfig, internal, NetworkInfo, Operation } from "@mesolite/wire";
 import type { AgentConfig } from "./config.ts";
 import type { AgentCounters } from "./counters.ts";
 import type { ExecutorRecord } from "./executor-record.ts";

@@ -171,7 +171,7 @@ describe("a task with a command before the kill", () => {
     const world = running(text);
     expect(world.last("t")).toMatchObject({
       state: "TASK_FAILED",
-      message: expect.stringContaining("Its label MESOLITE_BEFORE_KILL must be"),
+      message: expect.stringContaining("The task's MESOLITE_BEFORE_KILL label must be"),
     });
   });
 });

@@ -20,7 +20,11 @@ test("the link is that of the nearest default route, with its speed", () => {
 
 test.each([
   [{ name: "eth9" }, read, "--eth0_name=eth9: no such interface; the available interfaces are lo, eth0, veth1a"],
-  [{ name: "veth1a" }, read, "interface veth1a does not report its speed: set it in bytes per second, such as --network_link_speed="],
+  [
+    { name: "veth1a" },
+    read,
+    "interface veth1a does not report its speed: set it in bytes per second, such as --network_link_speed=",
+  ],
   [{}, (path: string) => (path === "/proc/net/dev" ? read(path) : undefined), "no default route: set --eth0_name"],
 ])("what %j lacks is named, and how to give it", (flags, from, sentence) => {
   const found = findLink(flags, from);

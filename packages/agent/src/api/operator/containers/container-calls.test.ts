@@ -105,7 +105,7 @@ describe("calls for single containers", () => {
     ],
     ["LAUNCH_CONTAINER", { ...alone, resources: [{ ...mem(64), role: "r" }] }, 400, "cannot use reserved resources"],
     ["LAUNCH_CONTAINER", { ...alone, resources: [mem(-64)] }, 400, "a scalar must be 0 or at least 0.001"],
-    ["LAUNCH_CONTAINER", { ...alone, resources: [mem(64)], limits: { mem: { value: 32 } } }, 400, "below the 64 that it uses"],
+    ["LAUNCH_CONTAINER", { ...alone, resources: [mem(64)], limits: { mem: { value: 32 } } }, 400, "less than its request of 64"],
     ["LAUNCH_CONTAINER", { ...alone, limits: { disk: { value: 32 } } }, 400, "only 'cpus' and 'mem' may have one"],
     ["REMOVE_CONTAINER", { container_id: { value: ".." } }, 400, "'..' is not a valid container ID"],
     ["KILL_CONTAINER", { container_id: { value: "n" }, signal: 0 }, 400, "Invalid signal 0: expected a number from 1 to 64"],
