@@ -3,16 +3,16 @@ import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import type { Vite } from "vitest/node";
 
-// Tests import packages by name and get their sources, so no build stands between an edit and its test.
+// Package imports resolve to the sources, so tests need no build after an edit.
 const resolve = { conditions: ["source"] };
 const ssr = { resolve: { conditions: ["source"], externalConditions: ["source"] } };
 
-/** Whole clusters, and long random histories: minutes, where the other unit tests take seconds. */
+/** Simulated clusters and long random histories. They take minutes, so they are not part of the unit project. */
 const simulations = ["packages/sim/test/*.test.ts", "tests/scripts/sim.test.ts", "packages/master/test/conservation.test.ts"];
 
 /**
- * Transformed sources are kept between runs (`npx vitest --clearCache` forgets them), each under a key of its text. Their imports are resolved
- * in them, so where the names of packages lead to is a part of the key.
+ * Transformed sources are cached between runs by content (`npx vitest --clearCache` clears the cache). They contain resolved
+ * imports, so the package manifests are part of the cache key.
  */
 const manifests = readdirSync("packages")
   .map((name) => `packages/${name}/package.json`)
@@ -29,7 +29,9 @@ const plugins: Vite.Plugin[] = [
 
 const suffixes = "{docker,zk,browser,cluster,cgroup,jvm}";
 
-/** They measure what they get of the machine, take all of it, or must meet a moment that a busy one misses. */
+/**
+ * Tests that run alone: they measure resource shares, use the whole machine, or depend on timing that a busy machine would miss.
+ */
 const needTheMachine = [
   "tests/bench/smoke.cluster.test.ts",
   "tests/chaos/chaos.cluster.test.ts",
@@ -43,12 +45,12 @@ const tags = [{ name: "slow", description: "Run by `npm run test:slow` instead o
 const realServers = {
   tags,
   globalSetup: ["tests/support/leave-nothing.ts"],
-  // On a machine that others use too: a test may be tried once more, and the run says which ones were.
+  // The machine may be shared, so a failed test is retried once. The summary lists every test that needed the retry.
   retry: 1,
   testTimeout: 120_000,
   hookTimeout: 120_000,
   expect: { poll: { timeout: 60_000 } },
-  // The summary of a run has no more than this to say what a browser complained of.
+  // The summary shows only the assertion message, so it must be long enough to include a browser's error.
   chaiConfig: { truncateThreshold: 500 },
 };
 
@@ -71,10 +73,11 @@ export default defineConfig({
             "tests/{chaos,docs,scripts,stored,support}/*.test.ts",
           ],
           exclude: [`**/*.${suffixes}.test.ts`, ...simulations],
-          // Files share processes, one for each core, and so what they import: loading it for each file took most of the time.
+          // Test files share one process per core and its module cache. Loading the modules again for each file took most of the
+          // time.
           isolate: false,
           maxWorkers: availableParallelism(),
-          // A busy machine is slow, not wrong.
+          // The timeouts are generous, so that a busy machine does not fail tests.
           testTimeout: 60_000,
           hookTimeout: 60_000,
           expect: { poll: { timeout: 20_000 } },
@@ -89,7 +92,7 @@ export default defineConfig({
           name: "sim",
           tags,
           include: simulations,
-          // Each file has work for all cores: one after the other, and in each as many tests at a time as there are cores.
+          // Each file can use all cores, so files run one at a time, with one concurrent test per core.
           fileParallelism: false,
           maxConcurrency: availableParallelism(),
           testTimeout: 2_400_000,
@@ -105,7 +108,7 @@ export default defineConfig({
           name: "system",
           include: ["tests", "packages/*/{src,test}"].map((folder) => `${folder}/**/*.${suffixes}.test.ts`),
           exclude: needTheMachine,
-          // They wait more than they work, and each has servers, engines and namespaces of its own.
+          // These tests mostly wait, and each has its own servers, engines and namespaces.
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
         },

@@ -1,4 +1,4 @@
-// What the simulated agents and the framework of the pipeline say.
+// The messages that the simulated agents and the framework send in the pipeline benchmark.
 import { parseResources } from "../packages/resources/dist/index.js";
 import { range } from "./reregistration.mjs";
 
@@ -23,7 +23,7 @@ export function agentInfo(index, port = 5051) {
   };
 }
 
-/** ACCEPT: fills the offer with tasks. */
+/** Builds an ACCEPT call that fills the offer with tasks. */
 export function accept({ id, agent_id }) {
   const task_infos = range(tasksPerAgent).map((i) => ({
     name: "task",
@@ -40,7 +40,7 @@ export function acknowledgement({ task_id, agent_id, uuid }) {
 }
 
 let updates = 0;
-/** An agent's answer to a RunTaskMessage. */
+/** Builds the status update that an agent sends in response to a RunTaskMessage. */
 export function runningUpdate(pid, { framework_id, task: { task_id, agent_id } }) {
   const uuid = new Uint8Array(16);
   new DataView(uuid.buffer).setUint32(0, ++updates);

@@ -1,8 +1,11 @@
-// The launch pipeline with simulated agents: offer, ACCEPT, RunTask, TASK_RUNNING, acknowledged; STARTING updates are not sent. 1000 agents of
-// 20 cpus, tasks of one. `in-process`: the master's core under its real driver, agents and framework as plain functions, no bytes. `http`: a
-// master daemon; framework (v1 API, protobuf) and agents (libprocess) share the second process. Tasks per second from the first offer to the last
-// acknowledgement that an agent got. The floor of `in-process` moves as many objects through as many Maps and queues; that of `http` is a process
-// in the master's place that only decodes, looks up, encodes and sends on (floor/bare-master.mjs), with the same framework and agents.
+// The launch pipeline with simulated agents: offer, ACCEPT, RunTask, TASK_RUNNING, acknowledgement. No TASK_STARTING is sent.
+// There are 1,000 agents with 20 CPUs each, and every task uses one CPU. The result is tasks per second, from the first offer to
+// the last acknowledgement that an agent receives.
+//
+// `in-process`: the master core in its real driver; agents and framework are plain functions, and nothing is encoded. Floor:
+// moving the same number of objects through the same number of Maps and queues.
+// `http`: a master daemon; the framework (v1 API, protobuf) and the agents (libprocess) share a second process. Floor:
+// floor/bare-master.mjs in place of the master.
 //
 //   node bench/pipeline.mjs [--full]
 import { Master, defaultMasterFlags } from "../packages/master/dist/index.js";
@@ -82,7 +85,10 @@ async function inProcess() {
   return rate;
 }
 
-/** @param start a master. @returns tasks a second */
+/**
+ * @param start starts a master
+ * @returns tasks per second
+ */
 export async function overHttp(start) {
   const master = await start();
   const cluster = await startTaskAgents({ master: master.address, agents });
@@ -98,7 +104,7 @@ export async function overHttp(start) {
   }
 }
 
-/** Each task is made, queued to an agent, answered, kept, and acknowledged. */
+/** Passes each task through the same stages as the real pipeline: launch, running, acknowledge and acknowledged. */
 function measureFloor() {
   const startMs = performance.now();
   const tasks = new Map();

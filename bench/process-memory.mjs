@@ -1,7 +1,7 @@
-// What /proc tells of processes and their memory.
+// Reads processes and their memory use from /proc.
 import { readdirSync, readFileSync } from "node:fs";
 
-/** The process and all that it started, as far as their parents still run. */
+/** Returns the process and its descendants. Orphaned processes are not found. */
 export function processTree(pid) {
   return [pid, ...childrenOf(pid).flatMap(processTree)];
 }
@@ -15,7 +15,7 @@ export function pidsMentioning(text) {
   return numbers.filter((pid) => readOrEmpty(`/proc/${pid}/cmdline`).includes(text)).map(Number);
 }
 
-/** "" when there is no such file, for one: the process has ended. */
+/** Returns "" if the file cannot be read, for example because the process has exited. */
 export function readOrEmpty(file) {
   try {
     return readFileSync(file, "utf8");
@@ -24,7 +24,7 @@ export function readOrEmpty(file) {
   }
 }
 
-/** Proportional: a page that several processes share counts in parts. */
+/** Returns the total proportional set size (PSS), in which a shared page is divided among the processes that map it. */
 export function pssKiB(pids) {
   return pids.reduce(
     (sum, pid) => sum + Number(/^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, "utf8"))[1]),

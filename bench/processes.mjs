@@ -1,18 +1,19 @@
-// Launching real processes.
+// Measures the launch of real processes.
 //
-// `launcher`: supervised commands (`sh -c true` each) that the launcher alone takes from the order to the recorded exit in a second, while this
-// process has 400 MB of live heap, which must not matter. The floor is what a bare `spawn("sh", ["-c", "true"])` does in a fresh Node process.
-// `containerizer`: the same with all that a container needs around it: runtime directory, sandbox, cgroups where the machine gives them.
-// `true x1000`: 1,000 tasks through a master and an agent of bin/ (default flags and resources, checkpointed), in tasks a second from the first
-// ACCEPT to the acknowledgement of the last TASK_FINISHED. The cluster has launched 2,000 before: V8 compiles what runs often.
-// `true x1000 at first`: the first 1,000 of that cluster, which has just started.
-// `first of 1000`: from that ACCEPT to the first TASK_RUNNING.
-// `CPU of true`: what master, agent and framework together took for each of them.
-// `all walls x1000`: the same with the walls that `mesolite up` switches on; the floor is an agent without --isolation.
-// `custom executor x1000`: as many tasks in one executor of the SDK, which finishes each at once.
-// `app x500`: from the POST of an app with 500 instances of `sleep` to `mesolite up` until Marathon has them all running.
+// `launcher`: supervised `sh -c true` commands per second, from the request to the recorded exit. This process holds 400 MB of
+// live heap, which must not affect the result. Floor: `spawn("sh", ["-c", "true"])` in a new Node process.
+// `containerizer`: the same with a runtime directory, a sandbox and, if available, cgroups.
+// `true x1000`: 1,000 checkpointed tasks through a real master and agent with default flags, in tasks per second from the first
+// ACCEPT to the acknowledgement of the last TASK_FINISHED. The cluster launches 2,000 tasks first to warm up the JIT.
+// `true x1000 at first`: the first 1,000 tasks of that cluster.
+// `first of 1000`: time from the ACCEPT to the first TASK_RUNNING.
+// `CPU of true`: CPU time of master, agent and framework per task.
+// `isolated x1000`: `true x1000` with the isolators that `mesolite up` enables. Floor: an agent without --isolation.
+// `custom executor x1000`: 1,000 tasks in one SDK executor that finishes each immediately.
+// `app x500`: time from posting an app with 500 `sleep` instances to `mesolite up` until Marathon reports all as running.
 //
-// Directories are made in memory (/dev/shm) where there is some: for minutes after thousands were removed, ext4 takes milliseconds for a new one.
+// Directories are created in /dev/shm if it exists: after thousands of directories are removed, ext4 needs milliseconds per mkdir
+// for several minutes.
 //
 //   node bench/processes.mjs [--full]
 import { spawn } from "node:child_process";
@@ -28,12 +29,12 @@ import { inTurn, line, runDirectly, sized } from "./measure.mjs";
 import { eventually, getJson, noDeployment, withUp } from "./real-cluster.mjs";
 import { measureRealTasks, withRealCluster } from "./real-tasks.mjs";
 
-/** How many launches are on their way at a time, here and in the floor: the same for both. */
+/** The number of concurrent launches, both for Mesolite and for the floor. */
 const parallel = 8;
 const taskCount = sized(1000);
 const heapMiB = sized(400);
 const memory = "/dev/shm";
-/** Of our cgroups; "mesos" belongs to an agent without --cgroups_root. */
+/** The root cgroup of the benchmark. The default, "mesos", may belong to a real agent. */
 const benchRoot = "mesolite-bench";
 
 export async function* run({ full }) {
@@ -54,7 +55,7 @@ export async function* run({ full }) {
     yield await inTurn({ name: "launcher", unit: "per_s", rounds, mark: 0.7, markOf: "ratio", ours: launcher, floor });
     const selected = selectCgroups({ hierarchy: "/sys/fs/cgroup", root: benchRoot });
     const cgroups = selected.ok ? selected.value : undefined;
-    const maker = new ProcessContainerizer(
+    const containerizerUnderTest = new ProcessContainerizer(
       {
         runtimeDir,
         owner: place,
@@ -65,17 +66,17 @@ export async function* run({ full }) {
       },
       launching,
     );
-    await maker.recover([]);
-    const containerizer = (round) => measureContainerizer(maker, join(place, `containerizer${round}`), count);
+    await containerizerUnderTest.recover([]);
+    const containerizer = (round) => measureContainerizer(containerizerUnderTest, join(place, `containerizer${round}`), count);
     yield await inTurn({ name: "containerizer", unit: "per_s", rounds, mark: 200, ours: containerizer, floor });
-    await maker.close();
+    await containerizerUnderTest.close();
     removeRoot(benchRoot);
     await launching.close();
-    ballast.length = 0; // It had to live until here.
+    ballast.length = 0; // This use keeps the ballast alive until here.
     yield* await withRealCluster(join(place, "tasks"), async (cluster) => [
       ...(await launchedTasks(cluster, rounds)),
-      await withRealCluster(join(place, "walls"), (walled) => besideWalls(cluster, walled, rounds), {
-        agentFlags: [...walls, `--cgroups_root=${benchRoot}`],
+      await withRealCluster(join(place, "isolated"), (isolated) => compareIsolation(cluster, isolated, rounds), {
+        agentFlags: [...isolationFlags, `--cgroups_root=${benchRoot}`],
       }),
     ]);
     removeRoot(benchRoot);
@@ -91,14 +92,14 @@ export async function* run({ full }) {
   }
 }
 
-const walls = ["--isolation=cgroups/cpu,cgroups/mem,cgroups/pids,disk/du", "--enforce_container_disk_quota"];
+const isolationFlags = ["--isolation=cgroups/cpu,cgroups/mem,cgroups/pids,disk/du", "--enforce_container_disk_quota"];
 
-async function besideWalls(cluster, walled, rounds) {
-  // As many as the other one has launched by now.
-  for (let round = -2; round < rounds; round++) await measureRealTasks(walled, taskCount);
+async function compareIsolation(cluster, isolated, rounds) {
+  // Warm up with as many tasks as the other cluster has launched.
+  for (let round = -2; round < rounds; round++) await measureRealTasks(isolated, taskCount);
   const launches = (which) => async () => (await measureRealTasks(which, taskCount)).perSecond;
-  const [ours, floor] = [launches(walled), launches(cluster)];
-  return inTurn({ name: "all walls x1000", unit: "per_s", rounds, mark: 0.95, markOf: "ratio", ours, floor });
+  const [ours, floor] = [launches(isolated), launches(cluster)];
+  return inTurn({ name: "isolated x1000", unit: "per_s", rounds, mark: 0.95, markOf: "ratio", ours, floor });
 }
 
 const instantExecutor = { id: "instant", command: `${process.execPath} ${join(import.meta.dirname, "instant-executor.mjs")}` };
@@ -134,7 +135,7 @@ async function startedAppMs({ up, marathon }) {
   return elapsedMs;
 }
 
-/** The empty directory that was the root of our cgroups. */
+/** Removes the benchmark's empty root cgroups. */
 function removeRoot(root) {
   for (const path of [root, ...["cpu", "cpuacct", "memory", "freezer", "pids"].map((name) => `${name}/${root}`)]) {
     if (existsSync(`/sys/fs/cgroup/${path}`)) rmdirSync(`/sys/fs/cgroup/${path}`);
@@ -173,9 +174,9 @@ async function measureLauncher(runner, directory, count) {
   return (count * 1000) / (performance.now() - startMs);
 }
 
-async function measureContainerizer(maker, directory, count) {
+async function measureContainerizer(containerizerUnderTest, directory, count) {
   const waiting = new Map();
-  const stop = maker.onExit(({ containerId, exit }) => {
+  const stop = containerizerUnderTest.onExit(({ containerId, exit }) => {
     if (exit.kind !== "exited" || exit.code !== 0) throw new Error(`unexpected end: ${JSON.stringify(exit)}`);
     waiting.get(containerId)?.();
   });
@@ -183,13 +184,13 @@ async function measureContainerizer(maker, directory, count) {
   const startMs = performance.now();
   await inParallel(ids, async (containerId) => {
     const exited = new Promise((resolve) => waiting.set(containerId, resolve));
-    const outcome = await maker.launch(specOf(containerId, directory), 1);
+    const outcome = await containerizerUnderTest.launch(specOf(containerId, directory), 1);
     if (outcome.kind === "failed") throw new Error(outcome.message);
     await exited;
   });
   const perSecond = (count * 1000) / (performance.now() - startMs);
   stop();
-  for (const id of ids) await maker.destroy(id);
+  for (const id of ids) await containerizerUnderTest.destroy(id);
   return perSecond;
 }
 
@@ -220,7 +221,7 @@ async function measureFloor(count) {
   return Number(text);
 }
 
-/** Runs in a process of its own. */
+/** Runs in a separate process. */
 async function floor(count) {
   const startMs = performance.now();
   await inParallel(Array.from({ length: count }), () => once(spawn("/bin/sh", ["-c", "true"], { stdio: "ignore" }), "exit"));
@@ -236,7 +237,7 @@ async function inParallel(items, work) {
   );
 }
 
-/** Objects, not one buffer: what makes fork slow is the number of touched pages. */
+/** Allocates many objects instead of one buffer, because the cost of fork depends on the number of touched pages. */
 function fillHeap() {
   return Array.from({ length: heapMiB * 1024 }, (_, index) =>
     Array.from({ length: 120 }, (_unused, place) => index + place + 0.5),

@@ -1,6 +1,7 @@
-// Quota: 2500 roles with a quota of cpus 1, mem 1024, disk 1024 and 500 with four times that, guaranteed and limited, one framework each; 3000
-// agents of cpus 2, mem 2048, disk 2048. The first cycle fulfils all quotas, the second finds nothing more to offer. The floor of the first
-// adds up what each role lacks and hands it out agent by agent, without any order; that of the second looks once at every agent.
+// Allocation with quota. 2,500 roles have a guarantee and limit of cpus 1, mem 1024, disk 1024, and 500 roles have four times
+// that; each role has one framework. There are 3,000 agents with cpus 2, mem 2048, disk 2048. The first cycle satisfies all
+// quotas, and the second has nothing to offer. The floor of the first cycle assigns each role's shortfall agent by agent, without
+// sorting. The floor of the second visits every agent once.
 //
 //   node bench/quota.mjs [--full]
 import { Random } from "../packages/base/dist/index.js";
@@ -27,22 +28,22 @@ export async function* run({ full = false } = {}) {
   const first = [];
   const second = [];
   const floors = [];
-  const looks = [];
+  const idleFloors = [];
   for (let round = firstRound; round < rounds; round++) {
     const cycle = makeOurs();
     const [a, b] = [timed(cycle), timed(cycle)];
     const floor = timed(makeFloor());
-    const look = timed(makeLook());
+    const idleFloor = timed(makeIdleFloor());
     const given = a.result.reduce((sum, { resources }) => sum + resources.find(({ name }) => name === "cpus").scalar.value, 0);
     if (given !== 4500 || b.result.length > 0) throw new Error(`${given} cpus offered first, ${b.result.length} offers then`);
     if (round < 0) continue;
     first.push(a.ms);
     second.push(b.ms);
     floors.push(floor.ms);
-    looks.push(look.ms);
+    idleFloors.push(idleFloor.ms);
   }
   yield line({ name: "3000 first", unit: "ms", rounds, mark: 200, figures: first, floors });
-  yield line({ name: "3000 second", unit: "ms", rounds, mark: 2, figures: second, floors: looks });
+  yield line({ name: "3000 second", unit: "ms", rounds, mark: 2, figures: second, floors: idleFloors });
 }
 
 function timed(work) {
@@ -95,8 +96,8 @@ function makeFloor() {
   };
 }
 
-/** Whether anything changed on any agent. */
-function makeLook() {
+/** Returns the floor of the second cycle, which only checks each agent for changes. */
+function makeIdleFloor() {
   const changed = new Uint8Array(agents);
   return () => {
     const offers = [];

@@ -1,4 +1,4 @@
-// Programs of bin/ as their own processes, in directories and on ports of a benchmark's own.
+// Runs the programs in bin/ as child processes, with the benchmark's own directories and ports.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
@@ -8,8 +8,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { root } from "../scripts/prepare.mjs";
 
 /**
- * Starts a program of bin/.
- * @returns its pid and `stop`, which ends it and waits
+ * Starts a program in bin/.
+ * @returns its pid, and `stop`, which signals it and waits for it to exit
  */
 export function startProgram(name, flags, nodeFlags = [], env = process.env) {
   const child = spawn(process.execPath, [...nodeFlags, join(root, "bin", name), ...flags], {
@@ -23,9 +23,9 @@ export function startProgram(name, flags, nodeFlags = [], env = process.env) {
   const ended = once(child, "exit");
   return {
     pid: child.pid,
-    /** Resolves when it has ended. */
+    /** Resolves when the program exits. */
     ended,
-    /** Throws what it said when it ended already. */
+    /** Throws an error with the program's output if it has already exited. */
     check() {
       if (child.exitCode !== null) throw new Error(`${name} ended with status ${child.exitCode}:\n${text}`);
     },
@@ -37,8 +37,8 @@ export function startProgram(name, flags, nodeFlags = [], env = process.env) {
 }
 
 /**
- * A master and an agent with default resources and flags; only addresses and directories are chosen, and what the options say.
- * `onAgent` is told the agent's pid before that has started anything.
+ * Starts a master and an agent with default resources and flags, apart from addresses, directories and the given options.
+ * `onAgent` receives the agent's pid before the agent starts any process.
  */
 export async function startMasterAndAgent(directory, { agentFlags: extra = [], nodeFlags = [], onAgent = () => {} } = {}) {
   const [masterPort, agentPort] = await freePorts(2);
@@ -69,12 +69,15 @@ export async function startMasterAndAgent(directory, { agentFlags: extra = [], n
   return { address, agentAddress: `127.0.0.1:${agentPort}`, master, agent, stop };
 }
 
-/** Waits until the agent of a cluster in `directory` has released all containers, their cgroups too: one that is stopped before leaves them behind. */
+/**
+ * Waits until the agent in `directory` has released all containers and their cgroups. Stopping it earlier would leave them
+ * behind.
+ */
 export async function released(directory) {
   await eventually(async () => readdirSync(`${directory}/run/containers`).length === 0, [], 60_000);
 }
 
-/** `mesolite up` while `measure` runs; `flags` are those of its daemons. */
+/** Runs `mesolite up` with the given flags for the duration of `measure`. */
 export async function withUp(directory, measure, flags = []) {
   const startedMs = performance.now();
   const [masterPort, agentPort, marathonPort] = await freePorts(3);
@@ -99,14 +102,14 @@ export async function getJson(url, body) {
   return response.json();
 }
 
-/** Asks every `everyMs` until `look` gives something true; errors count as "not yet". */
-export async function eventually(look, programs = [], timeoutMs = 120_000, everyMs = 20) {
+/** Polls every `everyMs` until `probe` returns a truthy value. Errors are ignored until the timeout. */
+export async function eventually(probe, programs = [], timeoutMs = 120_000, everyMs = 20) {
   const deadlineMs = performance.now() + timeoutMs;
   for (;;) {
     for (const program of programs) program.check();
-    const found = await look().catch(() => undefined);
+    const found = await probe().catch(() => undefined);
     if (found) return found;
-    if (performance.now() > deadlineMs) throw new Error(`not within ${timeoutMs} ms: ${look}`);
+    if (performance.now() > deadlineMs) throw new Error(`not within ${timeoutMs} ms: ${probe}`);
     await sleep(everyMs);
   }
 }

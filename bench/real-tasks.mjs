@@ -1,4 +1,4 @@
-// The launch pipeline with real processes: one master and one agent from bin/, and a framework over the v1 API.
+// The launch pipeline with real processes: one master, one agent, and a framework that uses the v1 API.
 import { mkdirSync, readFileSync } from "node:fs";
 import { Scheduler, task } from "../packages/sdk/dist/index.js";
 import { eventually, getJson, startMasterAndAgent } from "./real-cluster.mjs";
@@ -6,7 +6,10 @@ import { eventually, getJson, startMasterAndAgent } from "./real-cluster.mjs";
 const cpus = 0.001;
 const memMiB = 1;
 
-/** A master and an agent of bin/ in `directory`, which is left for the caller to remove, while `measure` runs; `options` as there. */
+/**
+ * Runs a master and an agent in `directory` for the duration of `measure`. The caller removes the directory. `options` are passed
+ * to `startMasterAndAgent`.
+ */
 export async function withRealCluster(directory, measure, options = {}) {
   mkdirSync(directory, { recursive: true });
   const cluster = await startMasterAndAgent(directory, options);
@@ -18,20 +21,20 @@ export async function withRealCluster(directory, measure, options = {}) {
 }
 
 /**
- * Runs `count` tasks on `cluster`: `true` each, or what `executor` does.
- * @returns tasks a second, from the first ACCEPT to the acknowledgement of the last TASK_FINISHED; when the first one ran; and the CPU time that
- *   master, agent and framework took for each task, which others on the machine change less
+ * Runs `count` tasks on `cluster`. Each runs `true`, or runs in `executor` if one is given.
+ * @returns tasks per second from the first ACCEPT to the acknowledgement of the last TASK_FINISHED, the time until the first task
+ * was running, and the CPU time per task, which depends less on other load
  */
 export async function measureRealTasks(cluster, count, executor) {
   const before = cpuMs(cluster);
   const figures = await runTasks(cluster.address, count, executor);
   const cpuMsEach = (cpuMs(cluster) - before) / count;
-  // The next round would pay for what is still cleared away, and an executor whose agent ends before it would wait for the next one.
+  // Wait for the cleanup. It would slow down the next round, and an executor that outlives its agent would wait for a new agent.
   await eventually(async () => (await getJson(`http://${cluster.agentAddress}/containers`)).length === 0, [cluster.agent]);
   return { ...figures, cpuMsEach };
 }
 
-/** Of this process, which is the framework, of the master and of the agent, but not of what that starts. */
+/** Returns the CPU time of the framework (this process), the master and the agent, excluding the agent's children. */
 function cpuMs({ master, agent }) {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1000 + cpuMsOf(master.pid) + cpuMsOf(agent.pid);
@@ -44,7 +47,7 @@ function cpuMsOf(pid) {
   return (Number(fields[11]) + Number(fields[12])) * 10;
 }
 
-/** As many tasks on a cluster that runs already. */
+/** Runs `count` tasks through a master that is already running. */
 export async function runTasks(master, count, executor) {
   const { promise: done, resolve, reject } = withResolvers();
   let startMs;

@@ -1,8 +1,10 @@
-// Recovery of the registry: what a master that was just elected does before it serves. Three real ZooKeeper servers (Debian's package
-// `zookeeper`, durability as installed), one node an agent in 256 buckets, values as the master writes them. Timed: `load`, which
-// lays the store out, syncs and reads all of it; not timed: the session and the election. The floor is the same reads, encoded beforehand, written to a
-// bare socket whose answers are only counted. Case `write` is what it takes to write them down at first, in commits of 100, one after the other;
-// its floor is one multi a commit, prepared and sent likewise, that only makes the nodes.
+// Registry recovery: the work of a newly elected master before it serves requests. It uses three real ZooKeeper servers (Debian's
+// `zookeeper` package, default durability) and one node per agent in 256 buckets, with realistic values.
+//
+// The main case times `load`, which creates the layout, syncs and reads the whole store. The session and the election are not
+// timed. Floor: the same reads, encoded in advance and written to a bare socket.
+// `write` times the initial writes, in sequential commits of 100. Floor: one pre-encoded multi per commit that only creates the
+// nodes.
 //
 //   node bench/registry.mjs [--full]
 import { spawn } from "node:child_process";
@@ -21,7 +23,7 @@ import { inTurn, runDirectly, sized } from "./measure.mjs";
 
 const jars = ["zookeeper", "slf4j-api", "slf4j-nop"].map((name) => `/usr/share/java/${name}.jar`);
 const window = 1000;
-/** What stands before a value in its node when it is neither packed nor in parts. */
+/** The prefix of a stored value that is neither compressed nor split. */
 const plainForm = Uint8Array.of(0);
 
 export async function* run({ full = false } = {}) {
@@ -43,7 +45,7 @@ async function* measure({ address, ports }, agents, full) {
     await asLeader({ address, root }, (store) => store.load());
     return timeRawWrite(ports[0], root, puts);
   };
-  // Each round leaves a registry behind: of large ones only one is counted.
+  // Each round leaves a registry behind, so the large size runs only one round.
   const written = agents === 10_000 ? 3 : 1;
   yield await inTurn({ name: `${agents} write`, unit: "ms", rounds: written, ours: write, floor: rawWrite });
   const root = rootOf(written - 1);
@@ -66,7 +68,7 @@ function registryOf(agents) {
   });
 }
 
-/** A daemon of its own: session, election, store; all of it ends with `work`. */
+/** Runs `work` as a new leader, with its own session, election and store, and closes them afterwards. */
 async function asLeader({ address, root }, work) {
   const sessions = new ZkSessions({ address, log: (message) => console.error(message) });
   const election = new ZkElection({ sessions, label: "json.info_" });
@@ -101,7 +103,7 @@ function timeRawLoad(port, root, puts) {
   return timeRaw({ port, operations, window });
 }
 
-/** In a store that is laid out and empty: the nodes of each commit, a commit after the other. */
+/** Creates the nodes in an empty store whose layout exists, one commit at a time. */
 function timeRawWrite(port, root, puts) {
   const creations = puts.map(({ key, value }) => ({
     kind: "create",
@@ -116,12 +118,12 @@ function timeRawWrite(port, root, puts) {
 }
 
 async function startEnsemble(count) {
-  const folder = mkdtempSync(join(tmpdir(), "mesolite-bench-registry-"));
+  const directory = mkdtempSync(join(tmpdir(), "mesolite-bench-registry-"));
   const ports = await freePorts(count * 3);
   const clients = ports.slice(0, count);
   const peers = clients.map((_, i) => `server.${i + 1}=127.0.0.1:${ports[count + i]}:${ports[2 * count + i]}`);
   const children = clients.map((port, i) => {
-    const home = join(folder, String(i + 1));
+    const home = join(directory, String(i + 1));
     mkdirSync(join(home, "data"), { recursive: true });
     writeFileSync(join(home, "data/myid"), `${i + 1}\n`);
     const lines = [`dataDir=${home}/data`, `clientPort=${port}`, "clientPortAddress=127.0.0.1", "tickTime=2000", "initLimit=10"];
@@ -132,7 +134,7 @@ async function startEnsemble(count) {
   const ended = children.map((child) => new Promise((resolve) => child.once("exit", resolve)));
   const kill = () => children.forEach((child) => child.kill("SIGKILL"));
   process.on("exit", kill);
-  // All three stand before anything is timed.
+  // Wait until all servers are serving before timing anything.
   for (const port of clients) while (!(await serves(port))) await sleep(100);
   return {
     ports: clients,
@@ -141,18 +143,18 @@ async function startEnsemble(count) {
       kill();
       await Promise.all(ended);
       process.off("exit", kill);
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }
 
 function serves(port) {
   return new Promise((resolve) => {
-    let answer = "";
+    let response = "";
     const socket = connect(port, "127.0.0.1", () => socket.write("srvr"));
-    socket.on("data", (chunk) => (answer += chunk));
+    socket.on("data", (chunk) => (response += chunk));
     socket.on("error", () => {});
-    socket.on("close", () => resolve(answer.includes("Mode: ")));
+    socket.on("close", () => resolve(response.includes("Mode: ")));
   });
 }
 

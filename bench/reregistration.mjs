@@ -1,4 +1,4 @@
-// Re-registration messages of agents with tasks: what a fresh master is fed with.
+// Builds the re-registration messages that agents with tasks send to a new master.
 import { parseResources } from "../packages/resources/dist/index.js";
 import { internal } from "../packages/wire/dist/index.js";
 
@@ -9,8 +9,8 @@ const agentResources = parse("cpus:20;mem:10240");
 const agentCapabilities = ["MULTI_ROLE", "HIERARCHICAL_ROLE", "RESERVATION_REFINEMENT"].map((type) => ({ type }));
 
 /**
- * One agent's message as bytes. `frameworks` is how many frameworks have tasks there, with `running` and `finished` tasks each; `forgotten`
- * more have only finished tasks, which a master that does not know them passes over.
+ * Returns one agent's encoded message. `frameworks` frameworks have `running` and `finished` tasks each on the agent. `forgotten`
+ * additional frameworks have only finished tasks, which a new master ignores.
  */
 export function reregistration({ index, port, frameworks, running, finished = 0, forgotten = 0 }) {
   const agentId = `agent${index}`;

@@ -1,6 +1,6 @@
-// How a master answers others while it is busy with large answers: five clients read /state of 1000 agents with 100,000 tasks in a loop, a sixth
-// asks for /health. 99th percentile of its latency, and the longest pause of the master's event loop. Clients and master are two processes. The
-// floor of the first is the same /health without the five; of the second the pause of a bare server whose answers are as long.
+// Measures a master's latency while it sends large responses. Five clients read /state (1,000 agents, 100,000 tasks) in a loop,
+// and a sixth polls /health. The results are the 99th percentile of the /health latency and the longest pause of the master's
+// event loop. The floors are /health without the other clients, and the pause of a bare server with responses of the same size.
 //
 //   node bench/responsiveness.mjs [--full]
 import { Agent, request } from "node:http";
@@ -60,7 +60,7 @@ async function bodyBytes(url) {
   return (await (await fetch(url)).arrayBuffer()).byteLength;
 }
 
-/** The 99th percentile of asking for /health again and again, one at a time, in milliseconds. */
+/** Returns the 99th percentile latency of sequential /health requests, in milliseconds. */
 async function probe(url, periodMs) {
   const agent = new Agent({ keepAlive: true, maxSockets: 1 });
   const times = [];

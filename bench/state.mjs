@@ -1,8 +1,10 @@
-// The whole state of a large cluster, from the request to the answer's last byte, with the master in one process and the client in another:
-// GET /state, then v1 GET_STATE in protobuf and in JSON, of 10,000 agents with 100,000 running and 100,000 finished tasks; and
-// GET /metrics/snapshot with 1000 frameworks. The floor is a bare node:http server that streams `JSON.stringify` of as many tasks, or
-// answers with as many metrics. `rss 10000`: the resident memory, in MB of 10^6 bytes, of a master with as many agents and 100,000 running tasks,
-// after one GET /state; its floor is a process that only holds their bytes, found by id.
+// Times reading the whole state of a large cluster, up to the last byte of the response, with the master and the client in
+// separate processes. The cases are GET /state and v1 GET_STATE (protobuf and JSON) for 10,000 agents with 100,000 running and
+// 100,000 finished tasks, and GET /metrics/snapshot with 1,000 frameworks. Floor: a bare node:http server that serializes the
+// same number of tasks or metrics.
+//
+// `rss 10000`: resident memory (in 10^6 bytes) of a master with 10,000 agents and 100,000 running tasks after one GET /state.
+// Floor: a process that holds only their encoded records, indexed by ID.
 //
 //   node bench/state.mjs [--full]
 import { once } from "node:events";
@@ -16,27 +18,27 @@ import { startChild, startMasterProcess } from "./daemon/start.mjs";
 import { inTurn, runDirectly, sized } from "./measure.mjs";
 
 const protobuf = "application/x-protobuf";
-const asks = {
-  state: () => ask("GET", "/state"),
-  pb: () => ask("POST", "/api/v1", { type: "GET_STATE" }, protobuf),
-  json: () => ask("POST", "/api/v1", { type: "GET_STATE" }, "application/json"),
+const requests = {
+  state: () => requestOptions("GET", "/state"),
+  pb: () => requestOptions("POST", "/api/v1", { type: "GET_STATE" }, protobuf),
+  json: () => requestOptions("POST", "/api/v1", { type: "GET_STATE" }, "application/json"),
 };
 
 export async function* run({ full = false } = {}) {
   const rounds = sized(full ? 7 : 3, 1);
   yield* withCluster({ agents: sized(10_000), frameworks: 5, running: 2, finished: 2 }, async function* (master) {
     yield* withFloor({ tasks: sized(200_000), metrics: 0 }, async function* (url) {
-      const floor = () => timed(url, asks.state());
+      const floor = () => timed(url, requests.state());
       const mark = { state: 1000, pb: 700, json: 1000 };
       for (const kind of ["state", "pb", "json"]) {
-        const ours = () => timed(master.url, asks[kind]());
+        const ours = () => timed(master.url, requests[kind]());
         yield await inTurn({ name: `10000 ${kind}`, unit: "ms", rounds, mark: mark[kind], ours, floor });
       }
     });
   });
   yield* resident({ agents: sized(10_000), frameworks: 5, running: 2 }, rounds);
   yield* withCluster({ agents: 10, frameworks: sized(1000), running: 1 }, async function* (master) {
-    const snapshot = ask("GET", "/metrics/snapshot");
+    const snapshot = requestOptions("GET", "/metrics/snapshot");
     const metrics = Object.keys(await (await fetch(`${master.url}/metrics/snapshot`)).json()).length;
     yield* withFloor({ tasks: 0, metrics }, async function* (url) {
       const measured = { ours: () => timed(master.url, snapshot), floor: () => timed(url, snapshot) };
@@ -65,7 +67,7 @@ async function* resident(shape, rounds) {
 
 async function residentMB(shape) {
   const measured = withCluster(shape, async function* (master) {
-    await timed(master.url, asks.state());
+    await timed(master.url, requests.state());
     yield (await master.report()).rssMB;
   });
   let figure;
@@ -73,7 +75,7 @@ async function residentMB(shape) {
   return figure;
 }
 
-/** Of a process that holds the bytes of the file. */
+/** Returns the resident memory of a process that holds the contents of the file. */
 async function bytesResidentMB(file, { agents, frameworks, running }) {
   const { child, stop } = startChild("../floor/held-cluster.mjs", [file]);
   const [held] = await once(child, "message");
@@ -83,7 +85,7 @@ async function bytesResidentMB(file, { agents, frameworks, running }) {
   return held.rssMB;
 }
 
-/** A bare server with as much to say. */
+/** Runs `measure` against a bare server that returns the same amount of data. */
 async function* withFloor({ tasks, metrics }, measure) {
   const { child, stop } = startChild("../floor/state-server.mjs", [String(tasks), String(metrics)]);
   try {
@@ -95,7 +97,7 @@ async function* withFloor({ tasks, metrics }, measure) {
   }
 }
 
-/** A master to which so many agents have registered again. */
+/** Runs `measure` against a master with which the given agents have re-registered. */
 async function* withCluster(shape, measure) {
   const master = await startMasterProcess({ maxCompletedTasksPerFramework: 1_000_000 });
   const cluster = await startSimulatedAgents();
@@ -108,11 +110,11 @@ async function* withCluster(shape, measure) {
   }
 }
 
-function ask(method, path, call, accept = "application/json") {
+function requestOptions(method, path, call, accept = "application/json") {
   return { method, path, body: call && JSON.stringify(call), headers: { Accept: accept, "Content-Type": "application/json" } };
 }
 
-/** Milliseconds until the whole answer has been read. */
+/** Returns the milliseconds until the whole response has been read. */
 export async function timed(url, { body, ...options }) {
   const startMs = performance.now();
   const sent = request(url, options);

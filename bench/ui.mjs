@@ -1,7 +1,10 @@
-// The web pages in a real Chromium: what they load at first, how long it takes until rows are seen, what a tab holds and does while nothing happens.
-// `first load`: scripts, styles and the page itself, packed with gzip, in KB of 10^3 bytes. `2000 apps`: Marathon's list, in ms from the start of the
-// navigation. `10000 agents`, `100000 tasks`: the master's lists, of a cluster of that size; `all tasks` until the last of them is known.
-// `heap` is the tab's used memory after garbage collection, `idle` the part of a processor that its main thread takes for 10 s, in percent.
+// Measures the web UI in Chromium.
+//
+// `first load`: gzipped size of the page, scripts and styles, in 10^3 bytes.
+// `2000 apps`, `10000 agents`, `100000 tasks`: time from the start of navigation to the first row of that list. `all tasks`: time
+// until all tasks are loaded.
+// `heap`: the tab's memory after garbage collection.
+// `idle`: CPU use of the tab's main thread over 10 s, in percent.
 //
 //   node bench/ui.mjs [--full]
 import { once } from "node:events";
@@ -60,7 +63,7 @@ async function* masterCases(browser, url, rounds) {
   await page.close();
 }
 
-/** The floor is a page that is nothing but one row, in turn with ours. */
+/** The floor is a static page with one row. */
 async function timed({ name, rounds, mark, browser, url, ready }) {
   const server = createServer((_, response) => response.setHeader("Content-Type", "text/html").end(oneRow));
   server.listen(0, "127.0.0.1");
@@ -77,7 +80,7 @@ async function timed({ name, rounds, mark, browser, url, ready }) {
 
 const oneRow = "<!doctype html><table><tbody><tr data-index=0><td>row</table>";
 
-/** Milliseconds from the start of a navigation, in a browser that knows nothing yet. */
+/** Returns the milliseconds from the start of navigation until `ready` appears, with an empty browser cache. */
 async function untilDrawn(browser, url, ready) {
   const context = await browser.newContext({ locale: "en" });
   const page = await context.newPage();

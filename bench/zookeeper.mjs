@@ -1,7 +1,6 @@
-// Pipelined creates through our ZooKeeper client against a real server (Debian's package `zookeeper`), one client, nodes of 100 bytes spread over
-// 256 parents, at most 1000 on their way at a time. The floor is the same requests, encoded beforehand, written to a bare socket whose answers
-// are only counted: what the server can do. Durability as installed: the server syncs its log. Case `creates`; `multi x100` puts 100 creates in a
-// multi, and all multis are on their way at once, in the floor as well.
+// Pipelined creates through our ZooKeeper client against a real server (Debian's `zookeeper` package, which syncs its log). One
+// client creates 100-byte nodes under 256 parents, with at most 1,000 requests in flight. `multi x100` puts 100 creates in each
+// multi and sends all multis concurrently. Floor: the same requests, encoded in advance and written to a bare socket.
 //
 //   node bench/zookeeper.mjs [--full]
 import { spawn } from "node:child_process";
@@ -45,7 +44,7 @@ export async function* run({ full = false } = {}) {
   }
 }
 
-/** A root with 256 parents below it, as the registry has them. */
+/** Creates a root with 256 children, like the registry's layout. */
 async function makeParents(zk, root) {
   await zk.create(root);
   await zk.multi(Array.from({ length: 256 }, (_, i) => ({ kind: "create", path: `${root}/${i}` })));
@@ -73,7 +72,7 @@ async function measureMultis(zk, pathOf, count) {
   return (count * 1000) / (performance.now() - startMs);
 }
 
-/** Nodes that the floor makes in a second; each operation makes `nodes` of them. */
+/** Returns the nodes per second that the floor creates. Each operation creates `nodes` nodes. */
 async function measureRaw(port, operations, nodes) {
   return (operations.length * nodes * 1000) / (await timeRaw({ port, operations, window }));
 }
@@ -94,13 +93,13 @@ function creation(path) {
 }
 
 async function startServer() {
-  const folder = mkdtempSync(join(tmpdir(), "mesolite-bench-zookeeper-"));
+  const directory = mkdtempSync(join(tmpdir(), "mesolite-bench-zookeeper-"));
   const port = await freePort();
-  mkdirSync(join(folder, "data"));
-  const lines = [`dataDir=${folder}/data`, `clientPort=${port}`, "clientPortAddress=127.0.0.1", "tickTime=2000"];
-  writeFileSync(join(folder, "zoo.cfg"), [...lines, "admin.enableServer=false", ""].join("\n"));
+  mkdirSync(join(directory, "data"));
+  const lines = [`dataDir=${directory}/data`, `clientPort=${port}`, "clientPortAddress=127.0.0.1", "tickTime=2000"];
+  writeFileSync(join(directory, "zoo.cfg"), [...lines, "admin.enableServer=false", ""].join("\n"));
   const main = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
-  const child = spawn("java", ["-Xmx1g", "-cp", jars.join(":"), main, join(folder, "zoo.cfg")], { stdio: "ignore" });
+  const child = spawn("java", ["-Xmx1g", "-cp", jars.join(":"), main, join(directory, "zoo.cfg")], { stdio: "ignore" });
   const ended = new Promise((resolve) => child.once("exit", resolve));
   const kill = () => child.kill("SIGKILL");
   process.on("exit", kill);
@@ -110,7 +109,7 @@ async function startServer() {
       kill();
       await ended;
       process.off("exit", kill);
-      rmSync(folder, { recursive: true, force: true });
+      rmSync(directory, { recursive: true, force: true });
     },
   };
 }

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
-/** Runs one of the programs of `dist/`. A package has them; a fresh checkout has to be built. */
+/** Runs a program from `dist/`. The installed package includes that directory; a new checkout must be built first. */
 export async function main(name) {
   const program = new URL(`../dist/${name}.js`, import.meta.url);
   if (!existsSync(program)) {

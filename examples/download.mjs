@@ -1,5 +1,6 @@
-// Brings what an example runs, once: `node examples/download.mjs elasticsearch`. Maven gets it from Maven Central, as the example's pom.xml says;
-// each file must have the hash that stands in the example's SHA256SUMS. All of it stays in ~/.cache/mesolite-examples.
+// Downloads the software that an example runs: `node examples/download.mjs elasticsearch`. Maven fetches the files in the
+// example's pom.xml from Maven Central, and each must match the example's SHA256SUMS. They are cached in
+// ~/.cache/mesolite-examples.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
@@ -17,7 +18,7 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 
 const cache = join(homedir(), ".cache/mesolite-examples");
-/** The examples' definitions of apps are for everybody: they name this link to the cache, not somebody's home. */
+/** A symlink to the cache. The app definitions use this path so that they do not depend on the user's home directory. */
 const link = "/tmp/mesolite-examples";
 const copyDependencies = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies";
 
@@ -33,9 +34,9 @@ if (process.argv[1] === import.meta.filename) {
 }
 
 /**
- * @param {string} example the name of its folder
- * @returns {string} the folder with its files
- * @throws {Error} with a sentence for a person
+ * @param {string} example the name of the example's directory
+ * @returns {string} the directory with the downloaded files
+ * @throws {Error} with a message for the user
  */
 export function download(example) {
   const sums = readIfThere(join(import.meta.dirname, example, "SHA256SUMS"));
@@ -43,18 +44,18 @@ export function download(example) {
     throw new Error(`Nothing is to be downloaded for "${example}": there are elasticsearch, hadoop and cassandra.`);
   placeLink();
   const place = join(cache, example);
-  // The hashes are written last: only a whole download has them.
-  if (readIfThere(join(place, "SHA256SUMS")) !== sums) bring(example, place, sums);
-  // Tasks fetch the script that starts them from the same place; it is this checkout's, so that a change counts at the next start.
+  // SHA256SUMS is written last, so it marks a complete download.
+  if (readIfThere(join(place, "SHA256SUMS")) !== sums) fetchInto(example, place, sums);
+  // Tasks fetch start.sh from the same directory. Link it to this checkout, so that an edit takes effect at the next launch.
   rmSync(join(place, "start.sh"), { force: true });
   symlinkSync(join(import.meta.dirname, example, "start.sh"), join(place, "start.sh"));
   return place;
 }
 
-function bring(example, place, sums) {
+function fetchInto(example, place, sums) {
   const part = `${place}.${process.pid}`;
   try {
-    askMaven(example, part);
+    runMaven(example, part);
     check(part, sums);
     writeFileSync(join(part, "SHA256SUMS"), sums);
     rmSync(place, { recursive: true, force: true });
@@ -69,27 +70,31 @@ function placeLink() {
   const there = lstatSync(link, { throwIfNoEntry: false });
   if (there?.isSymbolicLink() && readlinkSync(link) === cache) return;
   if (there && !(there.isSymbolicLink() && there.uid === process.getuid()))
-    throw new Error(`${link} is somebody else's, and must lead to ${cache}: have it removed.`);
-  rmSync(link, { force: true }); // This user had another home when it was made.
+    throw new Error(`${link} belongs to another user, but must be a link to ${cache}. Remove it.`);
+  rmSync(link, { force: true }); // The link is from a time when this user had a different home directory.
   symlinkSync(cache, link);
 }
 
-function askMaven(example, folder) {
+function runMaven(example, directory) {
   console.log(`Maven downloads ${example} ...`);
   const pom = join(import.meta.dirname, example, "pom.xml");
-  const { error, status, stdout } = spawnSync("mvn", ["-B", "-q", "-f", pom, copyDependencies, `-DoutputDirectory=${folder}`], {
-    encoding: "utf8",
-  });
+  const { error, status, stdout } = spawnSync(
+    "mvn",
+    ["-B", "-q", "-f", pom, copyDependencies, `-DoutputDirectory=${directory}`],
+    {
+      encoding: "utf8",
+    },
+  );
   if (error) throw new Error(`Maven is needed, which comes with a Java runtime: apt install maven (${error.message})`);
   if (status === 0) return;
   const why = /\[ERROR\] (.*)/.exec(stdout)?.[1] ?? `it ended with status ${status}`;
   throw new Error(`Maven could not download ${example}. Is there a network? It said: ${why}`);
 }
 
-/** @param {string} sums as sha256sum writes them */
-function check(folder, sums) {
-  const found = readdirSync(folder).map((name) => {
-    const hash = createHash("sha256").update(readFileSync(join(folder, name)));
+/** @param {string} sums the expected checksums, in sha256sum format */
+function check(directory, sums) {
+  const found = readdirSync(directory).map((name) => {
+    const hash = createHash("sha256").update(readFileSync(join(directory, name)));
     return `${hash.digest("hex")}  ${name}`;
   });
   const wanted = sums.trimEnd().split("\n");

@@ -6,7 +6,7 @@ export default defineConfig({
   test: {
     root: import.meta.dirname,
     globalSetup: ["../tests/support/leave-nothing.ts"],
-    // Each has a cluster that wants the whole machine.
+    // Each example's cluster needs the whole machine.
     fileParallelism: false,
     testTimeout: 1_800_000,
     hookTimeout: 300_000,

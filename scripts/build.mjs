@@ -1,9 +1,9 @@
-// npm run build: installs when needed, compiles every package and bundles the web pages.
+// npm run build: installs dependencies if needed, compiles every package and bundles the web UI.
 import { build, checkNode, ensureBuilt, ensureInstalled, isClonedByNpm, unlinkClone } from "./prepare.mjs";
 
 checkNode();
 ensureInstalled();
-// npm prepares its clone twice, when it has installed there and when it packs it, and nothing changes in between.
+// For a git dependency, npm runs `prepare` twice on the same clone: after installing and before packing. Build only once.
 if (isClonedByNpm) ensureBuilt();
 else build();
 unlinkClone();

@@ -1,5 +1,5 @@
-// Makes dist/, which is what the package `mesolite` carries: the programs of bin/, the SDK, and whatever a daemon starts beside itself, in
-// few files that need no node_modules. A program looks for others, and for the pages, in its own folder, so everything lies flat in dist/.
+// Builds dist/, the content of the `mesolite` package: the programs in bin/, the SDK and the daemons' helper programs, bundled so
+// that they need no node_modules. dist/ is flat, because a program looks for helpers and the web UI in its own directory.
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
@@ -13,10 +13,10 @@ const build = await rolldown({
   cwd: root,
   platform: "node",
   checks: { pluginTimings: false },
-  // Otherwise code that several programs share may lie in one of them, which then runs when another one is started.
+  // Otherwise shared code may be placed in one program's entry file, and starting another program would run that one too.
   experimental: { chunkOptimization: false },
   resolve: { conditionNames: ["source", "node", "import", "default"], mainFields: ["module", "main"] },
-  // Only programs do something when they are loaded; everything else is there to be called.
+  // Only programs have side effects when they are loaded.
   treeshake: { moduleSideEffects: [{ test: /packages\/(?!cli\/)[^/]+\/src\/(?!.*-program)/, sideEffects: false }] },
 });
 const { output } = await build.write({
@@ -36,7 +36,7 @@ writeFileSync(join(dist, "build.json"), `${JSON.stringify(buildInfo())}\n`);
 writeFileSync(join(dist, "third-party-licenses.txt"), licenses(output.flatMap((file) => Object.keys(file.modules ?? {}))));
 await bundleTypes();
 
-/** What each file of dist/ that somebody starts or imports is made of. */
+/** Maps each entry point in dist/ to its source file. */
 function entries() {
   const programs = readdirSync(join(root, "bin")).filter((name) => existsSync(join(root, `packages/cli/src/${name}.ts`)));
   const started = readdirSync(join(root, "packages"), { recursive: true }).filter((path) =>
@@ -50,7 +50,7 @@ function entries() {
   };
 }
 
-/** The SDK's types, for people who install the package: what the compiler wrote of our packages, as far as the SDK shows it. */
+/** Bundles the SDK's type declarations from the compiler's output, for users of the installed package. */
 async function bundleTypes() {
   const input = { sdk: "packages/sdk/dist/index.d.ts", "sdk-testing": "packages/sdk/dist/testing/index.d.ts" };
   const types = await rolldown({
@@ -65,7 +65,7 @@ async function bundleTypes() {
   await types.close();
 }
 
-/** What several programs share is named after the package that most of it comes from, so that a stack trace can be read. */
+/** Names a shared chunk after the package that contributes most of its code, so that stack traces are readable. */
 function largestPackage(modules) {
   const sizes = new Map();
   for (const module of modules) {
@@ -80,17 +80,17 @@ function buildInfo() {
   return { builtMs: Date.now(), ...(commit && { gitSha: commit.trim() }) };
 }
 
-/** The licence of every library whose code is in the bundle, as its authors ask. */
+/** Collects the licence of every bundled library, as those licences require. */
 function licenses(modules) {
-  const folders = new Set(modules.flatMap((module) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(module)?.[0] ?? []));
-  return [...folders]
+  const directories = new Set(modules.flatMap((module) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(module)?.[0] ?? []));
+  return [...directories]
     .toSorted()
     .map(licenseOf)
     .join(`\n${"-".repeat(80)}\n`);
 }
 
-function licenseOf(folder) {
-  const { name, version, license } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-  const file = readdirSync(folder).find((entry) => /^(licen[cs]e|copying)/i.test(entry));
-  return `${name} ${version} (${license})\n\n${file === undefined ? "" : readFileSync(join(folder, file), "utf8")}`;
+function licenseOf(directory) {
+  const { name, version, license } = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
+  const file = readdirSync(directory).find((entry) => /^(licen[cs]e|copying)/i.test(entry));
+  return `${name} ${version} (${license})\n\n${file === undefined ? "" : readFileSync(join(directory, file), "utf8")}`;
 }

@@ -1,8 +1,9 @@
-// npm run chaos: the whole chaos run (tests/chaos), longer and with more load than in npm test. Needs root, ZooKeeper and iproute2.
+// npm run chaos: runs the chaos test (tests/chaos) for longer and with more load than npm test does. Needs root, ZooKeeper and
+// iproute2.
 //
 //   npm run chaos -- --minutes 10 --seed 7
 //
-// A failed run keeps its history and logs; --keep DIR keeps them in any case. --list prints the test file instead of running it.
+// A failed run keeps its history and logs; --keep DIR always keeps them. --list prints the test file instead of running it.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -28,8 +29,8 @@ const vitest = (command, options) =>
   );
 if (list) process.exit(vitest("list").status ?? 1);
 
-const folder = mkdtempSync(join(tmpdir(), "mesolite-chaos-report-"));
-const report = join(folder, "report");
+const directory = mkdtempSync(join(tmpdir(), "mesolite-chaos-report-"));
+const report = join(directory, "report");
 const env = {
   ...process.env,
   CHAOS_MINUTES: String(minutes),
@@ -39,7 +40,7 @@ const env = {
 };
 const result = vitest("run", { env });
 const text = existsSync(report) ? readFileSync(report, "utf8").trimEnd() : undefined;
-rmSync(folder, { recursive: true, force: true });
+rmSync(directory, { recursive: true, force: true });
 console.log(text ?? "chaos: the run produced no report; see the output above");
 process.exit(text === undefined ? 1 : (result.status ?? 1));
 

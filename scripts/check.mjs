@@ -1,4 +1,4 @@
-// npm run check: everything that can be known without running the programs. Runs all of it and reports at the end.
+// npm run check: runs all static checks, and reports the failures at the end.
 import { spawnSync } from "node:child_process";
 import { checkNode, ensureInstalled, root } from "./prepare.mjs";
 

@@ -27,7 +27,7 @@ import { checkNode, ensureBuilt, ensureInstalled, root } from "./prepare.mjs";
 /** What tells the kernel and systemd which cgroups to use. */
 const versions = { v2: "", v1: "systemd.unified_cgroup_hierarchy=0 systemd.legacy_systemd_cgroup_controller=1" };
 /** For one machine, from its start to its end. */
-const mostMinutes = 60;
+const maxMinutes = 60;
 
 const measures = process.argv.includes("--measure");
 const wanted = process.argv.slice(2).filter((argument) => argument !== "--measure");
@@ -51,8 +51,8 @@ checkNode();
 ensureInstalled();
 ensureBuilt();
 
-const folder = mkdtempSync(join(tmpdir(), "mesolite-debian-"));
-process.once("exit", () => rmSync(folder, { recursive: true, force: true }));
+const workDir = mkdtempSync(join(tmpdir(), "mesolite-debian-"));
+process.once("exit", () => rmSync(workDir, { recursive: true, force: true }));
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
 const total = { passed: 0, failed: 0, skipped: 0 };
 const base = ensureBase();
@@ -84,7 +84,7 @@ function ensureBase() {
   if (existsSync(base)) return base;
   console.log("Making the Debian system ...");
   const npm = join(execFileSync("npm", ["root", "--global"], { encoding: "utf8" }).trim(), "npm");
-  const unfinished = join(folder, "base");
+  const unfinished = join(workDir, "base");
   mkdirSync(unfinished);
   execFileSync(recipe, [unfinished, realpathSync(process.execPath), npm], { stdio: ["ignore", "inherit", "inherit"] });
   rmSync(cache, { recursive: true, force: true });
@@ -95,11 +95,11 @@ function ensureBase() {
 
 /** What the machine finds in /mnt, and the start.sh with which it begins. */
 function makeTestDisk(write) {
-  const content = join(folder, "content");
+  const content = join(workDir, "content");
   mkdirSync(content);
   execFileSync("npm", ["pack", "--ignore-scripts", "--silent", "--pack-destination", content], { cwd: root });
   write(content);
-  const disk = join(folder, "test.img");
+  const disk = join(workDir, "test.img");
   execFileSync("mkfs.ext4", ["-q", "-d", content, disk, "64M"], { stdio: ["ignore", "ignore", "inherit"] });
   return disk;
 }
@@ -121,7 +121,7 @@ function writeBenchmark(content) {
 }
 
 function writeLaterVersion(content) {
-  const unpacked = join(folder, "later");
+  const unpacked = join(workDir, "later");
   mkdirSync(unpacked);
   execFileSync("tar", ["-xzf", join(content, "mesolite-0.1.0.tgz"), "-C", unpacked]);
   const change = (file, values) => {
@@ -133,10 +133,13 @@ function writeLaterVersion(content) {
   execFileSync("tar", ["-czf", join(content, "mesolite-0.2.0.tgz"), "-C", unpacked, "package"]);
 }
 
-/** Shows what the machine says while it says it. @returns how many checks passed, failed and were skipped */
+/**
+ * Boots the virtual machine and streams its output.
+ * @returns the number of checks that passed, failed and were skipped
+ */
 async function boot(name) {
   console.log(`Debian 12 with cgroup ${name}`);
-  const consoleLog = join(folder, "console.log");
+  const consoleLog = join(workDir, "console.log");
   const kernel = `root=/dev/vda rw console=ttyS0 panic=1 quiet systemd.default_timeout_start_sec=900 ${versions[name]}`;
   const drive = (file, more) => ["-drive", `file=${file},format=raw,if=virtio,${more}`];
   const machine = spawn(
@@ -148,11 +151,11 @@ async function boot(name) {
       ...drive(disk, "readonly=on"),
       ...["-serial", `file:${consoleLog}`, "-serial", "stdio"],
     ],
-    { stdio: ["ignore", "pipe", "inherit"], env: { ...process.env, TMPDIR: folder } },
+    { stdio: ["ignore", "pipe", "inherit"], env: { ...process.env, TMPDIR: workDir } },
   );
   const stop = () => machine.kill("SIGKILL");
   process.once("exit", stop);
-  const timer = setTimeout(stop, mostMinutes * 60_000);
+  const timer = setTimeout(stop, maxMinutes * 60_000);
   let output = "";
   for await (const text of machine.stdout.setEncoding("utf8")) {
     output += text.replaceAll("\r", "");
@@ -162,7 +165,7 @@ async function boot(name) {
   process.off("exit", stop);
   const counts = measures ? countMarks(output) : countChecks(output);
   if (counts.passed + counts.failed + counts.skipped > 0) return counts;
-  console.error(`The machine ended without a result, or was ended after ${mostMinutes} minutes. Its console:`);
+  console.error(`The machine ended without a result, or was ended after ${maxMinutes} minutes. Its console:`);
   console.error(readFileSync(consoleLog, "utf8").slice(-3000));
   return { passed: 0, failed: 1, skipped: 0 };
 }
@@ -172,7 +175,7 @@ function countChecks(output) {
   return { passed: count("pass"), failed: count("fail") + count("cancelled"), skipped: count("skipped") };
 }
 
-/** Passed is what reached its mark. */
+/** A benchmark case passes if it reaches its target. */
 function countMarks(output) {
   const lines = output.split("\n").filter((line) => line.startsWith('{"bench"'));
   const passed = lines.map((line) => JSON.parse(line)).filter(({ median, mark }) => median >= mark).length;

@@ -1,5 +1,5 @@
-// Writes what scripts/test.mjs counts and names: how many tests passed, what failed, what passed only when it was tried again, and every
-// skipped test with its reason.
+// Writes the results for scripts/test.mjs: the number of passed tests, the failures, the tests that passed only on retry, and
+// every skipped test with its reason.
 import { writeFileSync } from "node:fs";
 import { relative } from "node:path";
 
@@ -26,7 +26,7 @@ function count(counts, file, test) {
   else counts.skips.push({ name, reason: result.note ?? "no reason given" });
 }
 
-/** The first line of the first error is enough to know the failure again; the whole of it stands further up. */
+/** The summary shows only the first line of the first error. Vitest has already printed the rest. */
 function failure(name, errors) {
   const [firstLine] = String(errors[0]?.message ?? errors[0] ?? "no error was given").split("\n");
   return { name, reason: firstLine.slice(0, 300) };

@@ -25,13 +25,13 @@ const rootOnDebian = process.getuid?.() === 0 && existsSync("/etc/debian_version
 const maySetUp = rootOnDebian && process.env.MESOLITE_TEST_SETUP !== "0";
 if (isSlowSuite && wanted.length === 0) wanted.push(...filesWithSlowTests());
 if (projects.includes("system")) prepareMachine();
-ensureBuilt(); // With a JDK, if that has just come, there is more to build.
+ensureBuilt(); // After the setup, because the JVM driver is built only if a JDK is installed.
 
 const folder = mkdtempSync(join(tmpdir(), "mesolite-test-"));
 const totals = { passed: 0, failures: [], skips: [], retried: [] };
 try {
   if (projects.includes("unit")) await runProject("unit", totals);
-  // Simulated clusters only compute, and real ones mostly wait: they run side by side, and the simulated ones take what is left.
+  // Simulations are CPU-bound and system tests mostly wait, so they run concurrently, with the simulations at low priority.
   await Promise.all([
     projects.includes("system") && runProject("system", totals),
     projects.includes("sim") && runProject("sim", totals, { isBeside: projects.includes("system") }),
@@ -56,7 +56,7 @@ function prepareMachine() {
   if (result.status !== 0) console.log("scripts/setup-debian.sh failed; tests that need what it installs will say so.");
 }
 
-/** Saves loading every test file only to find that it has no slow test. */
+/** Returns the files that contain slow tests, so that Vitest does not load all the others. */
 function filesWithSlowTests() {
   return ["packages", "tests"]
     .flatMap((directory) => readdirSync(join(root, directory), { recursive: true }).map((path) => join(directory, path)))
@@ -72,11 +72,11 @@ async function runProject(project, into, { isBeside = false } = {}) {
       "node_modules/vitest/vitest.mjs",
       "run",
       "--project",
-      `${project}*`, // Tests with real servers are two projects: some need the machine for themselves.
+      `${project}*`, // Matches both "system" and "system-alone".
       `--tagsFilter=${isSlowSuite ? "slow" : "!slow"}`,
       "--reporter=default",
       "--reporter=./scripts/test-reporter.mjs",
-      "--passWithNoTests", // A FILE is in one of the projects; that there is any at all is checked at the end.
+      "--passWithNoTests", // A FILE argument matches in only one project. `report` fails if no test ran at all.
       ...wanted,
     ],
     {
@@ -106,7 +106,7 @@ async function runProject(project, into, { isBeside = false } = {}) {
   into.retried.push(...counts.retried);
 }
 
-/** Skips that a fully equipped machine (root on Debian) must not have; the list of exceptions gives a reason for each. */
+/** Returns the unexpected skips. A fully equipped machine (root on Debian) may skip only the tests in tests/allowed-skips.txt. */
 function notAllowed(skips) {
   if (!maySetUp) return [];
   const allowed = readFileSync(join(root, "tests/allowed-skips.txt"), "utf8")

@@ -1,4 +1,4 @@
-// A link of 100 Mbit/s between two network namespaces, on which tasks may press without harm to the machine's own.
+// A 100 Mbit/s link between two network namespaces, which tasks can saturate without affecting the host's network.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -8,7 +8,7 @@ export const linkMbits = 100;
 export const traffic = join(root, "tests/network/traffic.mjs");
 export const farAddress = "10.77.0.2";
 
-/** Why there can be none; undefined: there can. */
+/** Returns the reason why the link cannot be created, or undefined if it can. */
 export function whyNoLink() {
   try {
     for (const [tool, ...flags] of [
@@ -23,7 +23,10 @@ export function whyNoLink() {
   }
 }
 
-/** Runs a program of Node at one end, while the other one takes and sends all that it can. @returns what the program printed */
+/**
+ * Runs a Node program at one end of the link while the other end sends and receives at full speed.
+ * @returns the program's output
+ */
 export async function onLink(name, program, args) {
   const [near, far] = [`${name}-near`, `${name}-far`];
   const ip = (...words) => execFileSync("ip", words);
@@ -48,7 +51,7 @@ export async function onLink(name, program, args) {
   }
 }
 
-/** Not with `ip netns exec`, which mounts another /sys, without cgroups. */
+/** Avoids `ip netns exec`, because it mounts a new /sys without cgroups. */
 function startIn(namespace, args) {
   return spawn("/usr/bin/nsenter", [`--net=/run/netns/${namespace}`, process.execPath, ...args], {
     stdio: ["ignore", "pipe", "inherit"],
@@ -60,6 +63,6 @@ async function outputOf(child) {
   let text = "";
   for await (const chunk of child.stdout) text += chunk;
   const [status] = await ended;
-  if (status !== 0) throw new Error(`what was to be measured ended with status ${status}`);
+  if (status !== 0) throw new Error(`the measured program exited with status ${status}`);
   return text;
 }

@@ -1,5 +1,5 @@
-// A task that takes its due: it computes all the time, and ten times a second starts a process and writes a file, as servers do. Whoever asks it
-// over HTTP is told its CPU time, how often it tried, and how often both went well.
+// A well-behaved task: it computes continuously, and starts a process and writes a file ten times a second. Its HTTP response
+// reports its CPU time, the number of attempts, and how many of them succeeded.
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
@@ -24,7 +24,7 @@ async function serve() {
   if (outcomes.every(({ status }) => status === "fulfilled")) served++;
 }
 
-/** Also of what it started and has ended: the times in /proc/self/stat, after the name, are in hundredths of a second. */
+/** Includes the CPU time of exited child processes. /proc/self/stat counts in hundredths of a second. */
 function cpuMs() {
   const fields = readFileSync("/proc/self/stat", "latin1")
     .replace(/^.*\) /s, "")

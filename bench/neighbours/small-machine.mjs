@@ -1,4 +1,5 @@
-// A small machine within this one, which tasks without walls may bring to its knees: memory, process ids and a disk of its own.
+// A small machine inside this one, with its own memory limit, process limit and disk. Tasks without isolation can exhaust it
+// safely.
 import { execFileSync } from "node:child_process";
 import {
   closeSync,
@@ -19,7 +20,7 @@ const hierarchy = "/sys/fs/cgroup";
 const isV2 = existsSync(`${hierarchy}/cgroup.controllers`);
 const controllers = isV2 ? [""] : ["cpu/", "cpuacct/", "memory/", "pids/", "freezer/"];
 
-/** Why there can be none; undefined: there can. */
+/** Returns the reason why the small machine cannot be created, or undefined if it can. */
 export function whyNoSmallMachine() {
   if (process.getuid?.() !== 0) return "it needs root";
   const missing = controllers.find((controller) => !existsSync(`${hierarchy}/${controller}cgroup.procs`));
@@ -27,11 +28,11 @@ export function whyNoSmallMachine() {
 }
 
 /**
- * @param directory where its disk appears
- * @returns its cgroup's name below which an agent's --cgroups_root may lie, and what else there is to do with it
+ * Creates the small machine as the cgroup `name`. An agent's --cgroups_root must be below that cgroup.
+ * @param directory the mount point of its disk
  */
 export function smallMachine(name, directory, { memoryMiB, processes, diskMiB }) {
-  // Some controllers share a place: one name of it is a link to the other.
+  // Some controllers share a hierarchy, in which case one directory is a symlink to the other.
   const places = [...new Set(controllers.map((controller) => `${realpathSync(`${hierarchy}/${controller}`)}/${name}`))];
   const file = (controller, path) => `${hierarchy}/${isV2 ? "" : `${controller}/`}${name}/${path}`;
   for (const place of places) mkdirSync(place);
@@ -43,16 +44,16 @@ export function smallMachine(name, directory, { memoryMiB, processes, diskMiB })
   writeFileSync(file("pids", "pids.max"), String(processes));
   mountDisk(directory, diskMiB);
   return {
-    /** The process, and all that it starts from now on. */
+    /** Moves a process, and everything that it starts later, into the machine. */
     join(pid) {
       for (const place of places) writeFileSync(`${place}/${isV2 ? "agent/" : ""}cgroup.procs`, String(pid));
     },
-    /** CPU time of all that ran there. */
+    /** Returns the CPU time of all processes that have run in the machine. */
     cpuMs() {
       if (!isV2) return Number(readFileSync(file("cpuacct", "cpuacct.usage"), "utf8")) / 1e6;
       return Number(/usage_usec (\d+)/.exec(readFileSync(file("cpu", "cpu.stat"), "utf8"))[1]) / 1e3;
     },
-    /** Ends whatever still runs there. */
+    /** Kills the remaining processes and removes the cgroups and the disk. */
     async remove() {
       for (const place of places) await removeGroup(place);
       execFileSync("umount", ["--lazy", directory]);
@@ -61,7 +62,7 @@ export function smallMachine(name, directory, { memoryMiB, processes, diskMiB })
   };
 }
 
-/** A file system in a file: on a tmpfs, files would count as memory. */
+/** Uses a loop device, because files on a tmpfs would count as memory. */
 function mountDisk(directory, diskMiB) {
   const image = openSync(`${directory}.img`, "w");
   ftruncateSync(image, diskMiB * 2 ** 20);
@@ -89,6 +90,6 @@ function kill(pid) {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // It has ended.
+    // The process has already exited.
   }
 }

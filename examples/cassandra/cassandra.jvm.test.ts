@@ -6,7 +6,7 @@ import { commandsOf, download } from "../../tests/examples/readme.ts";
 let playground: Playground | undefined;
 afterAll(() => playground?.close());
 
-test("what is written through one node is read through the other", async (context) => {
+test("data written through one node can be read through the other", async (context) => {
   need(context, "netns", "maven", "cassandraClient");
   await download("cassandra");
   playground = await openPlayground("cassandra");

@@ -1,4 +1,4 @@
-/** An index is whole after an update of the app, and after master, agents and Marathon were killed at once. */
+/** An index survives an update of the app, and a simultaneous crash of the master, the agents and Marathon. */
 import { afterAll, expect, test } from "vitest";
 import { need } from "../../tests/support/needs.ts";
 import { openPlayground, type Playground } from "../../tests/examples/playground.ts";
@@ -7,7 +7,7 @@ import { commandsOf, download } from "../../tests/examples/readme.ts";
 let playground: Playground | undefined;
 afterAll(() => playground?.close());
 
-test("the README, from its first line to its last, and a crash", { timeout: 1_800_000 }, async (context) => {
+test("the README's commands work, and the index survives a crash", { timeout: 1_800_000 }, async (context) => {
   need(context, "netns", "maven");
   await download("elasticsearch");
   playground = await openPlayground("elasticsearch");

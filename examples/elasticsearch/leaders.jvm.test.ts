@@ -1,4 +1,4 @@
-/** The index is whole after the leading master and the leading Marathon were killed, and the app can be updated under the new ones. */
+/** The index survives the loss of the leading master and the leading Marathon, and the app can be updated afterwards. */
 import { readFileSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { download } from "../../tests/examples/readme.ts";
@@ -25,7 +25,7 @@ afterAll(async () => {
   scratch.remove();
 });
 
-test("an index in a cluster whose leaders die", async (context) => {
+test("an index survives the failover of the master and Marathon", async (context) => {
   need(context, "root", "maven", "zookeeper");
   await download("elasticsearch");
   ensemble = await startEnsemble(1);

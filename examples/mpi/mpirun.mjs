@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// mpirun for a cluster. It waits until Mesos offers room for all ranks of a job, then starts Open MPI's own mpirun, which believes that it
-// logs in to machines by ssh: each "machine" is a task on one of the agents. The framework, and with it every task, ends with the job.
+// mpirun for a Mesos cluster. It waits until its offers fit all ranks of a job, then starts Open MPI's mpirun with a replacement
+// for ssh that launches a task on an agent. The framework and its tasks are removed when the job exits.
 import { isTerminal, placeTasks, Scheduler, task } from "mesolite/sdk";
 import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
@@ -11,15 +11,15 @@ import { createInterface } from "node:readline";
 import { placeRanks } from "./place-ranks.mjs";
 import { readArguments } from "./read-arguments.mjs";
 
-/** Open MPI's daemon, one on each agent, takes some memory beside the ranks. */
+/** Memory for Open MPI's daemon, which runs on each agent in addition to the ranks. */
 const daemonMiB = 32;
-/** Two jobs that each hold half of the cluster would wait for each other for ever: what does not suffice goes back after this time. */
+/** Insufficient offers are declined after this time. Otherwise two jobs that each hold half of the cluster would deadlock. */
 const holdMs = 5_000;
 
 const job = readArguments(process.argv.slice(2), process.env);
-const offers = new Map(); // Those that are not answered yet, by id.
-const hosts = new Map(); // As mpirun knows them: name → the offers of one agent, and how many ranks it gets. Empty while the job waits.
-const shells = new Map(); // Task id → the connection of the remote-shell.mjs that waits for the task's end.
+const offers = new Map(); // Outstanding offers, by ID.
+const hosts = new Map(); // Host name for mpirun → one agent's offers and its number of ranks. Empty until the job starts.
+const shells = new Map(); // Task ID → connection of the remote-shell.mjs that waits for the task to exit.
 
 const scheduler = new Scheduler({
   master: job.master,
@@ -39,13 +39,13 @@ const scheduler = new Scheduler({
 });
 let waiting;
 await scheduler.start();
-if (hosts.size === 0) waiting = setInterval(goOnWaiting, holdMs);
+if (hosts.size === 0) waiting = setInterval(keepWaiting, holdMs);
 
-/** Starts the job if what is offered now has room for all of it. */
+/** Starts the job if the current offers fit all of its ranks. */
 function begin() {
   const agents = new Map();
   for (const offer of offers.values()) agents.set(offer.agent_id.value, [...(agents.get(offer.agent_id.value) ?? []), offer]);
-  const placed = placeRanks(new Map([...agents].map(([id, of]) => [id, roomIn(of)])), job.ranks);
+  const placed = placeRanks(new Map([...agents].map(([id, of]) => [id, capacityOf(of)])), job.ranks);
   if (!placed) return;
   clearInterval(waiting);
   for (const [id, ranks] of placed) hosts.set(`agent-${hosts.size + 1}`, { offers: agents.get(id), ranks });
@@ -54,8 +54,8 @@ function begin() {
   void run();
 }
 
-/** For how many ranks, up to the whole job, there is room on one agent. */
-function roomIn(offersOfAgent) {
+/** Returns how many ranks fit on one agent, up to the size of the job. */
+function capacityOf(offersOfAgent) {
   let ranks = 0;
   while (ranks < job.ranks && placeTasks(offersOfAgent, [daemonTask("", "", ranks + 1)]).ok) ranks++;
   return ranks;
@@ -65,7 +65,7 @@ function daemonTask(name, command, ranks) {
   return task({ name, command, cpus: job.cpus * ranks, memMiB: job.memMiB * ranks + daemonMiB });
 }
 
-function goOnWaiting() {
+function keepWaiting() {
   if (offers.size > 0) void scheduler.decline([...offers.values()], { refuseMs: Math.random() * holdMs });
   offers.clear();
   const wanted = `${job.ranks} ranks with ${job.cpus} cpus and ${job.memMiB} MiB each`;
@@ -73,10 +73,10 @@ function goOnWaiting() {
 }
 
 async function run() {
-  const folder = mkdtempSync(join(tmpdir(), "mpirun-"));
-  const socket = join(folder, "socket");
-  // mpirun splits the name of its remote shell at blanks, which this checkout's path may have.
-  const shell = join(folder, "remote-shell");
+  const directory = mkdtempSync(join(tmpdir(), "mpirun-"));
+  const socket = join(directory, "socket");
+  // mpirun splits the path of its remote shell at spaces, and this checkout's path may contain some.
+  const shell = join(directory, "remote-shell");
   symlinkSync(join(import.meta.dirname, "remote-shell.mjs"), shell);
   const server = createServer((connection) => {
     createInterface({ input: connection }).once("line", (line) => void startDaemon(JSON.parse(line), connection));
@@ -84,10 +84,10 @@ async function run() {
   await new Promise((resolve) => server.listen(socket, resolve));
   const mpirun = spawn("mpirun", [...optionsFor(shell), ...job.words], { stdio: "inherit", env: environment(socket) });
   mpirun.on("error", ({ message }) => console.error(`${message}. On Debian: apt install openmpi-bin`));
-  // Ctrl-C reaches mpirun, too: it ends its ranks, and this program afterwards.
+  // mpirun also receives Ctrl-C. It stops its ranks, and this program exits when mpirun does.
   process.on("SIGINT", () => {}).on("SIGTERM", () => mpirun.kill());
   mpirun.on("close", (status) => {
-    rmSync(folder, { recursive: true });
+    rmSync(directory, { recursive: true });
     void scheduler.teardown().then(() => process.exit(status ?? 1));
   });
 }
@@ -95,12 +95,12 @@ async function run() {
 function optionsFor(shell) {
   const list = [...hosts].map(([name, { ranks }]) => `${name}:${ranks}`).join();
   const settings = { plm_rsh_agent: shell, plm_rsh_no_tree_spawn: 1 };
-  // Agents of one machine, as `mesolite up` has them: ranks of different daemons would take each other's shared memory for their own, so that all
-  // of them talk over loopback, which Open MPI leaves out by itself.
+  // With `mesolite up`, all agents are on one machine, and the ranks of different daemons would collide in shared memory. Use TCP
+  // over loopback instead, which Open MPI excludes by default.
   if ([...hosts.values()].every((host) => host.offers[0].hostname.startsWith("127.")))
     Object.assign(settings, { btl: "self,tcp", btl_tcp_if_include: "127.0.0.0/8", oob_tcp_if_include: "127.0.0.0/8" });
   const mca = Object.entries(settings).flatMap(([name, value]) => ["--mca", name, String(value)]);
-  // A daemon that went to the background would end its task. Processors are shared out by Mesos.
+  // The daemons must stay in the foreground, or their tasks would finish. CPU binding is off because Mesos allocates the CPUs.
   return ["-n", String(job.ranks), "--host", list, "--leave-session-attached", "--do-not-resolve", "--bind-to", "none", ...mca];
 }
 

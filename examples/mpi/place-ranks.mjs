@@ -1,11 +1,12 @@
 /**
- * Spreads the ranks of a job over agents: each goes where most room is left, so that a job uses the memory and the network of many machines.
- * @param {ReadonlyMap<string, number>} room how many ranks each agent has room for
+ * Spreads the ranks of a job over agents. Each rank goes to the agent with the most free capacity, so that the job uses the
+ * memory and network of many machines.
+ * @param {ReadonlyMap<string, number>} capacity how many ranks fit on each agent
  * @param {number} ranks
- * @returns {Map<string, number> | undefined} how many each agent gets, or undefined when they don't all fit: a job starts whole or not at all
+ * @returns {Map<string, number> | undefined} the number of ranks per agent, or undefined if the whole job does not fit
  */
-export function placeRanks(room, ranks) {
-  const left = new Map(room);
+export function placeRanks(capacity, ranks) {
+  const left = new Map(capacity);
   const placed = new Map();
   for (let rank = 0; rank < ranks; rank++) {
     const [agent, free] = [...left].reduce((best, one) => (one[1] > best[1] ? one : best), ["", 0]);

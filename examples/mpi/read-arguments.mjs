@@ -5,7 +5,10 @@ Each rank has CPUS (0.25) and MIB (64) of its own. PROGRAM must be on every agen
 
 const meaning = { "-n": "ranks", "-np": "ranks", "--cpus": "cpus", "--mem": "memMiB", "--master": "master" };
 
-/** Reads what is ours, up to the first word that is not; `words` is the rest, for mpirun itself. Ends the program when it can't. */
+/**
+ * Parses this program's options up to the first unknown argument. `words` holds the remaining arguments, for mpirun. Exits with
+ * the usage text on invalid input.
+ */
 export function readArguments(given, { MESOLITE_MASTER: master = "127.0.0.1:5050" }) {
   const job = { ranks: 1, cpus: 0.25, memMiB: 64, master };
   const words = [...given];

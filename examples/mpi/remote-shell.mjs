@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// What Open MPI takes for ssh: `remote-shell HOST COMMAND...` hands the command to mpirun.mjs, which runs it as a task, and ends when that does.
+// The replacement for ssh that Open MPI calls as `remote-shell HOST COMMAND...`. It sends the command to mpirun.mjs, which runs
+// it as a task, and exits when that task does.
 import { connect } from "node:net";
 
 const [host, ...command] = process.argv.slice(2);

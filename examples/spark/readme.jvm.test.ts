@@ -1,4 +1,4 @@
-/** What the README says to type, on the cluster that it asks for. */
+/** Runs the README's commands on the cluster that the README describes. */
 import { expect, test } from "vitest";
 import { commandsOf } from "../../tests/examples/readme.ts";
 import { openPlayground } from "../../tests/examples/playground.ts";
@@ -7,7 +7,7 @@ import { need } from "../../tests/support/needs.ts";
 
 test("the README's job runs on all three agents", { timeout: 900_000 }, async (context) => {
   need(context, "jdk", "pip", "netns");
-  installSpark(); // As its first command does.
+  installSpark(); // Replaces the README's first command.
   const [, submit = ""] = commandsOf("spark");
   const playground = await openPlayground("spark");
   try {

@@ -1,4 +1,4 @@
-/** What Spark can do on a cluster: several agents, its three modes, and a master that dies while a job runs. */
+/** Spark on a cluster: several agents, its three modes, and a master failover during a job. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -63,7 +63,7 @@ interface Container {
 
 const state = (): Promise<State> => json<State>(`http://${cluster.masterAddress}/state`);
 
-/** Where the tasks of a framework that is over have run. */
+/** Returns the racks on which the tasks of a completed framework ran. */
 async function racksOf(name: string): Promise<ReadonlySet<string>> {
   const { completed_frameworks, slaves } = await state();
   const tasks = completed_frameworks.filter((framework) => framework.name === name).flatMap((one) => one.completed_tasks);
@@ -77,27 +77,23 @@ test("a job runs on every agent", { timeout: 2 * jobMs }, async () => {
   expect(await racksOf("primes")).toEqual(new Set(["a", "b"]));
 });
 
-test("a constraint keeps a job to agents with an attribute", { timeout: 2 * jobMs }, async () => {
+test("a constraint restricts a job to agents with an attribute", { timeout: 2 * jobMs }, async () => {
   const narrow = submit(cluster.masterAddress, { "spark.mesos.constraints": "rack:b" }, [primes, "100000"]);
   expect(await narrow.exited(jobMs), narrow.output()).toBe(0);
   expect(narrow.output()).toContain("9592 primes below 100000, counted by 2 executors");
   expect(await racksOf("primes")).toEqual(new Set(["b"]));
 });
 
-test(
-  "in fine-grained mode each of Spark's tasks is one of the cluster's, in an executor of Spark's own",
-  { timeout: 2 * jobMs },
-  async () => {
-    const settings = { "spark.mesos.coarse": "false", "spark.executor.extraClassPath": driverJar };
-    const job = submit(cluster.masterAddress, settings, [primes, "100000"]);
-    expect(await job.exited(jobMs), job.output()).toBe(0);
-    expect(job.output()).toContain("9592 primes below 100000");
-    const [framework] = (await state()).completed_frameworks;
-    expect(framework?.completed_tasks.map((task) => task.state)).toEqual(Array.from({ length: 12 }, () => "TASK_FINISHED"));
-  },
-);
+test("in fine-grained mode each Spark task is a Mesos task in Spark's own executor", { timeout: 2 * jobMs }, async () => {
+  const settings = { "spark.mesos.coarse": "false", "spark.executor.extraClassPath": driverJar };
+  const job = submit(cluster.masterAddress, settings, [primes, "100000"]);
+  expect(await job.exited(jobMs), job.output()).toBe(0);
+  expect(job.output()).toContain("9592 primes below 100000");
+  const [framework] = (await state()).completed_frameworks;
+  expect(framework?.completed_tasks.map((task) => task.state)).toEqual(Array.from({ length: 12 }, () => "TASK_FINISHED"));
+});
 
-test("in cluster mode the cluster runs the driver too", { timeout: 2 * jobMs }, async () => {
+test("in cluster mode the driver also runs on the cluster", { timeout: 2 * jobMs }, async () => {
   const [port = 0, pagePort = 0] = await freePorts(2);
   const address = ["--host", "127.0.0.1", "--port", `${port}`, "--webui-port", `${pagePort}`];
   const dispatcher = start(
@@ -124,15 +120,12 @@ test("in cluster mode the cluster runs the driver too", { timeout: 2 * jobMs }, 
   expect(logs.output()).toContain("9592 primes below 100000, counted by 2 executors");
 });
 
-test(
-  "a job goes on while the master is killed, and gets new executors from the one that takes its place",
-  { timeout: 2 * jobMs },
-  async () => {
-    const go = join(cluster.folder, "go");
-    const app = join(cluster.folder, "waits.py");
-    writeFileSync(
-      app,
-      `import os, time
+test("a job survives a master failover and gets new executors from the new master", { timeout: 2 * jobMs }, async () => {
+  const go = join(cluster.folder, "go");
+  const app = join(cluster.folder, "waits.py");
+  writeFileSync(
+    app,
+    `import os, time
 from pyspark.sql import SparkSession
 def square(n):
     while not os.path.exists("${go}"): time.sleep(0.1)
@@ -141,34 +134,33 @@ spark = SparkSession.builder.appName("waits").getOrCreate()
 print("the sum is", spark.sparkContext.parallelize(range(10), 4).map(square).sum())
 spark.stop()
 `,
-    );
-    const job = submit(cluster.masterAddress, { "spark.mesos.constraints": "rack:a" }, [app]);
-    await job.says("Registered executor", jobMs);
-    await job.says("Starting task 1.0", jobMs);
-    const running = async (): Promise<readonly Task[]> => {
-      const framework = (await state()).frameworks.find((one) => one.name === "waits" && one.active);
-      return framework?.tasks.filter((task) => task.state === "TASK_RUNNING") ?? [];
-    };
-    const [first, ...others] = await running();
-    expect(others).toHaveLength(1);
+  );
+  const job = submit(cluster.masterAddress, { "spark.mesos.constraints": "rack:a" }, [app]);
+  await job.says("Registered executor", jobMs);
+  await job.says("Starting task 1.0", jobMs);
+  const running = async (): Promise<readonly Task[]> => {
+    const framework = (await state()).frameworks.find((one) => one.name === "waits" && one.active);
+    return framework?.tasks.filter((task) => task.state === "TASK_RUNNING") ?? [];
+  };
+  const [first, ...others] = await running();
+  expect(others).toHaveLength(1);
 
-    await cluster.master.stop("SIGKILL");
-    await job.says("No master:");
-    const port = cluster.masterAddress.split(":")[1];
-    const flags = [`--work_dir=${cluster.folder}/master`, "--ip=127.0.0.1", `--port=${port}`, "--no-hostname_lookup"];
-    const successor: Program = start("mesos-master", flags);
-    cleanups.push(() => successor.stop());
-    await eventually("the new master knows the job's executors", async () => (await running()).length === 2);
+  await cluster.master.stop("SIGKILL");
+  await job.says("No master:");
+  const port = cluster.masterAddress.split(":")[1];
+  const flags = [`--work_dir=${cluster.folder}/master`, "--ip=127.0.0.1", `--port=${port}`, "--no-hostname_lookup"];
+  const successor: Program = start("mesos-master", flags);
+  cleanups.push(() => successor.stop());
+  await eventually("the new master knows the job's executors", async () => (await running()).length === 2);
 
-    const containers = await json<readonly Container[]>(`http://${cluster.agentAddress}/containers`);
-    const victim = containers.find((one) => one.executor_id === first?.id);
-    if (!victim) throw new Error(`the agent has no container of task ${first?.id}: ${JSON.stringify(containers)}`);
-    process.kill(victim.status.executor_pid, "SIGKILL");
-    const isNew = (task: Task): boolean => ![first, ...others].some((known) => known?.id === task.id);
-    await eventually("another executor runs in place of one that dies", async () => (await running()).some(isNew), jobMs);
-    writeFileSync(go, "");
-    expect(await job.exited(jobMs), job.output()).toBe(0);
-    expect(job.output()).toContain("the sum is 285");
-    await eventually("the framework has left", async () => (await state()).frameworks.every((one) => one.name !== "waits"));
-  },
-);
+  const containers = await json<readonly Container[]>(`http://${cluster.agentAddress}/containers`);
+  const victim = containers.find((one) => one.executor_id === first?.id);
+  if (!victim) throw new Error(`the agent has no container of task ${first?.id}: ${JSON.stringify(containers)}`);
+  process.kill(victim.status.executor_pid, "SIGKILL");
+  const isNew = (task: Task): boolean => ![first, ...others].some((known) => known?.id === task.id);
+  await eventually("another executor runs in place of one that dies", async () => (await running()).some(isNew), jobMs);
+  writeFileSync(go, "");
+  expect(await job.exited(jobMs), job.output()).toBe(0);
+  expect(job.output()).toContain("the sum is 285");
+  await eventually("the framework has left", async () => (await state()).frameworks.every((one) => one.name !== "waits"));
+});

@@ -1,4 +1,4 @@
-// Who holds which share of the cluster: a line for each framework, and for each of Marathon's apps and groups.
+// Prints each framework's share of the cluster. Marathon's share is split by top-level app or group.
 const master = (process.env.MESOLITE_MASTER ?? "127.0.0.1:5050").replace(/^(?!http)/, "http://");
 const { frameworks, slaves } = await (await fetch(`${master}/state`)).json();
 

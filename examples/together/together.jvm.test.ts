@@ -7,7 +7,7 @@ import { installSpark } from "../../tests/jvm/spark.ts";
 let playground: Playground | undefined;
 afterAll(() => playground?.close());
 
-test("five systems share a cluster, and greedy tasks take nothing from an MPI job", async (context) => {
+test("five systems share a cluster, and greedy tasks do not starve an MPI job", async (context) => {
   need(context, "netns", "maven", "mpi", "jdk", "pip", "cgroupV1");
   await download("elasticsearch", "hadoop", "cassandra");
   installSpark();
@@ -18,6 +18,6 @@ test("five systems share a cluster, and greedy tasks take nothing from an MPI jo
   expect(output).toContain("148933 primes below 2000000");
   expect(output).toMatch(/greedy\/memory.*[Mm]emory limit exceeded/);
   const [, calm, disturbed] = /The MPI job took (\S+) s, and (\S+) s beside/.exec(output) ?? [];
-  // Without walls it had a fifth of the processors. Other programs of this machine make it slower, too.
+  // Without isolation the job gets a fifth of the CPU time. The margin allows for other load on this machine.
   expect(Number(disturbed)).toBeLessThan(2.5 * Number(calm));
 });

@@ -1,5 +1,5 @@
-// Spark, Hadoop, Elasticsearch, MPI and Cassandra on one cluster: who holds which share of it, and how long an MPI job takes beside the others and
-// beside two greedy tasks.
+// Runs Spark, Hadoop, Elasticsearch, MPI and Cassandra on one cluster. Prints their shares, and the run time of an MPI job with
+// and without two greedy tasks.
 import { execFileSync, spawn } from "node:child_process";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -28,7 +28,10 @@ console.log(
   `The MPI job took ${seconds(calmMs)}, and ${seconds(disturbedMs)} beside eight busy loops and a task that wants all memory.`,
 );
 
-/** An MPI job of two ranks, each with a processor of its own. @returns how long it took */
+/**
+ * Runs an MPI job with two ranks of one CPU each.
+ * @returns its run time in milliseconds
+ */
 async function findPi(millionSteps) {
   const startedMs = performance.now();
   const program = ["/usr/bin/python3", "examples/mpi/pi.py", String(millionSteps)];
@@ -40,11 +43,11 @@ function countPrimes() {
   const spark = join(homedir(), ".cache/mesolite-examples/spark/pyspark/bin/spark-submit");
   const driver = execFileSync(mesolite, ["spark-driver"], { encoding: "utf8" }).trim();
   const settings = ["--master", "mesos://127.0.0.1:5050", "--driver-class-path", driver, "--conf", "spark.cores.max=3"];
-  process.env.SPARK_LOCAL_IP ??= "127.0.0.1"; // As all of a cluster that `mesolite up` runs.
+  process.env.SPARK_LOCAL_IP ??= "127.0.0.1"; // `mesolite up` listens only on loopback.
   return run(spark, ...settings, "examples/spark/primes.py");
 }
 
-/** Waits until a framework has some. */
+/** Waits until the framework has at least one task. */
 async function tasksOf(framework) {
   for (;;) {
     const { frameworks } = await (await fetch("http://127.0.0.1:5050/state")).json();
