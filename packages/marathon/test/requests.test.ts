@@ -22,8 +22,8 @@ describe("a body", () => {
 
   it.each([
     ["Latin-1 that says nothing", Buffer.from(text, "latin1"), /^line 1, column \d+: .*save it as UTF-8/],
-    ["a comma too many", '{\n  "id": "/a",\n}', /^line 3, column 1: there is a comma too many/],
-    ["the name of a file", "nginx.json", /write -d @nginx\.json$/],
+    ["a comma too many", '{\n  "id": "/a",\n}', /^line 3, column 1: extra comma/],
+    ["the name of a file", "nginx.json", /use -d @nginx\.json$/],
     ["nothing", "", /curl sends none/],
   ])("that is %s is refused with a sentence that helps", (_name, body, sentence) => {
     const refused = cluster().http("POST", "/v2/apps", body);
