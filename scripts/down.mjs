@@ -1,4 +1,4 @@
-// npm run down: ends the tasks that a stopped `npm run up` left running.
+// npm run down: kills the tasks that a stopped `npm run up` left running.
 import { checkNode, ensureBuilt, ensureInstalled } from "./prepare.mjs";
 
 checkNode();

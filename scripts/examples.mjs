@@ -1,5 +1,5 @@
-// npm run examples: runs every example from its README, one after the other. It takes half an hour, a gigabyte of downloads the first time, and
-// root's rights; `npm run examples -- hadoop` runs one. `npm test` has short forms of some.
+// npm run examples: runs the commands in every example's README; `npm run examples -- hadoop` runs one example. It needs root,
+// takes half an hour, and downloads a gigabyte the first time. `npm test` includes short versions of some examples.
 import { spawnSync } from "node:child_process";
 import { checkNode, ensureBuilt, ensureInstalled, root } from "./prepare.mjs";
 

@@ -1,7 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Whether npm has installed what the lock file wants, by npm's own list of what it did. Packages for other machines are not among it. */
+/**
+ * Whether the installed packages match the lock file, according to npm's own record. Optional packages are ignored, because they
+ * may be for other platforms.
+ */
 export function isInstalled(root) {
   const read = (path) => JSON.parse(readFileSync(join(root, path), "utf8")).packages;
   try {

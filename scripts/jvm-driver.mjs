@@ -1,5 +1,5 @@
-// Makes dist/mesolite-driver.jar, the scheduler and executor drivers for frameworks on the JVM, where there is a JDK. Nothing else needs one:
-// without it `mesolite spark-driver` says what is missing.
+// Builds dist/mesolite-driver.jar, the scheduler and executor drivers for JVM frameworks, if a JDK is installed. Nothing else
+// needs a JDK; without the jar, `mesolite spark-driver` reports what is missing.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,13 +8,13 @@ import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const sources = join(root, "integrations/jvm/src");
-/** What the compiler has to know of the Mesos jar. */
+/** Stubs of the classes in the Mesos jar, needed only for compiling. */
 const names = join(root, "integrations/jvm/names");
 const jar = join(root, "dist/mesolite-driver.jar");
 
 /**
  * Builds the driver unless it is newer than its sources.
- * @returns false when there is no JDK, and so no driver
+ * @returns false if no JDK is installed
  */
 export function buildDriver() {
   const files = javaFiles(sources);
@@ -24,7 +24,7 @@ export function buildDriver() {
   if (version.status !== 0) return false;
   const classes = mkdtempSync(join(tmpdir(), "mesolite-driver-"));
   try {
-    // JDK 8 says which version it is on the other stream, and knows no --release.
+    // JDK 8 prints its version to stderr, and does not support --release.
     const target = /javac 1\.8/.test(version.stdout + version.stderr) ? ["-source", "8", "-target", "8"] : ["--release", "8"];
     const options = [...target, "-encoding", "UTF-8", "-Xlint:-options", "-sourcepath", names, "-implicit:none", "-d", classes];
     java("javac", [...options, ...files]);
@@ -36,7 +36,7 @@ export function buildDriver() {
   return true;
 }
 
-/** Of the JDK that the environment names, or the one that is installed. */
+/** Returns the path of a JDK tool in JAVA_HOME, or its plain name for a lookup in PATH. */
 function program(name) {
   const own = join(process.env.JAVA_HOME ?? "", "bin", name);
   return process.env.JAVA_HOME && existsSync(own) ? own : name;
@@ -47,8 +47,8 @@ function java(name, args) {
   if (result.status !== 0) throw new Error(`${name} failed: ${result.error?.message ?? result.stdout + result.stderr}`);
 }
 
-function javaFiles(folder) {
-  return readdirSync(folder, { recursive: true })
+function javaFiles(directory) {
+  return readdirSync(directory, { recursive: true })
     .filter((path) => path.endsWith(".java"))
-    .map((path) => join(folder, path));
+    .map((path) => join(directory, path));
 }

@@ -1,5 +1,6 @@
-// Checks the direction of imports: a package imports only what its package.json names, only downwards, and never another
-// package's inside. The order is the one of ARCHITECTURE.md. Directories inside a package follow directory-order.mjs.
+// Checks the direction of imports. A package may import only packages that its package.json lists and that are in a lower layer,
+// and only through their exports. ARCHITECTURE.md describes the layers; directory-order.mjs orders the directories inside a
+// package.
 //
 // Usage: node scripts/layers.mjs [REPOSITORY]
 import { readdirSync, readFileSync } from "node:fs";
@@ -9,8 +10,8 @@ import { root as thisRepository } from "./prepare.mjs";
 
 const root = resolve(process.argv[2] ?? thisRepository);
 
-/** Lower floors first. A package may import packages of lower floors, and of its own floor only where `sideways` says so. */
-const floors = [
+/** The layers, lowest first. An import within one layer must be listed in `sideways`. */
+const layers = [
   ["base", "api", "wire", "resources", "http-api", "allocator"],
   ["master", "agent", "marathon"],
   ["runtime", "net", "coordination", "zookeeper", "containers"],
@@ -34,17 +35,17 @@ const sideways = new Set([
   "coordination>zookeeper",
   "containers>net",
 ]);
-/** Cores and what they stand on: nothing of the platform may be imported here. */
-const pure = new Set([...floors[0], ...floors[1]]);
+/** The cores and their dependencies, which must not import Node.js modules. */
+const pure = new Set([...layers[0], ...layers[1]]);
 
-const floorOf = (name) => floors.findIndex((floor) => floor.includes(name));
+const layerOf = (name) => layers.findIndex((floor) => floor.includes(name));
 const problems = [];
 
 for (const name of readdirSync(join(root, "packages"))) checkPackage(name);
 report();
 
 function checkPackage(name) {
-  if (floorOf(name) < 0) problems.push(`packages/${name}: has no floor in scripts/layers.mjs; add it where it belongs`);
+  if (layerOf(name) < 0) problems.push(`packages/${name}: has no floor in scripts/layers.mjs; add it where it belongs`);
   const manifest = JSON.parse(readFileSync(join(root, "packages", name, "package.json"), "utf8"));
   const declared = new Set(Object.keys({ ...manifest.dependencies, ...(name === "ui" ? manifest.devDependencies : {}) }));
   const src = `packages/${name}/src`;
@@ -73,8 +74,8 @@ function checkImport(name, declared, file, target) {
   if (!declared.has(packageName)) problems.push(`${file}: imports ${target}, which packages/${name}/package.json does not name`);
   if (!inside) return;
   if (inside[2] && !allowedSubpath(target)) problems.push(`${file}: reaches into ${target}; import from ${packageName}`);
-  const from = floorOf(name);
-  const to = floorOf(inside[1]);
+  const from = layerOf(name);
+  const to = layerOf(inside[1]);
   if (to > from || (to === from && !sideways.has(`${name}>${inside[1]}`))) {
     problems.push(`${file}: ${name} must not import ${inside[1]} (imports point downwards, see ARCHITECTURE.md)`);
   }
@@ -86,9 +87,9 @@ function allowedSubpath(target) {
   return `./${subpath}` in (manifest.exports ?? {});
 }
 
-function* sources(folder) {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name);
+function* sources(directory) {
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
     if (entry.isDirectory()) yield* sources(path);
     else if (/\.tsx?$/.test(entry.name) && !/\.test\.tsx?$/.test(entry.name)) yield path;
   }

@@ -1,5 +1,5 @@
-// What every command needs first: the packages installed, the sources built. Does nothing when nothing changed, so that
-// `npm run up` on a built tree starts at once. Uses only Node itself: it must run before anything is installed.
+// Installs the dependencies and builds the sources before a command runs. Does nothing if they are up to date, so that `npm run
+// up` starts quickly. It imports only Node.js modules, because it runs before anything is installed.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, lstatSync, mkdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
@@ -11,13 +11,13 @@ import { buildDriver } from "./jvm-driver.mjs";
 
 export const root = dirname(dirname(fileURLToPath(import.meta.url)));
 
-/** Whether this tree is the clone that npm makes of a git URL, to pack it. */
+/** Whether this tree is the temporary clone that npm creates to install from a git URL. */
 export const isClonedByNpm = basename(root).startsWith("git-clone");
 
 const installStamp = join(root, "node_modules/.mesolite-installed");
 const buildStamp = join(root, "node_modules/.mesolite-built");
 
-/** Runs a program in the repository's root with the terminal attached; ends this process when it fails. */
+/** Runs a program in the repository root with the terminal attached. Exits this process if the program fails. */
 export function run(command, args, options = {}) {
   const result = spawnSync(command, args, { cwd: root, stdio: "inherit", ...options });
   if (result.error) fail(`could not start ${command}: ${result.error.message}`);
@@ -35,21 +35,22 @@ export function checkNode() {
   fail(`Mesolite needs Node 20.19 or newer, this is ${process.versions.node} (${process.execPath}).`);
 }
 
-/** `npm ci --ignore-scripts` unless the installed packages are those of the lock file. */
+/** Runs `npm ci --ignore-scripts` unless the installed packages match the lock file. */
 export function ensureInstalled() {
   const wanted = createHash("sha256")
     .update(readFileSync(join(root, "package-lock.json")))
     .digest("hex");
   if (existsSync(installStamp) && readFileSync(installStamp, "utf8") === wanted) return;
   if (isInstalled(root)) return writeFileSync(installStamp, wanted);
-  // npm runs `prepare` when it has just installed, also where it packs a git URL. Packing a fresh checkout comes without.
+  // npm usually runs `prepare` right after installing, also for a git URL. Only `npm pack` in a new checkout still needs the
+  // install.
   if (process.env.npm_lifecycle_event === "prepare" && existsSync(join(root, "node_modules/rolldown"))) return;
   console.log("Installing packages (npm ci --ignore-scripts) ...");
   run("npm", ["ci", "--ignore-scripts", "--no-fund", "--no-audit", "--loglevel=error"], { env: withoutNpmTarget(process.env) });
   writeFileSync(installStamp, wanted);
 }
 
-/** Below `npm install -g` npm's own variables would send this installation there too. */
+/** Under `npm install -g`, npm's environment variables would make this nested install global too. */
 function withoutNpmTarget(env) {
   return Object.fromEntries(
     Object.entries(env).filter(([name]) => !/^npm_config_(global|location|prefix|local_prefix)$/i.test(name)),
@@ -57,8 +58,9 @@ function withoutNpmTarget(env) {
 }
 
 /**
- * `npm install -g GIT-URL` prepares its clone by an `npm install` that is global as well, and so puts a link to the clone where it is about to
- * unpack the package: it would unpack into the clone, and delete that. An empty folder in the link's place is what it expects.
+ * Works around `npm install -g GIT-URL`. npm prepares its clone with a global install, which leaves a symlink to the clone at the
+ * package's destination. npm would then unpack into the clone and delete it. This replaces the symlink with the empty directory
+ * that npm expects.
  */
 export function unlinkClone({ npm_config_global, npm_config_global_prefix, npm_config_prefix } = process.env) {
   if (npm_config_global !== "true" || !isClonedByNpm) return;
@@ -68,7 +70,7 @@ export function unlinkClone({ npm_config_global, npm_config_global_prefix, npm_c
   mkdirSync(place);
 }
 
-/** Builds when a source changed since the last build began. */
+/** Builds if a source file has changed since the last build started. */
 export function ensureBuilt() {
   if (isBuilt(join(root, "packages"), buildStamp)) return void buildDriver();
   console.log("Building ...");

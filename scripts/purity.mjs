@@ -1,5 +1,5 @@
-// The compiler already hides process, setTimeout and fetch from the pure packages (types: [], lib: ES2023). What the language
-// itself offers is looked for here: clocks, unseeded randomness, promises, dynamic code.
+// Checks that the cores use no clock, unseeded randomness, promises or dynamic code. The compiler already hides process,
+// setTimeout and fetch from them (types: [], lib: ES2023), but it cannot hide these language features.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "./prepare.mjs";
@@ -32,9 +32,9 @@ function check(file) {
     });
 }
 
-function* sources(folder) {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    const path = join(folder, entry.name);
+function* sources(directory) {
+  for (const entry of readdirSync(directory, { withFileTypes: true })) {
+    const path = join(directory, entry.name);
     if (entry.isDirectory()) yield* sources(path);
     else if (entry.name.endsWith(".ts") && !entry.name.endsWith(".test.ts")) yield path;
   }

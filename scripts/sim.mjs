@@ -1,27 +1,29 @@
-// npm run sim -- [--seeds N] [--from S] [--jobs J] [--cells]: simulated clusters of the seeds S to S+N-1, spread over J processes.
+// npm run sim -- [--seeds N] [--from S] [--jobs J] [--cells]: simulates clusters for the seeds S to S+N-1 in J processes.
 //
-// Every seed that breaks an invariant is reported with its last events and the command that replays it. The last line says how many
-// seeds and events there were, in what share of the seeds each fault happened, and the share of the reachable cells (state, event) that
-// were reached; with --cells, those that were hardly or never reached are listed before it. Exit status 1 when a seed failed, or when a batch of 200 seeds or more leaves out more than 5 % of the cells, or a kind of
-// fault or of operation in more than 95 % of its seeds.
+// A seed that violates an invariant is reported with its last events and the command that replays it. The last line gives the
+// number of seeds and events, the percentage of seeds with each fault, and the coverage of the (state, event) cells. --cells also
+// lists the cells that were rarely or never reached.
+//
+// The exit status is 1 if a seed failed. For 200 seeds or more, it is also 1 if over 5 % of the cells were missed, or if a kind
+// of fault or operation occurred in fewer than 5 % of the seeds.
 import { fork } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { checkNode, ensureBuilt, ensureInstalled, fail } from "./prepare.mjs";
 
-/** Seeds that a process is given at a time: a few seconds of work. */
-const portion = 10;
-/** Reported in full; of further ones only the first lines, which name the seed and what broke. */
-const mostReported = 10;
-/** Of each step nearly everything is garbage soon: with more room for what is young, a sixth of the time is saved. */
+/** The number of seeds that a worker receives at a time. */
+const seedsPerMessage = 10;
+/** The number of failures that are reported in full. For later ones, only the line with the seed and the violation is printed. */
+const maxReported = 10;
+/** Almost everything that a step allocates is short-lived, so a larger young generation saves a sixth of the time. */
 const execArgv = ["--max-semi-space-size=32"];
 
-if (process.send) await runPortions();
+if (process.send) await runWorker();
 else await runBatch();
 
-/** A child: runs the portions that it is given until it is told to end. */
-async function runPortions() {
+/** A worker process: runs the seeds that it receives until the parent sends "end". */
+async function runWorker() {
   const { runSeeds } = await import("@mesolite/sim");
   process.on("message", (message) => {
     if (message.kind === "end") return process.disconnect();
@@ -39,7 +41,7 @@ async function runBatch() {
   let total = mergeBatches([]);
   let next = from;
   const take = () => {
-    const count = Math.min(portion, from + seeds - next);
+    const count = Math.min(seedsPerMessage, from + seeds - next);
     next += count;
     return count > 0 ? { kind: "run", from: next - count, seeds: count } : { kind: "end" };
   };
@@ -47,12 +49,14 @@ async function runBatch() {
   const took = (batch) => {
     showProgress("");
     for (const [i, failure] of batch.failures.entries())
-      console.error(total.failures.length + i < mostReported ? `${failure}\n` : failure.split("\n", 1)[0]);
+      console.error(total.failures.length + i < maxReported ? `${failure}\n` : failure.split("\n", 1)[0]);
     total = mergeBatches([total, batch]);
     const minutes = Math.ceil((((performance.now() - startedMs) / total.seeds) * (seeds - total.seeds)) / 60_000);
     showProgress(`${total.seeds} of ${seeds} seeds, ${total.failures.length} failed, about ${minutes} min to go`);
   };
-  const codes = await Promise.all(Array.from({ length: Math.min(jobs, Math.ceil(seeds / portion)) }, () => work(take, took)));
+  const codes = await Promise.all(
+    Array.from({ length: Math.min(jobs, Math.ceil(seeds / seedsPerMessage)) }, () => work(take, took)),
+  );
   showProgress("");
   const { line, problems } = summarise(total);
   for (const problem of problems) console.error(problem);
@@ -62,12 +66,15 @@ async function runBatch() {
   process.exitCode = problems.length > 0 || codes.some((code) => code !== 0) ? 1 : 0;
 }
 
-/** Thousands of seeds take an hour. Who watches sees one line that replaces itself; a file gets none. */
+/** Shows one progress line on a terminal, because thousands of seeds take an hour. Redirected output gets no progress. */
 function showProgress(text) {
   if (process.stderr.isTTY) process.stderr.write(`\r\u001b[K${text}`);
 }
 
-/** @returns the exit status of a child that worked until nothing was left */
+/**
+ * Starts a worker and feeds it seeds until none are left.
+ * @returns the worker's exit status
+ */
 function work(take, took) {
   const child = fork(fileURLToPath(import.meta.url), { execArgv });
   return new Promise((resolve) => {

@@ -24,9 +24,9 @@ import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkNode, ensureBuilt, ensureInstalled, root } from "./prepare.mjs";
 
-/** What tells the kernel and systemd which cgroups to use. */
+/** Kernel parameters that select the cgroup version. */
 const versions = { v2: "", v1: "systemd.unified_cgroup_hierarchy=0 systemd.legacy_systemd_cgroup_controller=1" };
-/** For one machine, from its start to its end. */
+/** The time limit for one virtual machine. */
 const maxMinutes = 60;
 
 const measures = process.argv.includes("--measure");
@@ -75,7 +75,10 @@ function whatIsMissing() {
   return undefined;
 }
 
-/** The system without the package, made anew when its recipe or Node has changed. @returns its folder */
+/**
+ * Builds the base system without Mesolite, unless a cached one matches the recipe and the Node version.
+ * @returns its directory
+ */
 function ensureBase() {
   const recipe = join(source, "make-base.sh");
   const key = createHash("sha256").update(readFileSync(recipe)).update(process.version).digest("hex").slice(0, 16);
@@ -93,7 +96,7 @@ function ensureBase() {
   return base;
 }
 
-/** What the machine finds in /mnt, and the start.sh with which it begins. */
+/** Builds the disk that the virtual machine mounts at /mnt. The machine runs its start.sh. */
 function makeTestDisk(write) {
   const content = join(workDir, "content");
   mkdirSync(content);
@@ -104,14 +107,14 @@ function makeTestDisk(write) {
   return disk;
 }
 
-/** The package, a later version of it, and the checks. */
+/** Adds the checks and a later version of the package to the disk. */
 function writeChecks(content) {
   for (const file of ["start.sh", "machine.mjs", ...checks.map((name) => `checks/${name}`)])
     cpSync(join(source, file), join(content, file));
   writeLaterVersion(content);
 }
 
-/** The package unpacked, and in it the benchmark, as in a checkout. */
+/** Adds the unpacked package to the disk, with the benchmark at the same path as in a checkout. */
 function writeBenchmark(content) {
   execFileSync("tar", ["-xzf", join(content, "mesolite-0.1.0.tgz"), "-C", content]);
   for (const path of ["bench", "scripts", "tests/network"])
