@@ -58,7 +58,7 @@ export async function startCluster(flags: readonly string[] = []): Promise<Clust
 async function endCluster(stop: () => Promise<unknown>, dir: string): Promise<Ended> {
   await stop();
   const { status, output } = await runProgram("mesolite", ["down", "--dir", dir]);
-  const count = /^(\d+) tasks? (?:was|were) ended/m.exec(output)?.[1];
+  const count = /^Stopped (\d+) tasks?\./m.exec(output)?.[1];
   if (status !== 0 || count === undefined) throw new Error(`mesolite down: status ${status}: ${output}`);
   return { endedByDown: Number(count), processes: processesOf(dir) };
 }

@@ -1,6 +1,6 @@
 import { StringDecoder } from "node:string_decoder";
 import type { Writable } from "node:stream";
-import { openColourAt, print, terminalText } from "../terminal/openColourAt, print, terminalText.ts";
+import { openColourAt, print, terminalText } from "../terminal/print.ts";
 
 /** A line that has no end is printed in pieces of this size. */
 const maxLineChars = 65_536;

@@ -3,7 +3,7 @@ import type { Addresses } from "../cluster/addresses.ts";
 import { change, marathonAt, optional } from "../cluster/request.ts";
 import { columns } from "../terminal/columns.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
-import { cleanText, print } from "../terminal/cleanText, print.ts";
+import { cleanText, print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { sizeText, type Volume, volumeText } from "./volume.ts";
 
