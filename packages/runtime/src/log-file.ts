@@ -21,7 +21,7 @@ export function openLogFile(file: string, complain: (line: string) => void, nowM
       } catch (error) {
         if (nowMs() - complainedMs < complainEveryMs) return;
         complainedMs = nowMs();
-        complain(`can't write the log ${file}: ${error instanceof Error ? error.message : String(error)}\n`);
+        complain(`cannot write to the log file ${file}: ${error instanceof Error ? error.message : String(error)}\n`);
       }
     },
   };

@@ -254,7 +254,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
       default: {
         const executors = this.#options.executors as Readonly<Record<string, (effect: unknown) => void>>;
         const execute = executors[effect.kind];
-        if (!execute) throw new Error(`no executor for the effect ${effect.kind}`);
+        if (!execute) throw new Error(`no handler for the effect ${effect.kind}`);
         try {
           execute(effect);
         } catch (cause) {

@@ -12,7 +12,7 @@ export class StepFailure extends Error {
   readonly event: unknown;
 
   constructor(event: unknown, cause: unknown) {
-    super(`the event ${describeEvent(event)} broke the core: ${cause instanceof Error ? cause.message : String(cause)}`, {
+    super(`internal error while processing the event ${describeEvent(event)}: ${cause instanceof Error ? cause.message : String(cause)}`, {
       cause,
     });
     this.event = event;

@@ -53,7 +53,7 @@ export function mesosSettings(
   const cluster = daemon === "master" && address && addressOfMaster.test(address) ? undefined : address;
   const flags = new Map<string, FoundFlag>();
   const add = (flag: FoundFlag): unknown => flags.set(flag.name, flag);
-  if (!hasVariable(env, "MESOS_work_dir")) add({ name: "work_dir", value: packagedWorkDir, source: "the packages' default" });
+  if (!hasVariable(env, "MESOS_work_dir")) add({ name: "work_dir", value: packagedWorkDir, source: "the package default" });
   if (cluster && !hasVariable(env, `MESOS_${clusterFlag}`))
     add({ name: clusterFlag, value: cluster, source: join(root, "mesos/zk") });
   flagsOf(daemon, env, defaults.sources).forEach(add);

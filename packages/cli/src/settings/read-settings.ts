@@ -16,7 +16,7 @@ export function readSettings(read: (root: string, env: NodeJS.ProcessEnv) => Set
     const warnings = [...settings.warnings, ...setLimits(settings.limits, process.env)];
     return { line: settingsLine(settings, root), warnings };
   } catch (error) {
-    writeErr(`Can't read the settings in ${root}: ${error instanceof Error ? error.message : String(error)}\n`);
+    writeErr(`Cannot read the settings in ${root}: ${error instanceof Error ? error.message : String(error)}\n`);
     process.exit(1);
   }
 }

@@ -31,7 +31,7 @@ export function prlimitArguments(text: string): readonly string[] | undefined {
 export function setLimits(text: string, env: NodeJS.ProcessEnv): readonly string[] {
   if (text.trim() === "") return [];
   const args = prlimitArguments(text);
-  if (args === undefined) return [`ULIMIT="${text}" has no effect: expected something like -n 8192`];
+  if (args === undefined) return [`ULIMIT="${text}" has no effect: expected ulimit options, such as -n 8192`];
   const done = spawnSync("prlimit", ["--pid", String(process.pid), ...args], { encoding: "utf8" });
   if (done.status !== 0) return [`ULIMIT="${text}" has no effect: ${done.error?.message ?? done.stderr.trim()}`];
   const [, openFiles] = /-S?n\s*(\w+)/.exec(text) ?? [];

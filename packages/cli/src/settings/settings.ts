@@ -20,7 +20,7 @@ export function settingsRoot(env: NodeJS.ProcessEnv): string {
 /** One line: what was read from where. */
 export function settingsLine({ sources, passedOver }: Settings, root: string): string {
   const read = [...sources].map(([name, file]) => `${name} from ${file}`).join(", ");
-  const passed = passedOver.length === 0 ? "" : `; passed over: ${passedOver.join(", ")}`;
+  const passed = passedOver.length === 0 ? "" : `; skipped: ${passedOver.join(", ")}`;
   return `${read ? `settings: ${read}` : `no settings in ${root}`}${passed}`;
 }
 

@@ -29,8 +29,8 @@ export function shellVariables(path: string, env: NodeJS.ProcessEnv): ShellVaria
   const run = (args: readonly string[]) => {
     const done = spawnSync(shell, args, { env, encoding: "utf8", stdio: ["ignore", "pipe", "pipe"], timeout: 60_000 });
     if (done.status === 0) return done;
-    const reason = done.error?.message ?? (done.stderr.trim() || `it ended with status ${done.status ?? done.signal}`);
-    throw new Error(`${shell} can't read ${path}: ${reason}`);
+    const reason = done.error?.message ?? (done.stderr.trim() || `the shell exited with status ${done.status ?? done.signal}`);
+    throw new Error(`${shell} cannot read ${path}: ${reason}`);
   };
   run(["-n", "-c", text, path]);
   const { stdout, stderr } = run(["-c", 'set -a; eval "$1" >&2; exec env -0', path, text]);

@@ -43,7 +43,7 @@ export function* framesOf(file: Uint8Array): Generator<Uint8Array, number, undef
     // File systems leave zeros where a power cut came before the data: no frame is empty.
     if (length === 0 || end > buffer.length) break;
     const payload = buffer.subarray(at + headBytes, end);
-    if (crc32(payload) !== buffer.readUInt32LE(at + 4)) throw new FrameError(`the frame at byte ${at} is damaged`);
+    if (crc32(payload) !== buffer.readUInt32LE(at + 4)) throw new FrameError(`the frame at byte ${at} is corrupt`);
     yield payload;
     at = end;
   }
@@ -68,7 +68,7 @@ function inflated(packed: Uint8Array, at: number): string {
   try {
     return inflateRawSync(packed).toString("utf8");
   } catch (error) {
-    throw new FrameError(`the frame at byte ${at} can't be unpacked: ${error instanceof Error ? error.message : String(error)}`);
+    throw new FrameError(`the frame at byte ${at} cannot be decompressed: ${error instanceof Error ? error.message : String(error)}`);
   }
 }
 

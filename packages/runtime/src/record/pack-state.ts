@@ -22,7 +22,7 @@ export function unpackState(bytes: Uint8Array, classes: readonly StateClass[]): 
   const byName = new Map(classes.map((one) => [one.name, one]));
   for (const [name, list] of instances) {
     const known = byName.get(name);
-    if (!known) throw new InvariantError(`the state has instances of ${name}, which this version does not know`);
+    if (!known) throw new InvariantError(`the state contains instances of ${name}, a class that this version does not support`);
     for (const instance of list) Object.setPrototypeOf(instance, known.prototype as object);
   }
   return root;
@@ -34,7 +34,7 @@ function instancesIn(root: object, classes: readonly StateClass[]): Map<string, 
   const open: object[] = [root];
   const visit = (value: unknown, within: object): void => {
     if (typeof value === "function" || typeof value === "symbol")
-      throw new InvariantError(`a ${typeof value} in a ${within.constructor.name} is no data: ${String(value).slice(0, 80)}`);
+      throw new InvariantError(`cannot serialize a ${typeof value} in a ${within.constructor.name}: ${String(value).slice(0, 80)}`);
     if (typeof value !== "object" || value === null || seen.has(value)) return;
     seen.add(value);
     open.push(value);
@@ -53,7 +53,7 @@ function instancesIn(root: object, classes: readonly StateClass[]): Map<string, 
       const prototype = Object.getPrototypeOf(object) as object | null;
       const list = prototype === null || prototype === Object.prototype ? undefined : byPrototype.get(prototype);
       if (!list && prototype !== null && prototype !== Object.prototype)
-        throw new InvariantError(`a ${within.constructor.name} is none of the classes that a state may consist of`);
+        throw new InvariantError(`cannot serialize a ${within.constructor.name}: it is not a registered state class`);
       list?.push(object);
       for (const key in object) visit((object as Record<string, unknown>)[key], within);
     }

@@ -12,12 +12,12 @@ export class RecordingError extends Error {
 
 /** Names of the recordings in a directory, oldest first. @throws RecordingError when there is none */
 export function listRecordings(dir: string): readonly string[] {
-  if (!existsSync(dir)) throw new RecordingError(`${dir} does not exist: give the directory that --record named`);
+  if (!existsSync(dir)) throw new RecordingError(`${dir} does not exist: specify the directory that was passed to --record`);
   const names = readdirSync(dir, { withFileTypes: true })
     .filter((entry) => entry.isDirectory() && isRecording(join(dir, entry.name)))
     .map(({ name }) => name)
     .sort();
-  if (names.length === 0) throw new RecordingError(`${dir} holds no recording: give the directory that --record named`);
+  if (names.length === 0) throw new RecordingError(`${dir} contains no recording: specify the directory that was passed to --record`);
   return names;
 }
 
@@ -43,14 +43,14 @@ export interface RecordingReader {
 
 /** Opens the recording in a folder. @throws RecordingError */
 export function openRecording(folder: string): RecordingReader {
-  if (!existsSync(folder) || !statSync(folder).isDirectory()) throw new RecordingError(`${folder} is no directory`);
+  if (!existsSync(folder) || !statSync(folder).isDirectory()) throw new RecordingError(`${folder} is not a directory`);
   const { segments, snapshots } = listFiles(folder);
   const [first] = segments;
-  if (first === undefined) throw new RecordingError(`${folder} holds no segments`);
+  if (first === undefined) throw new RecordingError(`${folder} contains no segments`);
   const head = headOf(join(folder, segmentName(first)));
   const starts = [...(first === 1 ? [1] : []), ...snapshots.filter((segment) => segments.includes(segment))];
   if (starts.length === 0)
-    throw new RecordingError(`${folder} begins with segment ${first} and has no snapshot: files of it were removed by hand`);
+    throw new RecordingError(`${folder} starts at segment ${first} and has no snapshot: some of its files were deleted manually`);
   return {
     folder,
     head,
@@ -72,8 +72,8 @@ function headOf(file: string): SegmentHead {
     if (line.kind === "segment") head ??= line.head;
     return head === undefined;
   });
-  if (!head) throw new RecordingError(`${file} has no head: the recorder ended before it had written anything`);
-  if (head.format !== 1) throw new RecordingError(`${file} has format ${String(head.format)}, this program reads format 1`);
+  if (!head) throw new RecordingError(`${file} has no header: the recorder stopped before it wrote anything`);
+  if (head.format !== 1) throw new RecordingError(`${file} has format ${String(head.format)}, but this program supports only format 1`);
   return head;
 }
 
@@ -82,7 +82,7 @@ function readingSnapshot<T>(folder: string, segment: number, read: (folder: stri
     return read(folder, segment);
   } catch (error) {
     throw new RecordingError(
-      `${join(folder, snapshotName(segment))}: ${messageOf(error)}; when there is a later one, remove this file and the replay begins there`,
+      `${join(folder, snapshotName(segment))}: ${messageOf(error)}; if a later snapshot exists, delete this file to replay from that snapshot`,
     );
   }
 }
@@ -96,14 +96,14 @@ function readAll(
   for (const [index, file] of files.entries()) {
     const tornBytes = readSegment(file, (line) => {
       if (line.kind === "segment" && line.head.number !== from + index)
-        throw new RecordingError(`${file} is segment ${line.head.number} where ${from + index} was expected: one is missing`);
+        throw new RecordingError(`${file} is segment ${line.head.number}, but segment ${from + index} was expected: a segment is missing`);
       seen.end ||= line.kind === "end";
       seen.stop = !onLine(line);
       return !seen.stop;
     });
     if (seen.stop) return { end: "stopped", tornBytes: 0 };
     if (tornBytes > 0 && index === files.length - 1) return { end: "cut", tornBytes };
-    if (tornBytes > 0) throw new RecordingError(`${file} ends in the middle of a frame, but is not the last`);
+    if (tornBytes > 0) throw new RecordingError(`${file} is truncated in the middle of a frame, but is not the last segment`);
   }
   return { end: seen.end ? "closed" : "cut", tornBytes: 0 };
 }

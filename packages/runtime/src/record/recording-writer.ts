@@ -90,7 +90,7 @@ export class RecordingWriter {
   write(line: RecordingLine): void {
     if (!this.#isOpen) return;
     const { waitingChars } = this.#parts.bounds;
-    if (this.#waitingChars > waitingChars) return this.#giveUp(`the disk is too slow: more than ${waitingChars} characters wait`);
+    if (this.#waitingChars > waitingChars) return this.#giveUp(`the disk is too slow: more than ${waitingChars} characters are waiting to be written`);
     try {
       const text = formatLine(line);
       this.#waiting.push(text);
@@ -165,7 +165,7 @@ export class RecordingWriter {
     const { dir, name, bounds, head } = this.#parts;
     if (!makeRoom(dir, name, bounds.totalBytes - bounds.segmentBytes - this.#snapshots.snapshotBytes))
       return this.#giveUp(
-        `it has reached ${bounds.totalBytes} bytes, and no snapshot was ready that would allow to remove its beginning`,
+        `it reached the limit of ${bounds.totalBytes} bytes, and its oldest segments cannot be deleted because no snapshot is ready`,
       );
     if (this.#file >= 0) closeSync(this.#file);
     this.#file = -1;
@@ -189,7 +189,7 @@ export class RecordingWriter {
   #giveUp(why: string): void {
     if (!this.#isOpen) return;
     const { dir, name, log } = this.#parts;
-    log.error(`the recording ${join(dir, name)} ended: ${why}; what was written before can be replayed`);
+    log.error(`the recording ${join(dir, name)} stopped: ${why}; the events recorded so far can still be replayed`);
     try {
       this.#end();
     } catch {

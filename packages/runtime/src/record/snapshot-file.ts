@@ -63,7 +63,7 @@ function parseHead(frames: ReturnType<typeof framesOf>): SnapshotHead {
 
 function nextOf(frames: ReturnType<typeof framesOf>): Uint8Array {
   const { value, done } = frames.next();
-  if (done) throw new FrameError("it was not written to its end");
+  if (done) throw new FrameError("the snapshot is incomplete");
   return value;
 }
 

@@ -67,8 +67,8 @@ export class SnapshotSchedule {
     } catch (error) {
       if (this.#end.signal.aborted) return;
       log.warn(
-        `no snapshot of the recording ${folder} before segment ${segment}: ${error instanceof Error ? error.message : String(error)}; ` +
-          "it is tried again later, and without one the recording ends when it has reached --record_max_size",
+        `failed to create a snapshot of the recording ${folder} before segment ${segment}: ${error instanceof Error ? error.message : String(error)}; ` +
+          "retrying later. Without a snapshot, the recording stops when it reaches --record_max_size",
       );
     }
   }

@@ -27,7 +27,7 @@ function tag(value: unknown): Json {
     case "object":
       return value === null ? null : tagObject(value);
     default:
-      throw new TypeError(`a ${typeof value} is no data that can be recorded`);
+      throw new TypeError(`cannot record a ${typeof value}: it is not plain data`);
   }
 }
 
@@ -39,7 +39,7 @@ function tagObject(value: object): Json {
   if (value instanceof Set) return { $set: [...value].map(tag) };
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null)
-    throw new TypeError(`a ${value.constructor.name} is no plain data that can be recorded`);
+    throw new TypeError(`cannot record a ${value.constructor.name}: it is not plain data`);
   const entries = Object.entries(value).filter(([, item]) => item !== undefined);
   if (entries.some(([key]) => key.startsWith("$") || key === "__proto__"))
     return { $entries: entries.map(([key, item]) => [key, tag(item)]) };
@@ -76,7 +76,7 @@ function untagged(key: string, json: Json): unknown {
     case "$undefined":
       return undefined;
     default:
-      throw new TypeError(`the tag ${key} is not known: was this written by a newer version?`);
+      throw new TypeError(`unknown tag ${key}: the recording may have been written by a newer version`);
   }
 }
 

@@ -11,9 +11,9 @@ export function makeDir(program: string, flag: string, path: string): void {
   } catch (error) {
     const { code } = error as { code?: string };
     const why =
-      code === "EACCES" || code === "EPERM" || code === "EROFS" ? "this user can't write there" : (error as Error).message;
+      code === "EACCES" || code === "EPERM" || code === "EROFS" ? "the directory is not writable" : (error as Error).message;
     throw new StartError(
-      `${program}: --${flag}=${path}: ${why}; choose another directory, or give this user the right to write there`,
+      `${program}: --${flag}=${path}: ${why}; choose another directory, or grant this user write permission`,
     );
   }
 }
