@@ -188,7 +188,7 @@ test("an agent without a reserve responds to pings while it waits for space", as
 
   free();
   await framework.reaches("killed", "TASK_KILLED");
-  await cluster.agent.says("saved again after");
+  await cluster.agent.says("saving state succeeded after");
   cluster.killAgent();
   await cluster.startAgent();
   await expect.poll(() => agentTasks(cluster)).toEqual(["kept TASK_RUNNING"]);
@@ -373,7 +373,7 @@ test("a master restarts on a full disk and stores what fits into its reserve; a 
     return true;
   });
   expect(await weights()).toBe(1_202);
-  await expect.poll(() => readFileSync(`${disk}/logs/mesos-master.INFO`, "utf8")).toContain("saved again after");
+  await expect.poll(() => readFileSync(`${disk}/logs/mesos-master.INFO`, "utf8")).toContain("saving state succeeded after");
   await master.stop("SIGKILL");
   master = start("mesos-master", flags);
   await eventually("all weights are there again", async () => (await weights()) === 1_202);

@@ -94,6 +94,6 @@ describe("a recorded master", () => {
     expect(early.output).toMatch(/^mesolite replay: --until 2020-01-01T00:00:00Z: the recording begins at /);
     expect(early.status).toBe(1);
     const nowhere = await runProgram("mesolite", ["replay", `${records}/none`]);
-    expect(nowhere.output).toContain("none does not exist: give the directory that --record named");
+    expect(nowhere.output).toContain("none does not exist: specify the directory that was passed to --record");
   });
 });

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { defaultAgentConfig } from "../../packages/agent/src/config.ts";
+import { defaultAgentConfig } from "../../packages/agent/src/state/config.ts";
 import { type ContainerContext, containerEnvironment } from "../../packages/agent/src/containers/environment.ts";
 import * as start from "../../packages/cluster/test/start.ts";
 import { environmentOf } from "../../packages/marathon/src/matching/environment.ts";

@@ -25,7 +25,8 @@ export async function commitUntilDurable(
   for (;;) {
     try {
       await store.commit(puts);
-      if (waitsSinceMs !== undefined) log.info(`saving state succeeded after ${seconds(env.monotonicMs() - waitsSinceMs)} s without disk space`);
+      if (waitsSinceMs !== undefined)
+        log.info(`saving state succeeded after ${seconds(env.monotonicMs() - waitsSinceMs)} s without disk space`);
       if (isTold) onFull(undefined);
       return true;
     } catch (error) {
@@ -38,7 +39,9 @@ export async function commitUntilDurable(
       waitsSinceMs ??= nowMs;
       if (nowMs - loggedMs >= logEveryMs) {
         loggedMs = nowMs;
-        log.error(`no space to save state: ${error.message}. Processing is paused without data loss, and resumes when you free disk space`);
+        log.error(
+          `no space to save state: ${error.message}. Processing is paused without data loss, and resumes when you free disk space`,
+        );
       }
       if (giveUp.aborted || !(await wait(retryMs, giveUp))) return false;
     }

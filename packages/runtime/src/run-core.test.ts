@@ -128,7 +128,7 @@ test("a full store: nothing is done meanwhile, one line a minute, and all of it 
   await vi.advanceTimersByTimeAsync(150_000);
   expect(done).toEqual([]);
   expect(logged).toHaveLength(3);
-  expect(logged[0]).toMatch(/no space to save state: no space left on device.*nothing is lost/);
+  expect(logged[0]).toMatch(/no space to save state: no space left on device.*without data loss/);
   isFull = false;
   runner.dispatch({ kind: "save", n: 2 });
   await vi.advanceTimersByTimeAsync(1_000);
@@ -175,7 +175,7 @@ test("a broken store or a broken invariant ends the runner: nothing of the batch
   core.runner.dispatch({ kind: "break" });
   await core.runner.idle();
   expect(core.done).toEqual([]);
-  expect(core.fatal.map((error) => error.message)).toEqual(["the event break broke the core: 2 + 2 = 5"]);
+  expect(core.fatal.map((error) => error.message)).toEqual(["internal error while processing the event break: 2 + 2 = 5"]);
   expect(core.logged[0]).toContain('{"kind":"break"}');
   expect(core.runner.dispatch({ kind: "save", n: 2 })).toBe(false);
 });
@@ -186,8 +186,10 @@ test("a core that breaks over an event too deep to be shown ends the runner all 
   for (let level = 0; level < 10_000; level++) deep = [deep];
   runner.dispatch({ kind: "break", deep });
   await runner.idle();
-  expect(fatal.map((error) => error.message)).toEqual(["the event break broke the core: 2 + 2 = 5"]);
-  expect(logged).toEqual([expect.stringMatching(/^the event break broke the core: 2 \+ 2 = 5; event: <not shown: /)]);
+  expect(fatal.map((error) => error.message)).toEqual(["internal error while processing the event break: 2 + 2 = 5"]);
+  expect(logged).toEqual([
+    expect.stringMatching(/^internal error while processing the event break: 2 \+ 2 = 5; event: <not shown: /),
+  ]);
 });
 
 test("a lost leadership is no fault: the runner ends without an ERROR, and says why to whoever drives it", async () => {

@@ -12,9 +12,12 @@ export class StepFailure extends Error {
   readonly event: unknown;
 
   constructor(event: unknown, cause: unknown) {
-    super(`internal error while processing the event ${describeEvent(event)}: ${cause instanceof Error ? cause.message : String(cause)}`, {
-      cause,
-    });
+    super(
+      `internal error while processing the event ${describeEvent(event)}: ${cause instanceof Error ? cause.message : String(cause)}`,
+      {
+        cause,
+      },
+    );
     this.event = event;
   }
 }

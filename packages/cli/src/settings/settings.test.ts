@@ -125,9 +125,7 @@ describe("a master and an agent", () => {
     (name) => {
       files({ [`mesos-master/${name}`]: "zk://old:2181/mesos\n" });
       expect(args("master", root, env)).toEqual([]);
-      expect(settingsLine(mesosSettings("master", root, env), root)).toContain(
-        `passed over: ${join(root, "mesos-master", name)}`,
-      );
+      expect(settingsLine(mesosSettings("master", root, env), root)).toContain(`skipped: ${join(root, "mesos-master", name)}`);
     },
   );
 

@@ -68,7 +68,9 @@ function inflated(packed: Uint8Array, at: number): string {
   try {
     return inflateRawSync(packed).toString("utf8");
   } catch (error) {
-    throw new FrameError(`the frame at byte ${at} cannot be decompressed: ${error instanceof Error ? error.message : String(error)}`);
+    throw new FrameError(
+      `the frame at byte ${at} cannot be decompressed: ${error instanceof Error ? error.message : String(error)}`,
+    );
   }
 }
 

@@ -56,7 +56,9 @@ test("numbers, bytes, holes and undefined come back as they were", () => {
 });
 
 test("what is no data, or of no known class, is refused by name", () => {
-  expect(() => packState({ later: () => 1 }, classes)).toThrow("a function in a Object is no data: () => 1");
-  expect(() => packState({ when: [new Date(0)] }, classes)).toThrow("a Date is none of the classes");
+  expect(() => packState({ later: () => 1 }, classes)).toThrow("cannot serialize a function in a Object: () => 1");
+  expect(() => packState({ when: [new Date(0)] }, classes)).toThrow(
+    "cannot serialize a Date: it is not a registered state class",
+  );
   expect(() => unpackState(packState(new Leaf("x"), classes), [Node])).toThrow("the state has instances of Leaf");
 });

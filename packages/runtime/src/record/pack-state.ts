@@ -34,7 +34,9 @@ function instancesIn(root: object, classes: readonly StateClass[]): Map<string, 
   const open: object[] = [root];
   const visit = (value: unknown, within: object): void => {
     if (typeof value === "function" || typeof value === "symbol")
-      throw new InvariantError(`cannot serialize a ${typeof value} in a ${within.constructor.name}: ${String(value).slice(0, 80)}`);
+      throw new InvariantError(
+        `cannot serialize a ${typeof value} in a ${within.constructor.name}: ${String(value).slice(0, 80)}`,
+      );
     if (typeof value !== "object" || value === null || seen.has(value)) return;
     seen.add(value);
     open.push(value);

@@ -17,7 +17,8 @@ export function listRecordings(dir: string): readonly string[] {
     .filter((entry) => entry.isDirectory() && isRecording(join(dir, entry.name)))
     .map(({ name }) => name)
     .sort();
-  if (names.length === 0) throw new RecordingError(`${dir} contains no recording: specify the directory that was passed to --record`);
+  if (names.length === 0)
+    throw new RecordingError(`${dir} contains no recording: specify the directory that was passed to --record`);
   return names;
 }
 
@@ -73,7 +74,8 @@ function headOf(file: string): SegmentHead {
     return head === undefined;
   });
   if (!head) throw new RecordingError(`${file} has no header: the recorder stopped before it wrote anything`);
-  if (head.format !== 1) throw new RecordingError(`${file} has format ${String(head.format)}, but this program supports only format 1`);
+  if (head.format !== 1)
+    throw new RecordingError(`${file} has format ${String(head.format)}, but this program supports only format 1`);
   return head;
 }
 
@@ -96,7 +98,9 @@ function readAll(
   for (const [index, file] of files.entries()) {
     const tornBytes = readSegment(file, (line) => {
       if (line.kind === "segment" && line.head.number !== from + index)
-        throw new RecordingError(`${file} is segment ${line.head.number}, but segment ${from + index} was expected: a segment is missing`);
+        throw new RecordingError(
+          `${file} is segment ${line.head.number}, but segment ${from + index} was expected: a segment is missing`,
+        );
       seen.end ||= line.kind === "end";
       seen.stop = !onLine(line);
       return !seen.stop;

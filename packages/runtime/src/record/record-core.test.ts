@@ -42,7 +42,7 @@ test("long recordings are cut into segments, each with the state's hash", async 
   expect(replayed.compared).toBeGreaterThan(5);
   expect(replayed.core.sums).toEqual(original.sums);
   rmSync(join(dir, name, "000002.rec"));
-  expect(() => replay()).toThrow("000003.rec is segment 3 where 2 was expected");
+  expect(() => replay()).toThrow("000003.rec is segment 3, but segment 2 was expected");
 });
 
 test("another state than the recorded one is noticed", async () => {
@@ -75,14 +75,14 @@ test("an end that was not written whole is left out, damage in the middle is nam
   const noLines = Buffer.from([1, 0, 0, 0, 0, 0, 0, 0, 7]);
   noLines.writeUInt32LE(crc32(noLines.subarray(8)), 4);
   writeFileSync(file, Buffer.concat([whole, noLines]));
-  expect(() => replay()).toThrow(/000001\.rec: the frame at byte \d+ can't be unpacked/);
+  expect(() => replay()).toThrow(/000001\.rec: the frame at byte \d+ cannot be decompressed/);
   const damaged = Buffer.from(whole);
   damaged[damaged.length - 20] = (damaged[damaged.length - 20] ?? 0) ^ 0xff;
   writeFileSync(file, damaged);
   expect(() => replay()).toThrow(RecordingError);
-  expect(() => replay()).toThrow(/000001\.rec: the frame at byte \d+ is damaged/);
+  expect(() => replay()).toThrow(/000001\.rec: the frame at byte \d+ is corrupt/);
   truncateSync(file, 0);
-  expect(() => replay()).toThrow("has no head");
+  expect(() => replay()).toThrow("has no header");
 });
 
 test("what goes wrong while a line is looked at is no damage of the file", async () => {
@@ -126,14 +126,16 @@ test("at the bound a recording without snapshots ends and the core goes on; what
     await flush();
   }
   await close();
-  expect(logged[0]).toMatch(/^no snapshot of the recording \S+ before segment 2: the disk is full; it is tried again later/);
-  expect(logged.join()).toMatch(/ended: it has reached 4000 bytes, and no snapshot was ready/);
+  expect(logged[0]).toMatch(
+    /^failed to create a snapshot of the recording \S+ before segment 2: the disk is full; retrying later/,
+  );
+  expect(logged.join()).toMatch(/stopped: it reached the limit of 4000 bytes, .* no snapshot is ready/);
   expect([...original.sums.values()].at(-1)?.atMs).toBeGreaterThanOrEqual(1_070);
   expect(replay().events).toBeLessThan(80);
   expect(replay()).toMatchObject({ end: "cut", differing: [] });
 });
 
 test("a directory without recordings is refused", () => {
-  expect(() => listRecordings(dir)).toThrow("holds no recording");
+  expect(() => listRecordings(dir)).toThrow("contains no recording");
   expect(() => listRecordings(join(dir, "none"))).toThrow("does not exist");
 });

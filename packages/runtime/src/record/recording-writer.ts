@@ -90,7 +90,8 @@ export class RecordingWriter {
   write(line: RecordingLine): void {
     if (!this.#isOpen) return;
     const { waitingChars } = this.#parts.bounds;
-    if (this.#waitingChars > waitingChars) return this.#giveUp(`the disk is too slow: more than ${waitingChars} characters are waiting to be written`);
+    if (this.#waitingChars > waitingChars)
+      return this.#giveUp(`the disk is too slow: more than ${waitingChars} characters are waiting to be written`);
     try {
       const text = formatLine(line);
       this.#waiting.push(text);

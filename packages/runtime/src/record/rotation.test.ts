@@ -64,7 +64,7 @@ test("a damaged snapshot is named; what was half removed is left out", async () 
   expect(replay()).toMatchObject({ events: 1_000, differing: [] });
   const bytes = readFileSync(file(second, "snapshot"));
   writeFileSync(file(second, "snapshot"), bytes.subarray(0, bytes.length - 9));
-  expect(() => replay()).toThrow(/\.snapshot: it was not written to its end/);
+  expect(() => replay()).toThrow(/\.snapshot: the snapshot is incomplete/);
   for (const start of starts) rmSync(file(start, "snapshot"), { force: true });
-  expect(() => replay()).toThrow(/begins with segment \d+ and has no snapshot/);
+  expect(() => replay()).toThrow(/starts at segment \d+ and has no snapshot/);
 });

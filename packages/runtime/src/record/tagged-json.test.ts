@@ -43,5 +43,5 @@ test.each([[() => 1], [new Date(0)], [Symbol("s")]])("refuses what is no plain d
 });
 
 test("refuses a tag that it does not know", () => {
-  expect(() => fromTaggedJson('{"$later":1}')).toThrow("$later is not known");
+  expect(() => fromTaggedJson('{"$later":1}')).toThrow("unknown tag $later");
 });

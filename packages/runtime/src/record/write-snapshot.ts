@@ -12,11 +12,15 @@ import { writeSnapshotFile } from "./snapshot-file.ts";
 export function writeSnapshot<C extends Core<never, unknown>>(folder: string, segment: number, recordable: Recordable<C>): void {
   const recording = openRecording(folder);
   const from = recording.starts.findLast((start) => start < segment);
-  if (from === undefined) throw new RecordingError(`${folder}: there is no starting point for a replay before segment ${segment}`);
+  if (from === undefined)
+    throw new RecordingError(`${folder}: there is no starting point for a replay before segment ${segment}`);
   const replay = replayCore({ recordable, recording, from, beforeSegment: segment });
-  if (replay.end === "broken") throw new RecordingError(`${folder}: the replay failed with an internal error: ${String(replay.failure)}`);
+  if (replay.end === "broken")
+    throw new RecordingError(`${folder}: the replay failed with an internal error: ${String(replay.failure)}`);
   if (replay.differing.length > 0)
-    throw new RecordingError(`${folder}: the replayed state differs from the recorded state after ${replay.differing.join(", ")} events`);
+    throw new RecordingError(
+      `${folder}: the replayed state differs from the recorded state after ${replay.differing.join(", ")} events`,
+    );
   const { core, events, firstMs, lastMs, hash } = replay;
   const { core: kind, version } = recording.head;
   const head = { format: 1, core: kind, version, segment, events, firstMs, lastMs, hash } as const;

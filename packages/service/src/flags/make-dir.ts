@@ -12,8 +12,6 @@ export function makeDir(program: string, flag: string, path: string): void {
     const { code } = error as { code?: string };
     const why =
       code === "EACCES" || code === "EPERM" || code === "EROFS" ? "the directory is not writable" : (error as Error).message;
-    throw new StartError(
-      `${program}: --${flag}=${path}: ${why}; choose another directory, or grant this user write permission`,
-    );
+    throw new StartError(`${program}: --${flag}=${path}: ${why}; choose another directory, or grant this user write permission`);
   }
 }
