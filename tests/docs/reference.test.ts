@@ -60,7 +60,7 @@ beforeAll(async () => {
   const agentFlags = ["--resources=cpus:4;mem:1024;disk:1024", "--http_executor_domain_sockets", `--jwt_secret_key=${dir}/key`];
   daemons.push((agent = await start.agent(dir, master, ...agentFlags)));
   daemons.push((marathon = await start.marathon(join(dir, "marathon"), master, "--mesos_authentication_principal", "ops")));
-  await expect.poll(async () => (await fetch(`${marathon.url}/v2/apps`)).status).toBe(200);
+  await vi.waitFor(() => send(`${marathon.url}/v2/apps`, "GET"), 30_000);
   // Each task runs once: the backoff delays the next launch until after the test.
   const once = { cpus: 0.1, mem: 32, backoffSeconds: 3600, maxLaunchDelaySeconds: 3600 };
   const labels = { team: "shop" };
@@ -136,6 +136,7 @@ test("an app gets the documented variables", async () => {
   const { app } = await get<{ app: Parameters<typeof environmentOf>[0] }>(`${marathon.url}/v2/apps/shop/app`);
   const inDocker = {
     ...app,
+    env: {},
     container: { type: "DOCKER", docker: { image: "nginx" }, portMappings: [] },
   } as unknown as typeof app;
   const ofDocker = Object.keys(environmentOf(inDocker, { taskId: "t", host: "h", hostPorts: [], containerPorts: [] }));

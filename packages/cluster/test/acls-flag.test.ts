@@ -69,7 +69,7 @@ describe("a master with rules", () => {
 });
 
 test.each([
-  ["--acls=rules.json", /^master: --acls=rules\.json: expected JSON, or the whole path of a file that holds it$/],
+  ["--acls=rules.json", /^master: --acls=rules\.json: expected JSON, or the absolute path of a JSON file$/],
   ['--acls={"run_task":[]}', /^master: --acls: unknown action "run_task": did you mean run_tasks\?$/],
 ])("%s: no start with half of the rules", async (flag, sentence) => {
   await expect(start.masterOptions([flag])).rejects.toThrow(sentence);

@@ -146,7 +146,7 @@ describe("a master and an agent", () => {
     });
     for (const text of ["if true\n", "exit 3\n"]) {
       files({ "default/mesos": text });
-      expect(() => mesosSettings("master", root, env)).toThrow(/can't read .*default\/mesos: /);
+      expect(() => mesosSettings("master", root, env)).toThrow(/cannot read .*default\/mesos: /);
     }
   });
 });

@@ -60,5 +60,5 @@ test("what is no data, or of no known class, is refused by name", () => {
   expect(() => packState({ when: [new Date(0)] }, classes)).toThrow(
     "cannot serialize a Date: it is not a registered state class",
   );
-  expect(() => unpackState(packState(new Leaf("x"), classes), [Node])).toThrow("the state has instances of Leaf");
+  expect(() => unpackState(packState(new Leaf("x"), classes), [Node])).toThrow("the state contains instances of Leaf");
 });

@@ -39,7 +39,7 @@ test("members that are undefined are left out, items of lists are not", () => {
 });
 
 test.each([[() => 1], [new Date(0)], [Symbol("s")]])("refuses what is no plain data: %s", (value) => {
-  expect(() => toTaggedJson({ value })).toThrow("can be recorded");
+  expect(() => toTaggedJson({ value })).toThrow("cannot record");
 });
 
 test("refuses a tag that it does not know", () => {
