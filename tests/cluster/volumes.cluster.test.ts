@@ -103,7 +103,7 @@ test("a task doesn't start on a volume whose directory somebody has taken away",
   const { state, message } = await run("true", "lost");
   expect({ state, message }).toEqual({
     state: "TASK_FAILED",
-    message: expect.stringContaining("persistent volume at data can't be used"),
+    message: expect.stringContaining("cannot use the persistent volume at data"),
   });
   expect(existsSync(folderOf("lost"))).toBe(false);
 });
