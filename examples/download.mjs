@@ -25,7 +25,7 @@ const copyDependencies = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1
 if (process.argv[1] === import.meta.filename) {
   const names = process.argv.slice(2);
   try {
-    if (names.length === 0) throw new Error("Say what to download: elasticsearch, hadoop or cassandra.");
+    if (names.length === 0) throw new Error("Specify what to download: elasticsearch, hadoop or cassandra.");
     for (const name of names) console.log(`${name} is in ${download(name)}`);
   } catch ({ message }) {
     console.error(message);
@@ -41,7 +41,7 @@ if (process.argv[1] === import.meta.filename) {
 export function download(example) {
   const sums = readIfThere(join(import.meta.dirname, example, "SHA256SUMS"));
   if (sums === undefined)
-    throw new Error(`Nothing is to be downloaded for "${example}": there are elasticsearch, hadoop and cassandra.`);
+    throw new Error(`The example "${example}" has no download. Expected elasticsearch, hadoop or cassandra.`);
   placeLink();
   const place = join(cache, example);
   // SHA256SUMS is written last, so it marks a complete download.
@@ -76,7 +76,7 @@ function placeLink() {
 }
 
 function runMaven(example, directory) {
-  console.log(`Maven downloads ${example} ...`);
+  console.log(`Downloading ${example} with Maven ...`);
   const pom = join(import.meta.dirname, example, "pom.xml");
   const { error, status, stdout } = spawnSync(
     "mvn",
@@ -85,10 +85,10 @@ function runMaven(example, directory) {
       encoding: "utf8",
     },
   );
-  if (error) throw new Error(`Maven is needed, which comes with a Java runtime: apt install maven (${error.message})`);
+  if (error) throw new Error(`Maven and a Java runtime are required: apt install maven (${error.message})`);
   if (status === 0) return;
-  const why = /\[ERROR\] (.*)/.exec(stdout)?.[1] ?? `it ended with status ${status}`;
-  throw new Error(`Maven could not download ${example}. Is there a network? It said: ${why}`);
+  const why = /\[ERROR\] (.*)/.exec(stdout)?.[1] ?? `exit status ${status}`;
+  throw new Error(`Maven could not download ${example}; check the network connection: ${why}`);
 }
 
 /** @param {string} sums the expected checksums, in sha256sum format */
@@ -100,7 +100,7 @@ function check(directory, sums) {
   const wanted = sums.trimEnd().split("\n");
   const wrong = found.find((line) => !wanted.includes(line)) ?? wanted.find((line) => !found.includes(line));
   if (wrong !== undefined)
-    throw new Error(`${wrong.slice(66)} is not the file that the example was made with; nothing was kept.`);
+    throw new Error(`${wrong.slice(66)} does not match the example's checksum. The download was discarded.`);
 }
 
 function readIfThere(path) {

@@ -45,7 +45,7 @@ for (const name of readdirSync(join(root, "packages"))) checkPackage(name);
 report();
 
 function checkPackage(name) {
-  if (layerOf(name) < 0) problems.push(`packages/${name}: has no floor in scripts/layers.mjs; add it where it belongs`);
+  if (layerOf(name) < 0) problems.push(`packages/${name}: is not assigned to a layer; add it to scripts/layers.mjs`);
   const manifest = JSON.parse(readFileSync(join(root, "packages", name, "package.json"), "utf8"));
   const declared = new Set(Object.keys({ ...manifest.dependencies, ...(name === "ui" ? manifest.devDependencies : {}) }));
   const src = `packages/${name}/src`;

@@ -87,8 +87,6 @@ export function build() {
       cwd: join(root, "packages/ui"),
     });
   if (!buildDriver())
-    console.log(
-      "No JDK is here: built without the driver for JVM frameworks, such as Spark (docs/frameworks/mesos-frameworks.md)",
-    );
+    console.log("No JDK found: built without the driver for JVM frameworks such as Spark (docs/frameworks/mesos-frameworks.md)");
   writeBuildStamp(buildStamp, startedMs);
 }

@@ -8,9 +8,12 @@ const cores = ["allocator", "master", "agent", "marathon"];
 const forbidden = [
   [/\bDate\.now\b|\bnew Date\(\s*\)/, "reads the clock: use the step's `nowMs`"],
   [/\bMath\.random\b/, "unseeded randomness: use base's Random, seeded by the first event"],
-  [/\basync\b|\bawait\b|\bPromise\b|\bqueueMicrotask\b/, "a core awaits nothing: return an effect, take the answer as an event"],
+  [
+    /\basync\b|\bawait\b|\bPromise\b|\bqueueMicrotask\b/,
+    "a core must not await: return an effect, and receive the result as an event",
+  ],
   [/\beval\b|\bnew Function\b/, "dynamic code"],
-  [/\bglobalThis\b/, "reaches around the compiler's `types: []`"],
+  [/\bglobalThis\b/, "bypasses the compiler's `types: []`"],
 ];
 
 const problems = cores.flatMap((core) => [...sources(join(root, "packages", core, "src"))].flatMap(check));

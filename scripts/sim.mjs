@@ -60,7 +60,7 @@ async function runBatch() {
   showProgress("");
   const { line, problems } = summarise(total);
   for (const problem of problems) console.error(problem);
-  if (codes.some((code) => code !== 0)) console.error("a process ended before its time");
+  if (codes.some((code) => code !== 0)) console.error("a worker process exited unexpectedly");
   if (cells) for (const cell of rareCells(total)) console.log(cell);
   console.log(line);
   process.exitCode = problems.length > 0 || codes.some((code) => code !== 0) ? 1 : 0;

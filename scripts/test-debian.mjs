@@ -1,12 +1,12 @@
-// npm run test:debian: the package installed on a real Debian 12 with systemd, once with cgroup v2 and once with v1, in a virtual machine
-// of its own without a network. The checks are the files of tests/debian/checks; a new one there is run as well.
+// npm run test:debian: tests the installed package on Debian 12 with systemd, once with cgroup v2 and once with v1, in a virtual
+// machine without a network. It runs every file in tests/debian/checks.
 //
-//   npm run test:debian                     everything
-//   npm run test:debian -- v1 restart       only with cgroup v1, and only files whose name contains "restart"
-//   npm run test:debian -- --measure v2     in place of the checks, bench/neighbours.mjs: all kinds of greed, or those named
+//   npm run test:debian                     all checks
+//   npm run test:debian -- v1 restart       only cgroup v1, and only files whose name contains "restart"
+//   npm run test:debian -- --measure v2     runs bench/neighbours.mjs (all cases, or the named ones) instead of the checks
 //
-// It needs root, debootstrap and qemu-system-x86. The processor is emulated, so that all is some ten times slower than the machine: 10
-// minutes, and 4 more for the first time, which makes the system and keeps it in ~/.cache/mesolite-debian.
+// It needs root, debootstrap and qemu-system-x86. The CPU is emulated and about ten times slower than the host, so a run takes
+// 10 minutes. The first run takes 4 more to build the base system, which is cached in ~/.cache/mesolite-debian.
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
@@ -85,7 +85,7 @@ function ensureBase() {
   const cache = join(homedir(), ".cache/mesolite-debian");
   const base = join(cache, key);
   if (existsSync(base)) return base;
-  console.log("Making the Debian system ...");
+  console.log("Building the Debian system ...");
   const npm = join(execFileSync("npm", ["root", "--global"], { encoding: "utf8" }).trim(), "npm");
   const unfinished = join(workDir, "base");
   mkdirSync(unfinished);
@@ -168,7 +168,7 @@ async function boot(name) {
   process.off("exit", stop);
   const counts = measures ? countMarks(output) : countChecks(output);
   if (counts.passed + counts.failed + counts.skipped > 0) return counts;
-  console.error(`The machine ended without a result, or was ended after ${maxMinutes} minutes. Its console:`);
+  console.error(`The virtual machine stopped without a result, or timed out after ${maxMinutes} minutes. Console output:`);
   console.error(readFileSync(consoleLog, "utf8").slice(-3000));
   return { passed: 0, failed: 1, skipped: 0 };
 }

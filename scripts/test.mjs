@@ -94,14 +94,14 @@ async function runProject(project, into, { isBeside = false } = {}) {
   process.stdout.write(Buffer.concat(output));
   const ending = status === null ? signal : `exit status ${status}`;
   if (!existsSync(file)) {
-    into.failures.push({ name: `the ${project} tests`, reason: `ended without a result (${ending})` });
+    into.failures.push({ name: `the ${project} tests`, reason: `exited without a result (${ending})` });
     return;
   }
   const counts = JSON.parse(readFileSync(file, "utf8"));
   into.passed += counts.passed;
   into.failures.push(...counts.failures);
   if (status !== 0 && counts.failures.length === 0)
-    into.failures.push({ name: `the ${project} tests`, reason: `every test passed, but vitest ended with ${ending}` });
+    into.failures.push({ name: `the ${project} tests`, reason: `every test passed, but vitest exited with ${ending}` });
   into.skips.push(...counts.skips);
   into.retried.push(...counts.retried);
 }

@@ -32,7 +32,7 @@ const scheduler = new Scheduler({
   onRescind: ({ value }) => void offers.delete(value),
   onUpdate({ task_id, state, message = "no reason given" }) {
     if (!isTerminal(state)) return;
-    if (state !== "TASK_FINISHED") console.error(`mpirun.mjs: ${task_id.value} ended, ${state}: ${message}`);
+    if (state !== "TASK_FINISHED") console.error(`mpirun.mjs: task ${task_id.value} is ${state}: ${message}`);
     shells.get(task_id.value)?.end(state === "TASK_FINISHED" ? "0" : "1");
   },
   onDisconnected: (reason) => console.error(`mpirun.mjs: no connection to the master: ${reason}`),
@@ -69,7 +69,7 @@ function keepWaiting() {
   if (offers.size > 0) void scheduler.decline([...offers.values()], { refuseMs: Math.random() * holdMs });
   offers.clear();
   const wanted = `${job.ranks} ranks with ${job.cpus} cpus and ${job.memMiB} MiB each`;
-  console.error(`mpirun.mjs: there is no room yet for ${wanted}. "mesolite explain ${scheduler.frameworkId}" says who has it.`);
+  console.error(`mpirun.mjs: waiting for resources for ${wanted}. Run "mesolite explain ${scheduler.frameworkId}" for details.`);
 }
 
 async function run() {

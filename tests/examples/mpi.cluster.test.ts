@@ -21,7 +21,9 @@ test("a job that is larger than the cluster says so and waits, and one that fail
   need(context, "netns", "mpi");
   const cluster = (playground ??= await openPlayground("mpi"));
   const large = cluster.type("timeout 9 examples/mpi/mpirun.mjs -n 1000 hostname", 60_000);
-  await expect(large).rejects.toThrow(/status 124[^]*no room yet for 1000 ranks[^]*mesolite explain \S+-\d{4}" says who has it/);
+  await expect(large).rejects.toThrow(
+    /status 124[^]*waiting for resources for 1000 ranks[^]*mesolite explain \S+-\d{4}" for details/,
+  );
   await expect(cluster.type("examples/mpi/mpirun.mjs -n 2 false")).rejects.toThrow("status 1:");
   await expect(cluster.type("examples/mpi/mpirun.mjs -n many hostname")).rejects.toThrow(/status 2:[^]*Usage: mpirun\.mjs/);
 });
