@@ -12,7 +12,7 @@ import { freePorts } from "../support/scratch.ts";
 /** The first code block after a heading of the migration guide. */
 function documented(heading: string): string {
   const [, section = ""] = readFileSync(`${repository}/docs/operations/migration.md`, "utf8").split(`### ${heading}\n`);
-  return section.split("```")[1] ?? "false";
+  return /^```\w*\n(.*?)^```/ms.exec(section)?.[1] ?? "false";
 }
 
 interface Agents {

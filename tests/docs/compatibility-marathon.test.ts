@@ -1,4 +1,6 @@
 /** docs/reference/compatibility-marathon.md has every endpoint, parameter, event, field and flag of Marathon once, and each row has a test. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { queries } from "../../packages/marathon/src/api/openapi/described-routes.ts";
 import { openApi } from "../../packages/marathon/src/api/openapi/openapi.ts";
@@ -6,6 +8,7 @@ import { findRoute, plainPath } from "../../packages/marathon/src/api/find-route
 import { routes } from "../../packages/marathon/src/api/routes.ts";
 import { eventTypes } from "../../packages/marathon/src/index.ts";
 import { marathonFlags } from "../../packages/marathon-server/src/flags.ts";
+import { repository } from "../support/program.ts";
 import { compatibilityTables, repeated, type Row, testRows } from "./compatibility-tables.ts";
 
 const tables = compatibilityTables("compatibility-marathon.md");
@@ -82,6 +85,11 @@ test("the unsupported flags are exactly those that say what happens instead", ()
   const withoutEffect = marathonFlags.filter(({ instead }) => instead !== undefined).map(({ name }) => name);
   const rows = rowsBelow("Flags").filter(({ state }) => state === "unsupported");
   expect(rows.flatMap((row) => row.names).toSorted()).toEqual(withoutEffect.toSorted());
+});
+
+test("the flag reference says what happens instead of each unsupported flag", () => {
+  const reference = readFileSync(join(repository, "docs/reference/marathon-flags.md"), "utf8").replaceAll("`", "");
+  expect(marathonFlags.filter(({ instead }) => instead !== undefined && !reference.includes(instead))).toEqual([]);
 });
 
 testRows("compatibility-marathon.md");

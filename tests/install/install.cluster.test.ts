@@ -103,11 +103,12 @@ function testInstallation(way: keyof typeof ways): void {
   });
 }
 
-test("the README's framework test runs where the package and vitest are installed", async () => {
+test("the framework test of the manual runs where the package and vitest are installed", async () => {
   const folder = join(scratch.path, "framework");
   mkdirSync(folder);
   await npm(["install", ways.file(), `vitest@${manifest.devDependencies.vitest}`], folder);
-  const example = /```ts\n(import \{ task \}[^]*?)```/.exec(readFileSync(join(repository, "README.md"), "utf8"))?.[1] ?? "";
+  const example =
+    /```ts\n(import \{ task \}[^]*?)```/.exec(readFileSync(join(repository, "docs/frameworks/testing.md"), "utf8"))?.[1] ?? "";
   writeFileSync(join(folder, "web.test.ts"), example);
   for (const node of nodes()) {
     const ran = await runProgram(node, ["node_modules/vitest/vitest.mjs", "run"], { env, cwd: folder, timeoutMs: 120_000 });

@@ -5,7 +5,6 @@ import { expect, test } from "vitest";
 const root = join(import.meta.dirname, "../../../..");
 
 test.each([
-  ["README.md", "survives-partition.test.ts"],
   ["docs/frameworks/testing.md", "survives-partition.test.ts"],
   ["docs/frameworks/executors.md", "shouts.test.ts"],
 ])("the example in %s is the test that runs in %s", (page, file) => {

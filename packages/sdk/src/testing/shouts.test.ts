@@ -6,7 +6,7 @@ const shouter: ExecutorHandlers = {
   launch: async (task) => ({ data: task.text.toUpperCase() }),
 };
 
-test("a task's text comes back loud", async () => {
+test("the executor returns the task's text in uppercase", async () => {
   const agent = await startFakeAgent(shouter);
   const shout = agent.launch(task({ name: "shout", data: "hello" }));
   const { data } = await shout.reaches("TASK_FINISHED");

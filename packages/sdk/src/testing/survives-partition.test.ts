@@ -2,9 +2,9 @@ import { task } from "@mesolite/sdk";
 import { testCluster } from "@mesolite/sdk/testing";
 import { expect, test } from "vitest";
 
-test("one web server runs, also when its agent is cut off and comes back", async () => {
+test("exactly one web server runs after its agent is partitioned and returns", async () => {
   const cluster = await testCluster({ masters: 1, agents: 3 });
-  let wanted: string | undefined; // The id of the task that is to run.
+  let wanted: string | undefined; // The ID of the task that should be running.
   const scheduler = cluster.scheduler({
     framework: { name: "web", failoverTimeoutMs: 3_600_000 },
     onOffers: (offers) => {
@@ -25,8 +25,8 @@ test("one web server runs, also when its agent is cut off and comes back", async
   await cluster.until(() => running().length === 1);
   const [lost] = running();
   cluster.partition(lost!);
-  await cluster.advance("75s"); // Five pings of 15 s without an answer: the agent counts as unreachable.
-  await cluster.until(() => running().length === 2); // The other one, and the one that nobody can reach.
+  await cluster.advance("75s"); // After five missed pings of 15 s, the agent is unreachable.
+  await cluster.until(() => running().length === 2); // The replacement and the unreachable original.
   cluster.heal(lost);
   await cluster.until(() => running().length === 1);
   expect(running()[0]).not.toBe(lost);
