@@ -227,7 +227,7 @@ export function lazy<T>(resolve: () => AnySchema): Schema<T> {
 export function optionalFields<F extends Fields, K extends keyof F & string>(
   fields: F,
   names: readonly K[],
-): { [Name in K]: Schema<Infer<F[Name]> | undefined, Parsed<F[Name]> | undefined, Input<F[Name]> | undefined> } {
+): NoInfer<{ [Name in K]: Schema<Infer<F[Name]> | undefined, Parsed<F[Name]> | undefined, Input<F[Name]> | undefined> }> {
   const entries = names.map((name) => [name, annotated(fields[name]!, { presence: "optional" })]);
   return Object.fromEntries(entries) as ReturnType<typeof optionalFields<F, K>>;
 }

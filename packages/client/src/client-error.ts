@@ -28,6 +28,7 @@ export interface ErrorContext {
 interface ErrorFields extends ErrorContext {
   readonly status?: number;
   readonly body?: string;
+  readonly headers?: ClientError["headers"];
   readonly details?: ApiError["details"];
   readonly cause?: unknown;
 }
@@ -48,6 +49,10 @@ export class ClientError extends Error implements ErrorContext {
   readonly status: number;
   /** The body of the error response. */
   readonly body: string;
+  /** The headers of the error response. Names are in lower case. */
+  readonly headers: Readonly<Record<string, string | undefined>>;
+  /** The `details` of Marathon's error: a text, or the same list as `violations`. */
+  readonly details: ApiError["details"];
   /** The invalid fields of a rejected definition. */
   readonly violations: readonly Violation[];
 
@@ -59,6 +64,8 @@ export class ClientError extends Error implements ErrorContext {
     this.url = url;
     this.status = status;
     this.body = body;
+    this.headers = rest.headers ?? {};
+    this.details = rest.details;
     this.violations = Array.isArray(rest.details) ? rest.details : [];
   }
 
@@ -87,10 +94,15 @@ export function transportError(context: ErrorContext, cause: unknown): ClientErr
 }
 
 /** Converts an error response. Marathon sends JSON, and the master and agents send plain text. */
-export function responseError(context: ErrorContext, status: number, body: string): ClientError {
+export function responseError(
+  context: ErrorContext,
+  status: number,
+  body: string,
+  headers?: ClientError["headers"],
+): ClientError {
   const fields = parseObject(body);
   const message = typeof fields?.message === "string" ? fields.message : body.trim() || `HTTP status ${status}`;
-  return new ClientError(codeOfResponse(status, body), message, { ...context, status, body, details: fields?.details });
+  return new ClientError(codeOfResponse(status, body), message, { ...context, status, body, headers, details: fields?.details });
 }
 
 /**

@@ -146,7 +146,7 @@ export class Connection {
       }
       const { location } = headers;
       if (status < 300 || status > 399 || location === undefined)
-        throw responseError(context, status, await readText(response.body, context));
+        throw responseError(context, status, await readText(response.body, context), headers);
       close();
       if (redirects === maxRedirects || !URL.canParse(location, url))
         throw new ClientError("unreachable", `${first.url}: too many redirects, or an invalid one`, context);

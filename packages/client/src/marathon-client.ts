@@ -40,8 +40,8 @@ export interface EventOptions<Type extends api.EventType> extends StreamOptions 
   readonly types?: readonly Type[] | undefined;
 }
 
-export type AppExplanation = api.Infer<typeof api.appExplanationSchema>;
-export type Plan = api.Infer<typeof api.planSchema>;
+export type AppExplanation = api.Explanation;
+export type Plan = api.Plan;
 
 type JobEmbed = "activeRuns" | "history" | "historySummary";
 

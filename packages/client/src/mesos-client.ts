@@ -1,4 +1,5 @@
 /** Clients for the HTTP APIs of the Mesos master and agents. */
+import type { OfferExplanation } from "@mesolite/api";
 import type { agent, master } from "@mesolite/wire";
 import { type CallOptions, type ClientOptions, Connection } from "./connection.ts";
 import { reconnecting, recordEvents, type StreamItem, type StreamOptions } from "./event-stream.ts";
@@ -82,7 +83,7 @@ export class MasterClient extends MesosClient<master.Call, master.Response> {
   }
 
   /** Explains why a framework, or the frameworks of a role, receive no offers. */
-  explain(of: { readonly frameworkId?: string; readonly role?: string }, options?: CallOptions): Promise<object> {
+  explain(of: { readonly frameworkId?: string; readonly role?: string }, options?: CallOptions): Promise<OfferExplanation> {
     return this.connection.get("/explain", { ...options, query: { framework_id: of.frameworkId, role: of.role } });
   }
 

@@ -25,7 +25,7 @@ export async function findExplanation(name: string, { marathon, master }: Addres
   // So does what is hidden from whoever asks.
   const hidden: string[] = [];
   const explain = async (query: { frameworkId?: string; role?: string }): Promise<OfferExplanation | undefined> => {
-    const asked = await attempt(masterAt(master).explain(query) as Promise<OfferExplanation>);
+    const asked = await attempt(masterAt(master).explain(query));
     if (asked.kind === "found") return asked.value;
     if (asked.kind === "failed" && !asked.isForbidden) throw new CommandError(asked.message);
     if (asked.kind === "failed") hidden.push(asked.message);

@@ -1,31 +1,22 @@
+import type * as api from "@mesolite/api";
+import { statusOf } from "../shared/http.ts";
 import { queryOptions } from "@tanstack/react-query";
-import { HttpError, getJson } from "../shared/http.ts";
-import { type App, appsPath, type Instance } from "./app.ts";
+import { marathon } from "./client.ts";
+import type { App } from "./app.ts";
 import { askDeployments } from "./deployments.ts";
 import type { Draft } from "./form-fields.ts";
 import { isLive } from "./live.ts";
 import { podAsApp } from "./pods.ts";
-import type { PodStatus } from "./pod-status.ts";
 
-export interface QueueItem {
-  readonly app?: { readonly id: string } | undefined;
-  readonly pod?: { readonly id: string };
-  readonly count: number;
-  /** Since when it waits for an offer. */
-  readonly since?: string;
-  readonly delay: { readonly timeLeftSeconds: number; readonly overdue: boolean };
-  readonly processedOffersSummary?: { readonly processedOffersCount: number; readonly unusedOffersCount: number };
+/** In the result of the `queue` query, `app` is also set for a pod. */
+export interface QueueItem extends Pick<api.QueueItem, "count" | "since" | "delay" | "processedOffersSummary"> {
+  readonly app?: Pick<api.App, "id"> | undefined;
+  readonly pod?: Pick<api.PodDefinition, "id"> | undefined;
 }
 
-export interface MarathonInfo {
-  readonly version: string;
-  readonly frameworkId?: string;
-  readonly leader?: string;
-  readonly marathon_config?: {
-    /** Where the leading master's page is; absent while Marathon has no master. */
-    readonly mesos_leader_ui_url?: string;
-  };
-}
+/** The routes for apps always embed the task counts and the deployments. */
+type AppWithCounts = api.App &
+  Required<Pick<api.App, "tasksStaged" | "tasksRunning" | "tasksHealthy" | "tasksUnhealthy" | "deployments">>;
 
 /** How often is asked while the event stream is broken; else an event asks. */
 const pollMs = 5000;
@@ -33,10 +24,10 @@ const whileBroken = (): number | false => (isLive() ? false : pollMs);
 
 export const apps = queryOptions({
   queryKey: ["apps"],
-  queryFn: async ({ signal }) => {
-    const [{ apps: own }, pods] = await Promise.all([
-      getJson<{ apps: App[] }>(appsPath, signal),
-      getJson<PodStatus[]>("../v2/pods/::status", signal),
+  queryFn: async ({ signal }): Promise<readonly App[]> => {
+    const [own, pods] = await Promise.all([
+      marathon.apps.list({ embed: ["unreachable"], signal }) as Promise<readonly AppWithCounts[]>,
+      marathon.pods.statuses({ signal }),
     ]);
     if (pods.length === 0) return own;
     const underWay = await askDeployments(signal);
@@ -48,7 +39,7 @@ export const apps = queryOptions({
 export const queue = queryOptions({
   queryKey: ["queue"],
   queryFn: async ({ signal }) =>
-    (await getJson<{ queue: QueueItem[] }>("../v2/queue", signal)).queue.map((item) => ({ ...item, app: item.app ?? item.pod })),
+    (await marathon.queue.list({ signal })).map((item): QueueItem => ({ ...item, app: item.app ?? item.pod })),
   // The end of a delay is no event: who waits for one is asked about again then.
   refetchInterval: ({ state }) => whileBroken() || nextDelayEndMs(state.data),
 });
@@ -62,21 +53,21 @@ function nextDelayEndMs(items: readonly QueueItem[] = []): number | false {
 /** Every running instance: for a search by host, which the apps themselves don't know. */
 export const tasks = queryOptions({
   queryKey: ["tasks"],
-  queryFn: async ({ signal }) => (await getJson<{ tasks: Instance[] }>("../v2/tasks", signal)).tasks,
+  queryFn: ({ signal }) => marathon.tasks.list({ signal }),
   refetchInterval: whileBroken,
 });
 
 export const appQuery = (id: string) =>
   queryOptions({
     queryKey: ["apps", id],
-    queryFn: async ({ signal }) => (await getJson<{ app: App }>(`../v2/apps/${id}`, signal)).app,
+    queryFn: ({ signal }): Promise<App> => marathon.apps.get(id, { signal }) as Promise<AppWithCounts>,
     refetchInterval: ({ state }) => (isGone(state.error) ? false : whileBroken()),
   });
 
 export const podQuery = (id: string) =>
   queryOptions({
     queryKey: ["apps", id, "pod"],
-    queryFn: ({ signal }) => getJson<PodStatus>(`../v2/pods/${id}::status`, signal),
+    queryFn: ({ signal }) => marathon.pods.status(id, { signal }),
     refetchInterval: () => whileBroken(),
   });
 
@@ -88,26 +79,19 @@ export function pathOf({ id, pod }: Named): string {
 }
 
 /** Whether a version has ever been healthy. */
-export type VersionHealth = "healthy" | "never" | "unknown";
-
-export interface StoredVersion {
-  /** The time of the change. */
-  readonly version: string;
-  readonly health: VersionHealth;
-}
-
-/** A leader of an older release returns no history, and a bare list for a pod. */
-type VersionsResponse = string[] | { readonly versions: readonly string[]; readonly history?: readonly StoredVersion[] };
+export type VersionHealth = StoredVersion["health"];
+export type StoredVersion = Pick<api.VersionRecord, "version" | "health">;
 
 /** The stored versions, newest first. */
 export async function askVersions(app: Named, signal?: AbortSignal): Promise<readonly StoredVersion[]> {
-  const response = await getJson<VersionsResponse>(`../v2/${pathOf(app)}${app.pod ? "::" : "/"}versions?embed=history`, signal);
-  const { versions: all, history } = Array.isArray(response) ? { versions: response, history: undefined } : response;
+  const client = app.pod ? marathon.pods : marathon.apps;
+  const { versions: all, history } = await client.versions(app.id, { embed: ["history"], signal });
+  // A leader of an older release returns no history.
   return history ?? all.map((version) => ({ version, health: "unknown" }));
 }
 
 export function askVersion(app: Named, version: string, signal?: AbortSignal): Promise<Draft> {
-  return getJson<Draft>(`../v2/${pathOf(app)}${app.pod ? "::" : "/"}versions/${version}`, signal);
+  return (app.pod ? marathon.pods : marathon.apps).version(app.id, version, { signal });
 }
 
 export const versions = (app: Named) =>
@@ -127,11 +111,11 @@ export const versionOf = (app: Named, version: string) =>
 
 /** There is no such app (any more): nothing to poll for; an event asks again. */
 export function isGone(error: Error | null): boolean {
-  return error instanceof HttpError && error.status === 404;
+  return statusOf(error) === 404;
 }
 
 export const info = queryOptions({
   queryKey: ["info"],
-  queryFn: ({ signal }) => getJson<MarathonInfo>("../v2/info", signal),
+  queryFn: ({ signal }) => marathon.info({ signal }),
   refetchInterval: whileBroken,
 });

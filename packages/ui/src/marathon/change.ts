@@ -1,9 +1,8 @@
-import type { Plan } from "@mesolite/api";
+import type { Plan, PodDefinition } from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
-import { sendJson } from "../shared/http.ts";
 import { askVersion, askVersions, pathOf } from "./api.ts";
 import type { App, Definition, Instance } from "./app.ts";
-import type { PodDefinition } from "./pod-status.ts";
+import { marathon } from "./client.ts";
 
 /** A request that changes something. It can be asked what it would do before it does it. */
 export interface Change {
@@ -53,7 +52,7 @@ export const appRollback = (app: Pick<App, "id" | "pod">, version?: string): Cha
 
 /** Lets the remaining instances of one app follow its canaries. */
 export const promote = (deploymentId: string, appId: string): Promise<unknown> =>
-  sendJson("POST", `../v2/deployments/${encodeURIComponent(deploymentId)}/promote?app=${encodeURIComponent(appId)}`);
+  marathon.deployments.promote(deploymentId, { app: appId });
 
 /** Asked anew whenever something happens in the cluster. */
 export const planOf = (change: Change) =>
@@ -76,18 +75,16 @@ export function isSameChange(a: Plan, b: Plan): boolean {
 }
 
 /** @param how `force` stops deployments that hold the same apps; without it they are a reason to refuse */
-export function send({ method, path, query: own, body, isWhole }: Change, how?: "dryRun" | "force"): Promise<unknown> {
-  const query = new URLSearchParams({
-    ...own,
-    ...(how && { [how]: "true" }),
-    ...(isWhole && { partialUpdate: "false" }),
-  }).toString();
-  return sendJson(method, `../v2/${path}${query === "" ? "" : `?${query}`}`, body);
+export async function send({ method, path, query: own, body, isWhole }: Change, how?: "dryRun" | "force"): Promise<unknown> {
+  const query = { ...own, ...(how && { [how]: true }), ...(isWhole && { partialUpdate: false }) };
+  return (await marathon.write(method, `/v2/${path}`, { query, body })).body;
 }
 
 /** Ends one instance; another takes its place. Of a pod all containers end. */
 export const killInstance = (app: Pick<App, "id" | "pod">, { id, container }: Instance): Promise<unknown> =>
-  sendJson("DELETE", `../v2/${pathOf(app)}${container ? `::instances/${container.instanceId}` : `/tasks/${id}`}`);
+  container
+    ? marathon.pods.killInstance(app.id, container.instanceId)
+    : marathon.write("DELETE", `/v2/${pathOf(app)}/tasks/${id}`);
 
 /** So many of the newest versions are looked at; each is a question of its own. */
 const mostVersions = 10;
@@ -103,4 +100,4 @@ export async function instancesBefore(app: App): Promise<number> {
 }
 
 /** Launches an app whose tasks ended without waiting any longer. */
-export const resetDelay = (id: string): Promise<unknown> => sendJson("DELETE", `../v2/queue/${id}/delay`);
+export const resetDelay = (id: string): Promise<unknown> => marathon.queue.resetDelay(id);

@@ -18,5 +18,5 @@ test.each([
   const fetched = vi.fn(async () => new Response(body, init));
   vi.stubGlobal("fetch", fetched);
   expect(await checkDefinition({ method: "POST", path: "apps", body: {} })).toEqual({ ...nothing, ...told });
-  expect(fetched).toHaveBeenCalledWith("../v2/apps?dryRun=true&force=true", expect.anything());
+  expect(fetched).toHaveBeenCalledWith("../v2/apps?force=true&dryRun=true", expect.anything());
 });

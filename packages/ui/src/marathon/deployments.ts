@@ -1,5 +1,6 @@
+import type * as api from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
-import { getJson } from "../shared/http.ts";
+import { marathon } from "./client.ts";
 import { isLive } from "./live.ts";
 
 interface Action {
@@ -7,35 +8,18 @@ interface Action {
   readonly app: string;
 }
 
-export interface Deployment {
-  readonly id: string;
-  /** When it began. */
-  readonly version: string;
-  readonly affectedApps: readonly string[];
+/** A deployment in which pods are listed among the apps. */
+export interface Deployment extends Omit<api.Deployment, "affectedPods" | "steps" | "currentActions"> {
   readonly steps: readonly { readonly actions: readonly Action[] }[];
   readonly currentActions: readonly Action[];
-  /** Counted from one. */
-  readonly currentStep: number;
-  readonly totalSteps: number;
-  /** The apps whose canaries wait for a promotion. */
-  readonly pausedApps?: readonly string[];
-  readonly isRollback?: boolean;
 }
 
 const pollMs = 5000;
 
-type WireAction = Partial<Action> & { readonly action: string; readonly pod?: string };
-
-interface WireDeployment extends Omit<Deployment, "steps" | "currentActions"> {
-  readonly affectedPods: readonly string[];
-  readonly steps: readonly { readonly actions: readonly WireAction[] }[];
-  readonly currentActions: readonly WireAction[];
-}
-
 /** Pods stand among the apps. */
 export async function askDeployments(signal: AbortSignal): Promise<Deployment[]> {
-  const found = await getJson<WireDeployment[]>("../v2/deployments?embed=waitsFor", signal);
-  const named = ({ action, app, pod }: WireAction): Action => ({ action, app: app ?? pod ?? "" });
+  const found = await marathon.deployments.list({ embed: ["waitsFor"], signal });
+  const named = ({ action, app, pod }: api.DeploymentAction): Action => ({ action, app: app ?? pod ?? "" });
   return found.map(({ affectedApps, affectedPods, steps, currentActions, ...rest }) => ({
     ...rest,
     affectedApps: [...affectedApps, ...affectedPods],

@@ -1,7 +1,7 @@
 import type { Advice, Cause, Explanation } from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
 import { agentOffersText, offerChangeTexts, roleOffersText } from "../shared/diagnosis/offer-text.ts";
-import { getJson } from "../shared/http.ts";
+import { marathon } from "./client.ts";
 import type { QueueItem } from "./api.ts";
 import type { App } from "./app.ts";
 import { fitChangeText, masterProblemText, mismatchText } from "./diagnosis/text.ts";
@@ -23,7 +23,7 @@ const pollMs = 3000;
 export const explanation = (id: string, isWanted: boolean) =>
   queryOptions({
     queryKey: ["apps", id, "explain"],
-    queryFn: ({ signal }) => getJson<Explanation>(`../v2/apps/${id}/explain`, signal),
+    queryFn: ({ signal }) => marathon.apps.explain(id, { signal }),
     refetchInterval: pollMs,
     enabled: isWanted,
   });

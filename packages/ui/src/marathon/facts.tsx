@@ -1,10 +1,10 @@
+import type { PodDefinition } from "@mesolite/api";
 import type { ReactNode } from "react";
 import { mib, trim } from "../shared/format.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
 import type { App, Definition, HealthCheck } from "./app.ts";
-import type { PodContainer, PodDefinition } from "./pod-status.ts";
-import { definedVolumes } from "./volumes/defined-volumes.ts";
 import { messages } from "./messages.ts";
+import { definedVolumes } from "./volumes/defined-volumes.ts";
 
 /** What an app is, in a few lines. @param isWide side by side, where nothing else needs the room */
 export function Facts({ app, isWide = false }: { app: App; isWide?: boolean }): ReactNode {
@@ -71,7 +71,7 @@ function podFacts(app: App, { containers }: PodDefinition): [string, string][] {
   return facts.filter(([, value]) => value !== "");
 }
 
-function containerText({ exec, image, resources, endpoints = [], healthCheck }: PodContainer): string {
+function containerText({ exec, image, resources, endpoints = [], healthCheck }: PodDefinition["containers"][number]): string {
   const ports = endpoints.map(({ name, containerPort }) => (containerPort === undefined ? name : `${name} → ${containerPort}`));
   const { http, exec: command, intervalSeconds = 0 } = healthCheck ?? {};
   const check = http ? `GET ${http.path ?? "/"}` : (command?.command.shell ?? "TCP");

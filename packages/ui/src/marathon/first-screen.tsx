@@ -1,3 +1,4 @@
+import type { PodStatus } from "@mesolite/api";
 import type { ReactNode } from "react";
 import { FrameLook } from "../shared/frame-look.tsx";
 import { markup } from "../shared/markup.ts";
@@ -5,13 +6,12 @@ import { orderRows } from "../shared/row-order.ts";
 import type { Scheme } from "../shared/scheme.ts";
 import { TableLook, firstOrder, rowHeightPx } from "../shared/table-look.tsx";
 import type { QueueItem } from "./api.ts";
-import type { App } from "./app.ts";
 import { appColumns } from "./app-columns.tsx";
 import { appRows } from "./app-rows.ts";
+import type { App } from "./app.ts";
 import { AppsLook, FirstApp } from "./apps-look.tsx";
-import { podAsApp } from "./pods.ts";
-import type { PodStatus } from "./pod-status.ts";
 import { messages } from "./messages.ts";
+import { podAsApp } from "./pods.ts";
 
 interface Props {
   readonly apps: readonly App[];

@@ -1,6 +1,6 @@
 import { type QueryClient, useQueryClient } from "@tanstack/react-query";
 import { useEffect, useSyncExternalStore } from "react";
-import { getJson } from "../shared/http.ts";
+import { marathon } from "./client.ts";
 import { type MarathonEvent, eventOf, readEvent, withEarlier } from "./marathon-event.ts";
 
 /** Marathon's events, as they come to this tab: whether the stream is open, and the last of them. */
@@ -110,7 +110,7 @@ export function useLiveEvents(): void {
 
 /** What happened before the stream opened, or while it was broken. */
 async function askEarlier(): Promise<void> {
-  const bodies = await getJson<unknown[]>("../v2/events/recent").catch(() => []);
+  const bodies = await marathon.recentEvents().catch(() => []);
   const earlier = bodies
     .flatMap((body) => eventOf(body, Date.now()) ?? [])
     .filter(({ type }) => !silent.has(type))

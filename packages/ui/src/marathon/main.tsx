@@ -157,7 +157,7 @@ function Shell(): ReactNode {
   return (
     <Frame
       side="services"
-      otherUrl={data && (data.marathon_config?.mesos_leader_ui_url ?? null)}
+      otherUrl={data && ((data.marathon_config["mesos_leader_ui_url"] as string | undefined) ?? null)}
       counts={counts}
       isLive={brokenSinceMs === undefined}
       foot={data?.leader !== undefined && <LeaderName address={data.leader} />}

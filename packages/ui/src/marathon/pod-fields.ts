@@ -12,7 +12,6 @@ import {
   set,
   text,
 } from "./form-fields.ts";
-import type { PodConstraint } from "./pod-status.ts";
 import { messages } from "./messages.ts";
 
 /** Views of a pod's JSON, as those of an app's: the pod, and each of its containers. */
@@ -53,7 +52,7 @@ function partsOfConstraint({ fieldName, operator, value }: Draft): string[] {
   return [fieldName, operator, value].filter((part) => part !== undefined).map(String);
 }
 
-function packedConstraint([fieldName = "", operator = "", value]: readonly string[]): PodConstraint {
+function packedConstraint([fieldName = "", operator = "", value]: readonly string[]): Readonly<Record<string, string>> {
   return { fieldName, operator, ...(value !== undefined && { value }) };
 }
 

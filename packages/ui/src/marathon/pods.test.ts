@@ -1,8 +1,8 @@
+import type { PodInstanceStatus, PodStatus } from "@mesolite/api";
 import { expect, test } from "vitest";
 import { podAsApp } from "./pods.ts";
-import type { PodInstance, PodStatus } from "./pod-status.ts";
 
-function instance(status: PodInstance["status"], healthy?: string, reason = "health-reported-by-mesos"): PodInstance {
+function instance(status: PodInstanceStatus["status"], healthy?: string, reason = "health-reported-by-mesos"): PodInstanceStatus {
   const conditions = healthy === undefined ? [] : [{ name: "healthy", value: healthy, reason }];
   const container = { name: "c", status: "TASK_RUNNING", statusSince: "", containerId: "", endpoints: [], conditions };
   return { id: status, status, containers: [container] };

@@ -1,6 +1,6 @@
+import type { ContainerStatus, PodInstanceStatus, PodStatus } from "@mesolite/api";
 import type { App, Instance } from "./app.ts";
 import type { Deployment } from "./deployments.ts";
-import type { ContainerStatus, PodInstance, PodStatus } from "./pod-status.ts";
 
 /** A pod as the pages show apps. Its instances count; what they list are the containers. */
 export function podAsApp(pod: PodStatus, deployments: readonly Deployment[]): App {
@@ -34,7 +34,7 @@ export function podAsApp(pod: PodStatus, deployments: readonly Deployment[]): Ap
 }
 
 /** Whether a running container has one of these health values. An instance is also DEGRADED while its agent is unreachable. */
-function isDegradedBy({ status, containers }: PodInstance, values: readonly string[]): boolean {
+function isDegradedBy({ status, containers }: PodInstanceStatus, values: readonly string[]): boolean {
   return status === "DEGRADED" && containers.some((one) => one.status === "TASK_RUNNING" && values.includes(healthOf(one) ?? ""));
 }
 
@@ -44,7 +44,7 @@ function healthOf({ conditions }: ContainerStatus): string | undefined {
   return health?.reason === "health-unreported-by-mesos" ? "unknown" : health?.value;
 }
 
-function tasksOf({ id: instanceId, agentHostname = "", agentId, containers, localVolumes }: PodInstance): Instance[] {
+function tasksOf({ id: instanceId, agentHostname = "", agentId, containers, localVolumes }: PodInstanceStatus): Instance[] {
   return containers.map((container) => {
     const { name, status, statusSince, message, containerId, endpoints } = container;
     const health = healthOf(container);
@@ -59,7 +59,7 @@ function tasksOf({ id: instanceId, agentHostname = "", agentId, containers, loca
       startedAt: statusSince,
       ports: endpoints.flatMap(({ allocatedHostPort }) => allocatedHostPort ?? []),
       ...(health !== undefined && {
-        healthCheckResults: isKnown ? [{ alive: health === "true", lastFailureCause: message ?? null }] : [],
+        healthCheckResults: isKnown ? [{ alive: health === "true", lastFailureCause: message }] : [],
       }),
       ...(message !== undefined && status !== "TASK_RUNNING" && { message }),
     };

@@ -2,7 +2,7 @@ import "../shared/tokens.css";
 import "../shared/look.css";
 import "./marathon.css";
 import { keepFirstScreen } from "../shared/first-screen.ts";
-import { askAhead } from "../shared/http.ts";
+import { prefetch } from "../shared/prefetch.ts";
 import { startPage } from "../shared/start-page.ts";
 import { appsPath } from "./app.ts";
 
@@ -23,7 +23,7 @@ async function start(place: HTMLElement): Promise<void> {
     const settled = shown.catch(() => undefined); // The page says what is wrong, once it is there.
     if (isList) await Promise.race([settled, new Promise((resolve) => setTimeout(resolve, patienceMs))]);
   }
-  void askAhead(appsPath);
+  void prefetch(appsPath);
   const main = await import("./main.tsx").catch((error: unknown) => {
     // Marathon has just ended, or another version has taken its place: what is shown would stay as it is for ever.
     setTimeout(() => location.reload(), anewMs);

@@ -1,6 +1,6 @@
 import { useQueries } from "@tanstack/react-query";
 import { useMemo, useRef } from "react";
-import { getJson } from "../shared/http.ts";
+import { marathon } from "./client.ts";
 import type { Instance } from "./app.ts";
 
 /** What an instance uses now. */
@@ -35,7 +35,7 @@ export function useUsage(instances: readonly Instance[]): ReadonlyMap<string, Us
     queries: agents.map((id) => ({
       queryKey: ["usage", id],
       queryFn: ({ signal }: { signal: AbortSignal }) =>
-        getJson<Statistics[]>(`../agents/${encodeURIComponent(id)}/monitor/statistics`, signal),
+        marathon.connection.get<Statistics[]>(`/agents/${encodeURIComponent(id)}/monitor/statistics`, { signal }),
       refetchInterval: pollMs,
       staleTime: pollMs,
       gcTime: 0,

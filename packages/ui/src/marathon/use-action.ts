@@ -1,5 +1,5 @@
 import { useMutation, useQueryClient } from "@tanstack/react-query";
-import { HttpError } from "../shared/http.ts";
+import { statusOf } from "../shared/http.ts";
 
 export interface Action {
   readonly error: Error | null;
@@ -19,5 +19,5 @@ export function useAction(send: (force: boolean) => Promise<unknown>, done?: () 
       await queries.invalidateQueries();
     },
   });
-  return { error, isPending, isLocked: error instanceof HttpError && error.status === 409, run: mutate };
+  return { error, isPending, isLocked: statusOf(error) === 409, run: mutate };
 }

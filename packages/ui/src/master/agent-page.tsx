@@ -3,7 +3,7 @@ import { Link, useParams, useSearch } from "@tanstack/react-router";
 import { lazy, type ReactNode, Suspense, useMemo } from "react";
 import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-look.tsx";
-import { getJson } from "../shared/http.ts";
+import { master } from "./client.ts";
 import { LogView } from "../shared/log-view.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { sandboxFiles } from "../shared/sandbox.ts";
@@ -105,7 +105,7 @@ function Reservations({ agentId, revision }: { agentId: string; revision: number
   const { data, error } = useQuery({
     queryKey: ["reserved", agentId, revision],
     queryFn: ({ signal }) =>
-      getJson<{ readonly slaves: readonly AgentResources[] }>(`./slaves?slave_id=${encodeURIComponent(agentId)}`, signal),
+      master.connection.get<{ readonly slaves: readonly AgentResources[] }>("/slaves", { query: { slave_id: agentId }, signal }),
     placeholderData: (before) => before,
   });
   return (

@@ -1,9 +1,9 @@
-import type { AgentOffers, OfferExplanation, RoleOffers } from "@mesolite/api";
+import type { AgentOffers, RoleOffers } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { DataTable } from "../shared/data-table.tsx";
 import { agentOffersText, offerChangeTexts, reasonCountText, roleOffersText } from "../shared/diagnosis/offer-text.ts";
-import { getJson } from "../shared/http.ts";
+import { master } from "./client.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { Problem } from "../shared/problem.tsx";
 import type { CellColumn } from "../shared/table-look.tsx";
@@ -17,7 +17,7 @@ const askMs = 3_000;
 export function OffersExplained({ frameworkId }: { frameworkId: string }): ReactNode {
   const { data, error } = useQuery({
     queryKey: ["explain", frameworkId],
-    queryFn: ({ signal }) => getJson<OfferExplanation>(`./explain?framework_id=${encodeURIComponent(frameworkId)}`, signal),
+    queryFn: ({ signal }) => master.explain({ frameworkId }, { signal }),
     refetchInterval: askMs,
   });
   return (

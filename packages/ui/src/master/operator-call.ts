@@ -1,5 +1,5 @@
 import { useMutation, type UseMutationResult } from "@tanstack/react-query";
-import { sendJson } from "../shared/http.ts";
+import { master } from "./client.ts";
 
 /** A call of the operator API, as in `{ type: "DRAIN_AGENT", drain_agent: {…} }`. */
 export interface OperatorCall {
@@ -11,7 +11,7 @@ export interface OperatorCall {
 export function useOperatorCalls(done: () => void): UseMutationResult<void, Error, readonly OperatorCall[]> {
   return useMutation({
     mutationFn: async (calls: readonly OperatorCall[]) => {
-      for (const call of calls) await sendJson("POST", "./api/v1", call);
+      for (const call of calls) await master.connection.request("POST", "/api/v1", { body: call });
     },
     onSuccess: done,
   });

@@ -4,7 +4,7 @@ import { type ReactNode, useEffect, useState } from "react";
 import { Button } from "../shared/button.tsx";
 import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-look.tsx";
-import { getJson } from "../shared/http.ts";
+import { master } from "./client.ts";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { useCluster } from "./cluster/use-cluster.ts";
@@ -61,7 +61,7 @@ function useRoles() {
   const { agents, frameworks, roles } = cluster.revisions;
   const answer = useQuery({
     queryKey: ["roles"],
-    queryFn: ({ signal }) => getJson<{ readonly roles: readonly Role[] }>("./roles", signal),
+    queryFn: ({ signal }) => master.connection.get<{ readonly roles: readonly Role[] }>("/roles", { signal }),
   });
   const { refetch } = answer;
   useEffect(() => {

@@ -3,7 +3,7 @@ import { FitAddon } from "@xterm/addon-fit";
 import { Terminal as Screen } from "@xterm/xterm";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { Button } from "../shared/button.tsx";
-import { errorText, ownPage } from "../shared/http.ts";
+import { ownPage } from "../shared/http.ts";
 import { Problem } from "../shared/problem.tsx";
 import { messages } from "./messages.ts";
 
@@ -70,7 +70,7 @@ async function talk(terminal: Screen, task: URLSearchParams, signal: AbortSignal
   const query = new URLSearchParams([...task, ["columns", String(cols)], ["rows", String(rows)]]);
   const answer = await fetch(`./terminals?${query}`, { method: "POST", headers: ownPage, signal });
   const id = answer.headers.get("Mesolite-Terminal");
-  if (!answer.ok || !answer.body || id === null) throw new Error(errorText(await answer.text(), answer));
+  if (!answer.ok || !answer.body || id === null) throw new Error((await answer.text()).trim() || `HTTP ${answer.status}`);
   const send = inOrder(`./terminals/${encodeURIComponent(id)}`, signal);
   terminal.onData((typed) => send({ typed }));
   terminal.onResize((size) => send({ size }));

@@ -2,7 +2,8 @@ import "uplot/dist/uPlot.min.css";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import uPlot from "uplot";
 import { mib, trim } from "../shared/format.ts";
-import { getJson } from "../shared/http.ts";
+import { errorText } from "../shared/http.ts";
+import { master } from "./client.ts";
 import { useScheme } from "../shared/use-scheme.ts";
 import type { Agent } from "./cluster/cluster.ts";
 import { kindWords } from "./meters.tsx";
@@ -20,7 +21,7 @@ export function UsageCharts({ agent }: { agent: Agent }): ReactNode {
       <h2>{messages.usage}</h2>
       {error ? (
         <p className="hint">
-          {messages.usageFailed}: {error.message}
+          {messages.usageFailed}: {errorText(error)}
         </p>
       ) : (
         <div className="split even">
@@ -41,9 +42,9 @@ function useSamples(agentId: string): { readonly samples: readonly Sample[]; rea
     const look = async (): Promise<void> => {
       if (document.hidden) return;
       try {
-        const now = await getJson<readonly ContainerUsage[]>(
-          `./agents/${encodeURIComponent(agentId)}/monitor/statistics`,
-          left.signal,
+        const now = await master.connection.get<readonly ContainerUsage[]>(
+          `/agents/${encodeURIComponent(agentId)}/monitor/statistics`,
+          { signal: left.signal },
         );
         const last = before;
         before = now;

@@ -7,7 +7,7 @@ import type { CellColumn } from "./table-look.tsx";
 import { FileName } from "./file-name.tsx";
 import { messages } from "./file-messages.ts";
 import { bytes } from "./format.ts";
-import { HttpError } from "./http.ts";
+import { statusOf } from "./http.ts";
 import { LogView } from "./log-view.tsx";
 import { LongFolder } from "./long-folder.tsx";
 import { baseName, type FolderPage, type SandboxFile, type SandboxFiles } from "./sandbox.ts";
@@ -87,7 +87,7 @@ async function look(files: SandboxFiles, path: string, signal: AbortSignal): Pro
   try {
     page = await files.browse(path, { offset: 0, limit: shortFolder, contains: "" }, signal);
   } catch (error) {
-    if (!(error instanceof HttpError) || error.status !== 404) throw error;
+    if (statusOf(error) !== 404) throw error;
     // Agents of the original list no file, not even as itself.
     const isFile = await files.read(path, -1, 0, signal).catch(() => undefined);
     if (isFile) return { kind: "file" };

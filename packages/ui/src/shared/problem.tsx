@@ -1,4 +1,5 @@
 import type { ReactNode } from "react";
+import { errorText } from "./http.ts";
 
 interface Props {
   readonly error: Error | null;
@@ -14,7 +15,7 @@ export function Problem({ error, what, children }: Props): ReactNode {
   return (
     <div className="problem" role="alert" ref={reveal}>
       {what !== undefined && <b>{what}</b>}
-      <p>{error.message}</p>
+      <p>{errorText(error)}</p>
       {children}
     </div>
   );

@@ -1,7 +1,8 @@
+import { ClientError } from "@mesolite/client";
 import type { ReactNode } from "react";
 import { Ago } from "./ago.tsx";
 import { messages } from "./file-messages.ts";
-import { HttpError } from "./http.ts";
+import { errorText, statusOf } from "./http.ts";
 import { Problem } from "./problem.tsx";
 
 interface Props {
@@ -24,7 +25,7 @@ export function SandboxProblem({ error, isRoot, shownSinceMs, openRoot }: Props)
           {messages.shownBelow} <Ago atMs={shownSinceMs} />
         </p>
       )}
-      {!isRoot && error instanceof HttpError && error.status === 404 && (
+      {!isRoot && statusOf(error) === 404 && (
         <button type="button" className="link" onClick={openRoot}>
           {messages.openRoot}
         </button>
@@ -35,18 +36,18 @@ export function SandboxProblem({ error, isRoot, shownSinceMs, openRoot }: Props)
 
 /** The agent answers 404 without a word; the daemon in between says why it got no answer. */
 export function sandboxProblem(error: Error, isRoot: boolean): { readonly what: string; readonly text: string } {
-  const status = error instanceof HttpError ? error.status : undefined;
+  const status = statusOf(error);
   if (status === 502 || status === 503)
     return {
       what: messages.agentAway,
-      text: `${error.message}\n${messages.agentAwayWhat}`,
+      text: `${errorText(error)}\n${messages.agentAwayWhat}`,
     };
-  if (error instanceof HttpError && error.code === "agentNotFound")
+  if (error instanceof ClientError && error.headers["mesolite-error-code"] === "agentNotFound")
     return {
       what: messages.agentGone,
       text: messages.agentGoneWhat,
     };
-  if (status !== 404) return { what: messages.unreadable, text: error.message };
+  if (status !== 404) return { what: messages.unreadable, text: errorText(error) };
   if (!isRoot) return { what: messages.fileGone, text: messages.fileGoneWhat };
   return { what: messages.noSandbox, text: messages.noSandboxWhat };
 }

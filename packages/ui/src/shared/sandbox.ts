@@ -1,4 +1,5 @@
-import { getJson } from "./http.ts";
+import { MasterClient } from "@mesolite/client";
+import { clientOptions } from "./http.ts";
 
 /** One entry of the agent's /files/browse answer. The last part of its path is its name, see `FileName`. */
 export interface SandboxFile {
@@ -36,17 +37,18 @@ export function sandboxPath(frameworkId: string, executorId: string, run = "late
  * @param base where the page's daemon answers, relative to the page ("./" for the master, "../" for Marathon)
  */
 export function sandboxFiles(base: string, agentId: string): SandboxFiles {
+  const { connection } = new MasterClient(clientOptions(base)); // Marathon has the same routes for files.
+  const route = (name: string): string => `/agents/${encodeURIComponent(agentId)}/files/${name}`;
   const url = (name: string, query: Record<string, string>): string =>
-    `${base}agents/${encodeURIComponent(agentId)}/files/${name}?${new URLSearchParams(query)}`;
+    `${base}${route(name).slice(1)}?${new URLSearchParams(query)}`;
   return {
     browse: async (path, page, signal) => {
       const { offset, limit, contains } = page;
-      const query = { path, offset: String(offset), limit: String(limit), ...(contains === "" ? {} : { contains }) };
-      const answer = await getJson<FolderPage | readonly SandboxFile[]>(url("browse", query), signal);
+      const query = { path, offset, limit, contains: contains || undefined };
+      const answer = await connection.get<FolderPage | readonly SandboxFile[]>(route("browse"), { query, signal });
       return "total" in answer ? answer : pageOfAll(answer, page);
     },
-    read: (path, offset, length, signal) =>
-      getJson<{ offset: number; data: string }>(url("read", { path, offset: String(offset), length: String(length) }), signal),
+    read: (path, offset, length, signal) => connection.get(route("read"), { query: { path, offset, length }, signal }),
     downloadUrl: (path) => url("download", { path }),
     logDownloadUrl: (path) => url("download", { path, offset: "0" }),
   };

@@ -1,18 +1,18 @@
-import type { Explanation } from "@mesolite/api";
+import type { Schedule } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
 import { Aged } from "../../shared/banner.tsx";
 import { Button } from "../../shared/button.tsx";
 import { span } from "../../shared/format.ts";
-import { getJson } from "../../shared/http.ts";
 import { Problem } from "../../shared/problem.tsx";
 import { Tabs } from "../../shared/tabs.tsx";
 import { isGone } from "../api.ts";
+import { marathon } from "../client.ts";
 import { CauseDetails } from "../diagnosis/cause-details.tsx";
 import { useAction } from "../use-action.ts";
 import { JobRuns } from "./job-runs.tsx";
-import { type Job, type Schedule, deleteJob, jobQuery, runNow } from "./jobs.ts";
+import { type Job, deleteJob, jobQuery, runNow } from "./jobs.ts";
 import { messages } from "./messages.ts";
 
 const EditJob = lazy(async () => ({ default: (await import("./job-editor.tsx")).EditJob }));
@@ -115,7 +115,7 @@ function Delete({ job, close }: { job: Job; close: () => void }): ReactNode {
 function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
   const { data: why } = useQuery({
     queryKey: ["jobs", job.id, "explain"],
-    queryFn: ({ signal }) => getJson<Explanation>(`../v1/jobs/${job.id}/explain`, signal),
+    queryFn: ({ signal }) => marathon.jobs.explain(job.id, { signal }),
   });
   const causes = (why?.causes ?? []).filter(({ kind }) => !told.has(kind));
   return (

@@ -1,5 +1,6 @@
+import type { JobRun, FinishedJobRun, JobRunTask } from "@mesolite/api";
 import type { Tone } from "../../shared/state-word.tsx";
-import type { ActiveRun, FinishedRun, Job, RunTask } from "./jobs.ts";
+import type { Job } from "./jobs.ts";
 
 /** A job in the list of all. */
 export interface JobRow {
@@ -34,8 +35,8 @@ export interface RunRow {
   readonly beganMs: number;
   readonly tookMs: number | undefined;
   readonly tries: number;
-  readonly task: RunTask | undefined;
-  readonly reason: FinishedRun["reason"];
+  readonly task: JobRunTask | undefined;
+  readonly reason: FinishedJobRun["reason"];
 }
 
 export const toneOfRun: Readonly<Record<RunRow["state"], Tone>> = {
@@ -55,12 +56,12 @@ export function runRows({ activeRuns, history }: Pick<Job, "activeRuns" | "histo
   return [...activeRuns.map(activeRow), ...finished].sort((a, b) => b.beganMs - a.beganMs);
 }
 
-function activeRow({ id, status, createdAt, isStopping, tasks }: ActiveRun): RunRow {
+function activeRow({ id, status, createdAt, isStopping, tasks }: JobRun): RunRow {
   const state = isStopping ? "stopping" : status === "STARTING" ? "waitingForPlace" : "running";
   return { id, state, beganMs: timeOf(createdAt), tookMs: undefined, tries: tasks.length, task: tasks.at(-1), reason: undefined };
 }
 
-function finishedRow(run: FinishedRun, state: "succeeded" | "failed"): RunRow {
+function finishedRow(run: FinishedJobRun, state: "succeeded" | "failed"): RunRow {
   const beganMs = timeOf(run.createdAt);
   const { id, finishedAt, taskCount: tries, lastTask: task, reason } = run;
   return { id, state, beganMs, tookMs: timeOf(finishedAt) - beganMs, tries, task, reason };

@@ -1,3 +1,4 @@
+import type { Secret } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
@@ -9,9 +10,9 @@ import { PlainLink } from "../../shared/plain-link.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import type { CellColumn } from "../../shared/table-look.tsx";
 import { useAction } from "../use-action.ts";
-import { type Secret, deleteSecret, secrets } from "./secrets.ts";
-import { Users, usersText } from "./users.tsx";
 import { messages } from "./messages.ts";
+import { deleteSecret, secrets } from "./secrets.ts";
+import { Users, usersText } from "./users.tsx";
 
 const SetSecret = lazy(async () => ({ default: (await import("./set-secret.tsx")).SetSecret }));
 const PlanDialog = lazy(async () => ({ default: (await import("../../shared/plan-dialog.tsx")).PlanDialog }));

@@ -1,5 +1,5 @@
-import { expect, test } from "vitest";
-import { pathOf, withoutBreak } from "./secrets.ts";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { setSecret, withoutBreak } from "./secrets.ts";
 
 test.for([
   ["hunter2\n", "hunter2"],
@@ -15,6 +15,10 @@ test.for([
   ["shop/db", "../v2/secrets/shop/db"],
   ["/shop/db ", "../v2/secrets/shop/db"],
   ["a b?force=true", "../v2/secrets/a%20b%3Fforce%3Dtrue"],
-])("%j is at %s", ([name, path]) => {
-  expect(pathOf(name!)).toBe(path);
+])("%j is at %s", async ([name, path]) => {
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const fetched = vi.fn(async () => Response.json({}));
+  vi.stubGlobal("fetch", fetched);
+  await setSecret(name!, "value");
+  expect(fetched).toHaveBeenCalledWith(path, expect.anything());
 });

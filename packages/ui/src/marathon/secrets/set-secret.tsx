@@ -1,9 +1,10 @@
+import type { Secret } from "@mesolite/api";
 import { type ReactNode, useId, useState } from "react";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
 import { useAction } from "../use-action.ts";
-import { type Secret, setSecret } from "./secrets.ts";
-import { usersText } from "./users.tsx";
 import { messages } from "./messages.ts";
+import { setSecret } from "./secrets.ts";
+import { usersText } from "./users.tsx";
 
 interface Props {
   /** Empty: whoever sets it chooses one. */

@@ -1,6 +1,6 @@
+import type { Secret } from "@mesolite/api";
 import type { ReactNode } from "react";
 import { PlainLink } from "../../shared/plain-link.tsx";
-import type { Secret } from "./secrets.ts";
 import { messages } from "./messages.ts";
 
 type Used = Pick<Secret, "apps" | "jobs">;
