@@ -3,7 +3,7 @@ import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
 import { lockedText } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
-import { canForecast, forecastOf } from "../plan/forecast.ts";
+import { canForecast, forecastOf } from "../plan/dry-run.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { jobsInOrder } from "./jobs-in-order.ts";
@@ -11,7 +11,7 @@ import { type Definition, readDefinitions } from "./read-definitions.ts";
 import { send } from "./send.ts";
 import { waitForApps } from "./wait-for-apps.ts";
 import type { WaitOptions } from "./wait-options.ts";
-import { forecastAll, type PlannedRequest } from "../plan/forecast-all.ts";
+import { forecastAll, type PlannedRequest } from "../plan/dry-run-all.ts";
 import { failureOf } from "./deployments.ts";
 
 /** A definition that Marathon has accepted. */

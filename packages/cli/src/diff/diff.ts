@@ -1,8 +1,8 @@
 import { readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { print } from "../terminal/print.ts";
-import { forecastAll } from "../plan/forecast-all.ts";
-import { requireForecasts } from "../plan/forecast.ts";
+import { forecastAll } from "../plan/dry-run-all.ts";
+import { requireForecasts } from "../plan/dry-run.ts";
 import { CommandError } from "../report.ts";
 import { diffReport } from "./diff-report.ts";
 

@@ -3,7 +3,7 @@ import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { endWithReader, print } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { appReport } from "./app-report.ts";
-import { findExplanation } from "./ask.ts";
+import { findExplanation } from "./find-explanation.ts";
 import { frameworksReport } from "./role-report.ts";
 
 /** Adds `explain`. */

@@ -2,8 +2,8 @@ import { type Definition, readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
-import { forecastAll, type PlannedRequest } from "./forecast-all.ts";
-import { requireForecasts } from "./forecast.ts";
+import { forecastAll, type PlannedRequest } from "./dry-run-all.ts";
+import { requireForecasts } from "./dry-run.ts";
 import { planReport } from "./plan-report.ts";
 
 /** Exit status when instances would find no place. */

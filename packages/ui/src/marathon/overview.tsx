@@ -3,7 +3,7 @@ import type { QueueItem } from "./api.ts";
 import type { App } from "./app.ts";
 import { Facts } from "./facts.tsx";
 import { Instances, listName } from "./instances.tsx";
-import { WhyPanel, useWhy } from "./why-panel.tsx";
+import { WhyPanel, useWhy } from "./diagnosis/diagnosis-panel.tsx";
 import { messages } from "./messages.ts";
 
 const AppLogs = lazy(async () => ({ default: (await import("./app-logs.tsx")).AppLogs }));

@@ -3,7 +3,7 @@ import { jobProblems } from "../apply/jobs-in-order.ts";
 import type { Definition } from "../apply/read-definitions.ts";
 import { MissingRouteError } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
-import { forecastOf } from "./forecast.ts";
+import { forecastOf } from "./dry-run.ts";
 
 /** One request to Marathon, and what it would do. */
 export interface PlannedRequest {

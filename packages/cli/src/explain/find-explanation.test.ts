@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { describe, expect, it } from "vitest";
 import { serve } from "../../test/serve.ts";
-import { findExplanation } from "./ask.ts";
+import { findExplanation } from "./find-explanation.ts";
 
 type Answer = readonly [status: number, body: string];
 

@@ -2,20 +2,20 @@ import type { Explanation } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
-import { Button } from "../shared/button.tsx";
-import { sentence } from "../shared/diagnosis/translate.ts";
-import { mib, trim } from "../shared/format.ts";
-import { changesOf, type AdvisedChange } from "./advised-changes.ts";
-import type { QueueItem } from "./api.ts";
-import type { App } from "./app.ts";
-import { resetDelay, scaling } from "./change.ts";
-import { CauseDetails } from "./diagnosis/cause-details.tsx";
-import { failureAdviceText } from "./diagnosis/text.ts";
-import { keepDraft } from "./draft.ts";
-import { type ChangeAdvice, explanation, isUnfinished, mainCauses, masterNote, obstacles } from "./explanation.ts";
-import { Funnel } from "./funnel-bars.tsx";
-import { messages } from "./messages.ts";
-import { useAction } from "./use-action.ts";
+import { Button } from "../../shared/button.tsx";
+import { sentence } from "../../shared/diagnosis/translate.ts";
+import { mib, trim } from "../../shared/format.ts";
+import { changesOf, type AdvisedChange } from "../advised-changes.ts";
+import type { QueueItem } from "../api.ts";
+import type { App } from "../app.ts";
+import { resetDelay, scaling } from "../change.ts";
+import { CauseDetails } from "./cause-details.tsx";
+import { failureAdviceText } from "./text.ts";
+import { keepDraft } from "../draft.ts";
+import { type ChangeAdvice, explanation, isUnfinished, mainCauses, masterNote, obstacles } from "../explanation.ts";
+import { Funnel } from "../funnel-bars.tsx";
+import { messages } from "../messages.ts";
+import { useAction } from "../use-action.ts";
 
 /** Why the app is not as it is wanted: undefined when it is, "asked" until the answer is there. */
 export function useWhy(app: App, queued: QueueItem | undefined): Explanation | "asked" | undefined {
