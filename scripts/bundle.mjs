@@ -23,7 +23,9 @@ const { output } = await build.write({
   dir: dist,
   format: "esm",
   entryFileNames: "[name].js",
-  chunkFileNames: (chunk) => (chunk.isDynamicEntry ? "[name].js" : `${largestPackage(chunk.moduleIds)}.js`),
+  // The index.ts of every package would be named "src".
+  chunkFileNames: (chunk) =>
+    chunk.isDynamicEntry && chunk.name !== "src" ? "[name].js" : `${largestPackage(chunk.moduleIds)}.js`,
   comments: false,
 });
 await build.close();

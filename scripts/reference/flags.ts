@@ -1,8 +1,7 @@
-/** The flag pages of the master, the agent and Marathon. */
-import { agentFlags } from "../../packages/agent-server/src/flags.ts";
-import { marathonFlags } from "../../packages/marathon-server/src/flags.ts";
-import { masterFlags } from "../../packages/master-server/src/flags.ts";
+/** The flag page of each service. */
+import { services } from "../../packages/cluster/src/services.ts";
 import type { FlagSpec, FlagTable, FlagType } from "../../packages/runtime/src/index.ts";
+import type { Service } from "../../packages/service/src/define-service.ts";
 import { blocks, code, codeBlock, sentence, table } from "./markdown.ts";
 
 const types: Readonly<Record<FlagType, { readonly name: string; readonly syntax?: string }>> = {
@@ -27,37 +26,17 @@ const marathonSyntax = `Write a flag as \`--NAME VALUE\` or \`--NAME=VALUE\`. A 
 environment variable: \`MARATHON_HTTP_PORT\` sets \`--http_port\`. The command line overrides the environment. An unknown flag or an invalid
 value makes Marathon exit with status 112.`;
 
-export function masterFlagsPage(): string {
-  const example = "mesos-master --work_dir=/var/lib/mesos --zk=zk://zk1:2181,zk2:2181,zk3:2181/mesos";
-  return flagsPage("Master flags", "`mesos-master` accepts the flags of Apache Mesos 1.12", example, mesosSyntax, masterFlags);
-}
+export const flagPages = Object.fromEntries(services.map((service) => [`${service.name}-flags.md`, () => flagsPage(service)]));
 
-export function agentFlagsPage(): string {
-  const accepts = "`mesos-agent` (also installed as `mesos-slave`) accepts the flags of Apache Mesos 1.12";
-  const example = "mesos-agent --work_dir=/var/lib/mesos --master=master1:5050 --containerizers=mesos,docker";
-  return flagsPage("Agent flags", accepts, example, mesosSyntax, agentFlags);
-}
-
-export function marathonFlagsPage(): string {
-  const example = "marathon --master master1:5050 --http_port 8080";
-  return flagsPage(
-    "Marathon flags",
-    "`marathon` accepts the flags of Marathon 1.11 and 0.15",
-    example,
-    marathonSyntax,
-    marathonFlags,
-  );
-}
-
-function flagsPage(title: string, accepts: string, example: string, syntax: string, flags: FlagTable): string {
+function flagsPage({ name: service, reference, flagSyntax, flags }: Service): string {
   const typeNotes = Object.entries(types)
     .filter(([type, { syntax: note }]) => note !== undefined && flags.some((spec) => spec.type === type))
     .map(([, { name, syntax: note }]) => `- A value of type *${name}* ${note}.`);
   return blocks(
-    `# ${title}`,
-    `${accepts}, and some that are specific to Mesolite.`,
-    codeBlock(example),
-    syntax,
+    `# ${service.charAt(0).toUpperCase()}${service.slice(1)} flags`,
+    reference.intro,
+    codeBlock(reference.example),
+    flagSyntax === "marathon" ? marathonSyntax : mesosSyntax,
     [...typeNotes, "- Except for paths and URLs, a value of the form `file:///PATH` is read from that file."].join("\n"),
     flagSections(flags, "##"),
   );

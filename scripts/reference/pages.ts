@@ -1,5 +1,5 @@
 import { cliPage } from "./cli.ts";
-import { agentFlagsPage, marathonFlagsPage, masterFlagsPage } from "./flags.ts";
+import { flagPages } from "./flags.ts";
 import { metricsPage } from "./metrics.ts";
 import { taskEnvironmentPage } from "./task-environment.ts";
 
@@ -9,9 +9,7 @@ import { taskEnvironmentPage } from "./task-environment.ts";
  */
 export const pages: Readonly<Record<string, () => string | Promise<string>>> = {
   "cli.md": cliPage,
-  "master-flags.md": masterFlagsPage,
-  "agent-flags.md": agentFlagsPage,
-  "marathon-flags.md": marathonFlagsPage,
+  ...flagPages,
   "task-environment.md": taskEnvironmentPage,
   "metrics.md": metricsPage,
 };

@@ -11,7 +11,7 @@ interface AppAnswer {
   readonly app: {
     readonly tasksRunning: number;
     readonly deployments: readonly unknown[];
-    readonly tasks: readonly { readonly id: string; readonly ports: readonly number[] }[];
+    readonly tasks: readonly { readonly id: string; readonly state: string; readonly ports: readonly number[] }[];
   };
 }
 
@@ -164,7 +164,9 @@ test("agents whose tasks go on are started again, also by who asks for fewer", a
   const up = (...more: readonly string[]) => start("mesolite", ["up", "--dir", `${scratch.path}/var`, ...ports, ...more]);
   let running = up("--agents", "2");
   const runningNow = async () =>
-    (await json<AppAnswer>(`http://127.0.0.1:${marathon}/v2/apps//there`)).app.tasks.map(({ id }) => id);
+    (await json<AppAnswer>(`http://127.0.0.1:${marathon}/v2/apps//there`)).app.tasks
+      .filter(({ state }) => state === "TASK_RUNNING")
+      .map(({ id }) => id);
   try {
     await running.says("Ctrl-C ends it");
     const app = { id: "/there", cmd: "sleep 1000", cpus: 0.1, mem: 16, constraints: [["hostname", "CLUSTER", "127.0.0.2"]] };

@@ -11,6 +11,11 @@ export const agentService = defineService({
     const { agentOptionsFromFlags, startAgent } = await import("./index.ts");
     return startAgent({ ...(await agentOptionsFromFlags(flags, log)), ...overrides });
   },
+  reference: {
+    intro:
+      "`mesos-agent` (also installed as `mesos-slave`) accepts the flags of Apache Mesos 1.12, and some that are specific to Mesolite.",
+    example: "mesos-agent --work_dir=/var/lib/mesos --master=master1:5050 --containerizers=mesos,docker",
+  },
   up: {
     defaultPort: 5051,
     portFlag: "port",

@@ -16,6 +16,10 @@ export const marathonService = defineService({
     const { marathonOptionsFromFlags, startMarathon } = await load();
     return startMarathon({ ...marathonOptionsFromFlags(flags, log), ...overrides });
   },
+  reference: {
+    intro: "`marathon` accepts the flags of Marathon 1.11 and 0.15, and some that are specific to Mesolite.",
+    example: "marathon --master master1:5050 --http_port 8080",
+  },
   up: {
     defaultPort: 8080,
     portFlag: "http_port",

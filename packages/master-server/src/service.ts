@@ -11,6 +11,10 @@ export const masterService = defineService({
     const { masterOptionsFromFlags, startMaster } = await import("./index.ts");
     return startMaster({ ...(await masterOptionsFromFlags(flags, log)), ...overrides });
   },
+  reference: {
+    intro: "`mesos-master` accepts the flags of Apache Mesos 1.12, and some that are specific to Mesolite.",
+    example: "mesos-master --work_dir=/var/lib/mesos --zk=zk://zk1:2181,zk2:2181,zk3:2181/mesos",
+  },
   up: {
     defaultPort: 5050,
     portFlag: "port",

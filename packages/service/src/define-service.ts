@@ -43,6 +43,8 @@ export interface Service<Name extends string = string, Table extends FlagTable =
   readonly name: Name;
   /** The name for people: `Mesos master`. */
   readonly title: string;
+  /** The beginning of the page `docs/reference/NAME-flags.md`: a paragraph of Markdown, and a command line. */
+  readonly reference: { readonly intro: string; readonly example: string };
   readonly up: UpSettings;
   readonly security: SecuritySettings;
 }
