@@ -1,8 +1,9 @@
 import type { IncomingMessage } from "node:http";
 
 /**
- * Node's tolerant parser misses the end of a chunked answer whose lines end with a bare LF: it waits for one more. That comes when the
- * server closes the connection; an answer that broke off elsewhere is not whole with it either.
+ * Node's lenient HTTP parser misses the end of a chunked response whose lines end with a bare LF, because it waits for one more
+ * LF. This function supplies that LF when the server closes the connection. A response that was truncated elsewhere stays
+ * incomplete.
  */
 export function endWithBareLineFeeds({ headers, socket }: IncomingMessage): void {
   if (!/\bchunked$/i.test(headers["transfer-encoding"] ?? "")) return;

@@ -23,7 +23,7 @@ function spec(containerId: string, containerizer: ContainerSpec["containerizer"]
   };
 }
 
-test("each container goes to its maker, before and after a restart", async () => {
+test("routes each container to its containerizer, before and after a restart", async () => {
   const hosts = { mesos: new ScriptedHost(clock), docker: new ScriptedHost(clock) };
   const make = () =>
     composeContainerizers({ mesos: scriptedContainerizer(hosts.mesos), docker: scriptedContainerizer(hosts.docker) });
@@ -37,7 +37,7 @@ test("each container goes to its maker, before and after a restart", async () =>
   expect([hosts.mesos.running(), hosts.docker.running()]).toEqual([["a"], []]);
 });
 
-test("a maker that is not enabled is named, and its containers are gone after a restart", async () => {
+test("fails a launch on a disabled containerizer, and reports its containers as gone after a restart", async () => {
   const composed = composeContainerizers({ mesos: scriptedContainerizer(new ScriptedHost(clock)) });
   expect(await composed.launch(spec("a", "docker"), 1)).toMatchObject({
     kind: "failed",

@@ -1,4 +1,4 @@
-/** Several makers as one: each container goes to the maker that its spec names. */
+/** Combines several containerizers into one. Each container is routed to the containerizer that its spec names. */
 import {
   type CheckProbe,
   type CheckResult,
@@ -17,25 +17,25 @@ import type {
   LaunchProgress,
 } from "./port.ts";
 
-type Makers = Readonly<Partial<Record<ContainerSpec["containerizer"], Containerizer>>>;
+type Backends = Readonly<Partial<Record<ContainerSpec["containerizer"], Containerizer>>>;
 
-/** @param makers those of `--containerizers`; a spec that names another one fails its launch */
-export function composeContainerizers(makers: Makers): Containerizer {
-  const all = Object.values(makers);
-  /** Which maker a container went to; absent after destroy. */
+/** @param backends the containerizers enabled by `--containerizers`. A launch fails if its spec names any other. */
+export function composeContainerizers(backends: Backends): Containerizer {
+  const all = Object.values(backends);
+  /** The containerizer of each container. `destroy` removes the entry. */
   const owners = new Map<string, Containerizer>();
 
   return {
     async launch(spec: ContainerSpec, attempt: number, progress?: (step: LaunchProgress) => void): Promise<LaunchOutcome> {
-      const maker = makers[spec.containerizer];
-      if (!maker)
+      const backend = backends[spec.containerizer];
+      if (!backend)
         return {
           kind: "failed",
           message: `containers of type "${spec.containerizer}" are not enabled by --containerizers`,
           reason: "REASON_CONTAINER_LAUNCH_FAILED",
         };
-      owners.set(spec.containerId, maker);
-      return maker.launch(spec, attempt, progress);
+      owners.set(spec.containerId, backend);
+      return backend.launch(spec, attempt, progress);
     },
     kill: async (containerId: string, signal: ContainerSignal) => owners.get(containerId)?.kill(containerId, signal),
     signal: async (containerId, signal) =>
@@ -43,23 +43,23 @@ export function composeContainerizers(makers: Makers): Containerizer {
     updateResources: async (containerId: string, resources: ContainerResources) =>
       owners.get(containerId)?.updateResources(containerId, resources),
     onExit(listener: (exited: ContainerExited) => void): () => void {
-      const stops = all.map((maker) => maker.onExit(listener));
+      const stops = all.map((backend) => backend.onExit(listener));
       return () => {
         for (const stop of stops) stop();
       };
     },
     onHeldBack(listener: (held: ContainerHeldBack) => void): () => void {
-      const stops = all.map((maker) => maker.onHeldBack(listener));
+      const stops = all.map((backend) => backend.onHeldBack(listener));
       return () => {
         for (const stop of stops) stop();
       };
     },
     async recover(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>> {
       const recovered = new Map<string, RecoveredContainer>(specs.map((spec) => [spec.containerId, { kind: "gone" }]));
-      for (const [name, maker] of Object.entries(makers)) {
+      for (const [name, backend] of Object.entries(backends)) {
         const own = specs.filter((spec) => spec.containerizer === name);
-        for (const spec of own) owners.set(spec.containerId, maker);
-        for (const [id, found] of await maker.recover(own)) recovered.set(id, found);
+        for (const spec of own) owners.set(spec.containerId, backend);
+        for (const [id, found] of await backend.recover(own)) recovered.set(id, found);
       }
       return recovered;
     },
@@ -82,7 +82,7 @@ export function composeContainerizers(makers: Makers): Containerizer {
       (await owners.get(containerId)?.openTerminal(containerId)) ?? err("the container is not running"),
     note: (containerId: string, sandboxDir: string, line: string) => owners.get(containerId)?.note(containerId, sandboxDir, line),
     async close(): Promise<void> {
-      for (const maker of all) await maker.close();
+      for (const backend of all) await backend.close();
     },
   };
 }

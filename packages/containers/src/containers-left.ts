@@ -2,7 +2,7 @@ import { DockerFiles } from "./docker/docker-files.ts";
 import { ContainerFiles } from "./process/container-files.ts";
 import { ownerTag } from "./process/script-runner.ts";
 
-/** Whether an agent that does not run has left containers on this machine whose end it has not seen. */
+/** Whether a stopped agent has left containers on this host whose exit it has not seen. */
 export function hasContainersLeft(runtimeDir: string, owner: string): boolean {
   return new ContainerFiles(runtimeDir, owner).list().length + new DockerFiles(runtimeDir, ownerTag(owner)).list().length > 0;
 }

@@ -1,13 +1,13 @@
 import { spawnSync } from "node:child_process";
 import { afterEach, expect, test, vi } from "vitest";
-import { lateAfterMs, unlessAborted, within } from "./deadline.ts";
+import { timedOutAfterMs, unlessAborted, within } from "./deadline.ts";
 
 afterEach(() => vi.useRealTimers());
 
 const untilAborted = (signal: AbortSignal): Promise<string> =>
-  new Promise((resolve) => signal.addEventListener("abort", () => resolve(`late after ${lateAfterMs(signal)} ms`)));
+  new Promise((resolve) => signal.addEventListener("abort", () => resolve(`late after ${timedOutAfterMs(signal)} ms`)));
 
-test("work ends with its time, or with the other signal", async () => {
+test("aborts the work on timeout or when the other signal aborts", async () => {
   expect(await within(5, untilAborted)).toBe("late after 5 ms");
   const other = new AbortController();
   const work = within(0, untilAborted, other.signal);
@@ -16,7 +16,7 @@ test("work ends with its time, or with the other signal", async () => {
   expect(await within(0, async (signal) => signal.aborted, other.signal)).toBe(true);
 });
 
-test("nothing is left of work that has ended", async () => {
+test("removes its timer and listener when the work finishes", async () => {
   vi.useFakeTimers();
   const other = new AbortController();
   const remove = vi.spyOn(other.signal, "removeEventListener");
@@ -25,7 +25,7 @@ test("nothing is left of work that has ended", async () => {
   expect(remove).toHaveBeenCalledOnce();
 });
 
-test("waiting ends with the signal, the work goes on", async () => {
+test("stops waiting when the signal aborts, without cancelling the work", async () => {
   const abort = new AbortController();
   const waiting = unlessAborted(new Promise(() => undefined), abort.signal);
   abort.abort(new Error("enough"));
@@ -34,7 +34,7 @@ test("waiting ends with the signal, the work goes on", async () => {
   expect(await unlessAborted(Promise.resolve(1), undefined)).toBe(1);
 });
 
-test("the time limit outlives garbage collections", () => {
+test("the timeout survives garbage collection", () => {
   const program = `
     import { within } from ${JSON.stringify(new URL("../dist/deadline.js", import.meta.url).href)};
     const collect = setInterval(() => globalThis.gc(), 5);

@@ -1,20 +1,20 @@
-/** How long something that is asked of a stranger may take. */
+/** Timeouts for calls to external systems. */
 
-const longestTimerMs = 2 ** 31 - 1;
+const maxTimerMs = 2 ** 31 - 1;
 
 /**
- * A time limit as timers take it: whole milliseconds, at most 25 days.
- * @param timeoutMs from seconds with a fraction; 0 = no limit
- * @returns undefined when there is no limit
+ * Converts a timeout to a valid timer delay: whole milliseconds, at most 25 days.
+ * @param timeoutMs may be fractional; 0 means no timeout
+ * @returns undefined if there is no timeout
  */
 export function timerLimit(timeoutMs: number): number | undefined {
-  return timeoutMs > 0 ? Math.min(Math.ceil(timeoutMs), longestTimerMs) : undefined;
+  return timeoutMs > 0 ? Math.min(Math.ceil(timeoutMs), maxTimerMs) : undefined;
 }
 
 /**
- * Runs `work` with a signal that aborts after `timeoutMs` (0 = never) or together with `other`. The running timer holds the signal:
- * one of `AbortSignal.any` over `AbortSignal.timeout` may be collected as garbage before it fires, and the work would never end
- * (nodejs/node#57736).
+ * Runs `work` with a signal that aborts after `timeoutMs` (0 means never) or when `other` aborts. The pending timer keeps the
+ * signal alive. A signal from `AbortSignal.any` over `AbortSignal.timeout` can be garbage-collected before it fires, which would
+ * leave the work running forever (nodejs/node#57736).
  * @param work must settle soon after its signal aborts
  */
 export async function within<T>(timeoutMs: number, work: (signal: AbortSignal) => Promise<T>, other?: AbortSignal): Promise<T> {
@@ -23,8 +23,8 @@ export async function within<T>(timeoutMs: number, work: (signal: AbortSignal) =
   if (other?.aborted) follow();
   else other?.addEventListener("abort", follow, { once: true });
   const limitMs = timerLimit(timeoutMs);
-  const late = (): void => controller.abort(new LateError(timeoutMs));
-  const timer = limitMs === undefined ? undefined : setTimeout(late, limitMs);
+  const onTimeout = (): void => controller.abort(new TimeoutError(timeoutMs));
+  const timer = limitMs === undefined ? undefined : setTimeout(onTimeout, limitMs);
   try {
     return await work(controller.signal);
   } finally {
@@ -33,7 +33,7 @@ export async function within<T>(timeoutMs: number, work: (signal: AbortSignal) =
   }
 }
 
-class LateError extends Error {
+class TimeoutError extends Error {
   override readonly name = "TimeoutError";
   readonly timeoutMs: number;
 
@@ -43,20 +43,20 @@ class LateError extends Error {
   }
 }
 
-/** The time limit, where a signal of `within` aborted because it was over. */
-export function lateAfterMs(signal: AbortSignal | undefined): number | undefined {
+/** Returns the timeout if a signal from `within` aborted because it timed out. */
+export function timedOutAfterMs(signal: AbortSignal | undefined): number | undefined {
   const reason: unknown = signal?.reason;
-  return reason instanceof LateError ? reason.timeoutMs : undefined;
+  return reason instanceof TimeoutError ? reason.timeoutMs : undefined;
 }
 
-/** Gives up waiting, not the work, when the signal aborts first. */
+/** Rejects if the signal aborts before `work` settles. The work itself is not cancelled. */
 export async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (!signal) return work;
-  let give = (): void => {};
+  let onAbort = (): void => {};
   const aborted = new Promise<never>((_resolve, reject) => {
-    give = () => reject(signal.reason as Error);
-    if (signal.aborted) give();
-    else signal.addEventListener("abort", give, { once: true });
+    onAbort = () => reject(signal.reason as Error);
+    if (signal.aborted) onAbort();
+    else signal.addEventListener("abort", onAbort, { once: true });
   });
-  return Promise.race([work, aborted]).finally(() => signal.removeEventListener("abort", give));
+  return Promise.race([work, aborted]).finally(() => signal.removeEventListener("abort", onAbort));
 }

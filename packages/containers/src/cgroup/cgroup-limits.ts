@@ -2,14 +2,20 @@
 import type { Limits } from "../launch-plan.ts";
 import { type Cgroups, parseLimit } from "./cgroups.ts";
 
-/** For a cgroup that has just been created. @throws the system's error if the kernel rejects a limit */
+/**
+ * Sets the limits of a newly created cgroup.
+ * @throws the system error if the kernel rejects a limit
+ */
 export function setLimits(cgroups: Cgroups, id: string, { cpu, memory, pids }: Limits): void {
   if (cpu) writeCpu(cgroups, id, cpu.cpus, cpuQuotaUs(cpu.maxCpus));
   if (memory) writeMemory(cgroups, id, memory);
   if (pids !== undefined) cgroups.write(id, "pids", "pids.max", String(pids));
 }
 
-/** For a running container. An earlier agent may have started it without a cgroup, or with cgroup v1 and without the pids controller. */
+/**
+ * Updates the limits of a running container. A previous agent may have started it without a cgroup, or with cgroup v1 and without
+ * the pids controller.
+ */
 export function changeLimits(cgroups: Cgroups, id: string, { cpu, memory, pids }: Limits): void {
   if (cpu && cgroups.exists(id)) writeCpu(cgroups, id, cpu.cpus, cpuQuotaUs(cpu.maxCpus) ?? "none");
   if (memory && cgroups.exists(id)) writeMemory(cgroups, id, withoutOomKill(cgroups, id, memory));
@@ -33,7 +39,7 @@ function writeCpu(cgroups: Cgroups, id: string, cpus: number, quotaUs: number | 
 
 type MemoryLimits = NonNullable<Limits["memory"]>;
 
-/** By cgroup version. */
+/** The names of the memory control files, by cgroup version. */
 export const memoryLimitFiles = {
   1: { guaranteed: "memory.soft_limit_in_bytes", limit: "memory.limit_in_bytes", noLimit: "-1", usage: "memory.usage_in_bytes" },
   2: { guaranteed: "memory.low", limit: "memory.max", noLimit: "max", usage: "memory.current" },
@@ -65,7 +71,7 @@ export function cpuWeight(cpus: number): number {
   return Math.min(10_000, Math.max(1, Math.round(100 * cpus)));
 }
 
-/** The same as in Mesos. */
+/** The CFS scheduling period, the same as in Mesos. */
 export const cfsPeriodUs = 100_000;
 
 /** Returns the CPU time per period, or undefined for no limit. The kernel's minimum is 1 ms. */
@@ -74,7 +80,7 @@ export function cpuQuotaUs(cpuLimit: number | undefined): number | undefined {
   return Math.max(1000, Math.floor(cfsPeriodUs * cpuLimit));
 }
 
-/** The minimum of Mesos. Less memory is not enough for a shell. */
+/** The same minimum as in Mesos. Less memory is not enough for a shell. */
 const minMemMiB = 32;
 
 export function memoryBytes(memMiB: number): number {

@@ -1,4 +1,4 @@
-/** cgroup v1: a directory per container in each of some hierarchies, `<hierarchy>/<controller>/<root>/<container id>`. */
+/** cgroup v1 backend. Each container has one directory per controller: `<hierarchy>/<controller>/<root>/<container id>`. */
 import {
   type CgroupFiles,
   type Cgroups,
@@ -7,40 +7,45 @@ import {
   membersBelow,
   pidsBelow,
   removeDirectories,
-  type WantedController,
+  type OptionalController,
 } from "./cgroups.ts";
 import { Nesting } from "./nesting.ts";
 
 export interface CgroupRoots {
-  /** Where cgroups are mounted, e.g. /sys/fs/cgroup. */
+  /** The cgroup mount point, e.g. /sys/fs/cgroup. */
   readonly hierarchy: string;
-  /** The directory under which containers live, e.g. `mesos`. */
+  /** The parent directory of all container cgroups, e.g. `mesos`. */
   readonly root: string;
-  /** Directories of controllers that share a mount, as `cpu` and `cpuacct` do on most machines; the others have their own names. */
+  /**
+   * Maps controllers that share a mount, as `cpu` and `cpuacct` do on most hosts, to the mount's directory. Other controllers are
+   * mounted under their own names.
+   */
   readonly mounts?: Readonly<Record<string, string>> | undefined;
 }
 
 /**
- * A container's processes are found in one of these, its home. Each hierarchy that a process joins makes its launch slower, and the
- * number of processes can be held where they are counted: with `pids` nobody joins `freezer`.
+ * One of these controllers, the container's "home", tracks its processes. Every hierarchy that a process joins slows its launch,
+ * and `pids` can also stop forks during a kill, so `freezer` is not used when `pids` is enabled.
  */
 const homes = ["freezer", "pids"] as const;
-/** A container is put into this one when it has lived for a while. */
-const late = "net_cls";
-const every: readonly Controller[] = ["cpu", "cpuacct", "memory", "blkio", late, ...homes];
+/** A container is added to this controller only after it has been running for a while. */
+const deferredController = "net_cls";
+const allControllers: readonly Controller[] = ["cpu", "cpuacct", "memory", "blkio", deferredController, ...homes];
 
-/** @param wanted beside cpu and memory */
+/** @param wanted the controllers to use in addition to cpu and memory */
 export function cgroupsV1(
   roots: CgroupRoots,
   files: CgroupFiles = kernelCgroupFiles,
-  wanted: readonly WantedController[] = [],
+  wanted: readonly OptionalController[] = [],
 ): Cgroups {
   const nesting = new Nesting();
   const home = wanted.includes("pids") ? "pids" : "freezer";
-  const controllers = every.filter(
-    (one) => one === home || (one === "blkio" ? wanted.includes(one) : one !== late && !isHome(one)),
+  const controllers = allControllers.filter(
+    (one) => one === home || (one === "blkio" ? wanted.includes(one) : one !== deferredController && !isHome(one)),
   );
-  /** Of this process. Those of earlier ones may lie in other hierarchies, by the flags of that time. */
+  /**
+   * Containers created by this process. Those of a previous agent may be in other hierarchies, depending on that agent's flags.
+   */
   const created = new Set<string>();
 
   const mountOf = (controller: Controller) => `${roots.hierarchy}/${roots.mounts?.[controller] ?? controller}`;
@@ -50,8 +55,10 @@ export function cgroupsV1(
   const write: Cgroups["write"] = (id, controller, file, text) => files.write(`${path(controller, id)}/${file}`, text);
   const isIn = (controller: Controller, id: string) => read(id, controller, "cgroup.procs") !== undefined;
   const controllersOf = (id: string): readonly Controller[] => {
-    if (!created.has(id)) return every.filter((controller) => isIn(controller, id));
-    return wanted.includes(late) && isIn(late, id) ? [...controllers, late] : controllers;
+    if (!created.has(id)) return allControllers.filter((controller) => isIn(controller, id));
+    return wanted.includes(deferredController) && isIn(deferredController, id)
+      ? [...controllers, deferredController]
+      : controllers;
   };
   const homeOf = (id: string) => (created.has(id) ? home : (homes.find((one) => isIn(one, id)) ?? home));
   const nestedIn = (id: string): readonly string[] => nesting.childrenOf(id).flatMap((child) => [child, ...nestedIn(child)]);
@@ -61,7 +68,8 @@ export function cgroupsV1(
     nest: (id, parent) => nesting.add(id, parent),
     create(id) {
       const parent = nesting.parentOf(id);
-      // Kernels before 5.11 may count only what is in a cgroup itself. It can be changed until there is something below.
+      // Kernels before 5.11 may leave child cgroups out of memory accounting. The setting can only be changed while the cgroup
+      // has no children.
       if (parent !== undefined && read(parent, "memory", "memory.use_hierarchy")?.trim() === "0")
         write(parent, "memory", "memory.use_hierarchy", "1");
       for (const one of paths(controllers, id)) files.mkdir(one);
@@ -72,18 +80,21 @@ export function cgroupsV1(
     write,
     joins: (id) => paths(controllersOf(id), id).map((one) => `${one}/cgroup.procs`),
     pids(id) {
-      const place = homeOf(id);
-      const nested = nesting.childrenOf(id).map((child) => path(place, child));
-      return membersBelow(files, path(place, id), nested);
+      const directory = homeOf(id);
+      const nested = nesting.childrenOf(id).map((child) => path(directory, child));
+      return membersBelow(files, path(directory, id), nested);
     },
     count(id) {
-      const place = path(homeOf(id), id);
-      return { processes: pidsBelow(files, place, "cgroup.procs").length, threads: pidsBelow(files, place, "tasks").length };
+      const directory = path(homeOf(id), id);
+      return {
+        processes: pidsBelow(files, directory, "cgroup.procs").length,
+        threads: pidsBelow(files, directory, "tasks").length,
+      };
     },
     nestedIn,
     freeze(id, frozen) {
       if (homeOf(id) === "freezer") write(id, "freezer", "freezer.state", frozen ? "FROZEN" : "THAWED");
-      // What is being killed needs no more processes, and is not given its limit back.
+      // A container that is being killed needs no new processes, so the limit is never restored.
       else if (frozen) write(id, "pids", "pids.max", "0");
     },
     async remove(id) {

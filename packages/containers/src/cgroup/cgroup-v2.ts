@@ -1,6 +1,6 @@
 /**
- * cgroup v2: limits on `<hierarchy>/<root>/<container id>`, processes in its `leaf`: a cgroup that hands controllers down, to the
- * containers nested in it too, may hold no processes itself.
+ * cgroup v2 backend. Limits are set on `<hierarchy>/<root>/<container id>` and processes run in its `leaf` child, because a
+ * cgroup that enables controllers for its children (including nested containers) cannot contain processes.
  */
 import {
   type CgroupFiles,
@@ -8,29 +8,32 @@ import {
   kernelCgroupFiles,
   pidsBelow,
   removeDirectories,
-  type WantedController,
+  type OptionalController,
 } from "./cgroups.ts";
 import { type CgroupRoots } from "./cgroup-v1.ts";
 import { Nesting } from "./nesting.ts";
 
-/** What a container's cgroup has in version 2, by the names of that version. Network traffic is told apart there without a controller. */
-export function controllersV2(wanted: readonly WantedController[]): readonly string[] {
+/**
+ * Returns the cgroup v2 names of the controllers that a container needs. In v2, network traffic is classified without a
+ * controller.
+ */
+export function controllersV2(wanted: readonly OptionalController[]): readonly string[] {
   return ["cpu", "memory", ...wanted.filter((one) => one !== "net_cls").map((one) => (one === "blkio" ? "io" : one))];
 }
 
-/** What is written to `cgroup.subtree_control`. */
-export function handDown(controllers: readonly string[]): string {
+/** Returns the text to write to `cgroup.subtree_control` to enable these controllers. */
+export function subtreeControl(controllers: readonly string[]): string {
   return controllers.map((one) => `+${one}`).join(" ");
 }
 
-/** @param wanted beside cpu and memory */
+/** @param wanted the controllers to use in addition to cpu and memory */
 export function cgroupsV2(
   roots: CgroupRoots,
   files: CgroupFiles = kernelCgroupFiles,
-  wanted: readonly WantedController[] = [],
+  wanted: readonly OptionalController[] = [],
 ): Cgroups {
   const nesting = new Nesting();
-  const handedDown = handDown(controllersV2(wanted));
+  const enabled = subtreeControl(controllersV2(wanted));
   const base = `${roots.hierarchy}/${roots.root}`;
   const path = (id: string) => `${base}/${nesting.pathOf(id)}`;
   const read = (id: string, file: string) => files.read(`${path(id)}/${file}`);
@@ -44,14 +47,15 @@ export function cgroupsV2(
       files.mkdir(`${path(id)}/leaf`);
       const names = nesting.pathOf(id).split("/");
       const between = names.map((_, index) => `${base}/${names.slice(0, index + 1).join("/")}`);
-      for (const inner of [roots.hierarchy, base, ...between]) files.write(`${inner}/cgroup.subtree_control`, handedDown);
+      for (const inner of [roots.hierarchy, base, ...between]) files.write(`${inner}/cgroup.subtree_control`, enabled);
     },
     exists,
     read: (id, _controller, file) => read(id, file),
     write: (id, _controller, file, text) => files.write(`${path(id)}/${file}`, text),
     joins: (id) => [`${path(id)}/leaf/cgroup.procs`],
     pids(id) {
-      // Not by cgroup.kill: that would end the supervisor before it can record how the command ended.
+      // The caller kills these pids individually. cgroup.kill would kill the supervisor before it could record the command's exit
+      // status.
       return exists(id) ? pidsBelow(files, path(id), "cgroup.procs", nesting.childrenOf(id).map(path)) : undefined;
     },
     count: (id) => ({
@@ -61,7 +65,7 @@ export function cgroupsV2(
     nestedIn,
     freeze: (id, frozen) => files.write(`${path(id)}/cgroup.freeze`, frozen ? "1" : "0"),
     async remove(id) {
-      // The leaf is all that there is in most.
+      // Most containers have no child cgroup other than the leaf.
       const removed = (await removeDirectories(files, [`${path(id)}/leaf`])) && (await removeDirectories(files, [path(id)]));
       if (removed) nesting.forget(id);
       return removed;

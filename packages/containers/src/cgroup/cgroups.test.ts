@@ -4,7 +4,7 @@ import { parsePids } from "./cgroups.ts";
 import { cgroupsV1 } from "./cgroup-v1.ts";
 import { cgroupsV2 } from "./cgroup-v2.ts";
 
-test("v2: processes in the container's leaf, controllers handed down", async () => {
+test("v2: puts processes in the container's leaf and enables controllers in its ancestors", async () => {
   const { tree, directories, files, busy } = fakeTree();
   const cgroups = cgroupsV2(roots, tree);
   cgroups.create("c1");
@@ -19,7 +19,7 @@ test("v2: processes in the container's leaf, controllers handed down", async () 
   expect(cgroups.pids("c1")).toBeUndefined();
   files.set("/cg/mesos/c1/leaf/cgroup.procs", "12\n13\n");
   expect(cgroups.pids("c1")).toEqual([12, 13]);
-  busy.add("/cg/mesos/c1/leaf"); // A process that is still dying.
+  busy.add("/cg/mesos/c1/leaf"); // Simulates a process that is still exiting.
   expect(await cgroups.remove("c1")).toBe(true);
   expect(directories.has("/cg/mesos/c1")).toBe(false);
 });
@@ -27,7 +27,7 @@ test("v2: processes in the container's leaf, controllers handed down", async () 
 test.each([
   ["v1", cgroupsV1, "/cg/freezer/mesos/c1"],
   ["v2", cgroupsV2, "/cg/mesos/c1/leaf"],
-])("%s: cgroups that a task made in its own are part of it, and go with it", async (_version, make, home) => {
+])("%s: child cgroups created by a task count as part of its container and are removed with it", async (_version, make, home) => {
   const { tree, directories, files } = fakeTree();
   const cgroups = make(roots, tree);
   cgroups.create("c1");
@@ -48,7 +48,7 @@ test.each([
 test.each([
   ["v1", cgroupsV1, "/cg/freezer/mesos/c1", "/cg/freezer/mesos/c1/mesos/n1"],
   ["v2", cgroupsV2, "/cg/mesos/c1/leaf", "/cg/mesos/c1/mesos/n1/leaf"],
-])("%s: a nested container lies in its parent's cgroup, and has processes of its own", async (_version, make, outer, inner) => {
+])("%s: a nested container's cgroup is inside its parent's and has its own processes", async (_version, make, outer, inner) => {
   const { tree, directories, files } = fakeTree();
   const cgroups = make(roots, tree);
   cgroups.create("c1");
@@ -63,7 +63,7 @@ test.each([
   expect(cgroups.nestedIn("c1")).toEqual([]);
 });
 
-test("v2: whatever hands controllers down to a nested container holds no processes", () => {
+test("v2: cgroups that enable controllers for a nested container contain no processes", () => {
   const { tree, files } = fakeTree();
   const cgroups = cgroupsV2(roots, tree);
   cgroups.create("c1");
@@ -84,7 +84,7 @@ test("v1: one directory per controller", async () => {
   expect([...directories].filter((path) => path.endsWith("c1"))).toEqual([]);
 });
 
-test("v1: with the pids controller nobody joins the freezer, and what is being killed can't fork", async () => {
+test("v1: with the pids controller, the freezer is unused and a container being killed cannot fork", async () => {
   const { tree, files } = fakeTree();
   const cgroups = cgroupsV1(roots, tree, ["pids"]);
   cgroups.create("c1");
@@ -110,7 +110,7 @@ test.each([
   ["without pids", [], ["pids"]],
   ["with pids", ["pids"], []],
 ] as const)(
-  "v1: a container that an agent %s started is found, joined and removed by one of the other kind",
+  "v1: a container started by an agent %s is found, joined and removed by an agent with the opposite setting",
   async (_, old, now) => {
     const { tree, directories, files } = fakeTree();
     cgroupsV1(roots, tree, old).create("c1");
@@ -123,12 +123,12 @@ test.each([
   },
 );
 
-test("v2: what is wanted beside cpu and memory is handed down under its name there", () => {
+test("v2: enables additional controllers under their v2 names", () => {
   const { tree, files } = fakeTree();
   cgroupsV2(roots, tree, ["pids", "blkio"]).create("c1");
   expect(new Set(files.values())).toEqual(new Set(["+cpu +memory +pids +io"]));
 });
 
-test("a process of another pid namespace shows as 0 and is left out", () => {
+test("ignores processes of another pid namespace, which appear as pid 0", () => {
   expect(parsePids("5\n0\n6\n")).toEqual([5, 6]);
 });

@@ -1,55 +1,64 @@
 /**
- * One cgroup per container, in whichever version the machine has. Synchronous: kernel files answer in microseconds, and a launch
- * touches few of them.
+ * Manages one cgroup per container, with cgroup v1 or v2. Most calls are synchronous, because cgroup files respond in
+ * microseconds and a launch touches only a few of them.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync, statSync } from "node:fs";
 import { rmdir } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { throwShortage } from "../process/shortage.ts";
 
-/** Those that version 1 mounts each in a place of its own, and version 2 all in one. */
-export type Controller = "cpu" | "cpuacct" | "memory" | "freezer" | WantedController;
+/** cgroup v1 mounts each controller separately. cgroup v2 has a single mount for all of them. */
+export type Controller = "cpu" | "cpuacct" | "memory" | "freezer" | OptionalController;
 
-/** Those that only some isolators need, under their names in version 1. */
-export type WantedController = "pids" | "blkio" | "net_cls";
+/** Controllers that only some isolators need, by their cgroup v1 names. */
+export type OptionalController = "pids" | "blkio" | "net_cls";
 
 export interface Cgroups {
   readonly version: 1 | 2;
-  /** A container lies in another one's cgroup. Told before anything else is asked about it, also after an agent's restart. */
+  /**
+   * Declares that a container's cgroup is inside its parent's. Must be called before any other method for that container,
+   * including after an agent restart.
+   */
   nest(containerId: string, parent: string): void;
-  /** Creates the container's cgroup, without limits. @throws the system's error when the kernel refuses */
+  /**
+   * Creates the container's cgroup, without limits.
+   * @throws the system error if the kernel rejects it
+   */
   create(containerId: string): void;
   exists(containerId: string): boolean;
-  /** A kernel file of the container's cgroup; undefined when there is no such file or cgroup. */
+  /** Reads a control file of the container's cgroup. Returns undefined if the file or the cgroup does not exist. */
   read(containerId: string, controller: Controller, file: string): string | undefined;
-  /** @throws the system's error when the kernel refuses */
+  /** @throws the system error if the kernel rejects the write */
   write(containerId: string, controller: Controller, file: string, text: string): void;
-  /** The `cgroup.procs` files to which a process of the container writes its pid. */
+  /** Returns the `cgroup.procs` files that a process writes its pid to in order to join the container. */
   joins(containerId: string): readonly string[];
   /**
-   * Processes inside, those of cgroups that the container made in its own included, those of nested containers not; undefined when
-   * there is no such cgroup.
+   * Returns the container's pids, including those in child cgroups that it created but excluding nested containers. Returns
+   * undefined if the cgroup does not exist.
    */
   pids(containerId: string): readonly number[] | undefined;
-  /** How many there are, in nested containers too. */
+  /** Counts processes and threads, including those of nested containers. */
   count(containerId: string): { readonly processes: number; readonly threads: number };
-  /** Containers nested in this one, and in those. */
+  /** Returns the containers nested in this one, recursively. */
   nestedIn(containerId: string): readonly string[];
-  /** Stops (true) or continues (false) everything inside, or at least its forks, while it is being killed. Best effort: returns at once. */
+  /**
+   * Freezes (true) or thaws (false) the container while it is being killed, or at least stops it from forking. Best effort:
+   * returns immediately.
+   */
   freeze(containerId: string, frozen: boolean): void;
-  /** Removes the cgroup once its processes are gone. False: they are still there after some seconds. */
+  /** Removes the cgroup once its processes have exited. Returns false if some remain after a few seconds. */
   remove(containerId: string): Promise<boolean>;
-  /** Container ids that have a cgroup here, whoever created them. */
+  /** Returns the ids of all containers that have a cgroup under the root, including those created by other agents. */
   list(): readonly string[];
 }
 
-/** The kernel's files; replaced in tests of a version that the machine does not have. */
+/** Access to the cgroup file system. Tests replace it to cover the cgroup version that the host lacks. */
 export interface CgroupFiles {
   mkdir(path: string): void;
-  /** Not on the main thread: the kernel's lock on cgroups is held for long while many processes start. */
+  /** Runs off the main thread, because the kernel holds its cgroup lock for a long time while many processes are starting. */
   rmdir(path: string): void | Promise<void>;
   read(path: string): string | undefined;
-  /** Names of the directories in one; none when it does not exist. */
+  /** Returns the names of the subdirectories, or an empty list if the directory does not exist. */
   directories(path: string): readonly string[];
   write(path: string, text: string): void;
 }
@@ -67,7 +76,7 @@ export const kernelCgroupFiles: CgroupFiles = {
   },
   directories(path) {
     try {
-      if (statSync(path).nlink === 2) return []; // One for its name, one for its own "."; each directory inside adds its "..".
+      if (statSync(path).nlink === 2) return []; // A directory without subdirectories has two links: its name and its own ".".
       const entries = readdirSync(path, { withFileTypes: true });
       return entries.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
     } catch (error) {
@@ -78,13 +87,13 @@ export const kernelCgroupFiles: CgroupFiles = {
   write: (path, text) => writeFileSync(path, text),
 };
 
-/** A cgroup and all below it, the innermost first, but for those in `without`. */
+/** Returns a cgroup and its descendants, innermost first, skipping the subtrees in `without`. */
 function treeOf(files: CgroupFiles, path: string, without: readonly string[] = []): readonly string[] {
   if (without.includes(path)) return [];
   return [...files.directories(path).flatMap((name) => treeOf(files, `${path}/${name}`, without)), path];
 }
 
-/** The lines of a file in a cgroup and in all below it, as pids. */
+/** Returns the pids listed in `file` in a cgroup and all its descendants. */
 export function pidsBelow(
   files: CgroupFiles,
   path: string,
@@ -96,7 +105,7 @@ export function pidsBelow(
     .flatMap((one) => parsePids(files.read(`${one}/${file}`) ?? ""));
 }
 
-/** The same, but undefined when there is no such cgroup. */
+/** Like `pidsBelow` for `cgroup.procs`, but returns undefined if the cgroup does not exist. */
 export function membersBelow(files: CgroupFiles, path: string, without: readonly string[]): readonly number[] | undefined {
   const own = files.read(`${path}/cgroup.procs`);
   if (own === undefined) return undefined;
@@ -111,23 +120,26 @@ export function parsePids(text: string): number[] {
     .map(Number);
 }
 
-/** `key value` lines, as in memory.stat. */
+/** Parses `key value` lines, as in memory.stat. */
 export function parseCounters(text: string | undefined): ReadonlyMap<string, number> {
   const pairs = (text ?? "").split("\n").map((line) => line.split(" "));
   return new Map(pairs.filter((pair) => pair.length === 2).map(([key, value]) => [key ?? "", Number(value)]));
 }
 
-/** A number of bytes from a kernel file; the kernel's ways to say "no limit" are undefined. */
+/** Parses a byte count from a control file. Returns undefined for any of the kernel's notations for "no limit". */
 export function parseLimit(text: string | undefined): number | undefined {
   const value = Number(text?.trim());
   return text === undefined || text.trim() === "" || !(value < 2 ** 60) ? undefined : value;
 }
 
-/** Each with all below it. rmdir fails with EBUSY while a dying process is still counted: after 4 s in all the caller is told. */
+/**
+ * Removes cgroups recursively. rmdir fails with EBUSY while a process is still exiting, so this retries for 4 s and then returns
+ * false.
+ */
 export async function removeDirectories(files: CgroupFiles, paths: readonly string[]): Promise<boolean> {
   let left = [...paths];
   for (let waitMs = 1; waitMs < 4000; waitMs *= 2) {
-    const outcomes = await Promise.all(left.map((path) => removedTree(files, path)));
+    const outcomes = await Promise.all(left.map((path) => tryRemoveTree(files, path)));
     left = left.filter((_, i) => !outcomes[i]);
     if (left.length === 0) return true;
     await sleep(waitMs);
@@ -135,15 +147,15 @@ export async function removeDirectories(files: CgroupFiles, paths: readonly stri
   return false;
 }
 
-/** Few containers make cgroups in their own: only when it can't be removed is there a reason to look for some. */
-async function removedTree(files: CgroupFiles, path: string): Promise<boolean> {
-  if (await removed(files, path)) return true;
+/** Few containers create child cgroups, so this looks for children only after the first rmdir has failed. */
+async function tryRemoveTree(files: CgroupFiles, path: string): Promise<boolean> {
+  if (await tryRemove(files, path)) return true;
   const inner = treeOf(files, path).slice(0, -1);
-  for (const one of inner) if (!(await removed(files, one))) return false;
-  return inner.length > 0 && removed(files, path);
+  for (const one of inner) if (!(await tryRemove(files, one))) return false;
+  return inner.length > 0 && tryRemove(files, path);
 }
 
-async function removed(files: CgroupFiles, path: string): Promise<boolean> {
+async function tryRemove(files: CgroupFiles, path: string): Promise<boolean> {
   try {
     await files.rmdir(path);
     return true;

@@ -9,7 +9,7 @@ let place = "";
 beforeEach(() => void (place = mkdtempSync(join(tmpdir(), "slice-"))));
 afterEach(() => rmSync(place, { recursive: true }));
 
-/** A machine as systemd lays it out, with these files of the kernel. */
+/** Creates a fake systemd host with the given cgroup files. */
 function machine(...files: readonly string[]) {
   const calls: string[] = [];
   for (const file of ["run/x", ...files]) mkdirSync(join(place, file, ".."), { recursive: true });
@@ -22,7 +22,7 @@ test.each([
   ["v1", ["cgroup/systemd/cgroup.procs"], ["systemd/"]],
   ["v1 beside v2", ["cgroup/systemd/cgroup.procs", "cgroup/unified/cgroup.procs"], ["systemd/", "unified/"]],
   ["v2", ["cgroup/cgroup.controllers"], [""]],
-])("with cgroup %s tasks get a slice of their own", (_, files, roots) => {
+])("with cgroup %s, tasks get their own slice", (_, files, roots) => {
   const { calls, places } = machine(...files);
   const joined = roots.map((root) => `${place}/cgroup/${root}mesos_executors.slice/cgroup.procs`);
   expect(executorsSlice(places)).toEqual({ ok: true, value: joined });
@@ -30,7 +30,7 @@ test.each([
   expect(existsSync(`${place}/run/mesos_executors.slice`)).toBe(true);
 });
 
-test("a unit that the operator wrote stays; no systemd is no fault; a systemctl that fails is one", () => {
+test("keeps the operator's unit file, succeeds without systemd, and fails if systemctl fails", () => {
   const { places, calls } = machine("cgroup/systemd/cgroup.procs", "run/mesos_executors.slice");
   executorsSlice(places);
   expect(readFileSync(`${place}/run/mesos_executors.slice`, "utf8")).toBe("");
@@ -43,19 +43,19 @@ test("a unit that the operator wrote stays; no systemd is no fault; a systemctl 
   expect(executorsSlice({ ...places, systemctl })).toEqual({ ok: false, error: "Access denied" });
 });
 
-test("a task's processes are in the slice from their beginning; one that can't be joined ends no task", async () => {
+test("a task's processes start in the slice, and a slice that cannot be joined does not fail the task", async () => {
   const slice = `${place}/procs`;
   const world = processWorld({ switchUser: false, outlivingCgroups: [`${place}/gone/cgroup.procs`, slice] });
-  const maker = await world.make();
+  const containerizer = await world.make();
   try {
     const spec = world.command("cat $SLICE", { environment: { SLICE: slice } });
-    const ended = new Promise((resolve) => maker.onExit(resolve));
-    expect(await maker.launch(spec, 1)).toMatchObject({ kind: "started" });
+    const ended = new Promise((resolve) => containerizer.onExit(resolve));
+    expect(await containerizer.launch(spec, 1)).toMatchObject({ kind: "started" });
     expect(await ended).toMatchObject({ exit: { kind: "exited", code: 0 } });
     expect(readFileSync(`${spec.sandboxDir}/stdout`, "utf8")).toMatch(/^\d+\n$/);
-    await maker.destroy(spec.containerId);
+    await containerizer.destroy(spec.containerId);
   } finally {
-    await maker.close();
+    await containerizer.close();
     world.remove();
   }
 });

@@ -1,27 +1,31 @@
 /**
- * `systemctl restart` of a unit with KillMode=control-group, the default, ends every process in the unit's cgroup: tasks must not be
- * there. As in Mesos they go to a slice of their own, which no unit's end touches.
+ * With the default KillMode=control-group, `systemctl restart` kills every process in the unit's cgroup, so tasks must run
+ * elsewhere. As in Mesos, they run in a separate slice that is unaffected when a unit stops.
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { err, ok, type Result } from "@mesolite/base";
 
-/** Mesos's name: what operators limit with a drop-in, and what tools look at. */
+/** The same name as in Mesos, because operators' drop-in files and monitoring tools refer to it. */
 const sliceName = "mesos_executors.slice";
 
-export interface SystemdPlaces {
-  /** `--systemd_runtime_directory`, which exists where systemd runs. */
+export interface SystemdOptions {
+  /** `--systemd_runtime_directory`. It exists only on hosts that run systemd. */
   readonly runtimeDirectory: string;
   /** `--cgroups_hierarchy` */
   readonly hierarchy: string;
-  /** Runs systemctl with these arguments. @throws when it fails */
+  /**
+   * Runs systemctl with these arguments.
+   * @throws if the command fails
+   */
   readonly systemctl: (args: readonly string[]) => void;
 }
 
 /**
  * Starts the slice.
- * @returns the `cgroup.procs` files to which a process writes its pid in order to outlive the agent's unit; none where no systemd runs
+ * @returns the `cgroup.procs` files that a process writes its pid to in order to outlive the agent's unit; empty if systemd is
+ * not running
  */
-export function executorsSlice({ runtimeDirectory, hierarchy, systemctl }: SystemdPlaces): Result<readonly string[]> {
+export function executorsSlice({ runtimeDirectory, hierarchy, systemctl }: SystemdOptions): Result<readonly string[]> {
   if (!existsSync(runtimeDirectory)) return ok([]);
   const unit = `${runtimeDirectory}/${sliceName}`;
   try {
@@ -34,7 +38,10 @@ export function executorsSlice({ runtimeDirectory, hierarchy, systemctl }: Syste
   }
 }
 
-/** Those by which systemd knows whose processes are whose: one of its own beside cgroup v1, with or without v2's, or v2 alone. */
+/**
+ * Returns the hierarchies that systemd uses to track processes. With cgroup v1, these are its own named hierarchy and, if
+ * mounted, the unified one. With cgroup v2, there is only one.
+ */
 function hierarchiesOf(hierarchy: string): readonly string[] {
   if (existsSync(`${hierarchy}/cgroup.controllers`)) return [hierarchy];
   return [`${hierarchy}/systemd`, `${hierarchy}/unified`].filter((root) => existsSync(`${root}/cgroup.procs`));

@@ -1,6 +1,6 @@
 /**
- * Which containers are nested in which, for the paths of their cgroups: a nested one lies in its parent's directory `mesos`, as the
- * original has it, so that the parent's limits hold for both.
+ * Tracks container nesting in order to build cgroup paths. As in Mesos, a nested container's cgroup is in its parent's `mesos`
+ * subdirectory, so that the parent's limits apply to both.
  */
 export class Nesting {
   readonly #parents = new Map<string, string>();
@@ -25,7 +25,7 @@ export class Nesting {
     return this.#parents.get(containerId);
   }
 
-  /** Relative to the root of all containers. */
+  /** Returns the cgroup path relative to the root of all containers. */
   pathOf(containerId: string): string {
     const parent = this.#parents.get(containerId);
     return parent === undefined ? containerId : `${this.pathOf(parent)}/mesos/${containerId}`;

@@ -1,17 +1,17 @@
-/** Which cgroups this machine offers to this process. */
+/** Detects which cgroups this process can use on this host. */
 import { constants, accessSync, existsSync, mkdirSync, readdirSync, readlinkSync, rmdirSync } from "node:fs";
 import { basename } from "node:path";
 import { err, ok, type Result } from "@mesolite/base";
-import { type Cgroups, kernelCgroupFiles, type WantedController } from "./cgroups.ts";
+import { type Cgroups, kernelCgroupFiles, type OptionalController } from "./cgroups.ts";
 import { type CgroupRoots, cgroupsV1 } from "./cgroup-v1.ts";
-import { cgroupsV2, controllersV2, handDown } from "./cgroup-v2.ts";
+import { cgroupsV2, controllersV2, subtreeControl } from "./cgroup-v2.ts";
 
 /**
- * The cgroups under `roots`, tried out by creating and removing one.
- * @param wanted what they have to limit beside cpu and memory
- * @returns an error sentence naming what is missing; the caller decides whether that is fatal (`--isolation` asked for it) or not
+ * Returns the cgroup backend for `roots`, after testing it by creating and removing a cgroup.
+ * @param wanted the controllers needed in addition to cpu and memory
+ * @returns on failure, a message that says what is missing. The caller treats it as fatal only if `--isolation` requires cgroups.
  */
-export function selectCgroups(roots: CgroupRoots, wanted: readonly WantedController[] = []): Result<Cgroups> {
+export function selectCgroups(roots: CgroupRoots, wanted: readonly OptionalController[] = []): Result<Cgroups> {
   const v2 = existsSync(`${roots.hierarchy}/cgroup.controllers`);
   const missing = v2 ? missingV2(roots.hierarchy, wanted) : missingV1(roots.hierarchy, wanted);
   if (missing) return err(missing);
@@ -21,61 +21,66 @@ export function selectCgroups(roots: CgroupRoots, wanted: readonly WantedControl
     rmdirSync(`${probe}/mesolite-probe-${process.pid}`);
     if (v2)
       for (const parent of [roots.hierarchy, probe])
-        kernelCgroupFiles.write(`${parent}/cgroup.subtree_control`, handDown(controllersV2(wanted)));
-    else if (wanted.includes("blkio")) countTransfers(roots);
+        kernelCgroupFiles.write(`${parent}/cgroup.subtree_control`, subtreeControl(controllersV2(wanted)));
+    else if (wanted.includes("blkio")) enableIoAccounting(roots);
   } catch (error) {
-    return err(whyNot(error, roots.hierarchy));
+    return err(describeFailure(error, roots.hierarchy));
   }
   return ok(v2 ? cgroupsV2(roots, undefined, wanted) : cgroupsV1({ ...roots, mounts: mountsV1(roots) }, undefined, wanted));
 }
 
-/** `/sys/fs/cgroup/cpu` is mostly a link to `cpu,cpuacct`: whoever joined both would do so twice. */
+/**
+ * `/sys/fs/cgroup/cpu` is usually a symlink to `cpu,cpuacct`. Resolving the links keeps a process from joining that hierarchy
+ * twice.
+ */
 function mountsV1({ hierarchy }: CgroupRoots): Readonly<Record<string, string>> {
   const links = readdirSync(hierarchy, { withFileTypes: true }).filter((entry) => entry.isSymbolicLink());
   return Object.fromEntries(links.map(({ name }) => [name, basename(readlinkSync(`${hierarchy}/${name}`))]));
 }
 
-/** Since Linux 6.10 version 1 counts what goes to and from a disk only once somebody has limited it, whomever, and if for a moment. */
-function countTransfers({ hierarchy, root }: CgroupRoots): void {
+/** Since Linux 6.10, cgroup v1 accounts for a disk's I/O only after some cgroup has had a limit on that disk, however briefly. */
+function enableIoAccounting({ hierarchy, root }: CgroupRoots): void {
   const directory = `${hierarchy}/blkio/${root}`;
   mkdirSync(directory, { recursive: true });
   for (const name of readdirSync("/sys/block")) {
     const device = kernelCgroupFiles.read(`/sys/block/${name}/dev`)?.trim();
     try {
       for (const limit of ["9223372036854775807", "0"])
-        // The most that it takes, and none.
+        // Set the highest accepted limit, then remove it.
         kernelCgroupFiles.write(`${directory}/blkio.throttle.read_bps_device`, `${device} ${limit}`);
     } catch {
-      // Not every device can be limited, nor counted then.
+      // Some devices cannot be throttled. Their I/O is not accounted for either.
     }
   }
 }
 
-function missingV2(hierarchy: string, wanted: readonly WantedController[]): string | undefined {
+function missingV2(hierarchy: string, wanted: readonly OptionalController[]): string | undefined {
   const offered = (kernelCgroupFiles.read(`${hierarchy}/cgroup.controllers`) ?? "").trim().split(" ");
   const missing = controllersV2(wanted).filter((name) => !offered.includes(name));
   if (missing.length === 0) return undefined;
-  return `${hierarchy} has no ${missing.join(" and no ")} controller: ${howToGet(missing[0] ?? "")}`;
+  return `${hierarchy} has no ${missing.join(" and no ")} controller: ${howToEnable(missing[0] ?? "")}`;
 }
 
-function missingV1(hierarchy: string, wanted: readonly WantedController[]): string | undefined {
+function missingV1(hierarchy: string, wanted: readonly OptionalController[]): string | undefined {
   for (const name of ["cpu", "cpuacct", "memory", "freezer", ...wanted]) {
     try {
       accessSync(`${hierarchy}/${name}/cgroup.procs`, constants.W_OK);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      // Without any, the machine has none, or has them elsewhere.
-      if (code !== "ENOENT" || name === "cpu") return whyNot(error, hierarchy);
+      // If even the cpu controller is missing, the host has no cgroups or mounts them elsewhere.
+      if (code !== "ENOENT" || name === "cpu") return describeFailure(error, hierarchy);
       const directory = `${hierarchy}/${name}`;
       const mount = `mkdir -p ${directory} && mount -t cgroup -o ${name} ${name} ${directory}`;
-      return `there is no ${name} controller at ${directory}: ${howToGet(name, mount)}`;
+      return `there is no ${name} controller at ${directory}: ${howToEnable(name, mount)}`;
     }
   }
   return undefined;
 }
 
-/** The lines of /proc/cgroups are name, hierarchy, cgroups, enabled. */
-function howToGet(
+/**
+ * Returns advice on how to enable a missing controller. The columns of /proc/cgroups are name, hierarchy, cgroups and enabled.
+ */
+function howToEnable(
   controller: string,
   mount = "the agent seems to run in a container that hides it; start the agent directly on the host",
 ): string {
@@ -86,7 +91,7 @@ function howToGet(
   return line[3] === "0" ? `boot the kernel without cgroup_disable=${line[0]}` : mount;
 }
 
-function whyNot(error: unknown, hierarchy: string): string {
+function describeFailure(error: unknown, hierarchy: string): string {
   const { code = "", message } = error as { readonly code?: string; readonly message: string };
   if (["EACCES", "EPERM"].includes(code)) return `writing to the cgroups under ${hierarchy} requires root`;
   if (code === "EROFS") return `${hierarchy} is read-only, as in most containers`;

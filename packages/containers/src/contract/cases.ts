@@ -1,29 +1,29 @@
 /**
- * What every maker of a {@link Containerizer} must do, as cases that any test runner can run. They use small real times: each case
- * takes well under a second on the scripted maker and some seconds on Docker.
+ * Contract tests for every implementation of {@link Containerizer}, independent of the test runner. They use short real-time
+ * delays: each case takes well under a second with the scripted containerizer and a few seconds with Docker.
  */
 import { deepStrictEqual, ok, strictEqual } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { ContainerSpec } from "@mesolite/base";
 import type { ContainerExited, Containerizer, LaunchOutcome } from "../port.ts";
 
-/** What the command of a container does. */
+/** What a container's command does. */
 export type Behaviour =
   | { readonly kind: "exit"; readonly code: number; readonly afterMs: number }
   | { readonly kind: "forever" }
-  /** Takes no notice of SIGTERM. */
+  /** Ignores SIGTERM. */
   | { readonly kind: "stubborn" }
-  /** Can't be started at all. */
+  /** Fails to start. */
   | { readonly kind: "unstartable" };
 
 export interface ContractHarness {
-  /** A maker over the same world, as a restarted agent makes it. Closed by the case. */
+  /** Creates a containerizer over the same host state, as a restarted agent would. The test case closes it. */
   make(): Promise<Containerizer>;
-  /** A spec with a container id never used before. */
+  /** Returns a spec with a new, unique container id. */
   spec(behaviour: Behaviour): ContainerSpec;
-  /** Sandboxes are directories of this machine. */
+  /** Whether sandboxes are real directories on this host. */
   readonly hasSandboxes: boolean;
-  /** Longest time that one step may take here. */
+  /** The timeout for a single step. */
   readonly patienceMs: number;
 }
 
@@ -32,15 +32,15 @@ export interface ContractCase {
   run(harness: ContractHarness): Promise<void>;
 }
 
-/** A maker with what it told. */
+/** The containerizer under test, and the exits that it has reported. */
 class Subject {
   readonly maker: Containerizer;
   readonly exits: ContainerExited[] = [];
-  readonly #patienceMs: number;
+  readonly #timeoutMs: number;
 
   constructor(maker: Containerizer, patienceMs: number) {
     this.maker = maker;
-    this.#patienceMs = patienceMs;
+    this.#timeoutMs = patienceMs;
     maker.onExit((exited) => this.exits.push(exited));
   }
 
@@ -57,11 +57,11 @@ class Subject {
   }
 
   async exitOf(spec: ContainerSpec): Promise<ContainerExited> {
-    const endMs = performance.now() + this.#patienceMs;
+    const endMs = performance.now() + this.#timeoutMs;
     for (;;) {
       const exited = this.exits.find((exit) => exit.containerId === spec.containerId);
       if (exited) return exited;
-      ok(performance.now() < endMs, `container ${spec.containerId} reported no exit within ${this.#patienceMs} ms`);
+      ok(performance.now() < endMs, `container ${spec.containerId} reported no exit within ${this.#timeoutMs} ms`);
       await pause(10);
     }
   }
@@ -72,7 +72,7 @@ class Subject {
   }
 }
 
-/** One without a command, and nested ones in it that share its limits. */
+/** Returns the specs of a container without a command and of nested containers that share its limits. */
 function groupOf(harness: ContractHarness, ...behaviours: readonly Behaviour[]): readonly [ContainerSpec, ...ContainerSpec[]] {
   const group: ContainerSpec = { ...harness.spec({ kind: "forever" }), command: { kind: "none" } };
   const nested = behaviours.map((behaviour) => ({
@@ -87,7 +87,7 @@ function groupOf(harness: ContractHarness, ...behaviours: readonly Behaviour[]):
 const pause = (ms: number) => new Promise<void>((resolve) => setTimeout(resolve, ms));
 
 /** Docker reports a signal as 128 + its number. */
-function endedBy(exited: ContainerExited, signal: number): void {
+function assertKilledBy(exited: ContainerExited, signal: number): void {
   const { exit } = exited;
   const by = exit.kind === "signaled" ? exit.signal : exit.kind === "exited" ? exit.code - 128 : undefined;
   strictEqual(by, signal, `expected death by signal ${signal}, got ${JSON.stringify(exit)}`);
@@ -118,7 +118,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const spec = harness.spec({ kind: "forever" });
       await subject.start(spec);
       await subject.maker.kill(spec.containerId, "SIGTERM");
-      endedBy(await subject.exitOf(spec), 15);
+      assertKilledBy(await subject.exitOf(spec), 15);
       await subject.end(spec);
     },
   },
@@ -128,9 +128,9 @@ export const containerizerContract: readonly ContractCase[] = [
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
       await subject.start(spec);
-      await pause(300); // The command must have installed its handler, where it has one.
+      await pause(300); // Give the command time to install its signal handler, if it has one.
       deepStrictEqual(await subject.maker.signal(spec.containerId, 15), { ok: true, value: undefined });
-      endedBy(await subject.exitOf(spec), 15);
+      assertKilledBy(await subject.exitOf(spec), 15);
       strictEqual((await subject.maker.signal(spec.containerId, 15)).ok, false);
       strictEqual((await subject.maker.signal("unknown", 15)).ok, false);
       await subject.end(spec);
@@ -142,12 +142,12 @@ export const containerizerContract: readonly ContractCase[] = [
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "stubborn" });
       await subject.start(spec);
-      await pause(300); // The command must have installed its handler.
+      await pause(300); // Give the command time to install its signal handler.
       await subject.maker.kill(spec.containerId, "SIGTERM");
       await pause(200);
       strictEqual(subject.exits.length, 0);
       await subject.maker.kill(spec.containerId, "SIGKILL");
-      endedBy(await subject.exitOf(spec), 9);
+      assertKilledBy(await subject.exitOf(spec), 9);
       await subject.end(spec);
     },
   },
@@ -221,7 +221,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const second = new Subject(await harness.make(), harness.patienceMs);
       strictEqual((await second.maker.recover([spec])).get(spec.containerId)?.kind, "running");
       await second.maker.kill(spec.containerId, "SIGTERM");
-      endedBy(await second.exitOf(spec), 15);
+      assertKilledBy(await second.exitOf(spec), 15);
       strictEqual(first.exits.length, 0);
       await second.end(spec);
     },
@@ -278,12 +278,12 @@ export const containerizerContract: readonly ContractCase[] = [
       ok(await subject.maker.usage(group.containerId));
       strictEqual(subject.exits.length, 1);
       await subject.maker.kill(group.containerId, "SIGTERM");
-      endedBy(await subject.exitOf(group), 15);
+      assertKilledBy(await subject.exitOf(group), 15);
       deepStrictEqual(
         subject.exits.map(({ containerId }) => containerId),
         [brief, lasting, group].map((spec) => spec?.containerId),
       );
-      endedBy(await subject.exitOf(lasting!), 15);
+      assertKilledBy(await subject.exitOf(lasting!), 15);
       await subject.end(group);
     },
   },
@@ -294,7 +294,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const [group] = groupOf(harness);
       await subject.start(group);
       await subject.maker.kill(group.containerId, "SIGKILL");
-      endedBy(await subject.exitOf(group), 9);
+      assertKilledBy(await subject.exitOf(group), 9);
       await subject.end(group);
       strictEqual(subject.exits.length, 1);
     },
@@ -306,10 +306,10 @@ export const containerizerContract: readonly ContractCase[] = [
       const outer = harness.spec({ kind: "forever" });
       const inner = { ...harness.spec({ kind: "stubborn" }), parent: outer.containerId };
       for (const spec of [outer, inner]) await subject.start(spec);
-      await pause(300); // The commands must have installed their handlers.
-      await subject.maker.signal(outer.containerId, 15); // Its own command alone hears it.
-      endedBy(await subject.exitOf(outer), 15);
-      endedBy(await subject.exitOf(inner), 9);
+      await pause(300); // Give the commands time to install their signal handlers.
+      await subject.maker.signal(outer.containerId, 15); // Only the outer container's own command receives the signal.
+      assertKilledBy(await subject.exitOf(outer), 15);
+      assertKilledBy(await subject.exitOf(inner), 9);
       strictEqual(subject.exits[0]?.containerId, inner.containerId);
       const late = { ...harness.spec({ kind: "forever" }), parent: outer.containerId };
       strictEqual((await subject.maker.launch(late, 1)).kind, "failed");
@@ -330,8 +330,8 @@ export const containerizerContract: readonly ContractCase[] = [
       strictEqual(found.get(one!.containerId)?.kind, "running");
       deepStrictEqual(found.get(other!.containerId), { kind: "exited", exit: { kind: "exited", code: 4 } });
       await second.maker.destroy(group.containerId);
-      endedBy(await second.exitOf(one!), 9);
-      endedBy(await second.exitOf(group), 9);
+      assertKilledBy(await second.exitOf(one!), 9);
+      assertKilledBy(await second.exitOf(group), 9);
       await second.maker.close();
       const third = new Subject(await harness.make(), harness.patienceMs);
       for (const { kind } of (await third.maker.recover([group, one!])).values())
@@ -349,7 +349,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const before = await limitOf();
       for (const memMiB of [256, 128]) {
         await subject.maker.updateResources(spec.containerId, { cpus: 0.2, memMiB });
-        if (before !== undefined) strictEqual(await limitOf(), memMiB * 2 ** 20); // Not limited at all: nothing to change.
+        if (before !== undefined) strictEqual(await limitOf(), memMiB * 2 ** 20); // A container without a memory limit has nothing to update.
       }
       await subject.maker.updateResources("unknown", { cpus: 1, memMiB: 64 });
       strictEqual(subject.exits.length, 0);
@@ -391,7 +391,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const bad = await check("exit 7", harness.patienceMs);
       deepStrictEqual({ ...bad, message: undefined }, { kind: "command", exitCode: 7, message: undefined });
       strictEqual((await check("sleep 3600", 300)).kind, "failed");
-      // None at all, a fraction of a millisecond, and longer than a timer can be set.
+      // No timeout, a timeout with fractional milliseconds, and timeouts beyond the maximum timer delay.
       for (const timeoutMs of [0, harness.patienceMs + 0.5, 30 * 24 * 3_600_000, 1e12])
         deepStrictEqual(await check("sleep 0.1", timeoutMs), { kind: "command", exitCode: 0 }, `a timeout of ${timeoutMs} ms`);
       strictEqual(subject.exits.length, 0);

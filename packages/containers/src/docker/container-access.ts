@@ -12,14 +12,14 @@ import { sourceOf } from "./create-body.ts";
 
 export interface ContainerAccess {
   readonly spec: ContainerSpec;
-  /** As the engine takes it: `name`, `uid`, either with `:group`, or empty for root. */
+  /** In the engine's format: `name` or `uid`, optionally followed by `:group`. Empty means root. */
   readonly user: string;
-  /** The owner of the sandbox so far. Undefined: the agent. */
+  /** The current owner of the sandbox. Undefined means the agent's user. */
   readonly sandboxOwner: Owner | undefined;
   readonly signal: AbortSignal;
 }
 
-/** Before the container is created. Returns the supplementary groups that it needs. */
+/** Call before the container is created. Returns the supplementary groups that the container needs. */
 export async function shareWithContainer({ spec, user }: ContainerAccess): Promise<Result<readonly number[]>> {
   if (knownUid(user) === 0) return ok([]);
   const groups = await shareVolumes(volumesOf(spec), isRoot());
@@ -28,15 +28,15 @@ export async function shareWithContainer({ spec, user }: ContainerAccess): Promi
 }
 
 /**
- * After the container is created, and before it starts. Returns the owner of the sandbox.
+ * Call after the container is created and before it starts. Returns the owner of the sandbox.
  * @param readUsers reads the users of the image
  */
-export async function handOverToContainer(
+export async function chownForContainer(
   { spec, user, sandboxOwner, signal }: ContainerAccess,
   readUsers: () => Promise<ReadonlyMap<string, number>>,
 ): Promise<Result<Owner | undefined>> {
   const volumes = volumesOf(spec);
-  // The engine refuses to start a container whose user the image does not have.
+  // The engine refuses to start a container whose user does not exist in the image.
   const uid = knownUid(user) ?? (await readUsers()).get(nameOf(user)) ?? 0;
   if (uid === 0) {
     const hasPersistent = volumes.some((volume) => persistentDirectory(volume) !== undefined);
@@ -45,17 +45,17 @@ export async function handOverToContainer(
     return allowed.ok ? ok(sandboxOwner) : allowed;
   }
   if (!isRoot()) return ok(sandboxOwner);
-  // A group id of the image may mean any group of this machine, so it is not used.
+  // A group id from the image could match an unrelated group on the host, so it is not used.
   const owner = uid === sandboxOwner?.uid ? sandboxOwner : { uid, gid: 0 };
   if (owner !== sandboxOwner) await withDirectory(spec.sandboxDir, (directory) => transferOwnership(directory, owner, signal));
   const owned = await ownVolumes(volumes, owner, signal);
   if (!owned.ok) return owned;
-  await makeSources(spec.sandboxDir, volumes, owner);
+  await createMountSources(spec.sandboxDir, volumes, owner);
   return ok(owner);
 }
 
-/** Creates the missing directories that are mounted from the sandbox or from a persistent volume. The engine would create them for root. */
-async function makeSources(sandboxDir: string, volumes: readonly ContainerVolume[], owner: Owner): Promise<void> {
+/** Creates missing mount sources in the sandbox or in a persistent volume. If the engine created them, root would own them. */
+async function createMountSources(sandboxDir: string, volumes: readonly ContainerVolume[], owner: Owner): Promise<void> {
   const bases = [sandboxDir, ...volumes.flatMap((volume) => (volume.readOnly ? [] : (persistentDirectory(volume) ?? [])))];
   for (const { hostPath } of volumes) {
     const source = hostPath === undefined ? "" : sourceOf(hostPath, volumes, sandboxDir);
@@ -69,7 +69,7 @@ function nameOf(user: string): string {
   return user.split(":")[0] ?? "";
 }
 
-/** Undefined for a name that only the image can resolve. */
+/** Returns undefined for a user name that only the image can resolve. */
 function knownUid(user: string): number | undefined {
   const name = nameOf(user);
   if (name === "" || name === "root") return 0;

@@ -32,7 +32,7 @@ function bodyOf(more: Partial<ContainerSpec> = {}, dockerMore: Partial<DockerSpe
 }
 
 describe("createBody", () => {
-  test("the tutorial's nginx", () => {
+  test("builds the request for the tutorial's nginx", () => {
     expect(bodyOf()).toEqual({
       Image: "nginx:latest",
       Env: ["A=1"],
@@ -50,7 +50,7 @@ describe("createBody", () => {
     });
   });
 
-  test("as many processes as the agent allows, unless a parameter says otherwise", () => {
+  test("applies the agent's process limit unless a parameter overrides it", () => {
     const limited = (parameters: DockerSpec["parameters"]) => bodyOf({}, { parameters }, { pids: 30 }).HostConfig;
     expect(limited([])).toMatchObject({ PidsLimit: 30 });
     expect(limited([{ key: "pids-limit", value: "9" }])).toMatchObject({ PidsLimit: 9 });
@@ -71,7 +71,7 @@ describe("createBody", () => {
     expect({ ...(Entrypoint && { Entrypoint }), ...(Cmd && { Cmd }) }).toEqual(fields);
   });
 
-  test("a path in the sandbox where a persistent volume stands is one in the volume, not beside it", () => {
+  test("resolves a sandbox path under a persistent volume's mount point into the volume", () => {
     const data = { hostPath: "/volumes/data", containerPath: "data", readOnly: false, isPersistent: true };
     const volumes = ["data", "data/sub", "./data/", "data2"].map((hostPath, i) => ({
       hostPath,
@@ -86,7 +86,7 @@ describe("createBody", () => {
     ]);
   });
 
-  test("a volume that its driver makes, as the options say", () => {
+  test("passes driver options for a volume that the driver creates", () => {
     const volume = { volumeName: "vol", driver: "nfs", driverOptions: { size: "5" }, containerPath: "in", readOnly: true };
     const { Binds, Mounts } = bodyOf({}, { volumes: [volume, { ...volume, driver: undefined }] }).HostConfig;
     const made = { Type: "volume", Source: "vol", Target: "/mnt/mesos/sandbox/in", ReadOnly: true };
@@ -119,7 +119,7 @@ describe("createBody", () => {
     expect([body.ExposedPorts, body.Volumes]).toEqual([{ "80/tcp": {} }, { "/v": {} }]);
   });
 
-  test("host paths with a colon, as in the ids of some frameworks' tasks, are mounts: a bind has colons between its parts", () => {
+  test("uses Mounts for host paths with a colon, as in some task ids, because Binds is colon-separated", () => {
     const body = bodyOf(
       { sandboxDir: "/s/ct:1:0:job" },
       {
@@ -262,7 +262,7 @@ describe("docker run options", () => {
     expect(apply(parameter)).toMatchObject(part);
   });
 
-  test("files of variables come before all others, a later file counts more", () => {
+  test("env files precede all other variables, and a later file overrides an earlier one", () => {
     const directory = mkdtempSync(join(tmpdir(), "mesolite-env-"));
     try {
       writeFileSync(join(directory, "one"), "\ufeffA=file\n# a comment\n\n  B=two words \r\nMESOLITE_UNSET\nC=1");
@@ -277,7 +277,7 @@ describe("docker run options", () => {
     }
   });
 
-  test("a seccomp profile is its file's text in one line: the engine reads no file", () => {
+  test("inlines a seccomp profile as one line, because the engine does not read the file", () => {
     const directory = mkdtempSync(join(tmpdir(), "mesolite-seccomp-"));
     try {
       writeFileSync(join(directory, "profile.json"), '{\n  "defaultAction": "SCMP_ACT_ALLOW"\n}\n');
@@ -289,7 +289,7 @@ describe("docker run options", () => {
     }
   });
 
-  test("lists grow, aliases go to the network that was chosen after them", () => {
+  test("appends to list options, and applies aliases to a network that is chosen later", () => {
     expect(apply(["dns", "1.1.1.1"], ["dns", "2.2.2.2"])).toMatchObject({ HostConfig: { Dns: ["1.1.1.1", "2.2.2.2"] } });
     expect(apply(["network-alias", "db"], ["network", "blue"])).toMatchObject({
       NetworkingConfig: { EndpointsConfig: { blue: { Aliases: ["db"] } } },
@@ -320,7 +320,7 @@ describe("docker run options", () => {
     [["device-read-bps", "fast"], "DEVICE:RATE"],
     [["env-file", "/none"], "ENOENT"],
     [["env-file", "list"], "absolute path"],
-  ] as const)("%j is refused", (parameter, part) => {
+  ] as const)("rejects %j", (parameter, part) => {
     expect(apply(parameter)).toContain(part);
   });
 });
@@ -335,7 +335,7 @@ test.each([
   expect(parseImageName(image)).toMatchObject({ repository, tag, full });
 });
 
-test("names of all ages are read, others are not", () => {
+test("parses container names of all Mesos versions and rejects other names", () => {
   expect(parseContainerName(`/${dockerContainerName(containerId)}`)).toEqual({ containerId, isExecutor: false });
   expect(parseContainerName(`mesos-20150101-S0.${containerId}`)).toEqual({ containerId, isExecutor: false });
   expect(parseContainerName(`mesos-a-S0.${containerId}.executor`)).toEqual({ containerId, isExecutor: true });
@@ -344,7 +344,7 @@ test("names of all ages are read, others are not", () => {
 });
 
 test.each(["nginx", "nginx:1.25", "a/b:1", "docker.io/a/b", "index.docker.io/a/b", "docker.io/nginx@sha256:12"])(
-  "%s is an image of Docker Hub, whatever its credentials are filed under",
+  "%s is a Docker Hub image and matches credentials under any of Docker Hub's names",
   (image) => {
     const { registry } = parseImageName(image);
     for (const name of ["https://index.docker.io/v1/", "docker.io", "index.docker.io", "https://registry-1.docker.io/v2/"])
@@ -353,7 +353,7 @@ test.each(["nginx", "nginx:1.25", "a/b:1", "docker.io/a/b", "index.docker.io/a/b
   },
 );
 
-test("credentials are found with and without scheme, and padded for Go", () => {
+test("finds credentials with and without a URL scheme, and pads the base64 for Go", () => {
   const config = {
     auths: {
       "https://index.docker.io/v1/": { auth: Buffer.from("me:p:w").toString("base64") },
@@ -370,7 +370,7 @@ test("credentials are found with and without scheme, and padded for Go", () => {
   expect((registryAuth(config, "r.example:5000") ?? "").length % 4).toBe(0);
 });
 
-test("an entry that holds no credentials is none: `docker login` leaves one beside a credential store", () => {
+test("ignores an entry without credentials, which `docker login` writes when it uses a credential store", () => {
   for (const entry of [{}, { auth: "" }, { auth: "", username: "" }, null, 5, { auth: 5 }, { username: {} }])
     expect(registryAuth({ auths: { "r.example": entry as object } }, "r.example"), JSON.stringify(entry)).toBeUndefined();
   const read = (entry: object) =>
@@ -380,7 +380,7 @@ test("an entry that holds no credentials is none: `docker login` leaves one besi
   expect(read({ auth: Buffer.from("u:p\0\0").toString("base64") })).toMatchObject({ username: "u", password: "p" });
 });
 
-test("a change of limits keeps the amount of swap, and takes back a limit of CPU that is no more", () => {
+test("a limit update preserves the amount of swap and clears a CPU limit that was removed", () => {
   const MiB = 2 ** 20;
   const now = { Memory: 64 * MiB, MemorySwap: 128 * MiB, CpuQuota: 50_000 };
   expect(updateBody(limitsOf({ cpus: 1, memMiB: 96 }), now)).toEqual({

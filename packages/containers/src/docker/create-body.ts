@@ -1,4 +1,7 @@
-/** The Engine's JSON for a container, from a spec. Order and rules: what Mesos's agent hands to `docker run`. */
+/**
+ * Builds the Docker Engine's create request from a container spec. The order and rules follow what the Mesos agent passes to
+ * `docker run`.
+ */
 import {
   dockerContainerName,
   err,
@@ -16,9 +19,9 @@ import { parseImageName } from "./image-name.ts";
 import { applyRunOptions, type ContainerBody } from "./run-options.ts";
 
 export interface DockerSettings {
-  /** Where the sandbox appears in containers (`--sandbox_directory`). */
+  /** The sandbox's mount point inside containers (`--sandbox_directory`). */
   readonly sandboxDirectory: string;
-  /** Marks the containers of this agent. */
+  /** The label value that identifies this agent's containers. */
   readonly ownerTag: string;
 }
 
@@ -39,7 +42,7 @@ export function createBody(spec: ContainerSpec, docker: DockerSpec, settings: Do
     ...(spec.terminal && { Tty: true, OpenStdin: true }),
     HostConfig: {
       NetworkMode: networkMode(docker, spec.parent),
-      // In a namespace of its own it would be the first process, which no signal but SIGKILL ends.
+      // In its own pid namespace the process would be pid 1, which only SIGKILL terminates.
       ...(command.kind === "none" && { PidMode: "host" }),
       Privileged: docker.privileged,
       Binds: [],
@@ -71,7 +74,7 @@ export function limitEngineLog({ HostConfig }: ContainerBody, defaultDriver: str
   HostConfig["LogConfig"] = { Type, Config: { "max-size": "5m", "max-file": "2", mode: "non-blocking", ...given?.Config } };
 }
 
-/** A nested container has the network of the one around it. */
+/** A nested container shares its parent's network. */
 function networkMode({ network, userNetwork }: DockerSpec, parent: string | undefined): string {
   if (parent !== undefined && network !== "HOST") return `container:${dockerContainerName(parent)}`;
   return network === "USER" ? must(userNetwork, "the name of a USER network") : network.toLowerCase();
@@ -90,7 +93,10 @@ function commandFields(command: ContainerCommand): Pick<ContainerBody, "Cmd" | "
   }
 }
 
-/** As a bind, for which the engine makes a missing directory; a path with a colon only a mount can say, and whoever launches makes it. */
+/**
+ * Prefers `Binds`, for which the engine creates a missing source directory. A path with a colon can only be expressed in
+ * `Mounts`, and then the launch code must create the directory.
+ */
 function addBind({ HostConfig }: ContainerBody, bind: { source: string; target: string; mode?: "ro" | "rw" }): void {
   const { source, target, mode } = bind;
   if (`${source}${target}`.includes(":"))
@@ -99,8 +105,8 @@ function addBind({ HostConfig }: ContainerBody, bind: { source: string; target: 
 }
 
 /**
- * Where a path of the host leads. Persistent volumes stand in the sandbox as the container sees it; on the host there is nothing in their place,
- * and what was written there would be lost.
+ * Resolves a host path. Persistent volumes appear in the sandbox only inside the container, so a path under such a mount point is
+ * redirected to the volume. Otherwise, data written there would be lost.
  */
 export function sourceOf(hostPath: string, volumes: readonly ContainerVolume[], sandboxDir: string): string {
   const path = resolve(sandboxDir, hostPath);
@@ -111,14 +117,14 @@ export function sourceOf(hostPath: string, volumes: readonly ContainerVolume[], 
   return path;
 }
 
-/** The engine makes it where it is missing; the options are for that moment. */
-function addMadeVolume({ HostConfig }: ContainerBody, volume: ContainerVolume, Target: string): void {
+/** The engine creates the volume if it does not exist. The driver options apply only at creation. */
+function addDriverVolume({ HostConfig }: ContainerBody, volume: ContainerVolume, Target: string): void {
   const { volumeName: Source = "", driver: Name = "local", driverOptions: Options, readOnly: ReadOnly } = volume;
   const VolumeOptions = { DriverConfig: { Name, Options } };
   (HostConfig.Mounts ??= []).push({ Type: "volume", Source, Target, ReadOnly, VolumeOptions });
 }
 
-/** Relative paths are the sandbox's, on either side. */
+/** Relative paths are resolved against the sandbox, both on the host and in the container. */
 function addVolumes(
   body: ContainerBody,
   volumes: readonly ContainerVolume[],
@@ -133,7 +139,7 @@ function addVolumes(
     const source = volume.volumeName ?? sourceOf(volume.hostPath ?? "", volumes, sandboxDir);
     const target = resolve(mappedSandbox, volume.containerPath);
     if (volume.driverOptions && volume.volumeName !== undefined) {
-      addMadeVolume(body, volume, target);
+      addDriverVolume(body, volume, target);
       continue;
     }
     addBind(body, { source, target, mode: volume.readOnly ? "ro" : "rw" });

@@ -1,38 +1,44 @@
-/** What the Docker containerizer keeps in memory about one container. */
+/** The Docker containerizer's in-memory state for one container. */
 import { type ContainerSpec, dockerContainerName } from "@mesolite/base";
 import type { ContainerSignal } from "../port.ts";
 import type { InspectAnswer } from "./engine.ts";
 
 export interface DockerContainer {
   readonly containerId: string;
-  /** How the engine calls it; an older agent's name differs. */
+  /** The container's name in the engine. Older agents used a different format. */
   readonly name: string;
-  /** What the engine is asked for: the id as soon as it is known, because people rename containers. */
+  /**
+   * The identifier used in engine requests. It becomes the engine's id as soon as that is known, because operators can rename
+   * containers.
+   */
   engineId: string;
   readonly sandboxDir: string;
-  /** The container in which this one is nested: they share a network, and end together. */
+  /** The parent of a nested container. The two share a network, and the nested one is stopped when the parent exits. */
   readonly around: DockerContainer | undefined;
-  /** It runs nothing of its own, and ends when all that is nested in it has. */
+  /** A holder has no command of its own. It exits after all its nested containers have exited. */
   readonly isHolder: boolean;
-  /** What a holder was last asked to end by. */
-  wish?: ContainerSignal;
+  /** The most recent signal that a holder was asked to stop with. */
+  requestedSignal?: ContainerSignal;
   cpus: number;
   memMiB: number;
   cpuLimit: number | undefined;
   phase: "launching" | "running" | "ended";
-  /** What ends it politely: the image may ask for another signal than SIGTERM. */
+  /** The signal for a graceful stop. The image may specify one other than SIGTERM. */
   stopSignal: string;
-  /** "own" has addresses, or none where Docker was told so; "unknown" until the engine has described the container. */
+  /**
+   * "own" means a separate network namespace, which may have no addresses. The value is "unknown" until the container has been
+   * inspected.
+   */
   network: "unknown" | "host" | "own";
   addresses: readonly string[];
-  /** The addresses of its launch plan, which the engine does not know. */
+  /** The addresses from the launch plan, which the engine does not know about. */
   plannedAddresses: readonly string[];
-  /** Of its main process, as this machine sees it. */
+  /** The pid of the main process, in the host's pid namespace. */
   pid?: number;
-  /** Checks were answered only in the container's own network lately. */
-  answersInside?: boolean;
+  /** Whether recent checks got a response only from inside the container's network namespace. */
+  respondsInside?: boolean;
   readonly cancel: AbortController;
-  /** Its output goes to a terminal. */
+  /** Whether the container's output goes to a terminal. */
   isTerminal: boolean;
   readonly exited: Promise<void>;
   readonly reportExit: () => void;
@@ -68,22 +74,22 @@ export function newDockerContainer(
   };
 }
 
-/** Takes over what the engine says about it. */
-export function learnFrom(container: DockerContainer, answer: InspectAnswer): void {
-  container.engineId = answer.Id || container.name;
-  container.stopSignal = answer.Config.StopSignal || "SIGTERM";
-  container.network = answer.HostConfig.NetworkMode === "host" ? "host" : "own";
-  const isShared = answer.HostConfig.NetworkMode?.startsWith("container:") === true;
-  const assigned = isShared ? (container.around?.addresses ?? []) : addressesOf(answer);
+/** Updates the container from the engine's inspect response. */
+export function updateFromInspect(container: DockerContainer, response: InspectAnswer): void {
+  container.engineId = response.Id || container.name;
+  container.stopSignal = response.Config.StopSignal || "SIGTERM";
+  container.network = response.HostConfig.NetworkMode === "host" ? "host" : "own";
+  const isShared = response.HostConfig.NetworkMode?.startsWith("container:") === true;
+  const assigned = isShared ? (container.around?.addresses ?? []) : addressesOf(response);
   container.addresses = [...new Set([...container.plannedAddresses, ...assigned])];
-  container.isTerminal = answer.Config.Tty === true;
-  if (answer.State.Pid > 0) container.pid = answer.State.Pid;
+  container.isTerminal = response.Config.Tty === true;
+  if (response.State.Pid > 0) container.pid = response.State.Pid;
 }
 
-function addressesOf(answer: InspectAnswer): readonly string[] {
-  const networks = Object.values(answer.NetworkSettings.Networks ?? {});
+function addressesOf(response: InspectAnswer): readonly string[] {
+  const networks = Object.values(response.NetworkSettings.Networks ?? {});
   const found = [
-    answer.NetworkSettings.IPAddress,
+    response.NetworkSettings.IPAddress,
     ...networks.flatMap((network) => [network.IPAddress, network.GlobalIPv6Address]),
   ];
   return [...new Set(found.filter((address): address is string => address !== undefined && address !== ""))];

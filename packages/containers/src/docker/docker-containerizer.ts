@@ -24,7 +24,7 @@ import type {
   LaunchOutcome,
   LaunchProgress,
 } from "../port.ts";
-import { ContainerNews } from "../container-news.ts";
+import { ContainerEvents } from "../container-news.ts";
 import { within } from "../deadline.ts";
 import { type Isolator, measureUsage, updateLimits } from "../isolators/isolator.ts";
 import type { TaskLogs } from "../logs/task-logs.ts";
@@ -34,7 +34,7 @@ import type { Session, SessionOutput, TerminalInput } from "../sessions/session.
 import type { Launching } from "../process/launching.ts";
 import { ownerTag } from "../process/script-runner.ts";
 import { updateBody } from "./apply-plan.ts";
-import { type DockerContainer, learnFrom, newDockerContainer } from "./docker-container.ts";
+import { type DockerContainer, updateFromInspect, newDockerContainer } from "./docker-container.ts";
 import { DockerFiles } from "./docker-files.ts";
 import { DockerIsolation } from "./docker-isolation.ts";
 import { type DockerLaunchDependencies, launchDocker } from "./docker-launch.ts";
@@ -83,7 +83,7 @@ export class DockerContainerizer implements Containerizer {
   readonly #isolation: DockerIsolation;
   readonly #containers = new Map<string, DockerContainer>();
   readonly #sessions = new OpenSessions();
-  readonly #news = new ContainerNews();
+  readonly #news = new ContainerEvents();
   readonly #closing = new AbortController();
   #defaultLogDriver: string | undefined;
 
@@ -100,7 +100,7 @@ export class DockerContainerizer implements Containerizer {
       engine: this.#engine,
       isolators: options.isolators,
       log: options.log,
-      onHeldBack: (held) => this.#news.tellHeldBack(held),
+      onHeldBack: (held) => this.#news.emitThrottled(held),
       onLimit: (containerId) => void this.kill(containerId, "SIGKILL"),
     });
     this.#parts = {
@@ -175,14 +175,14 @@ export class DockerContainerizer implements Containerizer {
     if (container.phase !== "running") return;
     await Promise.all(this.#nestedIn(container).map((nested) => this.kill(nested.containerId, signal)));
     if (!container.isHolder) return this.#sendSignal(container, signal);
-    container.wish = signal;
+    container.requestedSignal = signal;
     this.#endEmpty(container);
   }
 
   /** A holder that was asked to end does so when nothing is nested in it any more. */
   #endEmpty(holder: DockerContainer | undefined): void {
-    if (holder?.wish && holder.phase === "running" && this.#nestedIn(holder).length === 0)
-      void this.#sendSignal(holder, holder.wish);
+    if (holder?.requestedSignal && holder.phase === "running" && this.#nestedIn(holder).length === 0)
+      void this.#sendSignal(holder, holder.requestedSignal);
   }
 
   /** Those that have not ended. */
@@ -293,7 +293,7 @@ export class DockerContainerizer implements Containerizer {
   /** May fail as well: the next check tries again. */
   async #learn(container: DockerContainer, signal: AbortSignal): Promise<void> {
     const answer = await inspect(this.#engine, container.name, signal).catch(() => undefined);
-    if (answer) learnFrom(container, answer);
+    if (answer) updateFromInspect(container, answer);
   }
 
   async openSession(containerId: string, spec: SessionSpec): Promise<Result<Session>> {
@@ -353,7 +353,7 @@ export class DockerContainerizer implements Containerizer {
     await this.#sessions.close(containerId);
     const exit = answer ? ({ kind: "exited", code: answer.State.ExitCode } as const) : ({ kind: "unknown" } as const);
     const limitation = this.#isolation.exited(containerId) ?? (answer && memoryLimitationOf(answer));
-    this.#news.tellExit({ containerId, exit, ...(limitation && { limitation }) });
+    this.#news.emitExit({ containerId, exit, ...(limitation && { limitation }) });
     container.reportExit();
     this.#endEmpty(container.around);
   }

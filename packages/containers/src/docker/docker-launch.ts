@@ -15,9 +15,9 @@ import { closeVolumes } from "../sandbox/persistent-volumes.ts";
 import { makeSharedVolumes } from "../sandbox/shared-volumes.ts";
 import { linkTask } from "../sandbox/task-link.ts";
 import { applyPlan } from "./apply-plan.ts";
-import { handOverToContainer, shareWithContainer } from "./container-access.ts";
+import { chownForContainer, shareWithContainer } from "./container-access.ts";
 import { createBody, limitEngineLog, type DockerSettings } from "./create-body.ts";
-import { type DockerContainer, learnFrom } from "./docker-container.ts";
+import { type DockerContainer, updateFromInspect } from "./docker-container.ts";
 import type { DockerFiles } from "./docker-files.ts";
 import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError, type InspectAnswer } from "./engine.ts";
@@ -114,7 +114,7 @@ export async function launchDocker(
   const { Id = container.name } = await parts.engine.call<{ Id?: string }>(create);
   const source = { socketPath: parts.socketPath, container: Id, isTerminal: container.isTerminal };
   if (access) {
-    const owner = await handOverToContainer(access, () => imageUsers(parts.engine, Id, signal));
+    const owner = await chownForContainer(access, () => imageUsers(parts.engine, Id, signal));
     if (!owner.ok) return owner;
     await logs.add(spec, owner.value, rotation.value.value, source);
   }
@@ -187,7 +187,7 @@ async function describeStarted(
   try {
     const answer = await inspect(engine, container.name);
     if (!answer) return { kind: "started" };
-    learnFrom(container, answer);
+    updateFromInspect(container, answer);
     const ipAddresses = container.addresses;
     const labels = ipAddresses[0] === undefined ? [] : [{ key: "Docker.NetworkSettings.IPAddress", value: ipAddresses[0] }];
     return {

@@ -1,7 +1,7 @@
 /** A client of the Docker Engine's HTTP API on its unix socket, as much of it as an agent needs. */
 import { type ClientRequest, type IncomingMessage, request } from "node:http";
 import { addAbortSignal, type Duplex } from "node:stream";
-import { lateAfterMs, unlessAborted, within } from "../deadline.ts";
+import { timedOutAfterMs, unlessAborted, within } from "../deadline.ts";
 import { networkErrorText } from "../probe/network-error.ts";
 
 /** The engine refused, or did not answer (`status` undefined). */
@@ -161,7 +161,7 @@ export class Engine {
   #failed(error: unknown, signal: AbortSignal | undefined): EngineError {
     if (error instanceof EngineError) return error;
     const options = { cause: error };
-    const lateMs = lateAfterMs(signal);
+    const lateMs = timedOutAfterMs(signal);
     if (lateMs !== undefined)
       return new EngineError(
         `the Docker Engine at ${this.#socketPath} did not respond within ${lateMs / 1000} s`,

@@ -27,14 +27,14 @@ export async function probeNetwork(
 ): Promise<CheckResult> {
   const canEnter = container.network === "own" && container.pid !== undefined && process.getuid?.() === 0;
   const inside = (): Promise<CheckResult> => probeInside(container.pid ?? 0, probe, timeoutMs, runner);
-  if (canEnter && container.answersInside) return inside();
+  if (canEnter && container.respondsInside) return inside();
   const outside = probeOutside(container, probe, timeoutMs);
   if (!canEnter) return outside;
   const early = await Promise.race([outside, sleep(headStartMs, undefined, { ref: false })]);
   if (early && isGoodResult(early)) return early;
   const entered = inside();
   Promise.all([outside, entered]).then(
-    ([seenOutside, seenInside]) => (container.answersInside = isGoodResult(seenInside) && !isGoodResult(seenOutside)),
+    ([seenOutside, seenInside]) => (container.respondsInside = isGoodResult(seenInside) && !isGoodResult(seenOutside)),
     () => undefined,
   );
   return firstGood(outside, entered);

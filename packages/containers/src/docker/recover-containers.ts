@@ -1,7 +1,7 @@
 /** After an agent restart, matches the containers that the agent has checkpointed with those of the Docker Engine. */
 import type { ContainerSpec, RecoveredContainer } from "@mesolite/base";
 import { sandboxUser } from "../process/system-user.ts";
-import { type DockerContainer, learnFrom, newDockerContainer } from "./docker-container.ts";
+import { type DockerContainer, updateFromInspect, newDockerContainer } from "./docker-container.ts";
 import { memoryLimitationOf, signalContainer } from "./docker-end.ts";
 import type { DockerLaunchDependencies } from "./docker-launch.ts";
 import { findMissing, inspect, type KnownContainer, listMesosContainers, voidCreated } from "./docker-recovery.ts";
@@ -46,7 +46,7 @@ async function recoverOne(
   if (!known) return { kind: findMissing(spec, files) };
   const container = newDockerContainer(spec, spec.parent === undefined ? undefined : containers.get(spec.parent), known.name);
   container.plannedAddresses = files.readAddresses(spec.containerId);
-  learnFrom(container, known.answer);
+  updateFromInspect(container, known.answer);
   files.create(spec.containerId);
   const { Running, Status } = known.answer.State;
   if (!Running && Status === "created" && (await voidCreated(engine, known))) return { kind: "neverStarted" };
@@ -57,7 +57,7 @@ async function recoverOne(
   await adoptOutput(spec, container, parts);
   containers.set(spec.containerId, container);
   if (wasRunning || answer.State.Running) {
-    learnFrom(container, answer);
+    updateFromInspect(container, answer);
     await parts.adopt(spec, container);
     return { kind: "running", ...(answer.State.Pid > 0 && { pid: answer.State.Pid }) };
   }

@@ -1,6 +1,6 @@
 /** Which names of --isolation do something, and what. The names are the original's, old ones included. */
 import type { ContainerSpec } from "@mesolite/base";
-import type { Cgroups, WantedController } from "../cgroup/cgroups.ts";
+import type { Cgroups, OptionalController } from "../cgroup/cgroups.ts";
 import type { ScriptRunner } from "../process/script-runner.ts";
 import { blkioIsolator } from "./blkio/blkio-isolator.ts";
 import { cpuIsolator } from "./cpu/cpu-isolator.ts";
@@ -40,7 +40,7 @@ interface Row {
   /** At work without being named. */
   readonly always?: true;
   /** What its cgroups need beside cpu and memory. */
-  readonly controller?: WantedController;
+  readonly controller?: OptionalController;
   /** Returns undefined if the isolator does not apply to this machine or containerizer. */
   readonly make: (parts: IsolatorParts) => Isolator | undefined;
 }
@@ -112,7 +112,7 @@ export function chooseIsolators(isolation: string | undefined, parts: IsolatorPa
 }
 
 /** What `selectCgroups` has to find for them. */
-export function wantedControllers(isolation: string | undefined): readonly WantedController[] {
+export function wantedControllers(isolation: string | undefined): readonly OptionalController[] {
   return rowsOf(isolation).flatMap(({ controller }) => controller ?? []);
 }
 

@@ -1,7 +1,7 @@
 /** HTTP and TCP checks, from the network that this process sees. */
 import { connect } from "node:net";
 import { type CheckProbe, type CheckResult, err, isGoodResult, ok, oneLine, type Result } from "@mesolite/base";
-import { lateAfterMs, within } from "../deadline.ts";
+import { timedOutAfterMs, within } from "../deadline.ts";
 import { BodyError, type GetAnswer, httpGet } from "./http-get.ts";
 import { networkErrorText } from "./network-error.ts";
 
@@ -44,7 +44,7 @@ export async function probeHttp(
 /** Why a GET gave no answer, or not all of one. */
 export function getErrorText(error: unknown, signal: AbortSignal, timeoutMs: number): string {
   const status = error instanceof BodyError ? error.status : undefined;
-  if (lateAfterMs(signal) !== undefined)
+  if (timedOutAfterMs(signal) !== undefined)
     return status === undefined
       ? `no response within ${timeoutMs} ms`
       : `status ${status}, but the response was not complete within ${timeoutMs} ms`;

@@ -20,7 +20,7 @@ import {
 } from "@mesolite/base";
 import { changeLimits } from "../cgroup/cgroup-limits.ts";
 import type { Cgroups } from "../cgroup/cgroups.ts";
-import { ContainerNews } from "../container-news.ts";
+import { ContainerEvents } from "../container-news.ts";
 import { type Isolator, measureUsage, notifyStarted, recoverLimits, updateLimits } from "../isolators/isolator.ts";
 import type {
   ContainerExited,
@@ -72,7 +72,7 @@ export class ProcessContainerizer implements Containerizer {
   readonly #traces: Traces;
   readonly #containers = new ContainerTree();
   readonly #sessions = new OpenSessions();
-  readonly #news = new ContainerNews();
+  readonly #news = new ContainerEvents();
   readonly #rounds: Rounds;
 
   /**
@@ -103,7 +103,7 @@ export class ProcessContainerizer implements Containerizer {
     this.#rounds = new Rounds(this.#containers, isolators, {
       onGone: (container) => this.#settle(container),
       onLimit: (container) => this.#killForLimit(container),
-      onHeldBack: (containerId, message) => this.#news.tellHeldBack({ containerId, message }),
+      onHeldBack: (containerId, message) => this.#news.emitThrottled({ containerId, message }),
       log: options.log,
     });
   }
@@ -306,7 +306,7 @@ export class ProcessContainerizer implements Containerizer {
     await this.#sessions.close(containerId);
     const limitation = container.limitation ?? this.#rounds.limitationOf(container);
     if (!limitation) this.#rounds.tellNews(container); // It may be what the command could not live with.
-    this.#news.tellExit({ containerId, exit, ...(limitation && { limitation }) });
+    this.#news.emitExit({ containerId, exit, ...(limitation && { limitation }) });
     container.isExitTold = true;
     for (const tell of container.exitWaiters) tell();
     this.#endHeld(this.#containers.get(container.parent));
