@@ -2,24 +2,23 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { queries } from "../../packages/marathon/src/api/openapi/described-routes.ts";
-import { openApi } from "../../packages/marathon/src/api/openapi/openapi.ts";
+import { appFields, coreOperations, groupShellSchema, podFields, toJsonSchema } from "../../packages/api/src/index.ts";
 import { findRoute, plainPath } from "../../packages/marathon/src/api/find-route.ts";
-import { routes } from "../../packages/marathon/src/api/routes.ts";
 import { eventTypes } from "../../packages/marathon/src/index.ts";
 import { marathonFlags } from "../../packages/marathon-server/src/flags.ts";
 import { repository } from "../support/program.ts";
 import { compatibilityTables, repeated, type Row, testRows } from "./compatibility-tables.ts";
 
+const routes = Object.values(coreOperations);
 const tables = compatibilityTables("compatibility-marathon.md");
 
 function rowsBelow(start: string): readonly Row[] {
   return [...tables].flatMap(([heading, rows]) => (heading.startsWith(start) ? rows : []));
 }
 
-/** Ids and versions of a path are in capitals on the page, `*` and `:` in the table of routes. */
+/** Path parameters are in capitals on the page, and in braces in the route table. */
 function sameForAll(name: string): string {
-  return name.replace(/(?<=\/)[A-Z]+/g, "?").replace(/\*|(?<!:):(?!:)/g, "?");
+  return name.replace(/(?<=\/)[A-Z]+/g, "?").replace(/\{\w+\}/g, "?");
 }
 
 /** Full names of a row's fields: `.x` is one of the last name without a dot, or `x` itself has no fields that are named. */
@@ -56,7 +55,8 @@ test("every endpoint has one row, and unsupported endpoints have no route", () =
 });
 
 test.each([
-  ["Parameters of requests", Object.keys(queries)],
+  // Marathon has no `fields` parameter.
+  ["Parameters of requests", routes.flatMap(({ query = {} }) => Object.keys(query)).filter((name) => name !== "fields")],
   ["Events", eventTypes],
   ["Flags", marathonFlags.map(({ name }) => name)],
 ] as const)("each has one row: %s", (heading, names) => {
@@ -65,16 +65,12 @@ test.each([
   expect(names.filter((name) => !listed.includes(name))).toEqual([]);
 });
 
-const { components } = openApi(routes, "1") as {
-  readonly components: { readonly schemas: Readonly<Record<string, JsonSchema>> };
-};
-
 test.each([
-  ["Fields of an app", components.schemas["App"]],
-  ["Fields of a pod", components.schemas["Pod"]],
-  ["Fields of a group", components.schemas["Group"]],
-])("each has a row, and no row has another one: %s", (heading, schema = {}) => {
-  const leaves = leavesOf(schema, "");
+  ["Fields of an app", appFields],
+  ["Fields of a pod", podFields],
+  ["Fields of a group", groupShellSchema],
+])("each has a row, and no row has another one: %s", (heading, schema) => {
+  const leaves = leavesOf(toJsonSchema(schema, "request"), "");
   const rows = rowsBelow(heading).flatMap(fieldsOf);
   const isOf = (leaf: string, row: string): boolean => leaf === row || (row.endsWith(".*") && leaf.startsWith(row.slice(0, -1)));
   expect(leaves.filter((leaf) => !rows.some((row) => isOf(leaf, row)))).toEqual([]);

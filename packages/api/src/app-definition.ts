@@ -44,6 +44,7 @@ import {
   optionalFields,
   record,
   string,
+  withoutDefaults,
 } from "./schema.ts";
 
 const protocol = enumOf(["tcp", "udp", "udp,tcp"], "The transport protocol.", { ...anyCase, aliases: { "tcp,udp": "udp,tcp" } });
@@ -350,6 +351,12 @@ export const appFields = object(
   "The definition of an app: a long-running service with a number of identical instances.",
 ).named("App");
 
+/** The same fields without top-level defaults, which a generated client would send and so overwrite the current values. */
+export const appUpdateSchema = object(
+  withoutDefaults(appFields.fields),
+  "A change of an app. Omitted fields keep their values, or get the defaults of `AppInput` if the app is new.",
+).named("AppUpdate");
+
 /** The lists and maps that responses omit when they are empty. Other empty ones, such as `labels`, are returned. */
 export const omittedWhenEmpty = [
   "constraints",
@@ -377,6 +384,8 @@ export type AppDefinition = Infer<typeof appDefinitionSchema>;
 export type PortDefinition = Infer<typeof portDefinition>;
 export type PortMapping = Infer<typeof portMapping>;
 export type AppVolume = Infer<typeof volume>;
+export type Protocol = Infer<typeof protocol>;
+export type DockerImage = Infer<typeof docker>;
 export type Container = Infer<typeof container>;
 export type HealthCheck = Infer<typeof healthCheck>;
 export type AppCheck = Infer<typeof check>;

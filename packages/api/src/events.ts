@@ -2,7 +2,19 @@
 import { appDefinitionSchema, healthCheck } from "./app-definition.ts";
 import { timestamp } from "./definition-parts.ts";
 import { deploymentSteps, deploymentStepSchema } from "./deployments.ts";
-import { array, boolean, type Fields, type Infer, integer, literal, object, type Schema, string, union } from "./schema.ts";
+import {
+  array,
+  boolean,
+  enumOf,
+  type Fields,
+  type Infer,
+  integer,
+  literal,
+  object,
+  type Schema,
+  string,
+  union,
+} from "./schema.ts";
 import { conditionSchema, ipAddresses, taskState } from "./tasks.ts";
 
 const appId = string("The ID of the app or pod.");
@@ -70,7 +82,15 @@ const eventFields = {
   group_change_failed: object({ ...groupChange, reason: string("The error message.") }, "A change was rejected."),
   deployment_success: object({ id: deploymentId, plan }, "A deployment finished."),
   deployment_failed: object(
-    { id: deploymentId, plan, reason: string("Why it stopped.") },
+    {
+      id: deploymentId,
+      plan,
+      reason: string("Why it stopped, for people."),
+      reasonCode: enumOf(
+        ["cancelled", "deadlineExceeded", "rolledBack", "superseded"],
+        "Why it stopped, for programs. Mesolite only.",
+      ),
+    },
     "A deployment failed or was canceled.",
   ),
   deployment_info: object(step, "A step of a deployment started."),
@@ -142,15 +162,19 @@ export type ApiEvent<T extends EventType = EventType> = T extends EventType
   : never;
 
 /** Returns the schema of one event type, named `StatusUpdateEvent` for `status_update_event`. */
-export function eventSchemaOf<T extends EventType>(type: T): Schema<ApiEvent<T>> {
+function eventSchemaOf<T extends EventType>(type: T): Schema<ApiEvent<T>> {
   const { fields, annotations } = eventFields[type];
   const name = type.replace(/_event$/, "").replace(/(?:^|_)(.)/g, (_, letter: string) => letter.toUpperCase());
   const all: Fields = { ...fields, eventType: literal(type), timestamp: timestamp("The time of the event.") };
   return object(all, annotations.description).named(`${name}Event`) as unknown as Schema<ApiEvent<T>>;
 }
 
+export const eventSchemas = Object.fromEntries(
+  (Object.keys(eventFields) as EventType[]).map((type) => [type, eventSchemaOf(type)]),
+) as Readonly<Record<EventType, Schema<ApiEvent>>>;
+
 export const eventSchema: Schema<ApiEvent> = union(
-  (Object.keys(eventFields) as EventType[]).map(eventSchemaOf),
+  Object.values(eventSchemas),
   "An event. `eventType` determines its other fields.",
 ).named("Event");
 

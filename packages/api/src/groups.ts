@@ -4,7 +4,7 @@ import { appSchema } from "./apps.ts";
 import { text, timestamp } from "./definition-parts.ts";
 import { podFields } from "./pod-definition.ts";
 import { podStatusSchema } from "./pods.ts";
-import { array, boolean, type Infer, type Input, lazy, number, object, type Schema, string, union } from "./schema.ts";
+import { array, boolean, type Infer, type Input, lazy, number, object, type Schema, string, union, unknown } from "./schema.ts";
 
 const enforceRole = boolean("Whether new apps and pods in this top-level group must use the group's name as their role.");
 const dependencies = array(text(), "The IDs of apps and groups that are deployed before this group when they change together.");
@@ -34,21 +34,26 @@ export const groupSchema: Schema<Group, unknown, unknown> = groupWithoutSubgroup
   )
   .named("Group");
 
-/** The fields of a group update other than its members, which Marathon parses one at a time. */
-export const groupSettingsSchema = object({
+export const unparsedListSchema = array(unknown());
+
+/** A group update with its members unparsed: a body may have thousands, so Marathon parses them one at a time. */
+export const groupShellSchema = object({
   id: text("The ID, absolute or relative to the parent group.").optional("the ID in the URL"),
+  apps: unparsedListSchema.optional(),
+  pods: unparsedListSchema.optional(),
+  groups: unparsedListSchema.optional(),
   dependencies: dependencies.optional(),
   scaleBy: number("Multiplies the instance count of every app in the group, rounding up.").min(0).optional(),
   version: string("Rolls the group back to this version.").optional(),
   enforceRole: enforceRole.optional(),
 });
 
-const groupUpdateWithoutSubgroups = groupSettingsSchema.extend({
+const groupUpdateWithoutSubgroups = groupShellSchema.extend({
   apps: array(appFields, "The apps of the group. Existing apps that are not listed are removed.").optional(),
   pods: array(podFields, "The pods of the group. Existing pods that are not listed are removed. Mesolite only.").optional(),
 });
 
-export interface GroupInput extends Input<typeof groupUpdateWithoutSubgroups> {
+export interface GroupInput extends Omit<Input<typeof groupUpdateWithoutSubgroups>, "groups"> {
   readonly groups?: readonly GroupInput[] | undefined;
 }
 

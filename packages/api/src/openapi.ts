@@ -1,16 +1,24 @@
 /** Builds the OpenAPI 3.1 document from the route table. */
 import { errorCodes } from "./errors.ts";
 import { type Components, type Direction, isRequired, type JsonSchema, toJsonSchema } from "./json-schema.ts";
-import { errorsOf, type Operation, parameterNamesOf, pathParameters, type Response, responseHeaders } from "./operation.ts";
+import {
+  errorsOf,
+  type Operation,
+  parameterNamesOf,
+  pathParameters,
+  type Response,
+  responseHeaders,
+  textErrors,
+} from "./operation.ts";
 import { operations } from "./operations.ts";
-import type { AnySchema } from "./schema.ts";
+import { type AnySchema, string } from "./schema.ts";
 import { errorSchema } from "./server-info.ts";
 
 const description = `The REST API for the apps, pods and jobs of a Mesolite cluster. It is compatible with Marathon and Metronome.
 
 - IDs may contain slashes, which a path may have either literally or percent-encoded.
 - In a request, \`null\` counts as absent. Unknown fields are ignored and listed in a \`Warning\` header.
-- Every GET route except the event, logging and agent routes also supports HEAD.
+- Every GET route also supports HEAD.
 - An unknown path returns 404 with the code \`routeNotFound\`, and an unsupported method returns 405 with \`methodNotAllowed\`.
 - A standby Marathon forwards requests to the leader.`;
 
@@ -46,13 +54,9 @@ function operationJson(operation: Operation, components: Components): JsonSchema
     const { description: text, ...schema } = toJsonSchema(parameter, "request", components);
     return { name, in: "query", required: isRequired(parameter, "request"), description: text, schema };
   });
-  const successes = Object.entries(responses).map(([status, response]) => [status, responseJson(response, components)]);
-  const errors = Object.entries(errorsOf(operation)).map(([status, codes]) => [
+  const all = Object.entries({ ...responses, ...errorResponsesOf(operation) }).map(([status, response]) => [
     status,
-    {
-      description: codes.map((code) => `- \`${code}\`: ${errorCodes[code]}`).join("\n"),
-      content: { "application/json": { schema: toJsonSchema(errorSchema, "response", components) } },
-    },
+    responseJson(response, components),
   ]);
   return {
     summary,
@@ -63,8 +67,24 @@ function operationJson(operation: Operation, components: Components): JsonSchema
       required: true,
       content: contentJson(body, "request", components),
     },
-    responses: Object.fromEntries([...successes, ...errors]),
+    responses: Object.fromEntries(all),
   };
+}
+
+function errorResponsesOf(operation: Operation): Operation["responses"] {
+  const errors = errorsOf(operation);
+  const statuses = Object.keys({ ...errors, ...textErrors }).map(Number);
+  const responses = statuses.map((status): [number, Response] => {
+    const codes = errors[status] ?? [];
+    const text = textErrors[status] ?? (operation.forwardsErrors && "The agent's own error.");
+    const lines = [...codes.map((code) => `- \`${code}\`: ${errorCodes[code]}`), ...(text ? [`- As plain text: ${text}`] : [])];
+    const content = Object.fromEntries<AnySchema>([
+      ...(codes.length > 0 ? [["application/json", errorSchema] as const] : []),
+      ...(text ? [["text/plain", string()] as const] : []),
+    ]);
+    return [status, { description: lines.join("\n"), content }];
+  });
+  return Object.fromEntries(responses);
 }
 
 function responseJson({ description: text, content, headers }: Response, components: Components): JsonSchema {

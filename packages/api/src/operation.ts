@@ -22,6 +22,8 @@ export interface Operation {
   readonly responses: Readonly<Record<number, Response>>;
   /** In addition to those that {@link errorsOf} adds. */
   readonly errors?: Errors;
+  /** The route passes an agent's errors on, which are plain text. */
+  readonly forwardsErrors?: true;
 }
 
 /** `hasSlashes`: the value may span several path segments. */
@@ -62,12 +64,17 @@ export function optionalText(description: string): AnySchema {
   return string(description).optional();
 }
 
-/** Authentication, the proxy to the leader and the limits of the server apply to every route. */
+/** Errors that precede routing. Their bodies are plain text, as for the master and the agent, so they have no code. */
+export const textErrors: Readonly<Record<number, string>> = {
+  401: "The request has no valid credentials.",
+  403: "The request comes from a web page of another origin.",
+  429: "The client is throttled after repeated failed logins. `Retry-After` says for how long.",
+};
+
+/** Authorization, the proxy to the leader and the limits of the server apply to every route. */
 const errorsOfAllRoutes: Errors = {
   400: ["badRequest"],
-  401: ["unauthenticated"],
   403: ["forbidden"],
-  429: ["tooManyRequests"],
   500: ["internalError"],
   502: ["badGateway"],
   503: ["unavailable", "tooManyRequests"],
@@ -75,7 +82,7 @@ const errorsOfAllRoutes: Errors = {
 
 const errorsOfWrites: Errors = { 400: ["invalidJson"], 413: ["payloadTooLarge"], 503: ["diskFull"] };
 
-export function mergeErrors(...all: readonly Errors[]): Errors {
+function mergeErrors(...all: readonly Errors[]): Errors {
   const merged: Record<string, readonly ErrorCode[]> = {};
   for (const [status, codes] of all.flatMap((errors) => Object.entries(errors)))
     merged[status] = [...new Set([...(merged[status] ?? []), ...codes])];

@@ -1,9 +1,9 @@
 /** The route table: every route that Marathon serves. The keys are the operation IDs of the OpenAPI document. */
-import { appDefinitionSchema, appFields } from "./app-definition.ts";
+import { appDefinitionSchema, appFields, appUpdateSchema } from "./app-definition.ts";
 import { appListSchema, appResponseSchema, appSchema, appWildcardSchema, versionListSchema, versionsSchema } from "./apps.ts";
 import { deploymentResultSchema, deploymentSchema } from "./deployments.ts";
 import type { ErrorCode } from "./errors.ts";
-import { callbackListSchema, eventSchema, eventSchemaOf } from "./events.ts";
+import { callbackListSchema, eventSchema, eventSchemas } from "./events.ts";
 import { appExplanationSchema } from "./explain.ts";
 import { applyResultSchema, definitionsSchema, groupPatchSchema, groupSchema, groupUpdateSchema } from "./groups.ts";
 import { jobFields, scheduleFields } from "./job-definition.ts";
@@ -81,7 +81,7 @@ const groupEmbed = {
 };
 const jobEmbed = { embed: embed(jobEmbeds) };
 const callbackUrl = string("An http:// or https:// URL.");
-const appUpdates = array(appFields, "The apps. Each needs an `id`.").named("Apps");
+const appUpdates = array(appUpdateSchema, "The apps. Each needs an `id`.").named("Apps");
 const pong = literal("pong");
 
 const planned = returns(planSchema, "With `dryRun`: the plan.");
@@ -160,7 +160,7 @@ const core = {
     path: "/v2/eventSubscriptions",
     summary: "Post all events to a URL",
     query: { callbackUrl },
-    responses: { 200: returns(eventSchemaOf("subscribe_event")) },
+    responses: { 200: returns(eventSchemas.subscribe_event) },
     errors: callbackErrors,
   },
   removeCallback: {
@@ -168,7 +168,7 @@ const core = {
     path: "/v2/eventSubscriptions",
     summary: "Stop posting events to a URL",
     query: { callbackUrl },
-    responses: { 200: returns(eventSchemaOf("unsubscribe_event")) },
+    responses: { 200: returns(eventSchemas.unsubscribe_event) },
     errors: callbackErrors,
   },
   getOpenApi: {
@@ -306,7 +306,7 @@ const core = {
     path: "/v2/apps/{appId}",
     summary: "Create or update an app",
     query: { ...change, partialUpdate },
-    body: json(appFields),
+    body: json(appUpdateSchema),
     responses: { ...deployed, 201: created(deploymentResultSchema, "The app was created.") },
     errors: changeErrors("appNotFound"),
   },
@@ -315,7 +315,7 @@ const core = {
     path: "/v2/apps/{appId}",
     summary: "Update fields of an app",
     query: change,
-    body: json(appFields),
+    body: json(appUpdateSchema),
     responses: deployed,
     errors: changeErrors("appNotFound"),
   },
@@ -836,7 +836,7 @@ const fileQuery = {
 };
 const agentFiles = {
   200: {
-    description: "The agent's response. Errors of the agent are passed on unchanged, as text.",
+    description: "The agent's response.",
     content: { ...json(unknown("A directory listing, or a part of a file.")), "*/*": file },
   },
 };
@@ -919,6 +919,7 @@ const server = {
     query: fileQuery,
     responses: agentFiles,
     errors: agentFileErrors,
+    forwardsErrors: true,
   },
   getAgentStatistics: {
     method: "GET",
@@ -934,6 +935,7 @@ const server = {
     query: fileQuery,
     responses: agentFiles,
     errors: agentFileErrors,
+    forwardsErrors: true,
   },
   redirectRoot: { method: "GET", path: "/", summary: "Redirect to the web UI", responses: redirect },
   redirectUi: { method: "GET", path: "/ui", summary: "Redirect to the web UI", responses: redirect },

@@ -223,6 +223,11 @@ export function lazy<T>(resolve: () => AnySchema): Schema<T> {
   return new Schema({ type: "lazy", resolve }, {});
 }
 
+export function withoutDefaults(fields: Fields): Fields {
+  const noDefault = { default: undefined, defaultText: undefined };
+  return Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, annotated(field, noDefault)]));
+}
+
 /** Returns optional copies of some fields, for responses that omit empty lists and maps. */
 export function optionalFields<F extends Fields, K extends keyof F & string>(
   fields: F,

@@ -9,6 +9,7 @@ import { marathonLocks, wholeApi } from "./auth/marathon-auth.ts";
 import { marathonPaths } from "./coordination-paths.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { MarathonTerm } from "./marathon-term.ts";
+import { errorAnswer } from "./http/error-answer.ts";
 
 /** Starts a Marathon, which runs its core while it leads, and otherwise forwards requests to the leader. @throws StartError */
 export function startMarathon(options: MarathonOptions): Promise<Daemon> {
@@ -53,14 +54,15 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
     },
   });
   const own = (): RequestListener | undefined => leadership.term?.listener;
+  const plainly = { gzip: false, headers: {}, onBug: (): void => {} };
   const answer: RequestListener = (request, response) => {
     const leading = own();
     if (leading) return leading(request, response);
     // Not left to the leader: it would see one address for all who guess passwords by way of this one.
     const { refusal } = request.method === "OPTIONS" ? {} : authenticator.enter(request, wholeApi);
-    if (refusal) writeAnswer(request, response, refusal, { gzip: false, headers: {}, onBug: () => {} });
+    if (refusal) writeAnswer(request, response, refusal, plainly);
     else if (proxy) proxy.listener(request, response);
-    else response.writeHead(503).end();
+    else writeAnswer(request, response, errorAnswer(503, "unavailable", "Marathon is starting; retry later"), plainly);
   };
   const listeners = await openListeners(options, server, limitRequests(answer, options.maxRequests));
   const config = reachedAt(options.core, listeners);

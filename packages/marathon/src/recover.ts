@@ -1,3 +1,4 @@
+import { appFields } from "@mesolite/api";
 import { Random } from "@mesolite/base";
 import { decodeUtf8 } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
@@ -6,8 +7,7 @@ import { beginDeployment, type DeploymentPlan } from "./model/deployment.ts";
 import type { Instance } from "./model/instance.ts";
 import type { StoredSecret } from "./model/stored-secret.ts";
 import type { App } from "./runspec/app/app.ts";
-import { withNewFields } from "./runspec/field.ts";
-import { appFields } from "./runspec/fields.ts";
+import { withNewFields } from "./runspec/fields.ts";
 import { podAsApp } from "./runspec/pod/pod-as-app.ts";
 import { podOf } from "./runspec/pod/pod.ts";
 import { savedPod } from "./runspec/pod/read-pod.ts";

@@ -1,22 +1,22 @@
+import type { ApiError, ErrorCode } from "@mesolite/api";
 import type { Refused, Violation } from "./runspec/failure.ts";
 
-/** Why a request is not carried out. */
+/** Why a request is rejected. */
 export type Refusal =
-  | { readonly kind: "badRequest"; readonly message: string }
-  | { readonly kind: "unprocessable"; readonly message: string }
-  | { readonly kind: "appNotFound"; readonly id: string; readonly version?: string }
-  | { readonly kind: "podNotFound"; readonly id: string; readonly version?: string }
-  | { readonly kind: "groupNotFound"; readonly id: string; readonly version?: string }
-  | { readonly kind: "taskNotFound"; readonly id: string }
-  | { readonly kind: "deploymentNotFound"; readonly id: string }
-  | { readonly kind: "notFound"; readonly message: string }
-  | { readonly kind: "conflict"; readonly message: string }
+  /** The kind determines the HTTP status. Without `code`, the most general code of the kind applies. */
+  | {
+      readonly kind: "badRequest" | "unprocessable" | "notFound" | "conflict";
+      readonly message: string;
+      readonly code?: ErrorCode;
+    }
+  | { readonly kind: "appNotFound" | "podNotFound" | "groupNotFound"; readonly id: string; readonly version?: string }
+  | { readonly kind: "taskNotFound" | "deploymentNotFound"; readonly id: string }
   | Forbidden
   | { readonly kind: "locked"; readonly deployments: readonly string[] }
   | { readonly kind: "tooManyDeployments"; readonly limit: number }
   | Refused;
 
-/** By the rules of `--acls`; the message names the right that is missing. */
+/** A request that `--acls` denies. The message names the missing permission. */
 export interface Forbidden {
   readonly kind: "forbidden";
   readonly message: string;
@@ -26,54 +26,52 @@ export function invalid(violations: readonly Violation[]): Refusal {
   return { kind: "invalid", violations };
 }
 
-interface RefusalWords {
-  readonly status: number;
-  readonly message: string;
-  readonly details?: unknown;
-  readonly deployments?: unknown;
-}
-
-/** The table of refusals: status and sentence of each, as Marathon words them. */
-export function wordsOf(refusal: Refusal): RefusalWords {
+/** Returns the status and the body of the error response. Clients match on the messages that Marathon also sends. */
+export function errorResponseOf(refusal: Refusal): ApiError & { readonly status: number } {
   switch (refusal.kind) {
     case "badRequest":
-      return { status: 400, message: refusal.message };
+      return { status: 400, message: refusal.message, code: refusal.code ?? "badRequest" };
     case "unprocessable":
-      return { status: 422, message: refusal.message };
+      return { status: 422, message: refusal.message, code: refusal.code ?? "invalidParameter" };
     case "json":
-      return { status: 422, message: "Invalid JSON", details: refusal.violations };
+      return { status: 422, message: "Invalid JSON", details: refusal.violations, code: "invalidField" };
     case "invalid":
-      return { status: 422, message: "Object is not valid", details: refusal.violations };
+      return { status: 422, message: "Object is not valid", details: refusal.violations, code: "validationFailed" };
     case "appNotFound":
-      return { status: 404, message: `App '${refusal.id}' does not exist${inVersion(refusal.version)}` };
+      return { status: 404, message: `App '${refusal.id}' does not exist${inVersion(refusal.version)}`, code: refusal.kind };
     case "podNotFound":
-      return { status: 404, message: `Pod '${refusal.id}' does not exist${inVersion(refusal.version)}` };
+      return { status: 404, message: `Pod '${refusal.id}' does not exist${inVersion(refusal.version)}`, code: refusal.kind };
     case "groupNotFound":
-      return { status: 404, message: `Group '${refusal.id}' does not exist${inVersion(refusal.version)}` };
+      return { status: 404, message: `Group '${refusal.id}' does not exist${inVersion(refusal.version)}`, code: refusal.kind };
     case "taskNotFound":
-      return { status: 404, message: `Task '${refusal.id}' does not exist` };
+      return { status: 404, message: `Task '${refusal.id}' does not exist`, code: refusal.kind };
     case "deploymentNotFound":
-      return { status: 404, message: `DeploymentPlan ${refusal.id} does not exist` };
+      return { status: 404, message: `DeploymentPlan ${refusal.id} does not exist`, code: refusal.kind };
     case "notFound":
-      return { status: 404, message: refusal.message };
+      return { status: 404, message: refusal.message, code: refusal.code ?? "notFound" };
     case "conflict":
-      return { status: 409, message: refusal.message };
+      return { status: 409, message: refusal.message, code: refusal.code ?? "conflict" };
     case "forbidden":
-      return { status: 403, message: refusal.message };
+      return { status: 403, message: refusal.message, code: "forbidden" };
     case "locked":
-      return { status: 409, message: lockedSentence, deployments: refusal.deployments.map((id) => ({ id })) };
+      return {
+        status: 409,
+        message: lockedMessage,
+        deployments: refusal.deployments.map((id) => ({ id })),
+        code: "lockedByDeployment",
+      };
     case "tooManyDeployments":
-      return { status: 403, message: tooManySentence(refusal.limit) };
+      return { status: 403, message: tooManyMessage(refusal.limit), code: refusal.kind };
   }
 }
 
-const lockedSentence =
+const lockedMessage =
   "App is locked by one or more deployments. Override with the option '?force=true'. View details at '/v2/deployments/<DEPLOYMENT_ID>'.";
 
-function tooManySentence(limit: number): string {
+function tooManyMessage(limit: number): string {
   return (
     `Max number (${limit}) of running deployments is achieved. Wait for one to finish, cancel one with ` +
-    "DELETE /v2/deployments/<id>?force=true, or raise --max_running_deployments (which costs speed)"
+    "DELETE /v2/deployments/<id>?force=true, or raise --max_running_deployments (a higher limit slows Marathon down)"
   );
 }
 

@@ -1,3 +1,4 @@
+import type { EventFields } from "@mesolite/api";
 import * as base from "@mesolite/base";
 import { encodeAllUtf8, type scheduler } from "@mesolite/wire";
 import type { MarathonEventType } from "./events/event-types.ts";
@@ -21,14 +22,14 @@ export interface Moment {
 /** So many instances, and to compare an app that is being restarted takes a millisecond. */
 const largeApp = 1_000;
 
-interface EventFields {
+interface EventSubject {
   readonly appId?: string;
   readonly runSpecId?: string;
   readonly jobId?: string;
   readonly [name: string]: unknown;
 }
 
-function appIn({ appId, runSpecId, jobId }: EventFields): string | undefined {
+function appIn({ appId, runSpecId, jobId }: EventSubject): string | undefined {
   return appId ?? runSpecId ?? (jobId === undefined ? undefined : jobPath(jobId));
 }
 
@@ -112,13 +113,13 @@ export class Turn implements base.TurnOf<MarathonState, MarathonEffect> {
    * One event on the bus; every event carries its type and time.
    * @param appId what it is about, where no field says it as most do; without one everybody hears of it who hears events
    */
-  publish(eventType: MarathonEventType, fields: EventFields, appId = appIn(fields)): void {
+  publish<T extends MarathonEventType>(eventType: T, fields: EventFields<T> & EventSubject, appId = appIn(fields)): void {
     const json = JSON.stringify({ ...fields, eventType, timestamp: this.timestamp });
     this.effects.push({ kind: "publish", eventType, json, about: appId === undefined ? [] : [appId] });
   }
 
   /** The same with fields that are short, whoever sent them: nothing is written until somebody reads it. */
-  publishSmall(eventType: MarathonEventType, fields: Readonly<Record<string, unknown>>, appId: string): void {
+  publishSmall<T extends MarathonEventType>(eventType: T, fields: EventFields<T>, appId: string): void {
     this.effects.push({ kind: "publish", eventType, json: { fields, timestamp: this.timestamp }, about: [appId] });
   }
 

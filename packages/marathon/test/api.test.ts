@@ -168,34 +168,52 @@ describe("statuses, headers and refusals", () => {
   });
 
   it.each([
-    ["GET", "/v2/apps//none", undefined, 404, { message: "App '/none' does not exist" }],
-    ["PATCH", "/v2/apps//none", { instances: 1 }, 404, { message: "App '/none' does not exist" }],
-    ["DELETE", "/v2/apps//none", undefined, 404, { message: "App '/none' does not exist" }],
-    ["POST", "/v2/apps//none/restart", undefined, 404, { message: "App '/none' does not exist" }],
+    ["GET", "/v2/apps//none", undefined, 404, { message: "App '/none' does not exist", code: "appNotFound" }],
+    ["PATCH", "/v2/apps//none", { instances: 1 }, 404, { message: "App '/none' does not exist", code: "appNotFound" }],
+    ["DELETE", "/v2/apps//none", undefined, 404, { message: "App '/none' does not exist", code: "appNotFound" }],
+    ["POST", "/v2/apps//none/restart", undefined, 404, { message: "App '/none' does not exist", code: "appNotFound" }],
     [
       "GET",
       "/v2/apps//a/versions/2015-01-01T00:00:00.000Z",
       undefined,
       404,
-      { message: "App '/a' does not exist in version 2015-01-01T00:00:00.000Z" },
+      { message: "App '/a' does not exist in version 2015-01-01T00:00:00.000Z", code: "appNotFound" },
     ],
-    ["GET", "/v2/groups//none", undefined, 404, { message: "Group '/none' does not exist" }],
-    ["DELETE", "/v2/apps//a/tasks/a.instance-x._app.1", undefined, 404, { message: "Task 'a.instance-x._app.1' does not exist" }],
-    ["POST", "/v2/apps", { id: "/a", cmd: "x" }, 409, { message: "An app with id [/a] already exists." }],
-    ["POST", "/v2/groups", { id: "/g" }, 409, { message: "Group /g is already created. Use PUT to change this group." }],
-    ["POST", "/v2/groups", { id: "/a" }, 409, { message: "An app with the path /a already exists." }],
+    ["GET", "/v2/groups//none", undefined, 404, { message: "Group '/none' does not exist", code: "groupNotFound" }],
+    [
+      "DELETE",
+      "/v2/apps//a/tasks/a.instance-x._app.1",
+      undefined,
+      404,
+      { message: "Task 'a.instance-x._app.1' does not exist", code: "taskNotFound" },
+    ],
+    ["POST", "/v2/apps", { id: "/a", cmd: "x" }, 409, { message: "An app with id [/a] already exists.", code: "alreadyExists" }],
+    [
+      "POST",
+      "/v2/groups",
+      { id: "/g" },
+      409,
+      { message: "Group /g is already created. Use PUT to change this group.", code: "alreadyExists" },
+    ],
+    ["POST", "/v2/groups", { id: "/a" }, 409, { message: "An app with the path /a already exists.", code: "alreadyExists" }],
     [
       "DELETE",
       "/v2/apps//a/tasks?scale=true&wipe=true",
       undefined,
       400,
-      { message: "You cannot use scale and wipe at the same time." },
+      { message: "You cannot use scale and wipe at the same time.", code: "badRequest" },
     ],
-    ["PUT", "/v2/apps", [{ cmd: "x" }], 422, { message: "App Update must have app id set" }],
+    ["PUT", "/v2/apps", [{ cmd: "x" }], 422, { message: "App Update must have app id set", code: "invalidField" }],
     ["GET", "/v2/plugins", undefined, 200, { plugins: [] }],
-    ["GET", "/v2/nothing", undefined, 404, { message: "URI not found: /v2/nothing" }],
-    ["PUT", "/v2/tasks", undefined, 405, { message: "Method Not Allowed" }],
-    ["DELETE", "/v2/queue//none/delay", undefined, 404, { message: "Application /none not found in tasks queue." }],
+    ["GET", "/v2/nothing", undefined, 404, { message: "URI not found: /v2/nothing", code: "routeNotFound" }],
+    ["PUT", "/v2/tasks", undefined, 405, { message: "Method Not Allowed", code: "methodNotAllowed" }],
+    [
+      "DELETE",
+      "/v2/queue//none/delay",
+      undefined,
+      404,
+      { message: "Application /none not found in tasks queue.", code: "notFound" },
+    ],
   ])("%s %s -> %i", (method, path, body, status, json) => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a"));
@@ -221,7 +239,7 @@ describe("statuses, headers and refusals", () => {
   it("tells a parser's complaint as a string", () => {
     const answer = cluster().http("POST", "/v2/apps", '{"id":');
     expect(answer.status).toBe(400);
-    expect(answer.json).toEqual({ message: "Invalid JSON", details: expect.any(String) });
+    expect(answer.json).toEqual({ message: "Invalid JSON", details: expect.any(String), code: "invalidJson" });
   });
 
   it.each([
@@ -292,7 +310,7 @@ describe("apps", () => {
     const { type, properties } = cluster().http("GET", "/v2/schemas/app").json;
     expect([type, properties.cpus, properties.killSelection.enum]).toEqual([
       "object",
-      { type: "number", minimum: 0.001 },
+      { type: "number", minimum: 0.001, default: 1, description: "CPUs per instance. Fractions are allowed." },
       ["YOUNGEST_FIRST", "OLDEST_FIRST"],
     ]);
   });

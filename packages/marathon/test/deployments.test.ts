@@ -56,7 +56,10 @@ describe("deployments", () => {
     const dropped = c.http("DELETE", `/v2/deployments/${deployment.id}?force=true`);
     expect([dropped.status, dropped.text]).toEqual([202, ""]);
     expect(c.http("GET", "/v2/apps//a").status).toBe(200);
-    expect(c.http("DELETE", "/v2/deployments/x").json).toEqual({ message: "DeploymentPlan x does not exist" });
+    expect(c.http("DELETE", "/v2/deployments/x").json).toEqual({
+      message: "DeploymentPlan x does not exist",
+      code: "deploymentNotFound",
+    });
   });
 
   it.each([

@@ -5,6 +5,8 @@
 import type { ClusterCapacity } from "@mesolite/api";
 import type { ClusterFacts } from "../src/explain/cluster-facts.ts";
 import type {
+  Answer,
+  ApiResult,
   MarathonConfig,
   MarathonEffect,
   MarathonEvent,
@@ -17,6 +19,7 @@ import type {
 import { defaultConfig, eventJson, handleApi, Marathon, runWhole, withSecretValues } from "../src/index.ts";
 import { FakeReservations } from "./fake-reservations.ts";
 import { toHttp, type HttpAnswer, type Json } from "./http-answer.ts";
+import { checkEvent, checkResponse } from "./openapi-contract.ts";
 import {
   decodeUtf8,
   encodeUtf8,
@@ -164,6 +167,7 @@ export class FakeCluster {
     this.offerFree();
   }
 
+  /** Sends a request. Every response must match the OpenAPI document. */
   http(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): HttpAnswer {
     const [plain = "", queryText = ""] = path.split("?");
     const query: Record<string, string[]> = {};
@@ -187,25 +191,34 @@ export class FakeCluster {
       seal: this.seal,
     };
     const result = handleApi(this.marathon.state, request, this.nowMs);
-    if (result.kind === "answer") return toHttp(result.answer);
-    if (result.kind === "explain") return toHttp(result.answer(this.#clusterFacts));
+    const answer = this.#answer(requestId, result);
+    const response = toHttp(answer);
+    checkResponse({ method, target: path, status: response.status, contentType: answer.contentType, text: response.text });
+    return response;
+  }
+
+  #answer(requestId: string, result: ApiResult): Answer {
+    if (result.kind === "answer") return result.answer;
+    if (result.kind === "explain") return result.answer(this.#clusterFacts);
     if (result.kind === "dryRun") {
       const { roles, answer } = runWhole(result.work);
-      return toHttp(
-        runWhole(answer(this.tellsWhatIsFree ? roles.map((role) => this.prospects(role)) : { code: "notRegistered" })),
-      );
+      return runWhole(answer(this.tellsWhatIsFree ? roles.map((role) => this.prospects(role)) : { code: "notRegistered" }));
     }
     this.dispatch(result.event);
     while (!this.#replies.has(requestId) && this.fireDue());
-    const reply = this.replyTo(requestId);
+    const reply = this.#replyTo(requestId);
     return { ...reply, headers: { ...reply.headers, ...result.headers } };
   }
 
   /** The answer to a request that was dispatched. */
   replyTo(requestId: string): HttpAnswer {
+    return toHttp(this.#replyTo(requestId));
+  }
+
+  #replyTo(requestId: string): ReplyEffect {
     const reply = this.#replies.get(requestId);
     if (!reply) throw new Error(`${requestId} is not answered`);
-    return toHttp(reply);
+    return reply;
   }
 
   get answered(): readonly string[] {
@@ -383,6 +396,7 @@ export class FakeCluster {
         return;
       case "publish":
         this.published.push({ type: effect.eventType, data: JSON.parse(eventJson(effect)), about: effect.about });
+        checkEvent(this.published.at(-1)?.data);
         return;
       case "reply":
         if (this.#replies.has(effect.requestId)) throw new Error(`${effect.requestId} answered twice`);

@@ -45,7 +45,7 @@ function as(c: FakeCluster, principal: string | undefined, method: string, path:
   return c.http(method, path, body);
 }
 
-const message = (right: string) => ({ message: `Principal 'ann' is not authorized for ${right}` });
+const message = (right: string) => ({ message: `Principal 'ann' is not authorized for ${right}`, code: "forbidden" });
 const ofHidden = (action: string): string => `${action} of an app, pod or group that it may not view`;
 
 describe("who may see some apps", () => {

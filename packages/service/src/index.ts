@@ -20,7 +20,7 @@ export { flagTexts } from "./flags/flag-texts.ts";
 export { hostAddress } from "./flags/host-address.ts";
 export { jsonFlag } from "./flags/json-flag.ts";
 export { makeDir } from "./flags/make-dir.ts";
-export { agentFilesProxy } from "./http/agent-files-proxy.ts";
+export { agentFilesProxy, UnknownAgentError } from "./http/agent-files-proxy.ts";
 export { decodePath } from "./http/decode-path.ts";
 export { EventStreams } from "./http/event-streams.ts";
 export { joinSlashes } from "./http/join-slashes.ts";

@@ -1,17 +1,9 @@
 import { basename } from "node:path";
-import {
-  type Answer,
-  type Handler,
-  HttpError,
-  type HttpRequest,
-  jsonAnswer,
-  readAway,
-  sendFile,
-  type taken,
-} from "@mesolite/net";
+import { type Answer, type Handler, HttpError, type HttpRequest, readAway, sendFile, type taken } from "@mesolite/net";
 import { decodePath } from "@mesolite/service";
 import { ArtifactProblem, type ArtifactStore, mostArtifactBytes, pathProblem, tooLarge } from "./artifact-store.ts";
 import { uploadedFile } from "./uploaded-file.ts";
+import { errorAnswer } from "../http/error-answer.ts";
 
 const root = "/v2/artifacts";
 /** Each writes to the disk that the others need. */
@@ -55,13 +47,19 @@ export function artifactDoors({ store, refuse, url }: ArtifactParts): Readonly<R
     async (request): Promise<Answer | typeof taken> => {
       const refusal = refuse(request, action);
       if (refusal) return refusal;
-      if (!store) return message(404, "The artifact store is disabled: start Marathon with --artifact_store=file:///DIRECTORY");
+      if (!store)
+        return errorAnswer(
+          404,
+          "featureDisabled",
+          "The artifact store is disabled: start Marathon with --artifact_store=file:///DIRECTORY",
+        );
       return work(store, request);
     };
 
   return {
     upload: guarded("update_marathon", async (store, request) => {
-      if (uploads >= mostUploads) return message(503, `${mostUploads} uploads are already in progress: retry later`);
+      if (uploads >= mostUploads)
+        return errorAnswer(503, "tooManyRequests", `${mostUploads} uploads are already in progress: retry later`);
       uploads++;
       // The connection has to last for the answer, whatever becomes of the body.
       const body = request.raw.iterator({ destroyOnReturn: false }) as AsyncGenerator<Buffer>;
@@ -120,9 +118,5 @@ async function contentOf({ headers }: HttpRequest, body: AsyncIterable<Buffer>):
 }
 
 function missing(path: string): Answer {
-  return message(404, `No artifact with path ${path}`);
-}
-
-function message(status: number, text: string): Answer {
-  return jsonAnswer({ message: text }, status);
+  return errorAnswer(404, "artifactNotFound", `No artifact with path ${path}`);
 }

@@ -62,7 +62,10 @@ test("a file is uploaded, fetched, replaced and removed", async () => {
   ]);
   for (const path of ["/app.tgz", "/deep/er/x%20y"]) expect((await ask("DELETE", path)).status).toBe(200);
   expect(readdirSync(folder)).toEqual([]);
-  expect(await ask("GET", "/app.tgz")).toMatchObject({ status: 404, text: '{"message":"No artifact with path app.tgz"}' });
+  expect(await ask("GET", "/app.tgz")).toMatchObject({
+    status: 404,
+    text: '{"message":"No artifact with path app.tgz","code":"artifactNotFound"}',
+  });
   expect((await ask("DELETE", "/app.tgz")).status).toBe(404);
 });
 
@@ -93,7 +96,7 @@ test("what makes no artifact is refused with the reason", async () => {
   const wrong = form("data", "x");
   expect(await ask("POST", "", wrong.body, wrong.headers)).toMatchObject({
     status: 400,
-    text: `{"message":"Please use 'file' as form parameter name!"}`,
+    text: `{"message":"Please use 'file' as form parameter name!","code":"badRequest"}`,
   });
   const { body, headers } = form("file", "x");
   expect((await ask("POST", "/a", body.slice(0, -10), headers)).text).toContain("The upload is incomplete");

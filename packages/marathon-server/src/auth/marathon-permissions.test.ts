@@ -67,7 +67,7 @@ test.each([
     const refused = await post(ann, `/ops/${name}`);
     expect([refused.status, await refused.json()]).toEqual([
       403,
-      { message: `Principal 'ann' is not authorized for create_apps of '/ops/${name}'` },
+      { message: `Principal 'ann' is not authorized for create_apps of '/ops/${name}'`, code: "forbidden" },
     ]);
     expect((await post(olga, `/ops/${name}`)).status).toBe(201);
     await vi.waitFor(() => expect(streams[1]?.heard()).toContain(`/ops/${name}`));

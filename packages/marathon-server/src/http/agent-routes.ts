@@ -1,6 +1,7 @@
+import { agentFilesProxy, UnknownAgentError } from "@mesolite/service";
 import { forbiddenFile, type MarathonState, seesStatistics, type Visitor } from "@mesolite/marathon";
 import { askUrl, type Handler, HttpError, type HttpRequest, jsonAnswer } from "@mesolite/net";
-import { agentFilesProxy } from "@mesolite/service";
+import { errorAnswer } from "./error-answer.ts";
 
 export interface AgentDoorParts {
   readonly state: () => MarathonState;
@@ -19,12 +20,12 @@ export function agentDoors({ state, visitor, agentAddress, own }: AgentDoorParts
   return {
     files: (request) => {
       const refusal = forbiddenFile(state(), visitor(request), request.query.getAll("path"));
-      return refusal ? jsonAnswer({ message: refusal.message }, 403) : passOn(request);
+      return refusal ? errorAnswer(403, "forbidden", refusal.message) : passOn(request);
     },
     statistics: async (request) => {
       if (!state().config.acls) return passOn(request);
       const address = await agentAddress(request.params["agentId"] ?? "");
-      if (address === undefined) throw new HttpError(404, `There is no agent ${request.params["agentId"]}`);
+      if (address === undefined) throw new UnknownAgentError(request.params["agentId"] ?? "");
       const { authorization } = own ?? request.headers;
       const { status, text } = await askUrl(`http://${address}/monitor/statistics`, { authorization });
       if (status !== 200) throw new HttpError(502, `The agent at ${address} responded with ${status}: ${text.slice(0, 200)}`);

@@ -14,7 +14,10 @@ test("a request too many is refused, until another one is answered; a stream of 
   const answers = [ask("/v2/events?event_type=a"), ask("/v2/apps"), ask("/v2/apps")];
   await vi.waitFor(() => expect(waiting).toHaveLength(3));
   const refused = await ask("/ping");
-  expect([refused.status, await refused.json()]).toEqual([503, { message: "Too many concurrent requests! Allowed: 2." }]);
+  expect([refused.status, await refused.json()]).toEqual([
+    503,
+    { message: "Too many concurrent requests! Allowed: 2.", code: "tooManyRequests" },
+  ]);
   for (const response of waiting) response.end();
   await Promise.all(answers);
   const next = ask("/ping");

@@ -1,3 +1,4 @@
+import type { ApiError } from "@mesolite/api";
 import type { RequestListener } from "node:http";
 
 /**
@@ -11,7 +12,9 @@ export function limitRequests(listener: RequestListener, most: number | undefine
     if (request.url?.split("?", 1)[0] === "/v2/events") return listener(request, response);
     if (underWay >= most) {
       const message = `Too many concurrent requests! Allowed: ${most}.`;
-      return void response.writeHead(503, { "Content-Type": "application/json" }).end(JSON.stringify({ message }));
+      return void response
+        .writeHead(503, { "Content-Type": "application/json" })
+        .end(JSON.stringify({ message, code: "tooManyRequests" } satisfies ApiError));
     }
     underWay++;
     response.once("close", () => underWay--);

@@ -1,6 +1,8 @@
+import type { LogLevels } from "@mesolite/api";
 import { parseJsonText } from "@mesolite/base";
 import { type Answer, jsonAnswer } from "@mesolite/net";
 import type { Logger, LogLevel } from "@mesolite/runtime";
+import { errorAnswer } from "./error-answer.ts";
 
 const levels: Readonly<Record<string, LogLevel>> = { trace: "debug", debug: "debug", info: "info", warn: "warn", error: "error" };
 
@@ -19,13 +21,13 @@ export class LoggingDoor {
   }
 
   show(): Answer {
-    return jsonAnswer({ ROOT: this.#log.level });
+    return jsonAnswer({ ROOT: this.#log.level } satisfies LogLevels);
   }
 
   /** @param body `{"level": "debug", "durationSeconds": 60}`; without a duration it stays so */
   change(body: string): Answer {
     const parsed = parseJsonText(body);
-    if (!parsed.ok) return jsonAnswer({ message: "Invalid JSON", details: parsed.error }, 400);
+    if (!parsed.ok) return errorAnswer(400, "invalidJson", "Invalid JSON", parsed.error);
     const { level, durationSeconds } = (parsed.value ?? {}) as { readonly level?: unknown; readonly durationSeconds?: unknown };
     const wanted = typeof level === "string" && Object.hasOwn(levels, level) ? levels[level] : undefined;
     if (wanted === undefined) return refusal("/level", `expected one of ${Object.keys(levels).join(", ")}`);
@@ -47,5 +49,5 @@ export class LoggingDoor {
 }
 
 function refusal(path: string, error: string): Answer {
-  return jsonAnswer({ message: "Object is not valid", details: [{ path, errors: [error] }] }, 422);
+  return errorAnswer(422, "validationFailed", "Object is not valid", [{ path, errors: [error] }]);
 }

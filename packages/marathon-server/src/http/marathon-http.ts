@@ -1,3 +1,4 @@
+import { pathParameters, type ServerOperationId, serverOperations } from "@mesolite/api";
 import type { IncomingMessage, RequestListener } from "node:http";
 import {
   type Answer as CoreAnswer,
@@ -10,16 +11,7 @@ import {
   viewOf,
   type Visitor,
 } from "@mesolite/marathon";
-import {
-  type Answer,
-  createHttpApp,
-  type Handler,
-  type HttpRequest,
-  jsonAnswer,
-  originGuard,
-  rejectForeignPage,
-  taken,
-} from "@mesolite/net";
+import { type Answer, createHttpApp, type Handler, type HttpRequest, originGuard, rejectForeignPage, taken } from "@mesolite/net";
 import { decodePath, type HttpAuthenticator, type PendingReplies } from "@mesolite/service";
 import { agentDoors } from "./agent-routes.ts";
 import { artifactDoors } from "../artifacts/artifact-routes.ts";
@@ -35,6 +27,7 @@ import { ResponseCache } from "./response-cache.ts";
 import { wholeApi } from "../auth/marathon-auth.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
 import { isMetronomePath, withContentLength } from "./with-content-length.ts";
+import { errorAnswer, errorPage } from "./error-answer.ts";
 
 export interface MarathonHttpParts {
   readonly options: MarathonOptions;
@@ -60,14 +53,12 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   const visitors: Visitors = new WeakMap();
   const visitor = ({ raw }: HttpRequest): Visitor => visitors.get(raw) ?? {};
   const app = createHttpApp({
-    errorPage: (error) => jsonAnswer({ message: error.message }, error.status),
+    errorPage,
     gzip: options.gzip,
     guard: guardOf(parts, visitors),
     headers: (request) => corsHeaders(options, request),
     onBug: (error, path) => options.log.error(`The handler for ${path} failed`, { error }),
   });
-  app.route(["GET", "HEAD"], "/", () => ({ status: 302, headers: { Location: "/ui/" } }));
-  app.route(["GET", "HEAD"], "/ui", () => ({ status: 302, headers: { Location: "/ui/" } }));
   const known = new ResponseCache(() => parts.state().steps);
   let openRequests = 0;
   const read = async (request: HttpRequest): Promise<Answer> => {
@@ -88,52 +79,61 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     return read({ ...request, method: "GET", path, query, readBody: () => Promise.resolve(new Uint8Array()) });
   };
   const page = indexPage({ folder: options.pagesDir, plain: parts.page, ask, log: options.log });
-  app.route(["GET", "HEAD"], "/ui/*", page);
-  // With the original it is a page about the API.
-  app.route(["GET", "HEAD"], "/help", () => ({ status: 302, headers: { Location: "/v2/openapi.json" } }));
   const logging = new LoggingDoor(options.log);
   const refuse = (request: HttpRequest, action: MarathonAction, part: string): Answer | undefined => {
     const refusal = forbidden(parts.state(), visitor(request), action, part);
-    return refusal && jsonAnswer({ message: refusal.message }, 403);
+    return refusal && errorAnswer(403, "forbidden", refusal.message);
   };
-  app.route("GET", "/logging", (request) => refuse(request, "view_marathon", "config") ?? logging.show());
-  app.route("POST", "/logging", async (request) => {
-    return refuse(request, "update_marathon", "config") ?? logging.change(Buffer.from(await request.readBody(4096)).toString());
-  });
   const artifacts = artifactDoors({
     store: options.artifactStore === undefined ? undefined : new ArtifactStore(options.artifactStore),
     refuse: (request, action) => refuse(request, action, "artifacts"),
     url: options.core.leaderUrl,
   });
-  app.route("POST", "/v2/artifacts", artifacts.upload);
-  app.route(["POST", "PUT"], "/v2/artifacts/*", artifacts.upload);
-  app.route(["GET", "HEAD"], "/v2/artifacts/*", artifacts.show);
-  app.route("DELETE", "/v2/artifacts/*", artifacts.remove);
   const withEvents =
     (answer: (request: HttpRequest, sees: Sees) => Answer | typeof taken): Handler =>
     (request) =>
       refuse(request, "view_marathon", "events") ?? answer(request, viewOf(parts.state(), visitor(request)));
-  app.route(
-    "GET",
-    "/v2/events",
-    withEvents((request, sees) => subscribe(parts, request, sees)),
-  );
-  // Not of Marathon: for a page that is opened after something happened.
-  app.route(
-    "GET",
-    "/v2/events/recent",
-    withEvents((_, sees) => ({ status: 200, contentType: "application/json", body: parts.events.recent.toJson(sees) })),
-  );
   const { authorization } = parts;
   // Whoever has logged in here did so with Marathon's password, which is none of the agents' business.
   const own = authorization === undefined && options.credentials === undefined ? undefined : { authorization };
   const { files, statistics } = agentDoors({ state: parts.state, visitor, agentAddress: parts.agentAddress, own });
-  app.route("GET", "/agents/:agentId/files/:operation", files);
-  app.route("GET", "/agents/:agentId/monitor/statistics", statistics);
-  // The pages lie under /ui/ and ask one level up.
-  app.route("GET", "/ui/agents/:agentId/files/:operation", files);
+  const handlers: Readonly<Record<ServerOperationId, Handler>> = {
+    streamEvents: withEvents((request, sees) => subscribe(parts, request, sees)),
+    listRecentEvents: withEvents((_, sees) => ({
+      status: 200,
+      contentType: "application/json",
+      body: parts.events.recent.toJson(sees),
+    })),
+    getLogLevel: (request) => refuse(request, "view_marathon", "config") ?? logging.show(),
+    setLogLevel: async (request) =>
+      refuse(request, "update_marathon", "config") ?? logging.change(Buffer.from(await request.readBody(4096)).toString()),
+    uploadArtifact: artifacts.upload,
+    postArtifact: artifacts.upload,
+    putArtifact: artifacts.upload,
+    getArtifact: artifacts.show,
+    deleteArtifact: artifacts.remove,
+    getAgentFiles: files,
+    getAgentStatistics: statistics,
+    getAgentFilesForUi: files,
+    redirectRoot: redirectTo("/ui/"),
+    redirectUi: redirectTo("/ui/"),
+    getUiFile: page,
+    // Apache Marathon serves its API documentation here.
+    redirectHelp: redirectTo("/v2/openapi.json"),
+  };
+  for (const [id, { method, path }] of Object.entries(serverOperations))
+    app.route(method === "GET" ? ["GET", "HEAD"] : method, routerPathOf(path), handlers[id as ServerOperationId]);
   app.route("*", "*", read);
   return app.listener;
+}
+
+/** Converts a path template to the syntax of the HTTP router. */
+function routerPathOf(template: string): string {
+  return template.replace(/\{(\w+)\}/g, (_, name: string) => (pathParameters[name]?.hasSlashes ? "*" : `:${name}`));
+}
+
+function redirectTo(location: string): Handler {
+  return () => ({ status: 302, headers: { Location: location } });
 }
 
 async function answer(
@@ -161,7 +161,7 @@ async function answer(
   );
   if (result.kind === "event") {
     const rejection = rejectionOnFullDisk(result.event, parts.diskShortage());
-    if (rejection !== undefined) return jsonAnswer({ message: rejection }, 503);
+    if (rejection !== undefined) return errorAnswer(503, "diskFull", rejection);
     const reply = await parts.pending.ask(requestId, request.response, () => parts.dispatch(result.event));
     return toAnswer({ ...reply, headers: { ...reply.headers, ...result.headers } });
   }
@@ -187,7 +187,7 @@ function toAnswer({
 
 function subscribe(parts: MarathonHttpParts, request: HttpRequest, sees: Sees): Answer | typeof taken {
   const accepts = request.headers.accept ?? "";
-  if (!accepts.includes("text/event-stream")) return jsonAnswer({ message: "Method Not Allowed" }, 405);
+  if (!accepts.includes("text/event-stream")) return errorAnswer(405, "methodNotAllowed", "Method Not Allowed");
   const headers = { "X-Marathon-Leader": parts.options.core.leaderUrl, ...corsHeaders(parts.options, request.raw) };
   parts.events.attach(request, headers, sees);
   return taken;

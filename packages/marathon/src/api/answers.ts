@@ -1,8 +1,11 @@
+import type { ApiError, DeploymentResult, ErrorCode } from "@mesolite/api";
 import type { Answer, Query } from "../messages.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
-import { type Refusal, wordsOf } from "../refusal.ts";
+import { type Refusal, errorResponseOf } from "../refusal.ts";
 
-export function json(value: unknown, status = 200, headers?: Readonly<Record<string, string>>): Answer {
+/** @template Body the response type of `@mesolite/api` that the value is checked against */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- Callers name it to have their literal checked.
+export function json<Body>(value: Body, status = 200, headers?: Readonly<Record<string, string>>): Answer {
   return { status, body: JSON.stringify(value), headers };
 }
 
@@ -12,7 +15,10 @@ export function text(body: string, status = 200): Answer {
 
 /** The body and header of every answer that starts a deployment. */
 export function deploymentStarted(plan: DeploymentPlan, status = 200, headers: Readonly<Record<string, string>> = {}): Answer {
-  return json({ version: plan.version, deploymentId: plan.id }, status, { ...deploymentHeader(plan), ...headers });
+  return json<DeploymentResult>({ version: plan.version, deploymentId: plan.id }, status, {
+    ...deploymentHeader(plan),
+    ...headers,
+  });
 }
 
 export function deploymentHeader(plan: DeploymentPlan): Readonly<Record<string, string>> {
@@ -26,6 +32,10 @@ export function flag(query: Query, name: string, absent = false): boolean {
 }
 
 export function refusalAnswer(refusal: Refusal): Answer {
-  const { status, ...body } = wordsOf(refusal);
-  return json(body, status);
+  const { status, ...body } = errorResponseOf(refusal);
+  return json<ApiError>(body, status);
+}
+
+export function errorAnswer(status: number, code: ErrorCode, message: string, details?: string): Answer {
+  return json<ApiError>({ message, details, code }, status);
 }

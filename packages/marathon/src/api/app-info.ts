@@ -1,3 +1,4 @@
+import type { App as AppJson, AppStatus, ReadinessCheckResult } from "@mesolite/api";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
 import { shownApp } from "../state/coverage.ts";
@@ -30,7 +31,7 @@ export function parseAppEmbed(values: readonly string[], prefixes: readonly stri
 }
 
 /** An app with what was asked to be embedded. The key set of each is Marathon's: strict clients refuse unknown ones. */
-export function appInfo(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): Record<string, unknown> {
+export function appInfo(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): AppJson {
   return { ...appToJson(shownApp(state, app)), ...embedded(state, app, embed, nowMs) };
 }
 
@@ -55,27 +56,27 @@ function openText(app: App): string {
 }
 
 /** Without closures and copies: lists ask for thousands of apps. */
-function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): Record<string, unknown> {
-  const fields: Record<string, unknown> = {};
+function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): AppStatus {
+  const fields: { -readonly [K in keyof AppStatus]: AppStatus[K] } = {};
   if (embed.has("counts")) {
     const counts = countTasks(state, app);
-    fields["tasksStaged"] = counts.staged;
-    fields["tasksRunning"] = counts.running;
-    fields["tasksHealthy"] = counts.healthy;
-    fields["tasksUnhealthy"] = counts.unhealthy;
+    fields.tasksStaged = counts.staged;
+    fields.tasksRunning = counts.running;
+    fields.tasksHealthy = counts.healthy;
+    fields.tasksUnhealthy = counts.unhealthy;
   }
   // Only here: who does not ask for it sees no key that Marathon does not have.
-  if (embed.has("unreachable")) fields["tasksUnreachable"] = state.instances.tallyOf(app.id).unreachable;
-  if (embed.has("deployments")) fields["deployments"] = deploymentsOf(state, app.id);
-  if (embed.has("readiness")) fields["readinessCheckResults"] = readinessResults(state, app.id);
-  if (embed.has("lastTaskFailure")) fields["lastTaskFailure"] = state.failures.get(app.id);
-  if (embed.has("tasks")) fields["tasks"] = tasksOf(state, app.id);
+  if (embed.has("unreachable")) fields.tasksUnreachable = state.instances.tallyOf(app.id).unreachable;
+  if (embed.has("deployments")) fields.deployments = deploymentsOf(state, app.id);
+  if (embed.has("readiness")) fields.readinessCheckResults = readinessResults(state, app.id);
+  if (embed.has("lastTaskFailure")) fields.lastTaskFailure = state.failures.get(app.id);
+  if (embed.has("tasks")) fields.tasks = tasksOf(state, app.id);
   if (embed.has("taskStats")) Object.assign(fields, statsFields(state, app, nowMs));
   return fields;
 }
 
 /** Marathon since 1.9 spells the key with one s more; older clients and its own page look for the other. */
-function statsFields(state: MarathonState, app: App, nowMs: number): Record<string, unknown> {
+function statsFields(state: MarathonState, app: App, nowMs: number): AppStatus {
   const stats = taskStats(state, app, nowMs);
   return { taskStats: stats, tasksStats: stats };
 }
@@ -84,7 +85,7 @@ function deploymentsOf(state: MarathonState, appId: string): readonly { id: stri
   return state.deployments.ofApp(appId).map(({ plan }) => ({ id: plan.id }));
 }
 
-export function readinessResults(state: MarathonState, appId: string): readonly unknown[] {
+export function readinessResults(state: MarathonState, appId: string): readonly ReadinessCheckResult[] {
   return state.instances.ofApp(appId).flatMap((instance) => {
     return [...(state.health.readiness.get(instance.id)?.values() ?? [])].map(({ name, ready, lastResponse }) => ({
       name,

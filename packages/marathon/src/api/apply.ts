@@ -2,6 +2,7 @@
  * POST /v2/apply creates or replaces several apps, pods and groups in one update: either all definitions are accepted, or none. Apache
  * Marathon has no such route.
  */
+import type { ApplyResult } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { type Edit, updateRoot } from "../deployments/update-root.ts";
 import type { ApiRequestEvent } from "../messages.ts";
@@ -60,7 +61,7 @@ export const applyDefinitions: Change = function* (now, _params, request) {
       const { before, after } = plan.change.apps[id] ?? {};
       if (after && !Array.isArray(definitions[index])) announce(turn, request, after, sent, before === null);
     }
-    return json({ version: plan.version, deploymentIds });
+    return json<ApplyResult>({ version: plan.version, deploymentIds });
   });
 };
 

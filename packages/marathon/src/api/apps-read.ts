@@ -1,3 +1,4 @@
+import type { AppList, AppResponse, AppWildcardResponse, TaskList, VersionList } from "@mesolite/api";
 import { viewOf, type Visitor } from "../rights/rights.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -35,7 +36,7 @@ export const listApps: Read = (state, _params, request, nowMs) => {
   const apps = appsOf(state.root).filter((app) => sees(app.id) && matches(app));
   const write = (app: App): string =>
     fields ? JSON.stringify(appInfo(state, app, embed, nowMs), fields) : appInfoText(state, app, embed, nowMs);
-  return { status: 200, body: objectPieces("apps", arrayPieces(apps, write)) };
+  return { status: 200, body: objectPieces<AppList>("apps", arrayPieces(apps, write)) };
 };
 
 /** More than there are in an app, on all levels; each is looked for in every object. */
@@ -63,10 +64,10 @@ export const getApp: Read = (state, [path = ""], request, nowMs) => {
     .add("tasks");
   if (id.endsWith("/*") || id === "/*") {
     const apps = appsBelow(state, id.slice(0, -2) || "/", request);
-    return json({ "*": apps.map((app) => appInfo(state, app, embed, nowMs)) });
+    return json<AppWildcardResponse>({ "*": apps.map((app) => appInfo(state, app, embed, nowMs)) });
   }
   const app = appAt(state.root, id);
-  return app ? json({ app: appInfo(state, app, embed, nowMs) }) : refusalAnswer({ kind: "appNotFound", id });
+  return app ? json<AppResponse>({ app: appInfo(state, app, embed, nowMs) }) : refusalAnswer({ kind: "appNotFound", id });
 };
 
 /** Those that somebody may see. */
@@ -80,7 +81,7 @@ export const listAppVersions: Read = (state, [path = ""], { query }) => {
   const versions = state.versions.get(id);
   if (!versions || podAt(state.root, id)) return refusalAnswer({ kind: "appNotFound", id });
   const history = query["embed"]?.includes("history") ? versionHistory(state, id) : undefined;
-  return json({ versions: [...versions.keys()].sort().reverse(), history });
+  return json<VersionList>({ versions: [...versions.keys()].sort().reverse(), history });
 };
 
 export const getAppVersion: Read = (state, [path = "", text = ""]) => {
@@ -95,9 +96,11 @@ export const listAppTasks: Read = (state, [path = ""], request) => {
   const id = absoluteId(path);
   if (id.endsWith("/*")) {
     const apps = appsBelow(state, id.slice(0, -2) || "/", request);
-    return json({ tasks: apps.flatMap((app) => tasksOf(state, app.id)) });
+    return json<TaskList>({ tasks: apps.flatMap((app) => tasksOf(state, app.id)) });
   }
   const app = appAt(state.root, id);
   if (!app) return refusalAnswer({ kind: "appNotFound", id });
-  return request.headers["accept"]?.includes("text/plain") ? text(textTasks(state, [app])) : json({ tasks: tasksOf(state, id) });
+  return request.headers["accept"]?.includes("text/plain")
+    ? text(textTasks(state, [app]))
+    : json<TaskList>({ tasks: tasksOf(state, id) });
 };

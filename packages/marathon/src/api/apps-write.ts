@@ -1,3 +1,4 @@
+import type { App as AppJson, AppStatus } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import {
   type Edit,
@@ -16,8 +17,7 @@ import { invalid, type Refusal } from "../refusal.ts";
 import { forbiddenIfHidden } from "../rights/conceal.ts";
 import { forbidden } from "../rights/rights.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
-import type { RawApp } from "../runspec/app/app-schema.ts";
-import type { App } from "../runspec/app/app.ts";
+import type { RawApp, App } from "../runspec/app/app.ts";
 import { checkRawApp, newApp, readRawApp, updatedApp } from "../runspec/app/read-app.ts";
 import { violation } from "../runspec/failure.ts";
 import { appAt, podAt } from "../runspec/kinds.ts";
@@ -48,7 +48,7 @@ export const createApp: Change = function* (now, _params, request) {
   return yield* answered(update, (plan, turn) => {
     const stored = turn.state.root.apps.get(id) ?? app.value;
     announceApp(turn, request, stored);
-    return json({ ...appToJson(shownApp(turn.state, stored)), ...newAppInfo(plan) }, 201, {
+    return json<AppJson>({ ...appToJson(shownApp(turn.state, stored)), ...newAppInfo(plan) }, 201, {
       ...deploymentHeader(plan),
       Location: `/v2/apps/${id}`,
     });
@@ -57,10 +57,10 @@ export const createApp: Change = function* (now, _params, request) {
 
 /** Apps and pods share their ids. */
 export function idIsTaken({ id, pod }: App): Refusal {
-  return { kind: "conflict", message: `${pod ? "A pod" : "An app"} with id [${id}] already exists.` };
+  return { kind: "conflict", code: "alreadyExists", message: `${pod ? "A pod" : "An app"} with id [${id}] already exists.` };
 }
 
-function newAppInfo({ id }: DeploymentPlan): Record<string, unknown> {
+function newAppInfo({ id }: DeploymentPlan): AppStatus {
   return { tasksStaged: 0, tasksRunning: 0, tasksHealthy: 0, tasksUnhealthy: 0, deployments: [{ id }], tasks: [] };
 }
 
@@ -118,7 +118,8 @@ function changeApps(mayCreate: boolean): Change {
     const partial = flag(request.query, "partialUpdate", true);
     const apps: App[] = [];
     for (const raw of raws.value) {
-      if (raw.id === undefined) return refused({ kind: "unprocessable", message: "App Update must have app id set" });
+      if (raw.id === undefined)
+        return refused({ kind: "unprocessable", code: "invalidField", message: "App Update must have app id set" });
       const id = absoluteId(raw.id);
       const refusal = forbiddenIfHidden(now.state, request, id, mayCreate && !now.state.root.apps.has(id));
       if (refusal) return refused(refusal);

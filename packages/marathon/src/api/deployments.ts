@@ -1,3 +1,4 @@
+import type { Deployment as DeploymentJson } from "@mesolite/api";
 import { pauseSeconds } from "../deployments/deployment-times.ts";
 import { nextToPromote, promote } from "../deployments/promote.ts";
 import { rollBackDeployment } from "../deployments/roll-back.ts";
@@ -20,21 +21,22 @@ export const listDeployments: Read = (state, _params, request) => {
   const sees = viewOf(state, request);
   const deployments = [...state.deployments.values()].filter(({ plan }) => affectedApps(plan).some(sees));
   return json(
-    deployments.map((deployment) => ({
+    deployments.map((deployment): DeploymentJson => ({
       ...deploymentJson(state, deployment, sees),
-      ...(tellsWhy && {
-        isPaused: isPaused(deployment),
-        promotesItself: isPaused(deployment) && [...deployment.paused].every((id) => pauseSeconds(state, id) !== undefined),
-        isRollback: deployment.plan.isReturn === true,
-        pausedApps: [...deployment.paused].filter(sees),
-        waitsFor: waitsFor(state, deployment, sees),
-      }),
+      ...(tellsWhy &&
+        ({
+          isPaused: isPaused(deployment),
+          promotesItself: isPaused(deployment) && [...deployment.paused].every((id) => pauseSeconds(state, id) !== undefined),
+          isRollback: deployment.plan.isReturn === true,
+          pausedApps: [...deployment.paused].filter(sees),
+          waitsFor: waitsFor(state, deployment, sees),
+        } satisfies Partial<DeploymentJson>)),
     })),
   );
 };
 
 /** Of a deployment that changes more than somebody may see, what he may. */
-function deploymentJson(state: MarathonState, { plan, stepIndex }: Deployment, sees: Sees): Record<string, unknown> {
+function deploymentJson(state: MarathonState, { plan, stepIndex }: Deployment, sees: Sees): DeploymentJson {
   const steps = state.config.acls
     ? plan.steps.map(({ actions }) => ({ actions: actions.filter(({ app }) => sees(app)) }))
     : plan.steps;

@@ -16,7 +16,7 @@ import { type Sees, viewOf } from "../rights/rights.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Moment } from "../turn.ts";
-import { json, refusalAnswer } from "./answers.ts";
+import { errorAnswer, refusalAnswer } from "./answers.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import type { Change, Params } from "./request.ts";
 
@@ -47,7 +47,7 @@ export function* forecastChange(
   // The root that it begins with, and ids and ports that the core may still draw.
   const now: Moment = { state: { ...state, random: state.random.copy() }, nowMs, isDryRun: true };
   const { update } = yield* change(now, params, request);
-  if (update === undefined) return known(json({ message: nothingToShow }, 400));
+  if (update === undefined) return known(errorAnswer(400, "badRequest", nothingToShow));
   if (!update.ok) return known(refusalAnswer(update.error));
   const { plan } = update.value.deployment;
   const launched = Object.values(plan.change.apps).flatMap(({ after }) => (after && after.instances > 0 ? after.role : []));

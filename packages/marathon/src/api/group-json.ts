@@ -1,3 +1,4 @@
+import type { Group } from "@mesolite/api";
 import { must } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import { isPod, type PodAsApp } from "../runspec/kinds.ts";
@@ -41,17 +42,18 @@ export function groupPieces(state: MarathonState, root: Root, id: string, embed:
   const writePod = (pod: PodAsApp): string => JSON.stringify(podStatus(state, pod, nowMs));
   function* write(group: GroupNode): Generator<string> {
     const { dependencies, enforceRole } = group;
-    yield `{"id":${JSON.stringify(group.id)},`;
+    yield "{";
+    yield* field("id", [JSON.stringify(group.id)]);
     if (embed.apps) yield* field("apps", arrayPieces(apps.get(group.id) ?? [], writeApp));
     if (embed.groups) yield* field("groups", arrayPieces(children.get(group.id) ?? [], write));
     if (embed.pods) yield* field("pods", arrayPieces(pods.get(group.id) ?? [], writePod));
     const version = group.id === "/" ? root.version : group.version;
-    yield JSON.stringify({ dependencies, version, enforceRole }).slice(1);
+    yield JSON.stringify({ dependencies, version, enforceRole } satisfies Omit<Group, "id">).slice(1);
   }
   return write(node);
 }
 
-function* field(name: string, value: Iterable<string>): Generator<string> {
+function* field(name: keyof Group, value: Iterable<string>): Generator<string> {
   yield `"${name}":`;
   yield* value;
   yield ",";

@@ -1,3 +1,4 @@
+import type { AppList } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { rootAt } from "../deployments/old-root.ts";
 import type { Refusal } from "../refusal.ts";
@@ -41,7 +42,7 @@ export const listGroupApps: Read = (state, [path = "/"], request, nowMs) => {
     .add("counts")
     .add("deployments");
   const apps = appsOf(seen.value).filter((app) => isWithin(app.id, id));
-  return json({ apps: apps.map((app) => appInfo(state, app, embed, nowMs)) });
+  return json<AppList>({ apps: apps.map((app) => appInfo(state, app, embed, nowMs)) });
 };
 
 export const listGroupVersions: Read = (state, [path = "/"], request) => {

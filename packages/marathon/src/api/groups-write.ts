@@ -1,9 +1,8 @@
+import { groupPatchSchema } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import { z } from "zod";
 import { violation } from "../runspec/failure.ts";
-import type { RawGroup } from "../runspec/group-schema.ts";
+import { type RawGroup, readGroup } from "../runspec/read-group.ts";
 import { absoluteId, checkId, isWithin, parentId } from "../runspec/path-id.ts";
-import { readGroup } from "../runspec/read-group.ts";
 import { readJson } from "../runspec/read-json.ts";
 import { appsWithin, putApp, removeGroups, rootOf, type Root, type RootDraft } from "../runspec/root.ts";
 import { readVersion } from "../runspec/timestamp.ts";
@@ -52,8 +51,10 @@ export function* readNamedGroup(path: string, body: unknown): Sliced<Result<Name
 }
 
 function checkNewGroup(root: Root, id: string): Refusal | undefined {
-  if (root.apps.has(id)) return { kind: "conflict", message: `An app with the path ${id} already exists.` };
-  if (root.groups.has(id)) return { kind: "conflict", message: `Group ${id} is already created. Use PUT to change this group.` };
+  if (root.apps.has(id))
+    return { kind: "conflict", code: "alreadyExists", message: `An app with the path ${id} already exists.` };
+  if (root.groups.has(id))
+    return { kind: "conflict", code: "alreadyExists", message: `Group ${id} is already created. Use PUT to change this group.` };
   return undefined;
 }
 
@@ -114,8 +115,6 @@ export const deleteGroup: Change = function* (now, [path = "/"], request) {
   return yield* answered(updateRoot(now, edit, { by: request, force: flag(request.query, "force"), deletesVolumes: true }));
 };
 
-const partialSchema = z.object({ enforceRole: z.boolean().optional() });
-
 /** Only enforceRole of a top-level group can be changed this way. */
 export const patchGroup: Change = function* (now, [path = "/"], request) {
   const id = absoluteId(path);
@@ -124,7 +123,7 @@ export const patchGroup: Change = function* (now, [path = "/"], request) {
   if (id === "/" || parentId(id) !== "/") {
     return refused(invalid([violation("/enforceRole", "enforceRole can only be set on top-level groups")]));
   }
-  const raw = readJson(partialSchema, request.body);
+  const raw = readJson(groupPatchSchema, request.body);
   if (!raw.ok) return refused(raw.error);
   const enforceRole = raw.value.enforceRole ?? node.enforceRole;
   const edit = editAtOnce((draft) => draft.groups.set(id, { ...node, version: draft.version, enforceRole }));

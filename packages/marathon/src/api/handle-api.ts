@@ -2,7 +2,7 @@ import { unreachable } from "@mesolite/base";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { flag, json } from "./answers.ts";
+import { errorAnswer, flag } from "./answers.ts";
 import { findRoute, plainPath, withCommonHeaders } from "./find-route.ts";
 import { type DryRun, forecastChange } from "./forecast-change.ts";
 import { parseBody } from "./parse-body.ts";
@@ -32,9 +32,12 @@ export function handleApi(state: MarathonState, request: ApiRequest, nowMs: numb
   const found = findRoute(request.method === "HEAD" ? "GET" : request.method, path);
   switch (found.kind) {
     case "notFound":
-      return answer(state, json({ message: `URI not found: ${request.path}` }, 404));
+      return answer(state, errorAnswer(404, "routeNotFound", `URI not found: ${request.path}`));
     case "wrongMethod":
-      return answer(state, json({ message: "Method Not Allowed" }, 405, { Allow: found.allowed.join(", ") }));
+      return answer(state, {
+        ...errorAnswer(405, "methodNotAllowed", "Method Not Allowed"),
+        headers: { Allow: found.allowed.join(", ") },
+      });
     case "found":
       return serve(state, found.route, found.params, { ...request, path }, nowMs);
     default:
@@ -45,12 +48,16 @@ export function handleApi(state: MarathonState, request: ApiRequest, nowMs: numb
 function serve(state: MarathonState, route: Route, params: Params, request: ApiRequest, nowMs: number): ApiResult {
   if ("read" in route) return readResult(state, route.read(state, params, request, nowMs));
   const { requestId, method, path, query, remoteAddress, principal } = request;
-  if (isTooLong(request)) return answer(state, json({ message: "One app, pod or job has at most 1 MiB of JSON" }, 413));
+  if (isTooLong(request))
+    return answer(
+      state,
+      errorAnswer(413, "payloadTooLarge", "The definition of an app, pod or job must not exceed 1 MiB of JSON"),
+    );
   const body = parseBody(request);
-  if (!body.ok) return answer(state, json({ message: "Invalid JSON", details: body.error }, 400));
+  if (!body.ok) return answer(state, errorAnswer(400, "invalidJson", "Invalid JSON", body.error));
   if (body.value === undefined && needsBody(method, path)) {
     const details = "the request has no body: curl sends none when -d @FILE names no file that it can read";
-    return answer(state, json({ message: "Please specify data in JSON format", details }, 400));
+    return answer(state, errorAnswer(400, "invalidJson", "Please specify data in JSON format", details));
   }
   const sealed = "write" in route ? route.sealBody?.(params, body.value, request.seal) : undefined;
   if (sealed?.ok === false) return answer(state, sealed.error);

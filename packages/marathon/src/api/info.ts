@@ -1,3 +1,4 @@
+import type { Info, Leader, Message, MetronomeInfo, PluginList } from "@mesolite/api";
 import { accepts, groupsWithoutPolicy } from "@mesolite/http-api";
 import { readErrand } from "../backup/errand.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
@@ -17,7 +18,7 @@ export const ping: Read = (_state, _params, { headers }) => {
   return { status: 200, body: first.type === "application/json" ? '"pong"' : "pong", contentType: first.type };
 };
 
-export const getLeader: Read = (state) => json({ leader: state.config.leaderHostPort });
+export const getLeader: Read = (state) => json<Leader>({ leader: state.config.leaderHostPort });
 
 /**
  * The answer goes out first; then the driver gives up leadership. A backup is made, or restored, by the next leader: nothing changes the state
@@ -30,10 +31,10 @@ export const deleteLeader: Write = (turn, _params, request) => {
   if (!errand.ok) return refusalAnswer({ kind: "unprocessable", message: errand.error });
   if (errand.value) turn.persist(storeKeys.errand, errand.value);
   turn.abdicate();
-  return json({ message: "Leadership abdicated" });
+  return json<Message>({ message: "Leadership abdicated" });
 };
 
-export const listPlugins: Read = () => json({ plugins: [] });
+export const listPlugins: Read = () => json<PluginList>({ plugins: [] });
 
 /** Pages and programs find Marathon's tasks by its framework id: whoever may not see the configuration gets the rest. */
 export const getInfo: Read = (state, _params, request) => {
@@ -41,7 +42,7 @@ export const getInfo: Read = (state, _params, request) => {
   const isShown = forbidden(state, request, "view_marathon", "config") === undefined;
   const sees = viewOf(state, request);
   const unlimited = config.acls ? groupsWithoutPolicy(config.acls).filter((id) => isShown || sees(id)) : [];
-  return json({
+  return json<Info>({
     name: config.frameworkName,
     version: config.version,
     buildref: config.buildref,
@@ -68,7 +69,7 @@ export const getMetronomeInfo: Read = (state, _params, request) => {
     "metronome.mesos.user": mesosUser,
   };
   const isShown = forbidden(state, request, "view_marathon", "config") === undefined;
-  return json({ version: metronomeVersion, libVersion: version, config: isShown ? config : {} });
+  return json<MetronomeInfo>({ version: metronomeVersion, libVersion: version, config: isShown ? config : {} });
 };
 
 function zookeeperConfig({ config }: MarathonState): Record<string, unknown> {

@@ -1,18 +1,27 @@
+import type {
+  FinishedJobRun,
+  Job as JobJson,
+  JobDefinition as Job,
+  jobEmbeds,
+  JobHistory as HistoryJson,
+  JobHistorySummary,
+  JobRun,
+  JobRunTask,
+  Schedule as ScheduleJson,
+  ScheduleDefinition as Schedule,
+} from "@mesolite/api";
 import { taskStateOf, type Condition } from "../model/condition.ts";
 import { hasLiveTask } from "../model/instance.ts";
 import type { FinishedRun, JobHistory } from "../model/job-history.ts";
 import type { ActiveRun, EndedTask } from "../model/job-run.ts";
-import type { Job, Schedule } from "../runspec/job/job.ts";
 import { nextAfter } from "../runspec/job/timetable.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { historyOf, marksOf, wallMs } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
-/** What a job is shown with beside its definition. */
-export const embeds = ["activeRuns", "schedules", "history", "historySummary"] as const;
-export type Embed = (typeof embeds)[number];
+export type Embed = (typeof jobEmbeds)[number];
 
-export function jobJson(state: MarathonState, job: Job, embed: ReadonlySet<Embed>, nowMs: number): Record<string, unknown> {
+export function jobJson(state: MarathonState, job: Job, embed: ReadonlySet<Embed>, nowMs: number): JobJson {
   const history = historyOf(state.jobs, job.id);
   const { skipped } = marksOf(state.jobs, job.id);
   return {
@@ -25,21 +34,21 @@ export function jobJson(state: MarathonState, job: Job, embed: ReadonlySet<Embed
   };
 }
 
-export function scheduleJson(state: MarathonState, schedule: Schedule, nowMs: number): Record<string, unknown> {
+export function scheduleJson(state: MarathonState, schedule: Schedule, nowMs: number): ScheduleJson {
   const nextMs = schedule.enabled ? nextAfter(schedule, wallMs(state, nowMs)) : undefined;
   return { ...schedule, nextRunAt: nextMs === undefined ? undefined : timeJson(nextMs) };
 }
 
 /** As Metronome writes times: clients read them with a pattern that takes no `Z`. */
-function timeJson(ms: number | undefined): string | null {
-  return ms === undefined ? null : timestampOf(ms).replace("Z", "+0000");
+function timeJson(ms: number): string {
+  return timestampOf(ms).replace("Z", "+0000");
 }
 
 /** A run that is under way. `tasks` has those that failed before, too. */
-export function runJson(state: MarathonState, { run, spec }: ActiveRun): Record<string, unknown> {
+export function runJson(state: MarathonState, { run, spec }: ActiveRun): JobRun {
   const [instance] = state.instances.ofApp(spec.id);
   const task = instance && hasLiveTask(instance) && instance.condition !== "Provisioned" ? instance.task : undefined;
-  const live = instance &&
+  const live: JobRunTask | undefined = instance &&
     task && {
       id: task.id,
       status: stateJson(instance.condition),
@@ -60,7 +69,7 @@ export function runJson(state: MarathonState, { run, spec }: ActiveRun): Record<
   };
 }
 
-function endedTaskJson(task: EndedTask, runStartMs: number): Record<string, unknown> {
+function endedTaskJson(task: EndedTask, runStartMs: number): JobRunTask {
   const { id, condition, startedAtMs = runStartMs, endedAtMs, message, agentId, host } = task;
   return {
     id,
@@ -82,11 +91,16 @@ function stateJson(condition: Condition): string {
     : "TASK_FAILED";
 }
 
-function summaryJson({ successCount, failureCount, lastSuccessAtMs, lastFailureAtMs }: JobHistory): Record<string, unknown> {
-  return { successCount, failureCount, lastSuccessAt: timeJson(lastSuccessAtMs), lastFailureAt: timeJson(lastFailureAtMs) };
+function summaryJson({ successCount, failureCount, lastSuccessAtMs, lastFailureAtMs }: JobHistory): JobHistorySummary {
+  return {
+    successCount,
+    failureCount,
+    lastSuccessAt: lastSuccessAtMs === undefined ? null : timeJson(lastSuccessAtMs),
+    lastFailureAt: lastFailureAtMs === undefined ? null : timeJson(lastFailureAtMs),
+  };
 }
 
-function historyJson(history: JobHistory): Record<string, unknown> {
+function historyJson(history: JobHistory): HistoryJson {
   return {
     ...summaryJson(history),
     successfulFinishedRuns: history.successful.map(finishedJson),
@@ -95,7 +109,7 @@ function historyJson(history: JobHistory): Record<string, unknown> {
 }
 
 /** `tasks` are ids alone; of the last one, and of how many there were, `lastTask` and `taskCount` tell more. */
-function finishedJson({ id, createdAtMs, finishedAtMs, due, ends, tasks, taskCount }: FinishedRun): Record<string, unknown> {
+function finishedJson({ id, createdAtMs, finishedAtMs, due, ends, tasks, taskCount }: FinishedRun): FinishedJobRun {
   const last = tasks.at(-1);
   return {
     id,

@@ -1,36 +1,40 @@
 /** `/v1/jobs` as Metronome has it: what is there. */
+import { type JobDefinition as Job, jobEmbeds, type JobQueueItem } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import type { Answer, Query } from "../messages.ts";
 import type { Refusal } from "../refusal.ts";
 import { viewOf } from "../rights/rights.ts";
-import type { Job } from "../runspec/job/job.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { OfferStats } from "../state/offer-stats.ts";
 import { json, refusalAnswer } from "./answers.ts";
-import { type Embed, embeds, jobJson, runJson, scheduleJson } from "./job-json.ts";
+import { type Embed, jobJson, runJson, scheduleJson } from "./job-json.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import { offersSummary } from "./queue.ts";
 import type { Read } from "./request.ts";
 
 export function jobNotFound(id: string): Refusal {
-  return { kind: "notFound", message: `Job '${id}' does not exist` };
+  return { kind: "notFound", code: "jobNotFound", message: `Job '${id}' does not exist` };
 }
 
 export function runNotFound(id: string): Refusal {
-  return { kind: "notFound", message: `JobRun '${id}' does not exist` };
+  return { kind: "notFound", code: "runNotFound", message: `JobRun '${id}' does not exist` };
 }
 
 export function scheduleNotFound(id: string): Refusal {
-  return { kind: "notFound", message: `Schedule '${id}' does not exist` };
+  return { kind: "notFound", code: "scheduleNotFound", message: `Schedule '${id}' does not exist` };
 }
 
 /** The values of `embed`: several parameters, or one with commas. */
 function embedOf(query: Query): Result<ReadonlySet<Embed>, Refusal> {
   const names = (query["embed"] ?? []).flatMap((value) => value.split(",")).filter((name) => name !== "");
-  const unknown = names.find((name) => !embeds.includes(name as Embed));
+  const unknown = names.find((name) => !jobEmbeds.includes(name as Embed));
   if (unknown === undefined) return ok(new Set(names as Embed[]));
-  return err({ kind: "badRequest", message: `Unknown embed '${unknown}': expected any of ${embeds.join(", ")}` });
+  return err({
+    kind: "badRequest",
+    code: "invalidParameter",
+    message: `Unknown embed '${unknown}': expected any of ${jobEmbeds.join(", ")}`,
+  });
 }
 
 export const listJobs: Read = (state, _params, request, nowMs) => {
@@ -86,12 +90,12 @@ export const listWaitingRuns: Read = (state, _params, request) => {
     byJob.set(run.job.id, found);
     found.push({ runId: run.id, stats });
   }
-  const runJson = ({ runId, stats }: { readonly runId: string; readonly stats: OfferStats }): unknown => ({
+  const runJson = ({ runId, stats }: { readonly runId: string; readonly stats: OfferStats }): JobQueueItem["runs"][number] => ({
     runId,
     processedOffersSummary: offersSummary(stats),
   });
   return {
     status: 200,
-    body: arrayPieces(byJob, ([jobId, waiting]) => JSON.stringify({ jobId, runs: waiting.map(runJson) })),
+    body: arrayPieces(byJob, ([jobId, waiting]) => JSON.stringify({ jobId, runs: waiting.map(runJson) } satisfies JobQueueItem)),
   };
 };

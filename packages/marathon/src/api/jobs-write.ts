@@ -1,4 +1,5 @@
 /** `/v1/jobs` as Metronome has it: changes. Each is done within one step. */
+import type { ErrorCode, JobDefinition as Job, ScheduleDefinition as Schedule } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { differencesBetween } from "../dry-run/differences.ts";
 import { renderCause } from "../explain/messages.ts";
@@ -17,7 +18,6 @@ import { forbiddenSecret } from "../rights/forbidden-secrets.ts";
 import { forbidden, type Visitor } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
-import type { Job, Schedule } from "../runspec/job/job.ts";
 import { pathInJob, readJob, readSchedule } from "../runspec/job/read-job.ts";
 import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -43,6 +43,7 @@ const resolveNew: Resolve = (state, _params, request, nowMs) => {
   return err(
     forbidden(state, request, "create_apps", jobPath(id)) ?? {
       kind: "conflict",
+      code: "alreadyExists",
       message: `A job with id '${id}' already exists`,
     },
   );
@@ -167,11 +168,14 @@ export const deleteJob: Write = (turn, [id = ""], request) =>
     );
     if (children.length > 0) {
       const names = children.slice(0, 10).map((child) => child.id);
-      return conflict(`Jobs depend on '${id}': ${names.join(", ")}${children.length > names.length ? ", and more" : ""}`);
+      return conflict(
+        "inUse",
+        `Jobs depend on '${id}': ${names.join(", ")}${children.length > names.length ? ", and more" : ""}`,
+      );
     }
     const active = runs.ofJob(id);
     if (active.length > 0 && !flag(request.query, "stopCurrentJobRuns"))
-      return conflict(`${active.length} of its runs are active. Stop them with '?stopCurrentJobRuns=true'`);
+      return conflict("inUse", `${active.length} of its runs are active. Stop them with '?stopCurrentJobRuns=true'`);
     const answer = json(jobJson(turn.state, job, new Set(), turn.nowMs));
     for (const run of active) forgetRun(turn, run);
     forgetJob(turn, id);
@@ -184,7 +188,7 @@ export const createSchedule: Write = (turn, [id = ""], { body }) =>
     const schedule = readSchedule(body, turn.nowMs);
     if (!schedule.ok) return refusalAnswer(schedule.error);
     if (job.schedules.some((one) => one.id === schedule.value.id))
-      return conflict(`A schedule with id '${schedule.value.id}' already exists`);
+      return conflict("alreadyExists", `A schedule with id '${schedule.value.id}' already exists`);
     return putSchedules(turn, job, [...job.schedules, schedule.value], schedule.value, 201);
   });
 
@@ -213,7 +217,7 @@ function putSchedules(turn: Turn, job: Job, schedules: readonly Schedule[], show
 export const createRun: Write = (turn, [id = ""]) =>
   withJob(turn, id, (job) => {
     if (turn.state.jobs.runs.countOf(id) >= mostRunsAtOnce)
-      return conflict(`Job '${id}' has ${mostRunsAtOnce} active runs, and no job may have more`);
+      return conflict("conflict", `Job '${id}' has ${mostRunsAtOnce} active runs, and no job may have more`);
     return json(runJson(turn.state, startRun(turn, job)), 201);
   });
 
@@ -234,6 +238,6 @@ function withSchedule(turn: Turn, id: string, scheduleId: string, change: (job: 
   );
 }
 
-function conflict(message: string): Answer {
-  return refusalAnswer({ kind: "conflict", message });
+function conflict(code: ErrorCode, message: string): Answer {
+  return refusalAnswer({ kind: "conflict", code, message });
 }

@@ -12,7 +12,7 @@ export function* arrayPieces<T>(items: Iterable<T>, write: (item: T) => string |
 }
 
 /** Pieces of an object with one long field. */
-export function* objectPieces(key: string, value: Iterable<string>): Generator<string> {
+export function* objectPieces<Body>(key: keyof Body, value: Iterable<string>): Generator<string> {
   yield `{${JSON.stringify(key)}:`;
   yield* value;
   yield "}";

@@ -1,3 +1,4 @@
+import type { Metrics as MetricsJson } from "@mesolite/api";
 import { prometheusText, prometheusType } from "@mesolite/http-api";
 import { podsOf } from "../runspec/kinds.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -7,7 +8,7 @@ import type { ProcessView, Read } from "./request.ts";
 
 /** Metrics in the form of Marathon since 1.7; names under the prefix "marathon.", with their type and unit at the end. */
 export const getMetrics: Read = (state, _params, { process }, nowMs) =>
-  json({
+  json<MetricsJson>({
     version: "5.0.0",
     gauges: wrapped(gauges(state, nowMs, process), (value) => ({ value })),
     counters: wrapped(counters(state), (count) => ({ count })),
@@ -19,7 +20,7 @@ export const getMetrics: Read = (state, _params, { process }, nowMs) =>
 export const getPrometheusMetrics: Read = (state, _params, { process }, nowMs) => {
   if (state.config.metricsPrometheus === false) {
     const message = "Prometheus reporter is disabled: start Marathon without --disable_metrics_prometheus";
-    return refusalAnswer({ kind: "notFound", message });
+    return refusalAnswer({ kind: "notFound", code: "featureDisabled", message });
   }
   const body = prometheusText(gauges(state, nowMs, process), "gauge") + prometheusText(counters(state), "counter");
   return { status: 200, body, contentType: prometheusType };
@@ -27,7 +28,7 @@ export const getPrometheusMetrics: Read = (state, _params, { process }, nowMs) =
 
 type Metrics = readonly (readonly [name: string, value: number])[];
 
-function wrapped(metrics: Metrics, wrap: (value: number) => unknown): Record<string, unknown> {
+function wrapped<T>(metrics: Metrics, wrap: (value: number) => T): Record<string, T> {
   return Object.fromEntries(metrics.map(([name, value]) => [name, wrap(value)]));
 }
 

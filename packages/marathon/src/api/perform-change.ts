@@ -3,7 +3,7 @@ import { endOverdue } from "../deployments/roll-back.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import { runSlice, type Sliced } from "../slices.ts";
 import { type Moment, setTimer, type Turn } from "../turn.ts";
-import { json } from "./answers.ts";
+import { errorAnswer } from "./answers.ts";
 import type { ChangeState, Finish, OverdueDeployment } from "./change-state.ts";
 import { findRoute, plainPath, withCommonHeaders } from "./find-route.ts";
 
@@ -14,7 +14,12 @@ const maxWaiting = 1_000;
 export function performWrite(changes: ChangeState, turn: Turn, event: ApiRequestEvent): void {
   if (!changes.underWay && changes.waiting.length === 0) return begin(changes, turn, event);
   if (changes.waiting.length < maxWaiting) changes.waiting.push(event);
-  else reply(turn, event.requestId, json({ message: "Too many changes wait for one that is under way; try again later" }, 503));
+  else
+    reply(
+      turn,
+      event.requestId,
+      errorAnswer(503, "tooManyRequests", "Too many changes are queued behind a change in progress; retry later"),
+    );
 }
 
 /** A change of Marathon's own, which is never turned away. */
@@ -38,7 +43,7 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
   const found = findRoute(event.method, plainPath(event.path));
   const route = found.kind === "found" ? found.route : undefined;
   if (found.kind !== "found" || !route || "read" in route) {
-    reply(turn, event.requestId, json({ message: `URI not found: ${event.path}` }, 404));
+    reply(turn, event.requestId, errorAnswer(404, "routeNotFound", `URI not found: ${event.path}`));
     return goOn(changes, turn);
   }
   if ("write" in route) {

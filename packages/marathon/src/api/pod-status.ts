@@ -1,10 +1,10 @@
 /** What runs of a pod, as GET /v2/pods/{id}::status tells it. States, conditions and messages are those of Marathon. */
+import type { ContainerStatus, ContainerTermination, PodContainer, PodInstanceStatus, PodStatus } from "@mesolite/api";
 import { isTerminal, taskStateOf } from "../model/condition.ts";
 import { type ContainerRun, type Instance, isScheduled, type Task } from "../model/instance.ts";
 import { instanceIdOfTask } from "../model/task-id.ts";
 import { podToJson } from "../runspec/definition-json.ts";
 import type { PodAsApp } from "../runspec/kinds.ts";
-import type { PodContainer } from "../runspec/pod/parts.ts";
 import { sumOf } from "../runspec/pod/pod-as-app.ts";
 import { podOf, type Pod } from "../runspec/pod/pod.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
@@ -12,9 +12,9 @@ import type { MarathonState, TaskFailure } from "../state/marathon-state.ts";
 import { definitionOf } from "../state/spec-of.ts";
 import { localVolumes } from "./task-json.ts";
 
-type InstanceState = "PENDING" | "STAGING" | "STABLE" | "DEGRADED" | "TERMINAL";
+type InstanceState = PodInstanceStatus["status"];
 
-export function podStatus(state: MarathonState, app: PodAsApp, nowMs: number): Record<string, unknown> {
+export function podStatus(state: MarathonState, app: PodAsApp, nowMs: number): PodStatus {
   const instances = state.instances.ofApp(app.id);
   const stable = instances.filter((instance) => stateOf(instance).state === "STABLE").length;
   const sinceMs = instances.reduce((last, instance) => Math.max(last, instance.sinceMs), 0) || Date.parse(app.version);
@@ -31,7 +31,7 @@ export function podStatus(state: MarathonState, app: PodAsApp, nowMs: number): R
   };
 }
 
-function instanceStatus(state: MarathonState, app: PodAsApp, instance: Instance, nowMs: number): Record<string, unknown> {
+function instanceStatus(state: MarathonState, app: PodAsApp, instance: Instance, nowMs: number): PodInstanceStatus {
   const { id, agent, task, runSpecVersion, sinceMs, role } = instance;
   const pod = definitionOf(state, instance)?.pod ?? app.pod;
   const { state: status, message } = stateOf(instance);
@@ -77,7 +77,7 @@ function stateOf(instance: Instance): { readonly state: InstanceState; readonly 
 }
 
 /** What all containers and their executor take. */
-function resourcesOf({ containers, executorResources }: Pod): Record<string, number> {
+function resourcesOf({ containers, executorResources }: Pod): PodInstanceStatus["resources"] {
   const { cpus, mem, disk, gpus } = sumOf(containers);
   const rounded = (amount: number): number => Math.round(amount * 1000) / 1000;
   return {
@@ -88,12 +88,12 @@ function resourcesOf({ containers, executorResources }: Pod): Record<string, num
   };
 }
 
-function networksOf({ networks }: Pod, { ipAddresses }: Task): readonly unknown[] {
+function networksOf({ networks }: Pod, { ipAddresses }: Task): PodInstanceStatus["networks"] {
   const addresses = ipAddresses.map(({ ipAddress }) => ipAddress);
   return addresses.length === 0 ? [] : networks.map(({ name }) => ({ name, addresses }));
 }
 
-function containerStatus(pod: Pod, run: ContainerRun, nowMs: number): Record<string, unknown> {
+function containerStatus(pod: Pod, run: ContainerRun, nowMs: number): ContainerStatus {
   const { name, condition, sinceMs, task } = run;
   const container = pod.containers.find((one) => one.name === name);
   const since = timestampOf(sinceMs);
@@ -125,7 +125,10 @@ function healthCondition({
 }
 
 /** The health check asks one of the endpoints: of the others nobody knows. */
-function endpointStatuses({ endpoints, healthCheck }: PodContainer, { task, healthy }: ContainerRun): readonly unknown[] {
+function endpointStatuses(
+  { endpoints, healthCheck }: PodContainer,
+  { task, healthy }: ContainerRun,
+): ContainerStatus["endpoints"] {
   const asked = (healthCheck?.http ?? healthCheck?.tcp)?.endpoint;
   const hostPorts = [...task.hostPorts];
   return endpoints.map(({ name, hostPort }) => ({
@@ -136,13 +139,13 @@ function endpointStatuses({ endpoints, healthCheck }: PodContainer, { task, heal
 }
 
 /** Executors tell the status in words alone: `Command exited with status 3`. */
-function termination(message = ""): Record<string, unknown> {
+function termination(message = ""): ContainerTermination {
   const code = /exited with status (\d+)/.exec(message)?.[1];
   return { exitCode: code === undefined ? undefined : Number(code), message };
 }
 
 /** The last container that failed. */
-function terminations(failure: TaskFailure | undefined): readonly unknown[] {
+function terminations(failure: TaskFailure | undefined): PodStatus["terminationHistory"] {
   if (!failure) return [];
   const { taskId, state, message, timestamp, startedAt } = failure;
   const containers = [{ containerId: taskId, lastKnownState: state, termination: termination(message) }];

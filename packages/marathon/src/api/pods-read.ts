@@ -1,3 +1,4 @@
+import type { PodDefinition, VersionList } from "@mesolite/api";
 import { viewOf, type Visitor } from "../rights/rights.ts";
 import { podToJson } from "../runspec/definition-json.ts";
 import { isPod, type PodAsApp, podAt, podsOf } from "../runspec/kinds.ts";
@@ -11,7 +12,7 @@ import { podStatus } from "./pod-status.ts";
 import type { Read } from "./request.ts";
 import { versionHistory } from "./versions.ts";
 
-export function podJson(app: PodAsApp): Record<string, unknown> {
+export function podJson(app: PodAsApp): PodDefinition {
   return podToJson(podOf(app) ?? app.pod);
 }
 
@@ -47,7 +48,9 @@ export const listPodVersions: Read = (state, [path = ""], { query }) => {
   const id = absoluteId(path);
   if (!podAt(state.root, id)) return refusalAnswer({ kind: "podNotFound", id });
   const versions = [...(state.versions.get(id)?.keys() ?? [])].sort().reverse();
-  return json(query["embed"]?.includes("history") ? { versions, history: versionHistory(state, id) } : versions);
+  return json(
+    query["embed"]?.includes("history") ? ({ versions, history: versionHistory(state, id) } satisfies VersionList) : versions,
+  );
 };
 
 export const getPodVersion: Read = ({ versions }, [path = "", text = ""]) => {

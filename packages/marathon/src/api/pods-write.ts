@@ -1,5 +1,5 @@
+import { instanceIdsSchema, type PodInstance } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import { z } from "zod";
 import { editAtOnce, nextVersion, updateRoot } from "../deployments/update-root.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import type { Instance } from "../model/instance.ts";
@@ -95,10 +95,8 @@ export const deletePodInstance: Write = (turn, [path = "", instanceId = ""], req
   return killed.ok ? json(killed.value[0]) : refusalAnswer(killed.error);
 };
 
-const idsSchema = z.array(z.string());
-
 export const deletePodInstances: Write = (turn, [path = ""], request) => {
-  const ids = readJson(idsSchema, request.body);
+  const ids = readJson(instanceIdsSchema, request.body);
   const killed = ids.ok ? killAll(turn, absoluteId(path), ids.value, request) : ids;
   return killed.ok ? json(killed.value) : refusalAnswer(killed.error);
 };
@@ -109,20 +107,31 @@ function killAll(
   podId: string,
   ids: readonly string[],
   request: ApiRequestEvent,
-): Result<readonly unknown[], Refusal> {
+): Result<readonly PodInstance[], Refusal> {
   const { state } = turn;
   const refusal = forbidden(state, request, "update_apps", podId);
   if (refusal) return err(refusal);
   if (!podAt(state.root, podId)) return err({ kind: "podNotFound", id: podId });
   const missing = ids.find((id) => state.instances.get(id)?.appId !== podId);
-  if (missing !== undefined) return err({ kind: "notFound", message: `Pod '${podId}' has no instance '${missing}'` });
+  if (missing !== undefined)
+    return err({ kind: "notFound", code: "instanceNotFound", message: `Pod '${podId}' has no instance '${missing}'` });
   const instances = ids.flatMap((id) => state.instances.get(id) ?? []);
   const shown = instances.map(instanceJson);
   for (const instance of instances) killInstance(turn, instance, flag(request.query, "wipe"));
   return ok(shown);
 }
 
-function instanceJson({ id, condition, sinceMs, healthy, goal, task, agent, runSpecVersion, unreachableStrategy }: Instance) {
+function instanceJson({
+  id,
+  condition,
+  sinceMs,
+  healthy,
+  goal,
+  task,
+  agent,
+  runSpecVersion,
+  unreachableStrategy,
+}: Instance): PodInstance {
   return {
     instanceId: id,
     state: {

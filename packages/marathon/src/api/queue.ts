@@ -1,3 +1,12 @@
+import type {
+  AgentAttribute,
+  Offer as OfferJson,
+  OfferedValue,
+  OffersSummary,
+  Queue,
+  QueueItem,
+  UnusedOffer as UnusedOfferJson,
+} from "@mesolite/api";
 import type { Attribute, Offer, Resource } from "@mesolite/wire";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { lastOffersFunnel, rejectFunnel } from "../launch-queue/reject-summary.ts";
@@ -5,7 +14,9 @@ import { reservedRole } from "../matching/offer-pool.ts";
 import type { Mismatch, MismatchReason } from "../model/mismatch.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
 import type { App } from "../runspec/app/app.ts";
-import { definitionToJson } from "../runspec/definition-json.ts";
+import { appToJson } from "../runspec/app/app-json.ts";
+import { podToJson } from "../runspec/definition-json.ts";
+import { podOf } from "../runspec/pod/pod.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
@@ -20,7 +31,7 @@ export const listQueue: Read = (state, _params, request, nowMs) => {
   const withOffers = request.query["embed"]?.includes("lastUnusedOffers") ?? false;
   const sees = viewOf(state, request);
   const entries = queued(state).filter(([entry]) => sees(entry.appId));
-  return json({ queue: entries.map(([entry, app]) => queueItem(entry, shownApp(state, app), withOffers, nowMs)) });
+  return json<Queue>({ queue: entries.map(([entry, app]) => queueItem(entry, shownApp(state, app), withOffers, nowMs)) });
 };
 
 function queued(state: MarathonState): [QueueEntry, App][] {
@@ -30,9 +41,10 @@ function queued(state: MarathonState): [QueueEntry, App][] {
   });
 }
 
-function queueItem(entry: QueueEntry, app: App, withOffers: boolean, nowMs: number): Record<string, unknown> {
+function queueItem(entry: QueueEntry, app: App, withOffers: boolean, nowMs: number): QueueItem {
   const leftMs = delayLeftMs(entry, app, nowMs);
   const { stats } = entry;
+  const pod = podOf(app);
   return {
     count: entry.scheduled,
     role: app.role,
@@ -40,11 +52,12 @@ function queueItem(entry: QueueEntry, app: App, withOffers: boolean, nowMs: numb
     since: timestampOf(entry.sinceMs),
     processedOffersSummary: offersSummary(stats),
     lastUnusedOffers: withOffers ? [...stats.lastOffers.values()].map(unusedOfferJson) : undefined,
-    [app.pod ? "pod" : "app"]: definitionToJson(app),
+    app: pod ? undefined : appToJson(app),
+    pod: pod && podToJson(pod),
   };
 }
 
-export function offersSummary(stats: OfferStats): unknown {
+export function offersSummary(stats: OfferStats): OffersSummary {
   return {
     processedOffersCount: stats.processed,
     unusedOffersCount: stats.unused,
@@ -55,7 +68,7 @@ export function offersSummary(stats: OfferStats): unknown {
   };
 }
 
-function unusedOfferJson({ offer, mismatches, atMs }: UnusedOffer): unknown {
+function unusedOfferJson({ offer, mismatches, atMs }: UnusedOffer): UnusedOfferJson {
   return { offer: offerJson(offer), reason: reasonsOf(mismatches), timestamp: timestampOf(atMs) };
 }
 
@@ -66,7 +79,7 @@ function reasonsOf(mismatches: readonly Mismatch[]): MismatchReason[] {
   return arePortsLookedAt ? reasons : reasons.filter((reason) => reason !== "InsufficientPorts");
 }
 
-function offerJson(offer: Offer): unknown {
+function offerJson(offer: Offer): OfferJson {
   return {
     id: offer.id.value,
     hostname: offer.hostname,
@@ -80,11 +93,11 @@ function offerJson(offer: Offer): unknown {
   };
 }
 
-export function attributeJson(attribute: Attribute): Record<string, unknown> {
+export function attributeJson(attribute: Attribute): AgentAttribute {
   return { name: attribute.name, text: attribute.text?.value, ...valueJson(attribute) };
 }
 
-function valueJson(value: Pick<Attribute, "scalar" | "ranges" | "set">): Record<string, unknown> {
+function valueJson(value: Pick<Attribute, "scalar" | "ranges" | "set">): OfferedValue {
   return { scalar: value.scalar?.value, ranges: value.ranges?.range, set: value.set?.item };
 }
 

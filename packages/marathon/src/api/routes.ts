@@ -1,3 +1,5 @@
+/** Connects each route of `@mesolite/api` that the core serves to its handler. */
+import { appFields, type CoreOperationId, coreOperations, openApiDocument, pathPatternOf, toJsonSchema } from "@mesolite/api";
 import { forbidden, type MarathonAction } from "../rights/rights.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId } from "../runspec/path-id.ts";
@@ -24,7 +26,6 @@ import {
   updateScheduledJob,
 } from "./jobs-write.ts";
 import { getMetrics, getPrometheusMetrics } from "./metrics.ts";
-import { type RoutePath, openApi } from "./openapi/openapi.ts";
 import { getPod, getPodStatus, getPodVersion, listPods, listPodStatuses, listPodVersions } from "./pods-read.ts";
 import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } from "./pods-write.ts";
 import { listQueue, resetQueueDelay } from "./queue.ts";
@@ -34,168 +35,157 @@ import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.t
 import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
 import { deleteVolume, listVolumes } from "./volumes.ts";
 
-export type Route = RoutePath & { readonly pattern: RegExp } & (
-    | { readonly read: Read | Explain }
-    | { readonly write: Write; readonly preview?: Preview; readonly sealBody?: typeof sealBody }
-    | { readonly change: Change }
-  );
+type Handler =
+  | { readonly read: Read | Explain }
+  | { readonly write: Write; readonly preview?: Preview; readonly sealBody?: typeof sealBody }
+  | { readonly change: Change };
 
-/** `*` catches an id with its slashes, `:` one segment; `::` stands for itself. The first route that fits wins. */
-function pattern(text: string): RegExp {
-  return new RegExp(
-    `^${text
-      .replaceAll(".", "\\.")
-      .replaceAll("*", "(.+)")
-      .replace(/(?<!:):(?!:)/g, "([^/]+)")}$`,
-  );
+export type Route = Handler & { readonly method: string; readonly pattern: RegExp };
+
+/** A read that requires permission to view one app. For all apps below a group, as in `/eng/*`, the handler filters instead. */
+function readApp(read: Read): Handler {
+  return {
+    read: (state, params, request, nowMs) => {
+      const id = absoluteId(params[0] ?? "");
+      const refusal = id.endsWith("/*") ? undefined : forbidden(state, request, "view_apps", id);
+      return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);
+    },
+  };
 }
 
-function get(path: string, read: Read | Explain): Route {
-  return { method: "GET", path, pattern: pattern(path), read };
+/** A read that requires permission to view a part of Marathon itself. */
+function readPart(part: string, read: Read): Handler {
+  return {
+    read: (state, params, request, nowMs) => {
+      const refusal = forbidden(state, request, "view_marathon", part);
+      return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);
+    },
+  };
 }
 
-/** A read of one app, for who may see it. Of all below a group, `/eng/*`, everybody gets what he may see. */
-function getApps(path: string, read: Read | Explain): Route {
-  return get(path, (state, params, request, nowMs) => {
-    const id = absoluteId(params[0] ?? "");
-    const refusal = id.endsWith("/*") ? undefined : forbidden(state, request, "view_apps", id);
-    return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);
-  });
+/** A read that requires permission to view one job. */
+function readJob(read: Read | Explain): Handler {
+  return {
+    read: (state, params, request, nowMs) => {
+      const refusal = forbidden(state, request, "view_apps", jobPath(params[0] ?? ""));
+      return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);
+    },
+  };
 }
 
-/** A read of what is no app's. */
-function getPart(path: string, part: string, read: Read | Explain): Route {
-  return get(path, (state, params, request, nowMs) => {
-    const refusal = forbidden(state, request, "view_marathon", part);
-    return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);
-  });
+/** A write that requires a permission on an existing job. */
+function writeJob(write: Write, action: MarathonAction = "update_apps"): Handler {
+  return {
+    write: (turn, params, request) => {
+      const refusal = forbidden(turn.state, request, action, jobPath(params[0] ?? ""));
+      return refusal ? refusalAnswer(refusal) : write(turn, params, request);
+    },
+  };
 }
 
-/** A read of one job, for who may see it. */
-function getJobs(path: string, read: Read | Explain): Route {
-  return get(path, (state, params, request, nowMs) => {
-    const refusal = forbidden(state, request, "view_apps", jobPath(params[0] ?? ""));
-    return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);
-  });
-}
+/** Built on the first request, because that takes several milliseconds. */
+let openApiText: string | undefined;
 
-function write(method: string, path: string, handler: Write): Route {
-  return { method, path, pattern: pattern(path), write: handler };
-}
+const handlers: Readonly<Record<CoreOperationId, Handler>> = {
+  ping: { read: ping },
+  getMetrics: readPart("metrics", getMetrics),
+  getPrometheusMetrics: readPart("metrics", getPrometheusMetrics),
+  getInfo: { read: getInfo },
+  getLeader: readPart("leader", getLeader),
+  abdicate: { write: deleteLeader },
+  listPlugins: { read: listPlugins },
+  listCallbacks: readPart("events", listCallbacks),
+  addCallback: { write: addCallback },
+  removeCallback: { write: removeCallback },
+  getOpenApi: {
+    read: (state) => ({ status: 200, body: (openApiText ??= JSON.stringify(openApiDocument(state.config.version))) }),
+  },
+  getAppSchema: { read: () => json(toJsonSchema(appFields, "request")) },
+  listApps: { read: listApps },
+  createApp: { change: createApp },
+  putApps: { change: putApps },
+  patchApps: { change: patchApps },
+  restartApp: { change: restartApp },
+  rollBackApp: { change: rollBackOneApp },
+  listAppVersions: readApp(listAppVersions),
+  getAppVersion: readApp(getAppVersion),
+  listAppTasks: readApp(listAppTasks),
+  killAppTasks: { change: deleteAppTasks },
+  killAppTask: { change: deleteAppTask },
+  explainApp: { read: explainApp },
+  getApp: readApp(getApp),
+  putApp: { change: putOneApp },
+  patchApp: { change: patchOneApp },
+  deleteApp: { change: deleteApp },
+  listPods: { read: listPods },
+  createPod: { change: createPod },
+  listPodStatuses: { read: listPodStatuses },
+  getPodStatus: readApp(getPodStatus),
+  listPodVersions: readApp(listPodVersions),
+  getPodVersion: readApp(getPodVersion),
+  killPodInstances: { write: deletePodInstances },
+  killPodInstance: { write: deletePodInstance },
+  restartPod: { change: restartPod },
+  rollBackPod: { change: rollBackOnePod },
+  getPod: readApp(getPod),
+  putPod: { change: putPod },
+  deletePod: { change: deletePod },
+  listTasks: { read: listTasks },
+  killTasks: { change: deleteTasks },
+  getRootGroup: { read: getGroup },
+  createGroup: { change: createGroup },
+  putRootGroup: { change: putGroup },
+  deleteRootGroup: { change: deleteGroup },
+  listRootGroupVersions: { read: (state, _params, request, nowMs) => listGroupVersions(state, ["/"], request, nowMs) },
+  getRootGroupVersion: {
+    read: (state, [version = ""], request, nowMs) => getGroupVersion(state, ["/", version], request, nowMs),
+  },
+  listGroupVersions: { read: listGroupVersions },
+  getGroupVersion: { read: getGroupVersion },
+  listRootGroupApps: { read: (state, _params, request, nowMs) => listGroupApps(state, ["/"], request, nowMs) },
+  listGroupApps: { read: listGroupApps },
+  getGroup: { read: getGroup },
+  createSubgroup: { change: createGroup },
+  putGroup: { change: putGroup },
+  patchGroup: { change: patchGroup },
+  deleteGroup: { change: deleteGroup },
+  apply: { change: applyDefinitions },
+  listDeployments: { read: listDeployments },
+  deleteDeployment: { change: deleteDeployment },
+  promoteDeployment: { write: promoteDeployment },
+  listSecrets: { read: listSecrets },
+  putSecret: { write: putSecret, sealBody },
+  deleteSecret: { write: deleteSecret },
+  listVolumes: { read: listVolumes },
+  deleteVolume,
+  getQueue: { read: listQueue },
+  resetLaunchDelay: { write: resetQueueDelay },
+  getMetronomeInfo: { read: getMetronomeInfo },
+  getMetronomeLeader: readPart("leader", getLeader),
+  getMetronomeMetrics: readPart("metrics", getMetrics),
+  listJobs: { read: listJobs },
+  createJob,
+  getJob: readJob(getJob),
+  putJob: updateJob,
+  deleteJob: writeJob(deleteJob, "delete_apps"),
+  listSchedules: readJob(listSchedules),
+  createSchedule: writeJob(createSchedule),
+  getSchedule: readJob(getSchedule),
+  putSchedule: writeJob(updateSchedule),
+  deleteSchedule: writeJob(deleteSchedule),
+  listRuns: readJob(listRuns),
+  startRun: writeJob(createRun),
+  getRun: readJob(getRun),
+  stopRun: writeJob(stopRun),
+  explainJob: readJob(explainJob),
+  getJobQueue: { read: listWaitingRuns },
+  createScheduledJob: createJob,
+  putScheduledJob: updateScheduledJob,
+};
 
-/** A change of one job that is there, or of its runs. */
-function writeJob(method: string, path: string, handler: Write, action: MarathonAction = "update_apps"): Route {
-  return write(method, path, (turn, params, request) => {
-    const refusal = forbidden(turn.state, request, action, jobPath(params[0] ?? ""));
-    return refusal ? refusalAnswer(refusal) : handler(turn, params, request);
-  });
-}
-
-function definition(method: string, path: string, handlers: { readonly write: Write; readonly preview: Preview }): Route {
-  return { method, path, pattern: pattern(path), ...handlers };
-}
-
-function change(method: string, path: string, handler: Change): Route {
-  return { method, path, pattern: pattern(path), change: handler };
-}
-
-/** Made when somebody asks for it first: that takes some milliseconds. */
-let document: ReturnType<typeof openApi> | undefined;
-
-function described(version: string): ReturnType<typeof openApi> {
-  return (document ??= openApi(routes, version));
-}
-
-/** All routes of Marathon that the core answers. Paths are given without doubled or trailing slashes. */
-export const routes: readonly Route[] = [
-  get("/ping", ping),
-  getPart("/metrics", "metrics", getMetrics),
-  getPart("/metrics/prometheus", "metrics", getPrometheusMetrics),
-  get("/v2/info", getInfo),
-  getPart("/v2/leader", "leader", getLeader),
-  write("DELETE", "/v2/leader", deleteLeader),
-  get("/v2/plugins", listPlugins),
-  getPart("/v2/eventSubscriptions", "events", listCallbacks),
-  write("POST", "/v2/eventSubscriptions", addCallback),
-  write("DELETE", "/v2/eventSubscriptions", removeCallback),
-  get("/v2/openapi.json", (state) => json(described(state.config.version))),
-  get("/v2/schemas/app", (state) => json(described(state.config.version).components.schemas["App"])),
-  get("/v2/apps", listApps),
-  change("POST", "/v2/apps", createApp),
-  change("PUT", "/v2/apps", putApps),
-  change("PATCH", "/v2/apps", patchApps),
-  change("POST", "/v2/apps/*/restart", restartApp),
-  change("POST", "/v2/apps/*/rollback", rollBackOneApp),
-  getApps("/v2/apps/*/versions", listAppVersions),
-  getApps("/v2/apps/*/versions/:", getAppVersion),
-  getApps("/v2/apps/*/tasks", listAppTasks),
-  change("DELETE", "/v2/apps/*/tasks", deleteAppTasks),
-  change("DELETE", "/v2/apps/*/tasks/:", deleteAppTask),
-  get("/v2/apps/*/explain", explainApp),
-  getApps("/v2/apps/*", getApp),
-  change("PUT", "/v2/apps/*", putOneApp),
-  change("PATCH", "/v2/apps/*", patchOneApp),
-  change("DELETE", "/v2/apps/*", deleteApp),
-  get("/v2/pods", listPods),
-  change("POST", "/v2/pods", createPod),
-  get("/v2/pods/::status", listPodStatuses),
-  getApps("/v2/pods/*::status", getPodStatus),
-  getApps("/v2/pods/*::versions", listPodVersions),
-  getApps("/v2/pods/*::versions/:", getPodVersion),
-  write("DELETE", "/v2/pods/*::instances", deletePodInstances),
-  write("DELETE", "/v2/pods/*::instances/:", deletePodInstance),
-  change("POST", "/v2/pods/*/restart", restartPod),
-  change("POST", "/v2/pods/*/rollback", rollBackOnePod),
-  getApps("/v2/pods/*", getPod),
-  change("PUT", "/v2/pods/*", putPod),
-  change("DELETE", "/v2/pods/*", deletePod),
-  get("/v2/tasks", listTasks),
-  change("POST", "/v2/tasks/delete", deleteTasks),
-  get("/v2/groups", getGroup),
-  change("POST", "/v2/groups", createGroup),
-  change("PUT", "/v2/groups", putGroup),
-  change("DELETE", "/v2/groups", deleteGroup),
-  get("/v2/groups/versions", (state, _params, request, nowMs) => listGroupVersions(state, ["/"], request, nowMs)),
-  get("/v2/groups/versions/:", (state, [version = ""], request, nowMs) => getGroupVersion(state, ["/", version], request, nowMs)),
-  get("/v2/groups/*/versions", listGroupVersions),
-  get("/v2/groups/*/versions/:", getGroupVersion),
-  get("/v2/groups/apps", (state, _params, request, nowMs) => listGroupApps(state, ["/"], request, nowMs)),
-  get("/v2/groups/*/apps", listGroupApps),
-  get("/v2/groups/*", getGroup),
-  change("POST", "/v2/groups/*", createGroup),
-  change("PUT", "/v2/groups/*", putGroup),
-  change("PATCH", "/v2/groups/*", patchGroup),
-  change("DELETE", "/v2/groups/*", deleteGroup),
-  change("POST", "/v2/apply", applyDefinitions),
-  get("/v2/deployments", listDeployments),
-  change("DELETE", "/v2/deployments/:", deleteDeployment),
-  write("POST", "/v2/deployments/:/promote", promoteDeployment),
-  get("/v2/secrets", listSecrets),
-  { ...write("PUT", "/v2/secrets/*", putSecret), sealBody },
-  write("DELETE", "/v2/secrets/*", deleteSecret),
-  get("/v2/volumes", listVolumes),
-  definition("DELETE", "/v2/volumes/:", deleteVolume),
-  get("/v2/queue", listQueue),
-  write("DELETE", "/v2/queue/*/delay", resetQueueDelay),
-  get("/info", getMetronomeInfo),
-  getPart("/leader", "leader", getLeader),
-  getPart("/v1/metrics", "metrics", getMetrics),
-  get("/v1/jobs", listJobs),
-  definition("POST", "/v1/jobs", createJob),
-  getJobs("/v1/jobs/:", getJob),
-  definition("PUT", "/v1/jobs/:", updateJob),
-  writeJob("DELETE", "/v1/jobs/:", deleteJob, "delete_apps"),
-  getJobs("/v1/jobs/:/schedules", listSchedules),
-  writeJob("POST", "/v1/jobs/:/schedules", createSchedule),
-  getJobs("/v1/jobs/:/schedules/:", getSchedule),
-  writeJob("PUT", "/v1/jobs/:/schedules/:", updateSchedule),
-  writeJob("DELETE", "/v1/jobs/:/schedules/:", deleteSchedule),
-  getJobs("/v1/jobs/:/runs", listRuns),
-  writeJob("POST", "/v1/jobs/:/runs", createRun),
-  getJobs("/v1/jobs/:/runs/:", getRun),
-  writeJob("POST", "/v1/jobs/:/runs/:/actions/stop", stopRun),
-  getJobs("/v1/jobs/:/explain", explainJob),
-  get("/v1/queue", listWaitingRuns),
-  definition("POST", "/v0/scheduled-jobs", createJob),
-  definition("PUT", "/v0/scheduled-jobs/:", updateScheduledJob),
-];
+/** The first route that matches a request serves it. */
+export const routes: readonly Route[] = Object.entries(coreOperations).map(([id, { method, path }]) => ({
+  method,
+  pattern: pathPatternOf(path),
+  ...handlers[id as CoreOperationId],
+}));

@@ -1,7 +1,7 @@
 /** Secrets over REST: they are set, named and removed, and nobody gets a value back. Not of Marathon, which left them to plugins. */
+import { type Secret, type SecretList, secretValueSchema } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
-import { z } from "zod";
 import { deadlineSeconds } from "../deployments/deployment-times.ts";
 import type { Answer } from "../messages.ts";
 import { canOpen, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
@@ -21,8 +21,6 @@ import { lastHealthy } from "../versions/version-health.ts";
 import { flag, json, refusalAnswer } from "./answers.ts";
 import type { Params, Read, Write } from "./request.ts";
 
-export const secretSchema = z.object({ value: z.string().optional(), base64: z.string().optional() });
-
 /** What a request becomes before the core hears of it. */
 type SealedBody = Pick<StoredSecret, "sealed" | "keyId">;
 
@@ -35,7 +33,7 @@ export function sealBody([name = ""]: Params, body: unknown, seal: SecretSeal | 
   if (problem !== undefined) return err(refusalAnswer({ kind: "unprocessable", message: problem }));
   const value = readValue(body);
   if (!value.ok) return err(refusalAnswer(value.error));
-  if (!seal) return err(refusalAnswer({ kind: "conflict", message: noKey }));
+  if (!seal) return err(refusalAnswer({ kind: "conflict", code: "featureDisabled", message: noKey }));
   return ok({ sealed: encodeBase64(seal.close(value.value, name)), keyId: seal.keyId });
 }
 
@@ -45,7 +43,7 @@ const noKey =
 
 /** Sentences that say nothing of the value. */
 function readValue(body: unknown): Result<Uint8Array, Refusal> {
-  const read = readJson(secretSchema, body);
+  const read = readJson(secretValueSchema, body);
   if (!read.ok)
     return err(invalid([violation("/", 'must be {"value": "TEXT"}, or {"base64": "..."} for bytes that are no text')]));
   const { value, base64 } = read.value;
@@ -61,7 +59,7 @@ function readValue(body: unknown): Result<Uint8Array, Refusal> {
 export const listSecrets: Read = (state, _params, request) => {
   const names = [...state.secrets.keys()].filter((name) => !forbidden(state, request, "view_apps", secretPath(name))).sort();
   const users = usersBySecret(state, request);
-  return json({ secrets: names.map((name) => secretJson(state, state.secrets.get(name)!, users.get(name))) });
+  return json<SecretList>({ secrets: names.map((name) => secretJson(state, state.secrets.get(name)!, users.get(name))) });
 };
 
 export const putSecret: Write = (turn, [name = ""], request) => {
@@ -80,14 +78,15 @@ export const deleteSecret: Write = (turn, [name = ""], request) => {
   const { state } = turn;
   const refusal = forbidden(state, request, "delete_apps", secretPath(name));
   if (refusal) return refusalAnswer(refusal);
-  if (!state.secrets.has(name)) return refusalAnswer({ kind: "notFound", message: `Secret '${name}' does not exist` });
+  if (!state.secrets.has(name))
+    return refusalAnswer({ kind: "notFound", code: "secretNotFound", message: `Secret '${name}' does not exist` });
   // Also of apps that this visitor may not see it counts that there are some.
   const users = usersBySecret(state, request, () => "others").get(name);
   if (users && !flag(request.query, "force")) {
     const shown = [...users.apps, ...users.jobs];
     const names = `${shown.slice(0, 10).join(", ")}${shown.length > 10 ? `, and ${shown.length - 10} more` : ""}`;
     const message = `Secret '${name}' is used by ${names}: their next tasks would wait for it. Remove it with '?force=true'`;
-    return refusalAnswer({ kind: "conflict", message });
+    return refusalAnswer({ kind: "conflict", code: "inUse", message });
   }
   state.secrets.delete(name);
   turn.persist(storeKeys.secret(name), undefined);
@@ -99,9 +98,9 @@ interface Users {
   readonly jobs: string[];
 }
 
-function secretJson(state: MarathonState, secret: StoredSecret, { apps, jobs }: Users = { apps: [], jobs: [] }): object {
+function secretJson(state: MarathonState, secret: StoredSecret, { apps, jobs }: Users = { apps: [], jobs: [] }): Secret {
   const { name, changedAt } = secret;
-  return { name, changedAt, apps, jobs, ...(canOpen(state, secret) ? {} : { problem: "sealed with another key" }) };
+  return { name, changedAt, apps, jobs, problem: canOpen(state, secret) ? undefined : "sealed with another key" };
 }
 
 /** @param unseen what stands for an app that the visitor may not see; absent: it is left out */

@@ -1,3 +1,4 @@
+import type { HealthCheckResult, LocalVolume, Task } from "@mesolite/api";
 import type { CheckStatusInfo } from "@mesolite/wire";
 import { taskStateOf } from "../model/condition.ts";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
@@ -10,7 +11,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { definitionOf } from "../state/spec-of.ts";
 
 /** A task as the REST API shows it. Times, ports and version belong to a task that has not ended. */
-export function taskJson(state: MarathonState, instance: Instance): Record<string, unknown> | undefined {
+export function taskJson(state: MarathonState, instance: Instance): Task | undefined {
   const { task, agent } = instance;
   if (!task) return undefined;
   const isLive = hasLiveTask(instance);
@@ -37,7 +38,7 @@ export function taskJson(state: MarathonState, instance: Instance): Record<strin
   };
 }
 
-export function localVolumes({ appId, reservation }: Instance): readonly unknown[] {
+export function localVolumes({ appId, reservation }: Instance): readonly LocalVolume[] {
   return (reservation?.volumes ?? []).map((volume) => ({
     runSpecId: appId,
     containerPath: volume.containerPath,
@@ -46,21 +47,21 @@ export function localVolumes({ appId, reservation }: Instance): readonly unknown
   }));
 }
 
-export function tasksOf(state: MarathonState, appId: string): Record<string, unknown>[] {
-  return state.instances.ofApp(appId).flatMap((instance): Record<string, unknown>[] => {
+export function tasksOf(state: MarathonState, appId: string): Task[] {
+  return state.instances.ofApp(appId).flatMap((instance): Task[] => {
     const task = taskJson(state, instance);
     return task ? [task] : [];
   });
 }
 
 /** Empty for an app without health checks: the key is always written, as Marathon does it. */
-function healthJson(state: MarathonState, instance: Instance, app: App | undefined): readonly unknown[] {
+function healthJson(state: MarathonState, instance: Instance, app: App | undefined): readonly HealthCheckResult[] {
   if (!app?.healthChecks.length) return [];
   const results = state.health.results.get(instance.id);
   return [...(results?.values() ?? [])].map((result) => resultJson(instance.id, result));
 }
 
-function resultJson(instanceId: string, result: HealthResult): unknown {
+function resultJson(instanceId: string, result: HealthResult): HealthCheckResult {
   const time = (ms: number | undefined): string | undefined => (ms === undefined ? undefined : timestampOf(ms));
   return {
     alive: result.alive,
@@ -73,7 +74,7 @@ function resultJson(instanceId: string, result: HealthResult): unknown {
   };
 }
 
-function checkJson(status: CheckStatusInfo): unknown {
+function checkJson(status: CheckStatusInfo): Task["checkResult"] {
   return {
     http: status.http && { statusCode: status.http.status_code },
     tcp: status.tcp && { succeeded: status.tcp.succeeded },

@@ -1,14 +1,8 @@
+import type { TaskCounts, TaskGroupStats, TaskStats } from "@mesolite/api";
 import { type Instance, isOnItsWay } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { taskJson } from "./task-json.ts";
-
-export interface TaskCounts {
-  readonly staged: number;
-  readonly running: number;
-  readonly healthy: number;
-  readonly unhealthy: number;
-}
 
 /** Of all instances of an app. Looks at none of them, however many there are. */
 export function countTasks({ instances }: MarathonState, app: App): TaskCounts {
@@ -18,10 +12,10 @@ export function countTasks({ instances }: MarathonState, app: App): TaskCounts {
 }
 
 /** Statistics by version, under the key `taskStats`; a category without tasks is left out. */
-export function taskStats(state: MarathonState, app: App, nowMs: number): Record<string, unknown> {
+export function taskStats(state: MarathonState, app: App, nowMs: number): TaskStats {
   const instances = state.instances.ofApp(app.id).filter((instance) => taskJson(state, instance) !== undefined);
   const latest = instances.filter((instance) => instance.configVersion === app.versionInfo.lastConfigChangeAt);
-  const categories = {
+  const categories: Record<keyof TaskStats, readonly Instance[]> = {
     startedAfterLastScaling: instances.filter((instance) => instance.runSpecVersion >= app.versionInfo.lastScalingAt),
     withLatestConfig: latest,
     withOutdatedConfig: instances.filter((instance) => !latest.includes(instance)),
@@ -31,7 +25,7 @@ export function taskStats(state: MarathonState, app: App, nowMs: number): Record
   return Object.fromEntries(filled.map(([name, members]) => [name, { stats: statsOf(app, members, nowMs) }]));
 }
 
-function statsOf(app: App, instances: readonly Instance[], nowMs: number): unknown {
+function statsOf(app: App, instances: readonly Instance[], nowMs: number): TaskGroupStats["stats"] {
   const seconds = instances
     .flatMap((instance) => (instance.task?.startedAtMs === undefined ? [] : [(nowMs - instance.task.startedAtMs) / 1000]))
     .sort((a, b) => a - b);

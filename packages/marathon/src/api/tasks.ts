@@ -1,4 +1,4 @@
-import { z } from "zod";
+import { type KilledTask, taskIdsSchema, type TaskList } from "@mesolite/api";
 import { requestKill } from "../instances/kill-service.ts";
 import { decommission } from "../instances/update-instance.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
@@ -40,7 +40,7 @@ export const listTasks: Read = (state, _params, request) => {
       sees(instance.appId) &&
       (wanted.size === 0 || wanted.has(statusOf(instance))),
   );
-  const body = objectPieces(
+  const body = objectPieces<TaskList>(
     "tasks",
     arrayPieces(instances, (instance) => JSON.stringify(taskJson(state, instance))),
   );
@@ -52,10 +52,8 @@ function statusOf(instance: Instance): string {
   return isOnItsWay(instance) ? "staging" : "other";
 }
 
-const deleteSchema = z.object({ ids: z.array(z.string()) });
-
 export const deleteTasks: Change = function* (now, _params, request) {
-  const body = readJson(deleteSchema, request.body);
+  const body = readJson(taskIdsSchema, request.body);
   if (!body.ok) return refused(body.error);
   const bad = body.value.ids.find((id) => instanceIdOfTask(id) === undefined);
   if (bad !== undefined) {
@@ -93,7 +91,7 @@ export const deleteAppTask: Change = function* (now, [path = "", taskId = ""], r
   const finish = yield* killTasks(now, [instance], request);
   const make = (turn: Turn): Answer => {
     const answer = finish.make(turn);
-    return answer.status === 200 && !flag(request.query, "scale") ? json({ task }) : answer;
+    return answer.status === 200 && !flag(request.query, "scale") ? json<KilledTask>({ task }) : answer;
   };
   return { ...finish, make };
 };
@@ -122,7 +120,7 @@ function isWanted(instance: Instance): boolean {
 function killNow(turn: Turn, withTask: readonly Instance[], wipe: boolean): Answer {
   const tasks = withTask.flatMap((instance) => taskJson(turn.state, instance) ?? []);
   for (const instance of withTask) killInstance(turn, instance, wipe);
-  return json({ tasks });
+  return json<TaskList>({ tasks });
 }
 
 /** Kills an instance at a client's request. An unreachable one cannot be killed, so it is removed unless it has data. */

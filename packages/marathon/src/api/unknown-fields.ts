@@ -1,13 +1,17 @@
 /** Names the fields of a definition that nobody knows: `instance` or `memory`, which Marathon has always passed over in silence. */
+import {
+  type AnySchema,
+  appFields,
+  appStatusSchema,
+  groupShellSchema,
+  jobEmbeds,
+  jobFields,
+  podFields,
+  scheduleFields,
+  secretValueSchema,
+} from "@mesolite/api";
 import { nearestNames } from "@mesolite/base";
-import { z } from "zod";
-import { rawAppSchema } from "../runspec/app/app-schema.ts";
 import { definitionKind } from "../runspec/definition-kind.ts";
-import { rawGroupShell } from "../runspec/group-schema.ts";
-import { jobSchema, scheduleSchema } from "../runspec/job/job.ts";
-import { rawPodSchema } from "../runspec/pod/read-pod.ts";
-import { embeds } from "./job-json.ts";
-import { secretSchema } from "./secrets.ts";
 
 /** What may stand somewhere in a document. Without `fields` and `items` anything may: values, and objects with names of the user's. */
 interface Known {
@@ -18,28 +22,13 @@ interface Known {
 const anything: Known = {};
 
 /** Marathon has written these beside a definition, or once had them: whoever saved an app and sends it back has done nothing wrong. */
-const written = [
-  "deployments",
-  "lastTaskFailure",
-  "readinessCheckResults",
-  "storeUrls",
-  "taskStats",
-  "tasks",
-  "tasksHealthy",
-  "tasksRunning",
-  "tasksStaged",
-  "tasksStats",
-  "tasksUnhealthy",
-  "tasksUnreachable",
-];
+const written = [...Object.keys(appStatusSchema.fields), "storeUrls"].sort();
 
-function knownOf(schema: unknown): Known {
-  if (schema instanceof z.ZodOptional || schema instanceof z.ZodDefault || schema instanceof z.ZodPrefault)
-    return knownOf(schema.unwrap());
-  if (schema instanceof z.ZodArray) return { items: knownOf(schema.element) };
-  if (schema instanceof z.ZodUnion) return schema.options.map(knownOf).find(({ fields }) => fields) ?? anything;
-  if (!(schema instanceof z.ZodObject) || schema.def.catchall instanceof z.ZodUnknown) return anything;
-  return { fields: new Map(Object.entries(schema.shape).map(([name, field]) => [name, knownOf(field)])) };
+function knownOf({ shape }: AnySchema): Known {
+  if (shape.type === "array") return { items: knownOf(shape.items) };
+  if (shape.type === "union") return shape.options.map(knownOf).find(({ fields }) => fields) ?? anything;
+  if (shape.type !== "object") return anything;
+  return { fields: new Map(Object.entries(shape.fields).map(([name, field]) => [name, knownOf(field)])) };
 }
 
 /** Fields that only answers have: they may be sent back. */
@@ -50,16 +39,16 @@ function withMore(
   return { fields: new Map([...fields, ...names.map((name) => [name, anything] as const)]) };
 }
 
-const app: Known = withMore(knownOf(rawAppSchema), written);
-const pod = knownOf(rawPodSchema);
-const groupFields = new Map([...(knownOf(rawGroupShell).fields ?? []), ["apps", { items: app }], ["pods", anything]]);
+const app: Known = withMore(knownOf(appFields), written);
+const pod = knownOf(podFields);
+const groupFields = new Map([...(knownOf(groupShellSchema).fields ?? []), ["apps", { items: app }], ["pods", anything]]);
 const group: Known = { fields: groupFields };
 groupFields.set("groups", { items: group });
 
-const secret = knownOf(secretSchema);
+const secret = knownOf(secretValueSchema);
 
-const schedule = withMore(knownOf(scheduleSchema), ["nextRunAt"]);
-const job = withMore(knownOf(jobSchema), [...embeds, "lastSkipped"]);
+const schedule = withMore(knownOf(scheduleFields), ["nextRunAt"]);
+const job = withMore(knownOf(jobFields), [...jobEmbeds, "lastSkipped"]);
 job.fields.set("schedules", { items: schedule });
 
 /** What a request's body should be: undefined where it is no definition. */

@@ -1,4 +1,5 @@
 /** The health of versions, and rollbacks of one app or pod. Apache Marathon has neither. */
+import type { VersionRecord } from "@mesolite/api";
 import { rollBackApp } from "../deployments/roll-back.ts";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { forbidden } from "../rights/rights.ts";
@@ -11,7 +12,7 @@ import { answered, refused } from "./change-answers.ts";
 import type { Change } from "./request.ts";
 
 /** The stored versions of an app or pod, newest first. */
-export function versionHistory(state: MarathonState, id: string): readonly Record<string, unknown>[] {
+export function versionHistory(state: MarathonState, id: string): readonly VersionRecord[] {
   const versions = [...(state.versions.get(id)?.values() ?? [])].sort((a, b) => (a.version < b.version ? 1 : -1));
   const current = state.root.apps.get(id)?.version;
   return versions.map((app) => ({

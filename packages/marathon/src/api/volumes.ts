@@ -1,4 +1,5 @@
 /** Persistent volumes over REST. Apache Marathon has no such routes. */
+import type { Volume, VolumeList, VolumeResponse } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { recordDeletion } from "../instances/volume-records.ts";
 import type { KeptVolume } from "../model/reservation.ts";
@@ -6,7 +7,7 @@ import type { Refusal } from "../refusal.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import type { Turn } from "../turn.ts";
-import { allVolumes, type VolumeInfo } from "../volumes/list-volumes.ts";
+import { allVolumes } from "../volumes/list-volumes.ts";
 import { wipeInstance } from "../volumes/remove-volumes.ts";
 import { json, refusalAnswer } from "./answers.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
@@ -19,22 +20,22 @@ export const listVolumes: Read = (state, _params, request) => {
   const volumes = [...allVolumes(state)].filter(({ appId }) => isWithin(appId, scope) && sees(appId));
   volumes.sort((a, b) => (a.persistenceId < b.persistenceId ? -1 : 1));
   const pieces = arrayPieces(volumes, (volume) => JSON.stringify(volume));
-  return { status: 200, body: objectPieces("volumes", pieces) };
+  return { status: 200, body: objectPieces<VolumeList>("volumes", pieces) };
 };
 
-function deletableVolume(...[state, [id = ""], request]: Parameters<Preview>): Result<VolumeInfo, Refusal> {
+function deletableVolume(...[state, [id = ""], request]: Parameters<Preview>): Result<Volume, Refusal> {
   const volume = [...allVolumes(state)].find((one) => one.id === id || one.persistenceId === id);
   if (!volume || !viewOf(state, request)(volume.appId))
-    return err({ kind: "notFound", message: `Volume '${id}' does not exist` });
+    return err({ kind: "notFound", code: "volumeNotFound", message: `Volume '${id}' does not exist` });
   const refusal = forbidden(state, request, "delete_apps", volume.appId);
   if (refusal) return err(refusal);
   if (volume.state !== "in-use") return ok(volume);
   const message = `Volume '${id}' is in use by ${volume.appId}. Scale it down, wipe instance ${volume.instanceId}, or delete ${volume.appId}`;
-  return err({ kind: "conflict", message });
+  return err({ kind: "conflict", code: "inUse", message });
 }
 
 /** A suspended instance is removed with its volume. Its other volumes are retained. */
-function destroy(turn: Turn, { id, instanceId }: VolumeInfo): void {
+function destroy(turn: Turn, { id, instanceId }: Volume): void {
   const isNamed = ({ uuid }: KeptVolume): boolean => uuid === id;
   const instance = turn.state.instances.get(instanceId);
   const kept = turn.state.volumes.retained.get(instanceId);
@@ -47,10 +48,10 @@ export const deleteVolume: { readonly write: Write; readonly preview: Preview } 
     const volume = deletableVolume(turn.state, params, request, turn.nowMs);
     if (!volume.ok) return refusalAnswer(volume.error);
     destroy(turn, volume.value);
-    return json({ volume: { ...volume.value, state: "deleting" } }, 202);
+    return json<VolumeResponse>({ volume: { ...volume.value, state: "deleting" } }, 202);
   },
   preview: (state, params, request, nowMs) => {
     const volume = deletableVolume(state, params, request, nowMs);
-    return volume.ok ? json({ volume: volume.value }) : refusalAnswer(volume.error);
+    return volume.ok ? json<VolumeResponse>({ volume: volume.value }) : refusalAnswer(volume.error);
   },
 };

@@ -1,3 +1,4 @@
+import type { AppWait, InstanceWait } from "@mesolite/api";
 import { isGood } from "../deployments/actions.ts";
 import type { Deployment, DeploymentAction } from "../model/deployment.ts";
 import { hasLiveTask, type Instance, isLeaving, isNew, isScheduled, isSuspended, isUnreachable } from "../model/instance.ts";
@@ -7,29 +8,25 @@ import type { App } from "../runspec/app/app.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
-/**
- * What a deployment still waits for in one instance: an offer, its task's start, its health or readiness, its end (of one that was given
- * up, or of an old one whose turn has not come), or its agent.
- */
-type Wait = "offer" | "start" | "health" | "readiness" | "end" | "replacement" | "agent";
+type Wait = InstanceWait["waitsFor"];
 
 /** Apps of a step, and instances of an app, that are named one by one. The counts are of all. */
 const maxApps = 20;
 const maxInstances = 20;
 
 /** Not of Marathon: what the present step of a deployment is not finished with. */
-export function waitsFor(state: MarathonState, { open }: Deployment, sees: Sees): Record<string, unknown>[] {
+export function waitsFor(state: MarathonState, { open }: Deployment, sees: Sees): AppWait[] {
   return [...open.values()]
     .filter(({ app }) => sees(app))
     .slice(0, maxApps)
     .map((action) => appWaits(state, action));
 }
 
-function appWaits(state: MarathonState, { action, app: id }: DeploymentAction): Record<string, unknown> {
+function appWaits(state: MarathonState, { action, app: id }: DeploymentAction): AppWait {
   const app = state.root.apps.get(id);
   const isRestart = action === "RestartApplication";
   const counts: Partial<Record<Wait, number>> = {};
-  const instances: Record<string, unknown>[] = [];
+  const instances: InstanceWait[] = [];
   for (const instance of state.instances.ofApp(id)) {
     const wait = waitOf(state, app, instance, isRestart);
     if (!wait) continue;
@@ -51,7 +48,7 @@ function waitOf(state: MarathonState, app: App | undefined, instance: Instance, 
   return isAwaited(state, instance) ? "readiness" : undefined;
 }
 
-function instanceJson({ health }: MarathonState, instance: Instance, wait: Wait): Record<string, unknown> {
+function instanceJson({ health }: MarathonState, instance: Instance, wait: Wait): InstanceWait {
   const { id, task, agent, condition, sinceMs, healthy } = instance;
   const readiness = [...(health.readiness.get(id)?.values() ?? [])].map(({ name, ready, problem }) => ({ name, ready, problem }));
   return { id, taskId: task?.id, host: agent?.host, condition, sinceMs, healthy, waitsFor: wait, readiness };

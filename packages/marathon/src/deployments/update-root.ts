@@ -2,7 +2,7 @@ import { err, ok, type Result } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
 import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
 import { type CancelReason, planText } from "../outbox/deployment-events.ts";
-import { invalid, type Refusal, wordsOf } from "../refusal.ts";
+import { errorResponseOf, invalid, type Refusal } from "../refusal.ts";
 import type { Requester } from "../rights/conceal.ts";
 import { forbiddenChange } from "../rights/forbidden-change.ts";
 import { viewOf } from "../rights/rights.ts";
@@ -71,7 +71,7 @@ export function* updateRoot(now: Moment, edit: Edit, options: UpdateOptions): Sl
   const make = (turn: Turn): Result<DeploymentPlan, Refusal> => {
     const result = prepared.ok ? apply(turn, prepared.value, options) : prepared;
     if (!result.ok) {
-      const { status, message } = wordsOf(result.error);
+      const { status, message } = errorResponseOf(result.error);
       // All subscribers receive this event, and the message may name an app that some of them may not view.
       const reason = turn.state.config.acls ? `The change was rejected with status ${status}` : message;
       turn.publish("group_change_failed", { groupId: "/", version: nextVersion(turn), reason });

@@ -1,17 +1,17 @@
-import type { VolumeChange } from "@mesolite/api";
+import type { Volume, VolumeChange } from "@mesolite/api";
 import { counts } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { dormantOf } from "../scaling/scale-app.ts";
 import type { Moment } from "../turn.ts";
-import { ownedVolumes, retainedVolumes, type VolumeInfo } from "../volumes/list-volumes.ts";
+import { ownedVolumes, retainedVolumes } from "../volumes/list-volumes.ts";
 import { reusableVolumes, usableBy } from "../volumes/reuse-retained.ts";
 
 /** @param isDeleted the change is an explicit delete */
 export function volumeChanges(now: Moment, before: App | null, after: App | null, isDeleted: boolean): readonly VolumeChange[] {
   const { state } = now;
-  const as = (action: VolumeChange["action"], volumes: readonly VolumeInfo[]): VolumeChange[] =>
+  const as = (action: VolumeChange["action"], volumes: readonly Volume[]): VolumeChange[] =>
     volumes.flatMap((volume) => (volume.state === "deleting" ? [] : { ...volume, action }));
   if (!after) {
     if (!before || !isResident(before)) return [];

@@ -1,6 +1,5 @@
 import { err, ok, type Result } from "@mesolite/base";
-import type { RawApp } from "../runspec/app/app-schema.ts";
-import type { App } from "../runspec/app/app.ts";
+import type { RawApp, App } from "../runspec/app/app.ts";
 import { notScalable } from "../runspec/app/validate-every-agent.ts";
 import type { Refused } from "../runspec/failure.ts";
 import { instancesOf } from "../state/coverage.ts";

@@ -1,6 +1,6 @@
+import type { JobDefinition as Job } from "@mesolite/api";
 import { hasLiveTask } from "../model/instance.ts";
 import { type ActiveRun, mostRunsAtOnce } from "../model/job-run.ts";
-import type { Job } from "../runspec/job/job.ts";
 import { enforcedJobRole } from "../runspec/job/run-spec.ts";
 import { nextAfter } from "../runspec/job/timetable.ts";
 import { timestampOf } from "../runspec/timestamp.ts";

@@ -1,6 +1,6 @@
 /** Starts runs when their schedules say so. */
+import type { JobDefinition as Job, ScheduleDefinition as Schedule } from "@mesolite/api";
 import { mostRunsAtOnce } from "../model/job-run.ts";
-import type { Job, Schedule } from "../runspec/job/job.ts";
 import { nextAfter } from "../runspec/job/timetable.ts";
 import { marksOf, type SkipReason, wallMs } from "../state/job-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";

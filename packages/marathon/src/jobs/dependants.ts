@@ -1,5 +1,5 @@
+import type { JobDefinition as Job } from "@mesolite/api";
 import { mostRunsAtOnce } from "../model/job-run.ts";
-import type { Job } from "../runspec/job/job.ts";
 import { historyOf, type JobState, marksOf } from "../state/job-state.ts";
 import type { Turn } from "../turn.ts";
 import { startRun } from "./start-run.ts";

@@ -1,8 +1,8 @@
 /** The only functions that change what is known of jobs and runs: they keep memory and store in step. */
+import type { JobDefinition as Job } from "@mesolite/api";
 import { forgetTraces } from "../launch-queue/remove-from-queue.ts";
 import type { JobHistory } from "../model/job-history.ts";
 import type { ActiveRun } from "../model/job-run.ts";
-import type { Job } from "../runspec/job/job.ts";
 import type { JobMarks } from "../state/job-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { clearTimer, type Turn } from "../turn.ts";

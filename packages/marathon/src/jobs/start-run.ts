@@ -1,7 +1,7 @@
+import type { JobDefinition as Job } from "@mesolite/api";
 import { hasLiveTask } from "../model/instance.ts";
 import { type ActiveRun, type JobRun, retryDeadlineMs } from "../model/job-run.ts";
 import { publishRun } from "../outbox/job-events.ts";
-import type { Job } from "../runspec/job/job.ts";
 import { enforcedJobRole, runSpecId } from "../runspec/job/run-spec.ts";
 import { marksOf, specOfRun } from "../state/job-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";

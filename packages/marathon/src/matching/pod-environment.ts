@@ -1,5 +1,5 @@
+import type { PodContainer } from "@mesolite/api";
 import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";
-import type { PodContainer } from "../runspec/pod/parts.ts";
 import { decimal, labelVariables } from "./environment.ts";
 
 /** Where an instance of a pod runs. */

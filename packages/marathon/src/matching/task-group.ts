@@ -1,3 +1,4 @@
+import type { PodContainer } from "@mesolite/api";
 import { fromMillis, toMillis } from "@mesolite/resources";
 import type {
   CheckInfo,
@@ -16,7 +17,6 @@ import type { Task } from "../model/instance.ts";
 import { policyLabels } from "../rights/app-policies.ts";
 import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
-import type { PodContainer } from "../runspec/pod/parts.ts";
 import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";
 import { transportsOf } from "../runspec/pod/transports.ts";
 import { secretOf, secretVolume } from "./container-info.ts";

@@ -1,3 +1,4 @@
+import type { DeploymentAction as ActionJson, DeploymentStep as StepJson } from "@mesolite/api";
 import type { App } from "../runspec/app/app.ts";
 import type { RootChange } from "../runspec/root.ts";
 
@@ -21,13 +22,11 @@ const podActions = {
 } as const;
 
 /** As clients are told of it. */
-type ActionJson = { readonly action: string; readonly app?: string; readonly pod?: string };
-
 export function actionJson({ action, app, isPod }: DeploymentAction): ActionJson {
   return isPod ? { action: podActions[action], pod: app } : { action, app };
 }
 
-export function stepJson({ actions }: DeploymentStep): { readonly actions: readonly ActionJson[] } {
+export function stepJson({ actions }: DeploymentStep): StepJson {
   return { actions: actions.map(actionJson) };
 }
 

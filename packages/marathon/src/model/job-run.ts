@@ -1,5 +1,5 @@
+import type { JobDefinition as Job } from "@mesolite/api";
 import type { App } from "../runspec/app/app.ts";
-import type { Job } from "../runspec/job/job.ts";
 import type { Condition } from "./condition.ts";
 
 /** One run of a job that is under way. */

@@ -1,3 +1,4 @@
+import type { EventFields } from "@mesolite/api";
 import type { TaskStatus } from "@mesolite/wire";
 import type { MarathonEventType } from "../events/event-types.ts";
 import { taskStateOf, type Condition } from "../model/condition.ts";
@@ -7,7 +8,7 @@ import type { Turn } from "../turn.ts";
 import { publishRunUpdated } from "./job-events.ts";
 
 /** Clients look for the app that an event of Marathon names. Jobs have events of their own. */
-function publish(turn: Turn, appId: string, eventType: MarathonEventType, fields: Readonly<Record<string, unknown>>): void {
+function publish<T extends MarathonEventType>(turn: Turn, appId: string, eventType: T, fields: EventFields<T>): void {
   if (!isRunSpecId(appId)) turn.publishSmall(eventType, fields, appId);
 }
 

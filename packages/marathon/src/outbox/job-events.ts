@@ -1,6 +1,6 @@
+import type { JobDefinition as Job } from "@mesolite/api";
 import type { Instance } from "../model/instance.ts";
 import type { JobRun } from "../model/job-run.ts";
-import type { Job } from "../runspec/job/job.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { Turn } from "../turn.ts";
 

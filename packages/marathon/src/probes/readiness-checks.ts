@@ -1,7 +1,7 @@
+import type { ReadinessCheck } from "@mesolite/api";
 import type { ProbeResult } from "../messages.ts";
 import { instanceAddress } from "../model/instance-address.ts";
 import type { Instance } from "../model/instance.ts";
-import type { ReadinessCheck } from "../runspec/app/app-parts.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "../state/marathon-state.ts";

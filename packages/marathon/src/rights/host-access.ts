@@ -1,7 +1,7 @@
 /** Lists what a definition asks of an agent beyond its own sandbox. Policies are checked against this list. */
+import type { LinuxInfo } from "@mesolite/api";
 import type { App, Network, Volume } from "../runspec/app/app.ts";
 import { externalOptionsOf } from "../runspec/app/external-volumes.ts";
-import type { LinuxInfo } from "../runspec/linux-info.ts";
 import type { Pod } from "../runspec/pod/pod.ts";
 
 export interface HostAccess {

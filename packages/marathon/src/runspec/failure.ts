@@ -1,8 +1,6 @@
-/** One path of a JSON document and what is wrong with it. `/` is the document itself, `/a(0)/b` field b of the first element of a. */
-export interface Violation {
-  readonly path: string;
-  readonly errors: readonly string[];
-}
+import type { Violation } from "@mesolite/api";
+
+export type { Violation };
 
 /** Why a definition was refused: before (`json`) or after (`invalid`) it could be read at all. Both answer 422. */
 export interface Refused {

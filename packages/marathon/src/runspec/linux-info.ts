@@ -1,16 +1,6 @@
+import type { LinuxInfo } from "@mesolite/api";
 import type { LinuxInfo as WireLinuxInfo } from "@mesolite/wire";
-import { z } from "zod";
 import { violation, type Violation } from "./failure.ts";
-import { natural, oneOf } from "./values.ts";
-
-/** What a container asks of Linux, as clients may send it. */
-export const linuxInfo = z.object({
-  seccomp: z.object({ profileName: z.string().min(1).optional(), unconfined: z.boolean().default(false) }).optional(),
-  /** `shmSize` in MiB. */
-  ipcInfo: z.object({ mode: oneOf(["PRIVATE", "SHARE_PARENT"]), shmSize: natural.min(1).optional() }).optional(),
-});
-
-export type LinuxInfo = z.output<typeof linuxInfo>;
 
 export function validateLinuxInfo({ seccomp, ipcInfo }: LinuxInfo, path: string): Violation[] {
   const found: Violation[] = [];

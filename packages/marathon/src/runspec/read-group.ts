@@ -1,15 +1,21 @@
+import { appFields, groupShellSchema, type Parsed, unparsedListSchema } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import { z } from "zod";
 import type { Sliced } from "../slices.ts";
-import { rawAppSchema, type RawApp } from "./app/app-schema.ts";
+import type { RawApp } from "./app/app.ts";
 import { nested, type Refused, type Violation } from "./failure.ts";
-import { rawGroupShell, type RawGroup } from "./group-schema.ts";
 import { type RawPod, readRawPod } from "./pod/read-pod.ts";
 import { readDefinition, readJson } from "./read-json.ts";
 
+/** A group or an update of one as a client sent it. Nested groups are updates too. */
+export interface RawGroup extends Parsed<typeof groupShellSchema> {
+  readonly apps?: readonly RawApp[] | undefined;
+  readonly pods?: readonly RawPod[] | undefined;
+  readonly groups?: readonly RawGroup[] | undefined;
+}
+
 /** The JSON of a group with all that is in it, app by app: a body may hold thousands. */
 export function* readGroup(value: unknown): Sliced<Result<RawGroup, Refused>> {
-  const shell = readJson(rawGroupShell, withoutItems(value));
+  const shell = readJson(groupShellSchema, withoutItems(value));
   if (!shell.ok) return shell;
   const { apps: hasApps, pods: hasPods, groups: hasGroups, ...rest } = shell.value;
   const { apps: rawApps = [], pods: rawPods = [], groups: rawGroups = [] } = value as { readonly [name: string]: unknown[] };
@@ -22,7 +28,7 @@ export function* readGroup(value: unknown): Sliced<Result<RawGroup, Refused>> {
 
 /** A JSON array of apps. */
 export function* readApps(value: unknown): Sliced<Result<RawApp[], Refused>> {
-  const list = readJson(z.array(z.unknown()), Array.isArray(value) ? [] : value);
+  const list = readJson(unparsedListSchema, Array.isArray(value) ? [] : value);
   return list.ok ? yield* readItems("", value as unknown[], readOneApp) : list;
 }
 
@@ -34,7 +40,7 @@ function withoutItems(value: unknown): unknown {
 }
 
 function* readOneApp(value: unknown): Sliced<Result<RawApp, Refused>> {
-  const app = readDefinition(rawAppSchema, value);
+  const app = readDefinition(appFields, value);
   yield 1;
   return app;
 }

@@ -1,6 +1,8 @@
+import type { AnySchema, Parsed } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import type { z } from "zod";
 import { groupByPath, type Refused, violation, type Violation } from "./failure.ts";
+import { parserOf } from "./parser-of.ts";
 
 /** Whoever wrote an app by hand reads no further; a generated one may be wrong in a hundred thousand places. */
 const mostIssues = 1000;
@@ -11,7 +13,7 @@ const mostValues = 10_000;
 const charsOfValue = 100;
 
 /** As {@link readJson}, for one definition: a body may have anything in its place. */
-export function readDefinition<T>(schema: z.ZodType<T>, value: unknown): Result<T, Refused> {
+export function readDefinition<S extends AnySchema>(schema: S, value: unknown): Result<Parsed<S>, Refused> {
   if (countUpTo(mostValues + 1, value) <= mostValues) return readJson(schema, value);
   return err({ kind: "json", violations: [violation("/", tooLarge)] });
 }
@@ -34,8 +36,13 @@ function countUpTo(most: number, value: unknown): number {
  * Reads a parsed JSON value with a schema. A `null` field counts as absent, as for Marathon; unknown fields are dropped.
  * Errors carry the codes that clients of Marathon map to texts (`error.path.missing`, `error.expected.jsnumber`, ...).
  */
-export function readJson<T>(schema: z.ZodType<T>, value: unknown): Result<T, Refused> {
-  const parsed = schema.safeParse(withoutNulls(value), { reportInput: true });
+export function readJson<S extends AnySchema>(schema: S, value: unknown): Result<Parsed<S>, Refused> {
+  return parseJson(parserOf(schema), value);
+}
+
+/** As {@link readJson}, for documents that are not part of the API. */
+export function parseJson<T>(parser: z.ZodType<T>, value: unknown): Result<T, Refused> {
+  const parsed = parser.safeParse(withoutNulls(value), { reportInput: true });
   if (parsed.success) return ok(parsed.data);
   const violations = parsed.error.issues.slice(0, mostIssues).flatMap((issue) => flatten(value, issue, []));
   return err({ kind: "json", violations: groupByPath(violations) });

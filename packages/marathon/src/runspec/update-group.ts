@@ -1,11 +1,10 @@
 import { err, ok, type Result } from "@mesolite/base";
 import type { MarathonConfig } from "../config.ts";
 import type { Sliced } from "../slices.ts";
-import type { App } from "./app/app.ts";
-import type { RawApp } from "./app/app-schema.ts";
+import type { App, RawApp } from "./app/app.ts";
 import { checkRawApp, newApp } from "./app/read-app.ts";
 import { nested, type Refused } from "./failure.ts";
-import type { RawGroup } from "./group-schema.ts";
+import type { RawGroup } from "./read-group.ts";
 import { absoluteId, parentId } from "./path-id.ts";
 import { podAsApp } from "./pod/pod-as-app.ts";
 import { newPod } from "./pod/read-pod.ts";

@@ -1,10 +1,9 @@
+import { constraintOperators } from "@mesolite/api";
 import { compilePattern } from "@mesolite/base/pattern";
 import { violation, type Violation } from "./failure.ts";
 
 /** Java's unions and intersections (`[a-c[x-z]]`, `[a-z&&[^b]]`): RE2 would take them for other characters. */
 const setWithinSet = /(?<!\\)\[[^\]]*(?:&&|(?<!\\)\[)/;
-
-const operators = ["UNIQUE", "CLUSTER", "GROUP_BY", "LIKE", "UNLIKE", "MAX_PER", "IS"];
 
 export function validateConstraints(constraints: readonly (readonly string[])[]): readonly Violation[] {
   return constraints.flatMap((constraint, i) => {
@@ -30,7 +29,7 @@ function problemOf([field, operator, value]: readonly string[]): string | undefi
     case "IS":
       return value === undefined ? "IS needs a value" : undefined;
     default:
-      return `unknown operator ${operator}, expected one of ${operators.join(", ")}`;
+      return `unknown operator ${operator}, expected one of ${constraintOperators.join(", ")}`;
   }
 }
 

@@ -1,5 +1,5 @@
 import { nested, violation, type Violation } from "./failure.ts";
-import type { RawGroup } from "./group-schema.ts";
+import type { RawGroup } from "./read-group.ts";
 
 /**
  * `version` and `scaleBy` are requests of their own: beside anything else, an id too, it would be a guess what is meant. A group that was

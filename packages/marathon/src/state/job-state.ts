@@ -1,8 +1,8 @@
+import type { JobDefinition as Job } from "@mesolite/api";
 import type { MarathonConfig } from "../config.ts";
 import { type JobHistory, newHistory } from "../model/job-history.ts";
 import { type JobRun, RunIndex } from "../model/job-run.ts";
 import type { App } from "../runspec/app/app.ts";
-import type { Job } from "../runspec/job/job.ts";
 import { runSpecId, runSpecOf } from "../runspec/job/run-spec.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 

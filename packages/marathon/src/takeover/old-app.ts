@@ -3,8 +3,7 @@
  * spellings have one home.
  */
 import { type CommandInfo, marathonStorage, type Port, type Resource } from "@mesolite/wire";
-import type { App } from "../runspec/app/app.ts";
-import type { RawApp, RawCheck, RawHealthCheck, RawReadinessCheck } from "../runspec/app/app-schema.ts";
+import type { App, RawApp, RawCheck, RawHealthCheck, RawReadinessCheck } from "../runspec/app/app.ts";
 import { normaliseApp } from "../runspec/app/normalise-app.ts";
 import type { NetworkDefaults } from "../runspec/app/normalise-networks.ts";
 import { timestampOf } from "../runspec/timestamp.ts";

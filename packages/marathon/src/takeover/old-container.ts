@@ -1,5 +1,5 @@
 import type { marathonStorage } from "@mesolite/wire";
-import type { RawContainer, RawPortMapping } from "../runspec/app/app-schema.ts";
+import type { RawContainer, RawPortMapping } from "../runspec/app/app.ts";
 import { constraintOf, protocolOf, recordOf } from "./old-values.ts";
 
 /**

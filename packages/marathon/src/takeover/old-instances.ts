@@ -2,7 +2,7 @@ import { decodeUtf8 } from "@mesolite/wire";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import { appIdOfTask } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
-import { readJson } from "../runspec/read-json.ts";
+import { parseJson } from "../runspec/read-json.ts";
 import type { Root } from "../runspec/root.ts";
 import { msOfTimestamp } from "../runspec/timestamp.ts";
 import { retainedOf, type RetainedVolumes } from "../state/volume-state.ts";
@@ -67,7 +67,7 @@ function orphanRemark({ appId, volumes, agent }: RetainedVolumes): Remark {
 
 function readInstance(data: Uint8Array, { root, apps, frameworkId = "" }: InstanceContext): TakenInstance | string {
   try {
-    const read = readJson(oldInstanceSchema, JSON.parse(decodeUtf8(data)));
+    const read = parseJson(oldInstanceSchema, JSON.parse(decodeUtf8(data)));
     if (read.ok) {
       const id = appIdOfTask(read.value.instanceId.idString);
       const present = root.apps.get(id)?.pod;

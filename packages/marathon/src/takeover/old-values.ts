@@ -1,6 +1,6 @@
 /** Values that several of the original's stored messages have. */
 import type { Label, marathonStorage, Parameter } from "@mesolite/wire";
-import type { RawPortMapping } from "../runspec/app/app-schema.ts";
+import type { RawPortMapping } from "../runspec/app/app.ts";
 import { msOfTimestamp } from "../runspec/timestamp.ts";
 
 /**
@@ -20,5 +20,6 @@ export function constraintOf({ field, operator, value }: marathonStorage.Constra
 }
 
 export function protocolOf(text: string | undefined): RawPortMapping["protocol"] {
-  return text === "udp" || text === "udp,tcp" || text === "tcp,udp" ? text : "tcp";
+  if (text === "tcp,udp") return "udp,tcp";
+  return text === "udp" || text === "udp,tcp" ? text : "tcp";
 }

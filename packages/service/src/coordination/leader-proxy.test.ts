@@ -40,7 +40,7 @@ test("requests go to the leader with the way they came", async () => {
   expect(await text("")).toBe("PUT /v2/apps?x=1 via 1.1 m1:8080 for c, 127.0.0.1");
   // Another Marathon, whose name only ends like this one's.
   expect(await text("1.1 web-m1:8080")).toBe("PUT /v2/apps?x=1 via 1.1 web-m1:8080, 1.1 m1:8080 for c, 127.0.0.1");
-  expect(await text("1.1 m2:8080, 1.1 m1:8080")).toBe('{"message":"Detected proxying loop."}');
+  expect(await text("1.1 m2:8080, 1.1 m1:8080")).toBe('{"message":"Detected proxying loop.","code":"badGateway"}');
 });
 
 test("an event stream is for programs to follow to the leader, and comes through to a page, whose browser would not", async () => {
@@ -91,6 +91,7 @@ test.each(Object.entries(badAnswers))("a leader that %s: a sentence, or an answe
   else
     expect(await answer.json()).toEqual({
       message: expect.stringMatching(/^Failed to forward the request to the leader: ./) as string,
+      code: "internalError",
     });
   expect((await fetch(`${standby}/v2/events`, { redirect: "manual" })).status).toBe(302); // It goes on.
 });

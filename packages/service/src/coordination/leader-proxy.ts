@@ -1,3 +1,4 @@
+import { errorCodeOfStatus } from "@mesolite/api/errors";
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -152,5 +153,7 @@ export class LeaderProxy {
 
 function refuse(response: ServerResponse, status: number, message: string): void {
   if (response.headersSent) return void response.destroy();
-  response.writeHead(status, { "Content-Type": "application/json" }).end(JSON.stringify({ message }));
+  response
+    .writeHead(status, { "Content-Type": "application/json" })
+    .end(JSON.stringify({ message, code: errorCodeOfStatus(status) }));
 }

@@ -15,6 +15,14 @@ const passedOn = [
   "retry-after",
 ] as const;
 
+/** The master does not know the agent that a request names. */
+export class UnknownAgentError extends HttpError {
+  constructor(agentId: string) {
+    // Older clients match on this wording. The header has the code where the body is plain text.
+    super(404, `There is no agent ${agentId}`, { "Mesolite-Error-Code": "agentNotFound" });
+  }
+}
+
 const connectTimeoutMs = 10_000;
 
 export interface AgentPatience {
@@ -44,8 +52,7 @@ export function agentFilesProxy(
     const endpoint = asked.path.split("/").slice(-2).join("/");
     if (!endpoints.has(endpoint)) throw new HttpError(404, "Not found");
     const address = await orBadGateway(`Failed to look up the address of agent ${agentId}`, async () => addressOf(agentId));
-    if (address === undefined)
-      throw new HttpError(404, `There is no agent ${agentId}`, { "Mesolite-Error-Code": "agentNotFound" });
+    if (address === undefined) throw new UnknownAgentError(agentId);
     const url = `${clusterUrl(address)}/${endpoint}?${asked.query}`;
     const signal = untilAnswered(asked.response);
     const { authorization } = own ?? asked.headers;

@@ -26,7 +26,7 @@ test("a full inbox, too many waiting and the core's end are 503, and leave nothi
   expect(isDispatched).toBe(false);
   pending.abandon();
   expect([await waiting, pending.size]).toMatchObject([
-    { status: 503, contentType: "application/json", body: '{"message":"Shutting down"}' },
+    { status: 503, contentType: "application/json", body: '{"message":"Shutting down","code":"unavailable"}' },
     0,
   ]);
 });

@@ -1,3 +1,4 @@
+import type { ErrorCode } from "@mesolite/api/errors";
 import type { ServerResponse } from "node:http";
 
 /** What a core answers to an HTTP request that was fed to it as an event. */
@@ -86,5 +87,5 @@ function asText(body: string): Omit<CoreReply, "status"> {
 
 /** As all errors of Marathon: clients parse them. */
 export function asMarathonError(message: string): Omit<CoreReply, "status"> {
-  return { contentType: "application/json", body: JSON.stringify({ message }) };
+  return { contentType: "application/json", body: JSON.stringify({ message, code: "unavailable" satisfies ErrorCode }) };
 }

@@ -1,16 +1,14 @@
+import { type AppDefinition, omittedWhenEmpty } from "@mesolite/api";
 import type { App } from "./app.ts";
 
-/** Lists and maps that Marathon leaves out when they are empty (its other empty ones, such as labels, are written). */
-const omitEmpty = ["constraints", "dependencies", "env", "fetch", "healthChecks", "readinessChecks", "secrets"] as const;
-
-/** An app in the order and with the keys of GET /v2/apps/{id}; absent fields are left out, never null. */
-export function appToJson(app: App): Record<string, unknown> {
-  const json: Record<string, unknown> = { ...app };
-  for (const key of omitEmpty) {
+/** Returns an app with the keys and the key order of GET /v2/apps/{id}. Absent fields are omitted, never null. */
+export function appToJson(app: App): AppDefinition {
+  const json: { -readonly [K in keyof AppDefinition]: AppDefinition[K] } = { ...app };
+  for (const key of omittedWhenEmpty) {
     if (Object.keys(app[key]).length === 0) delete json[key];
   }
   if (app.portDefinitions) {
-    json["portDefinitions"] = app.portDefinitions.map((port) =>
+    json.portDefinitions = app.portDefinitions.map((port) =>
       Object.keys(port.labels).length ? port : { ...port, labels: undefined },
     );
   }

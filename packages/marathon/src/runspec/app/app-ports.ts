@@ -1,5 +1,5 @@
+import type { Endpoint } from "@mesolite/api";
 import { endpointsOf } from "../pod/pod.ts";
-import type { Endpoint } from "../pod/parts.ts";
 import type { App, Labels, PortMapping, Protocol } from "./app.ts";
 
 /** One port of an app, whichever way it was declared, in the order that PORT0, PORT1, ... count. */

@@ -1,15 +1,40 @@
-import type { DefinitionOf } from "../field.ts";
-import type { appFields } from "../fields.ts";
+import type { appFields, Infer, Parsed } from "@mesolite/api";
 import type { Pod } from "../pod/pod.ts";
 
-export type * from "./app-parts.ts";
+export type {
+  AppCheck,
+  AppVolume as Volume,
+  Artifact,
+  Container,
+  DockerImage,
+  EnvValue,
+  HealthCheck,
+  Labels,
+  Network,
+  PersistentVolume,
+  PortDefinition,
+  PortMapping,
+  Protocol,
+  ReadinessCheck,
+  ResourceAmounts,
+  UnreachableStrategy,
+  UpgradeStrategy,
+  VersionInfo,
+} from "@mesolite/api";
 
 /**
- * An application as Marathon's REST API writes it, after normalisation: old spellings are gone, defaults are filled in, ids are
- * absolute. This is also the form in which it is stored. Lists that may be empty are always present here; `appToJson` leaves
- * the empty ones out as Marathon does. Its fields stand in `fields.ts`.
+ * An app after normalisation: deprecated fields are converted, defaults are filled in and IDs are absolute. It is stored in this form. Lists
+ * that may be empty are always present here, and `appToJson` omits the empty ones as Marathon does.
  */
-export interface App extends DefinitionOf<typeof appFields> {
-  /** Only where this stands for a pod: see `podAsApp`. */
+export interface App extends Infer<typeof appFields> {
+  /** Present if this app represents a pod: see `podAsApp`. */
   readonly pod?: Pod;
 }
+
+/** An app or an update as a client sent it: every field is optional, and deprecated fields are included. */
+export type RawApp = Parsed<typeof appFields>;
+export type RawContainer = NonNullable<RawApp["container"]>;
+export type RawPortMapping = NonNullable<RawContainer["portMappings"]>[number];
+export type RawHealthCheck = NonNullable<RawApp["healthChecks"]>[number];
+export type RawReadinessCheck = NonNullable<RawApp["readinessChecks"]>[number];
+export type RawCheck = NonNullable<RawApp["check"]>;

@@ -1,5 +1,5 @@
-import type { App, Artifact } from "./app.ts";
-import type { RawApp } from "./app-schema.ts";
+import { appFields } from "@mesolite/api";
+import type { App, Artifact, RawApp } from "./app.ts";
 import { normaliseCheck, normaliseHealthChecks, normaliseReadinessCheck } from "./normalise-checks.ts";
 import {
   isHostNetworking,
@@ -8,8 +8,7 @@ import {
   normalisePortDefinitions,
   type NetworkDefaults,
 } from "./normalise-networks.ts";
-import { definitionOf } from "../field.ts";
-import { appFields } from "../fields.ts";
+import { definitionOf } from "../fields.ts";
 import { absoluteId } from "../path-id.ts";
 import { isResident, normaliseResidency, residentRole } from "./resident.ts";
 import { hasExternalVolume } from "./external-volumes.ts";

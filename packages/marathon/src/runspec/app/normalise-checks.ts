@@ -1,5 +1,4 @@
-import type { AppCheck, HealthCheck, ReadinessCheck } from "./app.ts";
-import type { RawApp, RawCheck, RawHealthCheck, RawReadinessCheck } from "./app-schema.ts";
+import type { AppCheck, HealthCheck, ReadinessCheck, RawApp, RawCheck, RawHealthCheck, RawReadinessCheck } from "./app.ts";
 
 /** Fills in the defaults of health checks; one that names no port takes the first where the app has ports. */
 export function normaliseHealthChecks(raw: RawApp, hasPorts: boolean): readonly HealthCheck[] {

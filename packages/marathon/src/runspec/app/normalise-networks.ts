@@ -1,5 +1,4 @@
-import type { Container, Network, PortDefinition, PortMapping, Volume } from "./app.ts";
-import type { RawApp, RawContainer, RawPortMapping } from "./app-schema.ts";
+import type { Container, Network, PortDefinition, PortMapping, Volume, RawApp, RawContainer, RawPortMapping } from "./app.ts";
 
 export interface NetworkDefaults {
   readonly defaultNetworkName?: string;
@@ -43,11 +42,7 @@ export function normalisePortDefinitions(raw: RawApp, networks: readonly Network
 }
 
 function toPortDefinition(raw: NonNullable<RawApp["portDefinitions"]>[number]): PortDefinition {
-  return { port: raw.port ?? 0, protocol: sorted(raw.protocol), name: raw.name, labels: raw.labels ?? {} };
-}
-
-function sorted(protocol: RawPortMapping["protocol"]): PortMapping["protocol"] {
-  return protocol === "tcp,udp" ? "udp,tcp" : (protocol ?? "tcp");
+  return { port: raw.port ?? 0, protocol: raw.protocol ?? "tcp", name: raw.name, labels: raw.labels ?? {} };
 }
 
 /** The container in its present spelling, or a bare Mesos container where container networking needs one. */
@@ -109,7 +104,7 @@ function toPortMapping(raw: RawPortMapping, isBridge: boolean, servicePort: numb
     containerPort: raw.containerPort ?? 0,
     hostPort: raw.hostPort ?? (isBridge ? 0 : undefined),
     servicePort: raw.servicePort ?? servicePort,
-    protocol: sorted(raw.protocol),
+    protocol: raw.protocol ?? "tcp",
     name: raw.name,
     labels: raw.labels ?? {},
     networkNames: raw.networkNames,

@@ -1,8 +1,8 @@
+import { appFields } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import type { MarathonConfig } from "../../config.ts";
-import type { App } from "./app.ts";
+import type { App, RawApp } from "./app.ts";
 import { appToJson } from "./app-json.ts";
-import { rawAppSchema, type RawApp } from "./app-schema.ts";
 import { violation, type Refused } from "../failure.ts";
 import { isSingleInstance, normaliseApp, type AppDefaults } from "./normalise-app.ts";
 import { absoluteId, segmentsOf } from "../path-id.ts";
@@ -35,7 +35,7 @@ export function defaultsFor(config: MarathonConfig, appId: string, groups: Group
 
 /** The JSON of one app: types, and no contradiction between old and new spellings. */
 export function readRawApp(value: unknown): Result<RawApp, Refused> {
-  const raw = readDefinition(rawAppSchema, value);
+  const raw = readDefinition(appFields, value);
   return raw.ok ? checkRawApp(raw.value) : raw;
 }
 

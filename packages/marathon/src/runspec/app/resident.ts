@@ -1,6 +1,5 @@
 /** What is different for apps with persistent volumes, whose instances stay where their data is. Marathon calls them resident. */
-import type { App, PersistentVolume, Volume } from "./app.ts";
-import type { RawApp } from "./app-schema.ts";
+import type { App, PersistentVolume, Volume, RawApp } from "./app.ts";
 import { segmentsOf } from "../path-id.ts";
 
 export type LocalVolume = Volume & { readonly persistent: PersistentVolume };

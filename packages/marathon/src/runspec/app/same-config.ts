@@ -1,5 +1,5 @@
-import { runsSameTasks } from "../field.ts";
-import { appFields, podFields } from "../fields.ts";
+import { appFields, podFields } from "@mesolite/api";
+import { runsSameTasks } from "../fields.ts";
 import type { App } from "./app.ts";
 
 /** True when everything but scale and version is equal: decides between scaling and restarting. Absent and `undefined` are the same. */

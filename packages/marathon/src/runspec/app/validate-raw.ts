@@ -1,4 +1,4 @@
-import type { RawApp } from "./app-schema.ts";
+import type { RawApp } from "./app.ts";
 import { violation, type Violation } from "../failure.ts";
 
 /**

@@ -3,8 +3,7 @@ import { defaultConfig, type MarathonConfig } from "../../config.ts";
 import { mostAtOnce } from "../../model/replace.ts";
 import type { Violation } from "../failure.ts";
 import { appToJson } from "./app-json.ts";
-import type { RawApp } from "./app-schema.ts";
-import type { App } from "./app.ts";
+import type { RawApp, App } from "./app.ts";
 import { newApp, readRawApp, updatedApp } from "./read-app.ts";
 import { validateApp } from "./validate-app.ts";
 

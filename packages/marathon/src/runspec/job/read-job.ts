@@ -1,17 +1,23 @@
+import {
+  type AnySchema,
+  type JobDefinition as Job,
+  jobFields,
+  type Parsed,
+  type ScheduleDefinition as Schedule,
+  scheduleFields,
+} from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import type { z } from "zod";
 import type { MarathonConfig } from "../../config.ts";
 import { validateApp } from "../app/validate-app.ts";
 import { groupByPath, type Refused, type Violation, violation } from "../failure.ts";
 import { readDefinition } from "../read-json.ts";
 import { timestampOf } from "../timestamp.ts";
-import { type Job, jobSchema, type Schedule, scheduleSchema } from "./job.ts";
 import { runSpecOf } from "./run-spec.ts";
 import { timetableProblem } from "./timetable.ts";
 
 /** A job from its JSON, by all rules that need nothing but itself. */
 export function readJob(value: unknown, config: MarathonConfig, nowMs: number): Result<Job, Refused> {
-  return checked(jobSchema, value, (job) => [
+  return checked(jobFields, value, (job) => [
     ...scheduleViolations(job, nowMs),
     ...dependencyViolations(job),
     ...runViolations(job, config, nowMs),
@@ -19,10 +25,14 @@ export function readJob(value: unknown, config: MarathonConfig, nowMs: number): 
 }
 
 export function readSchedule(value: unknown, nowMs: number): Result<Schedule, Refused> {
-  return checked(scheduleSchema, value, (schedule) => timetableViolations(schedule, nowMs));
+  return checked(scheduleFields, value, (schedule) => timetableViolations(schedule, nowMs));
 }
 
-function checked<T>(schema: z.ZodType<T>, value: unknown, validate: (read: T) => readonly Violation[]): Result<T, Refused> {
+function checked<S extends AnySchema>(
+  schema: S,
+  value: unknown,
+  validate: (read: Parsed<S>) => readonly Violation[],
+): Result<Parsed<S>, Refused> {
   const read = readDefinition(schema, value);
   if (!read.ok) return read;
   const violations = validate(read.value);

@@ -1,9 +1,8 @@
+import type { JobDefinition as Job } from "@mesolite/api";
 import { must } from "@mesolite/base";
 import type { MarathonConfig } from "../../config.ts";
-import type { RawApp } from "../app/app-schema.ts";
-import type { App } from "../app/app.ts";
+import type { RawApp, App } from "../app/app.ts";
 import { enforcedRole, type Groups, newApp } from "../app/read-app.ts";
-import type { Job } from "./job.ts";
 
 /**
  * What a run asks of Mesos, as an app of one instance: so it is matched with offers, launched, killed and explained as apps are.

@@ -1,7 +1,7 @@
+import type { PodContainer } from "@mesolite/api";
 import { fromMillis, toMillis } from "@mesolite/resources";
 import type { App, HealthCheck, VersionInfo } from "../app/app.ts";
 import type { Pod } from "./pod.ts";
-import type { PodContainer } from "./parts.ts";
 import { keepsData } from "./read-pod.ts";
 
 /**

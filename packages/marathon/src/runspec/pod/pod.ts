@@ -1,12 +1,10 @@
-import type { DefinitionOf } from "../field.ts";
-import type { podFields } from "../fields.ts";
-import type { Endpoint, PodContainer } from "./parts.ts";
+import type { Endpoint, Infer, PodContainer, podFields } from "@mesolite/api";
 
 /**
  * A pod as Marathon's REST API writes it: containers that are launched together on one agent, share its network and volumes, and end
- * together. Defaults are filled in, the id is absolute. Its fields stand in `fields.ts`.
+ * together. Defaults are filled in, the id is absolute.
  */
-export interface Pod extends DefinitionOf<typeof podFields> {}
+export interface Pod extends Infer<typeof podFields> {}
 
 /** One of the ports of all containers, in the order of the pod. */
 export interface PodPort {

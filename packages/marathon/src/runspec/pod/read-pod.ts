@@ -1,24 +1,21 @@
-import { err, type Result } from "@mesolite/base";
-import type { z } from "zod";
+import { err, must, type Result } from "@mesolite/base";
+import { type Parsed, podFields, type PodScheduling, type PodVolume } from "@mesolite/api";
 import type { MarathonConfig } from "../../config.ts";
 import type { Network } from "../app/app.ts";
 import type { AppDefaults } from "../app/normalise-app.ts";
 import { defaultsFor, type Groups } from "../app/read-app.ts";
 import { residentRole } from "../app/resident.ts";
 import { type Refused, violation } from "../failure.ts";
-import { definitionOf, schemaOf, withNewFields } from "../field.ts";
-import { podFields } from "../fields.ts";
+import { definitionOf, withNewFields } from "../fields.ts";
+import { parserOf } from "../parser-of.ts";
 import { absoluteId } from "../path-id.ts";
 import { missingField, readDefinition } from "../read-json.ts";
 import type { Pod } from "./pod.ts";
-import type { PodVolume, Scheduling } from "./parts.ts";
 
-export const rawPodSchema = schemaOf(podFields);
-
-export type RawPod = z.infer<typeof rawPodSchema>;
+export type RawPod = Parsed<typeof podFields>;
 
 export function readRawPod(value: unknown): Result<RawPod, Refused> {
-  const raw = readDefinition(rawPodSchema, value);
+  const raw = readDefinition(podFields, value);
   if (!raw.ok) return raw;
   const missing = (["id", "containers"] as const).filter((name) => raw.value[name] === undefined);
   const violations = missing.map((name) => violation(`/${name}`, ...missingField(name, value)));
@@ -53,8 +50,8 @@ function networksOf({ networks = [] }: RawPod, { defaultNetworkName }: AppDefaul
   });
 }
 
-function schedulingOf(raw: RawPod, hasData: boolean, defaults: AppDefaults): Scheduling {
-  const given = raw.scheduling ?? podFields.scheduling.schema.parse({});
+function schedulingOf(raw: RawPod, hasData: boolean, defaults: AppDefaults): PodScheduling {
+  const given = raw.scheduling ?? must(parserOf(podFields.fields.scheduling).parse({}), "the default scheduling");
   const roles = given.placement.acceptedResourceRoles;
   const unreachable = given.unreachableStrategy ?? (hasData ? "disabled" : {});
   return {
@@ -73,6 +70,6 @@ function schedulingOf(raw: RawPod, hasData: boolean, defaults: AppDefaults): Sch
 
 /** A pod that an older release may have stored: what is new since has its default. */
 export function savedPod(stored: Pod): Pod {
-  const containers = podFields.containers.schema.safeParse(stored.containers);
-  return { ...withNewFields(podFields, stored), containers: containers.success ? containers.data : stored.containers };
+  const containers = parserOf(podFields.fields.containers).safeParse(stored.containers);
+  return { ...withNewFields(podFields, stored), containers: containers.data ?? stored.containers };
 }

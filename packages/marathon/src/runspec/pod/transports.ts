@@ -1,4 +1,4 @@
-import type { Endpoint } from "./parts.ts";
+import type { Endpoint } from "@mesolite/api";
 
 /** The transport protocols that an endpoint's ports are mapped with. An application protocol such as `http` counts as TCP. */
 export function transportsOf({ protocol }: Endpoint): readonly string[] {

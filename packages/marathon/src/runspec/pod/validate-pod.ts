@@ -1,3 +1,4 @@
+import type { Endpoint, PodContainer, PodVolume } from "@mesolite/api";
 import type { App } from "../app/app.ts";
 import { type ValidationRules, validateIds, validateLimits, validateRoles } from "../app/validate-app.ts";
 import { validateNetworks } from "../app/validate-ports.ts";
@@ -9,7 +10,6 @@ import { validateLinuxInfo } from "../linux-info.ts";
 import { validateConstraints } from "../validate-constraints.ts";
 import { validatePodSecrets } from "../secret-uses.ts";
 import { endpointsOf, type Pod } from "./pod.ts";
-import type { Endpoint, PodContainer, PodVolume } from "./parts.ts";
 import { transportsOf } from "./transports.ts";
 
 /** Every rule that one pod can break on its own. @param app what stands for it */

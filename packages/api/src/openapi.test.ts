@@ -1,0 +1,55 @@
+import { Validator } from "@seriousme/openapi-schema-validator";
+import { expect, test } from "vitest";
+import { openApiDocument } from "./openapi.ts";
+import { parameterNamesOf, pathParameters } from "./operation.ts";
+import { operations } from "./operations.ts";
+
+type Json = Readonly<Record<string, unknown>>;
+
+const document = JSON.parse(JSON.stringify(openApiDocument("1.11.24"))) as {
+  readonly paths: Readonly<Record<string, Json>>;
+  readonly components: {
+    readonly schemas: Readonly<Record<string, { readonly properties: Json; readonly required?: string[] }>>;
+  };
+};
+
+/** Yields every object in a document with its path. */
+function* objectsIn(value: unknown, path = ""): Generator<readonly [string, Json]> {
+  if (typeof value !== "object" || value === null) return;
+  yield [path, value as Json];
+  for (const [key, inner] of Object.entries(value)) yield* objectsIn(inner, `${path}/${key}`);
+}
+
+test("the document is valid OpenAPI 3.1", async () => {
+  const validator = new Validator();
+  expect(await validator.validate(structuredClone(document))).toEqual({ valid: true });
+  expect(validator.version).toBe("3.1");
+});
+
+test("the document has one operation for each route, and each path parameter is defined", () => {
+  const routes = Object.values(operations);
+  expect(Object.values(document.paths).flatMap((methods) => Object.keys(methods))).toHaveLength(routes.length);
+  expect(routes.flatMap(({ path }) => parameterNamesOf(path)).filter((name) => !pathParameters[name])).toEqual([]);
+});
+
+test("every field, parameter, request body, response and component has a description", () => {
+  const needsDescription = /\/(properties|responses|components\/schemas)\/[^/]+$|\/parameters\/\d+$|\/requestBody$/;
+  const isLiteral = (json: Json): boolean => Array.isArray(json["enum"]) && json["enum"].length === 1;
+  const lacking = [...objectsIn(document)].filter(
+    ([path, json]) => needsDescription.test(path) && !json["description"] && !isLiteral(json),
+  );
+  expect(lacking.map(([path]) => path)).toEqual([]);
+});
+
+test("requests have limits, defaults and deprecated fields, and responses have the defaults filled in", () => {
+  const { AppInput: request, AppUpdateInput: update, AppDefinition: response } = document.components.schemas;
+  expect(request?.properties).toMatchObject({
+    cpus: { type: "number", minimum: 0.001, default: 1 },
+    killSelection: { enum: ["YOUNGEST_FIRST", "OLDEST_FIRST"] },
+    uris: { deprecated: true },
+  });
+  expect(request?.required).toBeUndefined();
+  expect(update?.properties["cpus"]).not.toHaveProperty("default");
+  expect(response?.required).toContain("cpus");
+  expect(response?.properties).not.toHaveProperty("uris");
+});

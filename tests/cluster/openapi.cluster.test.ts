@@ -1,0 +1,144 @@
+/** A running Marathon matches its OpenAPI document, and a client that is generated from the document runs an app. */
+import { execFile } from "node:child_process";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { serverOperations } from "../../packages/api/src/index.ts";
+import * as start from "../../packages/cluster/test/start.ts";
+import { checkEvent, checkResponse } from "../../packages/marathon/test/openapi-contract.ts";
+import type { Daemon } from "../../packages/service/src/index.ts";
+import { repository } from "../support/program.ts";
+import { scratchFolder } from "../support/scratch.ts";
+
+const scratch = scratchFolder("openapi");
+const daemons: Daemon[] = [];
+const authorization = `Basic ${btoa("ann:right")}`;
+let url = "";
+
+beforeAll(async () => {
+  const master = await start.master();
+  daemons.push(master, await start.agent(join(scratch.path, "agent"), master));
+  const flags = ["--http_credentials", "ann:right", "--artifact_store", `file://${join(scratch.path, "artifacts")}`];
+  const marathon = await start.marathon(join(scratch.path, "marathon"), master, ...flags);
+  daemons.push(marathon);
+  url = marathon.url;
+  await expect.poll(async () => (await fetch(`${url}/ping`, { headers: { authorization } })).status).toBe(200);
+});
+
+afterAll(async () => {
+  await fetch(`${url}/v2/groups?force=true`, { method: "DELETE", headers: { authorization } });
+  await expect.poll(async () => (await fetch(`${url}/v2/deployments`, { headers: { authorization } })).json()).toEqual([]);
+  for (const daemon of daemons.toReversed()) await daemon.stop();
+  scratch.remove();
+});
+
+/** Uses only what the generator made of the document, without casts, so it compiles only if the responses have schemas. */
+const program = `
+import * as api from "./client.js";
+
+api.defaults.baseUrl = process.argv[2];
+api.defaults.headers = { Authorization: process.argv[3] };
+
+async function waitForDeployments(): Promise<void> {
+  for (;;) {
+    const { status, data } = await api.listDeployments();
+    if (status === 200 && data.length === 0) return;
+    await new Promise((resolve) => setTimeout(resolve, 100));
+  }
+}
+
+const created = await api.createApp({ id: "/shop/web", cmd: "sleep 60", cpus: 0.1, mem: 32 });
+if (created.status !== 201) throw new Error(JSON.stringify(created));
+await waitForDeployments();
+await api.patchApp(created.data.id, { instances: 2 });
+await waitForDeployments();
+const listed = await api.listAppTasks(created.data.id);
+const states: string[] = listed.status === 200 ? listed.data.tasks.map((task) => task.state) : [];
+await api.deleteApp(created.data.id);
+await waitForDeployments();
+const missing = await api.getApp(created.data.id);
+console.log(JSON.stringify({ mem: created.data.mem, states, code: missing.status === 404 && missing.data.code }));
+`;
+
+test("a generated client compiles, and creates, scales and deletes an app", async () => {
+  const cwd = join(scratch.path, "client");
+  const node = (...args: readonly string[]): Promise<{ stdout: string }> =>
+    promisify(execFile)(process.execPath, args, { cwd }).catch((error: Error & { stdout: string }) => {
+      throw new Error(`${error.message}${error.stdout}`);
+    });
+  mkdirSync(cwd);
+  symlinkSync(join(repository, "node_modules"), join(cwd, "node_modules"));
+  writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
+  writeFileSync(join(cwd, "main.ts"), program);
+  writeFileSync(join(cwd, "openapi.json"), await (await fetch(`${url}/v2/openapi.json`, { headers: { authorization } })).text());
+  await node("node_modules/.bin/oazapfts", "openapi.json", "client.ts");
+  await node(
+    "node_modules/typescript/bin/tsc",
+    "--strict",
+    "--skipLibCheck",
+    "--module",
+    "nodenext",
+    "--types",
+    "node",
+    "main.ts",
+  );
+  const { stdout } = await node("main.js", url, authorization);
+  expect(JSON.parse(stdout)).toEqual({ mem: 32, states: ["TASK_RUNNING", "TASK_RUNNING"], code: "appNotFound" });
+});
+
+test("every route of the server returns documented responses", async () => {
+  const succeeded = new Set<string | undefined>();
+  async function send(expected: number, method: string, target: string, body?: string | FormData, headers = {}): Promise<string> {
+    const response = await fetch(url + target, { method, body, headers: { authorization, ...headers }, redirect: "manual" });
+    const { status } = response;
+    const contentType = response.headers.get("content-type") ?? undefined;
+    const text = contentType?.startsWith("text/event-stream") ? ((await response.body?.cancel()) ?? "") : await response.text();
+    expect([method, target, status]).toEqual([method, target, expected]);
+    const operationId = checkResponse({ method, target, status, contentType, text });
+    if (status < 400) succeeded.add(operationId);
+    return text;
+  }
+
+  await send(201, "PUT", "/v2/apps/a", '{ "cmd": "sleep 60", "cpus": 0.1, "mem": 32 }');
+  await expect.poll(() => send(200, "GET", "/v2/deployments?embed=waitsFor")).toBe("[]");
+  const [task] = JSON.parse(await send(200, "GET", "/v2/tasks")).tasks;
+  await send(200, "GET", "/v2/apps/a/explain");
+  await send(200, "PUT", "/v2/apps/a?dryRun=true", '{ "instances": 100 }');
+
+  await send(200, "GET", "/v2/events", undefined, { accept: "text/event-stream" });
+  await send(405, "GET", "/v2/events");
+  JSON.parse(await send(200, "GET", "/v2/events/recent")).forEach(checkEvent);
+
+  await send(200, "GET", "/logging");
+  await send(200, "POST", "/logging", '{ "level": "error" }');
+  await send(400, "POST", "/logging", "{");
+  await send(422, "POST", "/logging", "{}");
+  await send(413, "POST", "/logging", " ".repeat(5_000));
+
+  const form = new FormData();
+  form.set("file", new Blob(["x"]), "a.txt");
+  await send(201, "POST", "/v2/artifacts", form);
+  await send(200, "POST", "/v2/artifacts/a.txt", form);
+  await send(201, "PUT", "/v2/artifacts/b/c.txt", "x");
+  await send(409, "PUT", "/v2/artifacts/b", "x");
+  await send(200, "GET", "/v2/artifacts/b/c.txt");
+  await send(200, "DELETE", "/v2/artifacts/b/c.txt");
+  await send(404, "GET", "/v2/artifacts/b/c.txt");
+
+  const { frameworkId } = JSON.parse(await send(200, "GET", "/v2/info"));
+  const files = `/agents/${task.slaveId}/files/browse?path=/frameworks/${frameworkId}/executors/${task.id}/runs/latest`;
+  await send(200, "GET", files);
+  await send(200, "GET", `/ui${files}`);
+  await send(404, "GET", `${files}/none`);
+  expect(await send(404, "GET", "/agents/none/files/browse?path=/")).toContain('"code":"agentNotFound"');
+  await send(200, "GET", `/agents/${task.slaveId}/monitor/statistics`);
+
+  for (const target of ["/", "/ui", "/help"]) await send(302, "GET", target);
+  await send(200, "GET", "/ui/index.html");
+  await send(404, "GET", "/v2/none");
+  await send(401, "GET", "/v2/apps", undefined, { authorization: "" });
+  await send(403, "DELETE", "/v2/apps/a", undefined, { origin: "http://other.example" });
+
+  expect(Object.keys(serverOperations).filter((id) => !succeeded.has(id))).toEqual([]);
+});
