@@ -11,7 +11,7 @@ import { docker, dockerBeside, importNginxImage } from "../../../tests/docker/im
 import { startRegistry } from "../../../tests/docker/registry.ts";
 import { engineSocket as socket, onMachineWith } from "../../../tests/support/needs.ts";
 import type { DockerContainerizer } from "../src/docker/docker-containerizer.ts";
-import type { InspectAnswer } from "../src/docker/engine.ts";
+import type { InspectResponse } from "../src/docker/engine.ts";
 import type { LaunchOutcome } from "../src/port.ts";
 import { dockerWorld, type DockerWorld, shellImage } from "./docker-world.ts";
 
@@ -111,7 +111,7 @@ test("the container has the name, limits, labels and options of its spec", async
   ];
   const spec = world.command("sleep 3600", { cpus: 0.5, memMiB: 48 }, { parameters });
   const started = await start(spec);
-  const answer = JSON.parse(new TextDecoder().decode(started.data))[0] as InspectAnswer & {
+  const answer = JSON.parse(new TextDecoder().decode(started.data))[0] as InspectResponse & {
     Config: Record<string, unknown>;
     HostConfig: Record<string, unknown>;
   };

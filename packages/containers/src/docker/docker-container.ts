@@ -1,7 +1,7 @@
 /** The Docker containerizer's in-memory state for one container. */
 import { type ContainerSpec, dockerContainerName } from "@mesolite/base";
 import type { ContainerSignal } from "../port.ts";
-import type { InspectAnswer } from "./engine.ts";
+import type { InspectResponse } from "./engine.ts";
 
 export interface DockerContainer {
   readonly containerId: string;
@@ -14,7 +14,7 @@ export interface DockerContainer {
   engineId: string;
   readonly sandboxDir: string;
   /** The parent of a nested container. The two share a network, and the nested one is stopped when the parent exits. */
-  readonly around: DockerContainer | undefined;
+  readonly parent: DockerContainer | undefined;
   /** A holder has no command of its own. It exits after all its nested containers have exited. */
   readonly isHolder: boolean;
   /** The most recent signal that a holder was asked to stop with. */
@@ -46,7 +46,7 @@ export interface DockerContainer {
 
 export function newDockerContainer(
   spec: Pick<ContainerSpec, "containerId" | "sandboxDir" | "command" | "cpus" | "cpuLimit" | "memMiB">,
-  around?: DockerContainer,
+  parent?: DockerContainer,
   name = dockerContainerName(spec.containerId),
 ): DockerContainer {
   let reportExit = () => {};
@@ -57,7 +57,7 @@ export function newDockerContainer(
     name,
     engineId: name,
     sandboxDir,
-    around,
+    parent,
     isHolder: command.kind === "none",
     cpus,
     cpuLimit,
@@ -75,18 +75,18 @@ export function newDockerContainer(
 }
 
 /** Updates the container from the engine's inspect response. */
-export function updateFromInspect(container: DockerContainer, response: InspectAnswer): void {
+export function updateFromInspect(container: DockerContainer, response: InspectResponse): void {
   container.engineId = response.Id || container.name;
   container.stopSignal = response.Config.StopSignal || "SIGTERM";
   container.network = response.HostConfig.NetworkMode === "host" ? "host" : "own";
   const isShared = response.HostConfig.NetworkMode?.startsWith("container:") === true;
-  const assigned = isShared ? (container.around?.addresses ?? []) : addressesOf(response);
+  const assigned = isShared ? (container.parent?.addresses ?? []) : addressesOf(response);
   container.addresses = [...new Set([...container.plannedAddresses, ...assigned])];
   container.isTerminal = response.Config.Tty === true;
   if (response.State.Pid > 0) container.pid = response.State.Pid;
 }
 
-function addressesOf(response: InspectAnswer): readonly string[] {
+function addressesOf(response: InspectResponse): readonly string[] {
   const networks = Object.values(response.NetworkSettings.Networks ?? {});
   const found = [
     response.NetworkSettings.IPAddress,

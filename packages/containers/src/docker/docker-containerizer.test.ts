@@ -1,4 +1,7 @@
-/** The Docker containerizer before an engine that dies at bad moments: a server on a unix socket that knows containers by name only. */
+/**
+ * Tests the Docker containerizer against a mock engine that fails at inconvenient moments. The mock listens on a unix socket and
+ * knows containers only by name.
+ */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
@@ -9,10 +12,10 @@ import type { ContainerExited } from "../port.ts";
 import { startLaunching } from "../process/launching.ts";
 import { DockerContainerizer } from "./docker-containerizer.ts";
 
-const place = mkdtempSync(join(tmpdir(), "mesolite-docker-"));
-const socketPath = join(place, "docker.sock");
+const directory = mkdtempSync(join(tmpdir(), "mesolite-docker-"));
+const socketPath = join(directory, "docker.sock");
 const options = {
-  runtimeDir: join(place, "run"),
+  runtimeDir: join(directory, "run"),
   owner: "o",
   socketPath,
   sandboxDirectory: "/mnt/mesos/sandbox",
@@ -23,9 +26,12 @@ const options = {
   log: () => {},
 };
 
-/** What the engine has; it answers nobody while `down`, and goes down at a request that `dieAt` matches. */
+/** The mock engine's state. It drops every request while `down` is set, and goes down on a request that matches `dieAt`. */
 const engine = { containers: new Set<string>(), down: false, dieAt: /never/, hangAt: /never/, removals: 0 };
-/** How every container has ended, and what it wrote: to whoever was attached when it started, as its log driver keeps nothing. */
+/**
+ * The exit state and output of every container. The mock's log driver keeps nothing, so only clients that attached before the
+ * start receive the output.
+ */
 const ended = { state: {}, limits: {}, said: "", hasStarted: false };
 const server = createServer((request, response) => {
   const call = `${request.method} ${request.url}`;
@@ -53,17 +59,20 @@ function answer(request: IncomingMessage, response: ServerResponse): void {
   reply(200, { Config: {}, State, NetworkSettings: {}, HostConfig: ended.limits });
 }
 
-/** As the engine sends output of a container without a terminal: the stream's number and the length come first. */
+/**
+ * Encodes output as the engine does for a container without a terminal: a header with the stream number and the length, then the
+ * data.
+ */
 function stdoutFrame(text: string): Buffer {
   const head = Buffer.from([1, 0, 0, 0, 0, 0, 0, 0]);
   head.writeUInt32BE(Buffer.byteLength(text), 4);
   return Buffer.concat([head, Buffer.from(text)]);
 }
 
-const spec = { ...nginxContainer, sandboxDir: join(place, "sandbox") };
+const spec = { ...nginxContainer, sandboxDir: join(directory, "sandbox") };
 const launching = startLaunching({
   ...options,
-  fetcher: { cacheDir: join(place, "cache"), cacheBytes: 1e6, stallTimeoutMs: 300 },
+  fetcher: { cacheDir: join(directory, "cache"), cacheBytes: 1e6, stallTimeoutMs: 300 },
 });
 
 beforeAll(() => new Promise<void>((resolve) => server.listen(socketPath, resolve)));
@@ -72,10 +81,10 @@ afterAll(async () => {
   await launching.close();
   server.closeAllConnections();
   server.close();
-  rmSync(place, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
-/** A maker whose sweeps come when the test lets time pass. */
+/** Creates a containerizer whose periodic cleanup runs only when the test advances the fake clock. */
 function make(): DockerContainerizer {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "Date"] });
   Object.assign(engine, { down: false, dieAt: /never/, hangAt: /never/, removals: 0 });
@@ -83,7 +92,10 @@ function make(): DockerContainerizer {
   return new DockerContainerizer(options, launching);
 }
 
-/** Lets minutes pass until the engine has heard of one: a sweep that comes while another is under way does nothing. */
+/**
+ * Advances the clock a minute at a time until the engine receives a removal request. A sweep does nothing while another is in
+ * progress.
+ */
 async function sweep(): Promise<void> {
   const before = engine.removals;
   await vi.waitFor(() => {
@@ -92,52 +104,52 @@ async function sweep(): Promise<void> {
   });
 }
 
-test("a container whose start was not answered is removed when the engine answers again", async () => {
-  const maker = make();
+test("removes a container whose start request got no response, once the engine is back", async () => {
+  const containerizer = make();
   engine.dieAt = /\/start/;
-  expect((await maker.launch(spec, 1)).kind).toBe("failed");
+  expect((await containerizer.launch(spec, 1)).kind).toBe("failed");
   expect([...engine.containers]).toEqual([`mesos-${spec.containerId}`]);
   await sweep();
   engine.dieAt = /never/;
   engine.down = false;
   await sweep();
   expect([...engine.containers]).toEqual([]);
-  await maker.close();
+  await containerizer.close();
 });
 
-test("a launch that failed is told although the engine does not answer the removal", async () => {
-  const maker = make();
+test("reports a failed launch even if the removal request hangs", async () => {
+  const containerizer = make();
   engine.hangAt = /^DELETE/;
   const unknown = { ...nginxContainer.docker!, parameters: [{ key: "nonsense", value: "1" }] };
-  expect(await maker.launch({ ...spec, docker: unknown }, 1)).toMatchObject({ kind: "failed" });
+  expect(await containerizer.launch({ ...spec, docker: unknown }, 1)).toMatchObject({ kind: "failed" });
   expect(engine.removals).toBe(1);
   server.closeAllConnections();
-  await maker.close();
+  await containerizer.close();
 });
 
 test("a launch whose attach request hangs can be killed, and does not start the container", async () => {
-  const maker = make();
+  const containerizer = make();
   engine.hangAt = /\/attach/;
-  const launched = maker.launch(spec, 1);
+  const launched = containerizer.launch(spec, 1);
   await vi.waitFor(() => expect(engine.containers.size).toBe(1), 10_000);
-  await maker.kill(spec.containerId, "SIGKILL");
+  await containerizer.kill(spec.containerId, "SIGKILL");
   expect(await launched).toMatchObject({ kind: "failed", message: "the container was killed before it started" });
   expect(ended.hasStarted).toBe(false);
-  await maker.close();
+  await containerizer.close();
 });
 
-test("a removal that failed is tried again", async () => {
-  const maker = make();
-  const exited = new Promise<void>((resolve) => maker.onExit(() => resolve()));
-  expect((await maker.launch(spec, 1)).kind).toBe("started");
+test("retries a failed removal", async () => {
+  const containerizer = make();
+  const exited = new Promise<void>((resolve) => containerizer.onExit(() => resolve()));
+  expect((await containerizer.launch(spec, 1)).kind).toBe("started");
   await exited;
-  await maker.destroy(spec.containerId);
+  await containerizer.destroy(spec.containerId);
   engine.down = true;
   await sweep();
   engine.down = false;
   await sweep();
   expect([...engine.containers]).toEqual([]);
-  await maker.close();
+  await containerizer.close();
 });
 
 const limits = { Memory: 2 ** 25 };
@@ -145,36 +157,36 @@ test.each([
   ["for its own limit", { ExitCode: 137 }, limits, "Memory limit exceeded: Requested: 32MB Maximum Used: 32MB"],
   ["one process of several, and it did well", { ExitCode: 0 }, limits, undefined],
   ["without a limit of its own", { ExitCode: 137 }, {}, undefined],
-])("a container of which the kernel killed %s", async (_, state, HostConfig, message) => {
-  const maker = make();
+])("a container in which the kernel killed %s", async (_, state, HostConfig, message) => {
+  const containerizer = make();
   Object.assign(ended, { state: { ...state, OOMKilled: true }, limits: HostConfig });
-  const exited = new Promise<ContainerExited>((resolve) => maker.onExit(resolve));
-  expect((await maker.launch(spec, 1)).kind).toBe("started");
+  const exited = new Promise<ContainerExited>((resolve) => containerizer.onExit(resolve));
+  expect((await containerizer.launch(spec, 1)).kind).toBe("started");
   expect((await exited).limitation?.message).toBe(message);
-  await maker.destroy(spec.containerId);
-  await maker.close();
+  await containerizer.destroy(spec.containerId);
+  await containerizer.close();
 });
 
-test("the sandbox has the output of a container whose log driver keeps none", async () => {
-  const maker = make();
+test("captures output in the sandbox even if the log driver keeps none", async () => {
+  const containerizer = make();
   ended.said = "hello\n";
   const docker = { ...nginxContainer.docker!, parameters: [{ key: "log-driver", value: "none" }] };
-  const exited = new Promise((resolve) => maker.onExit(resolve));
-  expect((await maker.launch({ ...spec, docker }, 1)).kind).toBe("started");
+  const exited = new Promise((resolve) => containerizer.onExit(resolve));
+  expect((await containerizer.launch({ ...spec, docker }, 1)).kind).toBe("started");
   await exited;
   expect(readFileSync(join(spec.sandboxDir, "stdout"), "utf8")).toBe("hello\n");
-  await maker.destroy(spec.containerId);
-  await maker.close();
+  await containerizer.destroy(spec.containerId);
+  await containerizer.close();
 });
 
-test("a volume whose directory the kernel denies fails its launch, and holds up nothing else", async () => {
-  const maker = make();
-  // Only such a path is the agent's to make; the engine does so for others.
+test("fails the launch without blocking if the kernel refuses to create a volume's directory", async () => {
+  const containerizer = make();
+  // The agent creates the directory only for paths with a colon. The engine creates all others.
   const volumes = [{ hostPath: "/proc/no:pe", containerPath: "/data", readOnly: false }];
-  const outcome = await maker.launch({ ...spec, docker: { ...nginxContainer.docker!, volumes } }, 1);
+  const outcome = await containerizer.launch({ ...spec, docker: { ...nginxContainer.docker!, volumes } }, 1);
   expect(outcome).toMatchObject({
     kind: "failed",
     message: expect.stringMatching(/^cannot create the directory \/proc\/no:pe: .*No such file/),
   });
-  await maker.close();
+  await containerizer.close();
 });

@@ -1,6 +1,7 @@
 /**
- * Runs tasks as containers of a Docker Engine. The engine keeps them over an agent's death, with their exit codes, and the log writer copies
- * their output. What the agent adds on disk is small (docker-files.ts). A signal death reads as exit code 128 + its number, as the engine tells it.
+ * Runs tasks as Docker containers. The engine keeps the containers and their exit codes across agent restarts, and the log writer
+ * copies their output. The agent stores little state of its own (docker-files.ts). The engine reports death by signal as exit
+ * code 128 + the signal number, and that code is passed on unchanged.
  */
 import { resolve } from "node:path";
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
@@ -39,10 +40,10 @@ import { DockerFiles } from "./docker-files.ts";
 import { DockerIsolation } from "./docker-isolation.ts";
 import { type DockerLaunchDependencies, launchDocker } from "./docker-launch.ts";
 import { probeByExec } from "./docker-probe.ts";
-import { isOver, memoryLimitationOf, signalContainer, untilEnded } from "./docker-end.ts";
+import { isGoneOrExited, memoryLimitationOf, signalContainer, waitForExit } from "./docker-end.ts";
 import { inspect } from "./docker-recovery.ts";
 import { openDockerSession, openDockerTerminal } from "./docker-session.ts";
-import { type StatsAnswer, usageFrom, withNested } from "./docker-usage.ts";
+import { type StatsResponse, usageFrom, withNested } from "./docker-usage.ts";
 import { Engine } from "./engine.ts";
 import { probeNetwork } from "./network-probe.ts";
 import { ImagePuller } from "./pull.ts";
@@ -56,7 +57,9 @@ export interface DockerContainerizerOptions {
   readonly owner: string;
   /** `--docker_socket` */
   readonly socketPath: string;
-  /** `--docker_config`, parsed; without it what `docker login` left in the home of the agent's user. */
+  /**
+   * The parsed `--docker_config`. The default is the file that `docker login` wrote in the home directory of the agent's user.
+   */
   readonly dockerConfig?: DockerConfig;
   /** `--sandbox_directory` */
   readonly sandboxDirectory: string;
@@ -70,7 +73,7 @@ export interface DockerContainerizerOptions {
   readonly log: (message: string) => void;
 }
 
-/** How long a failed launch waits for the removal of what it may have left. */
+/** How long a failed launch waits for its container, if one was created, to be removed. */
 const removalTimeoutMs = 2000;
 
 export class DockerContainerizer implements Containerizer {
@@ -79,15 +82,15 @@ export class DockerContainerizer implements Containerizer {
   readonly #files: DockerFiles;
   readonly #logs: TaskLogs;
   readonly #removeLater: RemoveLater;
-  readonly #parts: DockerLaunchDependencies;
+  readonly #dependencies: DockerLaunchDependencies;
   readonly #isolation: DockerIsolation;
   readonly #containers = new Map<string, DockerContainer>();
   readonly #sessions = new OpenSessions();
-  readonly #news = new ContainerEvents();
+  readonly #events = new ContainerEvents();
   readonly #closing = new AbortController();
   #defaultLogDriver: string | undefined;
 
-  /** @param launching shared with other makers; whoever started it closes it, after this */
+  /** @param launching shared with other containerizers. Its owner closes it after closing this containerizer. */
   constructor(options: DockerContainerizerOptions, launching: Launching) {
     const tag = ownerTag(options.owner);
     const { dockerConfig } = options;
@@ -100,10 +103,10 @@ export class DockerContainerizer implements Containerizer {
       engine: this.#engine,
       isolators: options.isolators,
       log: options.log,
-      onHeldBack: (held) => this.#news.emitThrottled(held),
+      onHeldBack: (held) => this.#events.emitThrottled(held),
       onLimit: (containerId) => void this.kill(containerId, "SIGKILL"),
     });
-    this.#parts = {
+    this.#dependencies = {
       engine: this.#engine,
       socketPath: resolve(options.socketPath),
       defaultLogDriver: async () =>
@@ -119,7 +122,10 @@ export class DockerContainerizer implements Containerizer {
     };
   }
 
-  /** @returns the engine's version. @throws EngineError, naming --docker_socket, when none answers */
+  /**
+   * @returns the engine's version
+   * @throws EngineError, which mentions --docker_socket, if the engine does not respond
+   */
   async checkEngine(): Promise<string> {
     return (await this.#engine.call<{ Version: string }>({ method: "GET", path: "/version" })).Version;
   }
@@ -130,11 +136,11 @@ export class DockerContainerizer implements Containerizer {
   }
 
   onExit(listener: (exited: ContainerExited) => void): () => void {
-    return this.#news.onExit(listener);
+    return this.#events.onExit(listener);
   }
 
   onHeldBack(listener: (held: ContainerHeldBack) => void): () => void {
-    return this.#news.onHeldBack(listener);
+    return this.#events.onHeldBack(listener);
   }
 
   async launch(
@@ -145,21 +151,24 @@ export class DockerContainerizer implements Containerizer {
     if (this.#containers.has(spec.containerId)) return failed("a container with this ID already exists");
     if (!/^[A-Za-z0-9][A-Za-z0-9_.-]*$/.test(spec.containerId))
       return failed(`"${spec.containerId}" is not a valid container ID`);
-    const around = spec.parent === undefined ? undefined : this.#containers.get(spec.parent);
-    if (spec.parent !== undefined && around?.phase !== "running") return failed("the parent container is not running");
-    const container = newDockerContainer(spec, around);
+    const parent = spec.parent === undefined ? undefined : this.#containers.get(spec.parent);
+    if (spec.parent !== undefined && parent?.phase !== "running") return failed("the parent container is not running");
+    const container = newDockerContainer(spec, parent);
     this.#containers.set(spec.containerId, container);
-    const launched = await launchDocker(withRoom(spec, around), container, this.#parts, progress).catch((error: Error) => ({
-      ok: false as const,
-      error: error.message,
-    }));
+    const launched = await launchDocker(withInheritedLimits(spec, parent), container, this.#dependencies, progress).catch(
+      (error: Error) => ({
+        ok: false as const,
+        error: error.message,
+      }),
+    );
     if (!launched.ok) {
       await this.#logs.remove(spec.containerId);
-      // The engine may have started it and failed to say so. One that hangs does not hold up the news.
+      // The engine may have started the container despite the error. The timeout keeps a hung engine from delaying the failure
+      // report.
       await Promise.race([this.#removeLater.addNow(container.name), sleep(removalTimeoutMs, undefined, { ref: false })]);
       await this.#isolation.release(spec.containerId);
       this.#containers.delete(spec.containerId);
-      this.#endEmpty(around);
+      this.#stopIfEmpty(parent);
       return failed(launched.error);
     }
     this.#isolation.started(spec, container);
@@ -176,25 +185,25 @@ export class DockerContainerizer implements Containerizer {
     await Promise.all(this.#nestedIn(container).map((nested) => this.kill(nested.containerId, signal)));
     if (!container.isHolder) return this.#sendSignal(container, signal);
     container.requestedSignal = signal;
-    this.#endEmpty(container);
+    this.#stopIfEmpty(container);
   }
 
-  /** A holder that was asked to end does so when nothing is nested in it any more. */
-  #endEmpty(holder: DockerContainer | undefined): void {
+  /** Stops a holder that was asked to stop, once it has no nested containers left. */
+  #stopIfEmpty(holder: DockerContainer | undefined): void {
     if (holder?.requestedSignal && holder.phase === "running" && this.#nestedIn(holder).length === 0)
       void this.#sendSignal(holder, holder.requestedSignal);
   }
 
-  /** Those that have not ended. */
+  /** Returns the nested containers that have not exited. */
   #nestedIn(container: DockerContainer): readonly DockerContainer[] {
-    return [...this.#containers.values()].filter(({ around, phase }) => around === container && phase !== "ended");
+    return [...this.#containers.values()].filter(({ parent, phase }) => parent === container && phase !== "ended");
   }
 
   async #sendSignal(container: DockerContainer, signal: ContainerSignal): Promise<void> {
     try {
       await signalContainer(this.#engine, container.engineId, signal === "SIGTERM" ? container.stopSignal : signal);
     } catch (error) {
-      if (!isOver(error))
+      if (!isGoneOrExited(error))
         this.#options.log(`cannot send ${signal} to Docker container ${container.name}: ${(error as Error).message}`);
     }
   }
@@ -228,10 +237,12 @@ export class DockerContainerizer implements Containerizer {
     }
   }
 
-  /** @throws EngineError when no engine answers: without it nothing can be said about any container, and an agent must not start. */
+  /**
+   * @throws EngineError if the engine does not respond. The state of the containers is then unknown, so the agent must not start.
+   */
   recover(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>> {
     return recoverContainers(specs, {
-      ...this.#parts,
+      ...this.#dependencies,
       containers: this.#containers,
       removeLater: this.#removeLater,
       killOrphans: this.#options.killOrphans,
@@ -246,7 +257,7 @@ export class DockerContainerizer implements Containerizer {
 
   async destroy(containerId: string): Promise<void> {
     const container = this.#containers.get(containerId);
-    const nested = [...this.#containers.values()].filter(({ around }) => container && around === container);
+    const nested = [...this.#containers.values()].filter(({ parent }) => container && parent === container);
     await Promise.all(nested.map((one) => this.destroy(one.containerId)));
     if (container && container.phase !== "ended") {
       await this.kill(containerId, "SIGKILL");
@@ -264,10 +275,10 @@ export class DockerContainerizer implements Containerizer {
     const ofNested = Promise.all(nested.map((one) => this.usage(one.containerId)));
     const query = { stream: "false", "one-shot": "true" };
     const stats = await this.#engine
-      .call<StatsAnswer>({ method: "GET", path: `/containers/${container.engineId}/stats`, query })
+      .call<StatsResponse>({ method: "GET", path: `/containers/${container.engineId}/stats`, query })
       .catch(() => undefined);
     if (!stats) return undefined;
-    // The engine's figures take precedence: they include the traffic between containers of this machine.
+    // The engine's statistics take precedence, because they include traffic between containers on this host.
     return {
       ...(await measureUsage(this.#options.isolators, { containerId, cpus: container.cpus, cpuLimit: container.cpuLimit })),
       ...withNested(usageFrom(stats), await ofNested),
@@ -277,23 +288,23 @@ export class DockerContainerizer implements Containerizer {
   async runProbe(containerId: string, probe: CheckProbe, timeoutMs: number): Promise<CheckResult> {
     const container = this.#containers.get(containerId);
     if (container?.phase !== "running") return { kind: "failed", message: "the container is not running" };
-    const { runner } = this.#parts.launching;
+    const { runner } = this.#dependencies.launching;
     const run = async (): Promise<CheckResult> => {
       if (probe.kind === "command") {
         const keep = ({ stream, bytes }: SessionOutput): Promise<void> => this.#logs.append(containerId, stream, bytes);
         return probeByExec(this.#engine, container.engineId, probe, timeoutMs, probe.keepsOutput ? keep : undefined);
       }
-      // The description after the start may have failed.
-      if (container.network === "unknown") await within(timeoutMs, (signal) => this.#learn(container, signal));
+      // The inspect request after the start may have failed.
+      if (container.network === "unknown") await within(timeoutMs, (signal) => this.#refresh(container, signal));
       return probeNetwork(container, probe, timeoutMs, runner);
     };
     return run().catch((error: Error) => ({ kind: "failed", message: error.message }));
   }
 
-  /** May fail as well: the next check tries again. */
-  async #learn(container: DockerContainer, signal: AbortSignal): Promise<void> {
-    const answer = await inspect(this.#engine, container.name, signal).catch(() => undefined);
-    if (answer) updateFromInspect(container, answer);
+  /** Ignores errors, because the next check retries. */
+  async #refresh(container: DockerContainer, signal: AbortSignal): Promise<void> {
+    const response = await inspect(this.#engine, container.name, signal).catch(() => undefined);
+    if (response) updateFromInspect(container, response);
   }
 
   async openSession(containerId: string, spec: SessionSpec): Promise<Result<Session>> {
@@ -316,7 +327,7 @@ export class DockerContainerizer implements Containerizer {
 
   async close(): Promise<void> {
     this.#closing.abort();
-    this.#news.close();
+    this.#events.close();
     await this.#sessions.close();
     this.#removeLater.close();
     this.#isolation.close();
@@ -325,7 +336,7 @@ export class DockerContainerizer implements Containerizer {
 
   #watch(container: DockerContainer): void {
     container.phase = "running";
-    void this.#awaitEnd(container).catch((error: Error) =>
+    void this.#awaitExit(container).catch((error: Error) =>
       this.#options.log(`Docker container ${container.name}: ${error.message}`),
     );
   }
@@ -336,33 +347,33 @@ export class DockerContainerizer implements Containerizer {
     this.#files.remove(containerId);
   }
 
-  async #awaitEnd(container: DockerContainer): Promise<void> {
-    await setImmediate(); // The launch's promise is told first.
-    const answer = await untilEnded(this.#engine, container.engineId, this.#closing.signal);
-    if (answer === "closing") return;
-    container.phase = "ended"; // From here on nothing more is nested in it.
+  async #awaitExit(container: DockerContainer): Promise<void> {
+    await setImmediate(); // Let the launch promise resolve before the exit is reported.
+    const response = await waitForExit(this.#engine, container.engineId, this.#closing.signal);
+    if (response === "closing") return;
+    container.phase = "ended"; // This prevents new nested containers.
     await Promise.all(
       this.#nestedIn(container).map(async (nested) => {
         await this.kill(nested.containerId, "SIGKILL");
-        // A launch that failed has no exit.
+        // A failed launch never reports an exit, so do not wait for one.
         if (this.#containers.get(nested.containerId) === nested) await nested.exited;
       }),
     );
     const { containerId } = container;
     await this.#logs.flush(containerId);
     await this.#sessions.close(containerId);
-    const exit = answer ? ({ kind: "exited", code: answer.State.ExitCode } as const) : ({ kind: "unknown" } as const);
-    const limitation = this.#isolation.exited(containerId) ?? (answer && memoryLimitationOf(answer));
-    this.#news.emitExit({ containerId, exit, ...(limitation && { limitation }) });
+    const exit = response ? ({ kind: "exited", code: response.State.ExitCode } as const) : ({ kind: "unknown" } as const);
+    const limitation = this.#isolation.exited(containerId) ?? (response && memoryLimitationOf(response));
+    this.#events.emitExit({ containerId, exit, ...(limitation && { limitation }) });
     container.reportExit();
-    this.#endEmpty(container.around);
+    this.#stopIfEmpty(container.parent);
   }
 }
 
-/** A nested container without a share of its own may take all that the one around it has. */
-function withRoom(spec: ContainerSpec, around: DockerContainer | undefined): ContainerSpec {
-  if (!around) return spec;
-  return { ...spec, cpus: spec.cpus || around.cpus, memMiB: spec.memMiB || around.memMiB };
+/** A nested container without resources of its own inherits its parent's limits. */
+function withInheritedLimits(spec: ContainerSpec, parent: DockerContainer | undefined): ContainerSpec {
+  if (!parent) return spec;
+  return { ...spec, cpus: spec.cpus || parent.cpus, memMiB: spec.memMiB || parent.memMiB };
 }
 
 function failed(message: string): LaunchOutcome {

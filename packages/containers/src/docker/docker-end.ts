@@ -1,37 +1,37 @@
-/** How containers of a Docker Engine end: by a signal, by themselves, or by the kernel, which ends what is over its memory. */
+/** Signals Docker containers, waits for them to exit, and detects OOM kills. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { formatBytes, type Limitation } from "@mesolite/base";
 import { inspect } from "./docker-recovery.ts";
-import { type Engine, EngineError, type InspectAnswer } from "./engine.ts";
+import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
 
 const retryMs = 1000;
 
-/** @throws EngineError, also when there is no such container, or it has ended (404 and 409) */
+/** @throws EngineError, including when the container does not exist (404) or has exited (409) */
 export async function signalContainer(engine: Engine, name: string, signal: string): Promise<void> {
   await engine.call({ method: "POST", path: `/containers/${name}/kill`, query: { signal } });
 }
 
-export function isOver(error: unknown): boolean {
+export function isGoneOrExited(error: unknown): boolean {
   return error instanceof EngineError && (error.status === 404 || error.status === 409);
 }
 
 /**
- * Waits, through restarts of the engine.
- * @returns undefined: somebody removed the container. "closing": `signal` was aborted before
+ * Waits for the container to exit, retrying across engine restarts.
+ * @returns undefined if the container was removed, or "closing" if `signal` aborted first
  */
-export async function untilEnded(
+export async function waitForExit(
   engine: Engine,
   name: string,
   signal: AbortSignal,
-): Promise<InspectAnswer | undefined | "closing"> {
+): Promise<InspectResponse | undefined | "closing"> {
   for (let attempt = 0; !signal.aborted; attempt++) {
     try {
       if (attempt > 0) await sleep(retryMs, undefined, { signal, ref: false });
       const path = `/containers/${name}/wait`;
       const waited = await engine.stream({ method: "POST", path, query: { condition: "not-running" }, signal });
       for await (const _chunk of waited);
-      const answer = await inspect(engine, name);
-      if (!answer?.State.Running) return answer;
+      const response = await inspect(engine, name);
+      if (!response?.State.Running) return response;
     } catch (error) {
       if (error instanceof EngineError && error.status === 404) return undefined;
     }
@@ -39,10 +39,11 @@ export async function untilEnded(
   return "closing";
 }
 
-export function memoryLimitationOf(answer: InspectAnswer): Limitation | undefined {
-  const { OOMKilled, ExitCode } = answer.State;
-  const { Memory = 0 } = answer.HostConfig;
-  // The engine says the same when one of many processes was killed and the container did well, and when the whole machine ran out of memory.
+export function memoryLimitationOf(response: InspectResponse): Limitation | undefined {
+  const { OOMKilled, ExitCode } = response.State;
+  const { Memory = 0 } = response.HostConfig;
+  // The engine also sets OOMKilled when one of several processes was killed and the container still succeeded, and when the whole
+  // host ran out of memory.
   if (!OOMKilled || ExitCode === 0 || Memory === 0) return undefined;
   const limit = formatBytes(Memory);
   return {

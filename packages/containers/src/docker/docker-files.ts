@@ -24,8 +24,8 @@ export class DockerFiles {
   }
 
   /**
-   * Returns how far an earlier release, which copied the engine's log itself, has come. Its position file records the sizes that the
-   * sandbox's files had when all log entries before a given second were copied.
+   * Returns the log position reached by an earlier release, which copied the engine's log itself. Its position file records the
+   * sizes of the sandbox's log files at the point when all entries before a given second had been copied.
    */
   copiedByEarlierRelease(containerId: string, sandboxDir: string): LogGap | undefined {
     try {
@@ -38,7 +38,7 @@ export class DockerFiles {
     }
   }
 
-  /** Saves the addresses of the launch plan. Most containers have none, and no such file. */
+  /** Saves the addresses of the launch plan. Most containers have none, and then no file is written. */
   writeAddresses(containerId: string, addresses: readonly string[]): void {
     if (addresses.length > 0) writeFileSync(`${this.#root}/${containerId}/addresses`, addresses.join("\n"));
   }
@@ -48,7 +48,7 @@ export class DockerFiles {
     return existsSync(file) ? readFileSync(file, "utf8").split("\n") : [];
   }
 
-  /** The engine may have started it. */
+  /** Records that the engine may have started the container. */
   markStarting(containerId: string): void {
     writeFileSync(`${this.#root}/${containerId}/starting`, "");
   }

@@ -20,7 +20,7 @@ const pollIntervalMs = 2000;
 export class DockerIsolation {
   readonly #options: DockerIsolationOptions;
   readonly #timer: NodeJS.Timeout;
-  /** The running containers, each with the limit that it has exceeded. */
+  /** Maps each running container to the limit that it has exceeded, if any. */
   readonly #running = new Map<string, Limitation | undefined>();
 
   constructor(options: DockerIsolationOptions) {
@@ -36,7 +36,7 @@ export class DockerIsolation {
     await recoverLimits(this.#options.isolators, spec, this.#track(container));
   }
 
-  /** Stops polling. Returns the limit for which the container was killed. */
+  /** Stops polling the container. Returns the limit for which it was killed, if any. */
   exited(containerId: string): Limitation | undefined {
     const limitation = this.#running.get(containerId);
     this.#running.delete(containerId);

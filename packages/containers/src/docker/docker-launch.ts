@@ -1,4 +1,4 @@
-/** The steps from a spec to a running Docker container. */
+/** The steps that turn a spec into a running Docker container. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
@@ -20,7 +20,7 @@ import { createBody, limitEngineLog, type DockerSettings } from "./create-body.t
 import { type DockerContainer, updateFromInspect } from "./docker-container.ts";
 import type { DockerFiles } from "./docker-files.ts";
 import { inspect } from "./docker-recovery.ts";
-import { type Engine, EngineError, type InspectAnswer } from "./engine.ts";
+import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
 import { imageUsers } from "./image-users.ts";
 import { parseDockerConfig } from "./registry-auth.ts";
 import { parseImageName } from "./image-name.ts";
@@ -33,40 +33,40 @@ export interface DockerLaunchDependencies {
   readonly engine: Engine;
   /** `--docker_socket` */
   readonly socketPath: string;
-  /** Returns the log driver of containers that name none. */
+  /** Returns the engine's default log driver. */
   readonly defaultLogDriver: () => Promise<string | undefined>;
   readonly puller: ImagePuller;
   readonly files: DockerFiles;
   readonly launching: Launching;
   readonly isolators: readonly Isolator[];
   readonly settings: DockerSettings;
-  /** `--switch_user`, and this process may: for the sandbox and the fetches. */
+  /** Whether `--switch_user` is set and this process is allowed to switch users. Applies to the sandbox and to fetches. */
   readonly switchUser: boolean;
 }
 
-/** The same as for other calls to the engine. */
+/** The same timeout as for other engine requests. */
 const attachTimeoutMs = 60_000;
 
 type Started = Extract<LaunchOutcome, { kind: "started" }>;
 
-/** @returns an error sentence when the command did not start and never will */
+/** @returns an error message if the command did not start and never will */
 export async function launchDocker(
   spec: ContainerSpec,
   container: DockerContainer,
-  parts: DockerLaunchDependencies,
+  dependencies: DockerLaunchDependencies,
   progress: (step: LaunchProgress) => void,
 ): Promise<Result<Started>> {
   if (!spec.docker) return err("no Docker image is specified");
-  // With --no-switch_user, the users of this machine play no part.
+  // With --no-switch_user, user names are not looked up on the host.
   const runsAs = spec.user === undefined ? spec.docker.user : await engineUser(spec.docker.user);
-  const body = createBody(spec, { ...spec.docker, user: runsAs }, parts.settings);
+  const body = createBody(spec, { ...spec.docker, user: runsAs }, dependencies.settings);
   if (!body.ok) return body;
-  const { logs } = parts.launching;
+  const { logs } = dependencies.launching;
   const rotation = logs.rotationOf(spec);
   if (!rotation.ok) return rotation;
-  parts.files.create(spec.containerId);
+  dependencies.files.create(spec.containerId);
   const { signal } = container.cancel;
-  const user = await sandboxUser(spec.user, parts.switchUser);
+  const user = await sandboxUser(spec.user, dependencies.switchUser);
   if (!user.ok) return user;
   const volumes = await closeVolumes(spec.volumes);
   if (!volumes.ok) return volumes;
@@ -76,14 +76,14 @@ export async function launchDocker(
   for (const warning of rotation.value.warnings) addLine(spec.sandboxDir, warning);
   const shared = await makeSharedVolumes(spec.sandboxDir, spec.docker.volumes, user.value);
   if (!shared.ok) return shared;
-  const plan = await planLaunch(parts.isolators, { spec, sandbox, user: user.value, signal });
+  const plan = await planLaunch(dependencies.isolators, { spec, sandbox, user: user.value, signal });
   if (!plan.ok) return plan;
   const applied = applyPlan(body.value, plan.value);
   if (!applied.ok) return applied;
   container.plannedAddresses = plan.value.addresses;
-  parts.files.writeAddresses(spec.containerId, plan.value.addresses);
+  dependencies.files.writeAddresses(spec.containerId, plan.value.addresses);
   const onUri = (uri: string) => progress({ kind: "fetching", uri });
-  const fetched = await parts.launching.fetcher.fetch({
+  const fetched = await dependencies.launching.fetcher.fetch({
     containerId: spec.containerId,
     uris: spec.uris,
     sandbox,
@@ -94,11 +94,11 @@ export async function launchDocker(
   if (!fetched.ok) return fetched;
   const ownConfig = (): SandboxConfig => configOf(spec.docker?.pullConfig) ?? readSandboxConfig(sandbox.directory, user.value);
   const image = await (spec.command.kind === "none"
-    ? parts.puller.makeHolder()
-    : ensureImage(spec.docker, parts.puller, ownConfig, signal, progress));
+    ? dependencies.puller.ensureHolder()
+    : ensureImage(spec.docker, dependencies.puller, ownConfig, signal, progress));
   if (!image.ok) return image;
-  const defaults = container.isHolder ? undefined : await parts.puller.defaultsOf(parseImageName(spec.docker.image));
-  if (spec.docker.startsInSandbox && !defaults?.directory) body.value["WorkingDir"] = parts.settings.sandboxDirectory;
+  const defaults = container.isHolder ? undefined : await dependencies.puller.defaultsOf(parseImageName(spec.docker.image));
+  if (spec.docker.startsInSandbox && !defaults?.directory) body.value["WorkingDir"] = dependencies.settings.sandboxDirectory;
   const access = defaults && { spec, user: userOf(body.value) || defaults.user, sandboxOwner: user.value, signal };
   const groups = access ? await shareWithContainer(access) : ok([]);
   if (!groups.ok) return groups;
@@ -107,25 +107,25 @@ export async function launchDocker(
   container.isTerminal = body.value["Tty"] === true;
   progress({ kind: "starting" });
   for (const { Type, Source } of body.value.HostConfig.Mounts ?? [])
-    if (Type === "bind" && !existsSync(Source)) await makeSource(Source);
-  limitEngineLog(body.value, await parts.defaultLogDriver());
-  await adaptToPodman(body.value, parts.engine);
+    if (Type === "bind" && !existsSync(Source)) await createMountSource(Source);
+  limitEngineLog(body.value, await dependencies.defaultLogDriver());
+  await adaptToPodman(body.value, dependencies.engine);
   const create = { method: "POST", path: "/containers/create", query: { name: container.name }, body: body.value } as const;
-  const { Id = container.name } = await parts.engine.call<{ Id?: string }>(create);
-  const source = { socketPath: parts.socketPath, container: Id, isTerminal: container.isTerminal };
+  const { Id = container.name } = await dependencies.engine.call<{ Id?: string }>(create);
+  const source = { socketPath: dependencies.socketPath, container: Id, isTerminal: container.isTerminal };
   if (access) {
-    const owner = await chownForContainer(access, () => imageUsers(parts.engine, Id, signal));
+    const owner = await chownForContainer(access, () => imageUsers(dependencies.engine, Id, signal));
     if (!owner.ok) return owner;
     await logs.add(spec, owner.value, rotation.value.value, source);
   }
-  const attached = await within(attachTimeoutMs, (late) => unlessAborted(logs.open(spec.containerId), late), signal).catch(() =>
-    err(`the Docker Engine did not respond within ${attachTimeoutMs / 1000} s`),
+  const attached = await within(attachTimeoutMs, (timeout) => unlessAborted(logs.open(spec.containerId), timeout), signal).catch(
+    () => err(`the Docker Engine did not respond within ${attachTimeoutMs / 1000} s`),
   );
   if (signal.aborted) return err("the container was killed before it started");
   if (!attached.ok) return err(`cannot attach to the container's output: ${attached.error}`);
-  parts.files.markStarting(spec.containerId); // From here on a restarted agent must not assume that it never ran.
-  await parts.engine.call({ method: "POST", path: `/containers/${container.name}/start` });
-  return ok(await describeStarted(container, parts.engine, spec.secretVariables));
+  dependencies.files.markStarting(spec.containerId); // From this point, a restarted agent must assume that the container may have run.
+  await dependencies.engine.call({ method: "POST", path: `/containers/${container.name}/start` });
+  return ok(await describeStarted(container, dependencies.engine, spec.secretVariables));
 }
 
 function userOf(body: ContainerBody): string {
@@ -138,10 +138,11 @@ function addGroups({ HostConfig }: ContainerBody, groups: readonly number[]): vo
 }
 
 /**
- * By the machine's `mkdir`: Node's own `recursive` goes round for ever where the kernel denies a directory, as below /proc.
- * @throws with a sentence
+ * Uses the host's `mkdir`, because Node's `recursive` option loops forever where the kernel refuses to create a directory, such
+ * as under /proc.
+ * @throws an error with a user-facing message
  */
-async function makeSource(path: string): Promise<void> {
+async function createMountSource(path: string): Promise<void> {
   try {
     await promisify(execFile)("mkdir", ["-p", "--", path], { env: { PATH: systemPath(), LC_ALL: "C" }, timeout: 10_000 });
   } catch (error) {
@@ -161,14 +162,17 @@ async function ensureImage(
   if (!docker.forcePullImage && (await puller.isPresent(image))) return ok(undefined);
   progress({ kind: "pulling", image: image.full });
   const cancelled = new Promise<Result<void>>((resolve) => {
-    const give = () => resolve(err("the container was killed while its image was being pulled"));
-    if (signal.aborted) give();
-    else signal.addEventListener("abort", give, { once: true });
+    const onAbort = () => resolve(err("the container was killed while its image was being pulled"));
+    if (signal.aborted) onAbort();
+    else signal.addEventListener("abort", onAbort, { once: true });
   });
   return Promise.race([puller.pull(image, ownConfig()), cancelled]);
 }
 
-/** The credentials that a task names: the words of its secret, and nothing else that lies about. */
+/**
+ * Parses the registry credentials in a task's `pullConfig` secret. If the task has one, no other configuration in the sandbox is
+ * used.
+ */
 function configOf(text: string | undefined): SandboxConfig | undefined {
   if (text === undefined) return undefined;
   try {
@@ -178,23 +182,23 @@ function configOf(text: string | undefined): SandboxConfig | undefined {
   }
 }
 
-/** The container has started, whatever becomes of the description. */
+/** The container has already started, so the outcome is "started" even if the inspect request fails. */
 async function describeStarted(
   container: DockerContainer,
   engine: Engine,
   secretVariables: readonly string[] = [],
 ): Promise<Started> {
   try {
-    const answer = await inspect(engine, container.name);
-    if (!answer) return { kind: "started" };
-    updateFromInspect(container, answer);
+    const response = await inspect(engine, container.name);
+    if (!response) return { kind: "started" };
+    updateFromInspect(container, response);
     const ipAddresses = container.addresses;
     const labels = ipAddresses[0] === undefined ? [] : [{ key: "Docker.NetworkSettings.IPAddress", value: ipAddresses[0] }];
     return {
       kind: "started",
-      ...(answer.State.Pid > 0 && { pid: answer.State.Pid }),
+      ...(response.State.Pid > 0 && { pid: response.State.Pid }),
       ...(ipAddresses.length > 0 && { networkInfo: { ipAddresses, labels } }),
-      data: new TextEncoder().encode(JSON.stringify([withoutSecrets(answer, secretVariables)])),
+      data: new TextEncoder().encode(JSON.stringify([withoutSecrets(response, secretVariables)])),
     };
   } catch (error) {
     if (error instanceof EngineError) return { kind: "started" };
@@ -202,12 +206,12 @@ async function describeStarted(
   }
 }
 
-/** Schedulers are told it, and show it to people. */
-function withoutSecrets(answer: InspectAnswer, names: readonly string[]): InspectAnswer {
-  if (names.length === 0) return answer;
-  const Env = answer.Config.Env?.map((entry) => {
+/** Masks secret variables, because schedulers receive the inspect response and display it to users. */
+function withoutSecrets(response: InspectResponse, names: readonly string[]): InspectResponse {
+  if (names.length === 0) return response;
+  const Env = response.Config.Env?.map((entry) => {
     const name = names.find((one) => entry.startsWith(`${one}=`));
     return name === undefined ? entry : `${name}=<secret>`;
   });
-  return { ...answer, Config: { ...answer.Config, Env } };
+  return { ...response, Config: { ...response.Config, Env } };
 }

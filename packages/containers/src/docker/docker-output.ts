@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LogFiles, OutputSource } from "../logs/output-source.ts";
 import type { DockerSource, LogGap } from "../logs/writer-protocol.ts";
 import { inspect } from "./docker-recovery.ts";
-import { Engine, type EngineError, type InspectAnswer } from "./engine.ts";
+import { Engine, type EngineError, type InspectResponse } from "./engine.ts";
 import { fillGap, type LiveOutput } from "./fill-gap.ts";
 import { type OutputFrame, OutputFrames } from "./output-frames.ts";
 
@@ -15,7 +15,7 @@ const retryMs = 500;
 const maxHeldBytes = 256 * 1024;
 /** After an exit, the engine waits this long for readers that have fallen behind, and then discards what it has not read. */
 const engineDrainTimeoutMs = 2000;
-/** A reader has fallen behind in that sense when the engine has buffered this much for it. */
+/** The timeout can affect a reader only once the engine has buffered this many bytes for it. */
 const engineBufferBytes = 1e6;
 
 export class DockerOutput implements OutputSource {
@@ -25,7 +25,7 @@ export class DockerOutput implements OutputSource {
   readonly #source: DockerSource;
   readonly #files: LogFiles;
   readonly #flushTimeoutMs: number;
-  /** Output that the sandbox lacks. Undefined while attached. */
+  /** The period of output that is missing from the sandbox. Undefined while attached. */
   #gap: LogGap | undefined;
   #connection = new AbortController();
   #receivedBytes = 0;
@@ -43,7 +43,7 @@ export class DockerOutput implements OutputSource {
     this.#flushTimeoutMs = flushTimeoutMs;
     const first = gap ? undefined : this.#attach();
     this.ready = Promise.resolve(first).then(() => undefined);
-    this.ready.catch(() => undefined); // The agent may not be waiting for it.
+    this.ready.catch(() => undefined); // The agent may not be waiting for this promise.
     this.ended = this.#copyUntilExit(first);
   }
 
@@ -70,7 +70,7 @@ export class DockerOutput implements OutputSource {
       try {
         if (await (attached ? this.#copy(await attached) : this.#resume(this.#gap ?? { sinceMs: 0 }))) return;
       } catch {
-        // The engine is down or refuses, for example because the container is paused.
+        // The engine is down or rejected the request, for example because the container is paused.
         this.#gap ??= { sinceMs: Date.now() };
       } finally {
         this.#connection.abort();
@@ -113,8 +113,8 @@ export class DockerOutput implements OutputSource {
   }
 
   /**
-   * Copies an attached stream to its end. Returns true when the container's output has ended.
-   * @param before writes what precedes the stream; the frames that arrive meanwhile are added to its argument
+   * Copies an attached stream until it ends. Returns true when the container's output has ended.
+   * @param before writes the output that precedes the stream. Frames that arrive in the meantime are appended to its argument.
    */
   async #copy(output: AsyncIterable<Buffer>, before?: (held: readonly OutputFrame[]) => Promise<void>): Promise<boolean> {
     const parser = new OutputFrames(this.#source.isTerminal);
@@ -153,7 +153,7 @@ export class DockerOutput implements OutputSource {
   }
 
   /** Returns undefined if the container has been removed. */
-  async #state(): Promise<InspectAnswer["State"] | undefined> {
+  async #state(): Promise<InspectResponse["State"] | undefined> {
     return (await inspect(this.#engine, this.#source.container, this.#connection.signal))?.State;
   }
 
@@ -163,6 +163,6 @@ export class DockerOutput implements OutputSource {
   }
 }
 
-function hasExited({ Running, Status }: InspectAnswer["State"]): boolean {
+function hasExited({ Running, Status }: InspectResponse["State"]): boolean {
   return !Running && Status !== "created";
 }

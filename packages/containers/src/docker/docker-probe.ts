@@ -1,4 +1,4 @@
-/** Checks inside Docker containers that are commands: what `docker exec` does. */
+/** Runs command checks inside Docker containers, like `docker exec`. */
 import { type CheckProbe, type CheckResult, isRunnable, oneLine } from "@mesolite/base";
 import { unlessAborted, within } from "../deadline.ts";
 import { commandResult, lateCommand } from "../probe/command-result.ts";
@@ -7,12 +7,12 @@ import type { SessionOutput } from "../sessions/session.ts";
 import type { Engine } from "./engine.ts";
 import { OutputFrames } from "./output-frames.ts";
 
-/** Enough for the last lines. */
+/** Enough to hold the last few lines. */
 const keptOutputBytes = 4096;
-/** An engine that hangs must not hold up the check's result for long. */
+/** A hung engine must not delay the check result for long. */
 const killTimeoutMs = 5_000;
 
-/** @param keep told all that it writes, as it comes */
+/** @param keep receives all of the command's output as it arrives */
 export async function probeByExec(
   engine: Engine,
   container: string,
@@ -35,7 +35,7 @@ export async function probeByExec(
     try {
       return await unlessAborted(runExec(engine, created.Id, ended.signal, keep), signal);
     } finally {
-      if (signal.aborted) await within(killTimeoutMs, (late) => killExec(engine, created.Id, late)).catch(() => undefined);
+      if (signal.aborted) await within(killTimeoutMs, (timeout) => killExec(engine, created.Id, timeout)).catch(() => undefined);
       ended.abort();
     }
   }).catch((error: Error) =>
@@ -43,7 +43,7 @@ export async function probeByExec(
   );
 }
 
-/** The engine has no way to end an exec; the pid is the host's. */
+/** The engine has no API to kill an exec, so this kills it by its host pid. */
 export async function killExec(engine: Engine, id: string, signal: AbortSignal): Promise<void> {
   const { Pid } = await engine.call<{ Pid: number }>({ method: "GET", path: `/exec/${id}/json`, signal });
   if (Pid > 0) await killSession(Pid);
@@ -66,10 +66,10 @@ async function runExec(
   for await (const chunk of output) {
     const pieces = frames.push(chunk);
     if (keep) for (const piece of pieces) await keep(piece);
-    const said = Buffer.concat([last, ...pieces.map(({ bytes }) => bytes)]);
-    last = said.subarray(-keptOutputBytes);
+    const combined = Buffer.concat([last, ...pieces.map(({ bytes }) => bytes)]);
+    last = combined.subarray(-keptOutputBytes);
   }
-  // It ended with the command.
+  // The output stream normally ends when the command exits.
   const { ExitCode, Running } = await engine.call<{ ExitCode: number | null; Running: boolean }>({
     method: "GET",
     path: `/exec/${id}/json`,

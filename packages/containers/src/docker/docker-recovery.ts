@@ -1,10 +1,10 @@
-/** What a restarted agent finds at the engine. */
+/** Finds the containers that exist in the engine after an agent restart. */
 import type { ContainerSpec } from "@mesolite/base";
 import { existsSync } from "node:fs";
 import { parseContainerName } from "./container-name.ts";
 import { ownerLabel } from "./create-body.ts";
 import type { DockerFiles } from "./docker-files.ts";
-import { type Engine, EngineError, type InspectAnswer } from "./engine.ts";
+import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
 
 interface ListEntry {
   readonly Id: string;
@@ -15,12 +15,12 @@ interface ListEntry {
 export interface KnownContainer {
   readonly containerId: string;
   readonly name: string;
-  readonly answer: InspectAnswer;
+  readonly answer: InspectResponse;
 }
 
 /**
- * The engine's containers with a name that Mesos gives, except those marked by another agent on this machine. Unmarked ones are an
- * original agent's, which this one replaces.
+ * Lists the containers with Mesos-style names, except those labelled by another agent on this host. Unlabelled ones belong to an
+ * Apache Mesos agent that this agent replaces.
  */
 export async function listMesosContainers(engine: Engine, ownerTag: string): Promise<ReadonlyMap<string, KnownContainer>> {
   const filters = JSON.stringify({ name: ["mesos-"] });
@@ -40,32 +40,33 @@ export async function listMesosContainers(engine: Engine, ownerTag: string): Pro
   return found;
 }
 
-/** Undefined: there is no such container. */
-export async function inspect(engine: Engine, container: string, signal?: AbortSignal): Promise<InspectAnswer | undefined> {
+/** Returns undefined if the container does not exist. */
+export async function inspect(engine: Engine, container: string, signal?: AbortSignal): Promise<InspectResponse | undefined> {
   try {
     const call = { method: "GET", path: `/containers/${container}/json`, ...(signal && { signal }) } as const;
-    const answer = await engine.call<Partial<InspectAnswer> | undefined>(call);
+    const answer = await engine.call<Partial<InspectResponse> | undefined>(call);
     if (!answer?.State || !answer.Config || !answer.HostConfig || !answer.NetworkSettings)
       throw new EngineError("the Docker Engine's inspect response does not contain the container's state", undefined);
-    return answer as InspectAnswer;
+    return answer as InspectResponse;
   } catch (error) {
     if (error instanceof EngineError && error.status === 404) return undefined;
     throw error;
   }
 }
 
-/** What became of a container that the engine does not have. */
-export function findMissing(spec: ContainerSpec, files: DockerFiles): "gone" | "neverStarted" {
+/** Determines what happened to a container that the engine does not have. */
+export function classifyMissing(spec: ContainerSpec, files: DockerFiles): "gone" | "neverStarted" {
   if (files.exists(spec.containerId)) return files.mayHaveStarted(spec.containerId) ? "gone" : "neverStarted";
-  // The runtime directory is made before the sandbox: a sandbox without one has lost it, and what it knew.
+  // The runtime directory is created before the sandbox. If only the sandbox exists, the runtime state was lost and the container
+  // may have run.
   return existsSync(spec.sandboxDir) ? "gone" : "neverStarted";
 }
 
 /**
- * Removes a container that was created and not started. A start request of the old agent may still be on its way: removal without force succeeds
- * only while it has not begun.
+ * Removes a container that was created but not started. The previous agent's start request may still be in flight, so the removal
+ * is not forced: it returns false if the container has started.
  */
-export async function voidCreated(engine: Engine, { name }: KnownContainer): Promise<boolean> {
+export async function removeIfNotStarted(engine: Engine, { name }: KnownContainer): Promise<boolean> {
   try {
     await engine.call({ method: "DELETE", path: `/containers/${name}`, query: { v: "1" } });
     return true;

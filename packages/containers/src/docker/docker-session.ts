@@ -1,4 +1,4 @@
-/** Sessions in Docker containers: what `docker exec -it` does. */
+/** Interactive sessions in Docker containers, like `docker exec -it`. */
 import { constants } from "node:os";
 import type { Duplex } from "node:stream";
 import { err, ok, type Result, type SessionSpec, type TerminalSize } from "@mesolite/base";
@@ -10,7 +10,7 @@ import { killExec } from "./docker-probe.ts";
 import type { Engine } from "./engine.ts";
 import { OutputFrames } from "./output-frames.ts";
 
-/** An engine that hangs must not hold up the agent's end for long. */
+/** A hung engine must not delay the agent's shutdown for long. */
 const killTimeoutMs = 5_000;
 
 export async function openDockerSession(engine: Engine, container: string, spec: SessionSpec): Promise<Result<Session>> {
@@ -36,12 +36,12 @@ export async function openDockerSession(engine: Engine, container: string, spec:
   }
 }
 
-/** The terminal of the container's own command: what `docker attach` types on. */
+/** Opens the input of the terminal of the container's main command, like `docker attach`. */
 export async function openDockerTerminal(engine: Engine, container: string): Promise<Result<TerminalInput>> {
   try {
     const query = { stream: "1", stdin: "1" };
     const connection = await engine.upgrade({ method: "POST", path: `/containers/${container}/attach`, query });
-    connection.on("error", () => undefined).resume(); // Its output is in the sandbox.
+    connection.on("error", () => undefined).resume(); // Discard the output, which is already in the sandbox.
     const window = dockerWindow(engine, `/containers/${container}/resize`);
     return ok({
       write: (bytes) => window.settled.then(() => writeTo(connection, bytes)),
@@ -74,7 +74,7 @@ class DockerSession implements Session {
     this.#connection = connection;
     this.#hasTerminal = hasTerminal;
     this.#window = dockerWindow(engine, `/exec/${id}/resize`);
-    connection.on("error", () => undefined); // "close" follows.
+    connection.on("error", () => undefined); // A "close" event follows.
     const closed = new Promise<void>((resolve) => connection.once("close", resolve));
     this.output = framesOf(connection, hasTerminal);
     this.ended = closed.then(() => this.#status());
@@ -96,7 +96,7 @@ class DockerSession implements Session {
     try {
       const { Pid } = await this.#engine.call<{ Pid: number }>({ method: "GET", path: `/exec/${this.#id}/json` });
       if (!(Pid > 0)) return err("the command has already exited");
-      process.kill(Pid, signal); // The engine has no way to do it; the pid is the host's.
+      process.kill(Pid, signal); // The engine has no API to signal an exec, so use its host pid.
       return ok(undefined);
     } catch (error) {
       return err(`cannot send signal ${signal} to the command: ${(error as Error).message}`);
@@ -104,20 +104,20 @@ class DockerSession implements Session {
   }
 
   close(): void {
-    void within(killTimeoutMs, (late) => killExec(this.#engine, this.#id, late))
+    void within(killTimeoutMs, (timeout) => killExec(this.#engine, this.#id, timeout))
       .catch(() => undefined)
       .then(() => this.#connection.destroy());
   }
 
-  /** 137 when nobody knows: the engine or the container has gone, and the command with it. */
+  /** Returns 137 if the exit code is unknown, which means that the engine or the container is gone and the command with it. */
   async #status(): Promise<number> {
     const path = `/exec/${this.#id}/json`;
-    const answer = await this.#engine.call<{ ExitCode: number | null }>({ method: "GET", path }).catch(() => undefined);
-    return answer?.ExitCode ?? 128 + constants.signals.SIGKILL;
+    const response = await this.#engine.call<{ ExitCode: number | null }>({ method: "GET", path }).catch(() => undefined);
+    return response?.ExitCode ?? 128 + constants.signals.SIGKILL;
   }
 }
 
-/** Of a connection that is cut as well: what has come is whole. */
+/** Yields the complete frames received, and ends without an error if the connection is destroyed. */
 async function* framesOf(connection: Duplex, isTerminal: boolean): AsyncGenerator<SessionOutput> {
   const frames = new OutputFrames(isTerminal);
   try {

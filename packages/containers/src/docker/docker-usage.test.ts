@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { usageFrom } from "./docker-usage.ts";
 
-test("what the engine counts for disks has the form of process containers; without disks it says null", () => {
+test("converts the engine's block I/O statistics to the format of process containers, and omits null statistics", () => {
   const line = (op: string, value: number) => ({ major: 8, minor: 0, op, value });
   const blkio_stats = { io_serviced_recursive: [line("Read", 2)], io_service_bytes_recursive: [line("read", 8192)] };
   expect(usageFrom({ blkio_stats }).transfers).toEqual([{ device: [8, 0], requests: { read: 2 }, bytes: { read: 8192 } }]);

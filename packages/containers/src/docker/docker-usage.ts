@@ -1,9 +1,9 @@
-/** Resource use of a Docker container, from the engine's statistics. */
+/** Converts the engine's statistics to the resource usage of a Docker container. */
 import type { ContainerUsage } from "@mesolite/base";
 import { transfersV1 } from "../isolators/blkio/transfers.ts";
 
-/** The parts of `GET /containers/{id}/stats` that are read here. Times in nanoseconds. */
-export interface StatsAnswer {
+/** The fields of `GET /containers/{id}/stats` that are used here. Times are in nanoseconds. */
+export interface StatsResponse {
   readonly cpu_stats?: { readonly cpu_usage?: { readonly usage_in_usermode?: number; readonly usage_in_kernelmode?: number } };
   readonly memory_stats?: { readonly usage?: number; readonly limit?: number; readonly stats?: Readonly<Record<string, number>> };
   readonly blkio_stats?: Readonly<Record<"io_serviced_recursive" | "io_service_bytes_recursive", readonly Transfer[] | null>>;
@@ -18,7 +18,7 @@ interface Transfer {
   readonly value: number;
 }
 
-export function usageFrom(stats: StatsAnswer): Usage {
+export function usageFrom(stats: StatsResponse): Usage {
   const cpu = stats.cpu_stats?.cpu_usage;
   const memory = stats.memory_stats;
   const networks = Object.values(stats.networks ?? {});
@@ -26,7 +26,7 @@ export function usageFrom(stats: StatsAnswer): Usage {
   return {
     cpusUserSecs: secs(cpu?.usage_in_usermode),
     cpusSystemSecs: secs(cpu?.usage_in_kernelmode),
-    memRssBytes: memory?.stats?.["total_rss"] ?? memory?.stats?.["anon"], // cgroup v1, v2
+    memRssBytes: memory?.stats?.["total_rss"] ?? memory?.stats?.["anon"], // The keys of cgroup v1 and v2.
     memTotalBytes: memory?.usage,
     memLimitBytes: memory?.limit,
     ...transfersOf(stats.blkio_stats),
@@ -40,7 +40,7 @@ export function usageFrom(stats: StatsAnswer): Usage {
 
 type Usage = Omit<ContainerUsage, "timestampMs">;
 
-/** A container that only holds others uses what they use; its limits are its own. */
+/** Adds the usage of nested containers to that of their holder. The limits remain the holder's. */
 export function withNested(own: Usage, nested: readonly (Usage | undefined)[]): Usage {
   const summed = ["cpusUserSecs", "cpusSystemSecs", "memRssBytes", "memTotalBytes", "threads"] as const;
   const sum = (name: (typeof summed)[number]): number =>
@@ -48,7 +48,7 @@ export function withNested(own: Usage, nested: readonly (Usage | undefined)[]): 
   return nested.length === 0 ? own : { ...own, ...Object.fromEntries(summed.map((name) => [name, sum(name)])) };
 }
 
-function transfersOf(stats: StatsAnswer["blkio_stats"]): Pick<ContainerUsage, "transfers"> {
+function transfersOf(stats: StatsResponse["blkio_stats"]): Pick<ContainerUsage, "transfers"> {
   const lines = (values: readonly Transfer[] | null | undefined): string =>
     (values ?? []).map(({ major, minor, op, value }) => `${major}:${minor} ${op} ${value}`).join("\n");
   const transfers = transfersV1(lines(stats?.io_serviced_recursive), lines(stats?.io_service_bytes_recursive));

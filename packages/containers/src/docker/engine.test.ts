@@ -1,4 +1,4 @@
-/** The client of the Docker Engine before engines that misbehave, hang, or were exchanged. */
+/** Tests the Docker Engine client against engines that misbehave, hang or are replaced. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,43 +6,46 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { badAnswers, type Behaviour, floods, says, uglyServer } from "../../../../tests/support/ugly-server.ts";
 import { Engine, EngineError } from "./engine.ts";
 
-let place = "";
-beforeEach(() => (place = mkdtempSync(join(tmpdir(), "mesolite-engine-"))));
-afterEach(() => rmSync(place, { recursive: true }));
+let directory = "";
+beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "mesolite-engine-"))));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const json = (value: unknown, status = 200): Behaviour => {
   const text = JSON.stringify(value);
   return says(`HTTP/1.1 ${status} X\r\nContent-Length: ${text.length}\r\n\r\n${text}`);
 };
 
-/** @param behaviour for every request but that of the version */
+/** @param behaviour handles every request except `GET /version` */
 async function engineThat(behaviour: (request: string) => Behaviour, timeoutMs = 10_000): Promise<Engine> {
-  const path = join(place, "docker.sock");
+  const path = join(directory, "docker.sock");
   await uglyServer((request) => (request.startsWith("GET /version") ? json({ ApiVersion: "1.40" }) : behaviour(request)), path);
   return new Engine(path, timeoutMs);
 }
 
 const call = { method: "GET", path: "/containers/x/json" } as const;
 
-test.each(Object.entries(badAnswers))("an engine that %s: a sentence, within the time", async (_name, behaviour) => {
-  const engine = await engineThat(() => behaviour, 300);
-  const error = await engine.call(call).catch((caught: unknown) => caught);
-  expect(error).toBeInstanceOf(EngineError);
-  expect((error as Error).message).toMatch(/Docker Engine/);
-});
+test.each(Object.entries(badAnswers))(
+  "fails with a clear error within the timeout if the engine %s",
+  async (_name, behaviour) => {
+    const engine = await engineThat(() => behaviour, 300);
+    const error = await engine.call(call).catch((caught: unknown) => caught);
+    expect(error).toBeInstanceOf(EngineError);
+    expect((error as Error).message).toMatch(/Docker Engine/);
+  },
+);
 
-test.each(Object.entries(badAnswers))("an engine whose version %s", async (_name, behaviour) => {
-  const path = join(place, "docker.sock");
+test.each(Object.entries(badAnswers))("fails if the engine's version endpoint %s", async (_name, behaviour) => {
+  const path = join(directory, "docker.sock");
   await uglyServer(() => behaviour, path);
   await expect(new Engine(path, 300).call(call)).rejects.toBeInstanceOf(EngineError);
 });
 
-test("an answer without end is not kept", async () => {
+test("rejects an endless response instead of buffering it", async () => {
   const engine = await engineThat(() => floods("HTTP/1.1 200 OK\r\n\r\n", Buffer.alloc(1024 * 1024, " ")), 60_000);
   await expect(engine.call(call)).rejects.toThrow("the Docker Engine's response exceeds 67108864 bytes");
 });
 
-test("a stream that breaks off says so, and one that is let go ends", async () => {
+test("a truncated stream reports an error, and an aborted stream ends", async () => {
   const engine = await engineThat((request) =>
     request.includes("/broken")
       ? says("HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nabc")
@@ -69,26 +72,26 @@ test.each([
     says("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n"),
     async (engine: Engine) => void (await engine.upgrade(call)).destroy(),
   ],
-])("the version is agreed on again when the engine was exchanged, up or down: %s", async (_, accepted, ask) => {
+])("renegotiates the API version after an engine upgrade or downgrade: %s", async (_, accepted, send) => {
   let version = "1.41";
   const taken: (string | undefined)[] = [];
-  const path = join(place, "docker.sock");
+  const path = join(directory, "docker.sock");
   await uglyServer((request) => {
     if (request.startsWith("GET /version")) return json({ ApiVersion: version });
-    const spoken = /^\S+ \/v([\d.]+)/.exec(request)?.[1];
-    if (spoken !== version) {
-      const message = `client version ${spoken} is too ${Number(spoken) < Number(version) ? "old" : "new"}`;
+    const requested = /^\S+ \/v([\d.]+)/.exec(request)?.[1];
+    if (requested !== version) {
+      const message = `client version ${requested} is too ${Number(requested) < Number(version) ? "old" : "new"}`;
       return json({ message }, 400);
     }
-    taken.push(spoken);
+    taken.push(requested);
     return accepted;
   }, path);
   const engine = new Engine(path);
-  for (version of ["1.41", "1.44", "1.40"]) await Promise.all([ask(engine), ask(engine)]);
+  for (version of ["1.41", "1.44", "1.40"]) await Promise.all([send(engine), send(engine)]);
   expect(taken).toEqual(["1.41", "1.41", "1.44", "1.44", "1.40", "1.40"]);
 });
 
-test("a refusal that only looks like one of the version is told", async () => {
+test("reports an error that only resembles a version mismatch", async () => {
   const engine = await engineThat(() => json({ message: "invalid version of something" }, 400));
   await expect(engine.call(call)).rejects.toThrow("invalid version of something");
 });

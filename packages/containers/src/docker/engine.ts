@@ -1,10 +1,10 @@
-/** A client of the Docker Engine's HTTP API on its unix socket, as much of it as an agent needs. */
+/** A minimal client for the Docker Engine's HTTP API, over its unix socket. */
 import { type ClientRequest, type IncomingMessage, request } from "node:http";
 import { addAbortSignal, type Duplex } from "node:stream";
 import { timedOutAfterMs, unlessAborted, within } from "../deadline.ts";
 import { networkErrorText } from "../probe/network-error.ts";
 
-/** The engine refused, or did not answer (`status` undefined). */
+/** The engine rejected a request, or did not respond (`status` is undefined). */
 export class EngineError extends Error {
   override readonly name = "EngineError";
   readonly status: number | undefined;
@@ -19,21 +19,21 @@ export interface EngineCall {
   readonly method: "GET" | "POST" | "DELETE";
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
-  /** Sent as JSON; bytes, which are a tar archive, as they are. */
+  /** Sent as JSON, except that a byte array is sent unchanged as a tar archive. */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
 }
 
-/** An engine that hangs must not hang the agent. Streams and waits have no such limit. */
+/** A hung engine must not hang the agent. Streams and wait requests have no timeout. */
 const callTimeoutMs = 60_000;
-/** The list of 10,000 containers has some 20 MB. */
-const maxAnswerBytes = 64 * 1024 * 1024;
+/** A list of 10,000 containers is about 20 MB. */
+const maxResponseBytes = 64 * 1024 * 1024;
 
 export class Engine {
   readonly #socketPath: string;
   readonly #timeoutMs: number;
-  /** Of the engine's API: "/v1.43", or "" where it names none. */
+  /** The API version prefix, such as "/v1.43", or "" if the engine reports no version. */
   #version: Promise<string> | undefined;
 
   /** @param socketPath `--docker_socket` */
@@ -42,29 +42,38 @@ export class Engine {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** @returns the JSON answer, undefined when it has no body. @throws EngineError */
+  /**
+   * @returns the parsed JSON response, or undefined if the body is empty
+   * @throws EngineError
+   */
   async call<T>(call: EngineCall): Promise<T> {
     return within(this.#timeoutMs, async (signal) => this.#readJson<T>(await this.stream({ ...call, signal })), call.signal);
   }
 
-  /** @returns the answer as it comes; its end may be an EngineError. @throws EngineError for every status from 400 on */
+  /**
+   * @returns the response body as a stream, which may fail with an EngineError
+   * @throws EngineError for status 400 and above
+   */
   async stream(call: EngineCall): Promise<AsyncIterable<Buffer>> {
-    return this.#inItsVersion(call, (versioned) => this.#send(versioned));
+    return this.#withVersion(call, (versioned) => this.#send(versioned));
   }
 
-  /** A connection on which both sides speak as they like, after the engine's answer. @throws EngineError */
+  /**
+   * Upgrades the connection to a raw bidirectional stream.
+   * @throws EngineError
+   */
   async upgrade(call: EngineCall): Promise<Duplex> {
     const headers = { ...call.headers, connection: "Upgrade", upgrade: "tcp" };
-    return this.#inItsVersion({ ...call, headers }, (versioned) => this.#sendUpgrade(versioned));
+    return this.#withVersion({ ...call, headers }, (versioned) => this.#sendUpgrade(versioned));
   }
 
-  async #inItsVersion<T>(call: EngineCall, send: (versioned: EngineCall) => Promise<T>): Promise<T> {
+  async #withVersion<T>(call: EngineCall, send: (versioned: EngineCall) => Promise<T>): Promise<T> {
     const version = await this.#negotiated(call.signal);
     try {
       return await send({ ...call, path: version + call.path });
     } catch (error) {
-      if (!isAboutVersion(error)) throw error;
-      // The engine was exchanged under the agent, and refuses what the old one spoke.
+      if (!isVersionError(error)) throw error;
+      // The engine was replaced while the agent was running, and rejects the previously negotiated version.
       this.#version = undefined;
       const now = await this.#negotiated(call.signal);
       if (now === version) throw error;
@@ -82,36 +91,36 @@ export class Engine {
     });
   }
 
-  /** The newest API that the engine speaks: what we use has been the same for years, and old versions get refused. */
+  /** Selects the engine's newest API version. The calls used here have been stable for years, and engines reject old versions. */
   async #negotiate(): Promise<string> {
-    const answer = await within(this.#timeoutMs, async (signal) =>
+    const response = await within(this.#timeoutMs, async (signal) =>
       this.#readJson<{ ApiVersion?: unknown } | undefined>(await this.#send({ method: "GET", path: "/version", signal })),
     );
-    const version = answer?.ApiVersion;
+    const version = response?.ApiVersion;
     return typeof version === "string" && /^\d+\.\d+$/.test(version) ? `/v${version}` : "";
   }
 
   async #send(call: EngineCall): Promise<AsyncIterable<Buffer>> {
     const { signal } = call;
-    const answer = await new Promise<IncomingMessage>((resolve, reject) => this.#request(call, reject).on("response", resolve));
-    return this.#accepted(answer, signal);
+    const response = await new Promise<IncomingMessage>((resolve, reject) => this.#request(call, reject).on("response", resolve));
+    return this.#bodyOf(response, signal);
   }
 
   async #sendUpgrade(call: EngineCall): Promise<Duplex> {
-    const { socket, answer } = await new Promise<{ socket?: Duplex; answer: IncomingMessage }>((resolve, reject) => {
-      const sent = this.#request(call, reject).on("response", (answer) => resolve({ answer }));
-      sent.on("upgrade", (answer, socket: Duplex, head: Buffer) => {
+    const { socket, answer: response } = await new Promise<{ socket?: Duplex; answer: IncomingMessage }>((resolve, reject) => {
+      const sent = this.#request(call, reject).on("response", (response) => resolve({ answer: response }));
+      sent.on("upgrade", (response, socket: Duplex, head: Buffer) => {
         if (head.length > 0) socket.unshift(head);
-        resolve({ answer, socket });
+        resolve({ answer: response, socket });
       });
     });
     if (socket) return socket;
-    await this.#accepted(answer, call.signal);
-    answer.destroy();
+    await this.#bodyOf(response, call.signal);
+    response.destroy();
     throw new EngineError(`the Docker Engine at ${this.#socketPath} did not upgrade the connection for ${call.path}`, undefined);
   }
 
-  /** Sends it; `failed` is told why there is no answer. */
+  /** Sends the request. `failed` receives the error if there is no response. */
   #request(call: EngineCall, failed: (error: EngineError) => void): ClientRequest {
     const query = call.query === undefined ? "" : `?${new URLSearchParams(call.query)}`;
     const isArchive = call.body instanceof Uint8Array;
@@ -130,27 +139,34 @@ export class Engine {
     return sent.end(body);
   }
 
-  /** The answer's body. @throws EngineError when it is a refusal */
-  async #accepted(answer: IncomingMessage, signal: AbortSignal | undefined): Promise<AsyncIterable<Buffer>> {
-    answer.on("error", () => undefined); // Of an answer that breaks off before anybody reads it; the reader is told, too.
-    const status = answer.statusCode ?? 0;
-    if (status < 400) return this.#chunksOf(answer, signal);
-    const refusal = await within(this.#timeoutMs, (late) => readText(this.#chunksOf(addAbortSignal(late, answer), late)), signal);
-    throw new EngineError(messageOf(refusal, status), status);
+  /**
+   * Returns the response body.
+   * @throws EngineError if the status is 400 or above
+   */
+  async #bodyOf(response: IncomingMessage, signal: AbortSignal | undefined): Promise<AsyncIterable<Buffer>> {
+    response.on("error", () => undefined); // The response may fail before it has a reader. The reader still receives the error.
+    const status = response.statusCode ?? 0;
+    if (status < 400) return this.#chunksOf(response, signal);
+    const errorBody = await within(
+      this.#timeoutMs,
+      (timeout) => readText(this.#chunksOf(addAbortSignal(timeout, response), timeout)),
+      signal,
+    );
+    throw new EngineError(messageOf(errorBody, status), status);
   }
 
-  async *#chunksOf(answer: IncomingMessage, signal: AbortSignal | undefined): AsyncGenerator<Buffer> {
+  async *#chunksOf(response: IncomingMessage, signal: AbortSignal | undefined): AsyncGenerator<Buffer> {
     try {
-      for await (const chunk of answer) yield chunk as Buffer;
-      // An answer without a length ends with its connection, also when that was cut here.
+      for await (const chunk of response) yield chunk as Buffer;
+      // A response without a length ends when its connection closes, so an abort could otherwise look like a normal end.
       signal?.throwIfAborted();
     } catch (error) {
       throw this.#failed(error, signal);
     }
   }
 
-  async #readJson<T>(answer: AsyncIterable<Buffer>): Promise<T> {
-    const text = await readText(answer);
+  async #readJson<T>(response: AsyncIterable<Buffer>): Promise<T> {
+    const text = await readText(response);
     try {
       return (text.trim() === "" ? undefined : JSON.parse(text)) as T;
     } catch {
@@ -170,49 +186,50 @@ export class Engine {
       );
     if (signal?.aborted) return new EngineError("the request was cancelled", undefined, options);
     const { code } = error as NodeJS.ErrnoException;
-    const why =
+    const reason =
       code === "ENOENT" ? "the socket does not exist" : code === "EACCES" ? "permission denied" : networkErrorText(error);
     return new EngineError(
-      `cannot reach the Docker Engine at ${this.#socketPath}: ${why}; start it, or set --docker_socket`,
+      `cannot reach the Docker Engine at ${this.#socketPath}: ${reason}; start it, or set --docker_socket`,
       undefined,
       options,
     );
   }
 }
 
-/** Whatever an engine says of versions: the words differ from one to the next. */
-function isAboutVersion(error: unknown): boolean {
+/** The pattern is loose because the wording of version errors differs between engines. */
+function isVersionError(error: unknown): boolean {
   return error instanceof EngineError && error.status === 400 && /version|client is (newer|older)/i.test(error.message);
 }
 
-async function readText(answer: AsyncIterable<Buffer>): Promise<string> {
+async function readText(response: AsyncIterable<Buffer>): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of answer) {
+  for await (const chunk of response) {
     bytes += chunk.length;
-    if (bytes > maxAnswerBytes) throw new EngineError(`the Docker Engine's response exceeds ${maxAnswerBytes} bytes`, undefined);
+    if (bytes > maxResponseBytes)
+      throw new EngineError(`the Docker Engine's response exceeds ${maxResponseBytes} bytes`, undefined);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString("utf8");
 }
 
 function messageOf(text: string, status: number): string {
-  const nothing = `the Docker Engine responded with status ${status}`;
+  const fallback = `the Docker Engine responded with status ${status}`;
   try {
     const { message } = JSON.parse(text) as { message?: unknown };
-    return typeof message === "string" ? clip(message) || nothing : clip(text);
+    return typeof message === "string" ? clip(message) || fallback : clip(text);
   } catch {
-    return clip(text.trim()) || nothing;
+    return clip(text.trim()) || fallback;
   }
 }
 
-/** Messages may have lines; they go into statuses of tasks. */
+/** Limits the length of a message that ends up in a task status. Line breaks are kept. */
 function clip(text: string): string {
   return text.length > 4000 ? `${text.slice(0, 4000)}…` : text;
 }
 
-/** The parts of `GET /containers/{id}/json` that are read here. */
-export interface InspectAnswer {
+/** The fields of `GET /containers/{id}/json` that are used here. */
+export interface InspectResponse {
   readonly Id: string;
   readonly Name: string;
   readonly State: {

@@ -18,7 +18,7 @@ interface GapToFill {
   readonly engine: Engine;
   readonly source: DockerSource;
   readonly gap: LogGap;
-  /** Undefined: the container has exited, and the gap reaches to the end of the log. */
+  /** Undefined if the container has exited. The gap then extends to the end of the log. */
   readonly live: LiveOutput | undefined;
   readonly write: (frame: OutputFrame) => void;
   readonly signal: AbortSignal;
@@ -46,7 +46,7 @@ export async function fillGap(task: GapToFill): Promise<string> {
 
 async function copyLog({ engine, source, gap, live, write, signal }: GapToFill): Promise<void> {
   const untilMs = live ? Date.now() + settleMs : Number.POSITIVE_INFINITY;
-  // Twice as long, so that whatever the log and the live stream both have has arrived on the stream.
+  // Wait twice as long, so that any output that is in both the log and the live stream has arrived on the stream.
   if (live) await sleep(2 * settleMs, undefined, { signal });
   const query = {
     stdout: "1",

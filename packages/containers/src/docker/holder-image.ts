@@ -1,6 +1,6 @@
 /**
- * The image of containers without a command: one program that waits until a signal ends it. It is made here, of some dozen instructions,
- * so that nothing has to be pulled for it.
+ * The image for containers without a command. It contains one program that waits until a signal terminates it. The program is a
+ * few machine instructions and the image is built locally, so nothing has to be pulled.
  */
 import { err, ok, type Result } from "@mesolite/base";
 import { type Engine, EngineError } from "./engine.ts";
@@ -9,12 +9,12 @@ export const holderImage = "mesolite/holder:1";
 export const holderProgram = "/hold";
 
 interface Machine {
-  /** Its number in the header of an ELF file. */
+  /** The architecture's `e_machine` value in the ELF header. */
   readonly number: number;
   readonly code: readonly number[];
 }
 
-/** By Node's names. All of the code is a system call that waits for a signal, and a jump back to it. */
+/** Keyed by `process.arch`. Each program is a system call that waits for a signal, followed by a jump back to it. */
 const machines: Readonly<Record<string, Machine>> = {
   // push 34 (pause); pop rax; syscall; jmp to the start
   x64: { number: 62, code: [0x6a, 0x22, 0x58, 0x0f, 0x05, 0xeb, 0xf9] },
@@ -30,7 +30,10 @@ const machines: Readonly<Record<string, Machine>> = {
   },
 };
 
-/** Makes the image where the engine lacks it. @throws EngineError */
+/**
+ * Creates the image if the engine does not have it.
+ * @throws EngineError
+ */
 export async function ensureHolderImage(engine: Engine, machine: string = process.arch): Promise<Result<void>> {
   const found = machines[machine];
   if (!found) return err(`containers without a command are supported only on x64 and arm64, and this machine is ${machine}`);
@@ -48,31 +51,31 @@ export async function ensureHolderImage(engine: Engine, machine: string = proces
 const baseAddress = 0x400000;
 const [fileHeaderBytes, segmentHeaderBytes] = [64, 56];
 
-/** A whole ELF file: two headers, and the code as its only segment. */
+/** Builds a complete ELF executable: a file header, a program header, and the code in a single segment. */
 function programOf({ number, code }: Machine): Buffer {
   const codeAt = fileHeaderBytes + segmentHeaderBytes;
   const file = Buffer.alloc(codeAt + code.length);
   file.set([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1]); // "ELF", 64 bits, little-endian, version 1
-  file.writeUInt16LE(2, 16); // A program
+  file.writeUInt16LE(2, 16); // Type: executable
   file.writeUInt16LE(number, 18);
   file.writeUInt32LE(1, 20);
-  file.writeBigUInt64LE(BigInt(baseAddress + codeAt), 24); // Where it begins
-  file.writeBigUInt64LE(BigInt(fileHeaderBytes), 32); // Where the segment's header is
+  file.writeBigUInt64LE(BigInt(baseAddress + codeAt), 24); // Entry point
+  file.writeBigUInt64LE(BigInt(fileHeaderBytes), 32); // Offset of the program header
   file.writeUInt16LE(fileHeaderBytes, 52);
   file.writeUInt16LE(segmentHeaderBytes, 54);
   file.writeUInt16LE(1, 56); // One segment
-  file.writeUInt32LE(1, fileHeaderBytes); // To be loaded
-  file.writeUInt32LE(5, fileHeaderBytes + 4); // To be read and run
+  file.writeUInt32LE(1, fileHeaderBytes); // Segment type: loadable
+  file.writeUInt32LE(5, fileHeaderBytes + 4); // Segment flags: read and execute
   for (const at of [16, 24]) file.writeBigUInt64LE(BigInt(baseAddress), fileHeaderBytes + at);
   for (const at of [32, 40]) file.writeBigUInt64LE(BigInt(file.length), fileHeaderBytes + at);
-  file.writeBigUInt64LE(0x10000n, fileHeaderBytes + 48); // Pages of up to 64 KiB
+  file.writeBigUInt64LE(0x10000n, fileHeaderBytes + 48); // Alignment for pages of up to 64 KiB
   file.set(code, codeAt);
   return file;
 }
 
 const blockBytes = 512;
 
-/** A tar archive of one program. */
+/** Builds a tar archive that contains one executable. */
 function tarOf(name: string, content: Buffer): Buffer {
   const header = Buffer.alloc(blockBytes);
   const octal = (value: number, digits: number): string => `${value.toString(8).padStart(digits, "0")}\0`;
@@ -80,8 +83,8 @@ function tarOf(name: string, content: Buffer): Buffer {
   header.write(octal(0o755, 7), 100);
   header.write(octal(0, 7) + octal(0, 7), 108); // Owned by root
   header.write(octal(content.length, 11) + octal(0, 11), 124);
-  header.write(" ".repeat(8), 148); // The sum is made with blanks in its own place.
-  header.write("0", 156); // A plain file
+  header.write(" ".repeat(8), 148); // The checksum is computed with spaces in its own field.
+  header.write("0", 156); // Type: regular file
   header.write("ustar\u000000", 257);
   header.write(
     octal(

@@ -1,18 +1,18 @@
-/** How people and registries write the name of an image. */
+/** Parses Docker image references. */
 
 export interface ImageName {
-  /** Registry and repository, as `docker pull` takes them. */
+  /** The registry and repository, in the format of `docker pull`. */
   readonly repository: string;
   readonly tag: string;
   /** `repository:tag` or `repository@digest`. */
   readonly full: string;
-  /** Key of the credentials in a Docker configuration file. */
+  /** The key of the registry's credentials in a Docker configuration file. */
   readonly registry: string;
 }
 
 const dockerHub = "https://index.docker.io/v1/";
 
-/** `latest` where neither a tag nor a digest is given. */
+/** The tag defaults to `latest` if the reference has neither a tag nor a digest. */
 export function parseImageName(image: string): ImageName {
   const at = image.indexOf("@");
   const registry = registryOf(image);
@@ -24,7 +24,7 @@ export function parseImageName(image: string): ImageName {
   return { repository: image, tag: "latest", full: `${image}:latest`, registry };
 }
 
-/** Only what comes before a slash can be a registry: the colon of `nginx:1.25` is a tag's. */
+/** Only the part before a slash can be a registry. The colon in `nginx:1.25` introduces a tag, not a port. */
 function registryOf(image: string): string {
   const slash = image.indexOf("/");
   const first = image.slice(0, Math.max(0, slash));

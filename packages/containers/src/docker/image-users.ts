@@ -1,13 +1,13 @@
 import { within } from "../deadline.ts";
 import { type Engine, EngineError } from "./engine.ts";
 
-/** Users beyond this many bytes of `/etc/passwd` are not found. */
+/** Only this many bytes of `/etc/passwd` are read. */
 const maxArchiveBytes = 1024 * 1024;
 const timeoutMs = 60_000;
 const tarHeaderBytes = 512;
 
 /**
- * Reads `/etc/passwd` of a container that has been created. Returns user ids by name, and none if the image has no such file.
+ * Reads `/etc/passwd` from a created container. Returns user ids by name, or an empty map if the image has no such file.
  * @throws EngineError
  */
 export async function imageUsers(engine: Engine, container: string, cancel: AbortSignal): Promise<ReadonlyMap<string, number>> {

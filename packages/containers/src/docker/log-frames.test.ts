@@ -5,14 +5,14 @@ import { OutputFrames } from "./output-frames.ts";
 const time = "2026-01-02T03:04:05.123456789Z";
 const timeMs = Date.parse("2026-01-02T03:04:05.123Z");
 
-test("the log of a container with a terminal has lines, not frames", () => {
+test("parses the log of a container with a terminal as lines instead of frames", () => {
   const frames = new LogFrames(true);
-  const said = [`${time} one\r\n${time} tw`, `o\r\n${time} `, "\r\n"].flatMap((text) => frames.push(Buffer.from(text)));
-  expect(said.map(({ bytes }) => bytes.toString())).toEqual(["one\r\n", "two\r\n", "\r\n"]);
-  expect(said.every((entry) => entry.stream === "stdout" && entry.timeMs === timeMs)).toBe(true);
+  const entries = [`${time} one\r\n${time} tw`, `o\r\n${time} `, "\r\n"].flatMap((text) => frames.push(Buffer.from(text)));
+  expect(entries.map(({ bytes }) => bytes.toString())).toEqual(["one\r\n", "two\r\n", "\r\n"]);
+  expect(entries.every((entry) => entry.stream === "stdout" && entry.timeMs === timeMs)).toBe(true);
 });
 
-test("a line without end does not stay in memory", () => {
+test("does not buffer an endless line in memory", () => {
   const frames = new LogFrames(true);
   const text = `${time} ${"x".repeat(3 * 1024 * 1024)}`;
   let bytes = 0;
@@ -21,7 +21,7 @@ test("a line without end does not stay in memory", () => {
   expect(bytes).toBeGreaterThan(1024 * 1024);
 });
 
-test("the output of a terminal comes as it is", () => {
+test("passes terminal output through unchanged", () => {
   const frames = new OutputFrames(true);
   expect(["ab", "c\u0001"].flatMap((text) => frames.push(Buffer.from(text)))).toEqual([
     { stream: "stdout", bytes: Buffer.from("ab") },

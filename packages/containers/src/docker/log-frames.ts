@@ -1,6 +1,6 @@
 /**
- * The Engine's log stream: each frame is one entry, which with `timestamps=1` begins with an RFC 3339 time and a space. The log of a
- * container with a terminal has lines in place of frames.
+ * Parses the engine's log stream. Each frame is one entry, which with `timestamps=1` begins with an RFC 3339 time and a space.
+ * The log of a container with a terminal consists of lines instead of frames.
  */
 import { type OutputFrame, OutputFrames } from "./output-frames.ts";
 
@@ -10,12 +10,12 @@ export interface LogEntry extends OutputFrame {
 }
 
 /** The engine splits longer lines itself. */
-const longestLine = 64 * 1024;
+const maxLineBytes = 64 * 1024;
 
 export class LogFrames {
   readonly #frames = new OutputFrames();
   readonly #isTerminal: boolean;
-  /** Of a terminal's line. */
+  /** The incomplete last line of a terminal's log. */
   #rest: Buffer = Buffer.alloc(0);
   #timeMs = 0;
 
@@ -23,7 +23,10 @@ export class LogFrames {
     this.#isTerminal = isTerminal;
   }
 
-  /** The entries completed by `chunk`. @throws when the bytes are no log stream */
+  /**
+   * Returns the entries that `chunk` completes.
+   * @throws if the bytes are not a valid log stream
+   */
   push(chunk: Buffer): readonly LogEntry[] {
     return this.#isTerminal ? this.#lines(chunk) : this.#frames.push(chunk).map(parseEntry);
   }
@@ -32,7 +35,7 @@ export class LogFrames {
     let data = Buffer.concat([this.#rest, chunk]);
     const entries: LogEntry[] = [];
     for (;;) {
-      const end = data.indexOf(0x0a) + 1 || (data.length > longestLine ? data.length : 0);
+      const end = data.indexOf(0x0a) + 1 || (data.length > maxLineBytes ? data.length : 0);
       if (end === 0) break;
       entries.push(this.#lineEntry(data.subarray(0, end)));
       data = data.subarray(end);
@@ -41,7 +44,7 @@ export class LogFrames {
     return entries;
   }
 
-  /** The rest of a line that was too long to wait for has no time of its own. */
+  /** The remainder of an overlong line has no timestamp, so it reuses the previous one. */
   #lineEntry(bytes: Buffer): LogEntry {
     const space = bytes.indexOf(0x20);
     const timeMs = timeOf(bytes, space);
@@ -58,7 +61,7 @@ function parseEntry({ stream, bytes }: OutputFrame): LogEntry {
   return { stream, timeMs, bytes: bytes.subarray(space + 1) };
 }
 
-/** @param space where the time ends */
+/** @param space the index of the space that follows the timestamp */
 function timeOf(bytes: Buffer, space: number): number | undefined {
   const time = Date.parse(bytes.subarray(0, Math.max(0, Math.min(space, 64))).toString("latin1"));
   return Number.isNaN(time) ? undefined : time;

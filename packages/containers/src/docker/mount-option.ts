@@ -1,4 +1,4 @@
-/** `docker run --mount` and `--gpus`: options whose value is a line of fields, each NAME=VALUE. */
+/** Parses `docker run --mount` and `--gpus`, whose values are comma-separated NAME=VALUE fields. */
 import { existsSync } from "node:fs";
 import { err, ok, type Result } from "@mesolite/base";
 import { fieldsOf } from "./option-fields.ts";
@@ -14,7 +14,7 @@ export interface Mount {
 
 const isTrue = (value: string | undefined): boolean => value === undefined || /^(1|t|true)$/i.test(value);
 
-/** @param bytesOf reads a size such as "64m" */
+/** @param bytesOf parses a size such as "64m" */
 export function parseMount(line: string, bytesOf: (text: string) => number | undefined): Result<Mount> {
   const mount = { Type: "volume", Source: "", Target: "", ReadOnly: false };
   const options: Record<string, Record<string, unknown>> = {};
@@ -43,11 +43,11 @@ export function parseMount(line: string, bytesOf: (text: string) => number | und
   return ok({ ...mount, ...options });
 }
 
-/** all | COUNT | fields device, count, driver, capabilities */
+/** Accepts `all`, a count, or the fields device, count, driver and capabilities. */
 export function parseGpus(line: string): Result<object> {
   const request = { Driver: "", Count: 0, Capabilities: [["gpu"]] };
   let DeviceIDs: readonly string[] | undefined;
-  // Quotes around the whole are for a shell's user, who wants a comma between devices.
+  // A field is quoted when its value contains commas, as in "device=0,2".
   for (const [name, value] of fieldsOf(line)) {
     const count = value === undefined ? name : name === "count" ? value : undefined;
     if (count !== undefined && /^(all|\d+)$/.test(count)) request.Count = count === "all" ? -1 : Number(count);

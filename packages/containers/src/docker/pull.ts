@@ -50,7 +50,7 @@ export class ImagePuller {
   }
 
   /** The image of containers without a command, which is made here. */
-  async makeHolder(): Promise<Result<void>> {
+  async ensureHolder(): Promise<Result<void>> {
     return this.#once(holderImage, () => ensureHolderImage(this.#engine));
   }
 

@@ -4,7 +4,7 @@ import { sandboxUser } from "../process/system-user.ts";
 import { type DockerContainer, updateFromInspect, newDockerContainer } from "./docker-container.ts";
 import { memoryLimitationOf, signalContainer } from "./docker-end.ts";
 import type { DockerLaunchDependencies } from "./docker-launch.ts";
-import { findMissing, inspect, type KnownContainer, listMesosContainers, voidCreated } from "./docker-recovery.ts";
+import { classifyMissing, inspect, type KnownContainer, listMesosContainers, removeIfNotStarted } from "./docker-recovery.ts";
 import type { RemoveLater } from "./remove-later.ts";
 
 export interface RecoveryDependencies extends DockerLaunchDependencies {
@@ -43,13 +43,13 @@ async function recoverOne(
   parts: RecoveryDependencies,
 ): Promise<RecoveredContainer> {
   const { engine, files, containers } = parts;
-  if (!known) return { kind: findMissing(spec, files) };
+  if (!known) return { kind: classifyMissing(spec, files) };
   const container = newDockerContainer(spec, spec.parent === undefined ? undefined : containers.get(spec.parent), known.name);
   container.plannedAddresses = files.readAddresses(spec.containerId);
   updateFromInspect(container, known.answer);
   files.create(spec.containerId);
   const { Running, Status } = known.answer.State;
-  if (!Running && Status === "created" && (await voidCreated(engine, known))) return { kind: "neverStarted" };
+  if (!Running && Status === "created" && (await removeIfNotStarted(engine, known))) return { kind: "neverStarted" };
   const wasRunning = Running || Status === "restarting";
   // A start request of the previous agent process may have taken effect since the containers were listed.
   const answer = wasRunning ? known.answer : await inspect(engine, container.name);
