@@ -14,9 +14,9 @@ import type { Pool } from "./pool.ts";
 import { accumulate } from "./resource-index.ts";
 import { makeSplit, type Split, splitOf } from "./split.ts";
 
-// Who holds what: every change of free resources, holdings, shares and headroom goes through here.
+// Resource accounting. Every change to free resources, holdings, shares and headroom goes through this module.
 
-/** Gives part of an agent to a client. `split` is `resources` without the role mark. */
+/** Allocates part of an agent to a client. `split` is `resources` without the allocation role. */
 export function take(pool: Pool, agent: number, client: number, resources: Resources, split: Split, nowMs: number): void {
   takeFree(pool, agent, split);
   hold(pool, agent, client, resources, split, nowMs);
@@ -37,24 +37,24 @@ function takeFree(pool: Pool, agent: number, split: Split): void {
   accumulate(pool.headroom, split.quota, -1);
 }
 
-/** Records that a client holds resources that are not free (any more). */
+/** Records that a client holds resources that have already been removed from the free pool. */
 export function hold(pool: Pool, agent: number, client: number, resources: Resources, split: Split, nowMs: number): void {
   const holdings = pool.agents.holdings[agent] as Holding[];
   const at = indexOf(holdings, client);
   if (at < 0) {
     holdings.push({ client, resources, split, sinceMs: nowMs });
     pool.clients.agents[client]! += 1;
-  } else holdings[at] = grown(pool, holdings[at] as Holding, resources);
+  } else holdings[at] = growHolding(pool, holdings[at] as Holding, resources);
   pool.clients.charge(client, split.all);
   pool.roles.charge(pool.clients.node[client]!, split.all, split.quota);
 }
 
-function grown(pool: Pool, before: Holding, more: Resources): Holding {
+function growHolding(pool: Pool, before: Holding, more: Resources): Holding {
   const resources = addResources(before.resources, more);
   return { ...before, resources, split: splitOf(unallocate(resources), pool.names) };
 }
 
-/** What the client holds of the agent; undefined for nothing. */
+/** Returns the client's holding on the agent, or undefined if it has none. */
 export function holdingOf(pool: Pool, agent: number, client: number): Holding | undefined {
   const holdings = pool.agents.holdings[agent] as Holding[];
   return holdings[indexOf(holdings, client)];
@@ -65,8 +65,8 @@ function indexOf(holdings: readonly Holding[], client: number): number {
   return -1;
 }
 
-/** Takes resources back from a client. Returns them split, and makes them free when `free`. */
-export function giveBack(pool: Pool, agent: number, client: number, resources: Resources, free: boolean): Split {
+/** Releases resources that a client holds and returns them as a split. If `free` is set, they go back to the free pool. */
+export function releaseResources(pool: Pool, agent: number, client: number, resources: Resources, free: boolean): Split {
   const holding = holdingOf(pool, agent, client);
   assert(holding !== undefined, `client ${client} holds something of agent ${pool.agents.ids[agent]}`);
   const whole = resourcesEqual(holding.resources, resources);
@@ -83,19 +83,19 @@ export function giveBack(pool: Pool, agent: number, client: number, resources: R
 }
 
 /**
- * What the client really holds of what it gives back. A port that two of its tasks have counts once: two leaders, one after the other, can have
- * launched both, and the next one hears of both.
+ * Returns the part of the released resources that the client actually holds. A port used by two of its tasks counts only once.
+ * This can happen when two successive leaders each launched one of the tasks and the next leader learns of both.
  */
 function heldOf(pool: Pool, agent: number, client: number, holding: Holding, resources: Resources): Resources {
   if (containsResources(holding.resources, resources)) return resources;
   assert(
-    containsResources(holding.resources, resources.filter(isAmount)),
+    containsResources(holding.resources, resources.filter(isScalar)),
     `resources given back by ${pool.clients.path[client]} on agent ${pool.agents.ids[agent]} were held by it`,
   );
   return subtractResources(resources, subtractResources(resources, holding.resources));
 }
 
-function isAmount({ type }: Resources[number]): boolean {
+function isScalar({ type }: Resources[number]): boolean {
   return type === "SCALAR";
 }
 
@@ -118,23 +118,27 @@ function makeFree(pool: Pool, agent: number, split: Split): void {
   if (agents.hasShared[agent] === true || isOvercommitted(pool, agent)) return recomputeFree(pool, agent);
   agents.free.add(agent, split.plain);
   const extras = agents.extras[agent] as Resources;
-  if (split.extras.length > 0) agents.extras[agent] = extras.length === 0 ? split.extras : restored(pool, agent, extras, split);
+  if (split.extras.length > 0)
+    agents.extras[agent] = extras.length === 0 ? split.extras : restoreExtras(pool, agent, extras, split);
   accumulate(pool.headroom, split.quota);
 }
 
-// With everything back in place the total's own array serves again, so that filters compare by identity.
-function restored(pool: Pool, agent: number, extras: Resources, split: Split): Resources {
+// Reuses the total's array once all resources are free again, so that filters can compare by identity.
+function restoreExtras(pool: Pool, agent: number, extras: Resources, split: Split): Resources {
   const sum = addResources(extras, split.extras);
   const total = (pool.agents.totalSplits[agent] as Split).extras;
   return resourcesEqual(sum, total) ? total : sum;
 }
 
-/** Whether more is held than the agent has (its total shrank, or two hold one port): then what comes back is not always free. */
+/**
+ * Whether clients hold more than the agent has (its total shrank, or two clients hold the same port). If so, released resources
+ * do not always become free.
+ */
 function isOvercommitted(pool: Pool, agent: number): boolean {
   return pool.overcommitted.has(agent);
 }
 
-/** Free = total - held, from scratch: after the total changed, and for agents with shared volumes. */
+/** Recomputes free = total - held from scratch. Used after the total changes and for agents with shared volumes. */
 export function recomputeFree(pool: Pool, agent: number): void {
   const { agents, names } = pool;
   const before = freeSplit(pool, agent);
@@ -156,14 +160,14 @@ export function recomputeFree(pool: Pool, agent: number): void {
 function isHeldTwice(holdings: readonly Resources[]): boolean {
   let held: Resources = [];
   return holdings.some((resources) => {
-    const items = resources.filter((resource) => !isAmount(resource));
+    const items = resources.filter((resource) => !isScalar(resource));
     const isNew = resourcesEqual(subtractResources(items, held), items);
     held = addResources(held, items);
     return !isNew;
   });
 }
 
-/** What is free on an agent now. */
+/** Returns the agent's currently free resources. */
 export function freeSplit(pool: Pool, agent: number): Split {
   return makeSplit(pool.agents.free.row(agent), pool.agents.extras[agent] as Resources, pool.names);
 }

@@ -1,20 +1,20 @@
 import { must } from "@mesolite/base";
 import { allocationsByRole, reserved, reservationsByRole, unallocate, type Resources } from "@mesolite/resources";
-import { freeSplit, giveBack, hold, recomputeFree } from "./accounts.ts";
+import { freeSplit, releaseResources, hold, recomputeFree } from "./accounts.ts";
 import type { AgentTraits } from "./agent-table.ts";
 import { clientOf, dropUnneededClient, resolveNames } from "./framework-entries.ts";
 import { noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
 import { accumulate } from "./resource-index.ts";
 import { EMPTY_SPLIT, extraScalars, keptScalars, type Split, splitOf } from "./split.ts";
 
-// Agents come, change and go.
+// Adds, updates and removes agents.
 
-/** What the master tells of an agent. Resources in post-refinement form. */
+/** The master's description of an agent. Resources are in post-refinement format. */
 export interface AgentSpec {
   readonly id: string;
   readonly traits: AgentTraits;
   readonly total: Resources;
-  /** By framework id; marked with their roles. The frameworks are known. */
+  /** Resources in use by framework ID, with their allocation roles. The frameworks must already have been added. */
   readonly used: ReadonlyMap<string, Resources>;
   readonly active: boolean;
 }
@@ -39,7 +39,7 @@ function holdUsed(pool: Pool, agent: number, frameworkId: string, resources: Res
   }
 }
 
-/** Replaces the total: cluster totals, reservations by role and what is free follow. */
+/** Replaces the agent's total and updates cluster totals, reservations by role and free resources. */
 function changeTotal(pool: Pool, agent: number, total: Resources): void {
   const before = pool.agents.totalSplits[agent] as Split;
   const after = splitOf(total, pool.names);
@@ -65,7 +65,7 @@ function countReservations(pool: Pool, resources: Resources, factor: 1 | -1): vo
 export interface AgentChange {
   readonly total?: Resources;
   readonly traits?: AgentTraits;
-  /** Frameworks may have refused the agent for its attributes: their filters for it end. */
+  /** Clears all filters for the agent, because frameworks may have declined it for its old attributes. */
   readonly attributesChanged?: boolean;
 }
 
@@ -77,13 +77,13 @@ export function updateAgent(pool: Pool, id: string, change: AgentChange): void {
   noteGrowth(pool, agent, true);
 }
 
-/** What a framework holds turns into something else, and the agent's total with it: reservations and volumes. */
+/** A reservation or volume operation that converts resources held by a framework and changes the agent's total accordingly. */
 export interface HeldConversion {
   readonly frameworkId: string;
-  /** Marked with their roles, as all that is held. */
+  /** Carries allocation roles, like all held resources. */
   readonly consumed: Resources;
   readonly converted: Resources;
-  /** The agent's, after the conversion. */
+  /** The agent's total after the conversion. */
   readonly total: Resources;
 }
 
@@ -91,8 +91,9 @@ export function convertHeld(pool: Pool, id: string, change: HeldConversion, nowM
   const { frameworkId, consumed, converted, total } = change;
   const agent = must(pool.agents.rowOf(id), `agent ${id} in the allocator`);
   const framework = must(pool.frameworks.get(frameworkId), `framework ${frameworkId} in the allocator`);
-  holdUsed(pool, agent, frameworkId, converted, nowMs); // First, so that it holds something there without a break.
-  for (const [role, part] of allocationsByRole(consumed)) giveBack(pool, agent, clientOf(pool, framework, role), part, false);
+  holdUsed(pool, agent, frameworkId, converted, nowMs); // Add first, so that the holding is never empty and keeps its start time.
+  for (const [role, part] of allocationsByRole(consumed))
+    releaseResources(pool, agent, clientOf(pool, framework, role), part, false);
   changeTotal(pool, agent, total);
   noteGrowth(pool, agent, false);
 }
@@ -100,7 +101,7 @@ export function convertHeld(pool: Pool, id: string, change: HeldConversion, nowM
 export function removeAgent(pool: Pool, id: string): void {
   const agent = must(pool.agents.rowOf(id), `agent ${id} in the allocator`);
   for (const { client, resources } of [...pool.agents.holdings[agent]!]) {
-    giveBack(pool, agent, client, resources, false);
+    releaseResources(pool, agent, client, resources, false);
     const framework = pool.clients.framework[client]!;
     dropUnneededClient(pool, framework, pool.clients.node[client]!.path);
   }

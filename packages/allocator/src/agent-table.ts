@@ -3,55 +3,55 @@ import { isShared, type Resources } from "@mesolite/resources";
 import { Columns } from "./columns.ts";
 import type { Split } from "./split.ts";
 
-/** What one framework holds of one agent in one role. */
+/** The resources that one framework holds on one agent in one role. */
 export interface Holding {
   readonly client: number;
-  /** Marked with the role: the sum of what was offered and allocated. */
+  /** The sum of offered and allocated resources, with the allocation role set. */
   readonly resources: Resources;
   readonly split: Split;
-  /** Since when it holds something there without a break. */
+  /** The time since which the client has continuously held resources on this agent. */
   readonly sinceMs: number;
 }
 
-/** A part of an agent as it was offered last. Offered again as it is, it needs no new objects. */
+/** The resources last offered from an agent, cached so that an identical offer allocates no new objects. */
 export interface OfferedPart {
   readonly role: object;
   readonly split: Split;
   readonly resources: Resources;
 }
 
-/** What the allocator must know of an agent besides its resources. */
+/** The agent properties, other than resources, that the allocator needs. */
 export interface AgentTraits {
   readonly multiRole: boolean;
   readonly hierarchicalRole: boolean;
-  /** The region of its fault domain. */
+  /** The region of the agent's fault domain. */
   readonly region: string | undefined;
 }
 
-/** Agents by row: free plain scalars in columns, the rest in arrays beside. */
+/** Agents indexed by row. Free plain scalars are stored in columns, everything else in parallel arrays. */
 export class AgentTable {
   readonly free = new Columns();
   readonly ids: (string | undefined)[] = [];
   readonly traits: AgentTraits[] = [];
   readonly totals: Resources[] = [];
   readonly totalSplits: Split[] = [];
-  /** Free resources that are no plain scalars. */
+  /** Free resources other than plain scalars. */
   readonly extras: Resources[] = [];
-  /** Mostly a handful, which is found faster in a list than in a map of its own. */
+  /** An agent usually has only a few holdings, so scanning a list is faster than a map lookup. */
   readonly holdings: Holding[][] = [];
   readonly lastOffered: (OfferedPart | undefined)[] = [];
   readonly active: boolean[] = [];
   readonly hasGpus: boolean[] = [];
   readonly hasShared: boolean[] = [];
-  /** What was offered of shared volumes in the running round; undefined outside of one. */
+  /** Shared volumes offered in the current round; undefined between rounds. */
   readonly offeredShared: (Resources | undefined)[] = [];
-  /** The version at which there was last more to offer. */
+  /** The pool version at which the agent last gained offerable resources. */
   readonly grownAt: number[] = [];
-  /** The version of the last round that looked at the agent for everyone. */
+  /** The pool version of the last round that evaluated the agent for all clients. */
   readonly lookedAt: number[] = [];
-  /** Quota held something back when the agent was looked at. */
+  /** Whether quota withheld resources when the agent was last evaluated. */
   readonly heldBack: boolean[] = [];
-  /** Whether growth waits for the batch (declined) or is offered at once. */
+  /** Whether new free resources are offered immediately. Declined resources wait for the next batch round. */
   readonly urgent: boolean[] = [];
   private readonly rowsById = new Map<string, number>();
   private readonly vacant: number[] = [];

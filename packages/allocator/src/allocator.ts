@@ -15,19 +15,20 @@ import { type Allocation, type RoundRequest, runRound } from "./round.ts";
 
 export interface AllocateRequest extends Selection {
   readonly nowMs: number;
-  /** The order of agents is shuffled with this, once per stage; random sorters draw with it. */
+  /** Shuffles the agents once per stage and drives the random sorters. */
   readonly random: Random;
 }
 
 /**
- * Decides who is offered what: hierarchical dominant-resource fairness with weights, quota, reservations and filters,
- * after Mesos's HierarchicalDRF allocator. Synchronous, no clock, no randomness of its own; the caller says when.
+ * Decides which framework is offered which resources. Implements hierarchical Dominant Resource Fairness with weights, quota,
+ * reservations and filters, modeled on Mesos's HierarchicalDRF allocator. It is synchronous and has no clock or random source;
+ * the caller decides when a round runs.
  *
- * With random sorters, who comes first is drawn for every agent.
+ * With random sorters, the order of clients is drawn again for every agent.
  *
- * Differs on purpose: a round looks only at agents for which something changed; quota that frameworks in sub-roles
- * consume counts at once, not from the next round on. As in the original, quota is for top-level roles, and a limit is
- * not applied to frameworks in their sub-roles; shared volumes count once per framework and agent.
+ * Deliberate differences from Mesos: a round evaluates only agents affected by a change, and quota consumed by frameworks in
+ * sub-roles counts immediately instead of from the next round. As in Mesos, quota applies to top-level roles, a limit is not
+ * enforced on frameworks in their sub-roles, and shared volumes count once per framework and agent.
  */
 export class Allocator {
   private readonly pool: Pool;
@@ -37,7 +38,7 @@ export class Allocator {
     this.pool = makePool({ ...DEFAULT_ALLOCATOR_OPTIONS, ...options });
   }
 
-  /** Adds an agent with what is in use there. */
+  /** Adds an agent together with the resources in use on it. */
   addAgent(spec: agents.AgentSpec, nowMs: number): void {
     agents.addAgent(this.pool, spec, nowMs);
   }
@@ -46,17 +47,17 @@ export class Allocator {
     agents.updateAgent(this.pool, agentId, change);
   }
 
-  /** A framework's operation on what it holds of an agent. */
+  /** Applies a framework's operation to the resources it holds on an agent. */
   convert(agentId: string, change: agents.HeldConversion, nowMs: number): void {
     agents.convertHeld(this.pool, agentId, change, nowMs);
   }
 
-  /** Releases everything held there; recoveries that come later are ignored. */
+  /** Releases all resources held on the agent. Later `recover` calls for it are ignored. */
   removeAgent(agentId: string): void {
     agents.removeAgent(this.pool, agentId);
   }
 
-  /** Inactive agents are not offered; what is held there stays held. */
+  /** Inactive agents are not offered, but their holdings are kept. */
   setAgentActive(agentId: string, active: boolean): void {
     agents.setAgentActive(this.pool, agentId, active);
   }
@@ -74,7 +75,7 @@ export class Allocator {
     frameworks.removeFramework(this.pool, frameworkId);
   }
 
-  /** Frees what the framework holds on one agent: a large framework is removed agent by agent, and in the end as a whole. */
+  /** Frees the framework's resources on one agent. A large framework is released agent by agent before it is removed. */
   releaseHoldings(frameworkId: string, agentId: string): void {
     frameworks.releaseHoldings(this.pool, frameworkId, agentId);
   }
@@ -83,12 +84,12 @@ export class Allocator {
     frameworks.setFrameworkActive(this.pool, frameworkId, active, nowMs);
   }
 
-  /** No roles: all of the framework's. */
+  /** An empty list means all of the framework's roles. */
   suppress(frameworkId: string, roles: readonly string[], nowMs: number): void {
     frameworks.suppress(this.pool, frameworkId, roles, nowMs);
   }
 
-  /** No roles: all of the framework's. */
+  /** An empty list means all of the framework's roles. */
   revive(frameworkId: string, roles: readonly string[]): void {
     frameworks.revive(this.pool, frameworkId, roles);
   }
@@ -97,7 +98,7 @@ export class Allocator {
     recover(this.pool, recovery, nowMs);
   }
 
-  /** Weights of roles, > 0; roles that are not named keep theirs. Offers that are out stay out. */
+  /** Sets role weights, which must be positive. Other roles keep their weights, and outstanding offers are not rescinded. */
   updateWeights(weights: ReadonlyMap<string, number>): void {
     for (const [role, weight] of weights) this.pool.roles.setWeight(role, weight);
   }
@@ -108,7 +109,7 @@ export class Allocator {
     noteQuotaChange(this.pool);
   }
 
-  /** While paused (after a failover, until enough agents are back) nothing is offered; changes are kept. */
+  /** Stops offers, for example after a failover until enough agents have reregistered. Changes are still recorded. */
   pause(): void {
     this.paused = true;
   }
@@ -121,7 +122,7 @@ export class Allocator {
     return this.paused;
   }
 
-  /** One round. What is returned counts as held by the frameworks from now on. */
+  /** Runs one allocation round. The returned resources now count as held by their frameworks. */
   allocate(request: AllocateRequest): readonly Allocation[] {
     const { random } = request;
     const { options, roles, clients } = this.pool;
@@ -132,29 +133,29 @@ export class Allocator {
     return allocations;
   }
 
-  /** A round with agents in a given order: for tests and comparisons. */
+  /** Runs a round with a caller-defined agent order, for tests and comparisons. */
   allocateInOrder(request: RoundRequest): readonly Allocation[] {
     if (this.paused) return [];
     for (const filter of this.pool.filters.expire(request.nowMs)) noteGrowth(this.pool, filter.agent, false);
     return runRound(this.pool, request);
   }
 
-  /** Whether an urgent round would look at anything. */
+  /** Whether an urgent round has anything to evaluate. */
   get hasUrgentWork(): boolean {
     return this.pool.urgent && !this.paused;
   }
 
-  /** Whether a round is cut and has slices to come: see `maxLooks`. */
+  /** Whether a sliced round has slices left. See `maxLooks`. */
   get isRoundUnderWay(): boolean {
     return this.pool.rest !== undefined && !this.paused;
   }
 
-  /** See {@link explain}. Changes nothing: a recorded master, which nobody asks when it is replayed, has to come to the same state. */
+  /** See {@link explain}. Must not change state: queries are not replayed, and a replayed master has to reach the same state. */
   explain(request: ExplainRequest, nowMs: number): readonly RoleExplanation[] | undefined {
     return explain(this.pool, request, nowMs);
   }
 
-  /** See {@link prospects}. Changes nothing either. */
+  /** See {@link prospects}. Like `explain`, it must not change state. */
   prospects(request: ProspectRequest): Prospects | undefined {
     return prospects(this.pool, request);
   }
@@ -167,7 +168,10 @@ export class Allocator {
     return this.pool.roles.table.share[node.row]!;
   }
 
-  /** What counts against a role's quota: reservations to it and below, and what is offered or allocated there of what is not reserved. */
+  /**
+   * Returns the role's quota consumption: reservations for the role and its sub-roles, plus the unreserved resources offered or
+   * allocated to them.
+   */
   chargedTo(role: string): Quantities {
     const { names, roles } = this.pool;
     const node = roles.get(role);
@@ -177,7 +181,7 @@ export class Allocator {
     return names.quantitiesOf(sum);
   }
 
-  /** The scalars of all agents, free or not, but for those that may be revoked. */
+  /** The total non-revocable scalars of all agents, whether free or not. */
   get capacity(): Quantities {
     return this.pool.names.quantitiesOf(this.pool.capacity);
   }
@@ -189,14 +193,17 @@ export class Allocator {
     return count;
   }
 
-  /** Unreserved scalars of an agent that nobody holds, in thousandths; undefined for an unknown agent. For checks. */
+  /** Returns an agent's free unreserved scalars in thousandths, or undefined for an unknown agent. Used by consistency checks. */
   freeOn(agentId: string): Quantities | undefined {
     const { agents: table, names } = this.pool;
     const row = table.rowOf(agentId);
     return row === undefined ? undefined : names.quantitiesOf(table.free.row(row));
   }
 
-  /** What else of an agent nobody holds: reserved scalars, ports, sets; undefined for an unknown agent. For checks. */
+  /**
+   * Returns an agent's other free resources (reserved scalars, ports, sets), or undefined for an unknown agent. Used by
+   * consistency checks.
+   */
   freeExtrasOn(agentId: string): Resources | undefined {
     const { agents: table } = this.pool;
     const row = table.rowOf(agentId);

@@ -3,21 +3,21 @@ import type { RoleNode } from "./role-tree.ts";
 import { ShareTable } from "./share-table.ts";
 
 /**
- * Amounts of which at least one alternative must be there for an offer to be worth making. `resource` is `unknownResource` as long as no
- * agent has the resource.
+ * Alternative minimum amounts; an offer must satisfy at least one. `resource` is `unknownResource` until some agent has that
+ * resource.
  */
 export type MinAllocatable = readonly (readonly (readonly [resource: number, millis: number, name: string])[])[];
 
-/** Frameworks within roles: what the inner sorter orders. A row is a framework in one of its roles. */
+/** The clients that the framework sorter orders. Each row is a framework in one of its roles. */
 export class ClientTable extends ShareTable {
   readonly framework: Framework[] = [];
   readonly node: RoleNode[] = [];
-  /** Whether it takes part in rounds: framework active, role subscribed and not suppressed. */
+  /** Whether the client takes part in rounds: the framework is active, and the role is subscribed and not suppressed. */
   readonly enlisted: boolean[] = [];
-  /** The version at which it last became willing to take more than before. */
+  /** The pool version at which the client last became eligible for more resources. */
   readonly widenedAt: number[] = [];
   readonly minAllocatable: MinAllocatable[] = [];
-  /** On how many agents the client holds something. */
+  /** The number of agents on which the client holds resources. */
   readonly agents: number[] = [];
 
   addClient(framework: Framework, node: RoleNode): number {

@@ -4,14 +4,14 @@ import type { QuotaState } from "./consider.ts";
 import { surplus } from "./consider.ts";
 
 /**
- * Clients that quota keeps from every further offer of the round, whatever the agent: what is left of their role's limit
- * and of the headroom is below the least that is worth an offer, and both only shrink while a round runs. They are
- * taken out of the orders until the round ends, so that thousands of roles at their limit cost nothing per agent.
+ * Tracks closed clients: those that quota excludes from all further offers in this round, on any agent. The role's remaining
+ * limit or the remaining headroom is below the minimum allocatable resources, and both only shrink during a round. Closed clients
+ * are removed from the sort orders until the round finishes, so thousands of roles at their limit add no cost per agent.
  */
 export class Closing {
   readonly #pool: Pool;
   readonly #closed: number[] = [];
-  /** Names of resources that could lift a closed client over its least amounts from outside of quota. */
+  /** Names of resources whose non-quota amounts could still satisfy a closed client's minimum. */
   readonly #names = new Set<string>();
 
   constructor(pool: Pool) {
@@ -22,20 +22,25 @@ export class Closing {
     return this.#closed.length > 0;
   }
 
-  /** Quota cut what the client would have got: closes it if that holds for all agents. True if it left its order. */
+  /**
+   * Called after quota reduced the client's offer. Closes the client if no agent can satisfy its minimum, and returns whether it
+   * did.
+   */
   tryClose(quota: QuotaState, client: number): boolean {
     const node = this.#pool.clients.node[client] as RoleNode;
     const alternatives = this.#pool.clients.minAllocatable[client]!;
     if (alternatives.length === 0) return false;
-    const out = alternatives.every((least) => least.some(([r, millis]) => room(this.#pool, quota, node, r) < millis));
+    const out = alternatives.every((minimum) =>
+      minimum.some(([r, millis]) => remainingQuota(this.#pool, quota, node, r) < millis),
+    );
     if (!out) return false;
-    for (const least of alternatives) for (const [, , name] of least) this.#names.add(name);
+    for (const minimum of alternatives) for (const [, , name] of minimum) this.#names.add(name);
     this.#closed.push(client);
     this.#pool.roles.delist(node, client);
     return true;
   }
 
-  /** Before an agent is visited: reserved or revocable amounts, which quota does not cut, may suffice for closed clients. */
+  /** Call before visiting an agent. Quota does not limit reserved or revocable resources, so they may satisfy closed clients. */
   reopenFor(agent: number): void {
     if (this.any && this.#pool.agents.extras[agent]!.some((extra) => this.#names.has(extra.name))) this.reopenAll();
   }
@@ -46,7 +51,7 @@ export class Closing {
   }
 }
 
-function room(pool: Pool, quota: QuotaState, node: RoleNode, r: number): number {
+function remainingQuota(pool: Pool, quota: QuotaState, node: RoleNode, r: number): number {
   const consumed = (node.reserved[r] ?? 0) + (node.spent[r] ?? 0);
   return Math.min((node.limit[r] ?? Number.POSITIVE_INFINITY) - consumed, surplus(pool, quota, r));
 }

@@ -1,11 +1,11 @@
 import type { Amounts } from "./resource-index.ts";
 
-/** One Float64Array per resource, one cell per row: thousands of agents are compared without touching an object. */
+/** One Float64Array per resource and one cell per row, so that thousands of agents can be compared without touching an object. */
 export class Columns {
   readonly columns: Float64Array[] = [];
   private rows = 64;
 
-  /** Makes room for `rows` rows and `resources` columns. */
+  /** Ensures capacity for `rows` rows and `resources` columns. */
   reserve(rows: number, resources: number): void {
     if (rows > this.rows) {
       this.rows = Math.max(rows, this.rows * 2);
@@ -26,13 +26,11 @@ export class Columns {
     }
   }
 
-  /** Sets the whole row. */
   set(row: number, amounts: Amounts): void {
     this.reserve(row + 1, amounts.length);
     for (let r = 0; r < this.columns.length; r++) (this.columns[r] as Float64Array)[row] = amounts[r] ?? 0;
   }
 
-  /** The row as amounts. */
   row(row: number): number[] {
     return this.columns.map((column) => column[row] ?? 0);
   }

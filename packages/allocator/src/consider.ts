@@ -20,35 +20,37 @@ import type { AllocatorOptions } from "./options.ts";
 import type { RoleNode } from "./role-tree.ts";
 import { isQuotaScalar } from "./split.ts";
 
-/** Why an agent's resources go, or do not go, to a framework in a role. One function decides, rounds and explanations ask it. */
+/**
+ * Why an agent's resources are or are not offered to a framework in a role. Rounds and explanations both get it from `consider`.
+ */
 export type Verdict =
   | "offer"
   | "constraint" // The framework's offer constraints exclude the agent.
-  | "nothingFree" // Nothing that the role may get is free.
-  | "tooSmall" // Less than the least that is worth an offer.
-  | "gpus" // GPUs are there, the framework does not declare GPU_RESOURCES.
-  | "region" // Remote region, the framework is not REGION_AWARE.
-  | "incapable" // All that is free is shared, revocable or refined, which the framework cannot handle.
-  | "guarantee" // First stage only: nothing here brings the role closer to its guarantee.
-  | "quotaLimit" // The role's limit cuts away too much.
-  | "headroom" // Kept free for unsatisfied guarantees of other roles.
-  | "multiRole" // MULTI_ROLE framework, agent too old.
-  | "hierarchicalRole" // Role with "/", agent too old.
-  | "filtered"; // The framework refused this much of the agent.
+  | "nothingFree" // None of the free resources are allocatable to the role.
+  | "tooSmall" // The free resources are below the minimum allocatable amounts.
+  | "gpus" // The agent has GPUs and the framework does not declare GPU_RESOURCES.
+  | "region" // The agent is in a remote region and the framework is not REGION_AWARE.
+  | "incapable" // The free resources are shared, revocable or refined, and the framework lacks that capability.
+  | "guarantee" // First stage only: the agent has nothing that counts toward the role's guarantee.
+  | "quotaLimit" // The role's quota limit leaves too little to offer.
+  | "headroom" // The resources are withheld for unsatisfied guarantees of other roles.
+  | "multiRole" // The framework is MULTI_ROLE and the agent is too old to support that.
+  | "hierarchicalRole" // The role is hierarchical and the agent is too old to support that.
+  | "filtered"; // The framework has declined these resources.
 
-/** Room for one decision, reused: what would be offered, and what was in the way. */
-export interface Look {
+/** Reusable scratch space for one evaluation: the resources to offer, and what restricted them. */
+export interface Evaluation {
   /** Plain scalars to offer, by resource. */
   want: Float64Array;
   /** Other resources to offer. */
   extras: Resources;
-  /** Quota cut something: the agent has to be looked at again when quota or consumption change. */
+  /** Set if quota reduced the offer. The agent must then be evaluated again when quota or consumption changes. */
   clippedBy: "quotaLimit" | "headroom" | undefined;
   filter: OfferFilter | undefined;
 }
 
-/** What a decision reads: a pool is one, a supposed change of one another, see `smallestChanges`. */
-export interface World {
+/** The state that an evaluation reads: either the pool or a hypothetical variant of it (see `smallestChanges`). */
+export interface PoolView {
   readonly options: Pick<AllocatorOptions, "filterGpuResources" | "region">;
   readonly names: { readonly names: readonly string[] };
   readonly headroom: readonly number[];
@@ -70,21 +72,21 @@ export interface World {
   };
 }
 
-/** The part of a role that a decision reads. */
+/** The fields of a role that an evaluation reads. */
 export type QuotaHolder = Readonly<Pick<RoleNode, "path" | "reserved" | "spent" | "limit" | "guarantee">>;
 
-/** What a round keeps back for guarantees, in thousandths by resource, and which of its two stages runs. */
+/** The current stage of a round, and the headroom that it withholds for guarantees (in thousandths, by resource). */
 export interface QuotaState {
   stage: "guarantees" | "everything";
   readonly required: number[];
 }
 
-export function makeLook(pool: World): Look {
+export function makeEvaluation(pool: PoolView): Evaluation {
   return { want: new Float64Array(pool.names.names.length), extras: [], clippedBy: undefined, filter: undefined };
 }
 
-/** Decides on one agent and one framework-in-role. On "offer", `look` holds what to offer. */
-export function consider(pool: World, quota: QuotaState, agent: number, client: number, look: Look): Verdict {
+/** Evaluates one agent for one client. If the verdict is "offer", `look` holds the resources to offer. */
+export function consider(pool: PoolView, quota: QuotaState, agent: number, client: number, look: Evaluation): Verdict {
   const { agents, clients } = pool;
   const node = clients.node[client] as QuotaHolder;
   const { spec } = clients.framework[client]!;
@@ -108,12 +110,12 @@ export function consider(pool: World, quota: QuotaState, agent: number, client: 
   return look.filter === undefined ? "offer" : "filtered";
 }
 
-function isRemote(pool: World, traits: AgentTraits): boolean {
+function isRemote(pool: PoolView, traits: AgentTraits): boolean {
   return traits.region !== undefined && traits.region !== pool.options.region;
 }
 
-/** Copies what is free into `look`; false when there is no plain scalar. */
-function loadFree(pool: World, agent: number, look: Look): boolean {
+/** Copies the agent's free resources into `look`. Returns false if no plain scalar is free. */
+function loadFree(pool: PoolView, agent: number, look: Evaluation): boolean {
   const { want } = look;
   const columns = pool.agents.free.columns;
   let any = false;
@@ -126,7 +128,7 @@ function loadFree(pool: World, agent: number, look: Look): boolean {
   return any;
 }
 
-/** Only unreserved ranges and sets, such as ports: everyone may have them. */
+/** Whether there are only unreserved ranges and sets, such as ports, which any client may be offered. */
 function isSimple(extras: Resources): boolean {
   for (const extra of extras) {
     if (extra.type === "SCALAR" || isReserved(extra) || isRevocable(extra) || isShared(extra)) return false;
@@ -134,7 +136,7 @@ function isSimple(extras: Resources): boolean {
   return true;
 }
 
-function eligible(pool: World, agent: number, extras: Resources, role: string): Resources {
+function eligible(pool: PoolView, agent: number, extras: Resources, role: string): Resources {
   const shared = pool.agents.offeredShared[agent];
   const allowed = extras.filter((extra) => isAllocatableTo(extra, role));
   return shared === undefined ? allowed : subtractResources(allowed, shared);
@@ -149,9 +151,9 @@ function capable(extras: Resources, traits: FrameworkTraits): Resources {
   );
 }
 
-/** Whether one of the alternatives of the least amounts is met. */
-function isAllocatable(pool: World, client: number, look: Look): boolean {
-  if (look.extras.length === 0 && isNothing(look.want)) return false;
+/** Whether the offer satisfies at least one alternative of the minimum allocatable resources. */
+function isAllocatable(pool: PoolView, client: number, look: Evaluation): boolean {
+  if (look.extras.length === 0 && isAllZero(look.want)) return false;
   const alternatives = pool.clients.minAllocatable[client]!;
   if (alternatives.length === 0) return true;
   for (const alternative of alternatives) {
@@ -168,35 +170,38 @@ function isAllocatable(pool: World, client: number, look: Look): boolean {
   return false;
 }
 
-function isNothing(want: Float64Array): boolean {
+function isAllZero(want: Float64Array): boolean {
   for (let r = 0; r < want.length; r++) if (want[r] !== 0) return false;
   return true;
 }
 
-/** Cuts unreserved, non-revocable scalars to what quota allows; false when the first stage has no reason to offer. */
-function clip(pool: World, quota: QuotaState, node: QuotaHolder, look: Look): boolean {
+/**
+ * Reduces unreserved, non-revocable scalars to what quota allows. Returns false in the first stage if nothing counts toward the
+ * guarantee.
+ */
+function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, look: Evaluation): boolean {
   const limited = node.limit.length > 0;
   if (quota.stage === "everything" && !limited && quota.required.length === 0) return true;
   let useful = quota.stage === "everything";
   for (let r = 0; r < look.want.length; r++) {
-    const there = (look.want[r] as number) + extraAmount(look.extras, pool.names.names[r] as string);
-    if (there === 0) continue;
+    const available = (look.want[r] as number) + extraAmount(look.extras, pool.names.names[r] as string);
+    if (available === 0) continue;
     const consumed = (node.reserved[r] ?? 0) + (node.spent[r] ?? 0);
     const missing = quota.stage === "guarantees" ? Math.max(0, (node.guarantee[r] ?? 0) - consumed) : 0;
-    const given = Math.min(there, missing);
+    const given = Math.min(available, missing);
     if (given > 0) useful = true;
     const byLimit = Math.max(0, (node.limit[r] ?? Number.POSITIVE_INFINITY) - consumed - given);
     const byHeadroom = surplus(pool, quota, r);
-    const allowed = given + Math.min(there - given, byLimit, byHeadroom);
-    if (allowed >= there) continue;
+    const allowed = given + Math.min(available - given, byLimit, byHeadroom);
+    if (allowed >= available) continue;
     look.clippedBy = byLimit <= byHeadroom ? "quotaLimit" : "headroom";
     cut(look, r, pool.names.names[r] as string, allowed);
   }
   return useful;
 }
 
-/** What may go above guarantees without endangering those of others. */
-export function surplus(pool: World, quota: QuotaState, r: number): number {
+/** Returns the amount that can be allocated beyond guarantees without endangering those of other roles. */
+export function surplus(pool: PoolView, quota: QuotaState, r: number): number {
   if (quota.required.length === 0) return Number.POSITIVE_INFINITY;
   return Math.max(0, (pool.headroom[r] ?? 0) - (quota.required[r] ?? 0));
 }
@@ -209,8 +214,8 @@ export function extraAmount(extras: Resources, name: string): number {
   return millis;
 }
 
-/** Leaves `allowed` of a resource: plain scalars first, then disks, whole ones where they cannot be divided. */
-function cut(look: Look, r: number, name: string, allowed: number): void {
+/** Reduces a resource to `allowed`, keeping plain scalars first and then disks. An indivisible disk is kept whole or dropped. */
+function cut(look: Evaluation, r: number, name: string, allowed: number): void {
   const plain = Math.min(look.want[r] as number, allowed);
   look.want[r] = plain;
   let left = allowed - plain;

@@ -17,7 +17,7 @@ import type { FrameworkSpec } from "./framework.ts";
 
 const random = new Random(3);
 
-/** One agent, and one framework that is not offered it: the reason must be given, and hold in a round. */
+/** Sets up one agent and one framework that is not offered it. Returns the reported reason, which a real round must confirm. */
 function refused(options: {
   readonly total?: string;
   readonly traits?: Partial<AgentTraits>;
@@ -46,7 +46,7 @@ const least = (numbers: Record<string, number>): Partial<FrameworkSpec> => ({
 });
 
 describe("why an agent is not offered", () => {
-  it("the agent", () => {
+  it("reports reasons that depend on the agent", () => {
     expect(refused({ after: (a) => a.setAgentActive("agent", false) })).toEqual({ kind: "agentInactive" });
     expect(refused({ traits: { region: "there" } })).toEqual({ kind: "region", agentRegion: "there", masterRegion: "here" });
     expect(refused({ total: "cpus:4;mem:4096;gpus:1" })).toEqual({ kind: "gpus" });
@@ -54,7 +54,7 @@ describe("why an agent is not offered", () => {
     expect(refused({ traits: { hierarchicalRole: false }, role: "a/b" })).toEqual({ kind: "hierarchicalRole" });
   });
 
-  it("the framework's wishes", () => {
+  it("reports the framework's constraints and minimum resources", () => {
     expect(refused({ spec: { exclusion: { excludes: (role, id) => role === "web" && id === "agent" } } })).toEqual({
       kind: "constraint",
     });
@@ -63,7 +63,7 @@ describe("why an agent is not offered", () => {
     expect(refused({ total: "cpus:0.009;mem:31" })).toMatchObject({ kind: "tooSmall", least: [{ cpus: 0.01 }, { mem: 32 }] });
   });
 
-  it("others: held since, reserved for", () => {
+  it("reports who holds the resources and which roles they are reserved for", () => {
     const held = refused({
       total: "cpus:4;mem(ops):512",
       before: (a) => a.addFramework("first", framework(["a"]), true, 0),
@@ -77,7 +77,7 @@ describe("why an agent is not offered", () => {
     ).toEqual([["first", "a", "cpus(allocated: a):4", 1500]]);
   });
 
-  it("others too where disk and ports are left, as on most full agents", () => {
+  it("reports holders when only disk and ports are free, as on most full agents", () => {
     const used = allocate(res("cpus:4;mem:1000"), "a");
     const full = refused({
       total: "cpus:4;mem:1000;mem(ops):512;disk:2048;ports:[31000-32000]",
@@ -92,7 +92,7 @@ describe("why an agent is not offered", () => {
     expect(full.kind === "tooSmall" && formatResources(unallocate(full.free))).toBe("disk:2048; ports:[31000-32000]");
   });
 
-  it("what the framework cannot handle", () => {
+  it("reports resources that the framework lacks a capability for", () => {
     const revocable = { name: "cpus", type: "SCALAR" as const, scalar: { value: 4 }, revocable: {} };
     expect(
       refused({
@@ -102,7 +102,7 @@ describe("why an agent is not offered", () => {
     ).toEqual({ kind: "incapable" });
   });
 
-  it("quota: a limit, and headroom for others", () => {
+  it("reports quota limits and headroom for other roles", () => {
     expect(
       refused({ before: (a) => a.updateQuota("web", { guarantees: new Map(), limits: limitsFromNumbers({ cpus: 0, mem: 0 }) }) }),
     ).toEqual({ kind: "quotaLimit", role: "web", limit: { cpus: 0, mem: 0 }, consumed: {} });
@@ -113,7 +113,7 @@ describe("why an agent is not offered", () => {
     ).toEqual({ kind: "headroom", required: { cpus: 9, mem: 9000 } });
   });
 
-  it("a filter, with its times; afterwards it would be offered", () => {
+  it("reports a filter with its times until it expires", () => {
     const allocator = new Allocator();
     allocator.addAgent(agent("agent", "cpus:4"), 0);
     allocator.addFramework("framework", framework(["web"]), true, 0);
@@ -124,12 +124,12 @@ describe("why an agent is not offered", () => {
       allocator.explain({ frameworkId: "framework", agentId: "agent" }, nowMs)?.[0]?.agents[0]?.reason;
     expect(reasonAt(5099)).toEqual({ kind: "filtered", sinceMs: 100, untilMs: 5100 });
     expect(reasonAt(5100)).toMatchObject({ kind: "wouldBeOffered", ahead: 0 });
-    expect(allocator.activeFilters("web")).toBe(1); // To ask changes nothing: only a round forgets what has ended.
+    expect(allocator.activeFilters("web")).toBe(1); // Explaining does not change state; only a round removes expired filters.
     expect(allocator.allocate({ nowMs: 5100, random, scope: "all" })).toHaveLength(1);
   });
 });
 
-it("of two filters that forbid an offer, the one that ends last counts", () => {
+it("reports the filter that expires last when two block an offer", () => {
   const allocator = new Allocator();
   allocator.addAgent(agent("agent", "cpus:4"), 0);
   allocator.addFramework("framework", framework(["web"]), true, 0);
@@ -146,7 +146,7 @@ it("of two filters that forbid an offer, the one that ends last counts", () => {
   });
 });
 
-it("agents of every kind are among those told, however rare", () => {
+it("lists agents for every reason, however rare", () => {
   const allocator = new Allocator();
   for (let i = 0; i < 100; i++) allocator.addAgent(agent(`small${i}`, "disk:1"), 0);
   allocator.addAgent(agent("gpus", "cpus:4;gpus:1"), 0);
@@ -163,8 +163,8 @@ it("agents of every kind are among those told, however rare", () => {
   ]);
 });
 
-describe("why a role gets nothing", () => {
-  it("not subscribed, inactive since, suppressed since", () => {
+describe("why a role gets no offers", () => {
+  it("reports an unsubscribed role, an inactive framework and a suppressed role", () => {
     const allocator = new Allocator();
     allocator.addFramework("framework", framework(["a", "b"]), true, 10);
     const reason = (role: string) => allocator.explain({ frameworkId: "framework", role }, 99)?.[0]?.reason;

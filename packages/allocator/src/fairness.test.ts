@@ -7,7 +7,7 @@ import type { AllocatorOptions } from "./options.ts";
 
 const AGENTS = 120;
 
-/** Frameworks that take and keep everything, on agents of 1 cpu and 1024 MiB that come one by one. */
+/** Runs frameworks that accept and keep every offer while agents with 1 CPU and 1024 MiB are added one at a time. */
 function share(
   roles: Readonly<Record<string, string>>,
   setUp: (allocator: Allocator) => void = () => {},
@@ -27,7 +27,7 @@ function share(
   return cpus;
 }
 
-describe("frameworks that want everything", () => {
+describe("frameworks that accept every offer", () => {
   it("get equal shares, in one role or in two", () => {
     expect(share({ one: "a", two: "a" })).toEqual({ one: 60, two: 60 });
     expect(share({ one: "a", two: "b" })).toEqual({ one: 60, two: 60 });
@@ -38,7 +38,7 @@ describe("frameworks that want everything", () => {
     expect(share({ one: "a", two: "b" }, weights)).toEqual({ one: 40, two: 80 });
   });
 
-  it("share by role first: two frameworks of one role get together what one of another gets", () => {
+  it("share by role first, so two frameworks in one role together get as much as one in another", () => {
     expect(share({ one: "a", two: "b", three: "b" })).toEqual({ one: 60, two: 30, three: 30 });
   });
 
@@ -46,7 +46,7 @@ describe("frameworks that want everything", () => {
     expect(share({ one: "a", two: "a/x", three: "a/y", four: "b" })).toEqual({ one: 20, two: 20, three: 20, four: 60 });
   });
 
-  it("get what is drawn with random sorters: by weight in the long run, whatever they hold", () => {
+  it("get shares proportional to weight in the long run with random sorters, regardless of holdings", () => {
     const weights = (allocator: Allocator): void => allocator.updateWeights(new Map([["b", 3]]));
     const cpus = share({ one: "a", two: "b", three: "b" }, weights, { drawn: { roles: true, frameworks: true } });
     expect(cpus["one"]! + cpus["two"]! + cpus["three"]!).toBe(AGENTS);
@@ -67,7 +67,7 @@ describe("frameworks that want everything", () => {
     expect(share({ one: "a", two: "b", three: "c" }, guarantee)).toEqual({ one: 90, two: 15, three: 15 });
   });
 
-  it("share by the resource that dominates: 1 cpu each is a larger share than 1 GiB each", () => {
+  it("share by dominant resource", () => {
     const allocator = new Allocator({ minAllocatable: [] });
     const random = new Random(1);
     allocator.addFramework("cpu-bound", framework(["a"]), true, 0);

@@ -1,10 +1,10 @@
 import { assert, must } from "@mesolite/base";
-import { giveBack, holdingOf } from "./accounts.ts";
+import { releaseResources, holdingOf } from "./accounts.ts";
 import type { MinAllocatable } from "./client-table.ts";
 import type { Framework, FrameworkSpec } from "./framework.ts";
 import { noteGrowth, noteQuotaChange, noteWidened, type Pool } from "./pool.ts";
 
-// Frameworks come, change and go. A client is a framework in one role, see ClientTable.
+// Adds, updates and removes frameworks. A client is a framework in one role; see ClientTable.
 
 export function addFramework(pool: Pool, id: string, spec: FrameworkSpec, active: boolean, nowMs: number): void {
   assert(!pool.frameworks.has(id), `framework ${id} is added to the allocator for the first time`);
@@ -15,7 +15,7 @@ export function addFramework(pool: Pool, id: string, spec: FrameworkSpec, active
   refreshClients(pool, framework);
 }
 
-/** The row of a framework in a role; a new one if needed. */
+/** Returns the row of a framework in a role, creating it if needed. */
 export function clientOf(pool: Pool, framework: Framework, role: string): number {
   const known = framework.clients.get(role);
   if (known !== undefined) return known;
@@ -43,14 +43,14 @@ function removeClient(pool: Pool, framework: Framework, role: string, client: nu
   pool.roles.release(node);
 }
 
-/** Frees what the framework holds on one agent. An agent that is gone holds nothing. */
+/** Frees the framework's resources on one agent. Does nothing if the agent has been removed. */
 export function releaseHoldings(pool: Pool, id: string, agentId: string): void {
   const framework = must(pool.frameworks.get(id), `framework ${id} in the allocator`);
   const agent = pool.agents.rowOf(agentId);
   if (agent === undefined) return;
   for (const client of framework.clients.values()) {
     const holding = holdingOf(pool, agent, client);
-    if (holding !== undefined) giveBack(pool, agent, client, holding.resources, true);
+    if (holding !== undefined) releaseResources(pool, agent, client, holding.resources, true);
   }
   noteGrowth(pool, agent, true);
   noteQuotaChange(pool);
@@ -62,7 +62,7 @@ export function removeFramework(pool: Pool, id: string): void {
     for (let agent = 0; pool.clients.agents[client]! > 0; agent++) {
       const holding = holdingOf(pool, agent, client);
       if (holding === undefined) continue;
-      giveBack(pool, agent, client, holding.resources, true);
+      releaseResources(pool, agent, client, holding.resources, true);
       noteGrowth(pool, agent, true);
     }
     removeClient(pool, framework, role, client);
@@ -90,11 +90,11 @@ export function updateFramework(pool: Pool, id: string, spec: FrameworkSpec, now
   for (const role of [...framework.suppressed.keys()]) if (!wanted.has(role)) framework.suppressed.delete(role);
   refreshClients(pool, framework);
   for (const role of before.roles) if (!roles.has(role)) dropUnneededClient(pool, framework, role);
-  // Capabilities, constraints and least amounts may all have widened.
+  // New capabilities, constraints or minimum amounts may make more resources eligible.
   for (const client of framework.clients.values()) if (pool.clients.enlisted[client] === true) noteWidened(pool, client);
 }
 
-/** Deactivation forgets the framework's filters, as in the original. */
+/** Deactivation clears the framework's filters, as in Mesos. */
 export function setFrameworkActive(pool: Pool, id: string, active: boolean, nowMs: number): void {
   const framework = must(pool.frameworks.get(id), `framework ${id} in the allocator`);
   if (framework.active === active) return;
@@ -104,7 +104,7 @@ export function setFrameworkActive(pool: Pool, id: string, active: boolean, nowM
   refreshClients(pool, framework);
 }
 
-/** Stops offers in the roles; no roles: in all of them. */
+/** Stops offers for the given roles, or for all roles if the list is empty. */
 export function suppress(pool: Pool, id: string, roles: readonly string[], nowMs: number): void {
   const framework = must(pool.frameworks.get(id), `framework ${id} in the allocator`);
   for (const role of roles.length === 0 ? framework.spec.roles : roles) {
@@ -113,7 +113,7 @@ export function suppress(pool: Pool, id: string, roles: readonly string[], nowMs
   refreshClients(pool, framework);
 }
 
-/** Ends suppression and removes filters in the roles; no roles: in all of them. */
+/** Unsuppresses the given roles, or all roles if the list is empty, and clears their filters. */
 export function revive(pool: Pool, id: string, roles: readonly string[]): void {
   const framework = must(pool.frameworks.get(id), `framework ${id} in the allocator`);
   for (const role of roles.length === 0 ? framework.spec.roles : roles) {
@@ -130,9 +130,9 @@ function clearFilters(pool: Pool, framework: Framework, role: string): void {
   if (pool.clients.enlisted[client] === true) noteWidened(pool, client);
 }
 
-/** Brings rows in line with the framework's state: who takes part in rounds, and with which least amounts. */
+/** Updates each client's minimum allocatable resources, and whether it takes part in rounds, from the framework's state. */
 function refreshClients(pool: Pool, framework: Framework): void {
-  const roles = new Set(framework.spec.roles); // A framework may have very many.
+  const roles = new Set(framework.spec.roles); // A framework can have many roles.
   for (const [role, client] of framework.clients) {
     pool.clients.minAllocatable[client] = minAllocatableOf(pool, framework.spec, role);
     enlist(pool, client, framework.active && roles.has(role) && !framework.suppressed.has(role));
@@ -146,7 +146,7 @@ function minAllocatableOf(pool: Pool, spec: FrameworkSpec, role: string): MinAll
   );
 }
 
-/** An agent came with resources that no agent had before: frameworks may have named them. */
+/** Resolves minimum allocatable resources again after an agent introduces a new resource name, which frameworks may refer to. */
 export function resolveNames(pool: Pool): void {
   if (pool.resolvedNames === pool.names.names.length) return;
   pool.resolvedNames = pool.names.names.length;

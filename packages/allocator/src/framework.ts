@@ -1,6 +1,6 @@
 import type { Quantities } from "@mesolite/resources";
 
-/** What a framework is able to handle, from its FrameworkInfo.capabilities. */
+/** A framework's capabilities, from FrameworkInfo.capabilities. */
 export interface FrameworkTraits {
   readonly multiRole: boolean;
   readonly gpuResources: boolean;
@@ -10,29 +10,29 @@ export interface FrameworkTraits {
   readonly reservationRefinement: boolean;
 }
 
-/** What the master tells of a framework when it subscribes or changes. */
+/** The master's description of a framework, passed on subscription and on update. */
 export interface FrameworkSpec {
   readonly roles: readonly string[];
   readonly suppressedRoles: readonly string[];
   readonly traits: FrameworkTraits;
-  /** Alternatives by role, instead of the allocator's own; an empty list means that anything will do. */
+  /** Per-role overrides of the minimum allocatable resources. An empty list means no minimum. */
   readonly minAllocatable?: ReadonlyMap<string, readonly Quantities[]>;
   readonly exclusion?: AgentExclusion;
 }
 
 /** Offer constraints. */
 export interface AgentExclusion {
-  /** Whether the agent's resources must never be offered to the role. Total, cheap, no side effects. */
+  /** Whether the agent's resources must never be offered to the role. Must be cheap, never throw and have no side effects. */
   excludes(role: string, agentId: string): boolean;
 }
 
 export interface Framework {
   readonly id: string;
   active: boolean;
-  /** Since when it is active or not. */
+  /** When `active` last changed. */
   activeSinceMs: number;
   spec: FrameworkSpec;
-  /** Suppressed roles and since when. */
+  /** Maps each suppressed role to the time it was suppressed. */
   readonly suppressed: Map<string, number>;
   /** Rows of the client table by role: subscribed roles and roles in which it still holds something. */
   readonly clients: Map<string, number>;

@@ -3,7 +3,7 @@ import type { RoleNode } from "./role-tree.ts";
 
 type GuaranteeHolder = Readonly<Pick<RoleNode, "guarantee" | "reserved" | "spent">>;
 
-/** What has to stay free for guarantees: their unsatisfied part, summed; empty when there is none. */
+/** Returns the resources that must stay free: the sum of all unsatisfied guarantees. Empty if all are satisfied. */
 export function requiredHeadroom(pool: Pool): number[] {
   const required: number[] = [];
   for (const node of pool.roles.withGuarantee) {
@@ -15,12 +15,11 @@ export function requiredHeadroom(pool: Pool): number[] {
   return required.some((millis) => millis > 0) ? required : [];
 }
 
-/** What is missing to the role's guarantee of one resource. */
+/** Returns the unsatisfied part of the role's guarantee for one resource. */
 export function missingOf(node: GuaranteeHolder, r: number): number {
   return Math.max(0, (node.guarantee[r] ?? 0) - (node.reserved[r] ?? 0) - (node.spent[r] ?? 0));
 }
 
-/** Whether anything is missing to the role's guarantee. */
 export function isUnsatisfied(node: GuaranteeHolder): boolean {
   for (let r = 0; r < node.guarantee.length; r++) if (missingOf(node, r) > 0) return true;
   return false;

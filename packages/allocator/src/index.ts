@@ -1,8 +1,16 @@
 export type { AgentChange, AgentSpec } from "./agent-entries.ts";
 export type { AgentTraits } from "./agent-table.ts";
 export * from "./allocator.ts";
-export type { Comer } from "./coming-first.ts";
-export type { AgentExplanation, AgentReason, Elsewhere, ExplainRequest, Holder, RoleExplanation, RoleReason } from "./explain.ts";
+export type { ClientAhead } from "./coming-first.ts";
+export type {
+  AgentExplanation,
+  AgentReason,
+  UnavailableResources,
+  ExplainRequest,
+  Holder,
+  RoleExplanation,
+  RoleReason,
+} from "./explain.ts";
 export type { AmountsByName, FrameworkCapability, OfferChange } from "./smallest-changes.ts";
 export type { Selection } from "./candidates.ts";
 export type { AgentExclusion, FrameworkSpec, FrameworkTraits } from "./framework.ts";

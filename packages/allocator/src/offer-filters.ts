@@ -3,7 +3,7 @@ import type { Amounts } from "./resource-index.ts";
 import { Refusals } from "./refusals.ts";
 import type { Split } from "./split.ts";
 
-/** A framework refused these resources of an agent: nothing that they contain is offered to it again until then. */
+/** Resources that a framework declined on an agent. No subset of them is offered to that framework again before `untilMs`. */
 export interface OfferFilter {
   readonly client: number;
   readonly agent: number;
@@ -12,7 +12,7 @@ export interface OfferFilter {
   readonly untilMs: number;
 }
 
-/** All filters, by framework-in-role and agent, and by the time at which they end. */
+/** All offer filters, indexed by client and agent and by expiry time. */
 export class OfferFilters {
   private readonly byClient: (Map<number, OfferFilter[]> | undefined)[] = [];
   readonly refusals = new Refusals();
@@ -33,7 +33,7 @@ export class OfferFilters {
     this.push(filter);
   }
 
-  /** The filter that forbids offering `want` and `extras`, if there is one. Rounds have removed what ended before. */
+  /** Returns a filter that blocks offering `want` and `extras`, if any. Assumes that expired filters have been removed. */
   blocking(client: number, agent: number, want: Float64Array, extras: Resources): OfferFilter | undefined {
     const list = this.byClient[client]?.get(agent);
     if (list === undefined) return undefined;
@@ -41,7 +41,9 @@ export class OfferFilters {
     return undefined;
   }
 
-  /** Of all filters that forbid it, the one that ends last: for whoever only asks. What ended by `nowMs` stays, and does not count. */
+  /**
+   * Returns the blocking filter that expires last. For read-only queries: filters expired at `nowMs` are ignored but not removed.
+   */
   lastBlocking(client: number, agent: number, want: Float64Array, extras: Resources, nowMs: number): OfferFilter | undefined {
     let last: OfferFilter | undefined;
     for (const filter of this.byClient[client]?.get(agent) ?? []) {
@@ -50,7 +52,7 @@ export class OfferFilters {
     return last;
   }
 
-  /** How many filters the framework has in the role: a metric. */
+  /** Returns the client's number of filters, for metrics. */
   countOf(client: number): number {
     return this.counts[client] ?? 0;
   }
@@ -73,24 +75,27 @@ export class OfferFilters {
     this.compact();
   }
 
-  /** Removes what ended by `nowMs` and returns it. */
+  /** Removes and returns the filters that have expired at `nowMs`. */
   expire(nowMs: number): OfferFilter[] {
-    const ended: OfferFilter[] = [];
+    const expired: OfferFilter[] = [];
     for (let first = this.heap[0]; first !== undefined && first.untilMs <= nowMs; first = this.heap[0]) {
       this.pop();
       if (!this.forget(first)) continue;
-      ended.push(first);
+      expired.push(first);
       this.unlink(first);
     }
-    return ended;
+    return expired;
   }
 
-  /** A framework that declines again and again keeps one filter, not one per offer. */
+  /**
+   * Drops `old` if the new filter covers it, so that a framework that declines repeatedly has one filter instead of one per
+   * offer.
+   */
   private supersedes(filter: OfferFilter, old: OfferFilter): boolean {
     return old.untilMs <= filter.untilMs && isPart(old.refused, filter.refused) && this.forget(old);
   }
 
-  /** False when the filter was gone already. */
+  /** Returns false if the filter was already removed. */
   private forget(filter: OfferFilter): boolean {
     if (!this.live.delete(filter)) return false;
     this.counts[filter.client]!--;
@@ -105,7 +110,7 @@ export class OfferFilters {
     else agents?.delete(filter.agent);
   }
 
-  // Filters may last a year; without this, reviving again and again would fill the heap with dead ones.
+  // Filters can last a year, so without compaction repeated revives would fill the heap with removed filters.
   private compact(): void {
     if (this.heap.length < 2 * this.live.size + 1024) return;
     this.heap.length = 0;

@@ -1,21 +1,24 @@
 import type { Quantities } from "@mesolite/resources";
 
 export interface AllocatorOptions {
-  /** Alternatives of which one must be met by an offer; empty: anything. `--min_allocatable_resources`. */
+  /** `--min_allocatable_resources`: an offer must satisfy one of these alternatives. An empty list means no minimum. */
   readonly minAllocatable: readonly Quantities[];
   /** Scalars that do not count for shares. `--fair_sharing_excluded_resource_names`. */
   readonly fairSharingExcluded: readonly string[];
-  /** Agents with GPUs only for frameworks that declare GPU_RESOURCES. `--filter_gpu_resources`. */
+  /** `--filter_gpu_resources`: offer agents with GPUs only to frameworks that declare GPU_RESOURCES. */
   readonly filterGpuResources: boolean;
-  /** `--allocation_interval`: the least time that a filter lasts. */
+  /** `--allocation_interval`, which is also the minimum duration of a filter. */
   readonly allocationIntervalMs: number;
   /** The region of the master's fault domain; agents elsewhere are remote. */
   readonly region: string | undefined;
-  /** Who is offered an agent is drawn, by weight. `--role_sorter=random`, `--framework_sorter=random`. Absent: shares decide. */
+  /**
+   * `--role_sorter=random`, `--framework_sorter=random`: order clients by weighted random draw. If absent, they are ordered by
+   * share.
+   */
   readonly drawn?: { readonly roles: boolean; readonly frameworks: boolean };
 }
 
-/** The original's defaults. */
+/** The Apache Mesos defaults. */
 export const DEFAULT_ALLOCATOR_OPTIONS: AllocatorOptions = {
   minAllocatable: [new Map([["cpus", 10]]), new Map([["mem", 32_000]])],
   fairSharingExcluded: [],

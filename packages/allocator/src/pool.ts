@@ -7,7 +7,7 @@ import { ResourceIndex } from "./resource-index.ts";
 import { RoleTree } from "./role-tree.ts";
 import type { Totals } from "./share-table.ts";
 
-/** A round that was cut: the agents whose turn is yet to come are rows[next..]. */
+/** The remainder of a sliced round. The agents still to be evaluated are rows[next..]. */
 export interface RestOfRound {
   readonly rows: readonly number[];
   next: number;
@@ -23,29 +23,29 @@ export interface Pool {
   readonly filters: OfferFilters;
   readonly frameworks: Map<string, Framework>;
   readonly totals: Totals;
-  /** What may not be revoked of all agents, free or not. */
+  /** The total non-revocable scalars of all agents, whether free or not. */
   readonly capacity: number[];
   /** Free unreserved, non-revocable scalars of all agents: the headroom. */
   readonly headroom: number[];
-  /** How many names there were when the clients' least amounts were looked up. */
+  /** The number of known resource names when the clients' minimum allocatable resources were last resolved. */
   resolvedNames: number;
-  /** Agents of which more is held than they have, because their total shrank. */
+  /** Agents on which clients hold more than the total, for example because the total shrank. */
   readonly overcommitted: Set<number>;
-  /** Grows with every change that can make something offerable. */
+  /** Incremented on every change that can make resources offerable. */
   version: number;
-  /** The version of the last change that concerns all agents: a framework wants more, or wants again. */
+  /** The version of the last change that affects all agents: a framework became eligible for more resources. */
   widenedAt: number;
   /** The version of the last change of quota, consumption or headroom. */
   quotaChangedAt: number;
   /** The version of the last round over all agents. */
   roundedAt: number;
-  /** Whether anything happened that the next round over all agents has to look at: an idle round costs nothing. */
+  /** Whether the next full round has anything to evaluate. Makes idle rounds free. */
   changed: boolean;
-  /** Whether some agent's growth may not wait for the batch. */
+  /** Whether some change must be handled before the next batch round. */
   urgent: boolean;
-  /** What is left of a round that is cut into slices. */
+  /** The remainder of the sliced round in progress, if any. */
   rest: RestOfRound | undefined;
-  /** The number of the pass over the orders, see `ShareTable.visited`. */
+  /** Counts passes over the sort orders; see `ShareTable.visited`. */
   pass: number;
 }
 
@@ -80,7 +80,7 @@ export function makePool(options: AllocatorOptions): Pool {
   };
 }
 
-/** There is more to offer on an agent. `urgent`: before the next batch. */
+/** Records that an agent has more to offer. If `urgent` is set, it is offered before the next batch round. */
 export function noteGrowth(pool: Pool, agent: number, urgent: boolean): void {
   pool.agents.grownAt[agent] = ++pool.version;
   pool.changed = true;
@@ -89,14 +89,14 @@ export function noteGrowth(pool: Pool, agent: number, urgent: boolean): void {
   pool.urgent = true;
 }
 
-/** A framework wants more than before in one of its roles: every agent is looked at for it, at once. */
+/** Records that a client became eligible for more resources, so that every agent is evaluated for it immediately. */
 export function noteWidened(pool: Pool, client: number): void {
   pool.clients.widenedAt[client] = pool.widenedAt = ++pool.version;
   pool.changed = true;
   pool.urgent = true;
 }
 
-/** Quota, consumption or headroom changed: agents on which quota held something back are looked at again. */
+/** Records a change of quota, consumption or headroom, so that agents on which quota withheld resources are evaluated again. */
 export function noteQuotaChange(pool: Pool): void {
   pool.quotaChangedAt = ++pool.version;
   pool.changed = true;

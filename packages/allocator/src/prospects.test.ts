@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { agent, framework, res } from "../test/fixtures.ts";
 import { Allocator } from "./allocator.ts";
 
-/** Three agents; of the second most is used, the third is not to be offered. */
+/** Three agents: the second is mostly in use, and the third cannot be offered. */
 function cluster(): Allocator {
   const allocator = new Allocator({ region: "here" });
   allocator.addFramework("web", framework(["web"]), true, 0);
@@ -21,8 +21,8 @@ const of = (allocator: Allocator, more = {}) => {
   return found && { ...found, agents: found.agents.map((a) => [a.agentId, formatResources(unallocate(a.resources))]) };
 };
 
-describe("what a framework could be offered", () => {
-  it("is what is free for the role, also when it has declined it, and suppresses", () => {
+describe("the resources available to a framework", () => {
+  it("are those free for the role, even if declined or suppressed", () => {
     const allocator = cluster();
     const free = {
       agents: [
@@ -43,18 +43,18 @@ describe("what a framework could be offered", () => {
     expect(of(allocator)).toMatchObject(free);
   });
 
-  it("is known for a role that nobody has yet, and for none of a framework that is not there", () => {
+  it("are reported for an unused role but not for an unknown framework", () => {
     expect(of(cluster(), { role: "new" })?.agents).toHaveLength(2);
     expect(of(cluster(), { frameworkId: "none" })).toBeUndefined();
   });
 
-  it("comes in pages", () => {
+  it("are paginated", () => {
     expect(of(cluster(), { limit: 1 })).toMatchObject({ agents: [["a", expect.anything()]], next: 1 });
     const last = of(cluster(), { from: 1 });
     expect([last?.agents[0]?.[0], last?.next]).toEqual(["b", undefined]);
   });
 
-  it("is limited over all agents by the role's quota, and by guarantees of others", () => {
+  it("are limited cluster-wide by the role's quota and by other roles' guarantees", () => {
     const allocator = cluster();
     allocator.updateQuota("web", { guarantees: new Map(), limits: limitsFromNumbers({ cpus: 3.5 }) });
     allocator.updateQuota("ops", { guarantees: quantitiesFromNumbers({ mem: 4000 }), limits: new Map() });

@@ -1,5 +1,5 @@
 import { fromMillis, type Resources } from "@mesolite/resources";
-import { consider, makeLook, type QuotaHolder, type QuotaState, surplus, type Verdict, type World } from "./consider.ts";
+import { consider, makeEvaluation, type QuotaHolder, type QuotaState, surplus, type Verdict, type PoolView } from "./consider.ts";
 import { missingOf, requiredHeadroom } from "./guarantees.ts";
 import type { Pool } from "./pool.ts";
 import type { AmountsByName } from "./smallest-changes.ts";
@@ -34,13 +34,13 @@ export function prospects(pool: Pool, { frameworkId, role, from = 0, limit }: Pr
   const framework = pool.frameworks.get(frameworkId);
   if (framework === undefined) return undefined;
   const node: QuotaHolder = pool.roles.get(role) ?? { path: role, reserved: [], spent: [], limit: [], guarantee: [] };
-  const world: World = {
+  const world: PoolView = {
     ...pool,
     clients: { node: [{ ...node, limit: [] }], framework: [framework], minAllocatable: [[]] },
     filters: { blocking: () => undefined },
   };
   const quota: QuotaState = { stage: "everything", required: [] };
-  const look = makeLook(world);
+  const look = makeEvaluation(world);
   const agents: { agentId: string; resources: Resources }[] = [];
   const excluded: Partial<Record<Exclusion, number>> = {};
   const end = Math.min(pool.agents.rows, from + limit);

@@ -1,5 +1,5 @@
 import { allocationsByRole, type Resources } from "@mesolite/resources";
-import { giveBack } from "./accounts.ts";
+import { releaseResources } from "./accounts.ts";
 import { dropUnneededClient } from "./framework-entries.ts";
 import { noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
 
@@ -25,7 +25,7 @@ export function recover(pool: Pool, recovery: Recovery, nowMs: number): void {
   for (const [role, part] of rolesOf(recovery.resources)) {
     const client = framework.clients.get(role);
     if (client === undefined) continue;
-    const refused = giveBack(pool, agent, client, part, true);
+    const refused = releaseResources(pool, agent, client, part, true);
     const lastsMs = recovery.filters === undefined ? 0 : filterDurationMs(pool, recovery.filters.refuseSeconds);
     if (lastsMs > 0) pool.filters.add({ client, agent, refused, sinceMs: nowMs, untilMs: nowMs + lastsMs });
     dropUnneededClient(pool, framework, role);

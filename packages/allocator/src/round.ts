@@ -1,9 +1,9 @@
 import { addResources, isShared, type Resources } from "@mesolite/resources";
 import { take } from "./accounts.ts";
 import type { OfferedPart } from "./agent-table.ts";
-import { agentLooks, candidatesOf, hasGrown, isExhausted, putBack, type Selection } from "./candidates.ts";
+import { evaluationsPerAgent, candidatesOf, hasGrown, isExhausted, requeueAgents, type Selection } from "./candidates.ts";
 import { Closing } from "./closing.ts";
-import { consider, type Look, makeLook, type QuotaState } from "./consider.ts";
+import { consider, type Evaluation, makeEvaluation, type QuotaState } from "./consider.ts";
 import { noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
 import { isUnsatisfied, missingOf, requiredHeadroom } from "./guarantees.ts";
 import { hasBit } from "./refusals.ts";
@@ -36,7 +36,7 @@ interface Round {
   readonly unsatisfied: Set<RoleNode>;
   /** Their rows, lowest share first; undefined when one of them is no top-level role, and has to be reached through its parents. */
   readonly needy: ShareOrder | undefined;
-  readonly look: Look;
+  readonly look: Evaluation;
   readonly allocations: Allocation[];
   /** Offers of the first stage by agent, to which the second stage may add. */
   readonly early: Map<number, number[]>;
@@ -79,8 +79,8 @@ function visitAgents(round: Round, agents: number[]): void {
   round.looks = 0;
   for (let i = 0; i < agents.length; i++) {
     if (round.quota.stage === "guarantees" && round.unsatisfied.size === 0) return;
-    if (round.looks >= round.maxLooks) return putBack(round.pool, agents.splice(i));
-    round.looks += agentLooks;
+    if (round.looks >= round.maxLooks) return requeueAgents(round.pool, agents.splice(i));
+    round.looks += evaluationsPerAgent;
     visitAgent(round, agents[i] as number);
   }
 }
@@ -95,7 +95,7 @@ function startRound(pool: Pool, nowMs: number, maxLooks = Number.POSITIVE_INFINI
     quota: { stage: "guarantees", required },
     unsatisfied,
     needy: needyOrder(pool, unsatisfied),
-    look: makeLook(pool),
+    look: makeEvaluation(pool),
     allocations: [],
     early: new Map(),
     closing: new Closing(pool),
@@ -263,7 +263,7 @@ function offer(round: Round, client: number, node: RoleNode): void {
 }
 
 /** What is declined goes to the next framework unchanged: then the objects of the last offer serve again. */
-function partOf(pool: Pool, agent: number, look: Look, node: RoleNode): OfferedPart {
+function partOf(pool: Pool, agent: number, look: Evaluation, node: RoleNode): OfferedPart {
   const last = pool.agents.lastOffered[agent];
   if (last !== undefined && last.role === node && last.split.extras === look.extras && sameAmounts(last.split.plain, look.want)) {
     return last;

@@ -12,7 +12,7 @@ import {
 import { describe, expect, it } from "vitest";
 import { agent, CAPABLE, framework, res } from "../test/fixtures.ts";
 import { Allocator } from "./allocator.ts";
-import { agentLooks } from "./candidates.ts";
+import { evaluationsPerAgent } from "./candidates.ts";
 import { addFramework } from "./framework-entries.ts";
 import { DEFAULT_ALLOCATOR_OPTIONS } from "./options.ts";
 import { makePool } from "./pool.ts";
@@ -196,7 +196,7 @@ describe("rounds", () => {
   it("can be cut into slices, which together offer everything once", () => {
     const { allocator } = cluster(25, 3);
     const random = new Random(2);
-    const slice = () => allocator.allocate({ nowMs: 0, random, scope: "all", maxLooks: 10 * agentLooks }).length;
+    const slice = () => allocator.allocate({ nowMs: 0, random, scope: "all", maxLooks: 10 * evaluationsPerAgent }).length;
     const slices = [slice()];
     while (allocator.isRoundUnderWay) slices.push(slice());
     expect(slices.length).toBeGreaterThan(2);
@@ -208,7 +208,7 @@ describe("rounds", () => {
   it("cut into slices see what changes between them, and look again at what changes behind them", () => {
     const { allocator } = cluster(20, 1);
     const random = new Random(2);
-    const slice = (nowMs: number) => allocator.allocate({ nowMs, random, scope: "all", maxLooks: 5 * agentLooks });
+    const slice = (nowMs: number) => allocator.allocate({ nowMs, random, scope: "all", maxLooks: 5 * evaluationsPerAgent });
     const [first] = slice(0);
     expect(allocator.isRoundUnderWay).toBe(true);
     allocator.recover(first!, 0);
@@ -225,7 +225,7 @@ describe("rounds", () => {
   it("cut into slices survive that agents and frameworks go, and a whole round in between", () => {
     const { allocator } = cluster(20, 2);
     const random = new Random(2);
-    const gone = allocator.allocate({ nowMs: 0, random, scope: "all", maxLooks: 5 * agentLooks })[0]!;
+    const gone = allocator.allocate({ nowMs: 0, random, scope: "all", maxLooks: 5 * evaluationsPerAgent })[0]!;
     allocator.removeFramework(gone.frameworkId);
     allocator.removeAgent(gone.agentId);
     const whole = allocator.allocate({ nowMs: 1, random, scope: "urgent" });

@@ -1,6 +1,14 @@
 import { fromMillis, quantitiesOf, type Resources } from "@mesolite/resources";
 import type { AgentTraits } from "./agent-table.ts";
-import { consider, extraAmount, type Look, type QuotaHolder, type QuotaState, type Verdict, type World } from "./consider.ts";
+import {
+  consider,
+  extraAmount,
+  type Evaluation,
+  type QuotaHolder,
+  type QuotaState,
+  type Verdict,
+  type PoolView,
+} from "./consider.ts";
 import type { FrameworkSpec, FrameworkTraits } from "./framework.ts";
 import { isUnsatisfied, missingOf } from "./guarantees.ts";
 import type { Pool } from "./pool.ts";
@@ -42,11 +50,11 @@ type Needs = readonly { readonly r: number; readonly name: string; readonly mill
 
 /** A world of one agent and one client, number 0 both, in which changes are tried out. */
 interface Supposed {
-  world: World;
+  world: PoolView;
   quota: QuotaState;
   readonly columns: number[][];
   readonly headroom: number[];
-  readonly look: Look;
+  readonly look: Evaluation;
   ignoresFilters: boolean;
 }
 
@@ -205,7 +213,7 @@ function enable(supposed: Supposed): OfferChange[] {
 }
 
 /** What each alternative of the least amounts lacks in what `look` holds. */
-function needsOf(supposed: Supposed, look: Look): Needs[] {
+function needsOf(supposed: Supposed, look: Evaluation): Needs[] {
   const alternatives = supposed.world.clients.minAllocatable[0]!;
   // Anything is enough: the least that there can be of something.
   if (alternatives.length === 0) return supposed.world.names.names.map((name, r) => [{ r, name, millis: 1 }]);
@@ -250,7 +258,7 @@ function byName(needs: Needs): AmountsByName {
 
 /** Raises the role's limit, lowers guarantees of others, or both, until something is left to offer. */
 function relaxQuota(pool: Pool, row: number, supposed: Supposed, isRepeated: boolean): OfferChange[] {
-  const clipped: Look = { ...supposed.look, want: supposed.look.want.slice() };
+  const clipped: Evaluation = { ...supposed.look, want: supposed.look.want.slice() };
   const whole = lookWithoutQuota(supposed);
   if (whole === "incapable") return enable(supposed);
   const alternatives = isRepeated
@@ -263,24 +271,24 @@ function relaxQuota(pool: Pool, row: number, supposed: Supposed, isRepeated: boo
 }
 
 /** What would be offered if quota cut nothing. */
-function lookWithoutQuota({ world, look }: Supposed): Look | "incapable" {
+function lookWithoutQuota({ world, look }: Supposed): Evaluation | "incapable" {
   const node = { ...(world.clients.node[0] as QuotaHolder), limit: [] };
-  const open: World = { ...world, clients: { ...world.clients, node: [node] } };
-  const whole: Look = { ...look, want: new Float64Array(look.want.length) };
+  const open: PoolView = { ...world, clients: { ...world.clients, node: [node] } };
+  const whole: Evaluation = { ...look, want: new Float64Array(look.want.length) };
   const verdict = consider(open, { stage: "everything", required: [] }, 0, 0, whole);
   return verdict === "incapable" ? verdict : whole;
 }
 
-function amountIn(look: Look, { r, name }: { readonly r: number; readonly name: string }): number {
+function amountIn(look: Evaluation, { r, name }: { readonly r: number; readonly name: string }): number {
   return (look.want[r] ?? 0) + extraAmount(look.extras, name);
 }
 
-function isThere(needs: Needs, whole: Look, clipped: Look): boolean {
+function isThere(needs: Needs, whole: Evaluation, clipped: Evaluation): boolean {
   return needs.every((need) => amountIn(whole, need) >= amountIn(clipped, need) + need.millis);
 }
 
 /** Disks that cannot be divided are cut away as a whole: then the whole has to fit. */
-function everything({ world }: Supposed, whole: Look, clipped: Look): Needs {
+function everything({ world }: Supposed, whole: Evaluation, clipped: Evaluation): Needs {
   const all = world.names.names.map((name, r) => ({ r, name, millis: 0 }));
   return all
     .map((need) => ({ ...need, millis: amountIn(whole, need) - amountIn(clipped, need) }))
