@@ -1,33 +1,33 @@
 /**
- * The three things that a daemon needs from whoever coordinates the cluster. One machine: the embedded maker (our log on a disk).
- * Many machines: ZooKeeper. Every maker must pass the same contract suite (`contract/`).
+ * The three coordination interfaces that a daemon needs. A single machine uses the embedded implementation (a log on the local
+ * disk), and a cluster uses ZooKeeper. Every implementation must pass the same contract suite (`contract/`).
  */
 import type { Put } from "@mesolite/base";
 
 export type { Put };
 
-/** Durable key-value contents of one daemon. A store has one writer. */
+/** A daemon's durable key-value store. Each store has a single writer. */
 export interface Store {
-  /** Everything committed so far. Called once, before the first commit. */
+  /** Returns everything committed so far. Call it before the first commit. */
   load(): Promise<ReadonlyMap<string, Uint8Array>>;
   /**
-   * Makes all of `puts` durable, together: after a crash all are there or none. Resolves only when they survive a power cut.
-   * Commits are applied in call order. Rejects with a {@link StoreError} when nothing of it may be relied on.
+   * Applies `puts` atomically and resolves once they are durable. Commits are applied in call order. If it rejects with a {@link
+   * StoreError}, the caller must not rely on any of the puts.
    */
   commit(puts: readonly Put[]): Promise<void>;
   close(): Promise<void>;
 }
 
 export type StoreFault =
-  /** No space, quota, or read-only medium: nothing was lost, and the commit may be tried again. */
+  /** The disk is full, over quota or read-only. Nothing was lost, and the commit can be retried. */
   | "full"
-  /** Another process holds it. */
+  /** Another process has the store open. */
   | "locked"
-  /** What is on the disk can't be read as a store. */
+  /** The stored data cannot be parsed. */
   | "corrupt"
-  /** The maker lost its right to write (a deposed leader). */
+  /** The writer is no longer allowed to write, because it has lost leadership. */
   | "fenced"
-  /** The coordination service failed in a way that may pass. A leader steps down and contends again. */
+  /** The coordination service failed, possibly temporarily. A leader steps down and rejoins the election. */
   | "unavailable"
   | "io";
 
@@ -41,13 +41,16 @@ export class StoreError extends Error {
   }
 }
 
-/** Who leads. `data` is what the candidate publishes about itself (for masters: MasterInfo as Mesos JSON). */
+/** Leader election. `data` is what the candidate publishes about itself (for masters, MasterInfo as Mesos JSON). */
 export interface Election {
-  /** Competes until `resign`; `onChange(true)` when this process leads, `onChange(false)` when it must step down at once. */
+  /**
+   * Joins the election until `resign`. Calls `onChange(true)` when this process becomes the leader, and `onChange(false)` when it
+   * must step down immediately.
+   */
   contend(data: Uint8Array, onChange: (leading: boolean) => void): Promise<void>;
   /**
-   * Whether this process leads at this moment, by its own monotonic clock: asked before each batch of effects, because a process that was
-   * stopped and goes on may be deposed without having heard of it yet.
+   * Whether this process is still the leader according to its own monotonic clock. Checked before each batch of effects, because
+   * a process that was paused may have lost leadership without having been notified yet.
    */
   mayAct(): boolean;
   resign(): Promise<void>;
@@ -55,6 +58,8 @@ export interface Election {
 
 /** Follows the leader of a group without being a candidate. */
 export interface Membership {
-  /** Calls back with the leader's data, or undefined while nobody leads; again at every change, until `stop`. */
+  /**
+   * Calls `onChange` with the leader's data, or undefined if there is no leader, initially and after every change until `stop`.
+   */
   watchLeader(onChange: (data: Uint8Array | undefined) => void): Promise<{ stop(): void }>;
 }

@@ -2,18 +2,18 @@ import { deepEqual, equal } from "node:assert/strict";
 import type { Election, Membership } from "../ports.ts";
 import type { ContractCase } from "./contract-case.ts";
 
-/** A fresh group, without members, for every case. */
+/** The test environment. Every case gets a new, empty group. */
 export interface ElectionWorld {
   election(): Election;
   membership(): Membership;
-  /** Waits until `condition` holds; throws when it does not come true in the time that the maker needs. */
+  /** Waits until `condition` is true. Throws after a timeout that suits the implementation. */
   until(condition: () => boolean): Promise<void>;
 }
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (data: Uint8Array | undefined): string | undefined => data && new TextDecoder().decode(data);
 
-/** Every maker of Election and Membership passes these. */
+/** Every implementation of Election and Membership must pass these cases. */
 export const electionContract: readonly ContractCase<ElectionWorld>[] = [
   {
     name: "a lone candidate leads, and followers see its data",

@@ -2,13 +2,18 @@ import { deepEqual, equal, ok } from "node:assert/strict";
 import { type Put, type Store, StoreError } from "../ports.ts";
 import type { ContractCase } from "./contract-case.ts";
 
-/** What the suite needs of a maker: fresh and empty for every case. */
+/** The test environment that an implementation provides. Every case gets a new, empty one. */
 export interface StoreWorld {
-  /** Opens the one store of this world; again after a close or a crash. */
+  /** Opens this environment's only store. Can be called again after a close or a crash. */
   open(): Promise<Store>;
-  /** Ends the open store's process without a word to it (power cut, kill -9). Absent: the maker can't be tested for that. */
+  /**
+   * Simulates a crash of the process that has the store open (power loss, kill -9). Omitted if the implementation cannot simulate
+   * one.
+   */
   crash?(): Promise<void>;
-  /** Makes the medium refuse new data until the returned function is called. Absent: the maker can't be tested for that. */
+  /**
+   * Makes the storage reject new data until the returned function is called. Omitted if the implementation cannot simulate that.
+   */
   fill?(): Promise<() => Promise<void>>;
 }
 
@@ -30,7 +35,7 @@ async function expectFault(fault: string, attempt: Promise<unknown>): Promise<St
   return error;
 }
 
-/** Every maker of Store passes these. */
+/** Every implementation of Store must pass these cases. */
 export const storeContract: readonly ContractCase<StoreWorld>[] = [
   {
     name: "a new store is empty",

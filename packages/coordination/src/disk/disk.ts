@@ -1,35 +1,35 @@
 /**
- * The few things that the embedded store asks of a file system. Two makers: {@link nodeDisk} and, in memory and able to crash,
- * {@link SimDisk}. Faults are errors whose `code` is the system's name for them ("ENOSPC", "ENOENT", "EIO").
+ * The file system operations that the embedded store needs. Implemented by {@link nodeDisk} and by {@link SimDisk}, which is in
+ * memory and can simulate crashes. Errors carry the system's error name in `code` ("ENOSPC", "ENOENT", "EIO").
  */
 export interface Disk {
-  /** Creates a directory and its parents; fine when it exists. */
+  /** Creates a directory and its parents. Succeeds if the directory already exists. */
   makeDir(path: string): Promise<void>;
   /** Names of the entries of a directory, in no particular order. */
   list(dir: string): Promise<readonly string[]>;
-  /** The whole content, or undefined when there is no such file. */
+  /** Returns the whole file, or undefined if it does not exist. */
   readFile(path: string): Promise<Uint8Array | undefined>;
-  /** Opens for writing at any position; creates the file when it is missing. */
+  /** Opens a file for writing at any position, and creates it if necessary. */
   open(path: string): Promise<DiskFile>;
-  /** Atomic: whoever looks sees either the old or the new. Durable after `syncDir`. */
+  /** Renames atomically: readers see either the old file or the new one. Durable after `syncDir`. */
   rename(from: string, to: string): Promise<void>;
-  /** Gives a file a second name, which must not exist. Durable after `syncDir`. */
+  /** Creates a hard link. `added` must not exist yet. Durable after `syncDir`. */
   link(existing: string, added: string): Promise<void>;
-  /** Fine when the file is missing. Durable after `syncDir`. */
+  /** Succeeds if the file does not exist. Durable after `syncDir`. */
   remove(path: string): Promise<void>;
   /** Makes creations, renames and removals in `dir` durable. */
   syncDir(dir: string): Promise<void>;
   /**
-   * Takes the exclusive lock of a directory; it ends with `release` or with the process.
-   * @throws LockHeldError when a living process (this one included) holds it
+   * Locks a directory exclusively until `release` is called or the process exits.
+   * @throws LockHeldError if a running process (including this one) holds the lock
    */
   lock(dir: string): Promise<DiskLock>;
 }
 
 export interface DiskFile {
-  /** Writes all of `bytes` at `offset`; after a fault any part of them may have been written. */
+  /** Writes all of `bytes` at `offset`. After an error, any part of them may have been written. */
   write(bytes: Uint8Array, offset: number): Promise<void>;
-  /** Resolves when everything written so far survives a power cut (fdatasync). */
+  /** Resolves when everything written so far is durable (fdatasync). */
   sync(): Promise<void>;
   truncate(size: number): Promise<void>;
   close(): Promise<void>;

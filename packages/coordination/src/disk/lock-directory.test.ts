@@ -12,11 +12,11 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true }));
 
 const timing = { touchMs: 10, silentMs: 200 };
-const deadPid = 2 ** 22 + 1; // More than Linux gives out.
+const deadPid = 2 ** 22 + 1; // Above the largest pid that Linux assigns.
 const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
 const startTicks = readFileSync("/proc/self/stat", "utf8").split(") ")[1]?.split(" ")[19];
 
-test("a holder in another container, whose pid is nobody's here, keeps its lock while it touches it", async () => {
+test("a holder in another container, whose pid does not exist here, keeps the lock as long as it touches the file", async () => {
   writeFileSync(join(dir, "lock"), `${deadPid} ${bootId}:1 some-id pid:[1]\n`);
   let nowS = 1_000;
   const touching = setInterval(() => utimesSync(join(dir, "lock"), nowS, ++nowS), timing.touchMs);
@@ -38,12 +38,12 @@ test.each([
   await (await lockDirectory(dir, timing)).release();
 });
 
-test("a holder touches its lock until it gives it up", async () => {
+test("a holder touches the lock file until it releases the lock", async () => {
   const lock = await lockDirectory(dir, timing);
   const path = join(dir, "lock");
   utimesSync(path, 1_000, 1_000);
   const theirs = readFileSync(path, "utf8").replace(/pid:\[\d+\]/, "pid:[1]");
-  // As another container sees it.
+  // Make the lock look as it would from another container.
   writeFileSync(path, theirs);
   await expect(lockDirectory(dir, timing)).rejects.toThrow(LockHeldError);
   rmSync(path);

@@ -6,24 +6,24 @@ import { isOutOfSpace } from "@mesolite/base";
 import { type DiskLock, errorCode, LockHeldError } from "./disk.ts";
 import { socketLockHolder, takeSocketLock } from "./socket-lock.ts";
 
-/** A takeover takes microseconds; whoever still holds the right to one after this long has died in it. */
+/** A takeover takes microseconds, so a takeover marker older than this was left by a process that crashed. */
 const takeoverStaleMs = 10_000;
 
 export interface LockTiming {
-  /** A holder touches its lock this often. */
+  /** The interval at which the holder updates the lock file's modification time. */
   readonly touchMs: number;
-  /** A holder that can't be asked and has not touched its lock for this long is dead. */
+  /** A holder whose pid cannot be checked is considered dead if it has not touched the lock file for this long. */
   readonly silentMs: number;
 }
 
-/** Five touches may be late: a holder whose machine is that busy must not lose its lock. */
-const usualTiming: LockTiming = { touchMs: 2_000, silentMs: 10_000 };
+/** The timeout spans five intervals, so that a holder on a busy machine does not lose its lock. */
+const defaultTiming: LockTiming = { touchMs: 2_000, silentMs: 10_000 };
 
 /**
  * Locks a directory with a file, or on a full disk with a socket. Either way the lock is taken first and the other kind is checked afterwards,
  * so that two processes can't both succeed.
  */
-export async function lockDirectory(dir: string, timing = usualTiming): Promise<DiskLock> {
+export async function lockDirectory(dir: string, timing = defaultTiming): Promise<DiskLock> {
   let lock: DiskLock;
   try {
     lock = await takeFileLock(dir, timing);
@@ -60,10 +60,10 @@ async function lockOnFullDisk(dir: string, timing: LockTiming): Promise<DiskLock
 }
 
 /**
- * A lock file naming its holder by pid and start time, so that a crash leaves nothing that a person must clean up: a holder that
- * is dead, or whose pid meanwhile belongs to another process, is taken over. (Node has no flock. Where /proc is missing a reused
- * pid can't be told from the old holder: the lock is then taken to be held.) The pid of a holder in another container says nothing
- * here: such a one is watched until it touches its lock, or has not for long enough.
+ * Creates a lock file that identifies its holder by pid and start time, so that a crash needs no manual cleanup: the lock is
+ * taken over if the holder has exited or its pid has been reused. (Node has no flock. Without /proc, a reused pid cannot be
+ * detected and the lock is assumed to be held.) The pid of a holder in another container is meaningless here, so in that case the
+ * file is watched until it is touched or the timeout expires.
  */
 async function takeFileLock(dir: string, timing: LockTiming): Promise<DiskLock> {
   const path = join(dir, "lock");
@@ -85,11 +85,11 @@ async function takeFileLock(dir: string, timing: LockTiming): Promise<DiskLock> 
   return hold(path, mine, file, timing);
 }
 
-/** @param file the lock itself, whatever stands at its path meanwhile */
+/** @param file the open lock file, which stays valid even if its path is replaced */
 function hold(path: string, mine: string, file: FileHandle, { touchMs }: LockTiming): DiskLock {
   const touch = async (): Promise<void> => {
     const now = new Date();
-    await file.utimes(now, now).catch(() => {}); // Tried again at the next turn.
+    await file.utimes(now, now).catch(() => {}); // Retried at the next interval.
   };
   const touching = setInterval(() => void touch(), touchMs);
   touching.unref();
@@ -108,18 +108,18 @@ async function removeDead(dir: string, path: string, timing: LockTiming): Promis
 }
 
 /**
- * @returns undefined when there is no lock file
- * @throws LockHeldError when the holder lives
+ * @returns undefined if there is no lock file
+ * @throws LockHeldError if the holder is alive
  */
 async function deadHolder(path: string, timing: LockTiming): Promise<Holder | undefined> {
   const holder = await readHolder(path);
   if (!holder) return undefined;
-  const lives = (await isElsewhere(holder)) ? await isTouched(path, timing) : await isAlive(holder, path);
-  if (lives) throw new LockHeldError(path, holder.pid);
+  const isHeld = (await isElsewhere(holder)) ? await isTouched(path, timing) : await isAlive(holder, path);
+  if (isHeld) throw new LockHeldError(path, holder.pid);
   return holder;
 }
 
-/** link() creates the lock with its content in one step: nobody ever reads a half-written lock. */
+/** link() creates the lock file together with its content, so no process can read a half-written lock. */
 async function linkIfFree(draft: string, path: string): Promise<boolean> {
   try {
     await link(draft, path);
@@ -135,27 +135,30 @@ async function releaseLock(path: string, mine: string): Promise<void> {
   if (current === mine) await rm(path, { force: true });
 }
 
-/** Only one process at a time may remove a stale lock, and looks again before it does: two must not remove each other's new one. */
+/**
+ * Only one process at a time may remove a stale lock, and it rereads the lock first. Otherwise one process could remove the lock
+ * that another has just acquired.
+ */
 async function removeStale(dir: string, path: string, dead: Holder): Promise<void> {
-  const right = join(dir, "lock.takeover");
+  const marker = join(dir, "lock.takeover");
   try {
-    await (await open(right, "wx", 0o600)).close();
+    await (await open(marker, "wx", 0o600)).close();
   } catch (error) {
     if (errorCode(error) !== "EEXIST") throw error;
-    const age = Date.now() - ((await stat(right).catch(() => undefined))?.mtimeMs ?? Date.now());
-    if (age > takeoverStaleMs) await rm(right, { force: true });
+    const age = Date.now() - ((await stat(marker).catch(() => undefined))?.mtimeMs ?? Date.now());
+    if (age > takeoverStaleMs) await rm(marker, { force: true });
     await pause(20);
     return;
   }
   try {
     if ((await readHolder(path))?.text === dead.text) await rm(path, { force: true });
   } finally {
-    await rm(right, { force: true });
+    await rm(marker, { force: true });
   }
 }
 
 interface Holder {
-  /** The whole lock: no two are the same. */
+  /** The full content of the lock file, which is unique for each acquisition. */
   readonly text: string;
   readonly pid: number;
   readonly startTime: string;
@@ -169,18 +172,21 @@ async function readHolder(path: string): Promise<Holder | undefined> {
   });
   if (text === undefined) return undefined;
   const [pid = "", started = "", , namespace] = text.trim().split(" ");
-  // A lock that is not ours in form (an empty file after a power cut) has no living holder: pid 0 is never alive.
+  // A malformed lock file (such as an empty file after a power loss) gets pid 0, which is always treated as dead.
   return { text, pid: /^\d+$/.test(pid) ? Number(pid) : 0, startTime: started, namespace };
 }
 
-/** Whether the holder runs, or ran, in another container of this boot: its pid is counted anew there. */
+/** Whether the holder was started since the last boot in another container, which has its own pid namespace. */
 async function isElsewhere({ startTime: theirs, namespace = "?" }: Holder): Promise<boolean> {
   const ours = await pidNamespace();
   if (ours === undefined || namespace === "?" || namespace === ours) return false;
   return theirs.split(":")[0] === (await startTime(process.pid))?.split(":")[0];
 }
 
-/** Whether a lock is touched while it is watched. No clocks are compared: the file system may be another machine's. */
+/**
+ * Watches the lock file and returns whether it is touched before the timeout. Does not compare clocks, because the file system
+ * may be remote.
+ */
 async function isTouched(path: string, { touchMs, silentMs }: LockTiming): Promise<boolean> {
   const touchedMs = async (): Promise<number | undefined> => (await stat(path).catch(() => undefined))?.mtimeMs;
   const first = await touchedMs();
@@ -188,13 +194,13 @@ async function isTouched(path: string, { touchMs, silentMs }: LockTiming): Promi
   while (performance.now() < deadlineMs) {
     await pause(touchMs / 4);
     const now = await touchedMs();
-    if (now === undefined) return false; // It was given up.
+    if (now === undefined) return false; // The lock was released.
     if (now !== first) return true;
   }
   return false;
 }
 
-/** `pid:[4026531836]`: what tells containers apart; undefined where there is no /proc. */
+/** Returns the pid namespace, such as `pid:[4026531836]`, which identifies a container. Undefined without /proc. */
 async function pidNamespace(): Promise<string | undefined> {
   return readlink("/proc/self/ns/pid").catch(() => undefined);
 }
@@ -212,21 +218,21 @@ async function isAlive(holder: Holder, path: string): Promise<boolean> {
 }
 
 /**
- * Whether a thread of this process holds the lock: a holder keeps it open, and Node closes the files of a thread that ends, however it ends.
- * True where there is no /proc.
+ * Whether a thread of this process holds the lock. A holder keeps the file open, and Node closes a thread's files whenever the
+ * thread exits. Returns true without /proc.
  */
 async function isOpenHere(path: string): Promise<boolean> {
   const lock = await stat(path).catch(() => undefined);
   const descriptors = await readdir("/proc/self/fd").catch(() => undefined);
   if (!lock || !descriptors) return lock !== undefined;
   for (const descriptor of descriptors) {
-    const file = await stat(`/proc/self/fd/${descriptor}`).catch(() => undefined); // Closed meanwhile.
+    const file = await stat(`/proc/self/fd/${descriptor}`).catch(() => undefined); // The descriptor may have been closed since the listing.
     if (file?.ino === lock.ino && file.dev === lock.dev) return true;
   }
   return false;
 }
 
-/** Boot id and start time in clock ticks since boot; undefined where there is no /proc. */
+/** Returns the boot ID and the start time in clock ticks since boot, or undefined without /proc. */
 async function startTime(pid: number): Promise<string | undefined> {
   try {
     const text = await readFile(`/proc/${pid}/stat`, "utf8");

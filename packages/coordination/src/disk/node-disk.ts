@@ -36,7 +36,7 @@ async function syncDir(dir: string): Promise<void> {
 }
 
 async function openFile(path: string): Promise<DiskFile> {
-  // "a" would ignore positions, "w" would truncate, "r+" wants the file to exist.
+  // Mode "a" would ignore write positions, "w" would truncate, and "r+" requires the file to exist.
   const handle = await open(path, "r+").catch((error: unknown) => {
     if (errorCode(error) === "ENOENT") return open(path, "wx+", 0o600);
     throw error;

@@ -5,30 +5,35 @@ import { SimFile } from "./sim-file.ts";
 export type SimDiskCall = "open" | "rename" | "link" | "remove" | "syncDir" | "write" | "sync" | "truncate" | "close";
 
 /**
- * A disk in memory, for tests and the simulator. `crash` is a power cut: each write that was not synced survives whole, in part
- * or not at all, independently of the others, and names that were not synced may be the old ones. `capacityBytes` can be changed at any time.
+ * An in-memory disk for tests and the simulator. `crash` simulates a power loss: each unsynced write independently survives
+ * completely, partly or not at all, and unsynced directory entries may be reverted. `capacityBytes` can be changed at any time.
  */
 export class SimDisk {
   capacityBytes = Infinity;
-  /** When set, every sync fails with this code: a dying device. */
+  /** When set, every sync fails with this error code, which simulates a failing device. */
   syncFault: string | undefined;
-  /** Asked before every call that may change something: a code makes that one fail, and change nothing. */
+  /**
+   * Called before every operation that can modify the disk. If it returns an error code, the operation fails without any effect.
+   */
   faultOf: (call: SimDiskCall, path: string) => string | undefined = () => undefined;
   readonly #random: Random;
   #names = new Map<string, SimFile>();
   #durableNames = new Map<string, SimFile>();
   readonly #locks = new Set<string>();
-  #life = 0;
+  #boot = 0;
 
   constructor(random: Random) {
     this.#random = random;
   }
 
-  /** The disk as one life of the machine sees it: after a crash every call fails, so that what still runs of that life does no harm. */
+  /**
+   * Returns a view of the disk that is valid until the next crash. After that every call fails, so code left over from before the
+   * crash cannot modify the disk.
+   */
   mount(): Disk {
-    const life = this.#life;
+    const boot = this.#boot;
     const alive = (): void => {
-      if (life !== this.#life) throw fault("EIO", "the machine went down");
+      if (boot !== this.#boot) throw fault("EIO", "the machine went down");
     };
     const enter = (call: SimDiskCall, path: string): void => {
       alive();
@@ -75,7 +80,7 @@ export class SimDisk {
     };
   }
 
-  /** What a file holds, whoever may have it open. */
+  /** Returns a file's current content, even if the file is open. */
   content(path: string): Uint8Array | undefined {
     return this.#names.get(path)?.content();
   }
@@ -105,31 +110,31 @@ export class SimDisk {
   #lock(dir: string): DiskLock {
     if (this.#locks.has(dir)) throw new LockHeldError(`${dir}/lock`, 1);
     this.#locks.add(dir);
-    const life = this.#life;
+    const boot = this.#boot;
     const release = async (): Promise<void> => {
-      if (life === this.#life) this.#locks.delete(dir);
+      if (boot === this.#boot) this.#locks.delete(dir);
     };
     return { release };
   }
 
-  /** The machine loses power and starts again: open files are gone, locks too. */
+  /** Simulates a power loss and reboot, which invalidates open files and releases all locks. */
   crash(): void {
-    this.#life++;
+    this.#boot++;
     this.#locks.clear();
-    // The directory's own writes: all of what was not synced, or none of it.
+    // Unsynced directory changes are either all kept or all lost.
     if (this.#random.chance(0.5)) this.#names = new Map(this.#durableNames);
     this.#durableNames = new Map(this.#names);
     for (const file of new Set(this.#names.values())) file.tear(this.#random);
   }
 
-  /** Flips one bit of what is stored: a rotten sector. */
+  /** Flips one stored bit to simulate a bad sector. */
   corrupt(path: string, offset: number): void {
     const file = this.#names.get(path);
     if (!file) throw fault("ENOENT", path);
     file.flipBit(offset);
   }
 
-  /** What all files together take. */
+  /** The total size of all files. */
   usedBytes(): number {
     let sum = 0;
     for (const file of new Set(this.#names.values())) sum += file.length;
@@ -144,8 +149,8 @@ export class SimDisk {
     return {
       write: async (bytes, offset) => {
         enter("write");
-        const room = Math.max(0, this.capacityBytes - this.usedBytes()) + Math.max(0, file.length - offset);
-        const kept = bytes.slice(0, Math.max(0, Math.min(bytes.length, room)));
+        const freeBytes = Math.max(0, this.capacityBytes - this.usedBytes()) + Math.max(0, file.length - offset);
+        const kept = bytes.slice(0, Math.max(0, Math.min(bytes.length, freeBytes)));
         file.write(kept, offset);
         if (kept.length < bytes.length) throw fault("ENOSPC", "no space left on simulated device");
       },

@@ -1,6 +1,6 @@
 import type { Random } from "@mesolite/base";
 
-/** A write since the last sync, and what it replaced: enough to take it back. */
+/** An unsynced write, with the data needed to undo it. */
 interface UnsyncedWrite {
   readonly offset: number;
   readonly bytes: Uint8Array;
@@ -8,7 +8,9 @@ interface UnsyncedWrite {
   readonly lengthBefore: number;
 }
 
-/** One file of a {@link SimDisk}. Costs of a write and of a sync don't grow with the file, so that long simulations stay quick. */
+/**
+ * A file on a {@link SimDisk}. The cost of a write or sync does not depend on the file size, which keeps long simulations fast.
+ */
 export class SimFile {
   length = 0;
   #buffer = new Uint8Array(256);
@@ -28,7 +30,7 @@ export class SimFile {
     this.#unsynced = [];
   }
 
-  /** Durable at once: simpler than a real file system, where a truncation may be lost too. */
+  /** Truncation is immediately durable. This is a simplification: a real file system can lose it in a crash. */
   truncate(size: number): void {
     if (size >= this.length) return;
     this.length = size;
@@ -42,7 +44,7 @@ export class SimFile {
       }));
   }
 
-  /** A power cut: each unsynced write stays whole, in part or not at all. */
+  /** Simulates a power loss: each unsynced write survives completely, partly or not at all. */
   tear(random: Random): void {
     const writes = this.#unsynced;
     for (const write of writes.toReversed()) {
@@ -68,7 +70,7 @@ export class SimFile {
       larger.set(this.#buffer.subarray(0, this.length));
       this.#buffer = larger;
     }
-    // Beyond the end lie bytes of before a truncation: a gap reads as zeros.
+    // The buffer may hold old data from before a truncation, but a gap must read as zeros.
     if (offset > this.length) this.#buffer.fill(0, this.length, offset);
     this.#buffer.set(bytes, offset);
     this.length = Math.max(this.length, end);

@@ -1,11 +1,14 @@
 import type { Election, Membership } from "../ports.ts";
 
-/** Leadership within one process: whoever contends first leads, the next in line follows when it resigns. Nothing can depose it. */
+/**
+ * Leader election within one process. The first candidate leads until it resigns, and then the next one takes over. A leader is
+ * never deposed.
+ */
 export class EmbeddedGroup implements Membership {
   #candidates: Candidate[] = [];
   readonly #watchers = new Set<(data: Uint8Array | undefined) => void>();
 
-  /** One candidate's handle; make one for each that contends. */
+  /** Returns a handle for one candidate. Each candidate needs its own. */
   election(): Election {
     let mine: Candidate | undefined;
     return {

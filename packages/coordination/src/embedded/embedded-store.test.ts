@@ -53,7 +53,10 @@ test.each(electionContract)("election contract, embedded: $name", async (contrac
 
 const bytes = (length: number, fill: number): Uint8Array => new Uint8Array(length).fill(fill);
 
-/** What the store must hold, kept beside it: the last acknowledged value of each key, and the values that may be there instead. */
+/**
+ * The expected contents of the store: the last acknowledged value of each key, and unacknowledged commits that may also have been
+ * applied.
+ */
 class Model {
   acknowledged = new Map<string, number>();
   pending: readonly (readonly Put[])[] = [];
@@ -82,7 +85,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("full" as const), room: fc.integer({ min: 0, max: 300 }) }) },
 );
 
-test("through commits, crashes and full disks: what was acknowledged is there, and every commit whole or not at all", async () => {
+test("acknowledged commits survive crashes and full disks, and every commit is atomic", async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer(), fc.array(step, { maxLength: 60 }), async (seed, steps) => {
       const disk = new SimDisk(new Random(seed));
@@ -92,7 +95,7 @@ test("through commits, crashes and full disks: what was acknowledged is there, a
       let version = 0;
       const check = async (): Promise<void> => {
         const found = new Map([...(await store.load())].map(([key, value]) => [key, value[0] ?? 0] as const));
-        // An unacknowledged commit may have made it: the contents equal the model with or without it.
+        // An unacknowledged commit may have been stored, so the contents must match the model either with or without it.
         const candidates = [new Map(model.acknowledged)];
         for (const puts of model.pending) {
           model.apply(puts);
@@ -115,7 +118,7 @@ test("through commits, crashes and full disks: what was acknowledged is there, a
         } else if (action.kind === "full") {
           disk.capacityBytes = disk.usedBytes() + action.room;
           const puts = [{ key: "big", value: bytes(400, 1) }];
-          // It may fit after all: a compaction that ends meanwhile frees space.
+          // The commit may still fit, because a concurrent compaction can free space.
           const outcome = await store.commit(puts).then(
             () => "kept",
             (error: StoreError) => error.fault,
@@ -149,17 +152,17 @@ test("through commits, crashes and full disks: what was acknowledged is there, a
   );
 });
 
-/** Lets the nth call of each rotation fail, counted from the opening of the next log on; commits are left alone. */
+/** Fails the nth disk call of each log rotation, counting from the opening of the next log. Commits are not affected. */
 function failRotations(disk: SimDisk, nth: () => number, code: string): void {
   let callsLeft = Infinity;
   disk.faultOf = (call, path) => {
     if (call === "open" && path.endsWith(".log")) callsLeft = nth();
-    if (call === "write") callsLeft = Infinity; // Of a commit: the rotation is over.
+    if (call === "write") callsLeft = Infinity; // A write belongs to a commit, so the rotation has finished.
     return callsLeft-- === 0 ? code : undefined;
   };
 }
 
-test("whatever of a rotation fails, commits go on, and a torn one is no damage", async () => {
+test("commits continue whichever step of a log rotation fails, and a torn commit is not treated as corruption", async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.integer(),
@@ -195,7 +198,7 @@ test("whatever of a rotation fails, commits go on, and a torn one is no damage",
   );
 });
 
-test("an empty log that a failed rotation left behind does not make a torn tail before it damage, also later", async () => {
+test("a torn tail followed by the empty log of a failed rotation is not treated as corruption, even after reopening", async () => {
   const disk = new SimDisk(new Random(1));
   const open = (): Promise<Store> => openEmbeddedStore({ disk: disk.mount(), dir: "/s" });
   const store = await open();
@@ -212,7 +215,7 @@ test("an empty log that a failed rotation left behind does not make a torn tail 
   }
 });
 
-test("damage before the end is an error that names file and byte; at the end it is a torn tail", async () => {
+test("reports corruption before the last frame with file and offset, and treats corruption in the last frame as a torn tail", async () => {
   const disk = new SimDisk(new Random(1));
   const open = (): Promise<Store> => openEmbeddedStore({ disk: disk.mount(), dir: "/s" });
   const store = await open();
@@ -232,7 +235,7 @@ test("damage before the end is an error that names file and byte; at the end it 
   await (await open()).close();
 });
 
-test("a failed sync ends the store: nobody knows what the device kept", async () => {
+test("rejects all commits after a failed sync, because the state of the device is unknown", async () => {
   const disk = new SimDisk(new Random(1));
   const store = await openEmbeddedStore({ disk: disk.mount(), dir: "/s" });
   disk.syncFault = "EIO";
@@ -242,7 +245,7 @@ test("a failed sync ends the store: nobody knows what the device kept", async ()
   await expect(store.commit([{ key: "c", value: bytes(1, 1) }])).rejects.toMatchObject({ fault: "io" });
 });
 
-test("the log is compacted: the disk holds a few times what the store holds, on a real disk too", async () => {
+test("compaction keeps disk usage within a small multiple of the data size on a real disk", async () => {
   const dir = await freshDir();
   const store = await openEmbeddedStore({ disk: nodeDisk(), dir, compactAtBytes: 10_000 });
   for (let i = 0; i < 300; i++) await store.commit([{ key: `k${i % 3}`, value: bytes(1_000, i) }]);
@@ -260,10 +263,15 @@ test("the log is compacted: the disk holds a few times what the store holds, on 
   await again.close();
 });
 
-test("damage in a log that a compaction reads is told; commits go on", async () => {
+test("warns about corruption found during compaction and keeps committing", async () => {
   const dir = await freshDir();
-  const told: string[] = [];
-  const store = await openEmbeddedStore({ disk: nodeDisk(), dir, compactAtBytes: 500, warn: (message) => told.push(message) });
+  const warnings: string[] = [];
+  const store = await openEmbeddedStore({
+    disk: nodeDisk(),
+    dir,
+    compactAtBytes: 500,
+    warn: (message) => warnings.push(message),
+  });
   await store.commit([{ key: "first", value: bytes(100, 1) }]);
   const path = join(dir, "0.log");
   const log = await readFile(path);
@@ -271,11 +279,13 @@ test("damage in a log that a compaction reads is told; commits go on", async () 
   await writeFile(path, log);
   for (let i = 0; i < 20; i++) await store.commit([{ key: `k${i % 3}`, value: bytes(100, i) }]);
   await store.close();
-  expect(told[0]).toMatch(/0\.log is corrupt at byte 0, before the last record; .* the store will fail to open after a restart/);
+  expect(warnings[0]).toMatch(
+    /0\.log is corrupt at byte 0, before the last record; .* the store will fail to open after a restart/,
+  );
   await expect(openEmbeddedStore({ disk: nodeDisk(), dir })).rejects.toMatchObject({ fault: "corrupt" });
 });
 
-test("a load after commits, as for a second term, gives what is on the disk", async () => {
+test("a load after commits, as in a second leadership term, returns the current contents", async () => {
   const disk = new SimDisk(new Random(1));
   const store = await openEmbeddedStore({ disk: disk.mount(), dir: "/s", compactAtBytes: 500 });
   for (let i = 0; i < 20; i++) {
@@ -287,7 +297,7 @@ test("a load after commits, as for a second term, gives what is on the disk", as
   await store.close();
 });
 
-test("the refusal of a second opener names process and path; a dead holder's lock is taken over", async () => {
+test("the error for a second opener includes the pid and path, and a dead holder's lock is taken over", async () => {
   const dir = await freshDir();
   const store = await openEmbeddedStore({ disk: nodeDisk(), dir });
   await expect(openEmbeddedStore({ disk: nodeDisk(), dir })).rejects.toThrow(
@@ -302,7 +312,7 @@ test("the refusal of a second opener names process and path; a dead holder's loc
   expect((await readdir(dir)).filter((name) => name.startsWith("lock"))).toEqual([]);
 });
 
-test("of many who find a stale lock at once, one gets it", async () => {
+test("exactly one of many concurrent openers takes over a stale lock", async () => {
   const dir = await freshDir();
   await mkdir(dir, { recursive: true });
   await writeFile(join(dir, "lock"), "4194305 ? x\n");

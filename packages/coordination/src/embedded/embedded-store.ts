@@ -8,13 +8,13 @@ import { writeSnapshot } from "./write-snapshot.ts";
 
 export interface EmbeddedStoreOptions {
   readonly disk: Disk;
-  /** A directory of the store's own; created when missing. */
+  /** A directory that only this store uses. It is created if necessary. */
   readonly dir: string;
-  /** The log is compacted when it is this large and twice the size of what the store held at the last compaction. Default 4 MiB. */
+  /** The log is compacted when it reaches both this size and twice the size of the data at the last compaction. Default 4 MiB. */
   readonly compactAtBytes?: number;
   /** The size of each of the two reserve files. Default 2 MiB. */
   readonly reserveFileBytes?: number;
-  /** Told of damage that a compaction finds in an old file: commits go on, but the next opening will refuse it. */
+  /** Called when a compaction finds corruption in an old file. Commits continue, but the store will fail to open next time. */
   readonly warn?: (message: string) => void;
 }
 
@@ -23,14 +23,14 @@ export interface ReservingStore extends Store {
   readonly reserve: Readonly<Pick<Reserve, "fileBytes" | "isComplete" | "refill">>;
 }
 
-/** Commits that wait while a sync runs share the next one, up to this much in one frame. */
-const groupBytes = 16 * 2 ** 20;
+/** Commits that queue up during a sync are written as one frame of at most this size (group commit). */
+const maxGroupBytes = 16 * 2 ** 20;
 
 /**
- * A store on one machine's disk: an append-only log of checksummed frames, one a sync, and now and then a snapshot. A commit
- * resolves when fdatasync has returned. A torn last frame is dropped on opening; damage before it is an error.
- * Memory holds none of it after `load`: the daemon has the same in a form of its own, and a compaction reads the files again.
- * @throws StoreError "locked" naming path and pid, "corrupt" naming file and byte, "full", "io"
+ * Opens a store on the local disk: an append-only log with one checksummed frame per sync, plus periodic snapshots. A commit
+ * resolves when fdatasync has returned. On opening, a torn last frame is dropped, and corruption before it is an error. The store
+ * keeps no data in memory after `load`, because the daemon has its own copy; compaction rereads the files.
+ * @throws StoreError "locked" (with path and pid), "corrupt" (with file and offset), "full" or "io"
  */
 export async function openEmbeddedStore(options: EmbeddedStoreOptions): Promise<ReservingStore> {
   const { disk, dir } = options;
@@ -72,10 +72,10 @@ class EmbeddedStore implements ReservingStore {
   readonly #lock: DiskLock;
   readonly #compactAtBytes: number;
   readonly #warn: (message: string) => void;
-  /** What was found at the opening, until somebody has loaded it. */
+  /** The contents read when the store was opened, kept until the first `load`. */
   #recovered: ReadonlyMap<string, Uint8Array> | undefined;
-  /** What the store held at its opening, then at the last compaction. */
-  #heldBytes: number;
+  /** The size of the data at the last compaction, or at opening if there has been none. */
+  #dataBytes: number;
   #log: DiskFile;
   #generation: number;
   #logBytes: number;
@@ -84,13 +84,13 @@ class EmbeddedStore implements ReservingStore {
   #flushing: Promise<void> | undefined;
   #compacting: Promise<void> | undefined;
   #postponedUntilBytes = 0;
-  /** After a fault: bytes beyond #logBytes may exist and must go before the next write. */
+  /** Set after a failed write: the file may have bytes beyond #logBytes, which must be removed before the next write. */
   #tailIsDirty: boolean;
-  /** The size of a log that came from the reserve, otherwise 0. Up to here it is overwritten and never truncated. */
+  /** The file size if the log came from the reserve, otherwise 0. This range is overwritten in place and never truncated. */
   #allocatedBytes: number;
-  /** The log's name is not durable yet. */
+  /** Whether the log's directory entry still needs to be synced. */
   #directoryIsDirty = false;
-  #ended: StoreError | undefined;
+  #fatalError: StoreError | undefined;
 
   constructor(options: EmbeddedStoreOptions, lock: DiskLock, recovered: Recovered, log: DiskFile, reserve: Reserve) {
     this.reserve = reserve;
@@ -102,7 +102,7 @@ class EmbeddedStore implements ReservingStore {
     this.#compactAtBytes = options.compactAtBytes ?? 4 * 2 ** 20;
     this.#warn = options.warn ?? (() => {});
     this.#recovered = recovered.contents;
-    this.#heldBytes = bytesOf(recovered.contents);
+    this.#dataBytes = bytesOf(recovered.contents);
     this.#log = log;
     this.#generation = recovered.generation;
     this.#logBytes = recovered.logBytes;
@@ -118,7 +118,7 @@ class EmbeddedStore implements ReservingStore {
   }
 
   commit(puts: readonly Put[]): Promise<void> {
-    if (this.#ended) return Promise.reject(this.#ended);
+    if (this.#fatalError) return Promise.reject(this.#fatalError);
     return new Promise((resolve, reject) => {
       this.#queue.push({ puts, resolve, reject });
       this.#flushing ??= this.#flushAll();
@@ -126,9 +126,9 @@ class EmbeddedStore implements ReservingStore {
   }
 
   async close(): Promise<void> {
-    if (this.#ended?.message === closedMessage(this.#dir)) return;
+    if (this.#fatalError?.message === closedMessage(this.#dir)) return;
     await this.#flushing;
-    this.#ended = new StoreError("io", closedMessage(this.#dir));
+    this.#fatalError = new StoreError("io", closedMessage(this.#dir));
     await this.#compacting;
     await this.reserve.settled();
     await this.#log.close();
@@ -143,7 +143,7 @@ class EmbeddedStore implements ReservingStore {
         for (const pending of group) pending.resolve();
         await this.#rotateIfLarge();
       } catch (error) {
-        this.#refuseAll(group, error);
+        this.#rejectAll(group, error);
       }
     }
     this.#flushing = undefined;
@@ -154,7 +154,7 @@ class EmbeddedStore implements ReservingStore {
     let count = 0;
     for (const { puts } of this.#queue) {
       for (const { key, value } of puts) bytes += putBytes(key, value);
-      if (count > 0 && bytes > groupBytes) break;
+      if (count > 0 && bytes > maxGroupBytes) break;
       count++;
     }
     return this.#queue.splice(0, count);
@@ -181,7 +181,7 @@ class EmbeddedStore implements ReservingStore {
     this.#tailIsDirty = false;
     this.#logBytes += frame.length;
     this.#sequence = (this.#sequence + 1) >>> 0;
-    this.#recovered = undefined; // No longer all that there is.
+    this.#recovered = undefined; // The recovered contents are now out of date.
   }
 
   async #dropTail(): Promise<void> {
@@ -201,7 +201,7 @@ class EmbeddedStore implements ReservingStore {
   /** @returns false when the reserve has no room for the frame */
   async #switchToReserve(frameBytes: number): Promise<boolean> {
     if (frameBytes > this.reserve.fileBytes || this.#directoryIsDirty) return false;
-    await this.#compacting; // It removes files that a rewrite reads.
+    await this.#compacting; // Compaction removes files that a rewrite reads.
     const isReserveLog = this.#allocatedBytes > 0;
     await this.#dropTail();
     const taken = await this.reserve.takeLog(
@@ -219,19 +219,23 @@ class EmbeddedStore implements ReservingStore {
     return true;
   }
 
-  /** What queued up behind a refused commit was built on it and is refused too, so that commits are never applied out of order. */
-  #refuseAll(group: readonly Pending[], cause: unknown): void {
+  /**
+   * Also rejects the commits queued behind the failed one, which may depend on it, so that commits are never applied out of
+   * order.
+   */
+  #rejectAll(group: readonly Pending[], cause: unknown): void {
     const error = toStoreError(cause, this.#dir);
-    // After a failed sync nobody knows what the device kept (the kernel may have dropped the pages): only opening again tells.
-    if (error.fault !== "full") this.#ended = error;
+    // After a failed sync the state of the device is unknown (the kernel may have dropped the pages), so the store must be
+    // reopened.
+    if (error.fault !== "full") this.#fatalError = error;
     const refused = [...group, ...this.#queue];
     this.#queue = [];
     for (const pending of refused) pending.reject(error);
   }
 
-  /** Starts the next generation's log; then, beside the commits, a snapshot of all that the older ones hold. */
+  /** Starts the next generation's log, then writes a snapshot of the older generations in the background. */
   async #rotateIfLarge(): Promise<void> {
-    const limit = Math.max(this.#compactAtBytes, 2 * this.#heldBytes, this.#postponedUntilBytes);
+    const limit = Math.max(this.#compactAtBytes, 2 * this.#dataBytes, this.#postponedUntilBytes);
     if (this.#compacting || this.#logBytes < limit) return;
     const next = this.#generation + 1;
     const path = `${this.#dir}/${logName(next)}`;
@@ -243,18 +247,19 @@ class EmbeddedStore implements ReservingStore {
       await this.#sealLog();
       await this.#disk.syncDir(this.#dir);
     } catch {
-      // No room for a new file: go on with the old log and try when it has doubled. A real fault shows at the next commit.
+      // Probably no space for a new file. Keep using the old log and retry when it has doubled in size. A real I/O error will
+      // surface at the next commit.
       this.#postponedUntilBytes = 2 * this.#logBytes;
       return this.#discard(path, log);
     }
-    await this.#log.close().catch(() => {}); // All that it holds is certain already.
+    await this.#log.close().catch(() => {}); // The old log is already synced, so an error here loses nothing.
     this.#log = log;
     this.#generation = next;
     this.#logBytes = 0;
     this.#compacting = this.#snapshot(next);
   }
 
-  /** If it stays it is empty, and does no harm: see readGenerations. */
+  /** Errors are ignored: a leftover file is empty, and readGenerations skips empty logs. */
   async #discard(path: string, log: DiskFile | undefined): Promise<void> {
     await log?.close().catch(() => {});
     await this.#disk.remove(path).catch(() => {});
@@ -264,14 +269,14 @@ class EmbeddedStore implements ReservingStore {
     try {
       const { contents } = await readGenerations(this.#disk, this.#dir, generation);
       await writeSnapshot(this.#disk, this.#dir, generation, contents);
-      this.#heldBytes = bytesOf(contents);
+      this.#dataBytes = bytesOf(contents);
       this.#postponedUntilBytes = 0;
     } catch (error) {
       const { fault, message } = toStoreError(error, this.#dir);
       if (fault === "corrupt")
         this.#warn(`${message}; new commits are still durable, but the store will fail to open after a restart`);
-      // The logs still hold everything; try again when the new one has grown as large as the limit asks.
-      this.#postponedUntilBytes = 2 * Math.max(this.#compactAtBytes, this.#heldBytes);
+      // The logs still have all the data. Retry when the new log has grown to this size.
+      this.#postponedUntilBytes = 2 * Math.max(this.#compactAtBytes, this.#dataBytes);
     }
     this.#compacting = undefined;
   }

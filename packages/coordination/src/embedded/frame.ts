@@ -2,18 +2,19 @@ import { crc32 } from "node:zlib";
 import type { Put } from "../ports.ts";
 
 /**
- * One frame of a log or snapshot file: everything that one sync made durable, under one checksum.
+ * The size of a frame header. A frame in a log or snapshot file holds the data of one sync under one checksum:
  *
  *   magic u32 | sequence u32 | payload length u32 | crc32 u32 of sequence, length and payload | payload
  *
- * all little-endian. The payload is a list of puts: key length u32, value length u32 (0xffffffff deletes), key in UTF-8, value.
- * A torn write can thus damage only the last frame; the sequence number tells a frame that follows damage from stale bytes.
+ * Integers are little-endian. The payload is a list of puts: key length u32, value length u32 (0xffffffff deletes), key in UTF-8,
+ * value. A torn write can only damage the last frame. The sequence number distinguishes a valid frame after a corrupt one from
+ * stale bytes.
  */
 export const frameHeaderBytes = 16;
 const magic = 0x4c534d01; // "\x01MSL"
 const deleted = 0xffffffff;
 
-/** Frames above this are never written, so a length beyond it is damage. */
+/** Larger frames are never written, so a larger length indicates corruption. */
 export const maxPayloadBytes = 0x7fff_0000;
 
 const encoder = new TextEncoder();
@@ -51,7 +52,7 @@ export interface Frame {
   readonly endOffset: number;
 }
 
-/** The intact frame at `offset`, or undefined when there is none (end, damage). Values are copies. */
+/** Returns the frame at `offset`, or undefined at the end of the data or if the frame is corrupt. Values are copied. */
 export function decodeFrame(bytes: Uint8Array, offset: number): Frame | undefined {
   if (bytes.length - offset < frameHeaderBytes) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -79,7 +80,10 @@ function decodePuts(bytes: Uint8Array, start: number, end: number): Put[] {
   return puts;
 }
 
-/** Where an intact frame with a sequence number beyond `sequence` starts after `offset`: proof that damage at `offset` is no torn tail. */
+/**
+ * Returns the position of the first intact frame after `offset` with a sequence number above `sequence`. If there is one, the
+ * damage at `offset` is corruption rather than a torn tail.
+ */
 export function findLaterFrame(bytes: Uint8Array, offset: number, sequence: number): number | undefined {
   const first = magic & 0xff;
   for (let at = bytes.indexOf(first, offset + 1); at !== -1; at = bytes.indexOf(first, at + 1)) {

@@ -3,29 +3,29 @@ import { type Disk } from "../disk/disk.ts";
 import { StoreError } from "../ports.ts";
 import { decodeFrame, findLaterFrame } from "./frame.ts";
 
-/** Files of one store: `<n>.log` holds the commits of generation n, `<n>.snapshot` everything before them. */
+/** `<n>.log` holds the commits of generation n, and `<n>.snapshot` holds the contents before those commits. */
 export const logName = (generation: number): string => `${generation}.log`;
 export const snapshotName = (generation: number): string => `${generation}.snapshot`;
 
 export interface Recovered {
   readonly contents: Map<string, Uint8Array>;
-  /** The generation to go on writing in. */
+  /** The generation that new commits are appended to. */
   readonly generation: number;
-  /** Where its log's last intact frame ends; anything after is a torn tail. */
+  /** The end of the last intact frame in that generation's log. Anything after it is a torn tail. */
   readonly logBytes: number;
   readonly logFileBytes: number;
   readonly nextSequence: number;
-  /** Files that a crash left behind and that nothing needs any more. */
+  /** Obsolete files left behind by a crash. */
   readonly leftovers: readonly string[];
 }
 
-/** Reading goes on beside a daemon's work: some milliseconds of it between turns of the event loop. */
+/** Reading yields to the event loop after this many bytes (a few milliseconds of work), so that the daemon stays responsive. */
 const sliceBytes = 256 * 1024;
 
 /**
- * Reads the newest snapshot and the logs from there on.
- * @param before only generations before this one, of which no log is written any more
- * @throws StoreError "corrupt" naming file and offset
+ * Reads the newest snapshot and the logs that follow it.
+ * @param before only read generations below this one; their logs must no longer be written to
+ * @throws StoreError "corrupt", with the file and offset
  */
 export async function readGenerations(disk: Disk, dir: string, before = Infinity): Promise<Recovered> {
   const names = await disk.list(dir);
@@ -44,13 +44,13 @@ export async function readGenerations(disk: Disk, dir: string, before = Infinity
   let tail: LogTail = { generation: base, logBytes: 0, fileBytes: 0, nextSequence: undefined };
   for (const generation of live) {
     const bytes = (await disk.readFile(`${dir}/${logName(generation)}`)) ?? new Uint8Array();
-    // Of a rotation that failed, or without a commit yet: what was written last lies before it.
+    // An empty log comes from a failed rotation or has no commits yet, so the last write is in an earlier log.
     if (bytes.length === 0) continue;
-    // A later log is written only after this whole one had been synced: it was whole once.
+    // A later log is only written after the previous one is fully synced, so this cannot be a torn tail.
     if (tail.logBytes < tail.fileBytes) throw damaged(`${dir}/${logName(tail.generation)}`, tail.logBytes);
     tail = await replayLog(`${dir}/${logName(generation)}`, generation, bytes, tail.nextSequence, contents);
   }
-  // Of generations that are not written any more each log was synced to its end.
+  // The logs of finished generations were fully synced, so they cannot have a torn tail.
   if (before < Infinity && tail.logBytes < tail.fileBytes) throw damaged(`${dir}/${logName(tail.generation)}`, tail.logBytes);
   const leftovers = [
     ...logs.filter((number) => number < base || number > tail.generation).map(logName),
@@ -88,7 +88,10 @@ function apply(puts: Puts, contents: Map<string, Uint8Array>): void {
   }
 }
 
-/** A snapshot is renamed into place only when whole and synced: any damage in it is corruption. Its last frame is empty. */
+/**
+ * A snapshot is only renamed into place once it is complete and synced, so any damage is corruption. An empty frame marks its
+ * end.
+ */
 async function readSnapshot(disk: Disk, path: string): Promise<Puts> {
   const bytes = (await disk.readFile(path)) ?? new Uint8Array();
   const puts: Puts[number][] = [];
@@ -106,7 +109,9 @@ interface LogTail {
   readonly generation: number;
   readonly logBytes: number;
   readonly fileBytes: number;
-  /** Undefined until the first frame: compaction dropped what came before, so any number may come first. */
+  /**
+   * Undefined until the first frame has been read. Compaction drops earlier frames, so a log can start at any sequence number.
+   */
   readonly nextSequence: number | undefined;
 }
 
@@ -118,12 +123,12 @@ async function replayLog(
   contents: Map<string, Uint8Array>,
 ): Promise<LogTail> {
   const { endOffset: offset, nextSequence } = await readFrames(bytes, firstSequence, (puts) => apply(puts, contents));
-  // A later frame was written only after this one had been synced.
+  // A frame is only written after the previous one is synced, so a later frame rules out a torn tail.
   if (offset < bytes.length && findLaterFrame(bytes, offset, nextSequence ?? 0) !== undefined) throw damaged(path, offset);
   return { generation, logBytes: offset, fileBytes: bytes.length, nextSequence };
 }
 
-/** Passes on the puts of a log's frames, up to the first frame that is damaged or out of sequence. */
+/** Calls `onPuts` for each frame of a log, and stops at the first frame that is corrupt or out of sequence. */
 export async function readFrames(
   bytes: Uint8Array,
   firstSequence: number | undefined,

@@ -76,7 +76,7 @@ const step = fc.oneof(
       kind: fc.constant("commit" as const),
       key: fc.integer({ min: 0, max: 3 }),
       size: fc.option(fc.integer({ min: 100, max: 450 }), { nil: undefined }),
-      /** The disk call of this commit at which something goes wrong. */
+      /** The index of the disk call at which the fault is injected during this commit. */
       faultAt: fc.integer({ min: 0, max: 19 }),
       fault: fc.constantFrom("none", "none", "powerCut", "ENOSPC", "EIO"),
     }),

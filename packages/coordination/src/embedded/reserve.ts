@@ -21,16 +21,16 @@ export interface ReserveLog {
   readonly file: DiskFile;
   readonly generation: number;
   readonly logBytes: number;
-  /** Of its next frame; undefined: it continues the previous log. */
+  /** The sequence number of the next frame, or undefined to continue the numbering of the previous log. */
   readonly nextSequence: number | undefined;
 }
 
 /** The store's current log. */
 interface FullLog {
   readonly generation: number;
-  /** It came from the reserve. */
+  /** Whether the log came from the reserve. */
   readonly isReserveLog: boolean;
-  /** Prepares it for being followed by another log. */
+  /** Truncates and syncs the log so that another log can follow it. */
   readonly seal: () => Promise<void>;
 }
 
@@ -107,7 +107,7 @@ export class Reserve {
 
   /** One frame with the last write of each key in the log, without deletions of keys that no older file has. */
   async #netChanges(logPath: string, generation: number): Promise<{ frame: Uint8Array; sequence: number } | undefined> {
-    // With a snapshot of its own generation it is an ordinary log, and the older files are gone.
+    // A log that has a snapshot of its own generation is an ordinary log, and the older files have been removed.
     if ((await this.#disk.list(this.#dir)).includes(snapshotName(generation))) return undefined;
     const older = (await readGenerations(this.#disk, this.#dir, generation)).contents;
     const bytes = (await this.#disk.readFile(logPath)) ?? new Uint8Array();
@@ -152,7 +152,7 @@ export class Reserve {
     }
   }
 
-  /** Listed each time, because an operator who looks for space may have deleted them. */
+  /** Lists the directory each time, because an operator may have deleted the files to free space. */
   async #present(): Promise<readonly string[]> {
     const found = await this.#disk.list(this.#dir);
     return names.filter((name) => found.includes(name));

@@ -3,10 +3,12 @@ import type { Put } from "../ports.ts";
 import { encodeFrame } from "./frame.ts";
 import { snapshotName } from "./read-generations.ts";
 
-/** One slice of work between turns of the event loop. */
+/** The number of bytes to write between turns of the event loop. */
 const sliceBytes = 256 * 1024;
 
-/** Writes the contents as the snapshot before log `generation`, then removes the files that it replaces. Commits go on in that log. */
+/**
+ * Writes the snapshot that precedes log `generation`, then removes the files it replaces. Commits to that log continue meanwhile.
+ */
 export async function writeSnapshot(
   disk: Disk,
   dir: string,
@@ -49,7 +51,7 @@ async function writeContents(file: DiskFile, contents: ReadonlyMap<string, Uint8
     bytes = 0;
   }
   if (slice.length > 0) await append(slice);
-  await append([]); // The empty frame says: complete.
+  await append([]); // An empty frame marks the snapshot as complete.
 }
 
 async function removeOlder(disk: Disk, dir: string, generation: number): Promise<void> {

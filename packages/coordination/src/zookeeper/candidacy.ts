@@ -1,45 +1,49 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
 import { StoreError } from "../ports.ts";
-import { enrol, type Enrolment, type EnrolmentParts, withdraw } from "./enrolment.ts";
+import { register, type Registration, type RegistrationOptions, withdraw } from "./enrolment.ts";
 import { GroupWatch } from "./group-watch.ts";
 import { explainRefusal, isSessionEnd, isTransient } from "./refusal.ts";
 import { untilAnswered, untilDone } from "./until-answered.ts";
 
-/** After a refusal: somebody may repair the access list. */
-const refusedPauseMs = 10_000;
-const transientPauseMs = 1_000;
+/** The retry delay after ZooKeeper rejects a request, which gives an operator time to fix the ACL. */
+const rejectedRetryMs = 10_000;
+const transientRetryMs = 1_000;
 
-/** One attempt to lead: over sessions that come and go until it leads, and over once it has led. */
+/**
+ * One attempt to become the leader. It continues across session expirations until it wins, and is finished once it loses
+ * leadership.
+ */
 export class Candidacy {
-  readonly #parts: EnrolmentParts;
+  readonly #options: RegistrationOptions;
   readonly #data: Uint8Array;
   readonly #onChange: (leading: boolean) => void;
-  readonly #ended = new AbortController();
-  #enrolment: Enrolment | undefined;
+  readonly #stopped = new AbortController();
+  #registration: Registration | undefined;
   #leading = false;
   #watch: GroupWatch | undefined;
   #work: Promise<void> = Promise.resolve();
   #client: ZooKeeper | undefined;
 
-  constructor(parts: EnrolmentParts, data: Uint8Array, onChange: (leading: boolean) => void) {
-    this.#parts = parts;
+  constructor(options: RegistrationOptions, data: Uint8Array, onChange: (leading: boolean) => void) {
+    this.#options = options;
     this.#data = data;
     this.#onChange = onChange;
   }
 
   /**
-   * Resolves when the node stands, or after `patienceMs`: it goes on trying. Rejects when it is refused before that: then it is over.
+   * Resolves when the candidate's node has been created, or after `timeoutMs` while retries continue in the background. If
+   * ZooKeeper rejects the candidate before then, the promise rejects and the candidacy stops.
    */
-  begin(after: Promise<void>, patienceMs: number): Promise<void> {
+  begin(after: Promise<void>, timeoutMs: number): Promise<void> {
     return new Promise((resolve, reject) => {
       let isAwaited = true;
       const settle = (): void => {
         isAwaited = false;
-        clearTimeout(patience);
+        clearTimeout(timer);
         resolve();
       };
-      const patience = setTimeout(settle, patienceMs);
+      const timer = setTimeout(settle, timeoutMs);
       const refused = (error: Error): boolean => {
         if (!isAwaited) return false;
         this.#stepDown();
@@ -51,30 +55,30 @@ export class Candidacy {
   }
 
   mayAct(): boolean {
-    return this.#leading && !this.#parts.sessions.closed && (this.#enrolment?.client.safeForMs() ?? 0) > 0;
+    return this.#leading && !this.#options.sessions.closed && (this.#registration?.client.safeForMs() ?? 0) > 0;
   }
 
   leadingNode(): string | undefined {
-    return this.#leading && this.#enrolment ? `${this.#parts.group}/${this.#enrolment.name}` : undefined;
+    return this.#leading && this.#registration ? `${this.#options.group}/${this.#registration.name}` : undefined;
   }
 
-  /** Steps down and withdraws. Resolves when no node is left; never rejects. */
+  /** Steps down and withdraws. Resolves when the candidate's nodes are deleted, and never rejects. */
   async end(): Promise<void> {
     this.#stepDown();
     await this.#work;
-    if (this.#client) await withdraw(this.#parts, this.#client);
+    if (this.#client) await withdraw(this.#options, this.#client);
   }
 
-  /** One round a session; it ends by stepping down. */
-  async #run(stands: () => void, refused: (error: Error) => boolean): Promise<void> {
-    const { sessions, group } = this.#parts;
-    while (!this.#over && !sessions.closed) {
+  /** Runs one round per session until the candidate steps down. */
+  async #run(onRegistered: () => void, refused: (error: Error) => boolean): Promise<void> {
+    const { sessions, group } = this.#options;
+    while (!this.#isStopped && !sessions.closed) {
       const client = sessions.client;
       this.#client = client;
       try {
-        const enrolment = await enrol(this.#parts, client, this.#data);
-        stands();
-        await this.#compete(enrolment);
+        const registration = await register(this.#options, client, this.#data);
+        onRegistered();
+        await this.#compete(registration);
       } catch (error) {
         if (this.#leading) this.#stepDown();
         if (isSessionEnd(error)) await this.#nextSession(client);
@@ -82,25 +86,28 @@ export class Candidacy {
           const message = explainRefusal(`cannot join the leader election in ${group}`, error, sessions.user);
           if (!isTransient(error) && refused(new StoreError("io", message, { cause: error }))) return;
           sessions.complain(message);
-          await this.#pause(isTransient(error) ? transientPauseMs : refusedPauseMs);
+          await this.#pause(isTransient(error) ? transientRetryMs : rejectedRetryMs);
         }
       }
     }
   }
 
-  get #over(): boolean {
-    return this.#ended.signal.aborted;
+  get #isStopped(): boolean {
+    return this.#stopped.signal.aborted;
   }
 
-  /** Until it is over, or the node has gone without having led: then a new one is due. Rejects when the session ends. */
-  async #compete(enrolment: Enrolment): Promise<void> {
-    const { client, name } = enrolment;
-    const watch = new GroupWatch(client, this.#parts.group);
+  /**
+   * Resolves when the candidacy stops, or when the node disappears before it has led, in which case the caller creates a new one.
+   * Rejects when the session ends.
+   */
+  async #compete(registration: Registration): Promise<void> {
+    const { client, name } = registration;
+    const watch = new GroupWatch(client, this.#options.group);
     this.#watch = watch;
-    if (this.#over) return;
-    this.#enrolment = enrolment;
+    if (this.#isStopped) return;
+    this.#registration = registration;
     const stopRisk = client.onSessionAtRisk(() => this.#leading && this.#stepDown());
-    // Who is first in the line but not safe at that moment looks again when it is.
+    // A candidate that is first in line cannot lead while its session is at risk, so check again after reconnecting.
     const stopState = client.onState((state) => state.kind === "connected" && watch.poke());
     try {
       await watch.run(async (candidates) => {
@@ -109,7 +116,7 @@ export class Candidacy {
           if (this.#leading) this.#stepDown();
           else watch.stop();
         } else if (leader?.name === name) this.#lead(client);
-        else await this.#clearGhost(client, leader?.name);
+        else await this.#deleteDuplicate(client, leader?.name);
       });
     } finally {
       stopRisk();
@@ -119,15 +126,18 @@ export class Candidacy {
   }
 
   #lead(client: ZooKeeper): void {
-    if (this.#leading || this.#over || client.safeForMs() === 0) return;
+    if (this.#leading || this.#isStopped || client.safeForMs() === 0) return;
     this.#leading = true;
     this.#onChange(true);
   }
 
-  /** A node of our own session before ours would lead in our place for as long as we live. */
-  async #clearGhost(client: ZooKeeper, leader: string | undefined): Promise<void> {
-    if (leader === undefined || !leader.startsWith(this.#parts.label)) return;
-    const path = `${this.#parts.group}/${leader}`;
+  /**
+   * Deletes the leading node if it is a duplicate from our own session. It would otherwise block the election for the rest of the
+   * session.
+   */
+  async #deleteDuplicate(client: ZooKeeper, leader: string | undefined): Promise<void> {
+    if (leader === undefined || !leader.startsWith(this.#options.label)) return;
+    const path = `${this.#options.group}/${leader}`;
     const stat = await untilAnswered(() => client.exists(path));
     if (!stat || stat.ephemeralOwner !== client.session?.id) return;
     await untilDone(() => client.delete(path)).catch((error: unknown) => {
@@ -135,30 +145,30 @@ export class Candidacy {
     });
   }
 
-  /** Final for this candidacy. */
+  /** Stops this candidacy permanently. */
   #stepDown(): void {
     const led = this.#leading;
     this.#leading = false;
-    this.#ended.abort();
+    this.#stopped.abort();
     this.#watch?.stop();
     if (led) this.#onChange(false);
   }
 
   #nextSession(client: ZooKeeper): Promise<void> {
     return new Promise((resolve) => {
-      if (this.#over || this.#parts.sessions.closed) return resolve();
+      if (this.#isStopped || this.#options.sessions.closed) return resolve();
       let stop = (): void => {};
       const done = (): void => {
         stop();
         resolve();
       };
-      this.#ended.signal.addEventListener("abort", done, { once: true });
-      stop = this.#parts.sessions.onClient((next) => next !== client && done());
-      if (this.#parts.sessions.client !== client) done();
+      this.#stopped.signal.addEventListener("abort", done, { once: true });
+      stop = this.#options.sessions.onClient((next) => next !== client && done());
+      if (this.#options.sessions.client !== client) done();
     });
   }
 
   #pause(ms: number): Promise<void> {
-    return sleep(ms, undefined, { signal: this.#ended.signal, ref: false }).catch(() => {});
+    return sleep(ms, undefined, { signal: this.#stopped.signal, ref: false }).catch(() => {});
   }
 }

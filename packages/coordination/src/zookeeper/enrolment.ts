@@ -4,22 +4,25 @@ import { isSessionEnd } from "./refusal.ts";
 import { untilAnswered, untilDone } from "./until-answered.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
-/** Where a candidate stands: its node lives as long as this client's session. */
-export interface Enrolment {
+/** A candidate's registration. Its ephemeral node lasts as long as this client's session. */
+export interface Registration {
   readonly client: ZooKeeper;
-  /** Its name within the group. */
+  /** The name of the node within the group. */
   readonly name: string;
 }
 
-export interface EnrolmentParts {
+export interface RegistrationOptions {
   readonly sessions: ZkSessions;
   readonly group: string;
   readonly label: string;
 }
 
-/** Creates the candidate's node, whatever happens to the connection: never two of them. Rejects when the session ends or with a refusal. */
-export async function enrol(parts: EnrolmentParts, client: ZooKeeper, data: Uint8Array): Promise<Enrolment> {
-  const { sessions, group, label } = parts;
+/**
+ * Creates exactly one node for the candidate, even if the connection is lost. Rejects if the session ends or ZooKeeper rejects
+ * the request.
+ */
+export async function register(options: RegistrationOptions, client: ZooKeeper, data: Uint8Array): Promise<Registration> {
+  const { sessions, group, label } = options;
   const { acl } = sessions;
   await untilDone(() => client.ensurePath(group, { acl }));
   for (;;) {
@@ -29,31 +32,34 @@ export async function enrol(parts: EnrolmentParts, client: ZooKeeper, data: Uint
     } catch (error) {
       if (!isZooKeeperError(error, "OutcomeUnknown")) throw error;
     }
-    const [name] = await ownCandidates(parts, client);
+    const [name] = await ownCandidates(options, client);
     if (name !== undefined) return { client, name };
   }
 }
 
 /**
- * Deletes every node of this session in the group. Never rejects; resolves when they are surely gone (with the session at the latest), which
- * takes as long as no server can be reached.
+ * Deletes all of this session's nodes in the group. Never rejects. Resolves once the nodes are known to be gone, at the latest
+ * when the session ends, so it waits as long as no server is reachable.
  */
-export async function withdraw(parts: EnrolmentParts, client: ZooKeeper): Promise<void> {
+export async function withdraw(options: RegistrationOptions, client: ZooKeeper): Promise<void> {
   try {
-    for (const name of await ownCandidates(parts, client)) {
-      await untilDone(() => client.delete(`${parts.group}/${name}`)).catch((error: unknown) => {
+    for (const name of await ownCandidates(options, client)) {
+      await untilDone(() => client.delete(`${options.group}/${name}`)).catch((error: unknown) => {
         if (!isZooKeeperError(error, "NoNode")) throw error;
       });
     }
   } catch (error) {
     if (isSessionEnd(error) || isZooKeeperError(error, "NoNode")) return;
-    await client.close(); // A refusal: who may create but not delete. The session's end takes the node along.
+    await client.close(); // The ACL may allow create but not delete. Closing the session removes the ephemeral node.
   }
 }
 
-/** Names of the candidates of this label that belong to this client's session: exact, whatever their data is. */
-async function ownCandidates({ group, label }: EnrolmentParts, client: ZooKeeper): Promise<string[]> {
-  // What was sent before over another server is seen by this one after the sync.
+/**
+ * Returns the names of the candidates with this label that this client's session owns. Ownership does not depend on the node
+ * data.
+ */
+async function ownCandidates({ group, label }: RegistrationOptions, client: ZooKeeper): Promise<string[]> {
+  // The sync makes writes sent through another server visible on this one.
   await untilAnswered(() => client.sync(group));
   const candidates = rankCandidates(await untilAnswered(() => client.getChildren(group)));
   const own: string[] = [];
