@@ -178,7 +178,7 @@ function configOf(text: string | undefined): SandboxConfig | undefined {
   try {
     return { config: parseDockerConfig(text) };
   } catch (error) {
-    return { trouble: `the secret in pullConfig is not a valid Docker configuration: ${(error as Error).message}` };
+    return { warning: `the secret in pullConfig is not a valid Docker configuration: ${(error as Error).message}` };
   }
 }
 

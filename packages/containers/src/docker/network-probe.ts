@@ -1,7 +1,7 @@
 /**
- * HTTP and TCP checks of a Docker container with a network of its own. The original enters that network and asks at 127.0.0.1, which costs a
- * process for each check. Here the container's address is asked first, and its network is entered only when no good answer comes from there:
- * the service may listen on loopback alone, or answer only to it.
+ * HTTP and TCP checks for a Docker container with its own network namespace. Mesos enters the namespace and connects to
+ * 127.0.0.1, which costs one process per check. This code tries the container's address first, and enters the namespace only if
+ * that does not succeed, because the service may listen or respond only on loopback.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type CheckProbe, type CheckResult, isGoodResult, oneLine, programBeside } from "@mesolite/base";
@@ -15,7 +15,7 @@ import type { DockerContainer } from "./docker-container.ts";
 
 type NetworkProbe = Exclude<CheckProbe, { kind: "command" }>;
 
-/** How long the answer from outside is waited for before the inside is asked, too. */
+/** How long to wait for the probe from outside before also probing from inside. */
 const headStartMs = 1_000;
 const program = fileURLToPath(programBeside(import.meta.url, "probe-program"));
 
@@ -40,7 +40,10 @@ export async function probeNetwork(
   return firstGood(outside, entered);
 }
 
-/** The first good result; without one the second's, which saw what the container sees. */
+/**
+ * Returns the first successful result. If both fail, returns the second result, which reflects the view from inside the
+ * container.
+ */
 function firstGood(first: Promise<CheckResult>, second: Promise<CheckResult>): Promise<CheckResult> {
   return new Promise((resolve, reject) => {
     for (const one of [first, second]) one.then((result) => isGoodResult(result) && resolve(result), reject);
@@ -62,7 +65,7 @@ async function probeInside(pid: number, probe: NetworkProbe, timeoutMs: number, 
       file: systemProgram("nsenter"),
       argv: ["nsenter", `--net=/proc/${pid}/ns/net`, "--", process.execPath, program],
     },
-    // Not an argument: a path may hold a secret, and arguments are everybody's to read.
+    // Passed in the environment because the URL path may contain a secret, and any user can read process arguments.
     environment: { MESOLITE_PROBE: JSON.stringify({ probe, timeoutMs }) },
     cwd: "/",
     wantsOutput: true,

@@ -1,4 +1,4 @@
-/** The fields of an option whose value is a line of them: NAME=VALUE,NAME. They may stand in quotes, for a comma within. */
+/** Splits an option value of the form NAME=VALUE,NAME into fields. A field that contains a comma can be quoted. */
 export function fieldsOf(line: string): readonly (readonly [name: string, value: string | undefined])[] {
   return [...line.matchAll(/(?:"((?:[^"]|"")*)"|([^,]+))(?:,|$)/g)].map(([, quoted, plain = ""]) => {
     const field = (quoted?.replaceAll('""', '"') ?? plain).trim();

@@ -1,9 +1,9 @@
-/** Files on the agent that options of `docker run` name: the command line tool reads them, not the engine. */
+/** Reads the agent-side files that `docker run` options refer to. The Docker CLI normally reads these; the engine does not. */
 import { readFileSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import { decodeText, err, ok, type Result, splitLines } from "@mesolite/base";
 
-/** Profiles and lists of variables are far smaller. */
+/** Real seccomp profiles and env files are far smaller. */
 const maxBytes = 1024 * 1024;
 
 export function readOptionFile(path: string): Result<string> {
@@ -18,19 +18,22 @@ export function readOptionFile(path: string): Result<string> {
   }
 }
 
-/** The text of a seccomp profile, in one line. */
+/** Returns a seccomp profile as one line of JSON. */
 export function readProfile(path: string): Result<string> {
   const text = readOptionFile(path);
   if (!text.ok) return text;
   try {
     return ok(JSON.stringify(JSON.parse(text.value)));
   } catch {
-    // What JSON.parse says quotes the file, which may be nobody's business.
+    // The JSON.parse error is not passed on, because it quotes the file, which may be confidential.
     return err("the file is not valid JSON");
   }
 }
 
-/** The lines of an `--env-file` or `--label-file`, without comments. Its text is never quoted: it may hold secrets. */
+/**
+ * Returns the lines of an `--env-file` or `--label-file`, without comments. Errors never quote the file, because it may contain
+ * secrets.
+ */
 export function readPairsFile(path: string): Result<readonly string[]> {
   const text = readOptionFile(path);
   if (!text.ok) return text;

@@ -1,25 +1,28 @@
 /**
- * How the Engine sends the output of a container without a terminal: frames of one byte stream number (1 stdout, 2 stderr), three zero
- * bytes, a big-endian 32-bit length, and that many bytes.
+ * The engine's output format for a container without a terminal. Each frame has a one-byte stream number (1 for stdout, 2 for
+ * stderr), three zero bytes, a big-endian 32-bit length, and that many bytes of data.
  */
 export interface OutputFrame {
   readonly stream: "stdout" | "stderr";
   readonly bytes: Buffer;
 }
 
-/** The engine splits output at 32 KiB at most; a longer frame means that we are not reading what we think. */
+/** The engine's frames are at most 32 KiB. A much longer one means that the stream is corrupt or in another format. */
 const maxFrameBytes = 1024 * 1024;
 
 export class OutputFrames {
   #rest: Buffer = Buffer.alloc(0);
   readonly #isTerminal: boolean;
 
-  /** @param isTerminal what the container writes to: a terminal's output comes without frames */
+  /** @param isTerminal whether the container writes to a terminal, whose output is not framed */
   constructor(isTerminal = false) {
     this.#isTerminal = isTerminal;
   }
 
-  /** The frames completed by `chunk`. @throws when the bytes are no such stream */
+  /**
+   * Returns the frames that `chunk` completes.
+   * @throws if the bytes are not a valid output stream
+   */
   push(chunk: Buffer): readonly OutputFrame[] {
     if (this.#isTerminal) return [{ stream: "stdout", bytes: chunk }];
     const data = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);

@@ -1,13 +1,13 @@
-/** `docker run --publish` and `--expose`: one port or a range, each of which becomes an entry for every port. */
+/** Parses `docker run --publish` and `--expose`. A port range expands to one entry per port. */
 import { err, ok, type Result } from "@mesolite/base";
 
 export interface PublishedPort {
-  /** `80/tcp` */
+  /** For example, `80/tcp`. */
   readonly port: string;
   readonly binding: { readonly HostIp?: string; readonly HostPort: string };
 }
 
-/** [[ip:]host:]container[/protocol]; for one port of the container the host's may be any of a range. */
+/** Parses [[ip:]host:]container[/protocol]. With a single container port, a host range lets the engine pick any port in it. */
 export function parsePublished(value: string): Result<readonly PublishedPort[]> {
   const match = /^(?:(?:(\d[\d.]*|\[[^\]]+\]):)?([\d-]*):)?([\d-]+)(?:\/(tcp|udp|sctp))?$/.exec(value);
   const inside = portsOf(match?.[3]);
@@ -22,14 +22,14 @@ export function parsePublished(value: string): Result<readonly PublishedPort[]> 
   );
 }
 
-/** container[/protocol] */
+/** Parses container[/protocol]. */
 export function parseExposed(value: string): Result<readonly string[]> {
   const [, range, protocol = "tcp"] = /^([\d-]+)(?:\/(tcp|udp|sctp))?$/.exec(value) ?? [];
   const ports = portsOf(range);
   return ports ? ok(ports.map((port) => `${port}/${protocol}`)) : err("expected PORT[/PROTOCOL], with ports up to 65535");
 }
 
-/** `80` or `80-82`; undefined: neither. */
+/** Parses `80` or `80-82`. Returns undefined for anything else. */
 function portsOf(text: string | undefined): readonly number[] | undefined {
   const [, first = "", last = first] = /^(\d+)(?:-(\d+))?$/.exec(text ?? "") ?? [];
   const length = Number(last) - Number(first) + 1;

@@ -1,13 +1,14 @@
-// MESOLITE_PROBE=JSON node probe-program.js: runs one HTTP or TCP check and writes its result as a line of JSON. For the networks of containers,
-// which only a process of its own can enter.
+// Usage: MESOLITE_PROBE=JSON node probe-program.js
+// Runs one HTTP or TCP check and prints the result as a line of JSON. It is a separate program because entering a container's
+// network namespace requires a separate process.
 import type { CheckProbe } from "@mesolite/base";
 import { probeHttp, probeTcp } from "../probe/network-probes.ts";
 
-interface Order {
+interface ProbeRequest {
   readonly probe: Exclude<CheckProbe, { kind: "command" }>;
   readonly timeoutMs: number;
 }
 
-const { probe, timeoutMs } = JSON.parse(process.env["MESOLITE_PROBE"] ?? "") as Order;
+const { probe, timeoutMs } = JSON.parse(process.env["MESOLITE_PROBE"] ?? "") as ProbeRequest;
 const result = probe.kind === "http" ? await probeHttp(probe, timeoutMs) : await probeTcp(probe, timeoutMs);
 process.stdout.write(`${JSON.stringify(result)}\n`);

@@ -1,26 +1,26 @@
-/** Brings an image to the engine, once for all who ask at the same time. */
+/** Pulls images. Concurrent requests for the same image share one pull. */
 import { err, ok, type Result } from "@mesolite/base";
 import { type Engine, EngineError } from "./engine.ts";
 import { ensureHolderImage, holderImage } from "./holder-image.ts";
 import type { ImageName } from "./image-name.ts";
-import { namesHelpers, registryAuth } from "./registry-auth.ts";
+import { usesCredentialHelpers, registryAuth } from "./registry-auth.ts";
 import type { SandboxConfig } from "./sandbox-config.ts";
 
-/** A line reports on one layer and has some hundred bytes. */
-const longestLine = 1024 * 1024;
+/** A progress line describes one layer and is normally a few hundred bytes. */
+const maxLineLength = 1024 * 1024;
 
 export class ImagePuller {
   readonly #engine: Engine;
-  readonly #ofAgent: () => SandboxConfig;
+  readonly #agentConfig: () => SandboxConfig;
   readonly #running = new Map<string, Promise<Result<void>>>();
 
-  /** @param ofAgent credentials for tasks that bring none */
-  constructor(engine: Engine, ofAgent: () => SandboxConfig) {
+  /** @param agentConfig returns the credentials for tasks that have none of their own */
+  constructor(engine: Engine, agentConfig: () => SandboxConfig) {
     this.#engine = engine;
-    this.#ofAgent = ofAgent;
+    this.#agentConfig = agentConfig;
   }
 
-  /** The working directory and the user that the image names. Each is empty if it names none. */
+  /** Returns the image's default working directory and user. Each is empty if the image does not set it. */
   async defaultsOf(image: ImageName): Promise<{ readonly directory: string; readonly user: string }> {
     const { Config } = await this.#inspect(image);
     return { directory: Config?.WorkingDir ?? "", user: Config?.User ?? "" };
@@ -40,22 +40,25 @@ export class ImagePuller {
     }
   }
 
-  /** A pull that was begun goes on when one of those who wait for it gives up. The credentials of one must not open the door for another. */
+  /**
+   * A pull continues even if a waiting launch is cancelled. Only launches with the same credentials share a pull, so that one
+   * task's credentials never give another task access.
+   */
   async pull(image: ImageName, own: SandboxConfig): Promise<Result<void>> {
-    const ofAgent = this.#ofAgent();
-    const auth = registryAuth(own.config, image.registry) ?? registryAuth(ofAgent.config, image.registry);
+    const agentConfig = this.#agentConfig();
+    const auth = registryAuth(own.config, image.registry) ?? registryAuth(agentConfig.config, image.registry);
     const key = `${image.full} ${auth ?? ""}`;
     const pulled = await this.#once(key, () => this.#pull(image, auth));
-    return pulled.ok || auth !== undefined ? pulled : err(pulled.error + missing([own, ofAgent]));
+    return pulled.ok || auth !== undefined ? pulled : err(pulled.error + credentialHints([own, agentConfig]));
   }
 
-  /** The image of containers without a command, which is made here. */
+  /** Builds the image for containers without a command, if it is missing. */
   async ensureHolder(): Promise<Result<void>> {
     return this.#once(holderImage, () => ensureHolderImage(this.#engine));
   }
 
-  #once(key: string, bring: () => Promise<Result<void>>): Promise<Result<void>> {
-    const running = this.#running.get(key) ?? bring().finally(() => this.#running.delete(key));
+  #once(key: string, start: () => Promise<Result<void>>): Promise<Result<void>> {
+    const running = this.#running.get(key) ?? start().finally(() => this.#running.delete(key));
     this.#running.set(key, running);
     return running;
   }
@@ -73,29 +76,29 @@ export class ImagePuller {
       for await (const chunk of stream) {
         const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
         rest = lines.pop() ?? "";
-        if (rest.length > longestLine) throw new Error("a line of the Docker Engine's progress report is too long");
-        const refused = lines.map(errorIn).find((message) => message !== undefined);
-        if (refused !== undefined) return err(`could not pull image ${image.full}: ${refused}`);
+        if (rest.length > maxLineLength) throw new Error("a line of the Docker Engine's progress report is too long");
+        const failure = lines.map(errorIn).find((message) => message !== undefined);
+        if (failure !== undefined) return err(`could not pull image ${image.full}: ${failure}`);
       }
-      const refused = errorIn(rest);
-      return refused === undefined ? ok(undefined) : err(`could not pull image ${image.full}: ${refused}`);
+      const failure = errorIn(rest);
+      return failure === undefined ? ok(undefined) : err(`could not pull image ${image.full}: ${failure}`);
     } catch (error) {
       return err(`could not pull image ${image.full}: ${(error as Error).message}`);
     }
   }
 }
 
-/** What may be the reason that no credentials were found. */
-function missing(configs: readonly SandboxConfig[]): string {
-  const hasHelpers = configs.some(({ config }) => config && namesHelpers(config));
+/** Returns hints on why no credentials were found. */
+function credentialHints(configs: readonly SandboxConfig[]): string {
+  const hasHelpers = configs.some(({ config }) => config && usesCredentialHelpers(config));
   const hints = [
-    ...configs.flatMap(({ trouble }) => trouble ?? []),
+    ...configs.flatMap(({ warning }) => warning ?? []),
     ...(hasHelpers ? ["credential helpers (credsStore, credHelpers) are not supported: put the credentials into auths"] : []),
   ];
   return hints.map((hint) => `; ${hint}`).join("");
 }
 
-/** Failures come as a line of the stream, after status 200. */
+/** The engine sends status 200 first, and then reports failures as a line in the stream. */
 function errorIn(line: string): string | undefined {
   if (line.trim() === "") return undefined;
   try {

@@ -13,9 +13,9 @@ export interface RecoveryDependencies extends DockerLaunchDependencies {
   readonly removeLater: RemoveLater;
   /** `--docker_kill_orphans` */
   readonly killOrphans: boolean;
-  /** Resumes the supervision of a running container. */
+  /** Resumes supervising a running container. */
   readonly adopt: (spec: ContainerSpec, container: DockerContainer) => Promise<void>;
-  /** Removes what the agent and the isolators keep for a container. */
+  /** Removes the state that the agent and the isolators keep for a container. */
   readonly release: (containerId: string) => Promise<void>;
   readonly log: (message: string) => void;
 }
@@ -67,7 +67,7 @@ async function recoverOne(
   return { kind: "exited", exit: { kind: "exited", code: answer.State.ExitCode }, ...(limitation && { limitation }) };
 }
 
-/** Hands a container that an earlier release or Apache Mesos has started to the log writer. */
+/** Hands the output of a container started by an earlier release or by Apache Mesos over to the log writer. */
 async function adoptOutput(spec: ContainerSpec, container: DockerContainer, parts: RecoveryDependencies): Promise<void> {
   const { containerId, sandboxDir } = spec;
   const { engineId, isTerminal, isHolder } = container;

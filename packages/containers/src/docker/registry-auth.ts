@@ -1,4 +1,7 @@
-/** Credentials for registries, from a Docker configuration: `--docker_config`, or a file that a task brings (sandbox-config.ts). */
+/**
+ * Registry credentials from a Docker configuration file: either `--docker_config` or a file in the task's sandbox
+ * (sandbox-config.ts).
+ */
 
 export interface DockerConfig {
   readonly auths?: Readonly<
@@ -7,14 +10,15 @@ export interface DockerConfig {
       { readonly auth?: string; readonly username?: string; readonly password?: string; readonly identitytoken?: string }
     >
   >;
-  /** Names of programs that keep credentials. They are not asked: whoever waits for a pull is told so. */
+  /** Credential helpers are not supported. This field and `credHelpers` are read only to say so in the error of a failed pull. */
   readonly credsStore?: string;
   readonly credHelpers?: Readonly<Record<string, string>>;
 }
 
 /**
- * Reads a Docker configuration of either age: with the credentials in `auths`, or, as in `.dockercfg`, with nothing but them.
- * @throws with what is wrong; never quotes the text, which holds credentials
+ * Parses a Docker configuration, either with the credentials under `auths` or in the legacy `.dockercfg` format, which has them
+ * at the top level.
+ * @throws an error that describes the problem but never quotes the text, which contains credentials
  */
 export function parseDockerConfig(text: string): DockerConfig {
   let value: unknown;
@@ -36,17 +40,17 @@ function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Whether credentials for some registry lie where only the Docker command would look. */
-export function namesHelpers({ credsStore, credHelpers }: DockerConfig): boolean {
+/** Whether the configuration uses credential helpers, which only the Docker CLI can call. */
+export function usesCredentialHelpers({ credsStore, credHelpers }: DockerConfig): boolean {
   return Boolean(credsStore) || Object.keys(credHelpers ?? {}).length > 0;
 }
 
-/** The value of the X-Registry-Auth header for `registry`; undefined: none is known. */
+/** Returns the X-Registry-Auth header for `registry`, or undefined if there are no credentials for it. */
 export function registryAuth(config: DockerConfig | undefined, registry: string): string | undefined {
   for (const [serveraddress, entry] of Object.entries(config?.auths ?? {})) {
     const login = hostOf(serveraddress) === hostOf(registry) ? loginOf(entry) : undefined;
     if (!login) continue;
-    // Go's URL encoding, which wants the padding that Node leaves away.
+    // Go's base64 URL encoding requires the padding that Node's "base64url" omits.
     return Buffer.from(JSON.stringify({ ...login, serveraddress }))
       .toString("base64")
       .replaceAll("+", "-")
@@ -55,7 +59,10 @@ export function registryAuth(config: DockerConfig | undefined, registry: string)
   return undefined;
 }
 
-/** Undefined: the entry holds nothing, as those that `docker login` leaves beside a credential store. A stranger wrote it. */
+/**
+ * Returns undefined for an entry without credentials, which `docker login` writes when it uses a credential store. The entry is
+ * untrusted input.
+ */
 function loginOf(entry: unknown): Readonly<Record<string, string>> | undefined {
   const { auth, username, password, identitytoken } = (entry ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof identitytoken === "string" && identitytoken !== "") return { identitytoken };
@@ -70,7 +77,7 @@ function loginOf(entry: unknown): Readonly<Record<string, string>> | undefined {
 
 const namesOfDockerHub = new Set(["docker.io", "registry-1.docker.io", "index.docker.io"]);
 
-/** Keys are written with and without a scheme and a path, and Docker Hub has several names. */
+/** Normalizes a registry key. Keys may include a scheme and a path, and Docker Hub has several names. */
 function hostOf(registry: string): string {
   const host = registry.replace(/^https?:\/\//, "").replace(/\/.*$/, "");
   return namesOfDockerHub.has(host) ? "index.docker.io" : host;

@@ -1,17 +1,20 @@
 /**
- * Removes containers: ended ones after `--docker_remove_delay`, so that people can look into them until then, and those of failed
- * launches at once. Goes on until the engine says that a container is gone: nobody else would remove it.
+ * Removes containers. Exited ones are kept for `--docker_remove_delay` so that operators can inspect them, and those of failed
+ * launches are removed immediately. Removal is retried until the engine confirms it, because nothing else would clean them up.
  */
 import { type Engine, EngineError } from "./engine.ts";
 
-/** Removal is not urgent: one look a minute. */
+/** Removal is not urgent, so one sweep per minute is enough. */
 const sweepMs = 60_000;
 
 export class RemoveLater {
   readonly #engine: Engine;
   readonly #delayMs: number;
   readonly #log: (message: string) => void;
-  /** When each is due, in milliseconds since the epoch. A name leaves only with its container: the engine bounds how many there are. */
+  /**
+   * The removal time of each container, in milliseconds since the epoch. An entry stays until its container is gone, so the
+   * number of containers in the engine limits the map's size.
+   */
   readonly #dueMs = new Map<string, number>();
   readonly #sweeper: NodeJS.Timeout;
   #sweeping = false;
@@ -23,14 +26,14 @@ export class RemoveLater {
     this.#sweeper = setInterval(() => void this.#sweep(), sweepMs).unref();
   }
 
-  /** @param endedMs when the container ended, milliseconds since the epoch */
+  /** @param endedMs when the container exited, in milliseconds since the epoch */
   async add(name: string, endedMs: number): Promise<void> {
     const dueMs = endedMs + this.#delayMs;
     this.#dueMs.set(name, dueMs);
     if (dueMs <= Date.now()) await this.#remove(name);
   }
 
-  /** Whether it exists and runs or not. */
+  /** Removes the container immediately. It may be running, or may not exist. */
   async addNow(name: string): Promise<void> {
     await this.add(name, -Infinity);
   }
@@ -39,16 +42,16 @@ export class RemoveLater {
     clearInterval(this.#sweeper);
   }
 
-  /** Ends at the first call that is not answered: the others would not be either. */
+  /** Stops at the first request that gets no response, because the remaining ones would get none either. */
   async #sweep(): Promise<void> {
-    if (this.#sweeping) return; // An engine that hangs takes a minute for each call.
+    if (this.#sweeping) return; // With a hung engine, each request takes a minute.
     this.#sweeping = true;
     const due = [...this.#dueMs].filter(([, dueMs]) => dueMs <= Date.now()).map(([name]) => name);
     for (const name of due) if (!(await this.#remove(name))) break;
     this.#sweeping = false;
   }
 
-  /** False: the engine did not answer. */
+  /** Returns false if the engine did not respond. */
   async #remove(name: string): Promise<boolean> {
     try {
       await this.#engine.call({ method: "DELETE", path: `/containers/${name}`, query: { v: "1", force: "1" } });

@@ -1,6 +1,6 @@
 /**
- * `docker run` options (DockerInfo.parameters) as the Engine's API has them. The command line tool does this translation for the
- * original; an option that is not in this table fails the launch with its name, rather than being dropped.
+ * Translates `docker run` options (DockerInfo.parameters) to Engine API fields. Mesos leaves this translation to the Docker CLI.
+ * An option that is missing from the table is not ignored: it fails the launch with an error that names it.
  */
 import { err, ok, type Result } from "@mesolite/base";
 import { type Mount, parseGpus, parseMount } from "./mount-option.ts";
@@ -8,7 +8,7 @@ import { fieldsOf } from "./option-fields.ts";
 import { readPairsFile, readProfile } from "./option-file.ts";
 import { parseExposed, parsePublished } from "./port-option.ts";
 
-/** The body of `POST /containers/create` while it is put together; its field names. */
+/** The body of `POST /containers/create` while it is being built. The field names are the engine's. */
 export interface ContainerBody {
   Image: string;
   Cmd?: readonly string[];
@@ -80,7 +80,7 @@ const setNumber =
     return undefined;
   };
 
-/** Docker writes sizes as 64m, 1.5g, 512KiB or bytes. */
+/** Parses a size in Docker's notation: 64m, 1.5g, 512KiB or plain bytes. */
 function bytesOf(text: string): number | undefined {
   const match = /^(-?\d+(?:\.\d+)?) ?([kmgtp]?)(?:i?b)?$/i.exec(text);
   return match ? Math.trunc(Number(match[1]) * 1024 ** " kmgtp".indexOf((match[2] || " ").toLowerCase())) : undefined;
@@ -95,7 +95,7 @@ const setBytes =
     return undefined;
   };
 
-/** DEVICE:RATE, and DEVICE:WEIGHT */
+/** Parses DEVICE:RATE or DEVICE:WEIGHT. */
 const addRate =
   (name: string, rateOf: (text: string) => number | undefined, field = "Rate"): Setter =>
   (body, value) => {
@@ -122,7 +122,7 @@ const setHealth = (body: ContainerBody, name: string, value: unknown): undefined
 
 const nanosecondsOf: Readonly<Record<string, number>> = { h: 3600e9, m: 60e9, s: 1e9, ms: 1e6, us: 1e3, ns: 1 };
 
-/** As Go writes durations. */
+/** Parses a duration in Go's notation. */
 const setHealthTime =
   (name: string): Setter =>
   (body, value) => {
@@ -205,7 +205,10 @@ const setLog =
     return undefined;
   };
 
-/** no | always | unless-stopped | on-failure[:n]. Restarts by the engine would hide a task's end from the agent. */
+/**
+ * Docker accepts no, always, unless-stopped and on-failure[:n]. Only "no" is allowed, because a restart by the engine would hide
+ * the task's exit from the agent.
+ */
 const setRestart: Setter = (_body, value) =>
   value === "no" || value === "" ? undefined : 'only "no" is supported, because the framework restarts tasks';
 
@@ -214,7 +217,7 @@ const endpoint = (body: ContainerBody) => {
   return (body.NetworkingConfig.EndpointsConfig[body.HostConfig.NetworkMode] ??= {});
 };
 
-/** Engines of before API 1.44 look for it in the one place, later ones in the other; both take both. */
+/** Engines before API 1.44 read the top-level field, and later ones read the endpoint's. All versions accept both. */
 const setMacAddress: Setter = (body, value) => {
   if (!/^[\da-f]{2}([:-][\da-f]{2}){5}$/i.test(value)) return 'expected an address such as "92:d0:c6:0a:29:33"';
   body["MacAddress"] = value;
@@ -222,7 +225,7 @@ const setMacAddress: Setter = (body, value) => {
   return undefined;
 };
 
-/** A network's name, or fields that begin with `name=`. */
+/** Accepts a network name, or a list of fields that starts with `name=`. */
 const joinNetwork: Setter = (body, value) => {
   const fields = /^name=/i.test(value) ? fieldsOf(value) : [["name", value] as const];
   for (const [name, text = ""] of fields) {
@@ -235,7 +238,7 @@ const joinNetwork: Setter = (body, value) => {
   return undefined;
 };
 
-/** The engine wants the text of a seccomp profile: `docker run` reads the file. */
+/** The engine expects the content of a seccomp profile, so read the file as `docker run` does. */
 const addSecurityOption: Setter = (body, value) => {
   const [, name, text = ""] = /^([^=:]+)[=:](.*)$/s.exec(value) ?? [];
   if (name === "systempaths" && text === "unconfined") {
@@ -247,10 +250,10 @@ const addSecurityOption: Setter = (body, value) => {
   return profile.ok ? append("SecurityOpt")(body, `seccomp=${profile.value}`) : profile.error;
 };
 
-/** `docker run` takes NAME=ADDRESS for NAME:ADDRESS, and an address in brackets. */
+/** Like `docker run`, accepts NAME=ADDRESS as well as NAME:ADDRESS, and an address in brackets. */
 const addHost: Setter = (body, value) => append("ExtraHosts")(body, value.replace(/^([^:=]+)[:=]\[?([^\]]*)\]?$/, "$1:$2"));
 
-/** A name alone hands on the agent's own variable, where there is one. */
+/** A name without a value passes on the agent's own variable, if it is set. */
 function variableOf(value: string): readonly string[] {
   if (value.includes("=")) return [value];
   const own = process.env[value];
@@ -259,7 +262,7 @@ function variableOf(value: string): readonly string[] {
 
 const addVariable: Setter = (body, value) => void body.Env.push(...variableOf(value));
 
-/** What is said elsewhere counts more. */
+/** The file's variables go first, so that variables set elsewhere override them. */
 const addVariablesOfFile: Setter = (body, value) => {
   const lines = readPairsFile(value);
   return lines.ok ? void body.Env.unshift(...lines.value.flatMap(variableOf)) : lines.error;
@@ -315,11 +318,11 @@ const setters: Readonly<Record<string, Setter>> = {
   "health-timeout": setHealthTime("Timeout"),
   hostname: setConfig("Hostname"),
   init: hostFlag("Init"),
-  interactive: setFlag(() => undefined), // Nobody would write to it.
+  interactive: setFlag(() => undefined), // Ignored, because nothing would write to stdin.
   ip: (body, value) => void ((endpoint(body).IPAMConfig ??= {}).IPv4Address = value),
   ip6: (body, value) => void ((endpoint(body).IPAMConfig ??= {}).IPv6Address = value),
   ipc: setHost("IpcMode"),
-  "kernel-memory": () => undefined, // Neither does today's `docker run` do anything with it.
+  "kernel-memory": () => undefined, // Current versions of `docker run` also ignore this option.
   label: setLabel,
   "label-file": addLabelsOfFile,
   link: append("Links"),
@@ -345,7 +348,7 @@ const setters: Readonly<Record<string, Setter>> = {
   "publish-all": hostFlag("PublishAllPorts"),
   "read-only": hostFlag("ReadonlyRootfs"),
   restart: setRestart,
-  rm: setFlag(() => undefined), // The agent removes every container (--docker_remove_delay), after it has read its exit code.
+  rm: setFlag(() => undefined), // Ignored: the agent removes every container after reading its exit code (--docker_remove_delay).
   runtime: setHost("Runtime"),
   "security-opt": addSecurityOption,
   "shm-size": setBytes("ShmSize"),
@@ -382,8 +385,8 @@ const shortNames: Readonly<Record<string, string>> = {
 };
 
 /**
- * Applies the options in order: a later one overrides, lists grow. Network options come first, because aliases name the network; files
- * of variables in reverse, because each goes before all others.
+ * Applies the options in order: a later value overrides an earlier one, and list options accumulate. Network options are applied
+ * first, because aliases refer to the network. Env files are applied in reverse, because each one is prepended.
  */
 export function applyRunOptions(
   body: ContainerBody,
@@ -395,8 +398,8 @@ export function applyRunOptions(
   for (const { key, value } of [...parameters.filter(isNetwork), ...parameters.filter(isVariables).toReversed(), ...others]) {
     const set = setters[shortNames[key] ?? key];
     if (!set) return err(`Docker parameter "${key}" is not supported`);
-    const refused = set(body, value);
-    if (refused !== undefined) return err(`Docker parameter "${key}" has the invalid value "${value}": ${refused}`);
+    const problem = set(body, value);
+    if (problem !== undefined) return err(`Docker parameter "${key}" has the invalid value "${value}": ${problem}`);
   }
   return ok(undefined);
 }

@@ -1,53 +1,57 @@
 /**
- * The credentials that a task brings along, as Marathon's documentation has it: a URI unpacks `.docker/config.json`, or `.dockercfg` of
- * older Dockers, into the sandbox, where Mesos's `docker pull` finds it because its HOME is the sandbox.
+ * Reads the registry credentials that a task supplies, as described in Marathon's documentation: a URI unpacks
+ * `.docker/config.json` (or the legacy `.dockercfg`) into the sandbox. Mesos finds the file because it runs `docker pull` with
+ * HOME set to the sandbox.
  */
 import { closeSync, constants, fstatSync, openSync, readFileSync, readlinkSync, realpathSync } from "node:fs";
 import { throwShortage } from "../process/shortage.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import { type DockerConfig, parseDockerConfig } from "./registry-auth.ts";
 
-/** Docker's own files have some hundred bytes for each registry. */
+/** Real files have a few hundred bytes per registry. */
 const maxBytes = 1024 * 1024;
 
-/** What a sandbox says about registries. */
+/** The registry configuration found in a sandbox. */
 export interface SandboxConfig {
   readonly config?: DockerConfig;
-  /** Why a file that is there is not used: for the message of a pull that fails. */
-  readonly trouble?: string;
+  /** Why an existing file was ignored. Added to the error message if the pull fails. */
+  readonly warning?: string;
 }
 
-/** @param user whose task it is: only a file of its own counts, for the agent may read what that user may not */
+/** @param user the task's user. Only a file owned by that user is read, because the agent can read files that the user cannot. */
 export function readSandboxConfig(directory: string, user: SystemUser | undefined): SandboxConfig {
   return readConfig(directory, "in the sandbox", user?.uid);
 }
 
-/** What `docker login` left on this machine for the agent's own user: Mesos's `docker pull` finds it, too. Read anew at every pull. */
+/**
+ * Reads the credentials that `docker login` saved for the agent's user, which Mesos also uses. The file is read again for every
+ * pull.
+ */
 export function readHomeConfig(home: string | undefined = process.env["HOME"]): SandboxConfig {
   return home === undefined || home === "" ? {} : readConfig(home, "of the agent's user", undefined);
 }
 
-function readConfig(directory: string, whose: string, uid: number | undefined): SandboxConfig {
-  return readOne(directory, ".docker/config.json", whose, uid) ?? readOne(directory, ".dockercfg", whose, uid) ?? {};
+function readConfig(directory: string, location: string, uid: number | undefined): SandboxConfig {
+  return readOne(directory, ".docker/config.json", location, uid) ?? readOne(directory, ".dockercfg", location, uid) ?? {};
 }
 
-/** Undefined: there is no such file. */
-function readOne(directory: string, name: string, whose: string, uid: number | undefined): SandboxConfig | undefined {
+/** Returns undefined if the file does not exist. */
+function readOne(directory: string, name: string, location: string, uid: number | undefined): SandboxConfig | undefined {
   try {
-    const text = readOwn(directory, name, uid ?? process.getuid?.());
+    const text = readIfOwned(directory, name, uid ?? process.getuid?.());
     return text === undefined ? undefined : { config: parseDockerConfig(text) };
   } catch (error) {
-    return { trouble: `${name} ${whose} was ignored: ${(error as Error).message}` };
+    return { warning: `${name} ${location} was ignored: ${(error as Error).message}` };
   }
 }
 
-/** @throws with the reason why the file must not be used */
-function readOwn(directory: string, name: string, uid: number | undefined): string | undefined {
-  const fd = openIfThere(`${directory}/${name}`);
+/** @throws an error that explains why the file must not be used */
+function readIfOwned(directory: string, name: string, uid: number | undefined): string | undefined {
+  const fd = openIfExists(`${directory}/${name}`);
   if (fd === undefined) return undefined;
   try {
     const stat = fstatSync(fd);
-    // Asked of the open file: a directory above it may be a link, too.
+    // Check the path of the open file, because O_NOFOLLOW does not detect a symlink in a parent directory.
     if (readlinkSync(`/proc/self/fd/${fd}`) !== `${realpathSync(directory)}/${name}`)
       throw new Error("its path contains a symbolic link");
     if (!stat.isFile()) throw new Error("it is not a file");
@@ -59,7 +63,7 @@ function readOwn(directory: string, name: string, uid: number | undefined): stri
   }
 }
 
-function openIfThere(path: string): number | undefined {
+function openIfExists(path: string): number | undefined {
   try {
     return openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   } catch (error) {

@@ -1,4 +1,4 @@
-/** What reads the engine's streams, before an engine that misbehaves: pulls, commands that are checks, logs. */
+/** Tests the readers of engine streams (pulls, command checks and logs) against a misbehaving engine. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,26 +11,26 @@ import { Engine } from "./engine.ts";
 import { parseImageName } from "./image-name.ts";
 import { ImagePuller } from "./pull.ts";
 
-let place = "";
-beforeEach(() => (place = mkdtempSync(join(tmpdir(), "mesolite-streams-"))));
-afterEach(() => rmSync(place, { recursive: true }));
+let directory = "";
+beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "mesolite-streams-"))));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 const head = "HTTP/1.1 200 OK\r\n\r\n";
 
-/** @param behaviour for requests to `path`; all others are answered with what any caller can use */
+/** @param behaviour handles requests to `path`. All other requests get a generic successful response. */
 async function engineThat(path: string, behaviour: Behaviour): Promise<Engine> {
-  const socket = join(place, "docker.sock");
+  const socket = join(directory, "docker.sock");
   await uglyServer((request) => (request.includes(path) ? behaviour : says(`${head}{"Id":"e","Pid":0}`)), socket);
   return new Engine(socket, 300);
 }
 
-/** Copies the output of a container into the test's directory. */
+/** Copies a container's output into the test directory. */
 async function flushOutput(timeoutMs?: number): Promise<void> {
-  const target = { sandboxDir: place, sandboxInode: statSync(place).ino };
+  const target = { sandboxDir: directory, sandboxInode: statSync(directory).ino };
   const limits = { maxBytes: 2 ** 30, rotatedFiles: 1 };
   const fileOf = (stream: "stdout" | "stderr") => new RotatingFile(target, stream, limits, () => {});
   const files = { stdout: fileOf("stdout"), stderr: fileOf("stderr") };
-  const source = { socketPath: join(place, "docker.sock"), container: "c", isTerminal: false };
+  const source = { socketPath: join(directory, "docker.sock"), container: "c", isTerminal: false };
   await new DockerOutput(source, files, undefined, timeoutMs).flush();
   for (const file of Object.values(files)) file.close();
 }
@@ -45,7 +45,7 @@ test.each<readonly [string, Behaviour, string]>([
     "the connection was closed before the response was complete",
   ],
   ["ends with a refusal", says(`${head}{"status":"x"}\n{"error":"no such tag"}`), "no such tag"],
-])("a pull whose report %s fails with a sentence", async (_name, behaviour, why) => {
+])("a pull whose progress report %s fails with a clear error", async (_name, behaviour, why) => {
   const puller = new ImagePuller(await engineThat("/images/create", behaviour), () => ({}));
   const pulled = await puller.pull(parseImageName("a"), {});
   expect(pulled).toEqual({ ok: false, error: expect.stringContaining(`could not pull image a:latest: `) as string });
@@ -59,7 +59,7 @@ test.each([
     "sends output without end",
     floods(head, Buffer.concat([Buffer.from([1, 0, 0, 0, 0, 0, 0x40, 0]), Buffer.alloc(0x4000, "y")])),
   ] as const,
-])("a command check of which the engine %s fails within its time", async (_name, behaviour) => {
+])("a command check fails within its timeout if the engine %s", async (_name, behaviour) => {
   const engine = await engineThat("/exec/e/start", behaviour);
   const command = { kind: "shell", value: "true" } as const;
   const result = await probeByExec(engine, "c", { kind: "command", command, environment: {}, sandboxDir: "/" }, 300);
@@ -73,16 +73,16 @@ test.each([
 ])("when the engine %s, a flush of the output times out and stderr reports the possible loss", async (_name, behaviour) => {
   await engineThat("/attach", behaviour);
   await flushOutput(100);
-  expect(existsSync(join(place, "stdout"))).toBe(false);
-  expect(readFileSync(join(place, "stderr"), "utf8")).toMatch(/^mesolite: .* may be missing\n$/);
+  expect(existsSync(join(directory, "stdout"))).toBe(false);
+  expect(readFileSync(join(directory, "stderr"), "utf8")).toMatch(/^mesolite: .* may be missing\n$/);
 });
 
 test("when a backed-up stream ends long after the container's exit, stderr reports the possible loss", async () => {
   const frame = `\x01\0\0\0\0\x10\0\0${"x".repeat(2 ** 20)}`;
   const State = { Running: false, FinishedAt: new Date(Date.now() - 5000).toISOString() };
   const inspected = JSON.stringify({ State, Config: {}, HostConfig: {}, NetworkSettings: {} });
-  await uglyServer((request) => says(head + (request.includes("/attach") ? frame : inspected)), join(place, "docker.sock"));
+  await uglyServer((request) => says(head + (request.includes("/attach") ? frame : inspected)), join(directory, "docker.sock"));
   await flushOutput();
-  expect(statSync(join(place, "stdout")).size).toBe(2 ** 20);
-  expect(readFileSync(join(place, "stderr"), "utf8")).toContain("the Docker Engine may have discarded the end");
+  expect(statSync(join(directory, "stdout")).size).toBe(2 ** 20);
+  expect(readFileSync(join(directory, "stderr"), "utf8")).toContain("the Docker Engine may have discarded the end");
 });

@@ -2,7 +2,7 @@ import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { archiveKind } from "./archive-kind.ts";
 
-/** As old tars wrote it: a sum of the header's bytes, and no mark. */
+/** Builds a pre-POSIX tar header, which has a checksum but no magic number. */
 function oldTarHeader(): Buffer {
   const header = Buffer.alloc(512);
   header.write("file");

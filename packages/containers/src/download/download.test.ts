@@ -1,43 +1,43 @@
-/** Downloads from servers that say just what each case has. */
+/** Tests downloads against a server that sends exactly the bytes of each test case. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { download, type DownloadOptions, NoRoom } from "./download.ts";
-import { sentenceOf } from "./sentence-of.ts";
+import { download, type DownloadOptions, CacheFullError } from "./download.ts";
+import { describeFetchError } from "./sentence-of.ts";
 
-const place = mkdtempSync(join(tmpdir(), "mesolite-download-"));
+const directory = mkdtempSync(join(tmpdir(), "mesolite-download-"));
 const connections = new Set<Socket>();
 let server: Server;
-let answer: (socket: Socket, head: string) => void;
+let respond: (socket: Socket, head: string) => void;
 let nextFile = 0;
 
 beforeAll(async () => {
   server = createServer((socket) => {
     connections.add(socket);
     socket.on("error", () => undefined);
-    socket.once("data", (data) => answer(socket, data.toString()));
+    socket.once("data", (data) => respond(socket, data.toString()));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
 });
 afterAll(() => {
   for (const socket of connections) socket.destroy();
   server.close();
-  rmSync(place, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 
 const origin = () => `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 
-async function get(say: string | typeof answer, more: Partial<DownloadOptions> = {}, file = join(place, `${nextFile++}`)) {
-  answer = typeof say === "string" ? (socket) => socket.end(say) : say;
+async function get(say: string | typeof respond, more: Partial<DownloadOptions> = {}, file = join(directory, `${nextFile++}`)) {
+  respond = typeof say === "string" ? (socket) => socket.end(say) : say;
   const options = { proxies: { except: "" }, stallTimeoutMs: 500, signal: new AbortController().signal, ...more };
   try {
     await download(`${origin()}/x`, file, options);
     return readFileSync(file, "utf8");
   } catch (error) {
     expect(existsSync(file)).toBe(false);
-    return error instanceof NoRoom ? error : `failed: ${sentenceOf(error)}`;
+    return error instanceof CacheFullError ? error : `failed: ${describeFetchError(error)}`;
   }
 }
 
@@ -52,7 +52,7 @@ test.each([
   ["a head of 60 KB", `${head}X: ${"a".repeat(60_000)}\r\nContent-Length: 5\r\n\r\nhello`],
   ["more than it announced", `${head}Content-Length: 5\r\n\r\nhello, and so on`],
   ["chunks", `${head}Transfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n0\r\n\r\n`],
-])("a server that sends %s is understood", async (_what, text) => {
+])("accepts a response with %s", async (_what, text) => {
   expect(await get(text)).toBe("hello");
 });
 
@@ -79,13 +79,13 @@ test.each([
   ],
   ["a redirect to nowhere", "HTTP/1.1 302 Found\r\nLocation: http://\r\n\r\n", "not a valid URL"],
   ["a redirect without a place", "HTTP/1.1 302 Found\r\n\r\n", "status 302"],
-] as const)("of a server that sends %s the sentence says so", async (_what, say, part) => {
+] as const)("reports a clear error if the server sends %s", async (_what, say, part) => {
   const got = await get(say);
   expect(got).toContain("failed: ");
   expect(got).toContain(part);
 });
 
-test("an endless body ends with the signal", async () => {
+test("the abort signal stops an endless body", async () => {
   const stop = new AbortController();
   const say = (socket: Socket) => {
     endless(`${head}\r\n`)(socket);
@@ -94,29 +94,29 @@ test("an endless body ends with the signal", async () => {
   expect(await get(say, { signal: stop.signal })).toBe("failed: enough");
 });
 
-test("a full disk is the reason", async () => {
-  const file = join(place, "full");
+test("reports a full disk", async () => {
+  const file = join(directory, "full");
   symlinkSync("/dev/full", file);
   expect(await get(`${head}\r\nhello`, {}, file)).toContain("the disk is full");
 });
 
-test("room is asked for before it is taken, all at once where the length is known", async () => {
-  const asked: (readonly [number, number])[] = [];
+test("reserves cache space before writing, in one request if the length is known", async () => {
+  const requests: (readonly [number, number])[] = [];
   const room = async (bytes: number, wanted: number) => {
-    asked.push([bytes, wanted]);
+    requests.push([bytes, wanted]);
     return wanted > 10 ? bytes - 1 : wanted;
   };
   expect(await get(`${head}Content-Length: 5\r\n\r\nhello`, { room })).toBe("hello");
-  expect(asked).toEqual([[5, 5]]);
+  expect(requests).toEqual([[5, 5]]);
   const long = (socket: Socket) => socket.write(`${head}Content-Length: 500\r\n\r\nhello`);
-  expect(await get(long, { room })).toBeInstanceOf(NoRoom);
-  expect(asked[1]).toEqual([500, 500]);
-  expect(await get(`${head}\r\nhello!`, { room })).toBeInstanceOf(NoRoom);
-  expect(asked[2]).toEqual([6, 12]);
+  expect(await get(long, { room })).toBeInstanceOf(CacheFullError);
+  expect(requests[1]).toEqual([500, 500]);
+  expect(await get(`${head}\r\nhello!`, { room })).toBeInstanceOf(CacheFullError);
+  expect(requests[2]).toEqual([6, 12]);
 });
 
-test("a file that may not be written is replaced, and has the original's mode", async () => {
-  const file = join(place, "old");
+test("replaces a read-only file, and creates files with the same mode as Mesos", async () => {
+  const file = join(directory, "old");
   writeFileSync(file, "a long old text", { mode: 0o444 });
   expect(await get(`${head}\r\nhello`, {}, file)).toBe("hello");
   rmSync(file);

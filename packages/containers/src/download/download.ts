@@ -1,80 +1,84 @@
-/** Gets one http(s) resource into a file. */
+/** Downloads one HTTP or HTTPS resource to a file. */
 import type { IncomingMessage } from "node:http";
 import { type FileHandle, rm } from "node:fs/promises";
 import { redactUrlIn } from "@mesolite/base";
-import { type AskOptions, credentialsIn, httpAnswer } from "./http-answer.ts";
+import { type HttpRequestOptions, credentialsIn, httpRequest } from "./http-answer.ts";
 import { openTarget } from "./open-target.ts";
 
-export interface DownloadOptions extends AskOptions {
+export interface DownloadOptions extends HttpRequestOptions {
   readonly signal: AbortSignal;
-  /** Asked before more than it gave last is written: `bytes` in all are needed, `wanted` would be good. */
+  /**
+   * Reserves cache space. Called before writing more than the last grant allows. `bytes` is the total required and `wanted` is
+   * the preferred total. Returns the total granted.
+   */
   readonly room?: (bytes: number, wanted: number) => Promise<number>;
 }
 
-/** The cache has no room for it. */
-export class NoRoom extends Error {
-  readonly code = "NO_ROOM"; // As errors of the system have: a reason that needs no other.
+/** The download does not fit in the cache. */
+export class CacheFullError extends Error {
+  readonly code = "NO_ROOM"; // Like a system error's code, this keeps the error from being reported as a full disk.
 }
 
-/** What curl allows by default is 50; nobody needs more than a few. */
+/** curl's default is 50, but real servers need only a few. */
 const maxRedirects = 10;
 
 /**
- * @returns bytes written
- * @throws with a sentence, when there was no status 200 or the transfer broke off; `file` is gone then
+ * @returns the number of bytes written
+ * @throws an error with a user-facing message if the status is not 200 or the transfer is interrupted. A partially written `file`
+ * is removed.
  */
 export async function download(url: string, file: string, options: DownloadOptions): Promise<number> {
-  const answer = await follow(url, options);
-  const stop = (): void => void answer.destroy(options.signal.reason as Error);
+  const response = await followRedirects(url, options);
+  const stop = (): void => void response.destroy(options.signal.reason as Error);
   options.signal.addEventListener("abort", stop, { once: true });
   const target = await openTarget(file);
   try {
-    return await save(answer, target, options);
+    return await save(response, target, options);
   } catch (error) {
     await rm(file, { force: true });
     throw error;
   } finally {
     options.signal.removeEventListener("abort", stop);
-    answer.destroy();
+    response.destroy();
     await target.close();
   }
 }
 
-async function follow(url: string, options: DownloadOptions): Promise<IncomingMessage> {
+async function followRedirects(url: string, options: DownloadOptions): Promise<IncomingMessage> {
   let current = new URL(url);
   let credentials = credentialsIn(current);
   for (let hop = 0; hop <= maxRedirects; hop++) {
-    const answer = await httpAnswer(current, credentials, options);
-    if (answer.statusCode === 200) return answer;
-    answer.destroy(); // Its body may have no end.
-    const { location } = answer.headers;
-    if (![301, 302, 303, 307, 308].includes(answer.statusCode ?? 0) || location === undefined)
-      throw new Error(`the server responded with status ${answer.statusCode} instead of 200`);
+    const response = await httpRequest(current, credentials, options);
+    if (response.statusCode === 200) return response;
+    response.destroy(); // The body may be endless.
+    const { location } = response.headers;
+    if (![301, 302, 303, 307, 308].includes(response.statusCode ?? 0) || location === undefined)
+      throw new Error(`the server responded with status ${response.statusCode} instead of 200`);
     if (!URL.canParse(location, current.href))
       throw new Error(`the server redirected to "${redactUrlIn(location, location)}", which is not a valid URL`);
     const next = new URL(location, current);
     if (next.protocol !== "http:" && next.protocol !== "https:")
       throw new Error(`the server redirected to the unsupported scheme ${next.protocol}`);
-    // Another server must not learn them.
+    // Do not leak the credentials to another origin.
     credentials = credentialsIn(next) ?? (next.origin === current.origin ? credentials : undefined);
     current = next;
   }
   throw new Error(`the server redirected more than ${maxRedirects} times`);
 }
 
-async function save(answer: IncomingMessage, target: FileHandle, options: DownloadOptions): Promise<number> {
-  const length = answer.headers["content-length"];
+async function save(response: IncomingMessage, target: FileHandle, options: DownloadOptions): Promise<number> {
+  const length = response.headers["content-length"];
   const announced = length === undefined ? undefined : Number(length);
   const progress = { bytes: 0 };
-  const watch = watchSpeed(answer, progress, options.stallTimeoutMs);
+  const watch = watchSpeed(response, progress, options.stallTimeoutMs);
   let granted = options.room ? 0 : Number.POSITIVE_INFINITY;
   try {
-    for await (const chunk of answer as AsyncIterable<Buffer>) {
+    for await (const chunk of response as AsyncIterable<Buffer>) {
       const bytes = progress.bytes + chunk.length;
       if (bytes > granted) {
         const needed = Math.max(bytes, announced ?? 0);
         granted = (await options.room?.(needed, announced ?? 2 * bytes)) ?? 0;
-        if (granted < needed) throw new NoRoom();
+        if (granted < needed) throw new CacheFullError();
       }
       for (let at = 0; at < chunk.length;) at += (await target.write(chunk, at)).bytesWritten;
       progress.bytes = bytes;
@@ -89,14 +93,14 @@ async function save(answer: IncomingMessage, target: FileHandle, options: Downlo
   return progress.bytes;
 }
 
-/** As Mesos: less than a byte a second, all through the time that a download may stand still, is standing still. */
-function watchSpeed(answer: IncomingMessage, progress: { readonly bytes: number }, stallTimeoutMs: number): NodeJS.Timeout {
+/** As in Mesos, a download is stalled if it averages less than one byte per second over the stall timeout. */
+function watchSpeed(response: IncomingMessage, progress: { readonly bytes: number }, stallTimeoutMs: number): NodeJS.Timeout {
   let before = 0;
   return setInterval(() => {
     const got = progress.bytes - before;
     before = progress.bytes;
     if (got >= stallTimeoutMs / 1000) return;
     const what = got === 0 ? "nothing" : `only ${got} bytes`;
-    answer.destroy(new Error(`the server sent ${what} for ${stallTimeoutMs / 1000} s (--fetcher_stall_timeout)`));
+    response.destroy(new Error(`the server sent ${what} for ${stallTimeoutMs / 1000} s (--fetcher_stall_timeout)`));
   }, stallTimeoutMs);
 }

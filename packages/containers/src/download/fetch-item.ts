@@ -1,4 +1,4 @@
-/** Brings one URI into the working directory, with the rights that this process has. */
+/** Fetches one URI into the working directory, with the permissions of the current process. */
 import { constants, type Stats } from "node:fs";
 import { chmod, copyFile, mkdir, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
@@ -10,19 +10,22 @@ import { gunzip, unpack } from "./unpack.ts";
 
 export interface FetchItemOptions extends Omit<DownloadOptions, "signal"> {
   readonly hadoop: string;
-  /** Gets what tools say, and a line for each file. */
+  /** Receives the output of tools, and one line per file. */
   readonly log: (text: string) => void;
 }
 
-/** @returns bytes of the file. @throws with a sentence */
+/**
+ * @returns the file's size in bytes
+ * @throws an error with a user-facing message
+ */
 export function fetchItem(item: FetchItem, options: FetchItemOptions): Promise<number> {
   return guardDisk(async (signal) => {
     const { destination, next } = item;
-    const there = await stat(destination).catch(() => undefined);
-    if (there?.isDirectory())
+    const existing = await stat(destination).catch(() => undefined);
+    if (existing?.isDirectory())
       throw new Error(`"${destination}" in the sandbox is a directory; set destPath (output_file) to a file name`);
     await mkdir(dirname(destination), { recursive: true });
-    const bytes = await bring(item, { ...options, signal });
+    const bytes = await transfer(item, { ...options, signal });
     if (next.kind === "chmod") await chmod(destination, 0o755);
     if (next.kind === "unpack") await unpack(destination, { log: options.log, signal });
     if (next.kind === "gunzip") await gunzip(destination, next.into, signal);
@@ -30,7 +33,10 @@ export function fetchItem(item: FetchItem, options: FetchItemOptions): Promise<n
   });
 }
 
-async function bring({ source, destination }: FetchItem, options: FetchItemOptions & { signal: AbortSignal }): Promise<number> {
+async function transfer(
+  { source, destination }: FetchItem,
+  options: FetchItemOptions & { signal: AbortSignal },
+): Promise<number> {
   switch (source.kind) {
     case "http":
       return download(source.url, destination, options);
@@ -56,7 +62,7 @@ async function copy(from: string, to: string): Promise<Stats> {
   try {
     await copyFile(from, to, constants.COPYFILE_FICLONE);
   } catch (error) {
-    // One that its user may not write, or that runs, is replaced.
+    // Replace a file that is read-only or is being executed.
     if (!["EACCES", "EPERM", "ETXTBSY"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
     await rm(to, { force: true });
     await copyFile(from, to, constants.COPYFILE_FICLONE);

@@ -1,52 +1,55 @@
 /**
- * What the agent and a fetcher process say to each other: lines of JSON over a socket. The process handles bytes of strangers, so the
- * agent takes nothing for granted that it hears.
+ * The protocol between the agent and a fetcher process: JSON lines over a socket. The process handles untrusted data, so the
+ * agent validates every message from it.
  */
 import type { Socket } from "node:net";
 import type { FetchPlan } from "../fetcher/fetch-plan.ts";
 import type { FetchProxies } from "./proxies.ts";
 
 export interface FetchItem extends FetchPlan {
-  /** As the task names it. */
+  /** The URI as the task specifies it. */
   readonly uri: string;
 }
 
-/** The first line that the process gets. */
+/** The first message that the process receives. */
 export interface FetchWork {
-  /** Where it works: destinations are relative to it. */
+  /** The working directory. Destinations are relative to it. */
   readonly directory: string;
-  /** Undefined: as the agent's own. */
+  /** Undefined means the agent's user. */
   readonly user?: { readonly uid: number; readonly gid: number; readonly groups: readonly number[] };
-  /** One after the other; the first failure ends the work. */
+  /** Fetched in order. The first failure stops the process. */
   readonly items: readonly FetchItem[];
   readonly stallTimeoutMs: number;
   readonly hadoop: string;
   readonly proxies: FetchProxies;
-  /** `cache`: asks for room before it writes, and has no log to write to. */
+  /** With `cache`, the process reserves space before it writes, and has no log. */
   readonly into: "sandbox" | "cache";
 }
 
-/** All later ones: how many bytes it may have written, as an answer to `room`. Less than it needs: it gives up. */
+/**
+ * Every later message to the process is a reply to `room`: the total number of bytes that it may write. If that is less than it
+ * needs, it stops.
+ */
 export interface FetchGrant {
   readonly bytes: number;
 }
 
-/** What the process says after its id. */
-export type FetchWord =
+/** The messages that the process sends after its pid. */
+export type FetchMessage =
   | { readonly kind: "alive" }
   | { readonly kind: "fetching"; readonly item: number }
-  /** It needs `bytes` in all, and likes to have `wanted`. */
+  /** Requests cache space: `bytes` is the total required and `wanted` is the preferred total. */
   | { readonly kind: "room"; readonly bytes: number; readonly wanted: number }
   | { readonly kind: "done"; readonly bytes: number }
   | { readonly kind: "noRoom" }
-  /** A sentence without the URI. */
+  /** The error message does not include the URI. */
   | { readonly kind: "failed"; readonly error: string };
 
-/** The process says so while it lives. */
-export const aliveEveryMs = 5000;
+/** The interval between the process's `alive` heartbeats. */
+export const heartbeatIntervalMs = 5000;
 export const maxErrorLength = 1000;
 
-/** Calls `onLine` for each line; a line of more than `limit` characters destroys the socket. */
+/** Calls `onLine` for each line. Destroys the socket if a line exceeds `limit` characters. */
 export function onLines(socket: Socket, limit: number, onLine: (line: string) => void): void {
   let rest = "";
   socket.setEncoding("utf8");

@@ -1,43 +1,43 @@
-/** A download or an archive without end must not take the last of a disk that all tasks and the agent live on. */
+/** Keeps an endless download or archive from filling the disk that the agent and all tasks share. */
 import { statfs } from "node:fs/promises";
 
-/** A guess: what a busy machine writes until somebody has looked. */
+/** An estimate of what a busy host writes before an operator can react. */
 const maxReserveBytes = 2 ** 30;
-const lookMs = 200;
+const pollIntervalMs = 200;
 
 /**
- * How much a fetch leaves free: a hundredth of the disk and at most 1 GiB. On a disk that has hardly more it may still take half of
- * what there is.
+ * Returns the space that a fetch must leave free: 1% of the disk, up to 1 GiB. On a nearly full disk, the fetch may still use
+ * half of the remaining space.
  */
 export function reserveBytes(disk: { readonly totalBytes: number; readonly freeBytes: number }): number {
   return Math.min(disk.totalBytes / 100, maxReserveBytes, disk.freeBytes / 2);
 }
 
-/** Runs `work`, whose signal aborts with a sentence when it has filled the disk of the working directory up to the reserve. */
+/** Runs `work`, and aborts its signal with a user-facing error if free space in the working directory drops below the reserve. */
 export async function guardDisk<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const stop = new AbortController();
-  const before = await diskHere();
+  const before = await diskSpace();
   const reserve = reserveBytes(before);
-  const look = async (): Promise<void> => {
-    const { freeBytes } = await diskHere();
+  const poll = async (): Promise<void> => {
+    const { freeBytes } = await diskSpace();
     if (freeBytes < reserve)
       stop.abort(new Error(`stopped because the disk is almost full: ${Math.floor(freeBytes / 2 ** 20)} MiB are left`));
   };
-  // A look that fails says nothing about the room.
-  const timer = setInterval(() => void look().catch(() => undefined), lookMs);
+  // A failed poll says nothing about free space, so it is ignored.
+  const timer = setInterval(() => void poll().catch(() => undefined), pollIntervalMs);
   try {
     return await work(stop.signal);
   } catch (error) {
     if (stop.signal.aborted) throw stop.signal.reason;
-    // Tools that find no room don't always say so.
-    const full = (error as NodeJS.ErrnoException).code === undefined && (await diskHere()).freeBytes < reserve;
+    // Tools do not always report a full disk as the cause of their failure.
+    const full = (error as NodeJS.ErrnoException).code === undefined && (await diskSpace()).freeBytes < reserve;
     throw full ? new Error(`the disk is full (${(error as Error).message})`, { cause: error }) : error;
   } finally {
     clearInterval(timer);
   }
 }
 
-async function diskHere(): Promise<{ totalBytes: number; freeBytes: number }> {
+async function diskSpace(): Promise<{ totalBytes: number; freeBytes: number }> {
   const { blocks, bavail, bsize } = await statfs(".");
   return { totalBytes: blocks * bsize, freeBytes: bavail * bsize };
 }

@@ -1,4 +1,4 @@
-/** Asks a server, or a proxy for it, with tolerance for what old and home-made servers send. */
+/** Sends an HTTP request, directly or through a proxy, and tolerates the malformed responses of old and hand-written servers. */
 import { type ClientRequest, type IncomingMessage, request as plainRequest, type RequestOptions } from "node:http";
 import { request as secureRequest } from "node:https";
 import { isIP, type Socket } from "node:net";
@@ -7,58 +7,65 @@ import { trustedCertificates } from "@mesolite/net/trusted-certificates";
 import { endWithBareLineFeeds } from "../bare-line-feeds.ts";
 import { type FetchProxies, proxyOf } from "./proxies.ts";
 
-export interface AskOptions {
+export interface HttpRequestOptions {
   readonly proxies: FetchProxies;
   readonly stallTimeoutMs: number;
 }
 
-const tolerant: RequestOptions = {
-  insecureHTTPParser: true, // Lines that end without a carriage return.
-  maxHeaderSize: 300 * 1024, // As curl.
+const lenient: RequestOptions = {
+  insecureHTTPParser: true, // Accept lines that end without a carriage return.
+  maxHeaderSize: 300 * 1024, // The same limit as curl.
 };
 
-/** @param credentials the value of `Authorization` */
-export async function httpAnswer(url: URL, credentials: string | undefined, options: AskOptions): Promise<IncomingMessage> {
+/** @param credentials the value of the `Authorization` header */
+export async function httpRequest(
+  url: URL,
+  credentials: string | undefined,
+  options: HttpRequestOptions,
+): Promise<IncomingMessage> {
   const headers = { accept: "*/*", "user-agent": "mesolite", ...(credentials !== undefined && { authorization: credentials }) };
   const { stallTimeoutMs } = options;
   const proxy = proxyOf(url, options.proxies);
-  if (proxy === undefined) return answerOf(requestTo(url, { headers, agent: false }), stallTimeoutMs);
-  // Plain http is asked of the proxy itself: many allow tunnels to port 443 only.
+  if (proxy === undefined) return responseOf(requestTo(url, { headers, agent: false }), stallTimeoutMs);
+  // Send plain HTTP requests to the proxy itself, because many proxies allow tunnels only to port 443.
   if (url.protocol === "http:") {
     const forProxy = { ...headers, host: url.host, ...proxyCredentials(proxy) };
-    return answerOf(requestTo(proxy, { headers: forProxy, path: bare(url).href, agent: false }), stallTimeoutMs);
+    return responseOf(requestTo(proxy, { headers: forProxy, path: bare(url).href, agent: false }), stallTimeoutMs);
   }
   const socket = await tunnel(url, proxy, stallTimeoutMs);
   const host = url.hostname.replace(/^\[|\]$/g, "");
   const servername = isIP(host) === 0 ? host : "";
   const createConnection = (): Socket => secure({ socket, host, servername, secureContext: trustedCertificates() });
-  return answerOf(secureRequest(bare(url), { ...tolerant, headers, createConnection }), stallTimeoutMs);
+  return responseOf(secureRequest(bare(url), { ...lenient, headers, createConnection }), stallTimeoutMs);
 }
 
 function requestTo(url: URL, options: RequestOptions): ClientRequest {
-  if (url.protocol !== "https:") return plainRequest(bare(url), { ...tolerant, ...options });
-  const trusting = { ...tolerant, ...options, secureContext: trustedCertificates() };
+  if (url.protocol !== "https:") return plainRequest(bare(url), { ...lenient, ...options });
+  const trusting = { ...lenient, ...options, secureContext: trustedCertificates() };
   return secureRequest(bare(url), trusting);
 }
 
-/** The answer's head, of any status but 1xx. A server that is silent, or trickles, until the time is over has not answered. */
-function answerOf(request: ClientRequest, timeoutMs: number): Promise<IncomingMessage> {
+/**
+ * Resolves when the response headers arrive, with any status other than 1xx. Times out if the server is silent or sends them too
+ * slowly.
+ */
+function responseOf(request: ClientRequest, timeoutMs: number): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const late = setTimeout(
+    const timer = setTimeout(
       () => request.destroy(new Error(`the server did not respond within ${timeoutMs / 1000} s (--fetcher_stall_timeout)`)),
       timeoutMs,
     );
-    const arrived = (answer: IncomingMessage): void => {
-      clearTimeout(late);
-      endWithBareLineFeeds(answer);
-      answer.on("error", () => undefined); // Whoever reads it is told; nobody reads one that is refused.
-      resolve(answer);
+    const arrived = (response: IncomingMessage): void => {
+      clearTimeout(timer);
+      endWithBareLineFeeds(response);
+      response.on("error", () => undefined); // A reader still receives the error. A rejected response has no reader.
+      resolve(response);
     };
     request.on("response", arrived);
     request.on("connect", arrived);
     request.on("error", (error) => {
-      clearTimeout(late);
-      reject(error); // After the answer's head this says nothing: the answer itself breaks off.
+      clearTimeout(timer);
+      reject(error); // Has no effect once the headers have arrived. The response stream then reports the error.
     });
     request.end();
   });
@@ -67,7 +74,10 @@ function answerOf(request: ClientRequest, timeoutMs: number): Promise<IncomingMe
 async function tunnel(url: URL, proxy: URL, timeoutMs: number): Promise<Socket> {
   const path = `${url.hostname}:${url.port || 443}`;
   const headers = { host: path, ...proxyCredentials(proxy) };
-  const { statusCode, socket } = await answerOf(requestTo(proxy, { method: "CONNECT", path, headers, agent: false }), timeoutMs);
+  const { statusCode, socket } = await responseOf(
+    requestTo(proxy, { method: "CONNECT", path, headers, agent: false }),
+    timeoutMs,
+  );
   if (statusCode === 200) return socket;
   socket.destroy();
   throw new Error(`the proxy ${proxy.host} responded with status ${statusCode} instead of 200`);
@@ -78,7 +88,7 @@ function proxyCredentials(proxy: URL): { readonly "proxy-authorization"?: string
   return credentials === undefined ? {} : { "proxy-authorization": credentials };
 }
 
-/** `https://user:password@host/…`, as curl sends it. */
+/** Returns the Basic authorization for `https://user:password@host/…`, as curl sends it. */
 export function credentialsIn({ username, password }: URL): string | undefined {
   if (username === "" && password === "") return undefined;
   return `Basic ${Buffer.from(`${decoded(username)}:${decoded(password)}`).toString("base64")}`;
@@ -88,7 +98,7 @@ function decoded(part: string): string {
   try {
     return decodeURIComponent(part);
   } catch {
-    return part; // A percent sign that stands for itself.
+    return part; // The text contains a literal percent sign.
   }
 }
 

@@ -1,6 +1,6 @@
 import { type FileHandle, open, rm } from "node:fs/promises";
 
-/** Opens a file for writing, and empties it. One that its user may not write, or that runs, is replaced. */
+/** Opens a file for writing and truncates it. A file that is read-only or is being executed is replaced. */
 export async function openTarget(file: string): Promise<FileHandle> {
   try {
     return await open(file, "w", 0o644);

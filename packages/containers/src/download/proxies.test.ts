@@ -5,9 +5,9 @@ import { connect, type AddressInfo, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { httpAnswer } from "./http-answer.ts";
+import { httpRequest } from "./http-answer.ts";
 import { fetchProxies, proxyOf } from "./proxies.ts";
-import { sentenceOf } from "./sentence-of.ts";
+import { describeFetchError } from "./sentence-of.ts";
 
 const chosen = (variables: Readonly<Record<string, string>>, url: string) => {
   const warnings: string[] = [];
@@ -54,13 +54,13 @@ test.each([
   expect(chosen(variables, url)).toBe(proxy);
 });
 
-test("a proxy that can't be used is named, without its password", () => {
+test("warns about an unusable proxy without showing its password", () => {
   const warning = chosen({ all_proxy: "socks5://u:secret@h:1" }, "http://h/x");
   expect(warning).toContain("socks5://…@h:1");
   expect(warning).not.toContain("secret");
 });
 
-/** Of nobody: for localhost and 127.0.0.1, signed by itself, until 2126. */
+/** A test-only, self-signed certificate for localhost and 127.0.0.1, valid until 2126. */
 const key = `-----BEGIN PRIVATE KEY-----
 MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQgZ1dmjjosQI1yavq7
 T+Zg1NSs6C6CWICFvrFz/6rPcWahRANCAASN4zl/zrULJTl7sU2iefIChimzpc4q
@@ -78,64 +78,64 @@ zj0EAwIDSAAwRQIhAIlbhHGWzdNkzJkRjv8d2R3sp0bjt36ouuO/WrzFqDYyAiAN
 aTCPyACuE6ktph5jmlcOfLhVQbkWaoVGPw1RfLmBqA==
 -----END CERTIFICATE-----`;
 
-/** What the proxy was asked: `GET http://…` or `CONNECT host:port`, and by whom. */
-const asked: (string | undefined)[] = [];
-const place = mkdtempSync(join(tmpdir(), "mesolite-proxies-"));
+/** The requests that the proxy received (`GET http://…` or `CONNECT host:port`), each followed by its credentials. */
+const requests: (string | undefined)[] = [];
+const directory = mkdtempSync(join(tmpdir(), "mesolite-proxies-"));
 let proxy: Server;
 let target: Server;
 const portOf = (server: Server): number => (server.address() as AddressInfo).port;
 
 beforeAll(async () => {
   proxy = createServer((incoming, response) => {
-    asked.push(`${incoming.method} ${incoming.url}`, incoming.headers["proxy-authorization"]);
+    requests.push(`${incoming.method} ${incoming.url}`, incoming.headers["proxy-authorization"]);
     response.end("by proxy");
   });
   proxy.on("connect", (incoming, client: Socket) => {
-    asked.push(`CONNECT ${incoming.url}`, incoming.headers["proxy-authorization"]);
+    requests.push(`CONNECT ${incoming.url}`, incoming.headers["proxy-authorization"]);
     if (incoming.headers["proxy-authorization"] === undefined) return client.end("HTTP/1.1 407 Who\r\n\r\n");
     const there = connect(portOf(target), "127.0.0.1", () => client.write("HTTP/1.1 200 OK\r\n\r\n"));
     there.pipe(client).pipe(there);
     for (const socket of [there, client]) socket.on("error", () => there.destroy());
   });
-  writeFileSync(join(place, "cert.pem"), cert);
-  process.env["SSL_CERT_FILE"] = join(place, "cert.pem");
+  writeFileSync(join(directory, "cert.pem"), cert);
+  process.env["SSL_CERT_FILE"] = join(directory, "cert.pem");
   target = createSecureServer({ key, cert }, (_incoming, response) => void response.end("secure"));
   for (const server of [proxy, target]) await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
 });
 afterAll(() => {
   delete process.env["SSL_CERT_FILE"];
-  rmSync(place, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
   for (const server of [proxy, target]) {
     server.closeAllConnections();
     server.close();
   }
 });
 beforeEach(() => {
-  asked.length = 0;
+  requests.length = 0;
 });
 
 async function get(url: string, through?: string): Promise<string> {
   const proxies = through === undefined ? { except: "" } : { http: through, https: through, except: "" };
   try {
-    const answer = await httpAnswer(new URL(url), undefined, { proxies, stallTimeoutMs: 2000 });
+    const answer = await httpRequest(new URL(url), undefined, { proxies, stallTimeoutMs: 2000 });
     return (await answer.toArray()).join("");
   } catch (error) {
-    return sentenceOf(error);
+    return describeFetchError(error);
   }
 }
 
-test("plain http is asked of the proxy, https goes through a tunnel, both with the proxy's password", async () => {
+test("sends http to the proxy and tunnels https through it, both with the proxy's credentials", async () => {
   const there = `http://u:p@127.0.0.1:${portOf(proxy)}`;
   expect(await get("http://nowhere.invalid/file?x=1", there)).toBe("by proxy");
   const basic = `Basic ${Buffer.from("u:p").toString("base64")}`;
-  expect(asked).toEqual(["GET http://nowhere.invalid/file?x=1", basic]);
-  asked.length = 0;
+  expect(requests).toEqual(["GET http://nowhere.invalid/file?x=1", basic]);
+  requests.length = 0;
   for (const host of ["localhost", "127.0.0.1"])
     expect(await get(`https://${host}:${portOf(target)}/file`, there)).toBe("secure");
-  expect(asked).toEqual([`CONNECT localhost:${portOf(target)}`, basic, `CONNECT 127.0.0.1:${portOf(target)}`, basic]);
+  expect(requests).toEqual([`CONNECT localhost:${portOf(target)}`, basic, `CONNECT 127.0.0.1:${portOf(target)}`, basic]);
   expect(await get(`https://localhost:${portOf(target)}/`, there.replace("u:p@", ""))).toContain("responded with status 407");
 });
 
-test("a server is trusted whose signer this machine trusts", async () => {
+test("trusts a server whose certificate authority the host trusts", async () => {
   expect(await get(`https://127.0.0.1:${portOf(target)}/file`)).toBe("secure");
 });

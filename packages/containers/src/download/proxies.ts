@@ -1,26 +1,28 @@
-/** The proxies that the agent's environment names, as libcurl reads it: `http_proxy`, `https_proxy`, `all_proxy`, `no_proxy`. */
+/**
+ * Reads the proxy settings from the agent's environment as libcurl does: `http_proxy`, `https_proxy`, `all_proxy` and `no_proxy`.
+ */
 import { BlockList, isIP } from "node:net";
 
 export interface FetchProxies {
-  /** For plain http. */
+  /** The proxy for plain HTTP. */
   readonly http?: string;
   readonly https?: string;
-  /** `no_proxy` as it stands. */
+  /** The unparsed value of `no_proxy`. */
   readonly except: string;
 }
 
 type Variables = Readonly<Record<string, string | undefined>>;
 
-/** @param warn gets a sentence for each proxy that can't be used; what it is for is then fetched without one */
+/** @param warn receives a warning for each unusable proxy. The affected URLs are then fetched directly. */
 export function fetchProxies(variables: Variables, warn: (message: string) => void): FetchProxies {
   const all = either(variables, "all_proxy");
-  // In capitals it is not read: a web server sets HTTP_PROXY from a header of the request.
+  // Upper-case HTTP_PROXY is ignored, because web servers set it from a request header.
   const http = proxyUrl(variables["http_proxy"] || all, warn);
   const https = proxyUrl(either(variables, "https_proxy") ?? all, warn);
   return { ...(http && { http }), ...(https && { https }), except: either(variables, "no_proxy") ?? "" };
 }
 
-/** The proxy to ask for `url`; undefined: its server itself. */
+/** Returns the proxy for `url`, or undefined for a direct connection. */
 export function proxyOf(url: URL, proxies: FetchProxies): URL | undefined {
   const proxy = url.protocol === "https:" ? proxies.https : proxies.http;
   return proxy === undefined || isExcepted(url, proxies.except) ? undefined : new URL(proxy);
@@ -63,12 +65,12 @@ function either(variables: Variables, name: string): string | undefined {
   return variables[name] || variables[name.toUpperCase()] || undefined;
 }
 
-/** A proxy is often written without a scheme. */
+/** Proxy addresses are often written without a scheme. */
 function proxyUrl(text: string | undefined, warn: (message: string) => void): string | undefined {
   if (text === undefined) return undefined;
   const url = /^[a-z][a-z0-9+.-]*:\/\//i.test(text) ? text : `http://${text}`;
   if (/^https?:\/\//i.test(url) && URL.canParse(url)) return url;
-  const shown = url.replace(/\/\/.*@/, "//…@"); // It may hold a password.
+  const shown = url.replace(/\/\/.*@/, "//…@"); // The URL may contain a password.
   warn(
     `Ignoring the proxy ${shown} from the environment: expected http://HOST:PORT or https://HOST:PORT; the fetcher connects directly`,
   );

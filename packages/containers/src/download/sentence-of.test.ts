@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { reasonIn } from "./call-tool.ts";
-import { sentenceOf } from "./sentence-of.ts";
+import { describeFetchError } from "./sentence-of.ts";
 
 const failed = (code: string, message: string) => Object.assign(new Error(message), { code });
 
@@ -11,10 +11,10 @@ test.each([
   [new Error("two\n lines"), "two lines"],
   [failed("EWHATEVER", ""), "EWHATEVER"],
 ])("%s", (error, sentence) => {
-  expect(sentenceOf(error)).toBe(sentence);
+  expect(describeFetchError(error)).toBe(sentence);
 });
 
-test("a tool's reason is its last line that has one", () => {
+test("a tool's error is its last meaningful line of output", () => {
   const tar = "tar: x: Cannot write: No space left on device\ntar: Exiting with failure status due to previous errors\n\n";
   expect([reasonIn(tar), reasonIn("\n")]).toEqual(["tar: x: Cannot write: No space left on device", undefined]);
 });

@@ -1,4 +1,4 @@
-/** What an error of the system means for a fetch. */
+/** User-facing descriptions of the system errors that a fetch can cause. */
 const meanings: Readonly<Record<string, string>> = {
   ENOSPC: "the disk is full",
   EDQUOT: "the disk quota is exceeded",
@@ -23,11 +23,11 @@ const meanings: Readonly<Record<string, string>> = {
   DEPTH_ZERO_SELF_SIGNED_CERT: "the server's certificate is signed by an unknown certificate authority",
 };
 
-/** One line for people; the system's own words stay behind it. */
-export function sentenceOf(error: unknown): string {
+/** Returns a one-line description for users, followed by the system's own message. */
+export function describeFetchError(error: unknown): string {
   const { code = "", message, errors } = error as NodeJS.ErrnoException & { readonly errors?: readonly unknown[] };
-  if (errors?.[0] !== undefined) return sentenceOf(errors[0]); // One for each address of a name.
+  if (errors?.[0] !== undefined) return describeFetchError(errors[0]); // An AggregateError has one error per resolved address.
   const meaning = code.startsWith("HPE_") ? "the response is not valid HTTP" : meanings[code];
-  const words = (message || code || String(error)).replaceAll(/\s+/g, " ");
-  return meaning === undefined ? words : `${meaning} (${words})`;
+  const detail = (message || code || String(error)).replaceAll(/\s+/g, " ");
+  return meaning === undefined ? detail : `${meaning} (${detail})`;
 }

@@ -1,4 +1,4 @@
-/** Unpacks an archive into the working directory, by what it is and not by its name. */
+/** Unpacks an archive into the working directory. The format is detected from the content, not the file name. */
 import { createReadStream, createWriteStream } from "node:fs";
 import { open } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
@@ -7,10 +7,13 @@ import { archiveKind, headLength } from "./archive-kind.ts";
 import { type ToolOptions, callTool } from "./call-tool.ts";
 import { UnknownCompression, unzip, zipSpan } from "./unzip.ts";
 
-/** What tar calls to decompress, by the package that has it. */
+/** Maps each decompressor that tar runs to the package that provides it. */
 const decompressors = { gzip: "gzip", bzip2: "bzip2", xz: "xz-utils", zstd: "zstd" };
 
-/** @param name relative to the working directory. @throws with a sentence */
+/**
+ * @param name relative to the working directory
+ * @throws an error with a user-facing message
+ */
 export async function unpack(name: string, options: Pick<ToolOptions, "log" | "signal">): Promise<void> {
   const unzipOtherwise = (error: unknown): Promise<void> => {
     if (!(error instanceof UnknownCompression)) throw error;
@@ -33,7 +36,7 @@ export async function unpack(name: string, options: Pick<ToolOptions, "log" | "s
       if (kind === "zip") throw new Error(`${name} is a truncated zip archive`);
       throw new Error(`${name} is neither a tar nor a zip archive; to keep it as it is, set "extract" to false`);
     }
-    // Asked before, for tar's own words about it say little.
+    // Check for the decompressor first, because tar's error for a missing one is unclear.
     await callTool(kind, ["--version"], { ...options, log: () => undefined, install: `install ${decompressors[kind]}` });
     await untar(name, options);
   } finally {
@@ -41,14 +44,14 @@ export async function unpack(name: string, options: Pick<ToolOptions, "log" | "s
   }
 }
 
-/** Not even for root: owners and set-user-id bits of wherever it was packed. */
+/** Never restores the archive's owners or setuid bits, even when running as root. */
 function untar(name: string, options: Pick<ToolOptions, "log" | "signal">): Promise<void> {
-  // With the dot, no name is taken for an option or another machine.
+  // The "./" prefix keeps tar from reading the name as an option or a remote host.
   const args = ["--no-same-owner", "--no-same-permissions", "-xf", `./${name}`];
   return callTool("tar", args, { ...options, install: "install tar" });
 }
 
-/** @throws with a sentence */
+/** @throws an error with a user-facing message */
 export async function gunzip(name: string, into: string, signal: AbortSignal): Promise<void> {
   try {
     await pipeline(createReadStream(name), createGunzip(), createWriteStream(into, { mode: 0o644 }), { signal });

@@ -11,15 +11,15 @@ import { type Environment, isOutOfSpace, programBeside } from "@mesolite/base";
 import { systemPath } from "../process/system-program.ts";
 import type { ScriptRunner, ToolOutcome } from "../process/script-runner.ts";
 import {
-  aliveEveryMs,
+  heartbeatIntervalMs,
   type FetchGrant,
-  type FetchWord,
+  type FetchMessage,
   type FetchWork,
   maxErrorLength,
   onLines,
 } from "../download/fetch-talk.ts";
 import { Places } from "./places.ts";
-import { sentenceOf } from "../download/sentence-of.ts";
+import { describeFetchError } from "../download/sentence-of.ts";
 
 export type FetchOutcome =
   | { readonly kind: "done"; readonly bytes: number }
@@ -109,7 +109,7 @@ export class FetchProcesses {
       if (ended.kind === "ended") await Promise.race([gone, sleep(lastWordMs, undefined, { ref: false })]);
       return outcomeOf(running, ended, signal);
     } catch (error) {
-      return { kind: "failed", error: `cannot start a fetcher process: ${sentenceOf(error)}` };
+      return { kind: "failed", error: `cannot start a fetcher process: ${describeFetchError(error)}` };
     } finally {
       clearInterval(watch);
       signal.removeEventListener("abort", cancel);
@@ -173,7 +173,7 @@ export class FetchProcesses {
   }
 }
 
-function parseWord(line: string): FetchWord | undefined {
+function parseWord(line: string): FetchMessage | undefined {
   try {
     const word = JSON.parse(line) as Partial<Record<string, unknown>>;
     const count = (name: string): number => (Number.isSafeInteger(word[name]) ? Math.max(0, word[name] as number) : 0);
@@ -215,7 +215,7 @@ function outcomeOf(running: Running, ended: ToolOutcome, signal: AbortSignal): F
 
 /** Counts looks and not time: a machine that was suspended has not looked. */
 function watchSilence(running: Running, onSilence: () => void): NodeJS.Timeout {
-  const lookMs = 2 * aliveEveryMs;
+  const lookMs = 2 * heartbeatIntervalMs;
   let looks = 0;
   return setInterval(() => {
     looks = running.heard ? 0 : looks + 1;

@@ -7,17 +7,17 @@
 import { constants, openSync, writeSync } from "node:fs";
 import { connect, setDefaultAutoSelectFamilyAttemptTimeout } from "node:net";
 import { redactUrlIn } from "@mesolite/base";
-import { NoRoom } from "../download/download.ts";
+import { CacheFullError } from "../download/download.ts";
 import { fetchItem } from "../download/fetch-item.ts";
 import {
-  aliveEveryMs,
+  heartbeatIntervalMs,
   type FetchGrant,
-  type FetchWord,
+  type FetchMessage,
   type FetchWork,
   maxErrorLength,
   onLines,
 } from "../download/fetch-talk.ts";
-import { sentenceOf } from "../download/sentence-of.ts";
+import { describeFetchError } from "../download/sentence-of.ts";
 
 const [socketPath = "", id = ""] = process.argv.slice(2);
 const agent = connect(socketPath);
@@ -35,11 +35,11 @@ let started = false;
 onLines(agent, Number.POSITIVE_INFINITY, (line) => {
   if (started) return granted((JSON.parse(line) as FetchGrant).bytes);
   started = true;
-  setInterval(() => say({ kind: "alive" }), aliveEveryMs);
+  setInterval(() => say({ kind: "alive" }), heartbeatIntervalMs);
   void perform(JSON.parse(line) as FetchWork).then((last) => agent.end(`${JSON.stringify(last)}\n`, endAll));
 });
 
-function say(word: FetchWord): void {
+function say(word: FetchMessage): void {
   agent.write(`${JSON.stringify(word)}\n`);
 }
 
@@ -49,7 +49,7 @@ function endAll(): void {
 }
 
 /** Does the work as its user. Never rejects. */
-async function perform(work: FetchWork): Promise<FetchWord> {
+async function perform(work: FetchWork): Promise<FetchMessage> {
   let log = (_text: string): void => undefined;
   let current = "the URIs";
   try {
@@ -69,8 +69,8 @@ async function perform(work: FetchWork): Promise<FetchWord> {
     }
     return { kind: "done", bytes };
   } catch (error) {
-    if (error instanceof NoRoom) return { kind: "noRoom" };
-    const sentence = redactUrlIn(sentenceOf(error), current).slice(0, maxErrorLength);
+    if (error instanceof CacheFullError) return { kind: "noRoom" };
+    const sentence = redactUrlIn(describeFetchError(error), current).slice(0, maxErrorLength);
     log(`Could not fetch ${current}: ${sentence}\n`);
     return { kind: "failed", error: sentence };
   }

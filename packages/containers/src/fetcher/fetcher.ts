@@ -15,7 +15,7 @@ import { planFetch } from "./fetch-plan.ts";
 import { type FetchOutcome, FetchProcesses } from "./fetch-processes.ts";
 import type { FetchItem, FetchWork } from "../download/fetch-talk.ts";
 import { fetchProxies } from "../download/proxies.ts";
-import { sentenceOf } from "../download/sentence-of.ts";
+import { describeFetchError } from "../download/sentence-of.ts";
 
 export interface FetcherOptions {
   /** For the socket that fetcher processes talk through. */
@@ -160,7 +160,7 @@ export class Fetcher {
       this.#makeDirectory();
       await createFor(user, file); // Its user may create nothing in this directory.
     } catch (error) {
-      return { kind: "failed", error: `cannot write to the fetcher cache: ${sentenceOf(error)}` };
+      return { kind: "failed", error: `cannot write to the fetcher cache: ${describeFetchError(error)}` };
     }
     const work = { ...this.#settings, directory: this.#directory, ...(user && { user }), items: [item], into: "cache" as const };
     return this.#processes.run(work, signal, { onRoom });
