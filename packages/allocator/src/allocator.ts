@@ -7,7 +7,7 @@ import * as frameworks from "./framework-entries.ts";
 import type { FrameworkSpec } from "./framework.ts";
 import { type AllocatorOptions, DEFAULT_ALLOCATOR_OPTIONS } from "./options.ts";
 import { makePool, noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
-import { prospects, type ProspectRequest, type Prospects } from "./prospects.ts";
+import { availableCapacity, type CapacityRequest, type AvailableCapacity } from "./prospects.ts";
 import { recover, type Recovery } from "./recovery.ts";
 import { accumulate } from "./resource-index.ts";
 import type { Quota } from "./role-tree.ts";
@@ -155,9 +155,9 @@ export class Allocator {
     return explain(this.pool, request, nowMs);
   }
 
-  /** See {@link prospects}. Like `explain`, it must not change state. */
-  prospects(request: ProspectRequest): Prospects | undefined {
-    return prospects(this.pool, request);
+  /** See {@link availableCapacity}. Like `explain`, it must not change state. */
+  prospects(request: CapacityRequest): AvailableCapacity | undefined {
+    return availableCapacity(this.pool, request);
   }
 
   /** The dominant share of a role (with its sub-roles), divided by its weight: `allocator/mesos/roles/<role>/shares/dominant`. */

@@ -15,7 +15,7 @@ export type { AmountsByName, FrameworkCapability, OfferChange } from "./smallest
 export type { Selection } from "./candidates.ts";
 export type { AgentExclusion, FrameworkSpec, FrameworkTraits } from "./framework.ts";
 export * from "./options.ts";
-export type { ProspectRequest, Prospects } from "./prospects.ts";
+export type { CapacityRequest, AvailableCapacity } from "./prospects.ts";
 export type { Recovery } from "./recovery.ts";
 export type { Quota } from "./role-tree.ts";
 export { stateClasses as allocatorStateClasses } from "./state-classes.ts";

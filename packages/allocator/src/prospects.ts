@@ -5,32 +5,38 @@ import type { Pool } from "./pool.ts";
 import type { AmountsByName } from "./smallest-changes.ts";
 import { joinAllocated } from "./split.ts";
 
-export interface ProspectRequest {
+export interface CapacityRequest {
   readonly frameworkId: string;
-  /** Also one that the framework is not subscribed to yet. */
+  /** The framework does not have to be subscribed to this role. */
   readonly role: string;
-  /** Where to go on: `next` of the answer before. */
+  /** Pagination cursor: `next` from the previous response. */
   readonly from?: number;
-  /** Agents to look at. */
+  /** The maximum number of agents to evaluate. */
   readonly limit: number;
 }
 
-/** What a framework could be offered in a role, had it declined nothing and did it ask. */
-export interface Prospects {
-  /** What is free on each agent for the role; nothing where all is held. Quota is not in it. */
+/** The resources that a framework could be offered in a role, ignoring its filters and suppression. */
+export interface AvailableCapacity {
+  /** The resources free for the role on each agent, before quota. Empty for an agent that is fully allocated. */
   readonly agents: readonly { readonly agentId: string; readonly resources: Resources }[];
-  /** Agents that would not be offered whatever is free there, by why. */
+  /** The number of agents that would not be offered regardless of their free resources, by reason. */
   readonly excluded: Readonly<Partial<Record<Exclusion, number>>>;
-  /** All that the role's limit leaves, over all agents: scalars by name; absent where there is no limit. */
+  /** The role's remaining quota limit across all agents, by scalar name. Resources without a limit are omitted. */
   readonly limitLeft: AmountsByName;
-  /** All that may be used without touching what is kept for guarantees of other roles; likewise. */
+  /** The amounts usable without consuming the headroom for other roles' guarantees. Unrestricted resources are omitted. */
   readonly headroomLeft: AmountsByName;
-  /** Absent: these were the last agents. */
+  /** The cursor for the next page; absent on the last page. */
   readonly next?: number;
 }
 
-/** Asks the function that decides in a round, without the filters and without quota, which is about the sum. Changes nothing. */
-export function prospects(pool: Pool, { frameworkId, role, from = 0, limit }: ProspectRequest): Prospects | undefined {
+/**
+ * Evaluates agents as a round would, but without filters and without quota, which applies to the cluster-wide sum. Does not
+ * change state.
+ */
+export function availableCapacity(
+  pool: Pool,
+  { frameworkId, role, from = 0, limit }: CapacityRequest,
+): AvailableCapacity | undefined {
   const framework = pool.frameworks.get(frameworkId);
   if (framework === undefined) return undefined;
   const node: QuotaHolder = pool.roles.get(role) ?? { path: role, reserved: [], spent: [], limit: [], guarantee: [] };
@@ -56,7 +62,7 @@ export function prospects(pool: Pool, { frameworkId, role, from = 0, limit }: Pr
   return { agents, excluded, ...quotaLeft(pool, node), ...(end < pool.agents.rows ? { next: end } : {}) };
 }
 
-/** All others are about how much is free. */
+/** The verdicts that do not depend on how much is free. */
 const exclusions = ["agentInactive", "constraint", "gpus", "region", "multiRole", "hierarchicalRole"] as const;
 
 type Exclusion = (typeof exclusions)[number];
@@ -65,7 +71,7 @@ function isExclusion(verdict: Verdict | "agentInactive"): verdict is Exclusion {
   return (exclusions as readonly string[]).includes(verdict);
 }
 
-function quotaLeft(pool: Pool, node: QuotaHolder): Pick<Prospects, "limitLeft" | "headroomLeft"> {
+function quotaLeft(pool: Pool, node: QuotaHolder): Pick<AvailableCapacity, "limitLeft" | "headroomLeft"> {
   const quota: QuotaState = { stage: "everything", required: requiredHeadroom(pool) };
   const limitLeft: Record<string, number> = {};
   const headroomLeft: Record<string, number> = {};

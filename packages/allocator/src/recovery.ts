@@ -3,20 +3,22 @@ import { releaseResources } from "./accounts.ts";
 import { dropUnneededClient } from "./framework-entries.ts";
 import { noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
 
-/** Resources that come back: declined, unused, or of a task that ended. */
+/** Resources returned to the allocator: declined, left unused, or freed by a terminated task. */
 export interface Recovery {
   readonly frameworkId: string;
   readonly agentId: string;
-  /** Marked with the role, or roles, that held them. */
+  /** Carries the allocation roles that held the resources. */
   readonly resources: Resources;
   /**
-   * Set when the framework refused them: it does not get them again for that long, and others get them with the next
-   * batch. Unset: they are offered at once, to anyone. `refuseSeconds` unset means the default of 5.
+   * Set when the framework declined the resources. It is not offered them again for `refuseSeconds` (default 5), and other
+   * frameworks get them in the next batch round. If unset, the resources are offered to any framework immediately.
    */
   readonly filters?: { readonly refuseSeconds?: number };
 }
 
-/** Takes resources back. Unknown agents and frameworks are ignored: everything of theirs was released on removal. */
+/**
+ * Recovers resources. Unknown agents and frameworks are ignored, because their resources were released when they were removed.
+ */
 export function recover(pool: Pool, recovery: Recovery, nowMs: number): void {
   const agent = pool.agents.rowOf(recovery.agentId);
   if (agent === undefined || recovery.resources.length === 0) return;
@@ -26,27 +28,30 @@ export function recover(pool: Pool, recovery: Recovery, nowMs: number): void {
     const client = framework.clients.get(role);
     if (client === undefined) continue;
     const refused = releaseResources(pool, agent, client, part, true);
-    const lastsMs = recovery.filters === undefined ? 0 : filterDurationMs(pool, recovery.filters.refuseSeconds);
-    if (lastsMs > 0) pool.filters.add({ client, agent, refused, sinceMs: nowMs, untilMs: nowMs + lastsMs });
+    const durationMs = recovery.filters === undefined ? 0 : filterDurationMs(pool, recovery.filters.refuseSeconds);
+    if (durationMs > 0) pool.filters.add({ client, agent, refused, sinceMs: nowMs, untilMs: nowMs + durationMs });
     dropUnneededClient(pool, framework, role);
   }
   noteGrowth(pool, agent, recovery.filters === undefined);
   noteQuotaChange(pool);
 }
 
-// Usually one role; then the very array that was offered goes on, which is compared by identity.
+// In the common case of a single role, passes on the offered array itself, because it is compared by identity.
 function rolesOf(resources: Resources): Iterable<readonly [string, Resources]> {
   const first = resources[0]?.allocation_info?.role;
   if (first !== undefined && resources.every((r) => r.allocation_info?.role === first)) return [[first, resources]];
   return allocationsByRole(resources);
 }
 
-const DEFAULT_REFUSE_SECONDS = 5; // Filters.refuse_seconds in the original's messages.
-const LONGEST_REFUSE_SECONDS = 365 * 24 * 3600;
+const DEFAULT_REFUSE_SECONDS = 5; // The default of Filters.refuse_seconds in Mesos.
+const MAX_REFUSE_SECONDS = 365 * 24 * 3600;
 
-/** Negative or unusable: the default; longer than a year: a year; 0: none; else at least one allocation interval. */
+/**
+ * Negative or NaN values use the default, and 0 means no filter. Other values are clamped between one allocation interval and one
+ * year.
+ */
 function filterDurationMs(pool: Pool, refuseSeconds: number = DEFAULT_REFUSE_SECONDS): number {
   const usable = refuseSeconds >= 0 ? refuseSeconds : DEFAULT_REFUSE_SECONDS;
   if (usable === 0) return 0;
-  return Math.max(pool.options.allocationIntervalMs, Math.min(usable, LONGEST_REFUSE_SECONDS) * 1000);
+  return Math.max(pool.options.allocationIntervalMs, Math.min(usable, MAX_REFUSE_SECONDS) * 1000);
 }

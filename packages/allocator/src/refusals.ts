@@ -1,10 +1,10 @@
 import type { Resources } from "@mesolite/resources";
 import type { Split } from "./split.ts";
 
-/** From this many on an agent gets a bit set; a few refusals are looked up in the filters themselves. */
-const MANY = 8;
+/** The number of refusals at which an agent gets a bitset. Below it, the filters are checked directly. */
+const BITSET_THRESHOLD = 8;
 
-/** Clients that refused one and the same part of an agent. */
+/** The clients that declined the same resources of an agent. */
 interface Refusers {
   readonly part: Split;
   few: number[];
@@ -12,18 +12,18 @@ interface Refusers {
 }
 
 /**
- * A shortcut through the filters of one agent: which clients refused the part that was refused last. As long as no more
- * than that part is free, all of them are known to refuse with a look at one bit instead of at their filters.
+ * A fast path for filter checks that tracks, per agent, which clients declined the most recently declined resources. While no
+ * more than those resources are free, a round can skip these clients by testing one bit instead of their filters.
  */
 export class Refusals {
   private readonly agents: (Refusers | undefined)[] = [];
 
-  /** A client refused a part. A part other than the last one starts a new set. */
+  /** Records a refusal. If `part` differs from the previous one, a new set is started. */
   add(agent: number, client: number, part: Split): void {
     let refusers = this.agents[agent];
     if (refusers?.part !== part) this.agents[agent] = refusers = { part, few: [], many: undefined };
     if (refusers.many !== undefined) refusers.many = withBit(refusers.many, client);
-    else if (!refusers.few.includes(client) && refusers.few.push(client) >= MANY) {
+    else if (!refusers.few.includes(client) && refusers.few.push(client) >= BITSET_THRESHOLD) {
       refusers.many = refusers.few.reduce(withBit, new Uint32Array(0));
       refusers.few = [];
     }
@@ -40,7 +40,7 @@ export class Refusals {
     this.agents[agent] = undefined;
   }
 
-  /** One bit per client that refused at least what is free; undefined when nothing can be said. */
+  /** Returns a bitset of the clients that declined at least the free resources, or undefined if the fast path does not apply. */
   coveringFree(agent: number, free: readonly Float64Array[], extras: Resources): Uint32Array | undefined {
     const refusers = this.agents[agent];
     if (refusers?.many === undefined) return undefined;
@@ -51,7 +51,6 @@ export class Refusals {
   }
 }
 
-/** Whether the client's bit is set. */
 export function hasBit(bits: Uint32Array, client: number): boolean {
   return ((bits[client >> 5] ?? 0) & (1 << (client & 31))) !== 0;
 }

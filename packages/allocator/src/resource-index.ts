@@ -1,23 +1,23 @@
 /** Amounts of scalar resources in thousandths, by {@link ResourceIndex} number; absent means 0. */
 export type Amounts = readonly number[];
 
-/** A name that has no number. As an index it finds nothing in any column. */
+/** The index of an unknown resource name. It matches no column. */
 export const unknownResource = -1;
 
 /**
- * Gives every scalar resource name a small number: the column that it lives in. Numbers are never given back, and every decision looks
- * at all of them: only what agents and operators name may get one, never what a framework names.
+ * Assigns each scalar resource name a column number. Numbers are never released and every evaluation scans all columns, so only
+ * names from agents and operators may get one, never names from frameworks.
  */
 export class ResourceIndex {
   readonly names: string[] = [];
   private readonly numbers = new Map<string, number>();
 
-  /** @param names those that have numbers from the beginning */
+  /** @param names the names to number up front */
   constructor(names: readonly string[] = []) {
     for (const name of names) this.numberOf(name);
   }
 
-  /** The number that the name has, or {@link unknownResource}. */
+  /** Returns the name's column number, or {@link unknownResource}. */
   find(name: string): number {
     return this.numbers.get(name) ?? unknownResource;
   }
@@ -29,14 +29,13 @@ export class ResourceIndex {
     return this.names.push(name) - 1;
   }
 
-  /** Amounts from quantities by name. */
   amountsOf(quantities: ReadonlyMap<string, number>): number[] {
     const amounts: number[] = [];
     for (const [name, millis] of quantities) setAmount(amounts, this.numberOf(name), millis);
     return amounts;
   }
 
-  /** Quantities by name; what is 0 is left out. */
+  /** Converts amounts to quantities by name, omitting zeros. */
   quantitiesOf(amounts: Amounts): Map<string, number> {
     const result = new Map<string, number>();
     amounts.forEach((millis, r) => {

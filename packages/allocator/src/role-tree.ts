@@ -3,15 +3,15 @@ import { accumulate, type Amounts, type ResourceIndex } from "./resource-index.t
 import { ShareOrder } from "./share-order.ts";
 import { ShareTable, type Totals } from "./share-table.ts";
 
-/** Guarantees and limits in thousandths; a limit that is absent is none. */
+/** Guarantees and limits in thousandths. A resource without a limit is unlimited. */
 export interface Quota {
   readonly guarantees: Quantities;
   readonly limits: Limits;
 }
 
 /**
- * A role and everything below it. Two rows of the share table: the subtree, sorted among its siblings, and the role's own
- * frameworks, sorted among its children (the original calls that one ".").
+ * A role and its sub-roles. It has two rows in the share table: one for the subtree, sorted among its siblings, and one for the
+ * role's own frameworks, sorted among its children (Mesos calls that one ".").
  */
 export interface RoleNode {
   readonly path: string;
@@ -19,7 +19,7 @@ export interface RoleNode {
   readonly row: number;
   readonly ownRow: number;
   readonly children: Map<string, RoleNode>;
-  /** Rows of children with willing frameworks, and the own row if there are own ones. */
+  /** The rows of children that have enlisted frameworks, plus `ownRow` if this role has any. */
   readonly order: ShareOrder;
   /** Rows of the client table: frameworks in this role that want offers. */
   readonly clients: ShareOrder;
@@ -28,21 +28,21 @@ export interface RoleNode {
   quota: Quota | undefined;
   guarantee: Amounts;
   limit: Amounts;
-  /** Reserved on agents to this role or below, allocated or not. */
+  /** Resources reserved for this role or its sub-roles, whether allocated or not. */
   readonly reserved: number[];
-  /** Unreserved and non-revocable, offered or allocated to this role or below. */
+  /** Unreserved, non-revocable resources offered or allocated to this role or its sub-roles. */
   readonly spent: number[];
-  /** The same object for every resource allocated to the role. */
+  /** Shared as `allocation_info` by every resource allocated to the role. */
   readonly allocation: { readonly role: string };
 }
 
-/** All roles that matter: with frameworks, reservations, a quota, or such roles below them. */
+/** The tree of roles that have frameworks, reservations or quota, together with their ancestors. */
 export class RoleTree {
   readonly table: ShareTable;
   readonly root: RoleNode;
   readonly withGuarantee = new Set<RoleNode>();
   private readonly nodes = new Map<string, RoleNode>();
-  /** The node of each row, and whether the row is its own row. */
+  /** The node that each row belongs to. */
   readonly nodeOfRow: RoleNode[] = [];
   private readonly weights = new Map<string, number>();
   private readonly names: ResourceIndex;
@@ -98,7 +98,7 @@ export class RoleTree {
     return node;
   }
 
-  /** Drops the node, and ancestors, when nothing is left that needs it. */
+  /** Removes the node and its ancestors if they are no longer needed. */
   release(node: RoleNode): void {
     let current: RoleNode | undefined = node;
     while (current?.parent !== undefined && isUnneeded(current)) {
@@ -129,7 +129,7 @@ export class RoleTree {
     if (none) this.release(node);
   }
 
-  /** A framework of the role began to want offers. */
+  /** Adds a client that wants offers to the sort orders. */
   enlist(node: RoleNode, client: number): void {
     node.clients.insert(client);
     if (node.clients.length > 1) return;
@@ -137,7 +137,7 @@ export class RoleTree {
     for (let n = node; n.parent !== undefined && n.order.length === 1; n = n.parent) n.parent.order.insert(n.row);
   }
 
-  /** A framework of the role wants no offers any more. */
+  /** Removes a client that no longer wants offers from the sort orders. */
   delist(node: RoleNode, client: number): void {
     node.clients.remove(client);
     if (node.clients.length > 0) return;
@@ -145,7 +145,7 @@ export class RoleTree {
     for (let n = node; n.parent !== undefined && n.order.length === 0; n = n.parent) n.parent.order.remove(n.row);
   }
 
-  /** Something was allocated in the role. Orders are the caller's business: see `markStale` and `moveRight`. */
+  /** Records an allocation in the role. The caller must update the sort orders; see `markStale` and `moveRight`. */
   charge(node: RoleNode, all: Amounts, quota: Amounts): void {
     this.table.charge(node.ownRow, all);
     for (let n: RoleNode | undefined = node; n !== undefined; n = n.parent) {
@@ -154,7 +154,7 @@ export class RoleTree {
     }
   }
 
-  /** Something allocated in the role came back. */
+  /** Records that resources allocated in the role were released. */
   discharge(node: RoleNode, all: Amounts, quota: Amounts): void {
     this.table.discharge(node.ownRow, all);
     for (let n: RoleNode | undefined = node; n !== undefined; n = n.parent) {
@@ -164,12 +164,12 @@ export class RoleTree {
     this.markStale(node);
   }
 
-  /** The shares of the node and of its ancestors changed outside of a round. */
+  /** Marks the orders of the node and its ancestors for re-sorting after their shares changed outside a round. */
   markStale(node: RoleNode): void {
     for (let n: RoleNode | undefined = node; n !== undefined; n = n.parent) n.order.markStale();
   }
 
-  /** Counts an agent's reservation to a role; factor -1 takes it off. */
+  /** Adds an agent's reservation for a role, or removes it if `factor` is -1. */
   reserve(path: string, amounts: Amounts, factor: 1 | -1): void {
     const node = this.obtain(path);
     for (let n: RoleNode | undefined = node; n !== undefined; n = n.parent) accumulate(n.reserved, amounts, factor);

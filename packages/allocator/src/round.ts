@@ -12,7 +12,7 @@ import { ShareOrder } from "./share-order.ts";
 import type { ShareTable } from "./share-table.ts";
 import { hasScalars, joinAllocated, makeSplit } from "./split.ts";
 
-/** One offer to make. `resources` are marked with the role. */
+/** An offer to make. `resources` carry the allocation role. */
 export interface Allocation {
   readonly frameworkId: string;
   readonly role: string;
@@ -20,7 +20,7 @@ export interface Allocation {
   readonly resources: Resources;
 }
 
-/** The order in which agents are given out; called once per stage, may reorder in place. */
+/** Determines the order in which agents are allocated. Called once per stage; may reorder `rows` in place. */
 export type ArrangeAgents = (rows: number[], idOf: (row: number) => string, stage: 1 | 2) => void;
 
 export interface RoundRequest extends Selection {
@@ -34,27 +34,30 @@ interface Round {
   readonly version: number;
   readonly quota: QuotaState;
   readonly unsatisfied: Set<RoleNode>;
-  /** Their rows, lowest share first; undefined when one of them is no top-level role, and has to be reached through its parents. */
+  /**
+   * The rows of the unsatisfied roles, lowest share first. Undefined if one of them is a sub-role, which must be reached through
+   * its parents.
+   */
   readonly needy: ShareOrder | undefined;
   readonly look: Evaluation;
   readonly allocations: Allocation[];
-  /** Offers of the first stage by agent, to which the second stage may add. */
+  /** Indexes of first-stage allocations by agent. The second stage may add resources to them. */
   readonly early: Map<number, number[]>;
   readonly closing: Closing;
-  /** Clients that refused whatever the current agent has, see {@link Refusals}. */
+  /** The clients that declined all free resources of the current agent; see {@link Refusals}. */
   refused: Uint32Array | undefined;
   agent: number;
-  /** Spent in the running stage, and how many it may spend. */
+  /** The evaluations used in the current stage, limited by `maxLooks`. */
   looks: number;
   readonly maxLooks: number;
-  /** Everything before this version has been looked at for the current agent. */
+  /** The pool version up to which the current agent has already been evaluated. */
   knownUpTo: number;
 }
 
 /**
- * One round of hierarchical DRF over the agents that changed since they were looked at last. First roles get what
- * is missing to their guarantees, then everyone gets the rest, lowest share first, as far as limits and the headroom for
- * unsatisfied guarantees allow. An agent that nobody wanted is not looked at again until something changes for it.
+ * Runs one round of hierarchical DRF over the agents that changed since their last evaluation. The first stage satisfies role
+ * guarantees. The second allocates the rest, lowest share first, within quota limits and the headroom for unsatisfied guarantees.
+ * An agent that no client wanted is not evaluated again until a change affects it.
  */
 export function runRound(pool: Pool, request: RoundRequest): Allocation[] {
   const idOf = (row: number): string => pool.agents.ids[row] as string;
@@ -68,13 +71,13 @@ export function runRound(pool: Pool, request: RoundRequest): Allocation[] {
   visitAgents(round, candidates);
   round.closing.reopenAll();
   for (const agent of candidates) settle(round, agent);
-  // Less has to be kept free than the second stage knew: agents that it held back may have more to give in the next round.
+  // If the round reduced the required headroom, agents on which it withheld resources may have more to offer in the next round.
   const required = round.allocations.length > 0 ? requiredHeadroom(pool) : round.quota.required;
   if (round.quota.required.some((millis, r) => (required[r] ?? 0) < millis)) noteQuotaChange(pool);
   return round.allocations;
 }
 
-/** Each in turn, as many as there may be looks: what is left is put back, so that `agents` are those that had their turn. */
+/** Visits agents until the evaluation budget is used up. The rest are requeued and removed from `agents`. */
 function visitAgents(round: Round, agents: number[]): void {
   round.looks = 0;
   for (let i = 0; i < agents.length; i++) {
@@ -94,7 +97,7 @@ function startRound(pool: Pool, nowMs: number, maxLooks = Number.POSITIVE_INFINI
     version: ++pool.version,
     quota: { stage: "guarantees", required },
     unsatisfied,
-    needy: needyOrder(pool, unsatisfied),
+    needy: unsatisfiedOrder(pool, unsatisfied),
     look: makeEvaluation(pool),
     allocations: [],
     early: new Map(),
@@ -107,7 +110,7 @@ function startRound(pool: Pool, nowMs: number, maxLooks = Number.POSITIVE_INFINI
   };
 }
 
-function needyOrder({ roles }: Pool, unsatisfied: ReadonlySet<RoleNode>): ShareOrder | undefined {
+function unsatisfiedOrder({ roles }: Pool, unsatisfied: ReadonlySet<RoleNode>): ShareOrder | undefined {
   const order = new ShareOrder(roles.table);
   for (const node of unsatisfied) {
     if (node.parent !== roles.root) return undefined;
@@ -117,7 +120,7 @@ function needyOrder({ roles }: Pool, unsatisfied: ReadonlySet<RoleNode>): ShareO
 }
 
 function prepare(pool: Pool, agent: number): void {
-  // A fresh look at everyone starts from a clean slate; a look at newly willing frameworks only adds.
+  // A full evaluation resets the agent's state. An evaluation for newly eligible clients only adds to it.
   if (hasGrown(pool, agent)) {
     pool.agents.heldBack[agent] = false;
     pool.agents.lookedAt[agent] = 0;
@@ -143,15 +146,15 @@ function visitAgent(round: Round, agent: number): void {
   if (round.closing.any) pool.agents.heldBack[agent] = true;
   pool.pass++;
   round.refused = pool.filters.refusals.coveringFree(agent, pool.agents.free.columns, pool.agents.extras[agent] as Resources);
-  if (round.quota.stage === "guarantees" && round.needy !== undefined) visitNeedy(round, round.needy);
+  if (round.quota.stage === "guarantees" && round.needy !== undefined) visitUnsatisfiedRoles(round, round.needy);
   else visitRole(round, pool.roles.root);
 }
 
 /**
- * The first stage concerns only roles with an unsatisfied guarantee: in the order in which `visitRole` would come to them, but
- * thousands of satisfied ones between them cost nothing.
+ * Runs the first stage for the current agent. Visits only roles with an unsatisfied guarantee, in the same order as `visitRole`,
+ * so that thousands of satisfied roles add no cost.
  */
-function visitNeedy(round: Round, order: ShareOrder): void {
+function visitUnsatisfiedRoles(round: Round, order: ShareOrder): void {
   const { roles, pass } = round.pool;
   const { table } = roles;
   settleOrder(round, order, table);
@@ -195,14 +198,14 @@ function visitRole(round: Round, node: RoleNode): boolean {
     const before = table.count[row];
     const child = nodeOfRow[row] as RoleNode;
     const done = child.ownRow === row ? visitClients(round, child) : visitRole(round, child);
-    // The row is gone from the order when its last client was closed, see Closing.
+    // The row is no longer in the order if its last client was closed; see `Closing`.
     if (table.count[row] !== before && i < order.length && order.at(i) === row) order.moveRight(i);
     if (done) return true;
   }
   return false;
 }
 
-/** A drawn order is made anew for every agent: some eight rows cost as much as a look. */
+/** A random order is redrawn for every agent. Drawing about eight rows costs as much as one evaluation. */
 function settleOrder(round: Round, order: ShareOrder, { random }: ShareTable): void {
   order.settle();
   if (random !== undefined) round.looks += order.length / 8;
@@ -240,12 +243,12 @@ function visitClients(round: Round, node: RoleNode): boolean {
   return false;
 }
 
-/** Nothing changed for the agent since it was looked at, nor for the client. */
+/** Whether neither the agent nor the client has changed since the agent was last evaluated. */
 function isSettled(round: Round, client: number): boolean {
   return (round.pool.clients.widenedAt[client] as number) <= round.knownUpTo;
 }
 
-/** Quota took something away: the agent is looked at again when quota or consumption change. */
+/** If quota reduced the offer, marks the agent for another evaluation when quota or consumption changes. */
 function noteClipped(round: Round): boolean {
   if (round.quota.stage === "guarantees" || round.look.clippedBy === undefined) return false;
   round.pool.agents.heldBack[round.agent] = true;
@@ -262,7 +265,10 @@ function offer(round: Round, client: number, node: RoleNode): void {
   record(round, client, node, resources);
 }
 
-/** What is declined goes to the next framework unchanged: then the objects of the last offer serve again. */
+/**
+ * Builds the offer's resources. Declined resources often go to the next framework unchanged, so the last offer's objects are
+ * reused.
+ */
 function partOf(pool: Pool, agent: number, look: Evaluation, node: RoleNode): OfferedPart {
   const last = pool.agents.lastOffered[agent];
   if (last !== undefined && last.role === node && last.split.extras === look.extras && sameAmounts(last.split.plain, look.want)) {
@@ -284,7 +290,7 @@ function noteShared(pool: Pool, agent: number, extras: Resources): void {
   if (shared.length > 0) pool.agents.offeredShared[agent] = addResources(pool.agents.offeredShared[agent] ?? [], shared);
 }
 
-/** What goes towards the guarantee need not be kept free any longer. */
+/** Resources allocated toward a guarantee no longer need headroom. */
 function noteGuarantee(round: Round, node: RoleNode, given: readonly number[]): void {
   const { required } = round.quota;
   for (let r = 0; r < required.length; r++) {

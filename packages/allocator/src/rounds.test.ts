@@ -30,13 +30,13 @@ function cluster(agents: number, frameworks: number) {
 
 const numbered = (agents: number): string[] => Array.from({ length: agents }, (_, i) => `agent${i}`);
 
-/** What nobody holds on these agents together. */
+/** Returns the sum of the free resources on these agents. */
 function freeOf(allocator: Allocator, agentIds: readonly string[]): Quantities {
   return agentIds.map((id) => must(allocator.freeOn(id), id)).reduce(addQuantities, new Map());
 }
 
 describe("rounds", () => {
-  it("offer everything of an agent, once", () => {
+  it("offer all resources of an agent, once", () => {
     const { allocator, round } = cluster(3, 2);
     const offers = round(0);
     expect(offers.map((o) => o.agentId).sort()).toEqual(["agent0", "agent1", "agent2"]);
@@ -48,7 +48,7 @@ describe("rounds", () => {
     expect(freeOf(allocator, ["agent0", "agent1", "agent2"])).toEqual(new Map());
   });
 
-  it("give what is freed at once, and what is declined with the batch, to others", () => {
+  it("offer freed resources immediately, and declined ones to others in the next batch", () => {
     const { allocator, round } = cluster(1, 2);
     const [first] = round(0) as [Allocation];
     allocator.recover({ ...first, filters: { refuseSeconds: 100 } }, 10);
@@ -61,7 +61,7 @@ describe("rounds", () => {
     expect(round(1030, "urgent")).toMatchObject([{ frameworkId: second.frameworkId }]);
   });
 
-  it("offer again when there is more than was refused, not when there is less", () => {
+  it("offer again only when more is free than was declined", () => {
     const { allocator, round } = cluster(1, 1);
     const [all] = round(0) as [Allocation];
     const part = all.resources.filter((r) => r.name !== "mem");
@@ -72,7 +72,7 @@ describe("rounds", () => {
     expect(resourcesEqual(again.resources, all.resources)).toBe(true);
   });
 
-  it("offer to a crowd that refused, once there is more", () => {
+  it("offer again to many frameworks that declined once more is free", () => {
     const { allocator, round } = cluster(1, 20);
     const [first] = round(0) as [Allocation];
     const kept = allocate(res("cpus:1"), "web");
@@ -92,7 +92,7 @@ describe("rounds", () => {
     expect(formatResources(unallocate(again.resources))).toBe("cpus:4; mem:4096; ports:[1-9]");
   });
 
-  it("clear filters on revive and on deactivation, and keep at least an interval", () => {
+  it("clear filters on revive and deactivation, and otherwise keep them for at least one interval", () => {
     const { allocator, round } = cluster(1, 1);
     const [offer] = round(0) as [Allocation];
     allocator.recover({ ...offer, filters: { refuseSeconds: 0.1 } }, 0);
@@ -110,7 +110,7 @@ describe("rounds", () => {
     expect(round(7000)).toHaveLength(1);
   });
 
-  it("keep one filter of a framework that refuses the same again and again", () => {
+  it("keep a single filter for a framework that declines the same resources repeatedly", () => {
     const { allocator, round } = cluster(1, 1);
     for (let nowMs = 0; nowMs < 50_000; nowMs += 1000) {
       const [offer] = round(nowMs) as [Allocation | undefined];
@@ -120,7 +120,7 @@ describe("rounds", () => {
     }
   });
 
-  it("offer an agent whose attributes changed to those who refused it", () => {
+  it("offer an agent again to frameworks that declined it when its attributes change", () => {
     const { allocator, round } = cluster(1, 1);
     const [offer] = round(0) as [Allocation];
     allocator.recover({ ...offer, filters: { refuseSeconds: 1000 } }, 0);
@@ -129,7 +129,7 @@ describe("rounds", () => {
     expect(round(2000)).toHaveLength(1);
   });
 
-  it("free what a removed framework held, and forget what a removed agent had", () => {
+  it("free a removed framework's resources and drop a removed agent's", () => {
     const { allocator, round } = cluster(2, 1);
     const offers = round(0);
     allocator.removeFramework("framework0");
@@ -150,7 +150,7 @@ describe("rounds", () => {
     expect(round(50)).toMatchObject([{ agentId: "agent0" }]);
   });
 
-  it("know what is in use on agents that come back", () => {
+  it("account for resources in use on reregistered agents", () => {
     const allocator = new Allocator();
     const random = new Random(1);
     const used = allocate(res("cpus:3;mem:4000"), "web");
@@ -165,7 +165,7 @@ describe("rounds", () => {
     expect(allocator.allocate({ nowMs: 3, random, scope: "urgent" })).toMatchObject([{ frameworkId: "old" }]);
   });
 
-  it("free nothing of an agent that shrank below what is held", () => {
+  it("free nothing on an agent whose total shrank below its holdings", () => {
     const { allocator, round } = cluster(1, 1);
     const [offer] = round(0) as [Allocation];
     allocator.updateAgent("agent0", { total: res("cpus:1;mem:1024") });
@@ -175,7 +175,7 @@ describe("rounds", () => {
     expect(formatResources(unallocate(round(2000)[0]!.resources))).toBe("cpus:1; mem:1024");
   });
 
-  it("offer shared volumes to one framework a round, to all in time", () => {
+  it("offer a shared volume to one framework per round, and eventually to all", () => {
     const allocator = new Allocator({ minAllocatable: [] });
     const random = new Random(1);
     const volume = {
@@ -193,7 +193,7 @@ describe("rounds", () => {
     expect(seen.sort()).toEqual(["x", "y"]);
   });
 
-  it("can be cut into slices, which together offer everything once", () => {
+  it("can be split into slices that together offer everything once", () => {
     const { allocator } = cluster(25, 3);
     const random = new Random(2);
     const slice = () => allocator.allocate({ nowMs: 0, random, scope: "all", maxLooks: 10 * evaluationsPerAgent }).length;
@@ -205,7 +205,7 @@ describe("rounds", () => {
     expect(freeOf(allocator, numbered(25))).toEqual(new Map());
   });
 
-  it("cut into slices see what changes between them, and look again at what changes behind them", () => {
+  it("pick up changes between slices and revisit agents that change after their slice", () => {
     const { allocator } = cluster(20, 1);
     const random = new Random(2);
     const slice = (nowMs: number) => allocator.allocate({ nowMs, random, scope: "all", maxLooks: 5 * evaluationsPerAgent });
@@ -222,7 +222,7 @@ describe("rounds", () => {
     expect(freeOf(allocator, [...numbered(20), "late"])).toEqual(new Map());
   });
 
-  it("cut into slices survive that agents and frameworks go, and a whole round in between", () => {
+  it("tolerate removed agents and frameworks and an unsliced round between slices", () => {
     const { allocator } = cluster(20, 2);
     const random = new Random(2);
     const gone = allocator.allocate({ nowMs: 0, random, scope: "all", maxLooks: 5 * evaluationsPerAgent })[0]!;
@@ -247,7 +247,7 @@ describe("rounds", () => {
     expect(round(0)).toHaveLength(1);
   });
 
-  it("keep no column for a resource that only a framework's wishes name, and find it once an agent has it", () => {
+  it("add no column for a resource that only a framework names, and resolve it once an agent has it", () => {
     const pool = makePool(DEFAULT_ALLOCATOR_OPTIONS);
     const least = Array.from({ length: 1000 }, (_, i) => quantitiesFromNumbers({ [`wish${i}`]: 1 }));
     addFramework(pool, "wishful", framework(["web"], { minAllocatable: new Map([["web", least]]) }), true, 0);
@@ -264,7 +264,7 @@ describe("rounds", () => {
     expect(allocator.allocate({ nowMs: 1, random, scope: "all" })).toMatchObject([{ agentId: "granting" }]);
   });
 
-  it("offer more of an agent once a limit is raised or what counts against it comes back", () => {
+  it("offer more of an agent once a limit is raised or consumption drops", () => {
     const { allocator, round } = cluster(1, 1);
     allocator.updateQuota("web", { guarantees: new Map(), limits: limitsFromNumbers({ cpus: 1, mem: 1024 }) });
     expect(formatResources(unallocate(round(0)[0]!.resources))).toBe("cpus:1; mem:1024; ports:[1-9]");
@@ -275,12 +275,13 @@ describe("rounds", () => {
 });
 
 describe("a port that two tasks hold", () => {
-  // Two leaders, one after the other, can have launched both; the agent that registers with the next one tells of both.
+  // Two successive leaders can each have launched one of the tasks. The agent reports both when it registers with the next
+  // leader.
   const held = (role: string) => allocate(res("cpus:1;ports:[5-5]"), role);
   const ended = (allocator: Allocator, frameworkId: string): void =>
     allocator.recover({ frameworkId, agentId: "agent", resources: held("web") }, 0);
 
-  it("is free when both have ended, if they are of two frameworks", () => {
+  it("is freed once both tasks terminate, if they belong to different frameworks", () => {
     const { allocator, round } = cluster(0, 3);
     const used = new Map(["framework0", "framework1"].map((id) => [id, held("web")]));
     allocator.addAgent({ ...agent("agent", "cpus:4;ports:[1-9]"), used }, 0);
@@ -292,7 +293,7 @@ describe("a port that two tasks hold", () => {
     expect(formatResources(unallocate(must(round(5_000)[0], "an offer").resources))).toBe("cpus:4; ports:[1-9]");
   });
 
-  it("breaks nothing when both end, if they are of one", () => {
+  it("is released without error if both tasks belong to the same framework", () => {
     const { allocator, round } = cluster(0, 1);
     const used = new Map([["framework0", allocate(res("cpus:2;ports:[5-5]"), "web")]]);
     allocator.addAgent({ ...agent("agent", "cpus:4;ports:[1-9]"), used }, 0);

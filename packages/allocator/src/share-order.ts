@@ -2,11 +2,11 @@ import type { Random } from "@mesolite/base";
 import type { ShareTable } from "./share-table.ts";
 
 /**
- * Rows of a {@link ShareTable} in the order of their shares. Sorted lazily; while a round runs, only `moveRight` changes
- * it, because an allocation never lowers a share.
+ * Rows of a {@link ShareTable}, ordered by share and sorted lazily. During a round only `moveRight` changes the order, because an
+ * allocation never lowers a share.
  *
- * The rows live in a window of a larger buffer, so that the usual move, from the very front to the very back, shifts
- * the few elements outside instead of the thousands between.
+ * The rows occupy a window of a larger buffer, so that the common move from front to back shifts the few elements outside the
+ * move instead of the thousands within it.
  */
 export class ShareOrder {
   private readonly table: ShareTable;
@@ -41,12 +41,12 @@ export class ShareOrder {
     this.count--;
   }
 
-  /** Something other than `moveRight` changed a share or the membership. */
+  /** Call when a share or the membership changed other than through `moveRight`. */
   markStale(): void {
     this.sortedAt = -1;
   }
 
-  /** Sorts if anything changed since the last time; draws a new order each time when that is random. */
+  /** Sorts the rows if anything changed since the last sort. With a random sorter, draws a new order on every call. */
   settle(): void {
     const table = this.table;
     if (table.random !== undefined) return this.draw(table.random);
@@ -57,7 +57,7 @@ export class ShareOrder {
     if (this.count > 1) window.sort((a, b) => table.compare(a, b));
   }
 
-  /** Each row is the next one with a chance that is its weight among those that are left. */
+  /** Weighted shuffle: each remaining row comes next with a probability proportional to its weight. */
   private draw(random: Random): void {
     this.markStale();
     const rows = Array.from(this.buffer.subarray(this.head, this.head + this.count));
@@ -66,7 +66,10 @@ export class ShareOrder {
     for (const [i, { row }] of drawn.entries()) this.buffer[this.head + i] = row;
   }
 
-  /** The share of the row at `index` rose: puts it where it belongs now. What stood behind it moves up one. A drawn order stays. */
+  /**
+   * Moves the row at `index` to its new position after its share increased. The rows it passes move forward by one. Does nothing
+   * with a random sorter.
+   */
   moveRight(index: number): void {
     if (this.table.random !== undefined) return;
     const target = this.targetOf(index);
@@ -92,7 +95,7 @@ export class ShareOrder {
     return low;
   }
 
-  /** Opens the gap at `target` by shifting what is before `index` and behind `target`. */
+  /** Opens a gap at `target` by shifting the rows before `index` and after `target`. */
   private moveAround(index: number, target: number): void {
     if (this.head + this.count === this.buffer.length) this.makeRoom();
     const head = this.head;

@@ -2,11 +2,11 @@ import type { Random } from "@mesolite/base";
 import { Columns } from "./columns.ts";
 import type { Amounts } from "./resource-index.ts";
 
-/** What shares are fractions of: cluster totals by resource, and which resources do not count for fairness. */
+/** The denominators of shares: cluster totals by resource, and the resources that are excluded from fair sharing. */
 export interface Totals {
   readonly millis: number[];
   readonly excluded: boolean[];
-  /** Grows whenever a total changes: all shares computed under another version are stale. */
+  /** Incremented whenever a total changes. Shares computed under another version are stale. */
   version: number;
 }
 
@@ -17,14 +17,14 @@ export interface Totals {
 export class ShareTable {
   readonly allocated = new Columns();
   share = new Float64Array(64);
-  /** How often something was allocated to the row; the tie-break after the share. */
+  /** The number of allocations made to the row, used to break ties between equal shares. */
   count = new Float64Array(64);
   /** The pass that visited the row last, see {@link ShareOrder}. */
   visited = new Float64Array(64);
   readonly path: string[] = [];
   readonly weight: number[] = [];
   readonly totals: Totals;
-  /** While a round runs with a random sorter: what its order is drawn with. */
+  /** The random source for the order, set only during a round that uses a random sorter. */
   random: Random | undefined;
   private readonly vacant: number[] = [];
 
@@ -61,19 +61,19 @@ export class ShareTable {
     this.visited = wider(this.visited);
   }
 
-  /** Adds an allocation and counts it. The caller keeps the order that the row stands in. */
+  /** Adds an allocation and counts it. The caller must update the order that contains the row. */
   charge(row: number, amounts: Amounts): void {
     this.allocated.add(row, amounts);
     this.count[row]! += 1;
     this.refresh(row);
   }
 
-  /** Takes an allocation back. The count stays, as in the original. */
+  /** Removes an allocation. The count is not decremented, as in Mesos. */
   discharge(row: number, amounts: Amounts): void {
     this.allocated.add(row, amounts, -1);
   }
 
-  /** Computes the row's share anew. */
+  /** Recomputes the row's share. */
   refresh(row: number): void {
     const { millis, excluded } = this.totals;
     const columns = this.allocated.columns;

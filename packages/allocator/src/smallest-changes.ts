@@ -17,13 +17,13 @@ import { ResourceIndex } from "./resource-index.ts";
 /** Amounts of resources by name, in their own unit: CPUs, MiB, GPUs, ports. */
 export type AmountsByName = Readonly<Record<string, number>>;
 
-/** One thing to change so that an agent is offered. Times are epoch milliseconds. */
+/** One change that is needed for an agent to be offered. Times are epoch milliseconds. */
 export type OfferChange =
   | { readonly kind: "activateAgent" }
   | { readonly kind: "relaxOfferConstraints" }
-  /** So much more has to be free on the agent: given back by whoever holds it, unreserved, or added. */
+  /** These additional amounts must become free on the agent, by being released, unreserved or added. */
   | { readonly kind: "free"; readonly amounts: AmountsByName }
-  /** As `free`, but the whole agent has less (`total`) than the framework wants at least: nobody can free that much. */
+  /** Like `free`, but the agent's `total` is below the framework's minimum (`least`), so freeing resources is not enough. */
   | {
       readonly kind: "enlarge";
       readonly amounts: AmountsByName;
@@ -33,9 +33,9 @@ export type OfferChange =
   | { readonly kind: "frameworkCapabilities"; readonly capabilities: readonly FrameworkCapability[] }
   | { readonly kind: "agentCapability"; readonly capability: "MULTI_ROLE" | "HIERARCHICAL_ROLE" }
   | { readonly kind: "raiseLimit"; readonly role: string; readonly amounts: AmountsByName }
-  /** Of whichever roles' guarantees that are not satisfied yet. */
+  /** The reduction can come from any roles whose guarantees are unsatisfied. */
   | { readonly kind: "lowerGuarantees"; readonly amounts: AmountsByName }
-  /** Or the framework revives. */
+  /** Wait for the filter to expire. Reviving the framework has the same effect. */
   | { readonly kind: "wait"; readonly untilMs: number };
 
 export type FrameworkCapability =
@@ -48,8 +48,8 @@ export type FrameworkCapability =
 /** Thousandths by resource number. */
 type Needs = readonly { readonly r: number; readonly name: string; readonly millis: number }[];
 
-/** A world of one agent and one client, number 0 both, in which changes are tried out. */
-interface Supposed {
+/** A hypothetical pool with one agent and one client, both at index 0, in which changes are tried out. */
+interface Scenario {
   world: PoolView;
   quota: QuotaState;
   readonly columns: number[][];
@@ -58,12 +58,12 @@ interface Supposed {
   ignoresFilters: boolean;
 }
 
-/** More rules than there are verdicts do not come. A second change of one kind is the last resort for what cannot be divided. */
+/** There cannot be more steps than verdicts. A second change of the same kind is a last resort for indivisible resources. */
 const maxSteps = 10;
 
 /**
- * The smallest changes that, together, make a round offer the agent to the client; none when it would be offered already. Found
- * by making one after the other in a supposed world and asking the function that decides in rounds again.
+ * Returns the smallest set of changes that would make a round offer the agent to the client; empty if it would already be
+ * offered. Applies one change at a time to a hypothetical pool and calls `consider` again after each.
  */
 export function smallestChanges(
   pool: Pool,
@@ -74,21 +74,21 @@ export function smallestChanges(
 ): readonly OfferChange[] {
   const changes: OfferChange[] = [];
   if (pool.agents.active[row] !== true) changes.push({ kind: "activateAgent" });
-  const supposed = suppose(pool, nowMs, quota, row, client);
+  const scenario = makeScenario(pool, nowMs, quota, row, client);
   for (let step = 0; step < maxSteps; step++) {
-    const verdict = decide(supposed);
+    const verdict = decide(scenario);
     if (verdict === "offer") break;
     const isRepeated = changes.some(({ kind }) => kind === "raiseLimit" || kind === "lowerGuarantees");
-    const made = change(pool, row, supposed, verdict, isRepeated);
+    const made = change(pool, row, scenario, verdict, isRepeated);
     if (made.length === 0) break;
     for (const one of made) merge(changes, one);
   }
   return changes;
 }
 
-/** As a round does: the stage of the guarantees comes first, for a role whose own is not satisfied. */
-function decide(supposed: Supposed): Verdict {
-  const { world, quota, look } = supposed;
+/** Evaluates as a round does, starting with the guarantees stage if the role's guarantee is unsatisfied. */
+function decide(scenario: Scenario): Verdict {
+  const { world, quota, look } = scenario;
   const node = world.clients.node[0] as QuotaHolder;
   quota.stage = isUnsatisfied(node) ? "guarantees" : "everything";
   const verdict = consider(world, quota, 0, 0, look);
@@ -97,26 +97,26 @@ function decide(supposed: Supposed): Verdict {
   return consider(world, quota, 0, 0, look);
 }
 
-function suppose(pool: Pool, nowMs: number, quota: QuotaState, row: number, client: number): Supposed {
+function makeScenario(pool: Pool, nowMs: number, quota: QuotaState, row: number, client: number): Scenario {
   const { agents, clients, filters, names, options } = pool;
   const node = clients.node[client] as QuotaHolder;
   const { path, reserved, spent, guarantee } = node;
-  // Also what no agent has yet, and the client wants, can be supposed to be there.
-  const supposedNames = new ResourceIndex(names.names);
+  // The hypothetical pool also needs columns for resources that the client requires and no agent has yet.
+  const scenarioNames = new ResourceIndex(names.names);
   const minAllocatable = clients.minAllocatable[client]!.map((least) =>
-    least.map(([, millis, name]) => [supposedNames.numberOf(name), millis, name] as const),
+    least.map(([, millis, name]) => [scenarioNames.numberOf(name), millis, name] as const),
   );
-  const columns = supposedNames.names.map((_, r) => [agents.free.columns[r]?.[row] ?? 0]);
+  const columns = scenarioNames.names.map((_, r) => [agents.free.columns[r]?.[row] ?? 0]);
   const headroom = [...pool.headroom];
-  const supposed: Supposed = {
+  const scenario: Scenario = {
     columns,
     headroom,
     quota: { stage: "everything", required: [...quota.required] },
-    look: { want: new Float64Array(supposedNames.names.length), extras: [], clippedBy: undefined, filter: undefined },
+    look: { want: new Float64Array(scenarioNames.names.length), extras: [], clippedBy: undefined, filter: undefined },
     ignoresFilters: false,
     world: {
       options,
-      names: supposedNames,
+      names: scenarioNames,
       headroom,
       agents: {
         ids: [agents.ids[row]],
@@ -133,59 +133,59 @@ function suppose(pool: Pool, nowMs: number, quota: QuotaState, row: number, clie
       },
       filters: {
         blocking: (_client, _agent, want, extras) =>
-          supposed.ignoresFilters ? undefined : filters.lastBlocking(client, row, want, extras, nowMs),
+          scenario.ignoresFilters ? undefined : filters.lastBlocking(client, row, want, extras, nowMs),
       },
     },
   };
-  return supposed;
+  return scenario;
 }
 
-/** Makes the change that removes one verdict. */
-function change(pool: Pool, row: number, supposed: Supposed, verdict: Verdict, isRepeated: boolean): OfferChange[] {
-  const { spec } = supposed.world.clients.framework[0]!;
+/** Applies and returns the change that resolves one verdict. */
+function change(pool: Pool, row: number, scenario: Scenario, verdict: Verdict, isRepeated: boolean): OfferChange[] {
+  const { spec } = scenario.world.clients.framework[0]!;
   switch (verdict) {
     case "constraint":
-      setSpec(supposed, { ...spec, exclusion: undefined });
+      setSpec(scenario, { ...spec, exclusion: undefined });
       return [{ kind: "relaxOfferConstraints" }];
     case "nothingFree":
     case "tooSmall":
-      return free(pool, row, supposed, cheapest(pool, row, needsOf(supposed, supposed.look)));
+      return free(pool, row, scenario, cheapest(pool, row, needsOf(scenario, scenario.look)));
     case "gpus":
-      return [allow(supposed, { gpuResources: true }, ["GPU_RESOURCES"])];
+      return [allow(scenario, { gpuResources: true }, ["GPU_RESOURCES"])];
     case "region":
-      return [allow(supposed, { regionAware: true }, ["REGION_AWARE"])];
+      return [allow(scenario, { regionAware: true }, ["REGION_AWARE"])];
     case "incapable":
-      return enable(supposed);
+      return enable(scenario);
     case "quotaLimit":
     case "headroom":
-      return relaxQuota(pool, row, supposed, isRepeated);
+      return relaxQuota(pool, row, scenario, isRepeated);
     case "multiRole":
-      setTraits(supposed, { multiRole: true });
+      setTraits(scenario, { multiRole: true });
       return [{ kind: "agentCapability", capability: "MULTI_ROLE" }];
     case "hierarchicalRole":
-      setTraits(supposed, { hierarchicalRole: true });
+      setTraits(scenario, { hierarchicalRole: true });
       return [{ kind: "agentCapability", capability: "HIERARCHICAL_ROLE" }];
     case "filtered":
-      return [wait(supposed)];
+      return [wait(scenario)];
     default:
       return [];
   }
 }
 
-function setSpec(supposed: Supposed, spec: FrameworkSpec): void {
-  const { world } = supposed;
-  supposed.world = { ...world, clients: { ...world.clients, framework: [{ spec }] } };
+function setSpec(scenario: Scenario, spec: FrameworkSpec): void {
+  const { world } = scenario;
+  scenario.world = { ...world, clients: { ...world.clients, framework: [{ spec }] } };
 }
 
-function setTraits(supposed: Supposed, more: Partial<AgentTraits>): void {
-  const { world } = supposed;
+function setTraits(scenario: Scenario, more: Partial<AgentTraits>): void {
+  const { world } = scenario;
   const traits = [{ ...(world.agents.traits[0] as AgentTraits), ...more }];
-  supposed.world = { ...world, agents: { ...world.agents, traits } };
+  scenario.world = { ...world, agents: { ...world.agents, traits } };
 }
 
-function allow(supposed: Supposed, more: Partial<FrameworkTraits>, capabilities: readonly FrameworkCapability[]): OfferChange {
-  const { spec } = supposed.world.clients.framework[0]!;
-  setSpec(supposed, { ...spec, traits: { ...spec.traits, ...more } });
+function allow(scenario: Scenario, more: Partial<FrameworkTraits>, capabilities: readonly FrameworkCapability[]): OfferChange {
+  const { spec } = scenario.world.clients.framework[0]!;
+  setSpec(scenario, { ...spec, traits: { ...spec.traits, ...more } });
   return { kind: "frameworkCapabilities", capabilities };
 }
 
@@ -195,28 +195,28 @@ const special = [
   ["RESERVATION_REFINEMENT", { reservationRefinement: true }],
 ] as const satisfies readonly (readonly [FrameworkCapability, Partial<FrameworkTraits>])[];
 
-/** The fewest capabilities that leave something to offer. */
-function enable(supposed: Supposed): OfferChange[] {
-  const before = supposed.world;
+/** Adds the fewest framework capabilities that leave something to offer. */
+function enable(scenario: Scenario): OfferChange[] {
+  const before = scenario.world;
   const subsets = [0b001, 0b010, 0b100, 0b011, 0b101, 0b110, 0b111];
   for (const subset of subsets) {
     const chosen = special.filter((_, i) => (subset & (1 << i)) !== 0);
     const made = allow(
-      supposed,
+      scenario,
       Object.assign({}, ...chosen.map(([, trait]) => trait)),
       chosen.map(([name]) => name),
     );
-    if (consider(supposed.world, supposed.quota, 0, 0, supposed.look) !== "incapable") return [made];
-    supposed.world = before;
+    if (consider(scenario.world, scenario.quota, 0, 0, scenario.look) !== "incapable") return [made];
+    scenario.world = before;
   }
   return [];
 }
 
-/** What each alternative of the least amounts lacks in what `look` holds. */
-function needsOf(supposed: Supposed, look: Evaluation): Needs[] {
-  const alternatives = supposed.world.clients.minAllocatable[0]!;
-  // Anything is enough: the least that there can be of something.
-  if (alternatives.length === 0) return supposed.world.names.names.map((name, r) => [{ r, name, millis: 1 }]);
+/** Returns, for each alternative of the minimum allocatable resources, the amounts missing from `look`. */
+function needsOf(scenario: Scenario, look: Evaluation): Needs[] {
+  const alternatives = scenario.world.clients.minAllocatable[0]!;
+  // Without a minimum, the smallest possible amount of any resource is enough.
+  if (alternatives.length === 0) return scenario.world.names.names.map((name, r) => [{ r, name, millis: 1 }]);
   const extras = new Map(quantitiesOf(look.extras));
   for (const { name, ranges } of look.extras) {
     for (const { begin, end } of ranges?.range ?? []) extras.set(name, (extras.get(name) ?? 0) + (end - begin + 1) * 1000);
@@ -229,23 +229,23 @@ function needsOf(supposed: Supposed, look: Evaluation): Needs[] {
   );
 }
 
-/** The needs that are the smallest part of the agent. */
+/** Returns the alternative that needs the smallest fraction of the agent. */
 function cheapest(pool: Pool, row: number, all: readonly Needs[]): Needs {
   const total = quantitiesOf(pool.agents.totals[row] as Resources);
   const cost = (needs: Needs): number => needs.reduce((sum, { name, millis }) => sum + millis / (total.get(name) ?? 1), 0);
   return all.reduce((best, needs) => (cost(needs) < cost(best) ? needs : best));
 }
 
-function free(pool: Pool, row: number, supposed: Supposed, needs: Needs): OfferChange[] {
+function free(pool: Pool, row: number, scenario: Scenario, needs: Needs): OfferChange[] {
   const resources = pool.agents.totals[row] as Resources;
   const total = quantitiesOf(resources);
   const isCounted = (name: string): boolean => resources.every((one) => one.name !== name || one.type === "SCALAR");
-  const least = needs.map((need) => ({ ...need, millis: need.millis + amountIn(supposed.look, need) }));
+  const least = needs.map((need) => ({ ...need, millis: need.millis + amountIn(scenario.look, need) }));
   const beyond = least.filter(({ name, millis }) => millis > (total.get(name) ?? 0) && isCounted(name));
   for (const { r, millis } of needs) {
-    supposed.columns[r]![0]! += millis;
-    while (supposed.headroom.length <= r) supposed.headroom.push(0);
-    supposed.headroom[r]! += millis;
+    scenario.columns[r]![0]! += millis;
+    while (scenario.headroom.length <= r) scenario.headroom.push(0);
+    scenario.headroom[r]! += millis;
   }
   if (beyond.length === 0) return [{ kind: "free", amounts: byName(needs) }];
   const whole = beyond.map((need) => ({ ...need, millis: total.get(need.name) ?? 0 }));
@@ -256,22 +256,22 @@ function byName(needs: Needs): AmountsByName {
   return Object.fromEntries(needs.map(({ name, millis }) => [name, fromMillis(millis)]));
 }
 
-/** Raises the role's limit, lowers guarantees of others, or both, until something is left to offer. */
-function relaxQuota(pool: Pool, row: number, supposed: Supposed, isRepeated: boolean): OfferChange[] {
-  const clipped: Evaluation = { ...supposed.look, want: supposed.look.want.slice() };
-  const whole = lookWithoutQuota(supposed);
-  if (whole === "incapable") return enable(supposed);
+/** Raises the role's limit, lowers other roles' guarantees, or both, until something is left to offer. */
+function relaxQuota(pool: Pool, row: number, scenario: Scenario, isRepeated: boolean): OfferChange[] {
+  const clipped: Evaluation = { ...scenario.look, want: scenario.look.want.slice() };
+  const whole = evaluateWithoutQuota(scenario);
+  if (whole === "incapable") return enable(scenario);
   const alternatives = isRepeated
-    ? [everything(supposed, whole, clipped)]
-    : needsOf(supposed, clipped).filter((needs) => isThere(needs, whole, clipped));
+    ? [allClipped(scenario, whole, clipped)]
+    : needsOf(scenario, clipped).filter((needs) => isAvailable(needs, whole, clipped));
   if (alternatives.length === 0) return [];
   const needs = cheapest(pool, row, alternatives);
   const wanted = needs.map((need) => ({ ...need, millis: need.millis + amountIn(clipped, need) }));
-  return [...raiseLimit(supposed, wanted), ...lowerGuarantees(supposed, wanted)];
+  return [...raiseLimit(scenario, wanted), ...lowerGuarantees(scenario, wanted)];
 }
 
-/** What would be offered if quota cut nothing. */
-function lookWithoutQuota({ world, look }: Supposed): Evaluation | "incapable" {
+/** Returns what would be offered without quota. */
+function evaluateWithoutQuota({ world, look }: Scenario): Evaluation | "incapable" {
   const node = { ...(world.clients.node[0] as QuotaHolder), limit: [] };
   const open: PoolView = { ...world, clients: { ...world.clients, node: [node] } };
   const whole: Evaluation = { ...look, want: new Float64Array(look.want.length) };
@@ -283,51 +283,51 @@ function amountIn(look: Evaluation, { r, name }: { readonly r: number; readonly 
   return (look.want[r] ?? 0) + extraAmount(look.extras, name);
 }
 
-function isThere(needs: Needs, whole: Evaluation, clipped: Evaluation): boolean {
+function isAvailable(needs: Needs, whole: Evaluation, clipped: Evaluation): boolean {
   return needs.every((need) => amountIn(whole, need) >= amountIn(clipped, need) + need.millis);
 }
 
-/** Disks that cannot be divided are cut away as a whole: then the whole has to fit. */
-function everything({ world }: Supposed, whole: Evaluation, clipped: Evaluation): Needs {
+/** Returns everything that quota removed. An indivisible disk is removed entirely, so all of it has to fit. */
+function allClipped({ world }: Scenario, whole: Evaluation, clipped: Evaluation): Needs {
   const all = world.names.names.map((name, r) => ({ r, name, millis: 0 }));
   return all
     .map((need) => ({ ...need, millis: amountIn(whole, need) - amountIn(clipped, need) }))
     .filter(({ millis }) => millis > 0);
 }
 
-function raiseLimit(supposed: Supposed, wanted: Needs): OfferChange[] {
-  const node = supposed.world.clients.node[0] as QuotaHolder;
+function raiseLimit(scenario: Scenario, wanted: Needs): OfferChange[] {
+  const node = scenario.world.clients.node[0] as QuotaHolder;
   const limit = node.limit as number[];
   const raised = wanted.flatMap(({ r, name, millis }) => {
     const consumed = (node.reserved[r] ?? 0) + (node.spent[r] ?? 0);
-    const lacking = millis + consumed - (limit[r] ?? Number.POSITIVE_INFINITY);
-    if (lacking <= 0) return [];
-    limit[r]! += lacking;
-    return [{ r, name, millis: lacking }];
+    const shortfall = millis + consumed - (limit[r] ?? Number.POSITIVE_INFINITY);
+    if (shortfall <= 0) return [];
+    limit[r]! += shortfall;
+    return [{ r, name, millis: shortfall }];
   });
   return raised.length === 0 ? [] : [{ kind: "raiseLimit", role: node.path, amounts: byName(raised) }];
 }
 
-function lowerGuarantees(supposed: Supposed, wanted: Needs): OfferChange[] {
-  const { required } = supposed.quota;
+function lowerGuarantees(scenario: Scenario, wanted: Needs): OfferChange[] {
+  const { required } = scenario.quota;
   if (required.length === 0) return [];
   const lowered = wanted.flatMap(({ r, name, millis }) => {
-    const own = supposed.quota.stage === "guarantees" ? missingOf(supposed.world.clients.node[0] as QuotaHolder, r) : 0;
-    const lacking = millis - own - ((supposed.headroom[r] ?? 0) - (required[r] ?? 0));
-    if (lacking <= 0) return [];
-    required[r]! -= lacking;
-    return [{ r, name, millis: lacking }];
+    const own = scenario.quota.stage === "guarantees" ? missingOf(scenario.world.clients.node[0] as QuotaHolder, r) : 0;
+    const shortfall = millis - own - ((scenario.headroom[r] ?? 0) - (required[r] ?? 0));
+    if (shortfall <= 0) return [];
+    required[r]! -= shortfall;
+    return [{ r, name, millis: shortfall }];
   });
   return lowered.length === 0 ? [] : [{ kind: "lowerGuarantees", amounts: byName(lowered) }];
 }
 
-function wait(supposed: Supposed): OfferChange {
-  const untilMs = supposed.look.filter?.untilMs ?? 0;
-  supposed.ignoresFilters = true;
+function wait(scenario: Scenario): OfferChange {
+  const untilMs = scenario.look.filter?.untilMs ?? 0;
+  scenario.ignoresFilters = true;
   return { kind: "wait", untilMs };
 }
 
-/** Two changes of one kind are one: amounts add up. */
+/** Appends a change, or adds its amounts to an existing change of the same kind. */
 function merge(changes: OfferChange[], made: OfferChange): void {
   const at = changes.findIndex(({ kind }) => kind === made.kind);
   const before = changes[at];

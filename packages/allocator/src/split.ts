@@ -2,15 +2,15 @@ import { fromMillis, isReserved, isRevocable, toMillis, type Resource, type Reso
 import { accumulate, type Amounts, type ResourceIndex, setAmount } from "./resource-index.ts";
 
 /**
- * Resources as the allocator keeps them: the common scalars (unreserved, not revocable, without disk or provider) as
- * numbers, everything else (ports, sets, reservations, disks…) as the objects they came as. Unallocated.
+ * The allocator's representation of resources, without allocation roles. Plain scalars (unreserved, non-revocable, no disk or
+ * provider) are stored as numbers. Everything else (ports, sets, reservations, disks) keeps its original objects.
  */
 export interface Split {
   readonly plain: Amounts;
   readonly extras: Resources;
-  /** All scalars, plain or not: what shares are computed from. */
+  /** All scalars, plain or not. Shares are computed from these. */
   readonly all: Amounts;
-  /** All unreserved, non-revocable scalars: what quota and headroom are about. */
+  /** All unreserved, non-revocable scalars. Quota and headroom apply to these. */
   readonly quota: Amounts;
 }
 
@@ -18,7 +18,7 @@ const NONE: Resources = [];
 
 export const EMPTY_SPLIT: Split = { plain: [], extras: NONE, all: [], quota: [] };
 
-/** Splits unallocated, normal resources. */
+/** Splits normalized resources that have no allocation role. */
 export function splitOf(resources: Resources, names: ResourceIndex): Split {
   const plain: number[] = [];
   const extras: Resource[] = [];
@@ -65,8 +65,8 @@ export function extraScalars(extras: Resources, names: ResourceIndex): number[] 
   return sum;
 }
 
-/** All scalars but those that may be revoked. */
-export function keptScalars({ plain, extras, all }: Split, names: ResourceIndex): Amounts {
+/** Returns all non-revocable scalars. */
+export function nonRevocableScalars({ plain, extras, all }: Split, names: ResourceIndex): Amounts {
   return extras.some(isRevocable)
     ? withScalars(
         plain,
@@ -81,7 +81,7 @@ export function hasScalars(extras: Resources): boolean {
   return false;
 }
 
-/** Unreserved and not revocable: counts against quota, may be cut to limits. */
+/** Whether the resource is an unreserved, non-revocable scalar, which counts against quota and can be reduced by limits. */
 export function isQuotaScalar(resource: Resource): boolean {
   return resource.type === "SCALAR" && !isReserved(resource) && !isRevocable(resource);
 }
@@ -92,7 +92,7 @@ function isPlain(resource: Resource): boolean {
   );
 }
 
-/** The resource objects of a part of an agent, marked as allocated. */
+/** Converts plain amounts and extras back to resource objects with the given allocation role. */
 export function joinAllocated(plain: Amounts, extras: Resources, names: ResourceIndex, allocation: { role: string }): Resources {
   const result: Resource[] = [];
   for (let r = 0; r < plain.length; r++) {

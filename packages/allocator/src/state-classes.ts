@@ -10,7 +10,7 @@ import { RoleTree } from "./role-tree.ts";
 import { ShareOrder } from "./share-order.ts";
 import { ShareTable } from "./share-table.ts";
 
-/** All classes of whose instances an allocator consists, so that a snapshot can be taken of it and made an allocator again. */
+/** Every class that occurs in an allocator's state. Needed to snapshot and restore it. */
 export const stateClasses: readonly StateClass[] = [
   Allocator,
   AgentTable,

@@ -38,7 +38,7 @@ const shapes = fc.record<Shape>({
 const round = (allocator: Allocator): readonly Allocation[] =>
   allocator.allocate({ nowMs: 0, random: new Random(1), scope: "all" });
 
-/** One agent of which frameworks hold parts, and one that is free, which some of them have declined. */
+/** Builds one agent that frameworks partly hold and one free agent that some of them have declined. */
 function build(shape: Shape): Allocator {
   const allocator = new Allocator();
   allocator.updateWeights(new Map([["b", shape.weight]]));
@@ -64,21 +64,21 @@ function build(shape: Shape): Allocator {
   return allocator;
 }
 
-it("who is told to come first gets the agent in the next round, and nobody else is told so", () => {
+it("exactly the framework reported as first gets the agent in the next round", () => {
   let behind = 0;
   fc.assert(
     fc.property(shapes, (shape) => {
       const allocator = build(shape);
-      const told = shape.frameworks.flatMap(({ role }, i) => {
+      const reported = shape.frameworks.flatMap(({ role }, i) => {
         const reason = allocator.explain({ frameworkId: `f${i}`, agentId: "free" }, 0)?.[0]?.agents[0]?.reason;
         return reason?.kind === "wouldBeOffered" ? [{ who: { frameworkId: `f${i}`, role }, ...reason }] : [];
       });
       const [offered] = round(allocator);
       const winner = offered && { frameworkId: offered.frameworkId, role: offered.role };
-      expect(told.filter(({ ahead }) => ahead === 0).map(({ who }) => who)).toEqual(winner === undefined ? [] : [winner]);
-      for (const { first } of told.filter(({ ahead }) => ahead > 0)) expect(first).toEqual(winner);
-      expect(told.map(({ ahead }) => ahead).sort()).toEqual(told.map((_, i) => i));
-      behind = Math.max(behind, ...told.map(({ ahead }) => ahead));
+      expect(reported.filter(({ ahead }) => ahead === 0).map(({ who }) => who)).toEqual(winner === undefined ? [] : [winner]);
+      for (const { first } of reported.filter(({ ahead }) => ahead > 0)) expect(first).toEqual(winner);
+      expect(reported.map(({ ahead }) => ahead).sort()).toEqual(reported.map((_, i) => i));
+      behind = Math.max(behind, ...reported.map(({ ahead }) => ahead));
     }),
     { numRuns: 400, seed: 11 },
   );

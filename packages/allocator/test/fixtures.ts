@@ -34,7 +34,7 @@ export function agent(id: string, total: string, traits: Partial<AgentTraits> = 
   };
 }
 
-/** An order of agents that depends on the id, the stage and a seed alone: the same for any subset of agents. */
+/** A sort key that depends only on the agent ID, the stage and a seed, so that any subset of agents is ordered consistently. */
 export function orderKey(id: string, stage: number, seed: number): number {
   let hash = Math.imul(seed + 1, 0x9e3779b9) ^ Math.imul(stage, 0x85ebca6b);
   for (let i = 0; i < id.length; i++) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193);

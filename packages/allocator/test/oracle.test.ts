@@ -100,7 +100,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 const millis = (numbers: Readonly<Record<string, number>> = {}): Map<string, number> =>
   new Map(Object.entries(numbers).map(([name, value]) => [name, Math.round(value * 1000)]));
 
-/** The allocator and the oracle, told the same things. */
+/** The allocator and the oracle, driven with the same inputs. */
 class Pair {
   readonly allocator = new Allocator();
   readonly world: World = {
@@ -181,7 +181,7 @@ class Pair {
     this.allocator.removeAgent(id);
   }
 
-  /** Only to what still holds what is held: an overcommitted agent is another test's business. */
+  /** Skips a total that is below the agent's holdings. Overcommitted agents are covered by another test. */
   resizeAgent(which: number, total: Resources): void {
     const { world } = this;
     const [id, one] = [...world.agents][which % Math.max(1, world.agents.size)] ?? [];
@@ -270,7 +270,7 @@ describe("the allocator and the naive oracle", () => {
     );
   });
 
-  it("make the same offers when many frameworks refuse the same agents", () => {
+  it("make the same offers when many frameworks decline the same agents", () => {
     const crowd: Step[] = Array.from({ length: 12 }, (_, i) => ({
       kind: "addFramework",
       roles: [i % 4 === 3 ? 2 : 0],
@@ -304,7 +304,7 @@ describe("the allocator and the naive oracle", () => {
     );
   });
 
-  it("agree that nothing is lost: what is free is what nobody holds", () => {
+  it("agree that the free resources are exactly those not held", () => {
     const pair = new Pair();
     pair.take({ kind: "addAgent", total: 0 });
     pair.take({ kind: "addFramework", roles: [0], refinement: true });

@@ -1,7 +1,7 @@
 import * as algebra from "@mesolite/resources";
 import type { Quantities, Resource, Resources } from "@mesolite/resources";
 
-/** What one framework holds of one agent in one role; resources are not marked with the role. */
+/** The resources that one framework holds on one agent in one role, without allocation roles. */
 export interface Held {
   readonly frameworkId: string;
   readonly role: string;
@@ -17,8 +17,8 @@ export interface OracleFramework {
 }
 
 /**
- * Hierarchical DRF written down as slowly and plainly as possible: one list of everything that is held, all sums made
- * anew for each question. Shares only the resource algebra with the allocator that it checks.
+ * A naive reference implementation of hierarchical DRF: it keeps one list of holdings and recomputes every sum on demand. It
+ * shares only the resource algebra with the allocator under test.
  */
 export interface World {
   readonly agents: Map<string, { readonly total: Resources; active: boolean }>;
@@ -27,7 +27,7 @@ export interface World {
   readonly quotas: Map<string, { readonly guarantees: Quantities; readonly limits: Quantities }>;
   readonly minAllocatable: readonly Quantities[];
   held: Held[];
-  /** Refused resources. */
+  /** Declined resources. */
   filters: (Held & { readonly untilMs: number })[];
   /** Allocations so far, by role path or "framework role". */
   readonly counts: Map<string, number>;

@@ -45,7 +45,7 @@ const shapes = fc.record<Shape>({
   declined: fc.boolean(),
 });
 
-/** What can be changed, kept beside the allocator because it cannot be asked for it. */
+/** The mutable settings, tracked here because the allocator does not expose them. */
 interface Cluster {
   readonly allocator: Allocator;
   total: string;
@@ -56,7 +56,7 @@ interface Cluster {
   nowMs: number;
 }
 
-/** One agent that somebody else may hold a part of, and the framework in question, which may have refused what was there. */
+/** Builds one agent, possibly partly held by another framework, and the framework under test, which may have declined it. */
 function build(shape: Shape): Cluster {
   const allocator = new Allocator({ region: "here" });
   const random = new Random(1);
@@ -78,7 +78,7 @@ function build(shape: Shape): Cluster {
     ]),
   });
   const willing = { ...spec, minAllocatable: new Map(), traits: { ...CAPABLE, gpuResources: true, regionAware: true } };
-  // While it declines everything is as open as can be; then the rules close in.
+  // Start without restrictions so that the framework gets an offer to decline, and apply them afterwards.
   allocator.addAgent({ ...agent("agent", total, { multiRole: true, hierarchicalRole: true }), used }, 0);
   allocator.addFramework("it", willing, true, 0);
   const offers = shape.declined ? allocator.allocate({ nowMs: 10, random, scope: "all" }) : [];
@@ -142,7 +142,7 @@ function add(into: Record<string, number>, amounts: Readonly<Record<string, numb
   for (const [name, amount] of Object.entries(amounts)) into[name] = (into[name] ?? 0) + factor * amount;
 }
 
-/** One change made smaller by the least possible, or undefined: left out. */
+/** Returns the change reduced by the smallest possible step, or undefined to omit it. */
 function less(change: OfferChange): OfferChange | undefined {
   if (change.kind === "wait") return { ...change, untilMs: change.untilMs - 1 };
   if (!("amounts" in change)) return undefined;
@@ -157,7 +157,7 @@ function explained({ allocator, nowMs }: Cluster): { readonly kind: string; read
   return { kind: one?.reason.kind ?? "nothing", changes: one?.changes ?? [] };
 }
 
-/** What is said of the agent after the changes, and whether a round then offers it. */
+/** Returns the agent's explanation after the changes, and whether a round then offers it. */
 function after(
   shape: Shape,
   changes: readonly (OfferChange | undefined)[],
@@ -169,7 +169,7 @@ function after(
   return { kind, offered: offers.some((offer) => offer.frameworkId === "it" && offer.agentId === "agent") };
 }
 
-it("the named changes make a round offer the agent; with one of them left out or a little smaller it does not", () => {
+it("the suggested changes make a round offer the agent, and omitting or reducing any of them does not", () => {
   const seen = new Map<string, number>();
   fc.assert(
     fc.property(shapes, (shape) => {
@@ -177,7 +177,7 @@ it("the named changes make a round offer the agent; with one of them left out or
       expect(changes.length === 0).toBe(kind === "wouldBeOffered");
       expect(after(shape, changes)).toEqual({ kind: "wouldBeOffered", offered: true });
       for (const [i, change] of changes.entries()) {
-        // Nobody can free more than the agent has in all.
+        // It is impossible to free more than the agent's total.
         if (change.kind === "free") expect(change.amounts["cpus"] ?? 0).toBeLessThanOrEqual(shape.cpus + shape.reservedCpus);
         seen.set(change.kind, (seen.get(change.kind) ?? 0) + 1);
         const { kind: left, offered } = after(shape, changes.with(i, less(change) as OfferChange));
@@ -186,7 +186,7 @@ it("the named changes make a round offer the agent; with one of them left out or
     }),
     { numRuns: 400, seed: 7 },
   );
-  // The generator reaches every rule that a scalar agent can meet.
+  // The generator must cover every kind of change that applies to an agent with only scalars.
   expect([...seen.keys()].sort()).toEqual([
     "activateAgent",
     "agentCapability",

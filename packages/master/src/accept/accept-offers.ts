@@ -10,8 +10,8 @@ import { count, log, type Turn } from "../turn.ts";
 import { applyAccept } from "./apply-accept.ts";
 
 /**
- * ACCEPT: uses its offers up in every case, applies its operations in order to their sum, and gives the rest back. One that launches
- * very many tasks goes on in later steps.
+ * Handles ACCEPT. Always consumes the offers, applies the operations in order to their combined resources, and returns the rest
+ * to the allocator. A call that launches many tasks continues in later steps.
  */
 export function acceptOffers(turn: Turn, framework: FrameworkRecord, call: scheduler.Call_Accept): void {
   const underWay = begin(turn, framework, call);
@@ -20,7 +20,7 @@ export function acceptOffers(turn: Turn, framework: FrameworkRecord, call: sched
   turn.state.accepting.set(framework.id, { underWay, waiting });
 }
 
-/** @returns what is left to be done in later steps */
+/** @returns the work that remains for later steps */
 function begin(turn: Turn, framework: FrameworkRecord, accept: scheduler.Call_Accept): Accept | undefined {
   const { offer_ids: ids = [], operations = [], filters } = accept;
   if (operations.length === 0) {
@@ -32,7 +32,8 @@ function begin(turn: Turn, framework: FrameworkRecord, accept: scheduler.Call_Ac
   const bundle = bundleOffers(turn, framework, ids);
   if (!bundle.ok) {
     log(turn, "warn", `ACCEPT of framework ${framework.id} uses invalid offers: ${bundle.error}`);
-    // Back without a filter, but with the next batch: whoever makes this mistake again and again is not to keep the allocator busy.
+    // Recover the offers without a filter, but only for the next batch round, so that a framework that keeps making this mistake
+    // cannot keep the allocator busy.
     giveBack(turn, outstandingOffers(turn, framework, ids), { refuseSeconds: 0 });
     return applyAccept(turn, framework, { ...begun, problem: bundle.error }, []);
   }
@@ -44,13 +45,13 @@ function begin(turn: Turn, framework: FrameworkRecord, accept: scheduler.Call_Ac
   return applyAccept(turn, framework, { ...begun, ...offered, first: bundle.value.first }, resources);
 }
 
-/** Offers that one ACCEPT may use together: all of one agent and one role. Never empty. */
+/** Offers that one ACCEPT may combine: they share one agent and one role. Never empty. */
 interface OfferBundle {
   readonly offers: readonly OfferRecord[];
   readonly first: OfferRecord;
 }
 
-/** The offers of an ACCEPT, or why they cannot be used. */
+/** Returns the offers of an ACCEPT, or an error if they cannot be used. */
 function bundleOffers(turn: Turn, framework: FrameworkRecord, ids: readonly OfferID[]): Result<OfferBundle> {
   const seen = new Set<string>();
   const offers: OfferRecord[] = [];
@@ -64,8 +65,8 @@ function bundleOffers(turn: Turn, framework: FrameworkRecord, ids: readonly Offe
   }
   const [first] = offers;
   if (!first) return err("No offers specified");
-  const stranger = offers.find((offer) => offer.agentId !== first.agentId);
-  if (stranger) return err(`Offers ${first.id} and ${stranger.id} belong to different agents`);
+  const otherAgentOffer = offers.find((offer) => offer.agentId !== first.agentId);
+  if (otherAgentOffer) return err(`Offers ${first.id} and ${otherAgentOffer.id} belong to different agents`);
   const other = offers.find((offer) => offer.role !== first.role);
   if (other) return err(`Offers ${first.id} and ${other.id} are allocated to different roles`);
   return ok({ offers, first });

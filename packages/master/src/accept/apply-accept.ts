@@ -8,13 +8,17 @@ import type { Turn } from "../turn.ts";
 import { dropOperation, isLaunch, tasksOf } from "./operations/reject.ts";
 import { applyOperation } from "./operations/table.ts";
 
-/** How many tasks one step launches or rejects: 2 ms, ten times that in a process that does it for the first time. */
+/**
+ * The number of tasks that one step launches or rejects. That takes about 2 ms, or ten times as long before the JIT has warmed
+ * up.
+ */
 const sliceSize = 200;
 
 /**
- * The next slice of an ACCEPT. Each task sees what the ones before it have left; what is left in the end goes back.
- * @param remaining what of its offers is not used yet
- * @returns the rest, of which what `remaining` is by then stands in the books as an offer that nobody can use
+ * Applies the next slice of an ACCEPT. Each task draws on the resources left by earlier ones, and what is left at the end is
+ * returned to the allocator.
+ * @param remaining the offered resources that are still unused
+ * @returns the remaining work, if any. Until it resumes, the unused resources are tracked as an offer that cannot be accepted.
  */
 export function applyAccept(
   turn: Turn,
@@ -42,13 +46,13 @@ export function applyAccept(
 }
 
 /**
- * Returns the remaining resources to the allocator. The filter applies only to the unused part of the offers: the framework has not declined
- * the reservations and volumes that its operations made. Those are offered with the next batch.
+ * Returns the remaining resources to the allocator. The filter applies only to the unused part of the offers, because the
+ * framework has not declined the reservations and volumes that its operations created. Those are offered in the next batch round.
  */
 function recoverRemaining(turn: Turn, accept: Accept, { framework, agentId, remaining }: AcceptedOffers, hasUsed: boolean): void {
   const recover = (resources: readonly Resource[], filters: DeclineFilter | undefined): void =>
     turn.allocator.recover({ frameworkId: framework.id, agentId, resources, filters }, turn.nowMs);
-  if (isWantedBack(accept, hasUsed)) return recover(remaining, undefined);
+  if (shouldReofferImmediately(accept, hasUsed)) return recover(remaining, undefined);
   const { offered, operations } = accept;
   const converted = offered && !operations.every(isLaunch) ? subtractResources(remaining, offered) : [];
   recover(converted, { refuseSeconds: 0 });
@@ -56,14 +60,15 @@ function recoverRemaining(turn: Turn, accept: Accept, { framework, agentId, rema
 }
 
 /**
- * A framework that launches and declines nothing has more to launch: the rest is offered at once, not with the next batch. One that has
- * used nothing could keep the allocator busy that way.
+ * A framework that used resources and set `refuse_seconds` to 0 probably has more to launch, so the rest is offered immediately
+ * instead of in the next batch round. A framework that used nothing is excluded, because it could keep the allocator busy that
+ * way.
  */
-function isWantedBack({ filters }: Accept, hasUsed: boolean): boolean {
+function shouldReofferImmediately({ filters }: Accept, hasUsed: boolean): boolean {
   return hasUsed && filters?.refuse_seconds === 0;
 }
 
-/** Goes on with an ACCEPT in a later step. When its framework is gone by then, so is all that it wanted. */
+/** Continues an ACCEPT in a later step. If the framework has been removed since, the remaining operations are discarded. */
 export function continueAccept(turn: Turn, framework: FrameworkRecord | undefined, accept: Accept): Accept | undefined {
   const found = turn.state.offers.get(accept.first?.id ?? "");
   const held = found?.accepted ? found : undefined;
@@ -88,7 +93,7 @@ function applySlice(
     const tasks = tasksOf(operation);
     do {
       if (left <= 0) return { ...accept, operation: i, task, shared: accepted?.shared ?? [] };
-      // A group is launched whole, or not at all.
+      // A task group is launched atomically.
       const many = operation.type === "LAUNCH_GROUP" ? tasks.length : left;
       const portion = { operation, tasks: tasks.slice(task, task + many), isFirst: task === 0 };
       if (accepted) {
@@ -103,13 +108,13 @@ function applySlice(
   return undefined;
 }
 
-/** With ports in very many pieces each task costs more: its own are cut out of them. */
+/** Returns the relative cost of one task. Fragmented port ranges make it more expensive to subtract the task's ports. */
 function weightOf(remaining: readonly Resource[]): number {
   const pieces = remaining.reduce((sum, { ranges, set }) => sum + (ranges?.range?.length ?? 0) + (set?.item?.length ?? 0), 0);
   return 1 + Math.floor(pieces / piecesPerWeight);
 }
 
-/** As many pieces double what a task costs. */
+/** This many ranges or set items double the cost of a task. */
 const piecesPerWeight = 1_000;
 
 function countOperation({ metrics }: FrameworkRecord, operation: Offer_Operation): void {

@@ -1,4 +1,4 @@
-import type { ExplainRequest, ProspectRequest, Prospects, RoleExplanation } from "@mesolite/allocator";
+import type { ExplainRequest, CapacityRequest, AvailableCapacity, RoleExplanation } from "@mesolite/allocator";
 import type { CommonContext } from "@mesolite/http-api";
 import type { MasterInfo } from "@mesolite/wire";
 import type { MasterState } from "../state/index.ts";
@@ -12,7 +12,7 @@ export interface AllocatorFacts {
   /** After a failover nothing is offered until enough agents are back. */
   readonly isPaused: boolean;
   explain(request: ExplainRequest, nowMs: number): readonly RoleExplanation[] | undefined;
-  prospects(request: ProspectRequest): Prospects | undefined;
+  prospects(request: CapacityRequest): AvailableCapacity | undefined;
 }
 
 /** Numbers of `/metrics/snapshot` that the core's state does not hold. */
