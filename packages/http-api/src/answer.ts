@@ -1,20 +1,26 @@
-// What the HTTP tables of master and agent answer with, and what they leave to the shell.
+// The responses that the master's and agent's HTTP route tables return, including those that the shell completes.
 
-/** Text is sent as UTF-8. An iterable is pulled slice by slice; an empty slice is only a pause: nothing is written for it. */
+/**
+ * Text is sent as UTF-8. An iterable is consumed one slice at a time. An empty slice writes nothing and only lets the writer
+ * yield.
+ */
 export type HttpBody = string | Uint8Array | Iterable<string> | Iterable<Uint8Array>;
 
-/** An answer that is known now. `content-length`, `date` and gzip are the shell's. */
+/** A response that is available immediately. The shell adds `content-length`, `date` and gzip. */
 export interface HttpReply {
   readonly kind: "reply";
   readonly status: number;
-  /** Names spelled as they are sent. */
+  /** Header names are sent with exactly this spelling. */
   readonly headers: Readonly<Record<string, string>>;
   readonly body: HttpBody;
 }
 
 export type ContentFormat = "json" | "protobuf";
 
-/** Done by the shell, which alone sees files. The v0 endpoints answer as described in their query's terms, the v1 calls in `format`. */
+/**
+ * A request that the shell completes, because only the shell can access files. The v0 endpoints respond according to `query`, and
+ * the v1 calls respond in `format`.
+ */
 export type FilesAnswer =
   | {
       readonly kind: "files";
@@ -30,7 +36,7 @@ export type FilesAnswer =
       readonly format: ContentFormat;
     };
 
-/** Set the log's verbosity for a while, then answer 200 with an empty body. */
+/** Tells the shell to change the log verbosity temporarily, then respond with 200 and an empty body. */
 export interface SetLoggingLevelAnswer {
   readonly kind: "setLoggingLevel";
   readonly level: number;
@@ -42,18 +48,18 @@ export const mediaTypes: Readonly<Record<ContentFormat, string>> = {
   protobuf: "application/x-protobuf",
 };
 
-/** Records of a stream, each a message of the kind that `Message-Content-Type` or `Message-Accept` names. */
+/** A stream of RecordIO records. `Message-Content-Type` or `Message-Accept` gives the media type of each record. */
 export const recordType = "application/recordio";
 
-/** Of `/redirect`, not in the original: the leading master's pid, for agents that may ask for nothing else. */
+/** A Mesolite extension to `/redirect`: the leading master's pid, for agents that are not allowed to call other endpoints. */
 export const leaderPidHeader = "Mesolite-Leader";
 
-/** Of a list from which something may be left out, not in the original: the rights that whoever asks lacks, at least over some of it. */
+/** A Mesolite extension on lists that may be filtered: the permissions that the caller lacks for at least some of the entries. */
 export const lackedRightsHeader = "Mesolite-Lacked-Rights";
 
 const plainText = "text/plain; charset=utf-8";
 
-/** An answer without body has no `Content-Type`. */
+/** A response without a body has no `Content-Type`. */
 export function emptyReply(status: number, headers: Readonly<Record<string, string>> = {}): HttpReply {
   return { kind: "reply", status, headers, body: "" };
 }
@@ -70,7 +76,7 @@ export function badRequest(sentence: string): HttpReply {
   return textReply(400, sentence);
 }
 
-/** @param sentence that names the right which is missing */
+/** @param message names the missing permission */
 export function forbidden(sentence: string): HttpReply {
   return textReply(403, sentence);
 }

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
 import { StoreError } from "../ports.ts";
-import { register, type Registration, type RegistrationOptions, withdraw } from "./enrolment.ts";
+import { register, type Registration, type RegistrationOptions, withdraw } from "./registration.ts";
 import { GroupWatch } from "./group-watch.ts";
-import { explainRefusal, isSessionEnd, isTransient } from "./refusal.ts";
-import { untilAnswered, untilDone } from "./until-answered.ts";
+import { describeError, isSessionEnd, isTransient } from "./errors.ts";
+import { withRetry, retryIdempotent } from "./retry.ts";
 
 /** The retry delay after ZooKeeper rejects a request, which gives an operator time to fix the ACL. */
 const rejectedRetryMs = 10_000;
@@ -83,7 +83,7 @@ export class Candidacy {
         if (this.#leading) this.#stepDown();
         if (isSessionEnd(error)) await this.#nextSession(client);
         else {
-          const message = explainRefusal(`cannot join the leader election in ${group}`, error, sessions.user);
+          const message = describeError(`cannot join the leader election in ${group}`, error, sessions.user);
           if (!isTransient(error) && refused(new StoreError("io", message, { cause: error }))) return;
           sessions.complain(message);
           await this.#pause(isTransient(error) ? transientRetryMs : rejectedRetryMs);
@@ -108,7 +108,7 @@ export class Candidacy {
     this.#registration = registration;
     const stopRisk = client.onSessionAtRisk(() => this.#leading && this.#stepDown());
     // A candidate that is first in line cannot lead while its session is at risk, so check again after reconnecting.
-    const stopState = client.onState((state) => state.kind === "connected" && watch.poke());
+    const stopState = client.onState((state) => state.kind === "connected" && watch.refresh());
     try {
       await watch.run(async (candidates) => {
         const leader = candidates[0];
@@ -138,9 +138,9 @@ export class Candidacy {
   async #deleteDuplicate(client: ZooKeeper, leader: string | undefined): Promise<void> {
     if (leader === undefined || !leader.startsWith(this.#options.label)) return;
     const path = `${this.#options.group}/${leader}`;
-    const stat = await untilAnswered(() => client.exists(path));
+    const stat = await withRetry(() => client.exists(path));
     if (!stat || stat.ephemeralOwner !== client.session?.id) return;
-    await untilDone(() => client.delete(path)).catch((error: unknown) => {
+    await retryIdempotent(() => client.delete(path)).catch((error: unknown) => {
       if (!isZooKeeperError(error, "NoNode")) throw error;
     });
   }

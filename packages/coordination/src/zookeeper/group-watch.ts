@@ -1,8 +1,8 @@
 import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
 import { type Candidate, rankCandidates } from "./rank-candidates.ts";
-import { untilAnswered } from "./until-answered.ts";
+import { withRetry } from "./retry.ts";
 
-/** Follows the candidates of a group for the time of one session. */
+/** Watches the candidates of a group for the duration of one session. */
 export class GroupWatch {
   readonly #client: ZooKeeper;
   readonly #group: string;
@@ -15,23 +15,23 @@ export class GroupWatch {
   }
 
   /**
-   * Calls `onCandidates` with all candidates, the leader first, now and after every change or poke; never while the last call has not
-   * returned. Resolves after `stop`; rejects when the session ends, when the group may not be read, or with what `onCandidates` threw.
+   * Calls `onCandidates` with all candidates, leader first, initially and after every change or `refresh`. Calls never overlap.
+   * Resolves after `stop`. Rejects if the session ends, the group is not readable, or `onCandidates` throws.
    */
   async run(onCandidates: (candidates: readonly Candidate[]) => Promise<void>): Promise<void> {
     while (!this.#stopped) {
       const changed = new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
-      const candidates = await this.#look();
+      const candidates = await this.#readCandidates();
       if (this.#stopped) return;
       await onCandidates(candidates);
       await changed;
     }
   }
 
-  /** Looks again. */
-  poke(): void {
+  /** Reads the candidates again. */
+  refresh(): void {
     this.#wake();
   }
 
@@ -40,16 +40,16 @@ export class GroupWatch {
     this.#wake();
   }
 
-  async #look(): Promise<readonly Candidate[]> {
+  async #readCandidates(): Promise<readonly Candidate[]> {
     const watch = (): void => this.#wake();
     for (;;) {
       try {
-        return rankCandidates(await untilAnswered(() => this.#client.getChildren(this.#group, { watch })));
+        return rankCandidates(await withRetry(() => this.#client.getChildren(this.#group, { watch })));
       } catch (error) {
         if (!isZooKeeperError(error, "NoNode")) throw error;
       }
-      // There is no group yet. The watch tells of its creation, unless that came between the two requests.
-      if (!(await untilAnswered(() => this.#client.exists(this.#group, { watch })))) return [];
+      // The group does not exist yet. Watch for its creation, and read it again if it was created between the two requests.
+      if (!(await withRetry(() => this.#client.exists(this.#group, { watch })))) return [];
     }
   }
 }

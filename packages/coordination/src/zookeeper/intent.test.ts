@@ -4,7 +4,7 @@ import { decodeIntent, encodeIntent } from "./intent.ts";
 import { maxPartBytes } from "./store-layout.ts";
 import { decodeValue, encodeValue } from "./stored-value.ts";
 
-test("a commit is read back from its intent as it was written down", async () => {
+test("an intent decodes to the commit that was encoded", async () => {
   const puts = fc.array(
     fc.record({ key: fc.string({ unit: "grapheme" }), value: fc.option(fc.uint8Array(), { nil: undefined }) }),
   );
@@ -18,7 +18,7 @@ test("a commit is read back from its intent as it was written down", async () =>
   );
 });
 
-test("what is no intent, or a cut one, is named as corrupt", async () => {
+test("reports an invalid or truncated intent as corrupt", async () => {
   const [part = new Uint8Array(0)] = await encodeIntent([{ key: "k", value: new Uint8Array(1000) }]);
   for (const bytes of [new Uint8Array([1, 2, 3]), part.subarray(0, part.length - 3)]) {
     await expect(decodeIntent("/root/intent", [bytes])).rejects.toMatchObject({
@@ -28,7 +28,7 @@ test("what is no intent, or a cut one, is named as corrupt", async () => {
   }
 });
 
-test("values of all sizes come back; those that do not fit a node are in parts", async () => {
+test("values of all sizes round-trip, and those too large for one node are split into parts", async () => {
   // Bytes that do not compress: a linear congruential sequence.
   let state = 1;
   const noise = Uint8Array.from({ length: 2_000_000 }, () => (state = (Math.imul(state, 1103515245) + 12345) >>> 0) >>> 24);
@@ -42,7 +42,7 @@ test("values of all sizes come back; those that do not fit a node are in parts",
   }
 });
 
-test("a node of somebody else is named", async () => {
+test("reports the path of a node that another program wrote", async () => {
   for (const head of [new Uint8Array(0), new TextEncoder().encode("hello"), Uint8Array.of(1, 0xff, 0xff)]) {
     await expect(decodeValue("/r/00/x", head, async () => new Uint8Array(0))).rejects.toMatchObject({
       fault: "corrupt",

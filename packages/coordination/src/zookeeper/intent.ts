@@ -8,8 +8,8 @@ const inflate = promisify(inflateRaw);
 const deleted = 0xffff_ffff;
 
 /**
- * A whole commit as the parts of an intent: for each put the key's length (u32, big-endian), the key, the value's length (u32; all ones:
- * deleted) and the value; all of it deflated.
+ * Encodes a commit as the parts of an intent. Each put is the key length (u32, big-endian), the key, the value length (u32; all
+ * ones for a deletion) and the value. The result is deflated.
  */
 export async function encodeIntent(puts: readonly Put[]): Promise<Uint8Array[]> {
   const pieces = puts.flatMap(({ key, value }) => {

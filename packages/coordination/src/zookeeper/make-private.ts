@@ -4,10 +4,10 @@ import { pooled } from "./pooled.ts";
 import { writesPath, zkStoreNames } from "./store-layout.ts";
 
 /**
- * Removes `world:anyone` from the ACLs of a store's nodes, which earlier releases and leaders without a password created. ZooKeeper's ACLs
- * are not inherited, so every node is visited, unless the last writer recorded that all of them are private.
- *
- * The original Marathon may have its nodes below the same root. They, and in that case the root, stay as they are, so that it can run again.
+ * Removes `world:anyone` from the ACLs of a store's nodes, which earlier releases and leaders without a password created.
+ * ZooKeeper's ACLs are not inherited, so every node is visited, unless the last writer recorded that all of them are private.
+ * The original Marathon may have its nodes below the same root. Those nodes, and in that case the root, are left unchanged so
+ * that it can run again.
  * @returns the nodes that stay public because this user lacks the admin permission on them
  */
 export async function makePrivate(writer: FencedWriter, client: ZooKeeper, root: string): Promise<readonly string[]> {
@@ -16,21 +16,21 @@ export async function makePrivate(writer: FencedWriter, client: ZooKeeper, root:
   /** @returns the number of children to visit */
   const restrict = async (path: string): Promise<number> => {
     try {
-      const { acl, stat } = await writer.ask(() => client.getAcl(path));
-      if (acl.some(isPublic)) await writer.ask(() => client.setAcl(path, withoutPublic(acl)));
+      const { acl, stat } = await writer.retry(() => client.getAcl(path));
+      if (acl.some(isPublic)) await writer.retry(() => client.setAcl(path, withoutPublic(acl)));
       return stat.numChildren;
     } catch (error) {
       if (!isCausedBy(error, "NoAuth")) throw error;
       denied.push(path);
-      return (await writer.ask(() => client.exists(path)))?.numChildren ?? 0;
+      return (await writer.retry(() => client.exists(path)))?.numChildren ?? 0;
     }
   };
 
-  const names = await writer.ask(() => client.getChildren(root));
+  const names = await writer.retry(() => client.getChildren(root));
   if (names.every((name) => zkStoreNames.has(name))) await restrict(root);
   // A public `writes` node contradicts the record in it. Revoke the record first, in case this pass is interrupted.
   if (writer.isPrivate) {
-    const { acl } = await writer.ask(() => client.getAcl(writesPath(root)));
+    const { acl } = await writer.retry(() => client.getAcl(writesPath(root)));
     if (!acl.some(isPublic)) return denied;
     await writer.recordPrivate(false);
   }
@@ -38,7 +38,7 @@ export async function makePrivate(writer: FencedWriter, client: ZooKeeper, root:
   for (let level = [...zkStoreNames].map((name) => `${root}/${name}`); level.length > 0;) {
     const below = await pooled(level, client, async (path) => {
       if ((await restrict(path)) === 0) return [];
-      return (await writer.ask(() => client.getChildren(path))).map((name) => `${path}/${name}`);
+      return (await writer.retry(() => client.getChildren(path))).map((name) => `${path}/${name}`);
     });
     level = below.flat();
   }

@@ -1,17 +1,20 @@
 import type { ChangeRequest } from "@mesolite/zookeeper";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { changeBytes, groupChanges, type KnownNodes, planChanges, type ReadyPut } from "./plan-changes.ts";
+import { changeBytes, groupChanges, type KnownNodes, planChanges, type EncodedPut } from "./plan-changes.ts";
 import { maxMultiBytes, maxMultiChanges, nodePathOf } from "./store-layout.ts";
 
 const node = (text: string): Uint8Array => new TextEncoder().encode(text);
 
-/** What a server does with changes: refuses to create what is there, to change what is not, and to delete what has children. */
-function carryOut(tree: Map<string, string>, changes: readonly ChangeRequest[]): void {
+/**
+ * Applies changes as a server would. Rejects creating an existing node, changing a missing node and deleting a node with
+ * children.
+ */
+function applyChanges(tree: Map<string, string>, changes: readonly ChangeRequest[]): void {
   for (const change of changes) {
     const { kind, path } = change;
-    const isThere = tree.has(path);
-    if (isThere === (kind === "create")) throw new Error(`${kind} ${path}: wrong, it is ${isThere ? "" : "not "}there`);
+    const exists = tree.has(path);
+    if (exists === (kind === "create")) throw new Error(`${kind} ${path}: wrong, it is ${exists ? "" : "not "}there`);
     if (kind === "delete") {
       if ([...tree.keys()].some((other) => other.startsWith(`${path}/`))) throw new Error(`${path} has children`);
       tree.delete(path);
@@ -25,12 +28,12 @@ const put = fc.record({
     nil: undefined,
   }),
 });
-const ready = ({ key, value }: typeof put extends fc.Arbitrary<infer T> ? T : never): ReadyPut => ({
+const ready = ({ key, value }: typeof put extends fc.Arbitrary<infer T> ? T : never): EncodedPut => ({
   key,
   value: value && { head: node(value.head), parts: value.parts.map(node) },
 });
 
-test("whatever was there, the changes are possible and leave exactly what was put last", () => {
+test("the planned changes are valid for any previous contents and leave exactly the latest values", () => {
   fc.assert(
     fc.property(fc.array(fc.array(put, { maxLength: 6 }), { maxLength: 5 }), (commits) => {
       const tree = new Map<string, string>();
@@ -38,7 +41,7 @@ test("whatever was there, the changes are possible and leave exactly what was pu
       const expected = new Map<string, string>();
       for (const commit of commits) {
         const { changes, after } = planChanges(commit.map(ready), { root: "/r", acl: [], known });
-        carryOut(tree, changes);
+        applyChanges(tree, changes);
         for (const [key, parts] of after) {
           if (parts === undefined) known.delete(key);
           else known.set(key, parts);
@@ -55,7 +58,7 @@ test("whatever was there, the changes are possible and leave exactly what was pu
   );
 });
 
-test("groups keep the order and the limits of a multi", () => {
+test("groups preserve the order and stay within the limits of a multi", () => {
   const sizes = fc.array(fc.integer({ min: 0, max: 500_000 }), { maxLength: 20 });
   fc.assert(
     fc.property(sizes, fc.integer({ min: 0, max: 2500 }), (large, small) => {

@@ -3,16 +3,16 @@ import type { Put } from "../ports.ts";
 import { changeOverheadBytes, maxMultiBytes, maxMultiChanges, nodePathOf } from "./store-layout.ts";
 import { encodeValue, type StoredValue } from "./stored-value.ts";
 
-/** A put whose value is ready for its nodes. */
-export interface ReadyPut {
+/** A put whose value has been encoded for storage in nodes. */
+export interface EncodedPut {
   readonly key: string;
   readonly value: StoredValue | undefined;
 }
 
-/** The nodes that a store has: how many parts each key's value is in (0: none, all of it is in its node). */
+/** Maps each key in the store to the number of parts of its value (0 if the value is in the key's own node). */
 export type KnownNodes = Map<string, number>;
 
-export interface PlanParts {
+export interface PlanOptions {
   readonly root: string;
   readonly acl: readonly Acl[];
   readonly known: ReadonlyMap<string, number>;
@@ -20,16 +20,16 @@ export interface PlanParts {
 
 export interface Plan {
   readonly changes: readonly ChangeRequest[];
-  /** What differs from the known nodes afterwards; undefined: gone. */
+  /** The updates to the known nodes once the changes are applied. Undefined means that the key is deleted. */
   readonly after: ReadonlyMap<string, number | undefined>;
 }
 
-export function readyPuts(puts: readonly Put[]): Promise<ReadyPut[]> {
+export function encodePuts(puts: readonly Put[]): Promise<EncodedPut[]> {
   return Promise.all(puts.map(async ({ key, value }) => ({ key, value: value && (await encodeValue(key, value)) })));
 }
 
-/** The changes of nodes that make these puts true, in their order. */
-export function planChanges(puts: readonly ReadyPut[], { root, acl, known }: PlanParts): Plan {
+/** Returns the node changes that apply these puts, in order. */
+export function planChanges(puts: readonly EncodedPut[], { root, acl, known }: PlanOptions): Plan {
   const changes: ChangeRequest[] = [];
   const after = new Map<string, number | undefined>();
   for (const { key, value } of puts) {
@@ -37,7 +37,7 @@ export function planChanges(puts: readonly ReadyPut[], { root, acl, known }: Pla
     const oldParts = after.has(key) ? after.get(key) : known.get(key);
     if (value === undefined && oldParts === undefined) continue;
     const newParts = value?.parts.length ?? 0;
-    // From the last to the first: however many of these changes happen, the parts there are have the numbers from 0.
+    // Delete from last to first, so that the remaining parts are numbered from 0 even if only some of the changes are applied.
     for (let i = (oldParts ?? 0) - 1; i >= newParts; i--) changes.push({ kind: "delete", path: `${path}/${i}` });
     if (value === undefined) changes.push({ kind: "delete", path });
     else if (oldParts === undefined) changes.push({ kind: "create", path, data: value.head, acl });
@@ -55,7 +55,7 @@ export function changeBytes(change: ChangeRequest): number {
   return change.path.length + changeOverheadBytes + ("data" in change ? (change.data?.length ?? 0) : 0);
 }
 
-/** The same changes in groups of which each fits one multi. */
+/** Splits the changes into groups that each fit into one multi. */
 export function groupChanges(changes: readonly ChangeRequest[]): ChangeRequest[][] {
   const groups: ChangeRequest[][] = [];
   let current: ChangeRequest[] = [];

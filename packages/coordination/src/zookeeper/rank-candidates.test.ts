@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { rankCandidates } from "./rank-candidates.ts";
 
-test("the smallest number leads, whatever the label; what has no int32 after the last _ is passed over", () => {
+test("ranks by sequence number regardless of label, and ignores names without an int32 after the last _", () => {
   const children = [
     "json.info_0000000012",
     "log_replicas",
@@ -21,7 +21,7 @@ test("the smallest number leads, whatever the label; what has no int32 after the
   ]);
 });
 
-test("numbers are compared as numbers: after the counter has run over, the negative ones are the smaller ones", () => {
+test("compares sequence numbers numerically, so negative ones rank first after the counter overflows", () => {
   const names = ["a_10", "a_9", "a_-2147483648", "a_2147483647"];
   expect(rankCandidates(names).map(({ sequence }) => sequence)).toEqual([-2147483648, 9, 10, 2147483647]);
 });

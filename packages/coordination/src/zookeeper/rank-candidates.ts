@@ -1,13 +1,13 @@
-/** A child of an election's group that stands for a candidate. */
+/** A child node of an election group that represents a candidate. */
 export interface Candidate {
   readonly name: string;
   readonly sequence: number;
 }
 
 /**
- * Candidates among a group's children, the leader first: what stands after the last "_" (or the whole name) is an int32. Mesos's rule, by
- * which its own `json.info_…`, its older `info_…` and plain numbers compete with each other, and all else (`log_replicas`, our registry) is
- * passed over.
+ * Returns the candidates among a group's children, leader first. A child is a candidate if the text after its last "_" (or its
+ * whole name) is an int32. This is Mesos's rule: `json.info_…`, the older `info_…` and plain numbers compete with each other, and
+ * other nodes (`log_replicas`, our registry) are ignored.
  */
 export function rankCandidates(children: readonly string[]): Candidate[] {
   const candidates: Candidate[] = [];

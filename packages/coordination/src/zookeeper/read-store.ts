@@ -12,28 +12,28 @@ import type { ZkSessions } from "./zk-sessions.ts";
 const nodesPerMulti = 32;
 
 /** Creates the nodes that every store has. They hold no state, so the write needs no fence. */
-export async function layOut(writer: FencedWriter, client: ZooKeeper, root: string, sessions: ZkSessions): Promise<void> {
+export async function createLayout(writer: FencedWriter, client: ZooKeeper, root: string, sessions: ZkSessions): Promise<void> {
   const acl = sessions.storeAcl;
-  await writer.ask(() => client.ensurePath(posix.dirname(root), { acl: sessions.acl }));
-  await writer.ask(() => client.ensurePath(root, { acl }));
+  await writer.retry(() => client.ensurePath(posix.dirname(root), { acl: sessions.acl }));
+  await writer.retry(() => client.ensurePath(root, { acl }));
   for (;;) {
-    const there = new Set(await writer.ask(() => client.getChildren(root)));
-    const missing = [...zkStoreNames].filter((name) => !there.has(name)).map((name) => `${root}/${name}`);
+    const existing = new Set(await writer.retry(() => client.getChildren(root)));
+    const missing = [...zkStoreNames].filter((name) => !existing.has(name)).map((name) => `${root}/${name}`);
     const startsPrivate = sessions.user !== undefined && missing.length === zkStoreNames.size;
     const dataOf = (path: string): Uint8Array => Buffer.from(startsPrivate && path === writesPath(root) ? privateMark : "");
     try {
       const changes = missing.map((path) => ({ kind: "create", path, data: dataOf(path), acl }) as const);
       for (let i = 0; i < changes.length; i += nodesPerMulti)
-        await writer.ask(() => client.multi(changes.slice(i, i + nodesPerMulti)));
+        await writer.retry(() => client.multi(changes.slice(i, i + nodesPerMulti)));
       return;
     } catch (error) {
       if (!isCausedBy(error, "NodeExists")) throw error;
     }
-    await writer.ask(() => client.sync(root));
+    await writer.retry(() => client.sync(root));
   }
 }
 
-/** Everything in the buckets. `known` is filled with what was found. */
+/** Reads all keys and values from the buckets, and records their nodes in `known`. */
 export async function readBuckets(
   writer: FencedWriter,
   client: ZooKeeper,
@@ -41,11 +41,11 @@ export async function readBuckets(
   known: KnownNodes,
 ): Promise<Map<string, Uint8Array>> {
   const lists = await pooled(bucketNames, client, async (bucket) => {
-    const names = await writer.ask(() => client.getChildren(`${root}/${bucket}`));
+    const names = await writer.retry(() => client.getChildren(`${root}/${bucket}`));
     return names.map((name) => ({ key: keyOf(name), path: `${root}/${bucket}/${name}` }));
   });
   const entries = await pooled(lists.flat(), client, async ({ key, path }) => {
-    const { data, stat } = await writer.ask(() => client.getData(path));
+    const { data, stat } = await writer.retry(() => client.getData(path));
     const value = await decodeValue(path, data, async () =>
       Buffer.concat(await readParts(writer, client, path, stat.numChildren)),
     );
@@ -55,12 +55,12 @@ export async function readBuckets(
   return new Map(entries);
 }
 
-/** Data of the children `0` … `count - 1`. */
+/** Reads the data of the children `0` … `count - 1`. */
 export async function readParts(writer: FencedWriter, client: ZooKeeper, path: string, count: number): Promise<Uint8Array[]> {
   const parts: Uint8Array[] = [];
   for (let i = 0; i < count; i++) {
     try {
-      parts.push((await writer.ask(() => client.getData(`${path}/${i}`))).data);
+      parts.push((await writer.retry(() => client.getData(`${path}/${i}`))).data);
     } catch (error) {
       if (!isCausedBy(error, "NoNode")) throw error;
       throw new StoreError("corrupt", `the ZooKeeper node ${path} is missing part ${i} of ${count}`, { cause: error });

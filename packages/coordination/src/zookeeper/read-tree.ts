@@ -1,15 +1,15 @@
 import { isZooKeeperError } from "@mesolite/zookeeper";
 import { StoreError } from "../ports.ts";
 import { pooled } from "./pooled.ts";
-import { explainRefusal, isTransient } from "./refusal.ts";
+import { describeError, isTransient } from "./errors.ts";
 import { bucketNames, keyOf } from "./store-layout.ts";
-import { untilAnswered } from "./until-answered.ts";
+import { withRetry } from "./retry.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
 /**
- * What somebody else keeps below a node: the data of each node by its path from there, without its
- * first slash. Nothing where the node is missing.
- * @param except names right below the node that are passed over, with all that they hold
+ * Reads a subtree that another program wrote. Returns each node's data by its path relative to `root`, without a leading slash.
+ * The result is empty if `root` does not exist.
+ * @param except direct children of `root` to skip, along with their descendants
  * @throws StoreError "unavailable" or "io"
  */
 export async function readZkTree(
@@ -21,7 +21,7 @@ export async function readZkTree(
   const found = new Map<string, Uint8Array>();
   try {
     const first = (await childrenOf(sessions, root)).filter((name) => !except.has(name));
-    // Level by level: each is known when the one above it has been read.
+    // Breadth-first: reading one level yields the paths of the next.
     for (let level = first; level.length > 0;) {
       const below = await pooled(level, client, async (path) => {
         const node = await read(sessions, () => client.getData(`${root}/${path}`));
@@ -38,10 +38,7 @@ export async function readZkTree(
   }
 }
 
-/**
- * The keys of a store, for somebody who does not lead and changes nothing. None where there is no
- * store.
- */
+/** Lists a store's keys without requiring leadership or changing anything. The result is empty if the store does not exist. */
 export async function keysOfZkStore(sessions: ZkSessions, root: string): Promise<readonly string[]> {
   const { client } = sessions;
   try {
@@ -53,7 +50,7 @@ export async function keysOfZkStore(sessions: ZkSessions, root: string): Promise
 }
 
 function unreadable({ user }: ZkSessions, root: string, cause: unknown): StoreError {
-  return new StoreError(isTransient(cause) ? "unavailable" : "io", explainRefusal(`cannot read ${root}`, cause, user), {
+  return new StoreError(isTransient(cause) ? "unavailable" : "io", describeError(`cannot read ${root}`, cause, user), {
     cause,
   });
 }
@@ -66,7 +63,7 @@ async function childrenOf(sessions: ZkSessions, path: string): Promise<readonly 
 /** Retries after a lost connection, for up to one session timeout. @returns undefined when there is no such node */
 async function read<T>({ sessionTimeoutMs }: ZkSessions, request: () => Promise<T>): Promise<T | undefined> {
   try {
-    return await untilAnswered(request, sessionTimeoutMs);
+    return await withRetry(request, sessionTimeoutMs);
   } catch (error) {
     if (isZooKeeperError(error, "NoNode")) return undefined;
     throw error;

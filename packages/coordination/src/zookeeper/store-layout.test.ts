@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { keyOf, nodeNameOf, nodePathOf } from "./store-layout.ts";
 
-test("every key has a name that a node may have, and is found again by it", () => {
+test("every key maps to a valid node name and back", () => {
   const keys = fc.oneof(fc.string({ unit: "binary" }), fc.constantFrom("", ".", "..", "%", "a/b", "a%2Fb", "/", "\0"));
   fc.assert(
     fc.property(keys, (key) => {
@@ -15,7 +15,7 @@ test("every key has a name that a node may have, and is found again by it", () =
   );
 });
 
-test("100,000 agents are spread evenly: no bucket's list of children comes near a server's limit", () => {
+test("100,000 agents are spread evenly, so no bucket's child list approaches the server's limit", () => {
   const sizes = new Map<string, number>();
   for (let i = 0; i < 100_000; i++) {
     const bucket = nodePathOf("", `agents/7b1c2c1e-2f54-4b8e-9d0b-6a8d0c0e3f11-S${i}`).slice(1, 3);

@@ -1,30 +1,36 @@
 /**
- * Where a store keeps what, below its root:
- * - `<00…ff>/<key>`: one node a key, in 256 buckets by a hash of the key, so that no list of children comes near a server's 1 MB;
- *   a value too large for a node has its parts in children `0`, `1`, …
- * - `writes`: who wrote last, and how often; its version orders all writes.
- * - `intent`: a commit too large for one multi, whole, in children `0`, `1`, …, while it is being carried out.
+ * The layout of a store below its root:
+ * - `<00…ff>/<key>`: one node per key, hashed into 256 buckets so that no child list approaches the server's 1 MB limit.
+ *   A value that is too large for one node is split across the children `0`, `1`, …
+ * - `writes`: the last writer and its write count. The version of this node orders all writes.
+ * - `intent`: a copy of a commit that is too large for one multi, in the children `0`, `1`, …, while it is being applied.
  */
 export const bucketNames: readonly string[] = Array.from({ length: 256 }, (_, i) => i.toString(16).padStart(2, "0"));
 
-/** The children of a store's root. Another program's nodes may stand beside them. */
+/** The children of a store's root. Another program's nodes may exist next to them. */
 export const zkStoreNames: ReadonlySet<string> = new Set(["writes", "intent", ...bucketNames]);
 
-/** Ends the data of `writes` while no node of the store is public. Writers that create public nodes overwrite it with their own mark. */
+/**
+ * The suffix of the data in `writes` while the store has no public nodes. A writer that creates public nodes overwrites the data
+ * without it.
+ */
 export const privateMark = " private";
 
-/** What fits one request: a server takes 1 048 575 bytes unless configured otherwise, and adds some of its own when it writes its log. */
+/** The size limit for one request. A server accepts 1,048,575 bytes by default, and adds some overhead when it writes its log. */
 export const maxMultiBytes = 900_000;
 export const maxMultiChanges = 1000;
-/** Of one node. */
+/** The maximum data size of one node. */
 export const maxPartBytes = 800_000;
-/** Of one request's change beside its path and data: headers, and the access list. */
+/** The bytes that one change needs in addition to its path and data, for headers and the ACL. */
 export const changeOverheadBytes = 160;
 
 export const writesPath = (root: string): string => `${root}/writes`;
 export const intentPath = (root: string): string => `${root}/intent`;
 
-/** A key as a node's name. Only "/", NUL, and the names ".", ".." and "" are impossible there; the rest is escaped along with them. */
+/**
+ * Encodes a key as a node name. ZooKeeper only forbids "/", NUL and the names ".", ".." and "", but URL encoding escapes other
+ * characters too.
+ */
 export function nodeNameOf(key: string): string {
   if (key === "") return "%";
   if (key === "." || key === "..") return key.replaceAll(".", "%2E");

@@ -6,23 +6,23 @@ import { maxPartBytes } from "./store-layout.ts";
 const deflate = promisify(deflateRaw);
 const inflate = promisify(inflateRaw);
 
-/** Smaller ones are not worth the time at load. */
+/** Smaller values are not compressed, because inflating them would slow down loading for little gain. */
 const deflateFromBytes = 64 * 1024;
-/** A store is no place for files. */
+/** The store is not meant for large files. */
 const maxValueBytes = 64 * 2 ** 20;
 
-/** First byte of a node: how the rest is to be read. */
+/** The first byte of a node's data identifies the encoding of the rest. */
 const form = { plain: 0, deflated: 1, partsPlain: 2, partsDeflated: 3 } as const;
 
-/** A value as nodes carry it. */
+/** A value encoded as node data. */
 export interface StoredValue {
-  /** Data of the key's node: a byte that tells the form, then the value, or nothing when it is in parts. */
+  /** The data of the key's node: the encoding byte, followed by the value unless it is split into parts. */
   readonly head: Uint8Array;
-  /** Data of its children. */
+  /** The data of the node's children. */
   readonly parts: readonly Uint8Array[];
 }
 
-/** @throws StoreError "io" naming key and size, when it is over 64 MiB */
+/** @throws StoreError "io", with the key and size, if the value is larger than 64 MiB */
 export async function encodeValue(key: string, value: Uint8Array): Promise<StoredValue> {
   if (value.length > maxValueBytes) {
     throw new StoreError(
@@ -59,7 +59,7 @@ export async function decodeValue(path: string, head: Uint8Array, readParts: () 
   );
 }
 
-/** Pieces of at most {@link maxPartBytes}. */
+/** Splits `bytes` into pieces of at most {@link maxPartBytes}. */
 export function split(bytes: Uint8Array): Uint8Array[] {
   const count = Math.ceil(bytes.length / maxPartBytes);
   return Array.from({ length: count }, (_, i) => bytes.subarray(i * maxPartBytes, (i + 1) * maxPartBytes));

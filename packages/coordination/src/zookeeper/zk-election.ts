@@ -5,41 +5,47 @@ import type { ZkSessions } from "./zk-sessions.ts";
 
 export interface ZkElectionOptions {
   readonly sessions: ZkSessions;
-  /** The group's node; made when missing. Default: the path of the address. */
+  /** The group's node, which is created if necessary. Defaults to the path of the address. */
   readonly group?: string;
-  /** What stands before the number in the candidate's name: "json.info_" for masters (data: MasterInfo as JSON), "member_" for Marathon. */
+  /**
+   * The prefix of the candidate's node name: "json.info_" for masters (whose data is MasterInfo as JSON), "member_" for Marathon.
+   */
   readonly label: string;
 }
 
-/** `contend` and `resign` wait this long for ZooKeeper, then leave the rest to the background: a daemon must start and stop without it. */
-const patienceMs = 2_000;
+/**
+ * `contend` and `resign` wait this long for ZooKeeper and then continue in the background, so that a daemon can start and stop
+ * while ZooKeeper is down.
+ */
+const waitTimeoutMs = 2_000;
 
-/** Competes for a group in ZooKeeper with candidates of any label: Mesos's and Marathon's own included. */
+/** Leader election in a ZooKeeper group. Competes with candidates of any label, including those of Apache Mesos and Marathon. */
 export class ZkElection implements Election {
-  readonly #parts: { readonly sessions: ZkSessions; readonly group: string; readonly label: string };
+  readonly #options: { readonly sessions: ZkSessions; readonly group: string; readonly label: string };
   #candidacy: Candidacy | undefined;
-  /** The node of the last candidacy goes before that of the next one comes. */
+  /** Resolves when the previous candidacy's node is deleted. The next candidacy waits for that before it creates its own. */
   #leaving: Promise<void> = Promise.resolve();
 
-  /** @throws StoreError "io" when the group would be the root of ZooKeeper: the address needs a path */
+  /** @throws StoreError "io" if the group would be ZooKeeper's root, which means that the address needs a path */
   constructor(options: ZkElectionOptions) {
     const { sessions, label, group = sessions.path } = options;
     if (group === "/")
       throw new StoreError("io", "leader election needs its own ZooKeeper node: add a path to the zk:// URL, for example /mesos");
-    this.#parts = { sessions, label, group };
+    this.#options = { sessions, label, group };
   }
 
   /**
-   * Resolves when the candidate's node stands, or after 2 s while ZooKeeper can't be reached: it goes on trying. Rejects with a
-   * {@link StoreError} when ZooKeeper refuses (access list, credentials); contend again then, if at all. A refusal that comes later is told
-   * once a minute and tried again every 10 s. `onChange(false)` is final: `resign` and contend again.
+   * Resolves when the candidate's node exists, or after 2 s if ZooKeeper is unreachable, in which case retries continue in the
+   * background. Rejects with a {@link StoreError} if ZooKeeper rejects the candidate (ACL, credentials); the caller may then call
+   * `contend` again. A later rejection is logged once a minute and retried every 10 s. `onChange(false)` is final: call `resign`
+   * and `contend` to rejoin.
    */
   async contend(data: Uint8Array, onChange: (leading: boolean) => void): Promise<void> {
     if (this.#candidacy) throw new Error("already a candidate in this election: resign first");
-    const candidacy = new Candidacy(this.#parts, data, onChange);
+    const candidacy = new Candidacy(this.#options, data, onChange);
     this.#candidacy = candidacy;
     try {
-      await candidacy.begin(this.#leaving, patienceMs);
+      await candidacy.begin(this.#leaving, waitTimeoutMs);
     } catch (error) {
       if (this.#candidacy === candidacy) await this.resign();
       throw error;
@@ -50,27 +56,32 @@ export class ZkElection implements Election {
     return this.#candidacy?.mayAct() ?? false;
   }
 
-  /** Path of the node by which this process leads: whoever writes for this leader has ZooKeeper check that it is there. */
+  /**
+   * Returns the path of this process's node while it is the leader. Writes use the node as a fence by checking that it exists.
+   */
   electionNode(): string | undefined {
     return this.#candidacy?.leadingNode();
   }
 
-  /** Resolves when the candidate's node is gone, or after 2 s while ZooKeeper can't be reached: it goes as soon as that is possible. */
+  /**
+   * Resolves when the candidate's node is deleted, or after 2 s if ZooKeeper is unreachable, in which case it is deleted as soon
+   * as possible.
+   */
   async resign(): Promise<void> {
     const gone = this.#candidacy;
     if (!gone) return;
     this.#candidacy = undefined;
     this.#leaving = gone.end();
-    await within(patienceMs, this.#leaving);
+    await within(waitTimeoutMs, this.#leaving);
   }
 }
 
 async function within(timeoutMs: number, work: Promise<void>): Promise<void> {
-  const enough = new AbortController();
-  const patience = sleep(timeoutMs, undefined, { signal: enough.signal }).catch(() => {});
+  const cancel = new AbortController();
+  const timeout = sleep(timeoutMs, undefined, { signal: cancel.signal }).catch(() => {});
   try {
-    await Promise.race([work, patience]);
+    await Promise.race([work, timeout]);
   } finally {
-    enough.abort();
+    cancel.abort();
   }
 }

@@ -3,8 +3,8 @@ import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
 import type { Membership } from "../ports.ts";
 import { GroupWatch } from "./group-watch.ts";
 import type { Candidate } from "./rank-candidates.ts";
-import { explainRefusal, isSessionEnd, isTransient } from "./refusal.ts";
-import { untilAnswered } from "./until-answered.ts";
+import { describeError, isSessionEnd, isTransient } from "./errors.ts";
+import { withRetry } from "./retry.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
 export interface ZkMembershipOptions {
@@ -13,11 +13,11 @@ export interface ZkMembershipOptions {
   readonly group?: string;
 }
 
-/** After a refusal (access list): somebody may repair it. */
-const refusedPauseMs = 10_000;
-const transientPauseMs = 1_000;
+/** The retry delay after ZooKeeper rejects a request, which gives an operator time to fix the ACL. */
+const rejectedRetryMs = 10_000;
+const transientRetryMs = 1_000;
 
-/** Follows the leader of a group in ZooKeeper: ours, or a Mesos master's or Marathon's own. */
+/** Watches the leader of a group in ZooKeeper, whether it is Mesolite, an Apache Mesos master or Marathon. */
 export class ZkMembership implements Membership {
   readonly #sessions: ZkSessions;
   readonly #group: string;
@@ -28,8 +28,8 @@ export class ZkMembership implements Membership {
   }
 
   /**
-   * Resolves at once, after a first call with undefined: nothing is known yet. While no server can be reached the last answer stands, until
-   * the session has ended.
+   * Calls `onChange(undefined)`, because no leader is known yet, and resolves immediately. While no server is reachable, the last
+   * known leader stays in effect until the session ends.
    */
   async watchLeader(onChange: (data: Uint8Array | undefined) => void): Promise<{ stop(): void }> {
     const follower = new Follower(this.#sessions, this.#group, onChange);
@@ -58,20 +58,20 @@ class Follower {
     this.#onChange = onChange;
   }
 
-  /** For the time of one session; never rejects. */
+  /** Watches the leader for the duration of one session. Never rejects. */
   async follow(client: ZooKeeper): Promise<void> {
     while (!this.#stopped && !this.#sessions.closed) {
       const watch = new GroupWatch(client, this.#group);
       this.#watch = watch;
       try {
-        await watch.run((candidates) => this.#look(client, watch, candidates));
+        await watch.run((candidates) => this.#readLeader(client, watch, candidates));
         return;
       } catch (error) {
         if (this.#stopped || this.#sessions.closed) return;
-        this.#tell(undefined, undefined);
+        this.#notify(undefined, undefined);
         if (isSessionEnd(error)) return;
-        this.#sessions.complain(explainRefusal(`cannot watch the leader in ${this.#group}`, error, this.#sessions.user));
-        await sleep(isTransient(error) ? transientPauseMs : refusedPauseMs, undefined, { ref: false });
+        this.#sessions.complain(describeError(`cannot watch the leader in ${this.#group}`, error, this.#sessions.user));
+        await sleep(isTransient(error) ? transientRetryMs : rejectedRetryMs, undefined, { ref: false });
       }
     }
   }
@@ -81,20 +81,20 @@ class Follower {
     this.#watch?.stop();
   }
 
-  async #look(client: ZooKeeper, watch: GroupWatch, [leader]: readonly Candidate[]): Promise<void> {
-    if (!leader) return this.#tell(undefined, undefined);
+  async #readLeader(client: ZooKeeper, watch: GroupWatch, [leader]: readonly Candidate[]): Promise<void> {
+    if (!leader) return this.#notify(undefined, undefined);
     if (leader.name === this.#leader) return;
     const path = this.#group === "/" ? `/${leader.name}` : `${this.#group}/${leader.name}`;
     try {
-      const { data } = await untilAnswered(() => client.getData(path));
-      this.#tell(leader.name, data);
+      const { data } = await withRetry(() => client.getData(path));
+      this.#notify(leader.name, data);
     } catch (error) {
       if (!isZooKeeperError(error, "NoNode")) throw error;
-      watch.poke(); // It went between the two requests.
+      watch.refresh(); // The node was deleted between the two requests.
     }
   }
 
-  #tell(leader: string | undefined, data: Uint8Array | undefined): void {
+  #notify(leader: string | undefined, data: Uint8Array | undefined): void {
     if (this.#stopped || leader === this.#leader) return;
     this.#leader = leader;
     this.#onChange(data);

@@ -14,48 +14,54 @@ import { StoreError } from "../ports.ts";
 export interface ZkSessionsOptions {
   /** `zk://user:password@host1:port1,host2:port2/path` */
   readonly address: string;
-  /** How servers and this daemon prove to each other who they are; absent: by the address's credentials, if it has any. */
+  /** SASL and TLS settings. Without them, the daemon authenticates with the credentials in the address, if any. */
   readonly security?: ZkSecurity | undefined;
-  /** Asked for; the servers grant what lies within their own bounds. Default 10 000, as in Mesos. */
+  /** The requested timeout, which the servers clamp to their own limits. Default 10,000, as in Mesos. */
   readonly sessionTimeoutMs?: number;
-  /** One line a minute while no server can be reached, one when it is over, one for each session that was lost. */
+  /** Receives one line per minute during an outage, one when the outage is over, and one for each expired session. */
   readonly log: (message: string) => void;
 }
 
 export type ZkSecurity = Pick<ZooKeeperOptions, "sasl" | "tls">;
 
-/** An outage is told when it has lasted this long: losing one server of three is over before. */
-const tellAfterMs = 3_000;
-const tellEveryMs = 60_000;
-const maxComplaints = 100;
-/** After refused credentials: somebody may repair the servers meanwhile. */
-const refusedPauseMs = 5_000;
+/** An outage is only logged after this long, so that failing over to another server is not reported. */
+const logOutageAfterMs = 3_000;
+const logIntervalMs = 60_000;
+const maxRecentMessages = 100;
+/** The retry delay after the credentials are rejected, which gives an operator time to fix the servers. */
+const authRetryMs = 5_000;
 
-/** One daemon's session at an ensemble; after its end the next one. Paths are not below the address's path: see {@link path}. */
+/**
+ * Maintains a daemon's session with an ensemble, and starts a new one whenever it ends. The clients are not chrooted to the path
+ * of the address: see {@link path}.
+ */
 export class ZkSessions {
-  /** The path of the address; "/" for none. */
+  /** The path of the address, or "/" if it has none. */
   readonly path: string;
-  /** For the nodes of elections. With credentials, any client may read them and only this user may change them. Otherwise open. */
+  /**
+   * The ACL for election nodes. With credentials, any client may read them and only this user may change them. Otherwise they are
+   * open.
+   */
   readonly acl: readonly Acl[];
-  /** For the nodes of stores. With credentials, only this user has access. Otherwise open. */
+  /** The ACL for store nodes. With credentials, only this user has access. Otherwise they are open. */
   readonly storeAcl: readonly Acl[];
-  /** Who this daemon is there; undefined: nobody in particular. */
+  /** The daemon's ZooKeeper user, or undefined if it does not authenticate. */
   readonly user: string | undefined;
   readonly sessionTimeoutMs: number;
   readonly #address: ZooKeeperAddress;
   readonly #security: ZkSecurity;
   readonly #log: (message: string) => void;
   readonly #listeners = new Set<(client: ZooKeeper) => void>();
-  /** When each was last said. */
-  readonly #complaints = new Map<string, number>();
+  /** When each message was last logged. */
+  readonly #lastLoggedMs = new Map<string, number>();
   #client: ZooKeeper;
   #closed = false;
   #outageSinceMs: number | undefined;
-  #told = false;
+  #outageWasLogged = false;
   #outageTimer: NodeJS.Timeout | undefined;
   #renewTimer: NodeJS.Timeout | undefined;
 
-  /** @throws StoreError "io" when the address can't be read. Servers that can't be reached are no error: they are tried for ever. */
+  /** @throws StoreError "io" if the address is invalid. Unreachable servers are not an error: they are retried indefinitely. */
   constructor(options: ZkSessionsOptions) {
     const address = parseZooKeeperAddress(options.address);
     if (!address.ok) throw new StoreError("io", address.error);
@@ -70,7 +76,7 @@ export class ZkSessions {
     this.#client = this.#connect();
   }
 
-  /** The client of the current session. It may have just ended: {@link onClient} tells of the next. */
+  /** The client of the current session, which may have just ended. {@link onClient} reports the next one. */
   get client(): ZooKeeper {
     return this.#client;
   }
@@ -79,16 +85,19 @@ export class ZkSessions {
     return this.#closed;
   }
 
-  /** One line to the daemon's log about what is tried again and again: the same line once a minute. */
+  /** Logs a message about an operation that is being retried. The same message is logged at most once a minute. */
   complain(message: string): void {
     const nowMs = performance.now();
-    if (nowMs - (this.#complaints.get(message) ?? -Infinity) < tellEveryMs) return;
-    if (this.#complaints.size >= maxComplaints) this.#complaints.clear();
-    this.#complaints.set(message, nowMs);
+    if (nowMs - (this.#lastLoggedMs.get(message) ?? -Infinity) < logIntervalMs) return;
+    if (this.#lastLoggedMs.size >= maxRecentMessages) this.#lastLoggedMs.clear();
+    this.#lastLoggedMs.set(message, nowMs);
     this.#log(message);
   }
 
-  /** Calls back with the current client, before it returns, and with each one that takes its place. @returns a function that ends it */
+  /**
+   * Calls `listener` synchronously with the current client, and later with each new one.
+   * @returns a function that unsubscribes
+   */
   onClient(listener: (client: ZooKeeper) => void): () => void {
     this.#listeners.add(listener);
     listener(this.#client);
@@ -96,8 +105,9 @@ export class ZkSessions {
   }
 
   /**
-   * Ends the session: its ephemeral nodes go at once, if a server is connected.
-   * @param endSession false: without a word to the servers, as when the process dies; the session lives on until it expires
+   * Closes the session. If a server is connected, the session's ephemeral nodes are deleted immediately.
+   * @param endSession if false, disconnects without notifying the servers, as in a crash, and the session remains until it
+   * expires
    */
   async close(endSession = true): Promise<void> {
     if (this.#closed) return;
@@ -124,11 +134,11 @@ export class ZkSessions {
       this.#log("the ZooKeeper session has expired; starting a new session");
       this.#renewTimer = setTimeout(() => this.#renew(), 0);
     }
-    // Given up by one of its users.
+    // One of the client's users closed it.
     if (state.kind === "closed") this.#renewTimer = setTimeout(() => this.#renew(), 0);
     if (state.kind === "authFailed") {
       this.complain(`ZooKeeper ${state.why} (user "${this.user ?? ""}"); retrying every 5 s`);
-      this.#renewTimer = setTimeout(() => this.#renew(), refusedPauseMs);
+      this.#renewTimer = setTimeout(() => this.#renew(), authRetryMs);
     }
   }
 
@@ -141,11 +151,11 @@ export class ZkSessions {
   #outageBegins(): void {
     if (this.#outageSinceMs !== undefined) return;
     this.#outageSinceMs = performance.now();
-    this.#outageTimer = setTimeout(() => this.#tellOutage(), tellAfterMs);
+    this.#outageTimer = setTimeout(() => this.#logOutage(), logOutageAfterMs);
     this.#outageTimer.unref();
   }
 
-  #tellOutage(): void {
+  #logOutage(): void {
     const seconds = Math.round((performance.now() - (this.#outageSinceMs ?? 0)) / 1000);
     const servers = this.#address.servers.map(({ host, port }) => `${host}:${port}`).join(",");
     const { lastFault } = this.#client;
@@ -153,15 +163,15 @@ export class ZkSessions {
     const hint =
       "Retrying. Check that a majority of the servers are running; a server exits when its disk is full and reports this in its log";
     this.#log(`no ZooKeeper server in ${servers} has been reachable for ${seconds} s${cause}. ${hint}`);
-    this.#told = true;
-    this.#outageTimer = setTimeout(() => this.#tellOutage(), tellEveryMs);
+    this.#outageWasLogged = true;
+    this.#outageTimer = setTimeout(() => this.#logOutage(), logIntervalMs);
     this.#outageTimer.unref();
   }
 
   #outageEnds(): void {
     clearTimeout(this.#outageTimer);
-    if (this.#told) this.#log("reconnected to ZooKeeper");
-    this.#told = false;
+    if (this.#outageWasLogged) this.#log("reconnected to ZooKeeper");
+    this.#outageWasLogged = false;
     this.#outageSinceMs = undefined;
   }
 }

@@ -49,7 +49,7 @@ test("a large state and a burst of commits never queue more than a second of wor
 
 describe("with a password", () => {
   const login = "marathon:sesame@";
-  /** Its value is stored in several nodes, and its commit needs an intent. */
+  /** This value is split across several nodes, and its commit needs an intent. */
   const large: Put = { key: "large", value: randomBytes(1_000_000) };
   const nodesBelow = (server: FakeZooKeeper, path: string): string[] => [
     path,
@@ -74,7 +74,7 @@ describe("with a password", () => {
     for (const path of nodesBelow(server, root).slice(1)) expect(server.tree.get(path)?.acl).toEqual([...creatorAcl, backup]);
   });
 
-  test("nodes that were written without a password become private, also between two terms with one", async () => {
+  test("nodes written without a password become private, even if that happened between two terms with a password", async () => {
     const server = await startServer();
     for (const key of ["first", "second"]) {
       await lead(server, "", (store) => store.commit([put(key)]));

@@ -9,29 +9,30 @@ import {
   groupChanges,
   type KnownNodes,
   planChanges,
-  type ReadyPut,
-  readyPuts,
+  type EncodedPut,
+  encodePuts,
 } from "./plan-changes.ts";
 import { pooled } from "./pooled.ts";
-import { layOut, readBuckets, readParts } from "./read-store.ts";
+import { createLayout, readBuckets, readParts } from "./read-store.ts";
 import { intentPath, maxMultiBytes, maxMultiChanges, nodePathOf } from "./store-layout.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
 export interface ZkStoreOptions {
   readonly sessions: ZkSessions;
-  /** The node below which everything is kept, absolute; made when missing. */
+  /** The absolute path of the store's root node, which is created if necessary. */
   readonly root: string;
-  /** Path of the node by which the writer leads, or undefined when it does not: `() => election.electionNode()`. */
+  /** Returns the path of the writer's election node, or undefined if it is not the leader: `() => election.electionNode()`. */
   readonly fence: () => string | undefined;
 }
 
-/** Stores that are open in this process. Other processes are kept out by the fence. */
+/** The stores that are open in this process. The fence excludes other processes. */
 const openRoots = new WeakMap<ZkSessions, Set<string>>();
 
 /**
- * The store of the one who leads, for one term. A commit that fits one multi (1000 changes, 900 KB) is atomic by that; a larger one is first
- * written down whole as an intent, then carried out: after a crash in between, the next load completes it.
- * @throws StoreError "fenced" when `fence` says that this process does not lead, "locked" when this process has it open already
+ * Opens the leader's store for one term. A commit that fits into one multi (1000 changes, 900 KB) is atomic by itself. A larger
+ * commit is first written in full as an intent and then applied, so that the next load can complete it after a crash.
+ * @throws StoreError "fenced" if `fence` reports that this process is not the leader, "locked" if this process already has the
+ * store open
  */
 export async function openZkStore(options: ZkStoreOptions): Promise<Store> {
   const { sessions, root, fence } = options;
@@ -49,12 +50,12 @@ export async function openZkStore(options: ZkStoreOptions): Promise<Store> {
 
 interface Pending {
   readonly puts: readonly Put[];
-  ready: readonly ReadyPut[] | undefined;
+  ready: readonly EncodedPut[] | undefined;
   readonly resolve: () => void;
   readonly reject: (error: StoreError) => void;
 }
 
-interface StoreParts {
+interface StoreDeps {
   readonly sessions: ZkSessions;
   readonly client: ZooKeeper;
   readonly root: string;
@@ -62,32 +63,32 @@ interface StoreParts {
   readonly onClosed: () => void;
 }
 
-/** Attempts to follow somebody who changes our nodes by hand. */
+/** How often a write is retried when our nodes were changed externally, for example by hand. */
 const maxConflicts = 3;
 
 class ZkStore implements Store {
-  readonly #parts: StoreParts;
+  readonly #deps: StoreDeps;
   readonly #intent: string;
   readonly #known: KnownNodes = new Map();
   #queue: Pending[] = [];
   #flushing: Promise<void> | undefined;
-  /** Parts of an intent that stand in ZooKeeper. */
+  /** The number of intent parts that currently exist in ZooKeeper. */
   #intentParts = 0;
-  /** An intent that was declared, until it is carried out. */
-  #unfinished: readonly ReadyPut[] | undefined;
+  /** The puts of an intent that has been written but not yet fully applied. */
+  #unfinished: readonly EncodedPut[] | undefined;
   #loaded = false;
-  #ended: StoreError | undefined;
+  #fatalError: StoreError | undefined;
 
-  constructor(parts: StoreParts) {
-    this.#parts = parts;
+  constructor(parts: StoreDeps) {
+    this.#deps = parts;
     this.#intent = intentPath(parts.root);
   }
 
   async load(): Promise<ReadonlyMap<string, Uint8Array>> {
-    const { sessions, client, root, writer } = this.#parts;
+    const { sessions, client, root, writer } = this.#deps;
     try {
-      await layOut(writer, client, root, sessions);
-      await writer.ask(() => client.sync(root));
+      await createLayout(writer, client, root, sessions);
+      await writer.retry(() => client.sync(root));
       await writer.start();
       if (sessions.user !== undefined) await this.#makePrivate();
       await this.#recoverIntent();
@@ -100,7 +101,7 @@ class ZkStore implements Store {
   }
 
   commit(puts: readonly Put[]): Promise<void> {
-    if (this.#ended) return Promise.reject(this.#ended);
+    if (this.#fatalError) return Promise.reject(this.#fatalError);
     if (!this.#loaded)
       return Promise.reject(new StoreError("io", "the store in ZooKeeper must be loaded before the first commit"));
     return new Promise((resolve, reject) => {
@@ -110,13 +111,13 @@ class ZkStore implements Store {
   }
 
   async close(): Promise<void> {
-    this.#ended ??= new StoreError("io", `the store in ZooKeeper at ${this.#parts.root} is closed`);
+    this.#fatalError ??= new StoreError("io", `the store in ZooKeeper at ${this.#deps.root} is closed`);
     await this.#flushing;
-    this.#parts.onClosed();
+    this.#deps.onClosed();
   }
 
   async #makePrivate(): Promise<void> {
-    const { sessions, client, root, writer } = this.#parts;
+    const { sessions, client, root, writer } = this.#deps;
     const [first, ...others] = await makePrivate(writer, client, root);
     if (first === undefined) return;
     const nodes = others.length === 0 ? first : `${first} and ${others.length} more`;
@@ -135,32 +136,35 @@ class ZkStore implements Store {
         await this.#writeBatch(batch);
         for (const { resolve } of batch) resolve();
       } catch (error) {
-        this.#refuse(batch, this.#parts.writer.explain(error));
+        this.#reject(batch, this.#deps.writer.explain(error));
       }
     }
     this.#flushing = undefined;
   }
 
-  #refuse(batch: readonly Pending[], error: StoreError): void {
+  #reject(batch: readonly Pending[], error: StoreError): void {
     for (const { reject } of batch) reject(error);
     if (error.fault !== "fenced") return;
-    this.#ended ??= error;
+    this.#fatalError ??= error;
     for (const { reject } of this.#queue.splice(0)) reject(error);
   }
 
-  /** Moves commits from the queue: as many as fit one multi, and one at least. A value that can't be stored refuses its own commit only. */
+  /**
+   * Moves as many commits from the queue to `batch` as fit into one multi, and at least one. A value that cannot be stored fails
+   * only its own commit.
+   */
   async #takeBatch(batch: Pending[]): Promise<void> {
     let changes = 0;
     let bytes = 0;
     for (let next = this.#queue[0]; next; next = this.#queue[0]) {
       try {
-        next.ready ??= await readyPuts(next.puts);
+        next.ready ??= await encodePuts(next.puts);
         const planned = this.#plan(next.ready).changes;
         changes += planned.length;
         bytes += planned.reduce((sum, change) => sum + changeBytes(change), 0);
       } catch (error) {
         this.#queue.shift();
-        next.reject(this.#parts.writer.explain(error));
+        next.reject(this.#deps.writer.explain(error));
         continue;
       }
       if (batch.length > 0 && (changes > maxMultiChanges || bytes > maxMultiBytes)) return;
@@ -170,25 +174,25 @@ class ZkStore implements Store {
   }
 
   async #writeBatch(batch: readonly Pending[]): Promise<void> {
-    if (this.#unfinished) await this.#carryOut(this.#unfinished);
+    if (this.#unfinished) await this.#applyIntent(this.#unfinished);
     const ready = batch.flatMap((pending) => pending.ready ?? []);
     const { changes } = this.#plan(ready);
     if (changes.length === 0) return;
     if (fitsOneMulti(changes)) return this.#apply(ready);
-    await this.#declare(batch.flatMap(({ puts }) => puts));
-    await this.#carryOut(ready);
+    await this.#writeIntent(batch.flatMap(({ puts }) => puts));
+    await this.#applyIntent(ready);
   }
 
-  #plan(puts: readonly ReadyPut[]) {
-    return planChanges(puts, { root: this.#parts.root, acl: this.#parts.sessions.storeAcl, known: this.#known });
+  #plan(puts: readonly EncodedPut[]) {
+    return planChanges(puts, { root: this.#deps.root, acl: this.#deps.sessions.storeAcl, known: this.#known });
   }
 
-  /** One multi where it fits; else a series, which must be covered by an intent. */
-  async #apply(puts: readonly ReadyPut[]): Promise<void> {
+  /** Applies the puts in one multi if they fit. Otherwise it uses several, and the caller must have written an intent. */
+  async #apply(puts: readonly EncodedPut[]): Promise<void> {
     for (let conflicts = 0; ; conflicts++) {
       const { changes, after } = this.#plan(puts);
       try {
-        for (const group of groupChanges(changes)) await this.#parts.writer.write(group);
+        for (const group of groupChanges(changes)) await this.#deps.writer.write(group);
         for (const [key, parts] of after) {
           if (parts === undefined) this.#known.delete(key);
           else this.#known.set(key, parts);
@@ -196,27 +200,27 @@ class ZkStore implements Store {
         return;
       } catch (error) {
         const isConflict =
-          isCausedBy(error, "NoNode", "NodeExists", "NotEmpty") && this.#parts.writer.explain(error).fault === "io";
+          isCausedBy(error, "NoNode", "NodeExists", "NotEmpty") && this.#deps.writer.explain(error).fault === "io";
         if (!isConflict || conflicts === maxConflicts) throw error;
-        await this.#lookUp(puts);
+        await this.#refreshKnown(puts);
       }
     }
   }
 
-  /** What is there of these keys, when it is not what we left: half of a series, or somebody's doing. */
-  async #lookUp(puts: readonly ReadyPut[]): Promise<void> {
-    const { client, root, writer } = this.#parts;
+  /** Refreshes the known nodes of these keys after a partly applied commit or an external change. */
+  async #refreshKnown(puts: readonly EncodedPut[]): Promise<void> {
+    const { client, root, writer } = this.#deps;
     await pooled(puts, client, async ({ key }) => {
-      const stat = await writer.ask(() => client.exists(nodePathOf(root, key)));
+      const stat = await writer.retry(() => client.exists(nodePathOf(root, key)));
       if (stat) this.#known.set(key, stat.numChildren);
       else this.#known.delete(key);
     });
   }
 
-  // Intents
+  // Writes the commit as an intent. The last write, of the part count, marks the intent as complete.
 
-  async #declare(puts: readonly Put[]): Promise<void> {
-    const { sessions, writer } = this.#parts;
+  async #writeIntent(puts: readonly Put[]): Promise<void> {
+    const { sessions, writer } = this.#deps;
     await this.#removeIntent();
     const parts = await encodeIntent(puts);
     for (const [i, data] of parts.entries()) {
@@ -226,7 +230,7 @@ class ZkStore implements Store {
     await writer.write([{ kind: "setData", path: this.#intent, data: new TextEncoder().encode(String(parts.length)) }]);
   }
 
-  async #carryOut(puts: readonly ReadyPut[]): Promise<void> {
+  async #applyIntent(puts: readonly EncodedPut[]): Promise<void> {
     this.#unfinished = puts;
     await this.#apply(puts);
     await this.#removeIntent();
@@ -239,22 +243,22 @@ class ZkStore implements Store {
       { length: this.#intentParts },
       (_, i) => ({ kind: "delete", path: `${this.#intent}/${i}` }) as const,
     );
-    await this.#parts.writer.write([{ kind: "setData", path: this.#intent, data: new Uint8Array(0) }, ...parts]);
+    await this.#deps.writer.write([{ kind: "setData", path: this.#intent, data: new Uint8Array(0) }, ...parts]);
     this.#intentParts = 0;
   }
 
   /**
-   * Carries a commit out that was declared and perhaps not completed: before anything is read, because half of it can't be. One that was not
-   * declared was never acknowledged, and goes.
+   * Applies a complete intent that may have been only partly applied. This must happen before anything is read, because a partial
+   * commit may be unreadable. An incomplete intent was never acknowledged, so it is deleted.
    */
   async #recoverIntent(): Promise<void> {
-    const { client, writer } = this.#parts;
-    const { data, stat } = await writer.ask(() => client.getData(this.#intent));
+    const { client, writer } = this.#deps;
+    const { data, stat } = await writer.retry(() => client.getData(this.#intent));
     this.#intentParts = stat.numChildren;
     if (data.length === 0) return this.#removeIntent();
     const puts = await decodeIntent(this.#intent, await readParts(writer, client, this.#intent, stat.numChildren));
-    const ready = await readyPuts(puts);
-    await this.#lookUp(ready);
-    await this.#carryOut(ready);
+    const ready = await encodePuts(puts);
+    await this.#refreshKnown(ready);
+    await this.#applyIntent(ready);
   }
 }

@@ -1,18 +1,18 @@
 /**
- * Everything that `--acls` can allow or forbid, by the name that its rules have in the file: Mesos's actions, and those of Marathon, which
- * are ours. One file can be for a whole cluster: each daemon obeys the rules of what it does.
+ * All actions that `--acls` can allow or deny, by their names in the ACL file: those of Mesos, plus Mesolite's own for Marathon.
+ * One file can serve a whole cluster, because each daemon only applies the rules for its own actions.
  */
 
 /**
- * What a rule of an action names besides the principals.
+ * The objects that the rules of an action apply to.
  *
- * - `role`: roles, of which `eng/%` means all below `eng`
- * - `app`: ids of Marathon's apps and groups, of which `/eng/%` means all below `/eng`
- * - `name`: names, of which each stands for itself
- * - `whole`: nothing in particular: its rules say ANY or NONE
+ * - `role`: roles, where `eng/%` matches all roles below `eng`
+ * - `app`: IDs of Marathon apps and groups, where `/eng/%` matches everything below `/eng`
+ * - `name`: names, which are matched exactly
+ * - `whole`: no specific object, so rules can only use ANY or NONE
  */
 export interface AclObjects {
-  /** The rule's member that holds them. */
+  /** The name of the rule's field that lists the objects. */
   readonly member: string;
   readonly kind: "role" | "app" | "name" | "whole";
 }
@@ -99,7 +99,7 @@ export function isAclAction(name: string): name is AclAction {
   return Object.hasOwn(table, name);
 }
 
-/** The paths that rules of `get_endpoints` may name, of master and agent. */
+/** The master and agent paths that `get_endpoints` rules may list. */
 export const aclPaths: readonly string[] = [
   "/containerizer/debug",
   "/containers",
@@ -109,7 +109,7 @@ export const aclPaths: readonly string[] = [
   "/monitor/statistics",
 ];
 
-/** What rules of `view_marathon` may name, and those of `update_marathon`. */
+/** The objects that `view_marathon` and `update_marathon` rules may list. */
 export const marathonParts = {
   view_marathon: ["events", "metrics", "leader", "config", "artifacts"],
   update_marathon: ["leader", "events", "config", "artifacts"],

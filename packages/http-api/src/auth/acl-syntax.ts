@@ -1,7 +1,7 @@
-/** Checks that the rules and the policies of an ACL file share. */
+/** Validation shared by the rules and the policies of an ACL file. */
 import { nearestNames } from "@mesolite/base";
 
-/** `/`, `/eng/web`, `/eng/%` and `/%` */
+/** Accepts `/`, `/eng/web`, `/eng/%` and `/%`. */
 export function appProblem(path: string): string | undefined {
   if (path === "/" || /^(\/[a-z0-9.-]+)*(\/%|\/[a-z0-9.-]+)$/.test(path)) return undefined;
   return `"${path}" is not a valid app or group ID: expected an ID such as /eng/web, or /eng/% for everything under /eng`;
@@ -20,7 +20,7 @@ export function unknownMemberIn(value: Readonly<Record<string, unknown>>, known:
   return unknown === undefined ? undefined : `unknown field "${unknown}"${orRather(unknown, known)}`;
 }
 
-/** `: did you mean x or y?`, or what there is. */
+/** Returns `: did you mean x or y?` if there are similar names, or otherwise lists the valid names if there are few. */
 export function orRather(name: string, known: readonly string[]): string {
   const near = nearestNames(name, known);
   if (near.length > 0) return `: did you mean ${near.join(" or ")}?`;

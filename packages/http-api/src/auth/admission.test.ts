@@ -45,11 +45,11 @@ test.each([
   ["master", "readonly", 'Basic realm="mesos-master-readonly"'],
   ["master", "scheduler", 'Basic realm="mesos-master-scheduler"'],
   ["agent", "readwrite", 'Basic realm="mesos-agent-readwrite"'],
-] as const)("who is not admitted to the %s's realm %s reads whose credentials are asked for", (program, realm, asked) => {
+] as const)("the 401 response of the %s for realm %s names the realm", (program, realm, asked) => {
   expect(refusalsOf(program)(realm)).toMatchObject({ status: 401, headers: { "WWW-Authenticate": asked } });
 });
 
-test("tokens count where they may, and nothing else does in the realm of executors", () => {
+test("accepts executor tokens only in the configured realms, and only tokens in the executor realm", () => {
   const executor = { frameworkId: "f", executorId: "e", containerId: "c" };
   const read = (token: string) =>
     token === "t" ? { ok: true as const, value: executor } : { ok: false as const, error: "has expired" };
@@ -68,7 +68,7 @@ test("tokens count where they may, and nothing else does in the realm of executo
     expect(admit(all, realm, authorization)).toEqual(nobody);
 });
 
-test("who brings no token, or a wrong one, reads what is missing", () => {
+test("explains what is required when the token is missing or invalid", () => {
   expect(refusalsOf("agent")("executor")).toMatchObject({
     status: 401,
     headers: { "WWW-Authenticate": 'Bearer realm="mesos-agent-executor"' },
@@ -83,13 +83,13 @@ test("who brings no token, or a wrong one, reads what is missing", () => {
   });
 });
 
-/** Stands for a signed one; those of executors say so before anybody looks at the signature. */
+/** A fake signed token. Executor tokens are recognized by their claims before the signature is checked. */
 const tokenOf = (claims: object): string => `eyJhbGciOiJIUzI1NiJ9.${Buffer.from(JSON.stringify(claims)).toString("base64url")}.x`;
 const anns = tokenOf({ sub: "ann" });
 const expired = tokenOf({ sub: "ann", exp: 1 });
 const ofExecutor = tokenOf({ fid: "f", eid: "e", cid: "c" });
 
-test("a token of somebody opens what his password does, also in its place, and nothing of executors", () => {
+test("an operator token grants the same access as the password, can replace it, and grants no executor access", () => {
   const executor = { frameworkId: "f", executorId: "e", containerId: "c" };
   const taken = (token: string, value: string, right: string): Result<string> =>
     token === right ? ok(value) : err("has expired");
@@ -124,7 +124,7 @@ test("a token of somebody opens what his password does, also in its place, and n
     expect([realm, authorization, admit(all, realm, authorization)]).toEqual([realm, authorization, expected]);
 });
 
-test("who brings a bad token reads why, and a browser asks again", () => {
+test("explains why a token was rejected, and makes a browser prompt again", () => {
   const refusal = refusalsOf("master", true);
   expect(refusal("readonly").body).toMatch(
     /^This master requires authentication: send a principal and secret, .*, or a token, as in `Authorization: Bearer TOKEN`\n$/,

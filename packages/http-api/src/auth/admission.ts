@@ -1,4 +1,4 @@
-/** Who is let in to an endpoint: its realm, and what the request's `Authorization` header says. */
+/** Authenticates a request from the endpoint's realm and the `Authorization` header. */
 import type { Result } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 import { type HttpReply, textReply } from "../answer.ts";
@@ -9,26 +9,26 @@ import type { Credentials } from "./credentials.ts";
 import { areOfExecutor, type ExecutorIdentity } from "./executor-token.ts";
 import { parseToken } from "./json-web-token.ts";
 
-/** Which endpoints of a daemon ask who somebody is, and what proves it. */
+/** The realms of a daemon that require authentication, and the credentials that it accepts. */
 export interface Locks {
   readonly realms: ReadonlySet<Realm>;
   readonly secrets: Secrets;
-  /** Absent: no executor is known by its token. */
+  /** If absent, executor tokens are not accepted. */
   readonly tokens?: TokenLock | undefined;
-  /** Whose principal's a token is that is shown in place of a password: see `readOperatorToken`. Absent: passwords alone count. */
+  /** Returns the principal of an operator token: see `readOperatorToken`. If absent, only passwords are accepted. */
   readonly principalOf?: ((token: string) => Result<string>) | undefined;
-  /** The answer to whom a realm does not admit: a `challenge`. */
+  /** Builds the 401 response for a rejected request: see `challenge`. */
   readonly refusal: (realm: Realm, refused?: Refused) => HttpReply;
 }
 
 export interface TokenLock {
-  /** Where the tokens of executors count. */
+  /** The realms that accept executor tokens. */
   readonly realms: ReadonlySet<Realm>;
-  /** Whose a token is, or what is wrong with it: see `readExecutorToken`. */
+  /** Returns the executor that a token identifies, or the reason it is invalid: see `readExecutorToken`. */
   readonly read: (token: string) => Result<ExecutorIdentity>;
 }
 
-/** By principal, as the bytes that a request has. */
+/** Secrets by principal, as bytes for comparison with those in a request. */
 export type Secrets = ReadonlyMap<string, Uint8Array>;
 
 export function secretsOf(credentials: Credentials): Secrets {
@@ -37,15 +37,15 @@ export function secretsOf(credentials: Credentials): Secrets {
 
 export interface Refused {
   readonly kind: "refused";
-  /** Whom a wrong password, or a token in its place, is for; absent when there is none. */
+  /** The user name sent with the wrong password or token. Absent if the request had no user name. */
   readonly named?: string;
-  /** What is wrong with the token that came. */
+  /** Why the token is invalid. */
   readonly problem?: string;
 }
 
 export type Admission =
   | Refused
-  /** Whoever it is: nobody is asked there. */
+  /** The realm does not require authentication. */
   | { readonly kind: "admitted" }
   | { readonly kind: "admitted"; readonly principal: string; readonly by: "password" | "token" }
   | { readonly kind: "admitted"; readonly executor: ExecutorIdentity };
@@ -53,10 +53,10 @@ export type Admission =
 const anybody: Admission = { kind: "admitted" };
 const nobody: Admission = { kind: "refused" };
 
-/** No password opens these. */
+/** These realms never accept passwords. */
 const forExecutors: ReadonlySet<Realm> = new Set(["executor", "resource-provider"]);
 
-/** Where a realm is open, credentials are not looked at, as in the original: wrong ones do no harm there. */
+/** As in Apache Mesos, a realm that does not require authentication ignores credentials, even wrong ones. */
 export function admit(locks: Locks, realm: Realm, authorization: string | undefined): Admission {
   if (!locks.realms.has(realm)) return anybody;
   const token = /^Bearer +(\S+) *$/i.exec(authorization ?? "")?.[1];
@@ -67,7 +67,7 @@ export function admit(locks: Locks, realm: Realm, authorization: string | undefi
   return ofPeople === undefined ? nobody : admitPrincipal(ofPeople(token));
 }
 
-/** Who can be two is checked as the one that he says he is. */
+/** In a realm that accepts both kinds of token, the unverified claims decide which kind to check for. */
 function namesExecutor(token: string): boolean {
   const parsed = parseToken(token);
   return parsed.ok && areOfExecutor(parsed.value.claims);
@@ -77,23 +77,23 @@ function admitExecutor(found: Result<ExecutorIdentity>): Admission {
   return found.ok ? { kind: "admitted", executor: found.value } : { kind: "refused", problem: found.error };
 }
 
-/** @param named whose the token is said to be; empty: nobody's in particular */
+/** @param named the user name sent with the token; an empty name matches any principal */
 function admitPrincipal(found: Result<string>, named?: string): Admission {
   const problem = !found.ok ? found.error : named && named !== found.value ? "belongs to a different principal" : undefined;
   if (found.ok && problem === undefined) return { kind: "admitted", principal: found.value, by: "token" };
   return { kind: "refused", ...(named !== undefined && { named }), ...(problem !== undefined && { problem }) };
 }
 
-/** Each begins with a JSON object in base64. */
+/** Every JWT starts with a base64-encoded JSON object. */
 const looksLikeToken = /^eyJ[\w-]*\.[\w-]+\.[\w-]*$/;
 
-/** Whom an `Authorization` header with a name and password logs in. Browsers and old clients know no other: a token may be the password. */
+/** Checks basic authentication. Browsers and old clients support nothing else, so the password may also be a token. */
 function logIn({ secrets, principalOf }: Locks, authorization: string | undefined): Admission {
   const login = parseBasicLogin(authorization);
   if (login === undefined) return nobody;
   const { principal, secret } = login;
   const expected = secrets.get(principal);
-  // Somebody unknown costs as much time as a wrong password: nobody learns which names there are.
+  // An unknown principal takes as long as a wrong password, so that timing does not reveal which names exist.
   const isRight = areSame(secret, expected ?? nobodys);
   if (isRight && expected !== undefined) return { kind: "admitted", principal, by: "password" };
   const token = principalOf && decodeUtf8(secret);
@@ -103,7 +103,10 @@ function logIn({ secrets, principalOf }: Locks, authorization: string | undefine
 
 const nobodys = encodeUtf8("the secret of nobody");
 
-/** How master and agent refuse, with the original's names of their realms. @param takesTokens of people */
+/**
+ * Builds the 401 responses of the master or agent, with Apache Mesos's realm names.
+ * @param takesTokens whether operator tokens are accepted
+ */
 export function refusalsOf(program: "master" | "agent", takesTokens = false): Locks["refusal"] {
   const sentence = `This ${program} requires authentication: send a principal and secret, as in \`curl -u PRINCIPAL:SECRET\`${takesTokens ? orToken : ""}\n`;
   return (realm, refused) => {
@@ -113,10 +116,10 @@ export function refusalsOf(program: "master" | "agent", takesTokens = false): Lo
   };
 }
 
-/** What else may be said where people's tokens are taken. */
+/** Appended to the 401 message when operator tokens are accepted. */
 export const orToken = ", or a token, as in `Authorization: Bearer TOKEN`";
 
-/** The original's header, which the clients of executors may look at. */
+/** Uses the same header as Apache Mesos, because executor clients may inspect it. */
 function executorChallenge(realm: string, problem: string | undefined): HttpReply {
   const sentence =
     problem === undefined
@@ -131,8 +134,9 @@ function tokenChallenge(realm: string, sentence: string, problem: string | undef
 }
 
 /**
- * Browsers ask for a name and password when they see it, and ask again when a token in place of the password is not taken.
- * @param realm shown to those who must log in
+ * Builds a 401 response that makes browsers prompt for a name and password, including after a token sent as the password was
+ * rejected.
+ * @param realm shown to the user in the login prompt
  */
 export function challenge(realm: string, sentence: string, { named, problem }: Partial<Refused> = {}): HttpReply {
   if (problem !== undefined && named === undefined) return tokenChallenge(realm, `The token ${problem}`, problem);

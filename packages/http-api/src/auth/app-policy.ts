@@ -1,7 +1,7 @@
-/** `app_policies` of the ACL file: what the apps, pods and jobs of a group may use on an agent. */
+/** `app_policies` in the ACL file restricts what the apps, pods and jobs of a group may use on an agent. */
 import { type AclRule, type Acls, type AppPolicy, coversApp, decide } from "./decide.ts";
 
-/** The first policy that covers an id, and its position in the file, from 1. Without one the id is unrestricted. */
+/** Returns the first policy that covers an ID, and its 1-based position in the file. An ID without a policy is unrestricted. */
 export function appPolicyOf(
   acls: Acls | undefined,
   id: string,
@@ -25,13 +25,14 @@ export function groupsWithoutPolicy(acls: Acls): readonly string[] {
 /** The search is quadratic in the number of teams, and clients poll `/v2/info`. Marathon fills the cache when it starts. */
 const cache = new WeakMap<Acls, readonly string[]>();
 
-/** The ids and patterns where a principal may deploy that may not deploy everywhere. */
+/** Returns the IDs and patterns that are open to a principal that is not allowed to deploy everywhere. */
 export function limitedGroups(acls: Acls): readonly string[] {
   const { create_apps = [], update_apps = [] } = acls.rules;
   const rules = [...create_apps, ...update_apps];
   const namesIn = (member: "principals" | "objects"): string[] =>
     rules.flatMap(({ [member]: entity }) => (typeof entity === "string" ? [] : entity));
-  // "/%" stands for the ids, and undefined for the principals, that no rule names. The root group holds no definition of its own.
+  // "/%" represents all IDs that no rule names, and undefined (below) all such principals. The root group has no definition of
+  // its own.
   const patterns = [...new Set([...namesIn("objects"), "/%"])].filter((pattern) => pattern !== "/");
   const found = new Set<string>();
   for (const principal of new Set([...namesIn("principals"), undefined])) {

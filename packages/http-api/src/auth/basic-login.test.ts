@@ -5,7 +5,7 @@ import { basicAuthorization, parseBasicLogin } from "./basic-login.ts";
 
 const headerOf = (pair: string): string => `Basic ${encodeBase64(encodeUtf8(pair))}`;
 
-test("reads every principal and secret that a client can send", () => {
+test("parses every principal and secret that a client can send", () => {
   const principals = fc.string({ unit: "grapheme" }).filter((text) => !text.includes(":"));
   const schemes = fc.constantFrom("Basic ", "basic ", "BASIC  ", "Basic\t");
   fc.assert(
@@ -18,7 +18,7 @@ test("reads every principal and secret that a client can send", () => {
   );
 });
 
-test("takes any other text for no login, and never throws", () => {
+test("returns undefined for any other text, and never throws", () => {
   const texts = fc.oneof(
     fc.string({ unit: "grapheme" }),
     fc.string({ unit: "grapheme" }).map((text) => `Basic ${text}`),
@@ -35,7 +35,7 @@ test("takes any other text for no login, and never throws", () => {
 });
 
 test.each([undefined, "", "Basic", "Basic ", "Bearer YTpi", "YTpi", "Basic YTpi YTpi", "Basic a:b", headerOf("no colon")])(
-  "%j is no login",
+  "%j is not a valid login",
   (text) => {
     expect(parseBasicLogin(text)).toBeUndefined();
   },

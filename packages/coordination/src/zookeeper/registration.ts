@@ -1,7 +1,7 @@
 import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
 import { rankCandidates } from "./rank-candidates.ts";
-import { isSessionEnd } from "./refusal.ts";
-import { untilAnswered, untilDone } from "./until-answered.ts";
+import { isSessionEnd } from "./errors.ts";
+import { withRetry, retryIdempotent } from "./retry.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
 /** A candidate's registration. Its ephemeral node lasts as long as this client's session. */
@@ -24,10 +24,10 @@ export interface RegistrationOptions {
 export async function register(options: RegistrationOptions, client: ZooKeeper, data: Uint8Array): Promise<Registration> {
   const { sessions, group, label } = options;
   const { acl } = sessions;
-  await untilDone(() => client.ensurePath(group, { acl }));
+  await retryIdempotent(() => client.ensurePath(group, { acl }));
   for (;;) {
     try {
-      const path = await untilAnswered(() => client.create(`${group}/${label}`, data, { mode: "ephemeralSequential", acl }));
+      const path = await withRetry(() => client.create(`${group}/${label}`, data, { mode: "ephemeralSequential", acl }));
       return { client, name: path.slice(path.lastIndexOf("/") + 1) };
     } catch (error) {
       if (!isZooKeeperError(error, "OutcomeUnknown")) throw error;
@@ -44,7 +44,7 @@ export async function register(options: RegistrationOptions, client: ZooKeeper, 
 export async function withdraw(options: RegistrationOptions, client: ZooKeeper): Promise<void> {
   try {
     for (const name of await ownCandidates(options, client)) {
-      await untilDone(() => client.delete(`${options.group}/${name}`)).catch((error: unknown) => {
+      await retryIdempotent(() => client.delete(`${options.group}/${name}`)).catch((error: unknown) => {
         if (!isZooKeeperError(error, "NoNode")) throw error;
       });
     }
@@ -60,11 +60,11 @@ export async function withdraw(options: RegistrationOptions, client: ZooKeeper):
  */
 async function ownCandidates({ group, label }: RegistrationOptions, client: ZooKeeper): Promise<string[]> {
   // The sync makes writes sent through another server visible on this one.
-  await untilAnswered(() => client.sync(group));
-  const candidates = rankCandidates(await untilAnswered(() => client.getChildren(group)));
+  await withRetry(() => client.sync(group));
+  const candidates = rankCandidates(await withRetry(() => client.getChildren(group)));
   const own: string[] = [];
   for (const { name } of candidates.filter((candidate) => candidate.name.startsWith(label))) {
-    const stat = await untilAnswered(() => client.exists(`${group}/${name}`));
+    const stat = await withRetry(() => client.exists(`${group}/${name}`));
     if (stat && stat.ephemeralOwner === client.session?.id) own.push(name);
   }
   return own;

@@ -1,7 +1,7 @@
 import { isZooKeeperError, type ZooKeeperErrorCode } from "@mesolite/zookeeper";
 
-/** It did not happen, or was only a read: asking again is safe and may help. */
-const passing: readonly ZooKeeperErrorCode[] = [
+/** The request was not applied, or was only a read, so a retry is safe and may succeed. */
+const retryable: readonly ZooKeeperErrorCode[] = [
   "ConnectionLoss",
   "NotSent",
   "QueueFull",
@@ -22,22 +22,22 @@ const serverFailed: readonly ZooKeeperErrorCode[] = [
   "NotReadOnly",
 ];
 
-export function willPass(error: unknown): boolean {
-  return isZooKeeperError(error, ...passing);
+export function isRetryable(error: unknown): boolean {
+  return isZooKeeperError(error, ...retryable);
 }
 
-/** The session is over, and its ephemeral nodes with it: a new client is needed. */
+/** Whether the session has ended. Its ephemeral nodes are then gone, and a new client is needed. */
 export function isSessionEnd(error: unknown): boolean {
   return isZooKeeperError(error, ...sessionEnded);
 }
 
 /** Whether the error can go away without an operator, unlike a rejection by an ACL, a quota or a size limit. */
 export function isTransient(error: unknown): boolean {
-  return isZooKeeperError(error, ...passing, ...serverFailed, "OutcomeUnknown", "SessionExpired", "UnknownSession", "Closed");
+  return isZooKeeperError(error, ...retryable, ...serverFailed, "OutcomeUnknown", "SessionExpired", "UnknownSession", "Closed");
 }
 
-/** What a person has to know about a request that was refused. `user`: the name in the zk:// URL. */
-export function explainRefusal(what: string, error: unknown, user: string | undefined): string {
+/** Builds the message that an operator sees for a failed request. `user` is the name in the zk:// URL. */
+export function describeError(what: string, error: unknown, user: string | undefined): string {
   if (!isZooKeeperError(error)) return `${what}: ${error instanceof Error ? error.message : String(error)}`;
   const at = error.path === undefined ? "" : ` at ${error.path}`;
   switch (error.code) {
