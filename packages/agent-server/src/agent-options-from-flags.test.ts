@@ -26,13 +26,13 @@ async function optionsOf(...argv: readonly string[]) {
   return agentOptionsFromFlags(outcome.flags, createLogger({ program: "mesos-agent", quiet: true }));
 }
 
-test("a bound of completed executors may be 0, and not below", async () => {
+test("accepts 0 as the limit of completed executors and rejects negative values", async () => {
   const flag = "--max_completed_executors_per_framework";
   expect((await optionsOf(`${flag}=0`)).core.maxCompletedExecutorsPerFramework).toBe(0);
   await expect(optionsOf(`${flag}=-1`)).rejects.toThrow(`agent: ${flag}=-1: expected 0 or more`);
 });
 
-test("an agent has the fault domain and the variables that its flags name", async () => {
+test("reads the fault domain and the executor environment variables from the flags", async () => {
   const domain = { fault_domain: { region: { name: "eu" }, zone: { name: "1" } } };
   const options = await optionsOf(
     `--domain=${JSON.stringify(domain)}`,
@@ -44,7 +44,7 @@ test("an agent has the fault domain and the variables that its flags name", asyn
   expect((await optionsOf()).info).not.toHaveProperty("domain");
 });
 
-test("an agent's credential is for its shell; its core knows how long to wait", async () => {
+test("passes the credential to the server and only the authentication timeouts to the core", async () => {
   const file = `${place}/credential`;
   writeFileSync(file, '{"principal":"agent","secret":"s3cret"}', { mode: 0o600 });
   const waits = [
@@ -67,7 +67,7 @@ test("an agent's credential is for its shell; its core knows how long to wait", 
   await expect(optionsOf(`--credential=${file}`)).rejects.toThrow(/^(?!.*s3cret).*expected one credential, found 2\. /);
 });
 
-test("an ordinary user's agent keeps its runtime data where that user can write", () => {
+test("falls back to a writable runtime directory for an unprivileged user", () => {
   const runtimeDir = (canWrite: boolean, given?: string) => runtimeDirectory(given, "/var/run/mesos", () => canWrite);
   expect(runtimeDir(true)).toBe("/var/run/mesos");
   expect(runtimeDir(false)).toBe(join(tmpdir(), "mesos/runtime"));
@@ -85,11 +85,11 @@ test.each([
   ["--domain={}", "agent: --domain: 'fault_domain' is missing"],
   ["--executor_environment_variables=A=1", "expected JSON such as"],
   ['--executor_environment_variables={"A":1}', "with strings as values"],
-])("%s is refused", async (flag, message) => {
+])("rejects %s", async (flag, message) => {
   await expect(optionsOf(flag)).rejects.toThrow(message);
 });
 
-test("executors have a unix socket when they shall, in the runtime directory unless it has another place", async () => {
+test("puts the executor socket, if enabled, in the runtime directory unless a location is set", async () => {
   const on = "--http_executor_domain_sockets";
   expect((await optionsOf()).core.domainSocket).toBeUndefined();
   expect((await optionsOf(on)).core.domainSocket).toBe(`${place}/run/agent.sock`);
@@ -98,12 +98,12 @@ test("executors have a unix socket when they shall, in the runtime directory unl
   await expect(optionsOf(on, "--domain_socket_location=systemd:x")).rejects.toThrow("expected an absolute path");
 });
 
-test("a runtime directory may be named from here; those who use it are elsewhere", async () => {
+test("resolves a relative runtime directory to an absolute path", async () => {
   const options = await optionsOf(`--runtime_dir=${relative(process.cwd(), `${place}/run`)}`);
   expect(options.runtimeDir).toBe(`${place}/run`);
 });
 
-test("the rates of containers are bytes per second, or follow the link's speed", async () => {
+test("parses container bandwidth rates as bytes per second or auto", async () => {
   const flags = ["--egress_rate_per_cpu=auto", "--ingress_rate_per_cpu=1MB", "--egress_ceil_limit=2MB", "--eth0_name=eth1"];
   const { name, rules } = (await optionsOf(...flags, "--no-ingress_isolate_existing_containers")).isolation.link;
   expect([name, rules.egress.perCpu, rules.egress.ceiling, rules.ingress.perCpu]).toEqual(["eth1", "auto", 2 ** 21, 2 ** 20]);
@@ -132,7 +132,7 @@ test("the logrotate module's parameters come from --modules or --modules_dir, an
 test.each([
   [loggerModule({ max_stdout_size: "1KB" }), "agent: --modules: max_stdout_size: expected a size of at least 4KB"],
   ['{"libraries": 3}', "agent: --modules: expected JSON such as"],
-])("--modules=%s keeps the agent from starting", async (text, message) => {
+])("fails to start with --modules=%s", async (text, message) => {
   const logger = "--container_logger=org_apache_mesos_LogrotateContainerLogger";
   await expect(optionsOf(logger, `--modules=${text}`)).rejects.toThrow(message);
 });

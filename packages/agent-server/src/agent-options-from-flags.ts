@@ -29,40 +29,45 @@ import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import type { AgentOptions, IsolationOptions } from "./agent-options.ts";
 import { containerLoggerFlag } from "./container-logger-flag.ts";
-import { executorTokens, lockExecutors } from "./executors/executor-tokens.ts";
+import { executorTokens, withExecutorAuthentication } from "./executors/executor-tokens.ts";
 import { detectMachine } from "./machine.ts";
 import { runtimeDirectory } from "./runtime-directory.ts";
 import type { AgentServerFlags } from "./flags.ts";
 
-/** What `mesos-agent`'s flags mean. @throws StartError naming the flag */
+/**
+ * Converts the flags of `mesos-agent` to options.
+ * @throws StartError that names the invalid flag
+ */
 export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger): Promise<AgentOptions> {
   const master = flags.master;
-  const group = isCoordinationUrl(master);
-  const locator = group ? undefined : masterLocator(master, { readFile: readTextFile });
+  const usesZooKeeper = isCoordinationUrl(master);
+  const locator = usesZooKeeper ? undefined : masterLocator(master, { readFile: readTextFile });
   if (locator && !locator.ok) throw new StartError(`agent: --master: ${locator.error}`);
   if (master.startsWith("https://") && missingEncryption("agent"))
     throw new StartError(
       `agent: --master=${master}: the master uses TLS, so this agent needs LIBPROCESS_SSL_ENABLED=true, with LIBPROCESS_SSL_CERT_FILE and LIBPROCESS_SSL_KEY_FILE`,
     );
-  const towards = group ? firstServer(coordinationAddress("agent", "master", master)) : hostOf(locator?.value.current());
+  const masterHost = usesZooKeeper
+    ? firstServer(coordinationAddress("agent", "master", master))
+    : hostOf(locator?.value.current());
   makeDir("agent", "work_dir", flags.work_dir);
   const workDir = resolve(flags.work_dir);
-  const usualRuntimeDir = flags.runtime_dir;
-  const runtimeDir = runtimeDirectory(flags.isSet("runtime_dir") ? usualRuntimeDir : undefined, usualRuntimeDir);
+  const defaultRuntimeDir = flags.runtime_dir;
+  const runtimeDir = runtimeDirectory(flags.isSet("runtime_dir") ? defaultRuntimeDir : undefined, defaultRuntimeDir);
   makeDir("agent", "runtime_dir", runtimeDir);
   makeDir("agent", "fetcher_cache_dir", flags.fetcher_cache_dir);
-  const address = await hostAddress(flags, "agent", towards);
+  const address = await hostAddress(flags, "agent", masterHost);
   const open = unlocked(flags, ["authenticate_http_readwrite", "authenticate_http_readonly"]);
-  const strangers = openDoorsNote("agent", address.ip, address.port, open, missingEncryption("agent"));
+  const exposureMessage = openDoorsNote("agent", address.ip, address.port, open, missingEncryption("agent"));
   const info = infoOf(flags, address, workDir);
   const credential = credentialFlag("agent", "credential", flags, log);
-  const people = credentialsFlag("agent", "http_credentials", flags, log);
+  const httpCredentials = credentialsFlag("agent", "http_credentials", flags, log);
   const tokens = executorTokens(flags, log);
-  const ofPeople = locksFromFlags("agent", flags, people, operatorTokens("agent", flags, log), log);
+  const operatorAuth = locksFromFlags("agent", flags, httpCredentials, operatorTokens("agent", flags, log), log);
   const options: AgentOptions = {
     ...address,
     master,
-    zookeeper: group
+    zookeeper: usesZooKeeper
       ? {
           address: master,
           sessionTimeoutMs: flags.zk_session_timeout,
@@ -78,7 +83,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     },
     credential,
     runtimeDir,
-    locks: lockExecutors(flags, ofPeople, tokens),
+    locks: withExecutorAuthentication(flags, operatorAuth, tokens),
     executorTokens: tokens,
     acls: aclsFlag("agent", flags, log),
     disabledEndpoints: disabledEndpoints("agent", flags.firewall_rules, routes, log),
@@ -119,7 +124,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     flagTexts: new Map([...flagTexts(flags), ["runtime_dir", runtimeDir]]),
     log,
   };
-  if (strangers !== undefined) log.warn(strangers);
+  if (exposureMessage !== undefined) log.warn(exposureMessage);
   return options;
 }
 
@@ -194,15 +199,15 @@ function linkOf(flags: AgentServerFlags): IsolationOptions["link"] {
   };
 }
 
-/** The kernel's limit for the path of a unix socket, with the zero at its end. */
-const longestSocketPath = 107;
+/** The kernel's limit on the path length of a Unix socket, leaving one byte for the terminating NUL. */
+const maxSocketPathBytes = 107;
 
 function domainSocketOf(flags: AgentServerFlags, runtimeDir: string): string | undefined {
   if (!flags.http_executor_domain_sockets) return undefined;
   const path = flags.domain_socket_location ?? `${runtimeDir}/agent.sock`;
   if (!path.startsWith("/")) throw new StartError(`agent: --domain_socket_location=${path}: expected an absolute path`);
-  if (Buffer.byteLength(path) > longestSocketPath)
-    throw new StartError(`agent: --domain_socket_location=${path}: expected at most ${longestSocketPath} bytes`);
+  if (Buffer.byteLength(path) > maxSocketPathBytes)
+    throw new StartError(`agent: --domain_socket_location=${path}: expected at most ${maxSocketPathBytes} bytes`);
   return path;
 }
 
@@ -215,11 +220,11 @@ function environmentOf(text: string | undefined): Readonly<Record<string, string
   } catch (error) {
     throw new StartError(`${expected}: ${(error as Error).message}`);
   }
-  if (!isTexts(value)) throw new StartError(expected);
+  if (!isStringRecord(value)) throw new StartError(expected);
   return value;
 }
 
-function isTexts(value: unknown): value is Readonly<Record<string, string>> {
+function isStringRecord(value: unknown): value is Readonly<Record<string, string>> {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
   return Object.values(value).every((one) => typeof one === "string");
 }

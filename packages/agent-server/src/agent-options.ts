@@ -6,66 +6,66 @@ import type { CoordinationOptions } from "@mesolite/service";
 import type { AgentInfo } from "@mesolite/wire";
 import type { ExecutorTokens } from "./executors/executor-tokens.ts";
 
-/** Everything that an agent needs to start; made from flags by `agentOptions`, or by hand in tests and `up`. */
+/** The options for starting an agent. `agentOptionsFromFlags` builds them from flags; tests can build them directly. */
 export interface AgentOptions {
   readonly ip: string;
   readonly port: number;
   readonly advertiseIp: string;
   readonly advertisePort?: number | undefined;
-  /** `host:port` of the master, or what else names one. */
+  /** The master's `host:port`, or any other value that `--master` accepts. */
   readonly master: string;
-  /** Where the masters' leader is found, when `master` is a `zk://` address. */
+  /** The ZooKeeper settings for detecting the leading master. Set when `master` is a `zk://` address. */
   readonly zookeeper?: CoordinationOptions | undefined;
-  /** Hostname, port, resources and attributes; without an id. */
+  /** The agent's hostname, port, resources and attributes. It has no agent ID yet. */
   readonly info: AgentInfo;
   readonly core: AgentConfig;
-  /** What it proves to masters; there is a `core.authentication` then, too. */
+  /** The credential that the agent presents to masters. If it is set, `core.authentication` is also set. */
   readonly credential?: Credential | undefined;
   readonly runtimeDir: string;
   readonly logDir?: string | undefined;
-  /** Shown as `/slave/log` instead of the file that this daemon writes. */
+  /** A file to serve as `/slave/log` instead of the daemon's own log file. */
   readonly externalLogFile?: string | undefined;
   readonly isolation: IsolationOptions;
-  /** Where systemd keeps its units; undefined: tasks stay in the agent's unit, and end with it. */
+  /** The runtime directory of systemd. If undefined, tasks stay in the agent's unit and are killed when it stops. */
   readonly systemdRuntimeDir?: string | undefined;
   readonly docker: DockerOptions;
-  /** Between two signs of life on a stream of a container's output. */
+  /** The interval between heartbeats on a container output stream. */
   readonly streamHeartbeatMs: number;
   readonly fetcher: LaunchingOptions["fetcher"];
-  /** How task output is stored. Absent: rotated with the default limits. */
+  /** How task output is stored. By default it is rotated with the default limits. */
   readonly containerLogger?: LaunchingOptions["logger"];
-  /** A file for who changed what, and who was refused. */
+  /** The path of the audit log, which records changes and denied requests. */
   readonly auditLog?: string | undefined;
   readonly flagTexts: ReadonlyMap<string, string>;
-  /** Who may do what here; absent: everybody everything. */
+  /** The authorization rules. If absent, every request is allowed. */
   readonly acls?: Acls | undefined;
-  /** Which realms ask for a principal and its secret; absent: none. */
+  /** The HTTP authentication settings. If absent, no realm requires authentication. */
   readonly locks?: Locks | undefined;
-  /** Absent: executors get no tokens. */
+  /** If absent, executors get no authentication tokens. */
   readonly executorTokens?: ExecutorTokens | undefined;
-  /** Paths that are answered with 403. */
+  /** Paths for which the agent returns 403. */
   readonly disabledEndpoints?: readonly string[] | undefined;
   readonly guardOrigin?: { readonly hosts: readonly string[]; readonly ports: () => readonly number[] } | undefined;
   readonly log: Logger;
 }
 
 export interface IsolationOptions {
-  /** As given; undefined when --isolation was not. */
+  /** The value of --isolation, or undefined if the flag is not set. */
   readonly isolation?: string | undefined;
-  /** What counts then, as far as the machine allows it. */
+  /** The default isolators. Those that the host does not support are skipped. */
   readonly usual: string;
   readonly hierarchy: string;
   readonly root: string;
-  /** Those that are offered, as far as the machine has them: what all tasks together weigh. */
+  /** The number of offered CPUs, capped at the host's CPU count. It sets the combined CPU weight of all tasks. */
   readonly cpus: number;
   readonly enableCfs: boolean;
-  /** How many processes and threads a container may have, where they are limited. */
+  /** The maximum number of processes and threads per container, if the cgroups/pids isolator is enabled. */
   readonly pidsLimit: number;
-  /** A line for each container's `io.max`. */
+  /** The line that is written to each container's `io.max`. */
   readonly ioLimit?: string | undefined;
-  /** How often sandboxes are measured where they are, and whether those that are too large are ended. */
+  /** How often the disk/du isolator measures sandboxes, and whether it kills containers that exceed their quota. */
   readonly disk: Omit<DiskWatchOptions, "log">;
-  /** Which link `network/bandwidth` shares out, and how. */
+  /** The network interface and the rate limits for the `network/bandwidth` isolator. */
   readonly link: LinkFlags & { readonly rules: LinkRules };
 }
 
@@ -74,6 +74,6 @@ export interface DockerOptions {
   readonly killOrphans: boolean;
   readonly removeDelayMs: number;
   readonly sandboxDirectory: string;
-  /** The text of --docker_config. */
+  /** The contents of --docker_config. */
   readonly config?: string | undefined;
 }

@@ -1,4 +1,7 @@
-/** `--container_logger`, and its parameters in `--modules` or `--modules_dir`. Native modules are not loaded: rotation is built in. */
+/**
+ * Parses `--container_logger` and its parameters in `--modules` or `--modules_dir`. Native modules are not loaded, because log
+ * rotation is built in.
+ */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { err, ok, type Result } from "@mesolite/base";
@@ -19,18 +22,18 @@ interface Manifest {
 }
 
 interface Module {
-  /** The flag that declares it. */
+  /** The flag that declares this module. */
   readonly flag: string;
   readonly name: string;
   readonly parameters: ReadonlyMap<string, string>;
 }
 
-/** @throws StartError naming the flag */
+/** @throws StartError that names the invalid flag */
 export function containerLoggerFlag(flags: AgentServerFlags, log: Logger): LoggerSettings | "sandbox" {
   const modules = (["modules", "modules_dir"] as const).flatMap((flag) => {
     const found = modulesOf(flag, flags);
     if (found.ok) return found.value;
-    // Unless the module is named, the flag is probably meant for native modules, which are ignored.
+    // Unless --container_logger names the logrotate module, the flag is probably meant for native modules, which are ignored.
     if (flags.container_logger === logrotateModule) throw new StartError(`agent: ${found.error}`);
     log.warn(`${found.error}; ignoring the flag`);
     return [];

@@ -4,7 +4,7 @@ import type { DetectedMachine } from "@mesolite/resources";
 
 const mib = 2 ** 20;
 
-/** What this machine has, as far as it can be found out. */
+/** Detects the host's CPUs, memory and, if possible, disk size. */
 export function detectMachine(workDir: string): DetectedMachine {
   return { cpus: availableParallelism(), memMiB: Math.floor(totalmem() / mib), diskMiB: diskMiB(workDir) };
 }

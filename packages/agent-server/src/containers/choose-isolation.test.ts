@@ -13,7 +13,7 @@ afterEach(() => rmSync(hierarchy, { recursive: true }));
 const log = { info: () => {}, warn: () => {} } as unknown as Logger;
 const usual = "cgroups/cpu,cgroups/mem,cgroups/pids";
 
-/** On a machine whose cgroups, of version 2, have these controllers. */
+/** Chooses the isolation on a host whose cgroup v2 hierarchy has the given controllers. */
 function choose(controllers: string, isolation?: string) {
   writeFileSync(`${hierarchy}/cgroup.controllers`, `${controllers}\n`);
   return chooseIsolation({ ...options(), isolation }, log);
@@ -28,7 +28,7 @@ function addVersion1(): void {
   }
 }
 
-test("all tasks together weigh as much as the processors that are offered", () => {
+test("sets the combined CPU weight of all tasks from the offered CPUs", () => {
   addVersion1();
   chooseIsolation(options(), log);
   expect(readFileSync(`${hierarchy}/cpu/mesos/cpu.shares`, "utf8")).toBe("4096");
@@ -36,7 +36,7 @@ test("all tasks together weigh as much as the processors that are offered", () =
   expect(readFileSync(`${hierarchy}/mesos/cpu.weight`, "utf8")).toBe("400");
 });
 
-test("without --isolation there is as much of the usual as the machine has, and the rest is told", () => {
+test("without --isolation, uses the default isolators that the host supports and reports the rest", () => {
   expect(choose("cpu memory pids")).toMatchObject({ names: usual, cgroups: { version: 2 } });
   const some = choose("cpu memory");
   expect(some).toMatchObject({ names: "cgroups/cpu,cgroups/mem", cgroups: { version: 2 } });
@@ -46,7 +46,7 @@ test("without --isolation there is as much of the usual as the machine has, and 
   expect(none.cgroups).toBeUndefined();
 });
 
-test("what was asked for and can't be had ends the start with what is missing", () => {
+test("fails to start if a requested isolator is unavailable, and names what is missing", () => {
   expect(() => choose("cpu memory", "cgroups/mem,cgroups/pids")).toThrow(
     /^agent: --isolation=cgroups\/mem,cgroups\/pids: .* has no pids controller: .*; or remove it from --isolation$/,
   );
@@ -57,7 +57,7 @@ test("what was asked for and can't be had ends the start with what is missing", 
   );
 });
 
-test("with version 1 it says how to mount a controller, where the kernel has it", () => {
+test("with cgroup v1, explains how to mount a controller that the kernel supports", () => {
   addVersion1();
   expect(() => chooseIsolation({ ...options(), isolation: "cgroups/pids" }, log)).toThrow(
     /there is no pids controller at .*\/pids: (mkdir -p .* && mount -t cgroup -o pids pids .*\/pids|this kernel|boot the kernel)/,

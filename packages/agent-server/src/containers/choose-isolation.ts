@@ -5,16 +5,19 @@ import { StartError } from "@mesolite/service";
 import type { IsolationOptions } from "../agent-options.ts";
 
 export interface ChosenIsolation {
-  /** Names of isolators, as in --isolation. */
+  /** Comma-separated isolator names, in the format of --isolation. */
   readonly names: string;
   readonly cgroups?: Cgroups;
-  /** What command tasks may take without a limit, and why, as a sentence; undefined: nothing that they should not. */
+  /** A warning that says which resources of command tasks are not limited, and why. Undefined if all expected limits apply. */
   readonly notLimited?: string;
 }
 
-/** No --isolation means what is usual, as far as the machine allows it. @throws StartError when a given one can't be had */
+/**
+ * Without --isolation, chooses the default isolators that the host supports.
+ * @throws StartError if a requested isolator is unavailable
+ */
 export function chooseIsolation(options: IsolationOptions, log: Logger): ChosenIsolation {
-  const chosen = options.isolation === undefined ? chooseUsual(options) : chooseGiven(options, options.isolation, log);
+  const chosen = options.isolation === undefined ? chooseDefault(options) : chooseRequested(options, options.isolation, log);
   const problem = options.ioLimit === undefined ? undefined : ioLimitProblem(options, chosen);
   if (problem !== undefined) throw new StartError(`agent: --cgroups_io_limit: ${problem}`);
   if (chosen.cgroups) {
@@ -25,32 +28,32 @@ export function chooseIsolation(options: IsolationOptions, log: Logger): ChosenI
   return chosen;
 }
 
-const plain = "posix/cpu,posix/mem";
+const posixIsolators = "posix/cpu,posix/mem";
 
-function chooseGiven(options: IsolationOptions, names: string, log: Logger): ChosenIsolation {
+function chooseRequested(options: IsolationOptions, names: string, log: Logger): ChosenIsolation {
   for (const name of idleIsolators(names)) log.warn(`--isolation: ${name} has no effect; tasks run without it`);
-  if (!listOf(names).some(usesCgroups)) return { names, notLimited: unlimited(`--isolation=${names}`, options.usual) };
+  if (!listOf(names).some(usesCgroups)) return { names, notLimited: noLimitsWarning(`--isolation=${names}`, options.usual) };
   const wanted = wantedControllers(names);
   const cgroups = selectCgroups(options, wanted);
   if (cgroups.ok) return { names, cgroups: cgroups.value };
-  const isOnlyMore = wanted.length > 0 && selectCgroups(options).ok;
-  const advice = isOnlyMore ? `or remove it from --isolation` : `run as root, or choose --isolation=${plain}`;
+  const hasBaseControllers = wanted.length > 0 && selectCgroups(options).ok;
+  const advice = hasBaseControllers ? `or remove it from --isolation` : `run as root, or choose --isolation=${posixIsolators}`;
   throw new StartError(`agent: --isolation=${names}: ${cgroups.error}; ${advice}`);
 }
 
-function chooseUsual(options: IsolationOptions): ChosenIsolation {
+function chooseDefault(options: IsolationOptions): ChosenIsolation {
   const names = listOf(options.usual);
   const all = selectCgroups(options, wantedControllers(options.usual));
   if (all.ok) return { names: options.usual, cgroups: all.value };
   const some = selectCgroups(options);
   if (!some.ok)
     return {
-      names: [plain, ...names.filter((name) => !usesCgroups(name))].join(","),
-      notLimited: unlimited(some.error, options.usual),
+      names: [posixIsolators, ...names.filter((name) => !usesCgroups(name))].join(","),
+      notLimited: noLimitsWarning(some.error, options.usual),
     };
-  const held = names.filter((name) => wantedControllers(name).length === 0);
-  const missing = names.filter((name) => !held.includes(name)).join(" and ");
-  return { names: held.join(","), cgroups: some.value, notLimited: `Tasks run without ${missing}: ${all.error}` };
+  const supported = names.filter((name) => wantedControllers(name).length === 0);
+  const missing = names.filter((name) => !supported.includes(name)).join(" and ");
+  return { names: supported.join(","), cgroups: some.value, notLimited: `Tasks run without ${missing}: ${all.error}` };
 }
 
 function ioLimitProblem({ hierarchy, root }: IsolationOptions, { names, cgroups }: ChosenIsolation): string | undefined {
@@ -61,9 +64,9 @@ function ioLimitProblem({ hierarchy, root }: IsolationOptions, { names, cgroups 
     : "this kernel was built without disk I/O throttling (BLK_DEV_THROTTLING)";
 }
 
-/** @param usual what would limit them */
-function unlimited(why: string, usual: string): string {
-  const what = wantedControllers(usual).includes("pids") ? "CPU, memory and process" : "CPU and memory";
+/** @param defaults the default isolators, which would have enforced the limits */
+function noLimitsWarning(why: string, defaults: string): string {
+  const what = wantedControllers(defaults).includes("pids") ? "CPU, memory and process" : "CPU and memory";
   return `Tasks run without ${what} limits: ${why}`;
 }
 

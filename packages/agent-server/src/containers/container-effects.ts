@@ -15,13 +15,13 @@ type ContainerEffectKind =
   | "runCheck"
   | "noteInSandbox";
 
-/** Where an executor finds the token that says who it is, as in the original. */
+/** The environment variable that holds an executor's authentication token, as in Apache Mesos. */
 const tokenVariable = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 
 /**
- * Performs the agent core's container effects, and feeds back what comes of them.
+ * Performs the container effects of the agent core and feeds the results back as events.
  * @param runtimeShortage returns why the disk of the runtime directory counts as full, or undefined
- * @param tokens absent: executors get none. Nobody else hears of them: what the core knows is stored and shown
+ * @param tokens if absent, executors get no tokens. Tokens are added here because the core's state is persisted and exposed
  */
 export function containerEffects(
   containerizer: Containerizer,
@@ -60,10 +60,10 @@ export function containerEffects(
   }
 
   return {
-    launchContainer: ({ spec: asked, attempt, isExecutor }) => {
-      const spec = isExecutor && tokens ? withToken(asked, tokens.tokenOf(asked)) : asked;
+    launchContainer: ({ spec: requested, attempt, isExecutor }) => {
+      const spec = isExecutor && tokens ? withToken(requested, tokens.tokenOf(requested)) : requested;
       const { containerId, taskId, uris } = spec;
-      const fetched = uris.map(({ value }) => ` with ${value.replace(/\/\/[^/@]*@/, "//").slice(0, 200)}`).join(""); // Without passwords.
+      const fetched = uris.map(({ value }) => ` with ${value.replace(/\/\/[^/@]*@/, "//").slice(0, 200)}`).join(""); // Omits passwords.
       watch(`launching ${containerId} for the task ${taskId}${fetched}`, launch(spec, attempt), ({ message }) =>
         feed({ kind: "containerLaunchFailed", containerId, message }),
       );
@@ -82,12 +82,12 @@ export function containerEffects(
       try {
         containerizer.note(containerId, sandboxDir, line);
       } catch (error) {
-        if (!isOutOfSpace(error)) throw error; // A lost note is no reason to stop the agent.
+        if (!isOutOfSpace(error)) throw error; // Losing this sandbox message is no reason to stop the agent.
       }
     },
     runCheck: ({ checkId, containerId, probe, timeoutMs }) => {
       const finished = (result: CheckResult): void => {
-        // A command is started through files in the runtime directory. When these can't be written, the task is not at fault.
+        // Running a command requires writing files in the runtime directory. If that disk is full, the task is not at fault.
         const shortage = result.kind === "failed" && probe.kind === "command" ? runtimeShortage() : undefined;
         const skipped = { kind: "failed", message: `the check could not be run: ${shortage}`, isInconclusive: true } as const;
         feed({ kind: "checkFinished", checkId, result: shortage === undefined ? result : skipped });

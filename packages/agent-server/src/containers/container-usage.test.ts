@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { measure } from "./container-usage.ts";
 
-test("few containers are measured at a time, and others have a turn in between", async () => {
+test("measures containers in small batches and yields to the event loop between them", async () => {
   const ids = Array.from({ length: 50 }, (_, index) => String(index));
   const running = { now: 0, most: 0, sinceTurn: 0, mostWithoutTurn: 0 };
   let next: NodeJS.Immediate;

@@ -2,25 +2,31 @@ import { setImmediate } from "node:timers/promises";
 import type { ContainerUsage } from "@mesolite/base";
 import type { Containerizer } from "@mesolite/containers";
 
-/** Measured at a time: each Docker container costs a connection to the engine, each cgroup a quarter of a millisecond of this thread. */
-const atATime = 8;
+/**
+ * The number of containers that are measured concurrently. Each Docker container needs a connection to the engine, and each
+ * cgroup blocks this thread for about 0.25 ms.
+ */
+const batchSize = 8;
 
-/** Those of the containers that run. In between, everything else has its turn: pings and checks must not wait for a page of statistics. */
+/**
+ * Returns the resource usage of the running containers. Yields to the event loop between batches, so that statistics do not delay
+ * pings and checks.
+ */
 export async function measure(
   containerizer: Pick<Containerizer, "usage">,
   containerIds: readonly string[],
 ): Promise<Map<string, ContainerUsage>> {
   const usages = new Map<string, ContainerUsage>();
-  for (let start = 0; start < containerIds.length; start += atATime) {
+  for (let start = 0; start < containerIds.length; start += batchSize) {
     if (start > 0) await setImmediate();
-    const ids = containerIds.slice(start, start + atATime);
+    const ids = containerIds.slice(start, start + batchSize);
     const measured = await Promise.all(ids.map(async (id) => [id, await usageOf(containerizer, id)] as const));
     for (const [id, usage] of measured) if (usage !== undefined) usages.set(id, usage);
   }
   return usages;
 }
 
-/** One that can't be measured now is left out: it must not take the others with it. */
+/** Returns undefined if the measurement fails, so that one container cannot fail the whole request. */
 async function usageOf(containerizer: Pick<Containerizer, "usage">, id: string): Promise<ContainerUsage | undefined> {
   try {
     return await containerizer.usage(id);

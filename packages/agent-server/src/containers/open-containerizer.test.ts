@@ -18,7 +18,7 @@ afterEach(() => {
   rmSync(place, { recursive: true });
 });
 
-/** As an agent with this --isolation does. */
+/** Opens the containerizer as an agent with the given --isolation would. */
 function open(isolation: string, systemdRuntimeDir?: string): Promise<OpenedContainerizer> {
   return openContainerizer({
     runtimeDir: join(place, "run"),
@@ -30,13 +30,13 @@ function open(isolation: string, systemdRuntimeDir?: string): Promise<OpenedCont
   } as unknown as AgentOptions);
 }
 
-test("each name of --isolation that does nothing is warned of, wherever it stands", async () => {
+test("warns about each --isolation entry that has no effect, in any position", async () => {
   const { containerizer } = await open("posix/cpu,namespaces/pid,posix/mem,gpu/nvidia");
   await containerizer.close();
   expect(lines.match(/(?<=--isolation: )\S+(?= has no effect)/g)).toEqual(["namespaces/pid", "gpu/nvidia"]);
 });
 
-test("without cgroup v2 a task is in systemd's slice for tasks, which the end of the agent's unit does not touch", async () => {
+test("without cgroup v2, puts a task in the systemd executor slice so that it outlives the agent's unit", async () => {
   const slice = join(place, "cgroup/systemd/mesos_executors.slice");
   for (const folder of ["bin", "systemd", "cgroup/systemd", "sandbox"]) mkdirSync(join(place, folder), { recursive: true });
   writeFileSync(join(place, "cgroup/systemd/cgroup.procs"), "");

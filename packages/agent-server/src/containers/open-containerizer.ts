@@ -27,15 +27,15 @@ import { chooseIsolation } from "./choose-isolation.ts";
 export interface OpenedContainerizer {
   readonly containerizer: Containerizer;
   readonly fetches: () => FetchStatistics;
-  /** What --isolation turned out to be; undefined: nothing runs processes here. */
+  /** The isolators in effect. Undefined if the mesos containerizer is disabled. */
   readonly isolation: string | undefined;
-  /** Why command tasks may take more than they should, as a sentence; undefined: they can't. */
+  /** A warning that says why command tasks can exceed their resources. Undefined if they cannot. */
   readonly notLimited: string | undefined;
 }
 
 /**
- * The makers that --containerizers names, as one. Starts the launch helper: call it before the heap grows.
- * @throws StartError when Docker is asked for and no engine answers, or --isolation asks for cgroups that can't be had
+ * Composes the containerizers that --containerizers lists. This starts the launch helper, so call it before the heap grows.
+ * @throws StartError if the Docker Engine is required but unreachable, or if --isolation requires unavailable cgroups
  */
 export async function openContainerizer(options: AgentOptions): Promise<OpenedContainerizer> {
   const { runtimeDir, core, log } = options;
@@ -44,7 +44,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   const shared = { runtimeDir, owner, log: note };
   const shares = await openLink(options);
   const chosen = core.containerizers.includes("mesos")
-    ? await orGiveBack(shares, () => chooseIsolation(options.isolation, log))
+    ? await restoreLinkOnError(shares, () => chooseIsolation(options.isolation, log))
     : undefined;
   const names = chosen?.names ?? options.isolation.isolation ?? options.isolation.usual;
   const writerCgroups = outlivingCgroups(options);
@@ -54,22 +54,22 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     log.warn(`--enforce_container_disk_quota has no effect without disk/du in --isolation`);
   const { switchUser } = core;
   const { enableCfs, pidsLimit, ioLimit } = options.isolation;
-  const makers: Partial<Record<"mesos" | "docker", Containerizer>> = {};
+  const backends: Partial<Record<"mesos" | "docker", Containerizer>> = {};
   try {
     if (chosen) {
       const { cgroups } = chosen;
       const parts = { cgroups, enableCfs, pidsLimit, ioLimit, disk, shares, runner: launching.runner };
       const isolators = chooseIsolators(names, parts);
-      // With cgroup v2 a container's own cgroup lies outside the agent's unit already, and a process is in one only.
+      // With cgroup v2, a container's own cgroup is already outside the agent's unit, and a process can be in only one cgroup.
       const outliving = cgroups?.version === 2 ? [] : writerCgroups;
-      makers.mesos = new ProcessContainerizer(
+      backends.mesos = new ProcessContainerizer(
         { ...shared, cgroups, isolators, switchUser, outlivingCgroups: outliving },
         launching,
       );
     }
     if (core.containerizers.includes("docker")) {
-      const docker = dockerMaker();
-      makers.docker = docker;
+      const docker = createDockerContainerizer();
+      backends.docker = docker;
       log.info(`Connected to Docker Engine ${await docker.checkEngine()} at ${options.docker.socket}`);
       const { isolation, usual } = options.isolation;
       if (wantedControllers(isolation ?? usual).includes("pids") && !(await docker.canLimitProcesses())) {
@@ -79,13 +79,13 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       }
     }
   } catch (error) {
-    await composeContainerizers(makers).close();
+    await composeContainerizers(backends).close();
     disk?.close();
     await launching.close();
     if (shares?.isUnused) await giveBackLink(shares.place);
     throw new StartError(`agent: ${error instanceof Error ? error.message : String(error)}`);
   }
-  const all = shares ? shareLink(composeContainerizers(makers), shares) : composeContainerizers(makers);
+  const all = shares ? shareLink(composeContainerizers(backends), shares) : composeContainerizers(backends);
   const close = async (): Promise<void> => {
     await all.close();
     disk?.close();
@@ -99,10 +99,10 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     notLimited,
   };
 
-  function dockerMaker(): DockerContainerizer {
+  function createDockerContainerizer(): DockerContainerizer {
     const { socket, config, sandboxDirectory, removeDelayMs, killOrphans } = options.docker;
     const dockerConfig = config === undefined ? {} : { dockerConfig: dockerConfigOf(config) };
-    // The engine limits for whoever may ask it, also where this process can't write cgroups.
+    // The Docker Engine enforces limits for any of its clients, even if this process cannot write to cgroups.
     const { isolation = options.isolation.usual, hierarchy } = options.isolation;
     const parts = { hierarchy, enableCfs, pidsLimit, disk, shares, runner: launching.runner };
     const isolators = chooseIsolators(isolation, { ...parts, containerizer: "docker" });
@@ -137,8 +137,8 @@ function outlivingCgroups({ systemdRuntimeDir, isolation, log }: AgentOptions): 
   return [];
 }
 
-/** An agent that can't start leaves the link as it was, unless containers that run on share it. */
-async function orGiveBack<T>(shares: LinkShares | undefined, choose: () => T): Promise<T> {
+/** If `choose` throws, restores the network interface, unless running containers still share its bandwidth. */
+async function restoreLinkOnError<T>(shares: LinkShares | undefined, choose: () => T): Promise<T> {
   try {
     return choose();
   } catch (error) {
@@ -147,7 +147,7 @@ async function orGiveBack<T>(shares: LinkShares | undefined, choose: () => T): P
   }
 }
 
-/** Undefined: it isn't asked for. What an earlier start took is given back then. */
+/** Sets up bandwidth sharing. If network/bandwidth is disabled, undoes the setup of any previous run and returns undefined. */
 async function openLink({ isolation, runtimeDir, core, log }: AgentOptions): Promise<LinkShares | undefined> {
   const { hierarchy, root, link } = isolation;
   const place = { runtimeDir, tag: ownerTag(core.workDir), hierarchy, root };

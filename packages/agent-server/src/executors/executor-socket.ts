@@ -7,9 +7,11 @@ const executorApi = /\/api\/v1\/executor\/?(\?|$)/;
 const bothApis = /\/api\/v1(\/executor)?\/?(\?|$)/;
 
 /**
- * A unix socket by which executors reach their agent, also from a network that doesn't lead to it. It has the executor API alone.
- * @param isForAll tasks run as other users than the agent, who must be let in
- * @param hasOperatorApi that one, too, where it asks who somebody is: for containers within an executor's own
+ * Opens a Unix socket through which executors can reach the agent even from a network with no route to it. By default it serves
+ * only the executor API.
+ * @param isForAll tasks run as other users than the agent, so all users need access to the socket
+ * @param hasOperatorApi also serve the operator API, which executors use for nested containers. Set only if that API requires
+ * authentication
  */
 export async function openExecutorSocket(
   path: string,
@@ -18,18 +20,18 @@ export async function openExecutorSocket(
   listener: RequestListener,
 ): Promise<HttpListening> {
   const served = hasOperatorApi ? bothApis : executorApi;
-  const left = lstatSync(path, { throwIfNoEntry: false });
-  if (left && !left.isSocket())
+  const existing = lstatSync(path, { throwIfNoEntry: false });
+  if (existing && !existing.isSocket())
     throw new StartError(`agent: --domain_socket_location=${path} already exists and is not a socket`);
-  rmSync(path, { force: true }); // Of an agent that was killed.
-  const ofExecutors: RequestListener = (request, response) => {
+  rmSync(path, { force: true }); // Left behind by an agent that was killed.
+  const executorListener: RequestListener = (request, response) => {
     if (served.test(request.url ?? "")) return listener(request, response);
     response
       .writeHead(404, { "Content-Type": "text/plain" })
       .end(`Only /api/v1/executor${hasOperatorApi ? " and /api/v1 are" : " is"} served here\n`);
   };
   try {
-    const listening = await listenHttp({ port: 0, socketPath: path, listener: ofExecutors, allowsSilentConnections: true });
+    const listening = await listenHttp({ port: 0, socketPath: path, listener: executorListener, allowsSilentConnections: true });
     chmodSync(path, isForAll ? 0o666 : 0o600);
     return listening;
   } catch (error) {

@@ -5,24 +5,27 @@ import type { Log } from "@mesolite/runtime";
 import { canOthersRead, openSecrets, StartError } from "@mesolite/service";
 import type { AgentServerFlags } from "../flags.ts";
 
-/** Who has a token can try keys at home: shorter ones are found (RFC 7518, 3.2). */
-const leastKeyBytes = 32;
+/** Any token holder can brute-force a shorter key offline (RFC 7518, section 3.2). */
+const minKeyBytes = 32;
 
-/** What `--jwt_secret_key` is for. */
+/** Issues and verifies executor tokens, which are signed with `--jwt_secret_key`. */
 export interface ExecutorTokens {
-  /** Always the same for one executor: those that run are known again after a restart. */
+  /** Returns the same token for the same executor every time, so running executors still authenticate after an agent restart. */
   readonly tokenOf: (executor: ExecutorIdentity) => string;
   readonly read: NonNullable<Locks["tokens"]>["read"];
 }
 
-/** Undefined: no key is given, and executors get no tokens. @throws StartError without a word of the key */
+/**
+ * Returns undefined if no key is configured, in which case executors get no tokens.
+ * @throws StartError, which never contains the key
+ */
 export function executorTokens(flags: AgentServerFlags, log: Log): ExecutorTokens | undefined {
   const flag = "jwt_secret_key";
   const path = flags[flag]?.replace(/^file:\/\//, "");
   if (path === undefined) return undefined;
   const key = readKey(path);
   if (key.length === 0) throw new StartError(`agent: --${flag}=${path}: the file is empty. ${example}`);
-  if (key.length < leastKeyBytes)
+  if (key.length < minKeyBytes)
     log.warn(`--${flag}=${path}: the key has only ${key.length} bytes, so an executor could guess it. ${example}`);
   if (canOthersRead(path)) log.warn(openSecrets(flag, path));
   const secret = createSecretKey(key);
@@ -43,10 +46,10 @@ function readKey(path: string): Buffer {
   }
 }
 
-const ofExecutors: readonly Realm[] = ["executor", "resource-provider"];
+const executorRealms: readonly Realm[] = ["executor", "resource-provider"];
 
-/** `--authenticate_http_executors`, beside what else is locked. */
-export function lockExecutors(
+/** Adds `--authenticate_http_executors` to the existing authentication settings. */
+export function withExecutorAuthentication(
   flags: AgentServerFlags,
   locks: Locks | undefined,
   tokens: ExecutorTokens | undefined,
@@ -57,11 +60,11 @@ export function lockExecutors(
       "agent: --authenticate_http_executors requires a key to sign executor tokens: set --jwt_secret_key=PATH",
     );
   const authenticators = flags.http_authenticators;
-  const isOperatorsToo = authenticators.length === 0 || authenticators.includes("jwt");
+  const allowsOperatorApi = authenticators.length === 0 || authenticators.includes("jwt");
   return {
-    realms: new Set([...(locks?.realms ?? []), ...ofExecutors]),
+    realms: new Set([...(locks?.realms ?? []), ...executorRealms]),
     secrets: locks?.secrets ?? new Map(),
-    tokens: { realms: new Set([...ofExecutors, ...(isOperatorsToo ? (["readwrite"] as const) : [])]), read: tokens.read },
+    tokens: { realms: new Set([...executorRealms, ...(allowsOperatorApi ? (["readwrite"] as const) : [])]), read: tokens.read },
     principalOf: locks?.principalOf,
     refusal: locks?.refusal ?? refusalsOf("agent"),
   };

@@ -53,7 +53,7 @@ import {
 } from "@mesolite/service";
 import { agent as agentApi, encodeRecord, encodeUtf8, executor } from "@mesolite/wire";
 import type { AgentOptions } from "../agent-options.ts";
-import { takeInput } from "./container-streams.ts";
+import { receiveInput } from "./container-streams.ts";
 import { measure } from "../containers/container-usage.ts";
 import { performContainerCall } from "./perform-container-call.ts";
 
@@ -66,21 +66,24 @@ export interface AgentHttpParts {
   readonly nested: NestedContainers;
   readonly nowMs: () => number;
   readonly newId: () => string;
-  /** Of the leading master's host, where it is known. */
+  /** Returns the hostname of the leading master, if it is known. */
   readonly masterHostname: () => string | undefined;
   readonly fetches: () => FetchStatistics;
-  readonly executors: ExecutorDoor;
+  readonly executors: ExecutorGateway;
 }
 
-/** Where calls of executors go, and events for them come from. */
-export interface ExecutorDoor {
+/** Passes executor calls to the core and holds the event streams to executors. */
+export interface ExecutorGateway {
   readonly streams: EventStreams<executor.Event>;
-  /** @returns false when too much waits already */
+  /** @returns false if the event queue is full */
   readonly dispatch: (event: AgentEvent) => boolean;
   readonly feed: (event: AgentEvent) => void;
 }
 
-/** The agent's HTTP surface: finds the row of the core's table, performs what the row answers. No rule lives here. */
+/**
+ * The agent's HTTP handler. It looks up the route in the core's table and performs the action that the route returns. All API
+ * logic is in the core.
+ */
 export function agentHttp(parts: AgentHttpParts): RequestListener {
   const { options, core } = parts;
   const { log, guardOrigin, disabledEndpoints, flagTexts } = options;
@@ -96,22 +99,22 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(options.acls, routes));
   const inState = (principal: string | undefined) => ({ state: core.state, called: nested, viewer: viewerOf(principal) });
   addFilesRoutes(app.within("readonly"), files, (path, principal) => filesRefusal(inState(principal), path));
-  const noPages = (): never => {
+  const notFound = (): never => {
     throw new HttpError(404, "404 Not Found.");
   };
-  const answer: RowHandler<NonNullable<ReturnType<typeof findRoute>>> = async (request, path, found, who) => {
+  const answer: RowHandler<NonNullable<ReturnType<typeof findRoute>>> = async (request, path, found, identity) => {
     if (isStreamed(request.headers) && found.route === routes.get("/api/v1")) {
       const format = streamedMessages(request.headers);
       if (!format.ok) return toAnswer(format.error);
       parts.audit?.did(request.raw, "ATTACH_CONTAINER_INPUT");
-      const { executor: caller, principal } = who;
-      return takeInput(request, format.value, nested, (id) =>
+      const { executor: caller, principal } = identity;
+      return receiveInput(request, format.value, nested, (id) =>
         caller ? inputRefusal(id, caller, { called: nested }) : attachRefusal(inState(principal), id),
       );
     }
-    const asked = await readApiRequest(request, path, parts.newId(), who);
+    const apiRequest = await readApiRequest(request, path, parts.newId(), identity);
     const context = {
-      ...inState(who.principal),
+      ...inState(identity.principal),
       build,
       flags: flagTexts,
       nowMs: parts.nowMs(),
@@ -121,17 +124,17 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
       masterHostname: parts.masterHostname(),
       fetches: parts.fetches(),
     };
-    const result = answerRoute(found, asked, context);
+    const result = answerRoute(found, apiRequest, context);
     if (!isContainerAnswer(result)) return perform(parts, request, files, logging, result);
     const change = containerChanges[result.kind];
     if (change !== undefined) parts.audit?.did(request.raw, `${change} ${containerOf(result)}`);
     return performContainerCall(containers, request, result);
   };
-  app.rows(findRoute, answer, noPages);
+  app.rows(findRoute, answer, notFound);
   return joinSlashes(app.listener);
 }
 
-/** Calls that change something, by their answer. */
+/** The audit log names of the calls that change state, keyed by the kind of their result. */
 const containerChanges: Readonly<Partial<Record<ContainerAnswer["kind"], string>>> = {
   launchCalled: "LAUNCH_CONTAINER",
   openSession: "LAUNCH_NESTED_CONTAINER_SESSION",
@@ -143,7 +146,7 @@ function containerOf(answer: ContainerAnswer): string {
   return answer.kind === "launchCalled" ? answer.spec.containerId : answer.containerId;
 }
 
-/** Whether a container that the agent runs for a task or an executor has not ended. */
+/** Whether the ID belongs to a task or executor container of this agent that has not terminated. */
 function isRunning({ state }: Agent, containerId: string): boolean {
   const owner = state.containers.get(containerId);
   return owner !== undefined && owner.phase !== "ended";
@@ -163,7 +166,7 @@ function sandboxFiles({ options, core, nested }: AgentHttpParts): AttachedFiles 
   return files;
 }
 
-/** Every half hour, as the original: an executor's connection may be silent for days. */
+/** Every 30 minutes, as in Apache Mesos. An executor's connection can otherwise be idle for days. */
 const heartbeatMs = 30 * 60_000;
 
 function subscribe(
@@ -213,7 +216,7 @@ async function perform(
       logging.set(result.level, result.durationMs);
       return { status: 200 };
     case "files":
-      throw new HttpError(405, "Method Not Allowed", { Allow: "GET" }); // GET has routes of its own.
+      throw new HttpError(405, "Method Not Allowed", { Allow: "GET" }); // GET requests are served by separate routes.
     case "listFiles":
       return answerListFiles(files, result, agentApi.Response, untilAnswered(request.response));
     case "readFile": {

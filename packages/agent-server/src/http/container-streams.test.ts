@@ -3,7 +3,7 @@ import { listenHttp } from "@mesolite/net";
 import { expect, onTestFinished, test } from "vitest";
 import { sendOutput } from "./container-streams.ts";
 
-/** The HTTP chunks in which a container's output arrives. */
+/** Returns the HTTP chunks in which a container's output arrives. */
 async function chunksOf(...pieces: readonly string[]): Promise<readonly string[]> {
   async function* output() {
     for (const piece of pieces) yield { stream: "stdout", bytes: Buffer.from(piece) } as const;
@@ -24,7 +24,7 @@ async function chunksOf(...pieces: readonly string[]): Promise<readonly string[]
   return [...body.matchAll(/[\da-f]+\r\n([^\r]*)\r\n/g)].map(([, chunk = ""]) => chunk).filter((chunk) => chunk !== "");
 }
 
-test("each record is an HTTP chunk of its own, as on every stream of records", async () => {
+test("sends each record as a separate HTTP chunk, like every RecordIO stream", async () => {
   const chunks = await chunksOf("a", "b", "c");
   expect(chunks.map((chunk) => chunk.match(/"DATA"/g)?.length)).toEqual([1, 1, 1]);
 });

@@ -1,4 +1,4 @@
-/** Output and input of containers over HTTP: streams of records. */
+/** Streams container input and output over HTTP as RecordIO. */
 import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { ContainerInput, type InputStep, type StreamFormat } from "@mesolite/agent";
@@ -19,62 +19,62 @@ function dataMessage({ stream, bytes }: SessionOutput): Message {
 }
 
 /**
- * Answers with what comes, as fast as the client takes it: what it leaves waits where it is made.
- * @param left called when the client is gone before the end
+ * Streams container output as fast as the client reads it. Backpressure leaves unread output at its source.
+ * @param onDisconnect called if the client disconnects before the output ends
  */
 export async function sendOutput(
   response: ServerResponse,
   { headers, messages }: StreamFormat,
   output: AsyncIterable<SessionOutput>,
   heartbeatMs: number,
-  left: () => void,
+  onDisconnect: () => void,
 ): Promise<void> {
   response.writeHead(200, headers);
   response.flushHeaders();
   const closed = once(response, "close");
   void closed.then(() => {
-    if (!response.writableFinished) left();
+    if (!response.writableFinished) onDisconnect();
   });
-  if (response.destroyed) left();
+  if (response.destroyed) onDisconnect();
   const interval = { nanoseconds: heartbeatMs * 1e6 };
   const beat = recordOf({ type: "CONTROL", control: { type: "HEARTBEAT", heartbeat: { interval } } }, messages);
-  let isFree = true;
-  const beating = setInterval(() => {
-    if (isFree) writeChunks(response, [beat]);
+  let isWritable = true;
+  const heartbeatTimer = setInterval(() => {
+    if (isWritable) writeChunks(response, [beat]);
   }, heartbeatMs);
   try {
     for await (const piece of output) {
       if (response.destroyed) break;
       const taken = new Promise<void>((resolve) => {
-        isFree = writeChunks(response, [recordOf(dataMessage(piece), messages)], () => resolve());
+        isWritable = writeChunks(response, [recordOf(dataMessage(piece), messages)], () => resolve());
       });
-      if (!isFree) await Promise.race([taken, closed]);
-      isFree = true;
+      if (!isWritable) await Promise.race([taken, closed]);
+      isWritable = true;
     }
     response.end();
   } catch {
-    response.destroy(); // So that the client sees that this is not all.
+    response.destroy(); // Abort the connection, so that the client can tell that the output is incomplete.
   } finally {
-    clearInterval(beating);
+    clearInterval(heartbeatTimer);
   }
 }
 
 /**
- * ATTACH_CONTAINER_INPUT: answered when the client has said all, or when nobody listens any more.
- * @param refusalFor why the client may not type there
+ * Handles ATTACH_CONTAINER_INPUT. Responds when the client has finished sending or the container stops accepting input.
+ * @param refusalFor returns an error response if the client may not write to the given container
  */
-export async function takeInput(
+export async function receiveInput(
   request: HttpRequest,
   format: ContentFormat,
   nested: NestedContainers,
   refusalFor: (containerId: string) => HttpReply | undefined,
 ): Promise<Answer> {
   const input = new ContainerInput(format);
-  const pieces = new Pieces(request.raw);
+  const reader = new BodyReader(request.raw);
   let typing: Typing | undefined;
   try {
-    for (let piece = await pieces.next(); piece !== "end"; piece = await pieces.next()) {
-      if (piece === "over") return lastAnswer({ status: 200 });
+    for (let piece = await reader.next(); piece !== "end"; piece = await reader.next()) {
+      if (piece === "over") return withConnectionClose({ status: 200 });
       const { steps, problem } = input.push(piece);
       for (const step of steps) {
         if (step.kind !== "attach") {
@@ -82,15 +82,17 @@ export async function takeInput(
           continue;
         }
         const refusal = refusalFor(step.containerId);
-        if (refusal) return lastAnswer(toAnswer(refusal));
+        if (refusal) return withConnectionClose(toAnswer(refusal));
         const found = await nested.type(step.containerId);
-        if (!found) return lastAnswer(textAnswer(404, `Container ${step.containerId} cannot be found, or does not accept input`));
-        if (found === "taken") return lastAnswer(textAnswer(409, "Another client is attached to the input of this container"));
+        if (!found)
+          return withConnectionClose(textAnswer(404, `Container ${step.containerId} cannot be found, or does not accept input`));
+        if (found === "taken")
+          return withConnectionClose(textAnswer(409, "Another client is attached to the input of this container"));
         typing = found;
         allowEndlessBody(request.raw);
-        void found.ended.then(() => pieces.end());
+        void found.ended.then(() => reader.end());
       }
-      if (problem) return lastAnswer(toAnswer(problem));
+      if (problem) return withConnectionClose(toAnswer(problem));
     }
     const problem = input.end();
     return problem ? toAnswer(problem) : { status: 200 };
@@ -99,11 +101,14 @@ export async function takeInput(
   }
 }
 
-/** A request's body as it comes, until its end or until `end` is called. */
-class Pieces {
+/** Reads a request body chunk by chunk, until the body ends or `end` is called. */
+class BodyReader {
   readonly #chunks: AsyncIterator<Buffer>;
   #isOver = false;
-  /** One for all waits: a race with a promise that lives as long as the stream would keep something for every piece. */
+  /**
+   * Resolves the pending read. Racing each read against a promise that lives as long as the stream would leak memory for every
+   * chunk.
+   */
   #wake: (piece: "over") => void = () => {};
 
   constructor(body: IncomingMessage) {
@@ -114,7 +119,7 @@ class Pieces {
     if (this.#isOver) return Promise.resolve("over");
     return new Promise((resolve) => {
       this.#wake = resolve;
-      // A client that breaks off has said all that it will.
+      // Treat a client disconnect as the end of the input.
       this.#chunks.next().then(
         ({ done, value }) => resolve(done ? "end" : value),
         () => resolve("end"),
@@ -139,7 +144,7 @@ async function perform(step: Exclude<InputStep, { kind: "attach" }>, typing: Typ
   }
 }
 
-/** The client may go on sending: its connection can't be used for another request. */
-function lastAnswer(answer: Answer): Answer {
+/** Closes the connection after the response. The client may still be sending, so the connection cannot be reused. */
+function withConnectionClose(answer: Answer): Answer {
   return { ...answer, headers: { ...answer.headers, Connection: "close" } };
 }

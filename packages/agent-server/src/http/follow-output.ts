@@ -4,13 +4,13 @@ import type { SessionOutput } from "@mesolite/containers";
 import { attachedFiles, type ContinuousFile, maxReadBytes } from "@mesolite/net";
 
 const pollIntervalMs = 100;
-/** After this many bytes of one stream, the other stream gets its turn. */
+/** The number of bytes to read from one stream before switching to the other. */
 const maxTurnBytes = 16 * maxReadBytes;
 
 /**
- * Yields what a container writes to its log files from now on, across rotations. A slow reader does not slow the container down. If it
- * falls behind by more than the files keep, it gets a line on stderr about the bytes it missed.
- * @param ended aborted when the container has exited: its output until then is still yielded
+ * Yields what a container writes to its log files from now on, across rotations. A slow reader does not slow the container down.
+ * If the reader falls behind by more than the files keep, it gets a line on stderr about the bytes it missed.
+ * @param ended aborted when the container has exited. Output written before that is still yielded
  */
 export async function* followOutput(sandboxDir: string, ended: AbortSignal): AsyncGenerator<SessionOutput> {
   const files = attachedFiles();
@@ -21,7 +21,8 @@ export async function* followOutput(sandboxDir: string, ended: AbortSignal): Asy
     let hasMore = false;
     const opened: Partial<Record<LogStream, ContinuousFile | undefined>> = {};
     try {
-      // Opening fixes a file's size. In this order, stderr never overtakes stdout that was written before it.
+      // A file's size is captured when it is opened. Opening stderr first ensures that it never overtakes stdout that was written
+      // earlier.
       for (const stream of logStreams.toReversed()) opened[stream] = await files.openContinuous(`/${stream}`);
       for (const stream of logStreams) {
         let at = (offsets[stream] ??= opened[stream]?.size ?? 0);

@@ -13,37 +13,37 @@ export interface ContainerCallParts {
   readonly heartbeatMs: number;
 }
 
-/** Does what an operator's call for one container means. */
+/** Performs an operator API call that targets a single container. */
 export async function performContainerCall(
   { nested, isKnown, heartbeatMs }: ContainerCallParts,
   { response }: HttpRequest,
   call: ContainerAnswer,
 ): Promise<Answer | typeof taken> {
   const { containerId } = call.kind === "launchCalled" ? call.spec : call;
-  const gone = new AbortController();
+  const disconnected = new AbortController();
   switch (call.kind) {
     case "launchCalled": {
       if (isKnown(containerId)) return { status: 202 };
       const launched = await nested.launch(call.spec);
-      return launched.ok ? { status: 200 } : refusalAnswer(launched.error);
+      return launched.ok ? { status: 200 } : errorResponse(launched.error);
     }
     case "openSession": {
       if (isKnown(containerId)) return { status: 202 };
       const opened = await nested.open(containerId, call.place, call.session);
-      if (!opened.ok) return refusalAnswer(opened.error);
+      if (!opened.ok) return errorResponse(opened.error);
       await sendOutput(response, call.stream, opened.value.output, heartbeatMs, () => opened.value.close());
       return taken;
     }
     case "attachOutput": {
-      response.once("close", () => gone.abort());
-      const output = outputOf(containerId, call.sandboxDir, gone);
+      response.once("close", () => disconnected.abort());
+      const output = outputOf(containerId, call.sandboxDir, disconnected);
       if (!output) return textAnswer(404, `Container ${containerId} cannot be found`);
-      await sendOutput(response, call.stream, output, heartbeatMs, () => gone.abort());
+      await sendOutput(response, call.stream, output, heartbeatMs, () => disconnected.abort());
       return taken;
     }
     case "waitForContainer":
-      response.once("close", () => gone.abort());
-      return toAnswer(call.finish(await nested.wait(containerId, isKnown(containerId), gone.signal)));
+      response.once("close", () => disconnected.abort());
+      return toAnswer(call.finish(await nested.wait(containerId, isKnown(containerId), disconnected.signal)));
     case "killContainer": {
       const sent = await nested.kill(containerId, isKnown(containerId), call.signal);
       if (!sent) return textAnswer(404, `Container ${containerId} cannot be found, or has exited`);
@@ -63,7 +63,7 @@ export async function performContainerCall(
   }
 }
 
-function refusalAnswer(refusal: NestingRefusal): Answer {
+function errorResponse(refusal: NestingRefusal): Answer {
   if (refusal === "exists") return { status: 202 };
   if (refusal === "tooMany") return textAnswer(503, "This agent has reached its limit of open sessions: close one first");
   return textAnswer(400, refusal.message);

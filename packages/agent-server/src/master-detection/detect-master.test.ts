@@ -6,7 +6,7 @@ import { detectMaster } from "./detect-master.ts";
 let close: () => void = () => {};
 afterEach(() => close());
 
-/** @returns the address of a server that answers so */
+/** Starts a server with the given handler and returns its address. */
 async function serving(listener: RequestListener): Promise<string> {
   const server = createServer(listener);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
@@ -14,7 +14,7 @@ async function serving(listener: RequestListener): Promise<string> {
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-test("the master's own pid", async () => {
+test("returns the PID that the master reports", async () => {
   const body = JSON.stringify({
     type: "GET_MASTER",
     get_master: { master_info: { pid: "master@10.0.0.1:5050", hostname: "m" } },
@@ -23,7 +23,7 @@ test("the master's own pid", async () => {
   expect(await detectMaster(master)).toEqual({ pid: "master@10.0.0.1:5050", hostname: "m" });
 });
 
-test("why nobody has told one, with the address that was asked", async () => {
+test("reports why detection failed, including the address that was queried", async () => {
   const noMaster = await serving((_, response) => response.end("<html>"));
   const pid = `master@${noMaster}`;
   expect(await detectMaster(noMaster)).toEqual({ pid, problem: `http://${noMaster} responded, but is not a Mesos master` });
@@ -32,7 +32,7 @@ test("why nobody has told one, with the address that was asked", async () => {
   expect(problem).toContain(`http://${noMaster} is unreachable: connect ECONNREFUSED`);
 });
 
-test("of a master that wants credentials, what it tells everybody", async () => {
+test("uses the unauthenticated /redirect endpoint if the master requires credentials", async () => {
   const leader = { Location: "//m.example:5050", "Mesolite-Leader": "master@10.0.0.1:5050" };
   const locked = await serving(({ url }, response) => response.writeHead(url === "/redirect" ? 307 : 401, leader).end());
   expect(await detectMaster(locked)).toEqual({ pid: "master@10.0.0.1:5050", hostname: "m.example" });
