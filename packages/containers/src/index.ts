@@ -13,7 +13,7 @@ export { type FetchStatistics } from "./fetcher/fetcher.ts";
 export { type DockerConfig, parseDockerConfig } from "./docker/registry-auth.ts";
 export { within } from "./deadline.ts";
 export { DiskWatch, type DiskWatchOptions } from "./isolators/disk/disk-watch.ts";
-export { weighRoot } from "./isolators/cpu/weigh-root.ts";
+export { setRootCpuWeight } from "./isolators/cpu/weigh-root.ts";
 export { ioLimit } from "./isolators/blkio/io-limit.ts";
 export { mostProcesses, pidsLimit } from "./isolators/pids/pids-limit.ts";
 export { LinkShares, type LinkRules } from "./isolators/network/link-shares.ts";

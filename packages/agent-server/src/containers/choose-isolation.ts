@@ -1,5 +1,12 @@
 import { existsSync } from "node:fs";
-import { type Cgroups, idleIsolators, selectCgroups, sharesLink, wantedControllers, weighRoot } from "@mesolite/containers";
+import {
+  type Cgroups,
+  idleIsolators,
+  selectCgroups,
+  sharesLink,
+  wantedControllers,
+  setRootCpuWeight,
+} from "@mesolite/containers";
 import type { Logger } from "@mesolite/runtime";
 import { StartError } from "@mesolite/service";
 import type { IsolationOptions } from "../agent-options.ts";
@@ -21,7 +28,7 @@ export function chooseIsolation(options: IsolationOptions, log: Logger): ChosenI
   const problem = options.ioLimit === undefined ? undefined : ioLimitProblem(options, chosen);
   if (problem !== undefined) throw new StartError(`agent: --cgroups_io_limit: ${problem}`);
   if (chosen.cgroups) {
-    weighRoot(options, options.cpus);
+    setRootCpuWeight(options, options.cpus);
     log.info(`Tasks are limited by cgroups under ${options.hierarchy}`);
   }
   if (chosen.notLimited !== undefined) log.warn(chosen.notLimited);

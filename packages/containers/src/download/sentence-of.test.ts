@@ -10,8 +10,8 @@ test.each([
   [new AggregateError([failed("ECONNREFUSED", "connect ::1")]), "connection refused (connect ::1)"],
   [new Error("two\n lines"), "two lines"],
   [failed("EWHATEVER", ""), "EWHATEVER"],
-])("%s", (error, sentence) => {
-  expect(describeFetchError(error)).toBe(sentence);
+])("%s", (error, expected) => {
+  expect(describeFetchError(error)).toBe(expected);
 });
 
 test("a tool's error is its last meaningful line of output", () => {

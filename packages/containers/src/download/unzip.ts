@@ -1,4 +1,6 @@
-/** Unpacks a zip archive into the working directory: also one with bytes in front or behind, or with Windows's separators. */
+/**
+ * Unpacks a zip archive into the working directory. Accepts archives with leading or trailing bytes, and Windows path separators.
+ */
 import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
 import { type FileHandle, mkdir, rm, symlink, utimes } from "node:fs/promises";
@@ -15,7 +17,7 @@ import {
 } from "yauzl";
 import { openTarget } from "./open-target.ts";
 
-/** Such as that of the Windows Explorer for files of more than 2 GB. */
+/** An unsupported compression method, such as the one that Windows Explorer uses for files over 2 GB. */
 export class UnknownCompression extends Error {}
 
 interface Span {
@@ -23,11 +25,11 @@ interface Span {
   readonly end: number;
 }
 
-/** The end record, and the longest comment that may follow it. */
+/** The length of the end-of-central-directory record, and the same with the longest comment that may follow it. */
 const recordLength = 22;
 const maxTail = recordLength + 0xffff;
 
-/** Undefined: this is no zip archive. Where it begins and ends in the file, by its end record. */
+/** Locates the archive within the file by its end record. Returns undefined if the file is not a zip archive. */
 export async function zipSpan(file: FileHandle): Promise<Span | undefined> {
   const { size } = await file.stat();
   const length = Math.min(size, maxTail);
@@ -40,12 +42,13 @@ export async function zipSpan(file: FileHandle): Promise<Span | undefined> {
   const [listLength, listStart] = [tail.readUInt32LE(at + 12), tail.readUInt32LE(at + 16)];
   const first = Buffer.alloc(4);
   await file.read(first, 0, 4, listStart);
-  // The list is where the record says, or elsewhere in an archive of more than 4 GiB; else all has moved by what was put in front.
-  const isThere = listStart === 0xffffffff || first.toString("latin1") === "PK\x01\x02";
-  return { start: isThere ? 0 : Math.max(0, record - listLength - listStart), end };
+  // The central directory is at the recorded offset, or the offset is stored elsewhere (zip64, over 4 GiB). Otherwise, leading
+  // bytes have shifted all offsets.
+  const isAtRecordedOffset = listStart === 0xffffffff || first.toString("latin1") === "PK\x01\x02";
+  return { start: isAtRecordedOffset ? 0 : Math.max(0, record - listLength - listStart), end };
 }
 
-/** @throws UnknownCompression, or with a sentence */
+/** @throws UnknownCompression, or an error with a user-facing message */
 export async function unzip(name: string, { start, end }: Span, signal: AbortSignal): Promise<void> {
   const options = { decodeStrings: false, lazyEntries: true };
   const zip = await fromRandomAccessReaderPromise(new PartOfFile(name, start), end - start, options);
@@ -62,7 +65,7 @@ export async function unzip(name: string, { start, end }: Span, signal: AbortSig
   } finally {
     zip.close();
   }
-  // At last: no file of the archive is written through them.
+  // Create symlinks last, so that no file in the archive is written through one.
   for (const [target, path] of links) {
     await mkdir(dirname(path), { recursive: true });
     await rm(path, { force: true });
@@ -71,11 +74,11 @@ export async function unzip(name: string, { start, end }: Span, signal: AbortSig
 }
 
 function pathOf(entry: Entry): string {
-  const raw = entry.fileName as unknown as Buffer; // For want of `decodeStrings`.
+  const raw = entry.fileName as unknown as Buffer; // The name is a Buffer because `decodeStrings` is off.
   const { generalPurposeBitFlag: flags, extraFields } = entry;
-  // Many packers of Unix machines write UTF-8 and don't say so.
+  // Many Unix zip tools write UTF-8 names without setting the UTF-8 flag.
   const packed = isUtf8(raw) ? raw.toString() : getFileNameLowLevel(flags, raw, extraFields, false);
-  const name = packed.replaceAll("\\", "/").replace(/^([A-Za-z]:)?\/+/, ""); // As tar: an absolute path begins here.
+  const name = packed.replaceAll("\\", "/").replace(/^([A-Za-z]:)?\/+/, ""); // Like tar, make absolute paths relative.
   if (validateFileName(name) !== null) throw new Error(`the archive contains a path that leads outside the sandbox: "${name}"`);
   return `./${name}`;
 }

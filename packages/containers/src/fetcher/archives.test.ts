@@ -1,4 +1,4 @@
-/** Archives of strangers, unpacked by a real fetcher process. */
+/** Tests unpacking of untrusted archives by a real fetcher process. */
 import { execFileSync } from "node:child_process";
 import { existsSync, lstatSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,24 +8,24 @@ import { afterAll, expect, test } from "vitest";
 import { startLaunching } from "../process/launching.ts";
 import { createSandbox } from "../sandbox/create-sandbox.ts";
 
-const place = mkdtempSync(join(tmpdir(), "mesolite-archives-"));
+const root = mkdtempSync(join(tmpdir(), "mesolite-archives-"));
 const launching = startLaunching({
-  runtimeDir: join(place, "run"),
+  runtimeDir: join(root, "run"),
   owner: "o",
-  fetcher: { cacheDir: join(place, "cache"), cacheBytes: 1e6, stallTimeoutMs: 2000 },
+  fetcher: { cacheDir: join(root, "cache"), cacheBytes: 1e6, stallTimeoutMs: 2000 },
   log: () => {},
 });
 afterAll(async () => {
   await launching.close();
-  rmSync(place, { recursive: true, force: true });
+  rmSync(root, { recursive: true, force: true });
 });
 let next = 0;
 
 async function unpacked(name: string, content: Buffer) {
   const number = next++;
-  const file = join(place, `${number}-${name}`);
+  const file = join(root, `${number}-${name}`);
   writeFileSync(file, content);
-  const directory = join(place, `sandbox${number}`);
+  const directory = join(root, `sandbox${number}`);
   const sandbox = await createSandbox(directory, undefined);
   const uris = [{ value: file, executable: false, extract: true, cache: false }];
   const signal = new AbortController().signal;
@@ -37,7 +37,7 @@ async function unpacked(name: string, content: Buffer) {
 interface Packed {
   readonly name: string | Buffer;
   readonly text: string;
-  /** As Unix has it, with the kind of file. */
+  /** A Unix mode, including the file type bits. */
   readonly mode?: number;
   readonly method?: number;
   readonly crc?: number;
@@ -47,7 +47,7 @@ function zip(...files: readonly Packed[]): Buffer {
   return zipWith(Buffer.alloc(0), ...files);
 }
 
-/** @param between what stands before the end record, as in archives of very many files */
+/** @param between bytes to insert before the end record, as in archives with very many files */
 function zipWith(between: Buffer, ...files: readonly Packed[]): Buffer {
   const parts: Buffer[] = [];
   const list: Buffer[] = [];
@@ -83,20 +83,20 @@ function zipWith(between: Buffer, ...files: readonly Packed[]): Buffer {
   return Buffer.concat([...parts, listed, between, end]);
 }
 
-test("a zip made on Windows, with bytes in front and behind, has its files", async () => {
+test("extracts a zip made on Windows that has leading and trailing bytes", async () => {
   const made = Buffer.concat([Buffer.from("#!/bin/sh\n"), zip({ name: "a\\b.txt", text: "deep" }), Buffer.from("\n\n")]);
   expect((await unpacked("x.zip", made)).read("a/b.txt")).toBe("deep");
 });
 
-test("a zip with more records than it needs has its files", async () => {
+test("extracts a zip with extra records before the end record", async () => {
   expect((await unpacked("x.zip", zipWith(Buffer.alloc(76), { name: "x", text: "here" }))).read("x")).toBe("here");
 });
 
-test("an empty archive has none", async () => {
+test("accepts an empty archive", async () => {
   for (const content of [zip(), Buffer.alloc(0)]) expect((await unpacked("x.zip", content)).error).toBe("");
 });
 
-test("names, modes and links of a zip are kept, owners' special rights are not", async () => {
+test("keeps the names, modes and symlinks of a zip, but drops setuid bits", async () => {
   const { directory, read, error } = await unpacked(
     "x.zip",
     zip(
@@ -115,7 +115,7 @@ test("names, modes and links of a zip are kept, owners' special rights are not",
   expect(["straße", "ü", "absolute"].map(read)).toEqual(["UTF-8 that does not say so", "DOS", "from here"]);
 });
 
-test("a zip of the Windows Explorer's own compression is left to unzip", async (context) => {
+test("falls back to unzip for Windows Explorer's compression method", async (context) => {
   if (!existsSync("/usr/bin/unzip")) context.skip("needs unzip");
   expect((await unpacked("x.zip", zip({ name: "x", text: "large", method: 9 }))).read("x")).toBe("large");
 });
@@ -127,27 +127,27 @@ test.each([
   ["is damaged", zip({ name: "x", text: "x", crc: 1 }), 'damaged: "x"'],
   ["is packed strangely", zip({ name: "x", text: "x", method: 99 }), unpackable],
   ["is cut off", zip({ name: "x", text: "x" }).subarray(0, 40), "is a truncated zip archive"],
-])("a zip that %s fails with a sentence, in the sandbox too", async (_what, content, part) => {
+])("a zip that %s fails with a clear error, which is also written to the sandbox", async (_what, content, part) => {
   const { error, directory, log } = await unpacked("x.zip", content);
   expect(error).toContain(part);
   expect(log).toContain(part);
   expect(existsSync(join(directory, "../out"))).toBe(false);
 });
 
-/** A tar archive as the program `tar` makes it of one file, with further options. */
+/** Creates an archive of one file with the `tar` program and the given extra options. */
 function tar(text: string, ...options: readonly string[]): Buffer {
-  const file = join(place, "packed");
+  const file = join(root, "packed");
   writeFileSync(file, text, { mode: 0o755 });
-  return execFileSync("tar", ["-C", place, "-c", ...options, "packed"]);
+  return execFileSync("tar", ["-C", root, "-c", ...options, "packed"]);
 }
 
-test("what an archive is counts, and not its name", async () => {
+test("detects the archive format from the content, not the name", async () => {
   expect((await unpacked("x.zip", tar("tar", "-z"))).read("packed")).toBe("tar");
   expect((await unpacked("x.tar.gz", tar("plain"))).read("packed")).toBe("plain");
   expect((await unpacked("x.tar.bz2", zip({ name: "x", text: "zip" }))).read("x")).toBe("zip");
 });
 
-test("a tar archive gives no foreign owner and no set-user-id bit, to root neither", async () => {
+test("does not restore owners or setuid bits from a tar archive, even as root", async () => {
   const { directory } = await unpacked("x.tar", tar("x", "--owner=1234", "--group=1234", "--mode=6755"));
   const { uid, gid, mode } = lstatSync(join(directory, "packed"));
   expect([uid, gid, (mode & 0o7777).toString(8)]).toEqual([process.getuid?.(), process.getgid?.(), "755"]);
@@ -159,6 +159,6 @@ test.each([
   ["x.tgz", gzipSync("no tar".repeat(200)), "does not look like a tar archive"],
   ["x.gz", Buffer.from("no gzip"), "is not a complete gzip file"],
   ["x.gz", gzipSync("x".repeat(5000)).subarray(0, 20), "is not a complete gzip file"],
-])("%s that can't be unpacked: the tool's own reason", async (name, content, part) => {
+])("reports the tool's own error for a %s that cannot be unpacked", async (name, content, part) => {
   expect((await unpacked(name, content)).error).toContain(part);
 });

@@ -1,32 +1,32 @@
 /**
- * Files fetched before, for URIs that ask for it, per user: one user's credentials must not open another one's door.
- * The index lives in memory only; a new agent starts with an empty directory.
+ * Caches downloads for URIs that request caching. Entries are per user, so that one user's credentials never give another user
+ * access. The index is kept only in memory, so a restarted agent starts with an empty cache.
  */
 import { rm } from "node:fs/promises";
 import type { FetchOutcome } from "./fetch-processes.ts";
 
 interface Entry {
   readonly file: string;
-  /** Bytes that it has, or may have while it is downloaded. */
+  /** The file's size in bytes, or the space reserved for it during the download. */
   size: number;
-  /** Tasks that wait for it or copy it. */
+  /** The number of tasks that are waiting for the file or copying it. */
   readers: number;
-  /** Ends the download; undefined when it is over. */
+  /** Cancels the download. Undefined once the download has finished. */
   stop: AbortController | undefined;
   readonly ready: Promise<FetchOutcome>;
 }
 
 export interface CachedFile {
   readonly file: string;
-  /** The reader is done: the file may be evicted. */
+  /** Call when done reading, so that the file can be evicted. */
   release(): void;
 }
 
-export interface Filling {
+export interface CacheFill {
   readonly file: string;
-  /** Aborts when nobody waits any more. */
+  /** Aborts when no task is waiting for the file any more. */
   readonly signal: AbortSignal;
-  /** @returns how many bytes the file may have: less than `bytes` when that is more than the cache can hold now */
+  /** @returns the number of bytes granted to the file. This is less than `bytes` if the cache cannot hold that much right now. */
   readonly onRoom: (bytes: number, wanted: number) => Promise<number>;
 }
 
@@ -34,30 +34,30 @@ export type CacheOutcome = { readonly kind: "cached"; readonly value: CachedFile
 
 export class FetchCache {
   readonly #maxBytes: number;
-  /** In order of use, least recent first. */
+  /** Ordered from least to most recently used. */
   readonly #entries = new Map<string, Entry>();
   #bytes = 0;
-  /** One file gets room after the other. */
+  /** Serializes space reservations. */
   #growing: Promise<unknown> = Promise.resolve();
 
   constructor(maxBytes: number) {
     this.#maxBytes = maxBytes;
   }
 
-  /** Never more than the cache may have, also while it is written. */
+  /** Never exceeds the cache size, even while downloads are in progress. */
   get bytes(): number {
     return this.#bytes;
   }
 
   /**
-   * The file of `key`, downloaded into `newFile` by `fill` for whoever asks first; the others wait for it. Who is cancelled leaves the
-   * download to the others.
+   * Returns the cached file for `key`. The first caller downloads it to `newFile` with `fill`, and later callers wait for that
+   * download. Cancelling one caller does not cancel the download for the others.
    */
   async read(
     key: string,
     newFile: string,
     signal: AbortSignal,
-    fill: (filling: Filling) => Promise<FetchOutcome>,
+    fill: (filling: CacheFill) => Promise<FetchOutcome>,
   ): Promise<CacheOutcome> {
     const entry = this.#entries.get(key) ?? this.#add(key, newFile, fill);
     entry.readers++;
@@ -73,7 +73,7 @@ export class FetchCache {
     return { kind: "cached", value: { file: entry.file, release: () => this.#release(key, entry) } };
   }
 
-  #add(key: string, file: string, fill: (filling: Filling) => Promise<FetchOutcome>): Entry {
+  #add(key: string, file: string, fill: (filling: CacheFill) => Promise<FetchOutcome>): Entry {
     const stop = new AbortController();
     const onRoom = (bytes: number, wanted: number): Promise<number> => {
       const grown = this.#growing.then(() => this.#grow(entry, bytes, wanted));
@@ -94,12 +94,12 @@ export class FetchCache {
   #release(key: string, entry: Entry): void {
     entry.readers--;
     if (entry.readers > 0 || entry.stop === undefined) return;
-    if (this.#entries.get(key) === entry) this.#entries.delete(key); // Who asks now begins anew.
+    if (this.#entries.get(key) === entry) this.#entries.delete(key); // The next reader starts a new download.
     entry.stop.abort();
   }
 
   async #grow(entry: Entry, bytes: number, wanted: number): Promise<number> {
-    await this.#makeRoom(bytes - entry.size);
+    await this.#evictFor(bytes - entry.size);
     const granted = Math.min(wanted, this.#maxBytes - this.#bytes + entry.size);
     if (granted >= bytes) this.#resize(entry, granted);
     return granted;
@@ -110,8 +110,8 @@ export class FetchCache {
     entry.size = size;
   }
 
-  /** Evicts what nobody reads, the least recently used first, unless all of it would not do. */
-  async #makeRoom(bytes: number): Promise<void> {
+  /** Evicts unused files, least recently used first. Evicts nothing if even evicting all of them would not free enough space. */
+  async #evictFor(bytes: number): Promise<void> {
     const idle = [...this.#entries].filter(([, { readers }]) => readers === 0);
     const evictable = idle.reduce((total, [, { size }]) => total + size, 0);
     if (this.#bytes - evictable + bytes > this.#maxBytes) return;
@@ -121,14 +121,14 @@ export class FetchCache {
     }
   }
 
-  /** Its room is free when its file is gone. */
+  /** The entry's space is released only after its file has been deleted. */
   async #remove(key: string, entry: Entry): Promise<void> {
     if (this.#entries.get(key) === entry) this.#entries.delete(key);
     try {
       await rm(entry.file, { force: true });
       this.#resize(entry, 0);
     } catch {
-      // It still takes room.
+      // The file still takes up space, so it stays counted.
     }
   }
 }

@@ -45,6 +45,6 @@ test.each([
   ["http://", {}, "not a valid URL"],
   ["/a\0b", {}, "NUL"],
   ["x", {}, "--frameworks_home"],
-] as const)("%j %j is refused", (value, more, part) => {
+] as const)("rejects %j %j", (value, more, part) => {
   expect(plan(value, more)).toMatchObject({ ok: false, error: expect.stringContaining(part) });
 });

@@ -1,34 +1,34 @@
-/** What fetching one URI means: where it comes from, where it goes, and what happens to it then. Rules: Mesos's fetcher. */
+/** Plans the fetch of one URI: its source, its destination and its post-processing. The rules follow the Mesos fetcher. */
 import { err, ok, type FetchUri, type Result } from "@mesolite/base";
 import { isAbsolute } from "node:path";
 import { insideSandbox } from "../sandbox/create-sandbox.ts";
 
 export type FetchSource =
   | { readonly kind: "local"; readonly path: string }
-  /** Downloaded before, by the agent's cache. */
+  /** Already downloaded into the agent's cache. */
   | { readonly kind: "cached"; readonly path: string }
-  /** The cache did not get it: the task's user is told why. */
+  /** The download into the cache failed. The error is written to the task's sandbox. */
   | { readonly kind: "notCached"; readonly error: string }
   | { readonly kind: "http"; readonly url: string }
-  /** Whatever `hadoop fs` can copy. */
+  /** Any URL that `hadoop fs` can copy. */
   | { readonly kind: "hadoop"; readonly url: string };
 
 export interface FetchPlan {
   readonly source: FetchSource;
-  /** Relative to the sandbox, and inside it. */
+  /** A path inside the sandbox, relative to it. */
   readonly destination: string;
   readonly next:
     | { readonly kind: "keep" | "chmod" }
-    /** An archive, whose content says of which kind; its files go into the sandbox. */
+    /** Extract an archive into the sandbox. The format is detected from the content. */
     | { readonly kind: "unpack" }
-    /** One compressed file: `into` is where its content goes, relative to the sandbox. */
+    /** Decompress a single file to `into`, which is relative to the sandbox. */
     | { readonly kind: "gunzip"; readonly into: string };
 }
 
 export function planFetch(uri: FetchUri): Result<FetchPlan> {
   const source = sourceOf(uri.value);
   if (!source.ok) return source;
-  // The query string stays in the name, as in Mesos: `output_file` is the way out.
+  // As in Mesos, the query string stays in the file name. Users can avoid that with `output_file`.
   const name = uri.outputFile ?? uri.value.slice(uri.value.lastIndexOf("/") + 1);
   const destination = insideSandbox(".", name);
   if (destination === undefined || destination === "." || destination.endsWith("/"))
@@ -62,12 +62,12 @@ function sourceOf(value: string): Result<FetchSource> {
 function nextOf(uri: FetchUri, source: FetchSource, destination: string): FetchPlan["next"] {
   if (uri.executable) return { kind: "chmod" };
   if (!uri.extract) return { kind: "keep" };
-  // Mesos goes by the name in the sandbox, as in get?file=x.tgz. What the server calls the file counts too: x.tgz?v=1.
+  // Mesos checks the file name in the sandbox, as in get?file=x.tgz. The name in the URL path also counts here, as in x.tgz?v=1.
   const names = [destination];
   if (source.kind === "http" && uri.outputFile === undefined) names.push(nameOnServer(source.url));
   if (names.some((name) => /\.(tar|tgz|tar\.gz|tbz2|tar\.bz2|txz|tar\.xz|zip)$/.test(name))) return { kind: "unpack" };
   const contents = names.filter((name) => /[^/]\.gz$/.test(name)).map((name) => name.slice(0, -".gz".length));
-  const into = contents.find((name) => name !== destination); // No file is written while it is read.
+  const into = contents.find((name) => name !== destination); // Never decompress a file onto itself.
   return into === undefined ? { kind: "keep" } : { kind: "gunzip", into };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Starts fetcher processes (fetch-program.ts) and listens to them. Each runs in a session of its own, like every tool: one that is
- * stopped is gone at once, with all that it started, and one that dies or falls silent is a failed fetch.
+ * Starts fetcher processes (fetch-program.ts) and handles their messages. Like every tool, each runs in its own session, so
+ * cancelling it immediately kills it and all its children. The fetch fails if the process dies or stops sending heartbeats.
  */
 import { randomUUID } from "node:crypto";
 import { closeSync, constants, mkdirSync, openSync, rmSync } from "node:fs";
@@ -18,44 +18,52 @@ import {
   maxErrorLength,
   onLines,
 } from "../download/fetch-talk.ts";
-import { Places } from "./places.ts";
+import { Slots } from "./places.ts";
 import { describeFetchError } from "../download/sentence-of.ts";
 
 export type FetchOutcome =
   | { readonly kind: "done"; readonly bytes: number }
   | { readonly kind: "cancelled" }
-  /** The cache gave too little. */
+  /** The cache granted too little space. */
   | { readonly kind: "noRoom" }
   | { readonly kind: "failed"; readonly error: string };
 
 export interface FetchListener {
   onItem?(item: number): void;
-  /** @returns how many bytes it may have written in all */
+  /** @returns the total number of bytes that the process may write */
   onRoom?(bytes: number, wanted: number): Promise<number>;
 }
 
 interface Running {
   readonly work: FetchWork;
   readonly listener: FetchListener;
-  /** Its connection is closed. */
-  readonly hungUp: () => void;
-  heard: boolean;
+  /** Called when the process's connection closes. */
+  readonly onDisconnect: () => void;
+  hasNewMessage: boolean;
   last?: FetchOutcome;
 }
 
 const program = fileURLToPath(programBeside(import.meta.url, "fetch-program"));
 
-/** Each takes 0.1 s of a processor to start, and some 40 MB: an agent that gets a thousand tasks at once must not start them all together. */
-const maxAtOnce = 32;
-/** A slow server keeps only its own tasks waiting. What their fetchers take then, the tasks don't use yet. */
-const longMs = 5000;
-/** What it holds of files is small; a library gone wild ends itself at the first bound (MiB). */
+/**
+ * Each process needs 0.1 s of CPU to start and about 40 MB of memory, so an agent that receives a thousand tasks at once must not
+ * start them all together.
+ */
+const maxConcurrent = 32;
+/**
+ * After this long, a fetch gives up its slot, so that a slow server delays only its own tasks. The extra fetchers use resources
+ * that their tasks are not using yet.
+ */
+const maxHoldMs = 5000;
+/** The process buffers little file data. If a library runs away, the process aborts at the heap limit (in MiB). */
 const nodeFlags = ["--max-old-space-size=256", "--max-semi-space-size=1"];
-/** A machine under such load that a process says nothing for so long has no use for one more. */
+/** A process that is silent for this long is killed. If the cause is load, the host is better off without it. */
 const maxSilenceMs = 120_000;
-/** For one that ended before it connected there is nothing to wait for. */
-const lastWordMs = 1000;
-/** Of one line: longest is a `failed`, each of its characters escaped. */
+/**
+ * How long to wait for the final message after the process has exited. A process that exited before connecting never sends one.
+ */
+const finalMessageTimeoutMs = 1000;
+/** The longest valid line is a `failed` message in which every character is escaped. */
 const maxLineLength = 16 * maxErrorLength;
 
 export class FetchProcesses {
@@ -65,9 +73,9 @@ export class FetchProcesses {
   readonly #server: Server;
   readonly #running = new Map<string, Running>();
   readonly #connections = new Set<Socket>();
-  readonly #places = new Places(maxAtOnce, longMs);
+  readonly #slots = new Slots(maxConcurrent, maxHoldMs);
 
-  /** @param directory for the socket; nobody else may enter it */
+  /** @param directory holds the socket, and must not be accessible to other users */
   constructor(runner: ScriptRunner, directory: string, log: (message: string) => void) {
     this.#runner = runner;
     this.#directory = directory;
@@ -84,29 +92,29 @@ export class FetchProcesses {
   #listen(): void {
     if (this.#server.listening) return;
     mkdirSync(this.#directory, { recursive: true, mode: 0o700 });
-    // The address of a socket has at most 107 characters, which people's folders may exceed.
+    // A socket address is limited to 107 characters, which the configured directory may exceed.
     this.#directoryFd ??= openSync(this.#directory, constants.O_RDONLY | constants.O_DIRECTORY);
     this.#server.listen(`/proc/self/fd/${this.#directoryFd}/agent`).unref();
   }
 
   /** Never rejects. */
   async run(work: FetchWork, signal: AbortSignal, listener: FetchListener = {}): Promise<FetchOutcome> {
-    const leave = await this.#places.enter(signal);
-    if (!leave) return { kind: "cancelled" };
+    const release = await this.#slots.enter(signal);
+    if (!release) return { kind: "cancelled" };
     const id = randomUUID();
     const stop = new AbortController();
     const cancel = (): void => stop.abort();
     signal.addEventListener("abort", cancel, { once: true });
-    let hungUp = cancel;
-    const gone = new Promise<void>((resolve) => (hungUp = resolve));
-    const running: Running = { work, listener, hungUp, heard: false };
+    let onDisconnect = cancel;
+    const gone = new Promise<void>((resolve) => (onDisconnect = resolve));
+    const running: Running = { work, listener, onDisconnect, hasNewMessage: false };
     this.#running.set(id, running);
     const watch = watchSilence(running, cancel);
     try {
       this.#listen();
       const ended = await this.#runner.runTool(this.#tool(id), stop.signal);
-      // What it said last may arrive behind the news of its end.
-      if (ended.kind === "ended") await Promise.race([gone, sleep(lastWordMs, undefined, { ref: false })]);
+      // The final message may arrive after the exit is reported.
+      if (ended.kind === "ended") await Promise.race([gone, sleep(finalMessageTimeoutMs, undefined, { ref: false })]);
       return outcomeOf(running, ended, signal);
     } catch (error) {
       return { kind: "failed", error: `cannot start a fetcher process: ${describeFetchError(error)}` };
@@ -114,11 +122,11 @@ export class FetchProcesses {
       clearInterval(watch);
       signal.removeEventListener("abort", cancel);
       this.#running.delete(id);
-      leave();
+      release();
     }
   }
 
-  /** Processes that are left end without their agent. */
+  /** Any remaining fetcher processes exit when their connection closes. */
   async close(): Promise<void> {
     for (const socket of this.#connections) socket.destroy();
     await new Promise((resolve) => this.#server.close(resolve));
@@ -139,19 +147,19 @@ export class FetchProcesses {
     let running: Running | undefined;
     this.#connections.add(socket);
     socket.on("close", () => this.#connections.delete(socket));
-    socket.on("error", () => undefined); // The tool's end tells.
+    socket.on("error", () => undefined); // The failure is reported when the process exits.
     onLines(socket, maxLineLength, (line) => {
-      if (running) return void this.#onWord(running, line, socket);
+      if (running) return void this.#onMessage(running, line, socket);
       running = this.#running.get(line);
       if (!running) return void socket.destroy();
-      socket.on("close", running.hungUp);
+      socket.on("close", running.onDisconnect);
       socket.write(`${JSON.stringify(running.work)}\n`);
     });
   }
 
-  async #onWord(running: Running, line: string, socket: Socket): Promise<void> {
-    running.heard = true;
-    const word = parseWord(line);
+  async #onMessage(running: Running, line: string, socket: Socket): Promise<void> {
+    running.hasNewMessage = true;
+    const word = parseMessage(line);
     switch (word?.kind) {
       case "alive":
         return;
@@ -173,7 +181,7 @@ export class FetchProcesses {
   }
 }
 
-function parseWord(line: string): FetchMessage | undefined {
+function parseMessage(line: string): FetchMessage | undefined {
   try {
     const word = JSON.parse(line) as Partial<Record<string, unknown>>;
     const count = (name: string): number => (Number.isSafeInteger(word[name]) ? Math.max(0, word[name] as number) : 0);
@@ -202,7 +210,7 @@ function outcomeOf(running: Running, ended: ToolOutcome, signal: AbortSignal): F
   if (signal.aborted) return { kind: "cancelled" };
   if (ended.kind === "aborted")
     return { kind: "failed", error: `the fetcher process did not respond for ${maxSilenceMs / 1000} s and was killed` };
-  const said =
+  const detail =
     ended.said === ""
       ? ""
       : `: ${ended.said
@@ -210,21 +218,21 @@ function outcomeOf(running: Running, ended: ToolOutcome, signal: AbortSignal): F
           .findLast((line) => line.trim() !== "")
           ?.trim()
           .slice(0, maxErrorLength)}`;
-  return { kind: "failed", error: `the fetcher process exited prematurely with status ${ended.status}${said}` };
+  return { kind: "failed", error: `the fetcher process exited prematurely with status ${ended.status}${detail}` };
 }
 
-/** Counts looks and not time: a machine that was suspended has not looked. */
+/** Counts polls instead of elapsed time, so that a suspended host does not cause a timeout. */
 function watchSilence(running: Running, onSilence: () => void): NodeJS.Timeout {
-  const lookMs = 2 * heartbeatIntervalMs;
-  let looks = 0;
+  const pollIntervalMs = 2 * heartbeatIntervalMs;
+  let silentPolls = 0;
   return setInterval(() => {
-    looks = running.heard ? 0 : looks + 1;
-    running.heard = false;
-    if (looks * lookMs >= maxSilenceMs) onSilence();
-  }, lookMs).unref();
+    silentPolls = running.hasNewMessage ? 0 : silentPolls + 1;
+    running.hasNewMessage = false;
+    if (silentPolls * pollIntervalMs >= maxSilenceMs) onSilence();
+  }, pollIntervalMs).unref();
 }
 
-/** Of the agent's own only what says whom this machine trusts. */
+/** Passes on only those variables of the agent's environment that configure trusted certificates. */
 function environment(): Environment {
   const { SSL_CERT_FILE, NODE_EXTRA_CA_CERTS } = process.env;
   return { PATH: systemPath(), ...(SSL_CERT_FILE && { SSL_CERT_FILE }), ...(NODE_EXTRA_CA_CERTS && { NODE_EXTRA_CA_CERTS }) };

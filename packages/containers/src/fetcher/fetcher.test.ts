@@ -1,4 +1,4 @@
-/** The fetcher with real files, a real launch helper and an HTTP server on 127.0.0.1. */
+/** Tests the fetcher with real files, a real launch helper and an HTTP server on 127.0.0.1. */
 import { execFileSync } from "node:child_process";
 import { createServer, type Server } from "node:http";
 import {
@@ -24,7 +24,7 @@ import type { FetchUri } from "@mesolite/base";
 import { type Launching, startLaunching } from "../process/launching.ts";
 import { createSandbox, openLogs } from "../sandbox/create-sandbox.ts";
 
-const place = mkdtempSync(join(tmpdir(), "mesolite-fetch-"));
+const root = mkdtempSync(join(tmpdir(), "mesolite-fetch-"));
 const requests: string[] = [];
 let server: Server;
 let origin: string;
@@ -50,7 +50,7 @@ beforeAll(async () => {
     if (request.url === "/misdirected") return void response.writeHead(302, { location: "http://ann:ses/ame@[/" }).end();
     if (request.url === "/elsewhere") return void response.writeHead(302, { location: `${other}/asked` }).end();
     if (request.url === "/asked") return void response.end(request.headers.authorization ?? "nobody");
-    if (request.url === "/a.tgz?x=1") return void response.end(readFileSync(join(place, "a.tgz")));
+    if (request.url === "/a.tgz?x=1") return void response.end(readFileSync(join(root, "a.tgz")));
     if (request.url === "/none") return void response.writeHead(404).end("no");
     response.writeHead(200).end("content");
   });
@@ -58,9 +58,9 @@ beforeAll(async () => {
   origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   other = origin.replace("127.0.0.1", "127.0.0.2");
   launching = startLaunching({
-    runtimeDir: join(place, "run"),
+    runtimeDir: join(root, "run"),
     owner: "o",
-    fetcher: { cacheDir: join(place, "cache"), cacheBytes: 1e6, stallTimeoutMs: 300, hadoopHome: join(place, "hadoop") },
+    fetcher: { cacheDir: join(root, "cache"), cacheBytes: 1e6, stallTimeoutMs: 300, hadoopHome: join(root, "hadoop") },
     log: () => {},
   });
 });
@@ -69,7 +69,7 @@ afterAll(async () => {
   await launching.close();
   server.closeAllConnections();
   server.close();
-  rmSync(place, { recursive: true, force: true });
+  rmSync(root, { recursive: true, force: true });
 });
 
 function fetchInto(value: string, more: Partial<FetchUri> = {}, signal?: AbortSignal) {
@@ -83,7 +83,7 @@ function* endless() {
 async function fetchAll(
   wanted: readonly (Partial<FetchUri> & { value: string })[],
   signal = new AbortController().signal,
-  directory = join(place, `sandbox${nextSandbox++}`),
+  directory = join(root, `sandbox${nextSandbox++}`),
 ) {
   const sandbox = await createSandbox(directory, undefined);
   await openLogs(sandbox, undefined);
@@ -100,16 +100,16 @@ async function fetchAll(
   };
 }
 
-test("what only Hadoop can fetch is fetched by the one of --hadoop_home", async () => {
-  mkdirSync(join(place, "hadoop/bin"), { recursive: true });
-  writeFileSync(join(place, "hadoop/bin/hadoop"), '#!/bin/sh\necho "$1 $2 $3" > "$4"\n', { mode: 0o755 });
+test("fetches Hadoop URIs with the client in --hadoop_home", async () => {
+  mkdirSync(join(root, "hadoop/bin"), { recursive: true });
+  writeFileSync(join(root, "hadoop/bin/hadoop"), '#!/bin/sh\necho "$1 $2 $3" > "$4"\n', { mode: 0o755 });
   const { read } = await fetchInto("hdfs://h/file");
   expect(read("file")).toBe("fs -copyToLocal hdfs://h/file\n");
 });
 
 test("credentials of a URI are not in errors, progress reports or the sandbox's stderr", async () => {
-  mkdirSync(join(place, "hadoop/bin"), { recursive: true });
-  writeFileSync(join(place, "hadoop/bin/hadoop"), '#!/bin/sh\necho "cannot copy $3" >&2; exit 1\n', { mode: 0o755 });
+  mkdirSync(join(root, "hadoop/bin"), { recursive: true });
+  writeFileSync(join(root, "hadoop/bin/hadoop"), '#!/bin/sh\necho "cannot copy $3" >&2; exit 1\n', { mode: 0o755 });
   const login = origin.replace("//", "//ann:sesame@");
   const uris = [
     { value: `${login}/file?token=sesame` },
@@ -127,7 +127,7 @@ test("credentials of a URI are not in errors, progress reports or the sandbox's 
   }
 });
 
-test("the sandbox's stderr names what came and what did not", async () => {
+test("logs fetched and failed URIs to the sandbox's stderr", async () => {
   const { read } = await fetchAll([{ value: `${origin}/file` }, { value: "/nonexistent/x" }]);
   const [came, failed] = read("stderr").split("\n");
   expect(came).toContain(`Fetched ${origin}/file to `);
@@ -137,8 +137,8 @@ test("the sandbox's stderr names what came and what did not", async () => {
   expect(cached.read("stderr")).toContain(`Could not fetch ${origin}/none: the server responded with status 404`);
 });
 
-test("local files are copied, made executable, and put where output_file says", async () => {
-  const file = join(place, "it's a tool");
+test("copies local files to output_file and makes them executable", async () => {
+  const file = join(root, "it's a tool");
   writeFileSync(file, "#!/bin/sh\n", { mode: 0o600 });
   const { directory, result, read } = await fetchInto(file, { executable: true, outputFile: "bin/tool" });
   expect(result.ok).toBe(true);
@@ -146,24 +146,24 @@ test("local files are copied, made executable, and put where output_file says", 
   expect(statSync(join(directory, "bin/tool")).mode & 0o111).toBe(0o111);
 });
 
-test("fetched files have the original's modes, local ones their own without set-user-id bits", async () => {
+test("downloads get the same modes as in Mesos, and local files keep theirs without setuid bits", async () => {
   const modeOf = (directory: string, name: string) => (statSync(join(directory, name)).mode & 0o7777).toString(8);
   const got = await fetchInto(`${origin}/file`);
   expect(modeOf(got.directory, "file")).toBe("644");
   expect(modeOf((await fetchInto(`${origin}/file`, { executable: true })).directory, "file")).toBe("755");
   expect(modeOf((await fetchInto(`${origin}/file`, { cache: true })).directory, "file")).toBe("644");
-  const local = join(place, "special");
+  const local = join(root, "special");
   writeFileSync(local, "");
   chmodSync(local, 0o6775);
   expect(modeOf((await fetchInto(local)).directory, "special")).toBe("755");
 });
 
-test("what is no file is refused, and so is a place that is a folder", async () => {
-  const pipe = join(place, "pipe");
+test("rejects a source that is not a regular file, and a destination that is a directory", async () => {
+  const pipe = join(root, "pipe");
   execFileSync("mkfifo", [pipe]);
   expect((await fetchInto(`file://${pipe}`)).error).toContain(`${pipe} is a pipe, not a file`);
   expect((await fetchInto("/dev/zero")).error).toContain("/dev/zero is a device, not a file");
-  expect((await fetchInto(place, { outputFile: "x" })).error).toContain(`${place} is a directory, not a file`);
+  expect((await fetchInto(root, { outputFile: "x" })).error).toContain(`${root} is a directory, not a file`);
   expect((await fetchInto("/nonexistent/x")).error).toContain("the file does not exist on the agent");
   const twice = [{ outputFile: "folder/file" }, { outputFile: "folder" }];
   const { error, directory } = await fetchAll(twice.map((more) => ({ value: `${origin}/file`, ...more })));
@@ -173,24 +173,24 @@ test("what is no file is refused, and so is a place that is a folder", async () 
   expect((await fetchAll(below)).error).toContain("a file with that name already exists");
 });
 
-test("archives are extracted by their suffix", async () => {
-  const source = join(place, "archive");
+test("extracts archives based on their suffix", async () => {
+  const source = join(root, "archive");
   mkdirSync(source);
   writeFileSync(join(source, "inside"), "packed");
-  execFileSync("tar", ["-C", source, "-czf", join(place, "a.tgz"), "inside"]);
-  writeFileSync(join(place, "one.gz"), gzipSync("one"));
-  expect((await fetchInto(join(place, "a.tgz"))).read("inside")).toBe("packed");
-  expect((await fetchInto(`file://${place}/one.gz`)).read("one")).toBe("one");
+  execFileSync("tar", ["-C", source, "-czf", join(root, "a.tgz"), "inside"]);
+  writeFileSync(join(root, "one.gz"), gzipSync("one"));
+  expect((await fetchInto(join(root, "a.tgz"))).read("inside")).toBe("packed");
+  expect((await fetchInto(`file://${root}/one.gz`)).read("one")).toBe("one");
   expect((await fetchInto(`${origin}/a.tgz?x=1`)).read("inside")).toBe("packed");
-  const kept = await fetchInto(join(place, "a.tgz"), { extract: false });
+  const kept = await fetchInto(join(root, "a.tgz"), { extract: false });
   expect(readdirSync(kept.directory).toSorted()).toEqual(["a.tgz", "stderr", "stdout"]);
-  writeFileSync(join(place, "broken.tar"), "this is no archive");
-  expect((await fetchInto(join(place, "broken.tar"))).error).toContain(
+  writeFileSync(join(root, "broken.tar"), "this is no archive");
+  expect((await fetchInto(join(root, "broken.tar"))).error).toContain(
     "broken.tar for container c1: broken.tar is neither a tar nor a zip archive",
   );
 });
 
-test("http: redirects are followed, every failure names the URI and leaves no file", async () => {
+test("http: follows redirects, and on failure names the URI and leaves no file", async () => {
   expect((await fetchInto(`${origin}/moved`)).read("moved")).toBe("content");
   for (const [path, part] of [
     ["/none", "status 404"],
@@ -204,7 +204,7 @@ test("http: redirects are followed, every failure names the URI and leaves no fi
   }
 });
 
-test("credentials of a URL are sent to the server that it names, and to no other", async () => {
+test("sends a URL's credentials only to the server in that URL", async () => {
   const server2 = createServer((request, response) => response.end(request.headers.authorization ?? "nobody"));
   await new Promise<void>((resolve) => server2.listen(Number(new URL(origin).port), "127.0.0.2", resolve));
   const named = origin.replace("//", "//us%20er:p%3Aw@");
@@ -227,7 +227,7 @@ test("a cached file is fetched once", async () => {
   expect(requests).toEqual(["/cached"]);
 });
 
-test("fetches are counted by task, and the cache is measured", async () => {
+test("counts fetches per task and reports cache usage", async () => {
   const before = launching.fetcher.statistics;
   await fetchInto(`${origin}/counted`, { cache: true });
   await fetchInto(`${origin}/none`);
@@ -239,22 +239,25 @@ test("fetches are counted by task, and the cache is measured", async () => {
   });
 });
 
-/** Processes of this test's fetcher: their arguments name the program, their folder is the one of its socket. */
+/**
+ * Returns the pids of this test's fetcher processes, identified by the program name in their arguments and by their working
+ * directory.
+ */
 function fetcherPids(): string[] {
   return readdirSync("/proc").filter((pid) => {
     try {
       return (
         /^\d+$/.test(pid) &&
-        readlinkSync(`/proc/${pid}/cwd`).startsWith(place) &&
+        readlinkSync(`/proc/${pid}/cwd`).startsWith(root) &&
         readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("fetch-program")
       );
     } catch {
-      return false; // It has ended.
+      return false; // The process has exited.
     }
   });
 }
 
-/** A download that has begun and has no end; in an object, for a promise would be awaited. */
+/** Starts a download that never finishes. The promise is wrapped in an object so that the caller does not await it. */
 async function startTrickling(more: Partial<FetchUri> = {}, signal?: AbortSignal) {
   requests.length = 0;
   const end = fetchInto(`${origin}/trickle`, more, signal);
@@ -262,7 +265,7 @@ async function startTrickling(more: Partial<FetchUri> = {}, signal?: AbortSignal
   return { end };
 }
 
-test("a cancelled fetch ends at once, with its process, and leaves nothing in the cache", async () => {
+test("cancelling a fetch kills its process immediately and leaves nothing in the cache", async () => {
   for (const cache of [false, true]) {
     const cancel = new AbortController();
     const before = launching.fetcher.statistics.cachedBytes;
@@ -274,35 +277,35 @@ test("a cancelled fetch ends at once, with its process, and leaves nothing in th
   }
 });
 
-test("what has no end is not cached", async () => {
+test("does not cache an endless download", async () => {
   const cancel = new AbortController();
   const fetched = fetchInto(`${origin}/endless`, { cache: true }, cancel.signal);
-  // Once for the cache, until that is full, and once past it.
+  // One request for the cache, until it is full, and one that bypasses it.
   await expect.poll(() => requests.filter((path) => path === "/endless").length).toBe(2);
   expect(launching.fetcher.statistics.cachedBytes).toBeLessThanOrEqual(1e6);
   cancel.abort();
   expect((await fetched).error).toContain("cancelled");
 });
 
-test("a disk that fills up is the reason, and is not filled to the last", async (context) => {
+test("stops before the disk is completely full, and reports that as the cause", async (context) => {
   if (process.getuid?.() !== 0) context.skip("needs root");
-  const disk = join(place, "disk");
+  const disk = join(root, "disk");
   mkdirSync(disk);
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=16m", "none", disk]);
   try {
     const almost = await fetchAll([{ value: `${origin}/16-MiB-less-80-KiB` }], undefined, join(disk, "a"));
     expect(almost.error).toContain("stopped because the disk is almost full");
     expect(readdirSync(almost.directory).toSorted()).toEqual(["stderr", "stdout"]);
-    writeFileSync(join(place, "packed"), Buffer.alloc(2 ** 25));
-    execFileSync("tar", ["-C", place, "-czf", join(place, "bomb.tgz"), "packed"]);
-    const bomb = await fetchAll([{ value: join(place, "bomb.tgz") }], undefined, join(disk, "b"));
+    writeFileSync(join(root, "packed"), Buffer.alloc(2 ** 25));
+    execFileSync("tar", ["-C", root, "-czf", join(root, "bomb.tgz"), "packed"]);
+    const bomb = await fetchAll([{ value: join(root, "bomb.tgz") }], undefined, join(disk, "b"));
     expect(bomb.error).toMatch(/the disk is (almost )?full/);
   } finally {
     execFileSync("umount", [disk]);
   }
 });
 
-test("a fetcher process that falls silent is ended, and a failed fetch", async () => {
+test("kills an unresponsive fetcher process and fails the fetch", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   try {
     const fetched = await startTrickling();
@@ -315,14 +318,14 @@ test("a fetcher process that falls silent is ended, and a failed fetch", async (
   }
 });
 
-test("a fetcher process that dies is a failed fetch", async () => {
+test("fails the fetch if the fetcher process dies", async () => {
   const fetched = await startTrickling();
   for (const pid of fetcherPids()) process.kill(Number(pid), "SIGKILL");
   expect((await fetched.end).error).toContain("the fetcher process exited prematurely with status 137");
 });
 
-test("sandboxes may lie deeper than the address of a socket is long", async () => {
-  const deep = join(place, "d".repeat(120));
+test("works with directory paths longer than a socket address", async () => {
+  const deep = join(root, "d".repeat(120));
   const options = { cacheDir: join(deep, "cache"), cacheBytes: 1e6, stallTimeoutMs: 2000 };
   const own = startLaunching({ runtimeDir: join(deep, "run"), owner: "o", fetcher: options, log: () => {} });
   const sandbox = await createSandbox(join(deep, "sandbox"), undefined);
@@ -333,8 +336,8 @@ test("sandboxes may lie deeper than the address of a socket is long", async () =
   expect(readdirSync(join(deep, "run")).filter((name) => name.startsWith("fetch"))).toEqual([]);
 });
 
-test("a log file that is a link is not written through", async () => {
-  const directory = join(place, "trap");
+test("does not write through a log file that is a symlink", async () => {
+  const directory = join(root, "trap");
   mkdirSync(directory);
   symlinkSync("/etc/hostname", join(directory, "stderr"));
   await expect(openLogs(await createSandbox(directory, undefined), undefined)).rejects.toMatchObject({ code: "ELOOP" });

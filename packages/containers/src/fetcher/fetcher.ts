@@ -1,7 +1,7 @@
 /**
- * Brings a task's URIs into its sandbox. A process of its own does that for each task, as the task's user (fetch-program.ts): whatever a
- * server or an archive does to it ends no agent, and the user's rights are the only check against reading or overwriting what is not
- * theirs. What is to be cached is downloaded by one more process, which belongs to all tasks that wait for it.
+ * Fetches a task's URIs into its sandbox. A separate process does this for each task, as the task's user (fetch-program.ts). A
+ * malicious server or archive therefore cannot crash the agent, and the user's file permissions alone decide what can be read or
+ * overwritten. A download into the cache runs in another process, shared by all tasks that wait for it.
  */
 import { randomUUID } from "node:crypto";
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
@@ -10,7 +10,7 @@ import { err, isOutOfSpace, ok, redactUrlIn, type FetchUri, type Result } from "
 import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
-import { type CachedFile, type CacheOutcome, FetchCache, type Filling } from "./fetch-cache.ts";
+import { type CachedFile, type CacheOutcome, FetchCache, type CacheFill } from "./fetch-cache.ts";
 import { planFetch } from "./fetch-plan.ts";
 import { type FetchOutcome, FetchProcesses } from "./fetch-processes.ts";
 import type { FetchItem, FetchWork } from "../download/fetch-talk.ts";
@@ -18,20 +18,20 @@ import { fetchProxies } from "../download/proxies.ts";
 import { describeFetchError } from "../download/sentence-of.ts";
 
 export interface FetcherOptions {
-  /** For the socket that fetcher processes talk through. */
+  /** Holds the socket that fetcher processes connect to. */
   readonly runtimeDir: string;
-  /** `--fetcher_cache_dir`; what is cached is downloaded below it. */
+  /** `--fetcher_cache_dir`. Cached files are stored below it. */
   readonly cacheDir: string;
   /** `--fetcher_cache_size` in bytes. */
   readonly cacheBytes: number;
   readonly stallTimeoutMs: number;
-  /** `--hadoop_home`; `hadoop` is taken from the PATH when absent. */
+  /** `--hadoop_home`. If it is not set, `hadoop` is looked up in PATH. */
   readonly hadoopHome?: string;
   readonly owner: string;
   readonly log: (message: string) => void;
 }
 
-export interface FetchOrder {
+export interface FetchRequest {
   readonly containerId: string;
   readonly uris: readonly FetchUri[];
   readonly sandbox: Sandbox;
@@ -42,15 +42,15 @@ export interface FetchOrder {
 }
 
 export interface FetchStatistics {
-  /** Of tasks, not of URIs; tasks without URIs fetch nothing. */
+  /** Counted per task, not per URI. Tasks without URIs are not counted. */
   readonly succeeded: number;
   readonly failed: number;
-  /** The room for cached files, and what they take of it. */
+  /** The cache's capacity and, in `cachedBytes`, its current usage. */
   readonly cacheBytes: number;
   readonly cachedBytes: number;
 }
 
-/** A failure names the URI that it is about, when it is about one. */
+/** `uri` is set if the failure concerns a specific URI. */
 interface Failure {
   readonly uri: string | undefined;
   readonly error: string;
@@ -61,7 +61,7 @@ export class Fetcher {
   readonly #directory: string;
   readonly #cache: FetchCache;
   readonly #processes: FetchProcesses;
-  /** The same for every piece of work. */
+  /** Settings shared by all fetcher processes. */
   readonly #settings: Pick<FetchWork, "stallTimeoutMs" | "hadoop" | "proxies">;
   readonly #counts = { succeeded: 0, failed: 0 };
 
@@ -81,22 +81,22 @@ export class Fetcher {
     this.#processes = new FetchProcesses(runner, `${options.runtimeDir}/fetch-${ownerTag(options.owner)}`, log);
   }
 
-  /** Since the start. */
+  /** Statistics since the agent started. */
   get statistics(): FetchStatistics {
     return { ...this.#counts, cacheBytes: this.#options.cacheBytes, cachedBytes: this.#cache.bytes };
   }
 
-  /** @returns an error sentence that names the URI without its credentials. */
-  async fetch(order: FetchOrder): Promise<Result<void>> {
-    if (order.uris.length === 0) return ok(undefined);
-    const failure = await this.#fetchAll({ ...order, onUri: (uri) => order.onUri?.(redactUrlIn(uri, uri)) });
+  /** @returns on failure, an error message that names the URI without its credentials */
+  async fetch(request: FetchRequest): Promise<Result<void>> {
+    if (request.uris.length === 0) return ok(undefined);
+    const failure = await this.#fetchAll({ ...request, onUri: (uri) => request.onUri?.(redactUrlIn(uri, uri)) });
     if (failure === undefined) {
       this.#counts.succeeded++;
       return ok(undefined);
     }
     this.#counts.failed++;
     const { uri = "the URIs", error } = failure;
-    return err(redactUrlIn(`could not fetch ${uri} for container ${order.containerId}: ${error}`, uri));
+    return err(redactUrlIn(`could not fetch ${uri} for container ${request.containerId}: ${error}`, uri));
   }
 
   async close(): Promise<void> {
@@ -106,37 +106,37 @@ export class Fetcher {
 
   #makeDirectory(): void {
     mkdirSync(this.#directory, { recursive: true });
-    chmodSync(this.#directory, 0o711); // Task users read their own files by name and list nothing.
+    chmodSync(this.#directory, 0o711); // Task users can open their own files by name, but cannot list the directory.
   }
 
-  /** First what the cache has or gets, then one URI after the other, as Mesos does. */
-  async #fetchAll(order: FetchOrder): Promise<Failure | undefined> {
+  /** As in Mesos, fills the cache first and then fetches the URIs into the sandbox one at a time. */
+  async #fetchAll(request: FetchRequest): Promise<Failure | undefined> {
     const items: FetchItem[] = [];
     const held: CachedFile[] = [];
     try {
-      for (const uri of order.uris) {
+      for (const uri of request.uris) {
         const plan = planFetch(uri);
         if (!plan.ok) return { uri: uri.value, error: plan.error };
         items.push({ ...plan.value, uri: uri.value });
       }
       for (const [index, item] of items.entries()) {
-        if (!order.uris[index]?.cache || item.source.kind !== "http") continue;
-        order.onUri?.(item.uri);
-        const cached = await this.#cached(item, item.source.url, order);
+        if (!request.uris[index]?.cache || item.source.kind !== "http") continue;
+        request.onUri?.(item.uri);
+        const cached = await this.#cached(item, item.source.url, request);
         if (cached.kind === "cached") {
           held.push(cached.value);
           items[index] = { ...item, source: { kind: "cached", path: cached.value.file } };
         } else if (cached.kind === "failed") {
-          return await this.#intoSandbox([{ ...item, source: { kind: "notCached", error: cached.error } }], order);
-        } else if (cached.kind !== "noRoom") return failureOf(cached, item.uri); // Without room it is fetched past the cache.
+          return await this.#intoSandbox([{ ...item, source: { kind: "notCached", error: cached.error } }], request);
+        } else if (cached.kind !== "noRoom") return failureOf(cached, item.uri); // A file that does not fit in the cache is fetched directly.
       }
-      return await this.#intoSandbox(items, order);
+      return await this.#intoSandbox(items, request);
     } finally {
       for (const file of held) file.release();
     }
   }
 
-  async #intoSandbox(items: readonly FetchItem[], { sandbox, user, signal, onUri }: FetchOrder): Promise<Failure | undefined> {
+  async #intoSandbox(items: readonly FetchItem[], { sandbox, user, signal, onUri }: FetchRequest): Promise<Failure | undefined> {
     let current: string | undefined;
     const onItem = (index: number): void => {
       current = items[index]?.uri;
@@ -147,7 +147,7 @@ export class Fetcher {
     return outcome.kind === "done" ? undefined : failureOf(outcome, current ?? items[0]?.uri);
   }
 
-  #cached(item: FetchItem, url: string, { user, signal }: FetchOrder): Promise<CacheOutcome> {
+  #cached(item: FetchItem, url: string, { user, signal }: FetchRequest): Promise<CacheOutcome> {
     const name = randomUUID();
     const alone: FetchItem = { uri: item.uri, source: { kind: "http", url }, destination: name, next: { kind: "keep" } };
     return this.#cache.read(`${user?.uid ?? ""} ${url}`, `${this.#directory}/${name}`, signal, (filling) =>
@@ -155,10 +155,10 @@ export class Fetcher {
     );
   }
 
-  async #fill(item: FetchItem, { file, signal, onRoom }: Filling, user: SystemUser | undefined): Promise<FetchOutcome> {
+  async #fill(item: FetchItem, { file, signal, onRoom }: CacheFill, user: SystemUser | undefined): Promise<FetchOutcome> {
     try {
       this.#makeDirectory();
-      await createFor(user, file); // Its user may create nothing in this directory.
+      await createFor(user, file); // The task's user cannot create files in this directory.
     } catch (error) {
       return { kind: "failed", error: `cannot write to the fetcher cache: ${describeFetchError(error)}` };
     }

@@ -1,14 +1,14 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { Places } from "./places.ts";
+import { Slots } from "./places.ts";
 
 afterEach(() => vi.useRealTimers());
 
-test("who finds no place waits in order, or gives up", async () => {
-  const places = new Places(1, 1000);
+test("callers wait for a free slot in order, unless they abort", async () => {
+  const slots = new Slots(1, 1000);
   const got: string[] = [];
   const leaves: (() => void)[] = [];
   const enter = async (name: string, signal = new AbortController().signal) => {
-    const leave = await places.enter(signal);
+    const leave = await slots.enter(signal);
     if (leave) leaves.push(leave);
     got.push(`${name} ${leave !== undefined}`);
   };
@@ -28,17 +28,17 @@ test("who finds no place waits in order, or gives up", async () => {
   expect(got.slice(2)).toEqual(["second true", "fourth true", "fifth true", "sixth false"]);
 });
 
-test("who stays long does not keep the others waiting", async () => {
+test("a long-running holder loses its slot, so that others do not keep waiting", async () => {
   vi.useFakeTimers();
-  const places = new Places(1, 1000);
+  const slots = new Slots(1, 1000);
   const { signal } = new AbortController();
-  const leaveSlow = await places.enter(signal);
-  const second = places.enter(signal);
+  const leaveSlow = await slots.enter(signal);
+  const second = slots.enter(signal);
   await vi.advanceTimersByTimeAsync(1000);
   const leaveSecond = await second;
-  leaveSlow?.(); // Its place is the second one's by now.
+  leaveSlow?.(); // Its slot now belongs to the second caller.
   let isIn = false;
-  const third = places.enter(signal).then(() => (isIn = true));
+  const third = slots.enter(signal).then(() => (isIn = true));
   await vi.advanceTimersByTimeAsync(999);
   expect(isIn).toBe(false);
   leaveSecond?.();

@@ -1,44 +1,47 @@
-/** Lets a number of users in at once; the others wait in order. Who stays long gives up its place, and goes on beside them. */
-export class Places {
+/**
+ * A FIFO semaphore with expiring slots. A holder that exceeds the hold time loses its slot but keeps running alongside the
+ * others.
+ */
+export class Slots {
   #free: number;
-  readonly #longMs: number;
+  readonly #maxHoldMs: number;
   readonly #waiting = new Set<() => void>();
 
-  constructor(count: number, longMs: number) {
+  constructor(count: number, maxHoldMs: number) {
     this.#free = count;
-    this.#longMs = longMs;
+    this.#maxHoldMs = maxHoldMs;
   }
 
-  /** @returns what the caller has to call when it is done; undefined: aborted before there was a place */
+  /** @returns a function that releases the slot, or undefined if the signal aborted before a slot was free */
   async enter(signal: AbortSignal): Promise<(() => void) | undefined> {
     if (signal.aborted) return undefined;
     if (this.#free > 0) this.#free--;
-    else if (!(await this.#turn(signal))) return undefined;
-    let isIn = true;
+    else if (!(await this.#waitForSlot(signal))) return undefined;
+    let isHeld = true;
     const leave = (): void => {
       clearTimeout(timer);
-      if (isIn) this.#leave();
-      isIn = false;
+      if (isHeld) this.#leave();
+      isHeld = false;
     };
-    const timer = setTimeout(leave, this.#longMs).unref();
+    const timer = setTimeout(leave, this.#maxHoldMs).unref();
     return leave;
   }
 
-  #turn(signal: AbortSignal): Promise<boolean> {
+  #waitForSlot(signal: AbortSignal): Promise<boolean> {
     return new Promise((resolve) => {
       const settle = (got: boolean): void => {
         this.#waiting.delete(take);
-        signal.removeEventListener("abort", giveUp);
+        signal.removeEventListener("abort", onAbort);
         resolve(got);
       };
       const take = (): void => settle(true);
-      const giveUp = (): void => settle(false);
+      const onAbort = (): void => settle(false);
       this.#waiting.add(take);
-      signal.addEventListener("abort", giveUp, { once: true });
+      signal.addEventListener("abort", onAbort, { once: true });
     });
   }
 
-  /** The place goes to who has waited longest. */
+  /** Passes the slot to the caller that has waited longest. */
   #leave(): void {
     const [take] = this.#waiting;
     if (take) take();

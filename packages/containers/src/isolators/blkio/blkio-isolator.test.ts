@@ -13,7 +13,7 @@ import { ioLimit } from "./io-limit.ts";
 const measured = { containerId: "c1" } as MeasuredContainer;
 const spec = { containerId: "c1", cpus: 20 } as ContainerSpec;
 
-test("v1: counts by device and in all, and limits nothing", () => {
+test("v1: reports I/O per device and in total, and sets no limits", () => {
   const { tree, files } = fakeTree();
   const isolator = blkioIsolator(cgroupsV1(roots, tree, ["blkio"]), undefined);
   void isolator.prepare?.({ spec } as PreparedContainer);
@@ -29,7 +29,7 @@ test("v1: counts by device and in all, and limits nothing", () => {
   });
 });
 
-test("v2: counts, a share by cpus where the kernel knows shares, and a limit where there is one", () => {
+test("v2: reports I/O, sets a weight from cpus if the kernel supports it, and applies a configured limit", () => {
   const { tree, files } = fakeTree();
   const isolator = blkioIsolator(cgroupsV2(roots, tree, ["blkio"]), "8:0 wbps=1000");
   files.set("/cg/mesos/c1/io.stat", "8:0 rbytes=8192 wbytes=512 rios=2 wios=1 dbytes=0 dios=0\n8:16 \n");
@@ -50,14 +50,14 @@ test("v2: counts, a share by cpus where the kernel knows shares, and a limit whe
   expect(files.get("/cg/mesos/c1/io.bfq.weight")).toBe("default 200");
 });
 
-test("a limit names what it limits, and is one of a disk", () => {
-  const place = mkdtempSync(join(tmpdir(), "io-"));
-  onTestFinished(() => rmSync(place, { recursive: true }));
+test("a limit must have a valid name and apply to a local disk", () => {
+  const directory = mkdtempSync(join(tmpdir(), "io-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const text of ["", "wbps", "wbps=0", "bps=1", "riops=5MB", "wbps=1=2", "wbps=many"])
-    expect(ioLimit(text, place)).toMatchObject({ error: expect.stringContaining("expected limits such as") });
-  const limit = ioLimit("wbps=50MB, riops=1000", place);
+    expect(ioLimit(text, directory)).toMatchObject({ error: expect.stringContaining("expected limits such as") });
+  const limit = ioLimit("wbps=50MB, riops=1000", directory);
   if (limit.ok) expect(limit.value).toMatch(/^\d+:\d+ wbps=52428800 riops=1000$/);
-  else expect(limit.error).toContain("not on a single local block device"); // A tmpfs, or a container's layers.
+  else expect(limit.error).toContain("not on a single local block device"); // The directory is on a tmpfs or a container's overlay file system.
   expect(ioLimit("wbps=1", "/proc")).toMatchObject({
     error: expect.stringContaining("/proc is not on a single local block device"),
   });

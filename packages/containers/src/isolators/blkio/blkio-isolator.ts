@@ -1,6 +1,7 @@
 /**
- * What a container reads from and writes to disks. With cgroup v2 it has a share of them in proportion to its cpus, where the kernel's
- * scheduler knows shares, and a limit where the operator sets one; with version 1 the kernel does not know whose a write is that it delayed.
+ * Measures a container's disk I/O. With cgroup v2, it also sets an I/O weight proportional to the container's cpus if the I/O
+ * scheduler supports weights, and applies the operator's limit. cgroup v1 gets neither, because it cannot attribute buffered
+ * writes to a cgroup.
  */
 import { type ContainerResources, ok } from "@mesolite/base";
 import { cpuWeight } from "../../cgroup/cgroup-limits.ts";
@@ -15,13 +16,13 @@ export function blkioIsolator(cgroups: Cgroups, limit: string | undefined): Isol
     cgroups.version === 2
       ? transfersV2(read(id, "io.stat"))
       : transfersV1(withNested(id, "blkio.throttle.io_serviced"), withNested(id, "blkio.throttle.io_service_bytes"));
-  /** Kernels before 4.20 count only what is not nested. */
+  /** Kernels before 4.20 have no recursive counters, so nested containers are not included there. */
   const withNested = (id: string, file: string) => read(id, `${file}_recursive`) ?? read(id, file);
 
   function share(id: string, { cpus }: ContainerResources): void {
-    if (cgroups.version === 1 || cpus === 0) return; // Nested, without a share of its own.
+    if (cgroups.version === 1 || cpus === 0) return; // A nested container with 0 cpus has no share of its own.
     const weights = ["io.weight", "io.bfq.weight"].filter((file) => read(id, file) !== undefined);
-    for (const file of weights) cgroups.write(id, "blkio", file, `default ${Math.min(mostWeight[file] ?? 1, cpuWeight(cpus))}`);
+    for (const file of weights) cgroups.write(id, "blkio", file, `default ${Math.min(maxWeight[file] ?? 1, cpuWeight(cpus))}`);
   }
 
   function begin(spec: ContainerResources & { readonly containerId: string; readonly parent?: string }): void {
@@ -45,5 +46,5 @@ export function blkioIsolator(cgroups: Cgroups, limit: string | undefined): Isol
   };
 }
 
-/** What the kernel takes: 100 is a new cgroup's weight in either file. */
-const mostWeight: Readonly<Record<string, number>> = { "io.weight": 10_000, "io.bfq.weight": 1000 };
+/** The kernel's maximum for each file. The default weight is 100 in both. */
+const maxWeight: Readonly<Record<string, number>> = { "io.weight": 10_000, "io.bfq.weight": 1000 };

@@ -5,9 +5,9 @@ import { err, ok, parseBytes, type Result } from "@mesolite/base";
 const names = new Set(["rbps", "wbps", "riops", "wiops"]);
 
 /**
- * A line for a container's `io.max`.
- * @param text `wbps=50MB,riops=1000`: bytes or requests a second, read or written
- * @param directory lies on the disk that is meant
+ * Returns a line for a container's `io.max`.
+ * @param text such as `wbps=50MB,riops=1000`: bytes or requests per second, for reads or writes
+ * @param directory any directory on the disk to limit
  */
 export function ioLimit(text: string, directory: string): Result<string> {
   const limits: string[] = [];
@@ -28,10 +28,10 @@ function bytesOf(name: string, value: string): number {
   return name.endsWith("bps") && bytes.ok ? bytes.value : Number.NaN;
 }
 
-/** `MAJOR:MINOR` of the disk: limits are those of whole disks, not of partitions. */
+/** Returns the disk's `MAJOR:MINOR`. Limits apply to whole disks, not to partitions. */
 function diskOf(directory: string): string | undefined {
   const { dev } = statSync(directory);
-  // As glibc splits it.
+  // Splits the device number as glibc does.
   const [major, minor] = [Math.floor(dev / 256) % 4096, (dev % 256) + Math.floor(dev / 2 ** 20) * 256];
   const device = `/sys/dev/block/${major}:${minor}`;
   if (!existsSync(device)) return undefined;

@@ -2,7 +2,7 @@ import type { DeviceTransfers } from "@mesolite/base";
 
 type Counts = Record<string, number>;
 
-/** By device, the whole last: the kernel tells it without one. */
+/** Accumulates counts per device. The kernel reports the total last, without a device. */
 class Devices {
   readonly #found = new Map<string, { readonly requests: Counts; readonly bytes: Counts }>();
 
@@ -22,7 +22,7 @@ function numbersOf(device: string): readonly [number, number] {
   return [major, minor];
 }
 
-/** Version 1 has a file for requests and one for bytes, of lines such as `8:0 Read 4096`, and `Total 4096` at the end. */
+/** cgroup v1 has one file for requests and one for bytes. Each has lines such as `8:0 Read 4096` and ends with `Total 4096`. */
 export function transfersV1(requests: string | undefined, bytes: string | undefined): readonly DeviceTransfers[] {
   const devices = new Devices();
   const files = { requests, bytes } as const;
@@ -34,7 +34,7 @@ export function transfersV1(requests: string | undefined, bytes: string | undefi
   return devices.all();
 }
 
-/** Version 2 has a line for each device: `8:0 rbytes=4096 wbytes=0 rios=1 wios=0 dbytes=0 dios=0`. */
+/** cgroup v2 has one line per device: `8:0 rbytes=4096 wbytes=0 rios=1 wios=0 dbytes=0 dios=0`. */
 export function transfersV2(text: string | undefined): readonly DeviceTransfers[] {
   const devices = new Devices();
   for (const line of (text ?? "").split("\n")) {

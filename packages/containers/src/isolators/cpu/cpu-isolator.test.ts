@@ -11,7 +11,7 @@ test.each([
   expect(hardCpuLimit(container, enableCfs)).toEqual(limit);
 });
 
-test("limits stay within what kernels take", () => {
+test("keeps limits within the ranges that the kernel accepts", () => {
   expect([cpuShares(0.0001), cpuShares(2), cpuWeight(0.001), cpuWeight(1), cpuWeight(1000)]).toEqual([2, 2048, 1, 100, 10_000]);
   expect([cpuQuotaUs(undefined), cpuQuotaUs(Infinity), cpuQuotaUs(0.001), cpuQuotaUs(0.5)]).toEqual([
     undefined,

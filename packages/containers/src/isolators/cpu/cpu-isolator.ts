@@ -24,7 +24,7 @@ export function cpuIsolator(cgroups: Cgroups | undefined, enableCfs: boolean): I
   };
 }
 
-/** Linux's USER_HZ, the unit of cpuacct.stat: 100 on every architecture that Node runs on. */
+/** Linux's USER_HZ, the unit of cpuacct.stat. It is 100 on every architecture that Node supports. */
 const ticksPerSec = 100;
 
 function timesV1(cgroups: Cgroups, id: string): Times {
@@ -46,7 +46,7 @@ function over(count: number | undefined, unit: number): number | undefined {
   return count === undefined ? undefined : count / unit;
 }
 
-/** The limit that CFS enforces, as a container's statistics tell it; where there is none, none is told. */
+/** Returns the limit that CFS enforces, for the container's statistics. The field is omitted if there is no limit. */
 export function hardCpuLimit(
   { cpus, cpuLimit }: { readonly cpus: number; readonly cpuLimit?: number | undefined },
   enableCfs: boolean,

@@ -3,7 +3,7 @@ import { ok } from "@mesolite/base";
 import type { Isolator } from "../isolator.ts";
 import type { DiskWatch } from "./disk-watch.ts";
 
-/** The sandbox of a nested container is inside its parent's sandbox, and counts there. */
+/** A nested container's sandbox is inside its parent's sandbox, and is counted there. */
 export function diskIsolator(watch: DiskWatch): Isolator {
   return {
     prepare({ spec }) {

@@ -5,14 +5,14 @@ import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { DiskWatch } from "./disk-watch.ts";
 import { DuShell } from "./du-shell.ts";
 
-let place = "";
-beforeEach(() => void (place = mkdtempSync(join(tmpdir(), "du-"))));
-afterEach(() => rmSync(place, { recursive: true, force: true }));
+let root = "";
+beforeEach(() => void (root = mkdtempSync(join(tmpdir(), "du-"))));
+afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 const mib = 2 ** 20;
 
 function sandbox(name: string, sizeMiB = 0): string {
-  const directory = join(place, name);
+  const directory = join(root, name);
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, "data"), Buffer.alloc(sizeMiB * mib, 1));
   return directory;
@@ -24,27 +24,27 @@ function shell(): DuShell {
   return made;
 }
 
-test("counted is what lies on the disk: links to a file once, holes and links to elsewhere not", async () => {
+test("counts actual disk usage: hard links once, and neither sparse holes nor symlink targets", async () => {
   const plain = sandbox('it\'s "$HOME" `a` b', 2);
   const odd = sandbox("odd", 2);
   linkSync(`${odd}/data`, `${odd}/again`);
   writeFileSync(`${odd}/sparse`, "x");
   truncateSync(`${odd}/sparse`, 1000 * mib);
   symlinkSync(plain, `${odd}/volume`);
-  const sizes = await shell().measure([plain, `${place}/none`, odd]);
+  const sizes = await shell().measure([plain, `${root}/none`, odd]);
   expect([...sizes.keys()]).toEqual([plain, odd]);
   for (const bytes of sizes.values()) expect(bytes / mib).toBeCloseTo(2, 1);
 });
 
-test("a shell that is killed fails what it measures, and the next call has another one", async () => {
+test("a killed shell fails the current measurement, and the next call starts a new shell", async () => {
   const du = shell();
   const directory = sandbox("a");
   await du.measure([directory]);
   du.close();
   expect((await du.measure([directory])).size).toBe(1);
-  const asked = du.measure([directory]);
+  const pending = du.measure([directory]);
   du.close();
-  await expect(asked).rejects.toThrow("du could not be run");
+  await expect(pending).rejects.toThrow("du could not be run");
 });
 
 function watch(enforce: boolean): DiskWatch {
@@ -53,12 +53,12 @@ function watch(enforce: boolean): DiskWatch {
   return made;
 }
 
-test("a sandbox with more than its limit is a limitation, where limits are enforced; without one it is only measured", async () => {
+test("reports a limitation for a sandbox over its limit if limits are enforced, and only measures one without a limit", async () => {
   const [strict, lax] = [watch(true), watch(false)];
   for (const disk of [strict, lax]) {
     disk.add({ containerId: "large", sandboxDir: sandbox("large", 3), volumes: [], diskMiB: 2 });
     disk.add({ containerId: "free", sandboxDir: sandbox("free", 3), volumes: [], diskMiB: 0 });
-    disk.add({ containerId: "gone", sandboxDir: join(place, "gone"), volumes: [], diskMiB: 2 });
+    disk.add({ containerId: "gone", sandboxDir: join(root, "gone"), volumes: [], diskMiB: 2 });
   }
   const used = (disk: DiskWatch, id: string) => disk.usage(id).diskUsedBytes;
   for (const disk of [strict, lax])
@@ -75,28 +75,28 @@ test("a sandbox with more than its limit is a limitation, where limits are enfor
   expect(strict.usage("large")).toEqual({});
 });
 
-test("whoever asks for no disk has the default", () => {
+test("applies the default limit to a container that requests no disk", () => {
   const disk = new DiskWatch({ intervalMs: 1000, enforce: true, defaultBytes: 5 * mib, log: () => {} });
   onTestFinished(() => disk.close());
   const limits = [undefined, 0, 7].map((diskMiB) => {
-    disk.add({ containerId: "c", sandboxDir: place, volumes: [], diskMiB });
+    disk.add({ containerId: "c", sandboxDir: root, volumes: [], diskMiB });
     return disk.usage("c").diskLimitBytes;
   });
   expect(limits).toEqual([5 * mib, 5 * mib, 7 * mib]);
 });
 
-test("what lies elsewhere counts too, and whoever has it is told of too much", async () => {
+test("counts storage outside the sandbox, and calls its listener when the limit is exceeded", async () => {
   const disk = watch(true);
-  const told = new Promise((resolve) => {
+  const reported = new Promise((resolve) => {
     disk.add(
       { containerId: "c", sandboxDir: sandbox("c", 1), volumes: [], diskMiB: 2 },
       { bytes: () => Promise.resolve(2 * mib), onLimit: resolve },
     );
   });
-  expect(await told).toMatchObject({ reason: "REASON_CONTAINER_LIMITATION_DISK" });
+  expect(await reported).toMatchObject({ reason: "REASON_CONTAINER_LIMITATION_DISK" });
 });
 
-test("a persistent volume counts for itself, against its own size", async () => {
+test("measures a persistent volume separately, against its own size", async () => {
   const disk = watch(true);
   const volume = { hostPath: sandbox("data", 3), containerPath: "data", readOnly: false, isPersistent: true, sizeMiB: 2 };
   const host = { hostPath: sandbox("host", 3), containerPath: "host", readOnly: false };

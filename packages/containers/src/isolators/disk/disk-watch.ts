@@ -1,4 +1,4 @@
-/** How much disk each container's sandbox takes, measured again and again, and whether that is more than the container has. */
+/** Periodically measures the disk usage of each container's sandbox and compares it with the container's limit. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { basename } from "node:path";
 import { type ContainerUsage, type ContainerVolume, formatBytes, type Limitation } from "@mesolite/base";
@@ -10,7 +10,7 @@ export interface DiskWatchOptions {
   readonly intervalMs: number;
   /** `--enforce_container_disk_quota` */
   readonly enforce: boolean;
-  /** `--default_container_disk`: for those that ask for none. Undefined: as much as there is. */
+  /** `--default_container_disk`: the limit for containers that request no disk. Undefined means unlimited. */
   readonly defaultBytes?: number | undefined;
   readonly log: (message: string) => void;
 }
@@ -18,52 +18,52 @@ export interface DiskWatchOptions {
 export interface WatchedContainer {
   readonly containerId: string;
   readonly sandboxDir: string;
-  /** None and 0 are the same: it was promised none. */
+  /** Undefined and 0 both mean that no disk was allocated. */
   readonly diskMiB?: number | undefined;
-  /** Persistent ones are measured as well, each against its own size. */
+  /** Persistent volumes are also measured, each against its own size. */
   readonly volumes: readonly ContainerVolume[];
 }
 
-/** Parts of a container that lie elsewhere. */
-export interface Elsewhere {
-  /** @returns bytes; may fail */
+/** A container's storage outside its sandbox, such as a writable layer. */
+export interface ExternalStorage {
+  /** Returns the size in bytes. May reject. */
   readonly bytes: () => Promise<number>;
-  /** Called after each measurement that found too much. */
+  /** Called after each measurement that exceeds the limit. */
   readonly onLimit: (limitation: Limitation) => void;
 }
 
 interface Entry extends Measured {
   readonly key: string;
-  readonly elsewhere: Elsewhere | undefined;
+  readonly external: ExternalStorage | undefined;
 }
 
 const mib = 2 ** 20;
 const none = (): Promise<number> => Promise.resolve(0);
 const tickMs = 500;
-/** A machine that can't start a process now is not asked for one all the time. */
-const afterFailureMs = 5000;
+/** The backoff after a failure, for a host that currently cannot start processes. */
+const failureBackoffMs = 5000;
 
 export class DiskWatch {
   readonly #options: DiskWatchOptions;
-  /** Sandboxes by their containers' ids, and volumes. Whatever was measured last comes last. */
+  /** Sandboxes, keyed by container id, and volumes. Ordered from least to most recently measured. */
   readonly #entries = new Map<string, Entry>();
-  /** Keys of the persistent volumes of containers that have some. */
+  /** The entry keys of each container's persistent volumes, if it has any. */
   readonly #volumes = new Map<string, readonly string[]>();
   readonly #lanes: Readonly<Record<Lane, DuShell>>;
   readonly #busy = new Set<Lane>();
   readonly #timer: NodeJS.Timeout;
-  #isTroubled = false;
+  #isFailing = false;
   #isClosed = false;
 
-  /** Starts processes: do it before the heap grows. */
+  /** Spawns processes, so call it early, while the heap is small and spawning is fast. */
   constructor(options: DiskWatchOptions) {
     this.#options = options;
     this.#lanes = { quick: new DuShell(), slow: new DuShell() };
     this.#timer = setInterval(() => this.#tick(), tickMs).unref();
   }
 
-  add({ containerId, sandboxDir, diskMiB, volumes }: WatchedContainer, elsewhere?: Elsewhere): void {
-    this.#watch(containerId, sandboxDir, this.#limitOf(diskMiB), elsewhere);
+  add({ containerId, sandboxDir, diskMiB, volumes }: WatchedContainer, external?: ExternalStorage): void {
+    this.#watch(containerId, sandboxDir, this.#limitOf(diskMiB), external);
     const keys: string[] = [];
     for (const { hostPath, isPersistent, sizeMiB } of volumes) {
       if (!isPersistent || hostPath === undefined) continue;
@@ -72,20 +72,20 @@ export class DiskWatch {
         `${containerId} ${hostPath}`,
         hostPath,
         sizeMiB === undefined ? undefined : sizeMiB * mib,
-        elsewhere && { ...elsewhere, bytes: none },
+        external && { ...external, bytes: none },
       );
     }
     if (keys.length > 0) this.#volumes.set(containerId, keys);
   }
 
-  #watch(key: string, directory: string, limitBytes: number | undefined, elsewhere: Elsewhere | undefined): void {
+  #watch(key: string, directory: string, limitBytes: number | undefined, external: ExternalStorage | undefined): void {
     const nowMs = performance.now();
     const dueMs = firstDueMs(nowMs, this.#options.intervalMs);
     const measured = { usedBytes: undefined, measuredAtMs: nowMs, dueMs, costMs: 0 };
-    this.#entries.set(key, { key, directory, elsewhere, limitBytes, ...measured });
+    this.#entries.set(key, { key, directory, external, limitBytes, ...measured });
   }
 
-  /** @param diskMiB as it is now */
+  /** @param diskMiB the new limit */
   update(containerId: string, diskMiB: number | undefined): void {
     const entry = this.#entries.get(containerId);
     if (entry) this.#entries.set(containerId, { ...entry, limitBytes: this.#limitOf(diskMiB) });
@@ -101,7 +101,7 @@ export class DiskWatch {
     const own = { diskLimitBytes: limitBytes, diskUsedBytes: usedBytes };
     const volumes = this.#volumesOf(containerId).flatMap((key) => this.#entries.get(key) ?? []);
     if (volumes.length === 0) return own;
-    // A persistent volume's directory has its id as name.
+    // A persistent volume's directory is named after its id.
     return {
       ...own,
       volumes: volumes.map((one) => ({ id: basename(one.directory), limitBytes: one.limitBytes, usedBytes: one.usedBytes })),
@@ -112,7 +112,10 @@ export class DiskWatch {
     return this.#volumes.get(containerId) ?? [];
   }
 
-  /** Why a container has to end; undefined: it has not too much, or may. */
+  /**
+   * Returns the exceeded limit for which the container must be killed. Returns undefined if it is within its limits or they are
+   * not enforced.
+   */
   limitation(containerId: string): Limitation | undefined {
     const own = this.#limitationOf(containerId, "Disk");
     if (own || !this.#volumes.has(containerId)) return own;
@@ -126,7 +129,7 @@ export class DiskWatch {
   #limitationOf(key: string, what: string): Limitation | undefined {
     const { limitBytes = Infinity, usedBytes = 0 } = this.#entries.get(key) ?? {};
     if (!this.#options.enforce || usedBytes <= limitBytes) return undefined;
-    const used = Math.ceil(usedBytes / mib) * mib; // Rounded up: it never reads as if both were the same.
+    const used = Math.ceil(usedBytes / mib) * mib; // Round up, so that the message never shows usage equal to the limit.
     return {
       reason: "REASON_CONTAINER_LIMITATION_DISK",
       message: `${what} limit exceeded: Requested: ${formatBytes(limitBytes)} Used: ${formatBytes(used)}`,
@@ -150,14 +153,14 @@ export class DiskWatch {
       if (batch.length === 0) continue;
       this.#busy.add(lane);
       void this.#measure(batch, lane)
-        .then(() => (this.#isTroubled = false))
+        .then(() => (this.#isFailing = false))
         .catch((error: Error) => {
-          this.#say(error.message);
-          return sleep(afterFailureMs, undefined, { ref: false });
+          this.#logFailure(error.message);
+          return sleep(failureBackoffMs, undefined, { ref: false });
         })
         .finally(() => {
           this.#busy.delete(lane);
-          if (!this.#isClosed) this.#tick(); // There may be thousands.
+          if (!this.#isClosed) this.#tick(); // Continue immediately, because thousands of entries may be due.
         });
     }
   }
@@ -168,26 +171,26 @@ export class DiskWatch {
     const shareMs = (performance.now() - startedMs) / batch.length;
     for (const one of batch) {
       const beganMs = performance.now();
-      const elsewhere = one.elsewhere ? await one.elsewhere.bytes().catch(() => 0) : 0;
+      const external = one.external ? await one.external.bytes().catch(() => 0) : 0;
       const nowMs = performance.now();
-      const usedBytes = (sizes.get(one.directory) ?? 0) + elsewhere;
-      this.#learn(one, usedBytes, { startedMs, nowMs, costMs: shareMs + nowMs - beganMs });
+      const usedBytes = (sizes.get(one.directory) ?? 0) + external;
+      this.#record(one, usedBytes, { startedMs, nowMs, costMs: shareMs + nowMs - beganMs });
     }
   }
 
-  #learn({ key }: Entry, usedBytes: number, times: Readonly<Record<"startedMs" | "nowMs" | "costMs", number>>): void {
-    const entry = this.#entries.get(key); // Its limit may have changed meanwhile.
+  #record({ key }: Entry, usedBytes: number, times: Readonly<Record<"startedMs" | "nowMs" | "costMs", number>>): void {
+    const entry = this.#entries.get(key); // Look the entry up again, because its limit may have changed in the meantime.
     if (!entry) return;
     this.#entries.delete(key);
     const { intervalMs } = this.#options;
     this.#entries.set(key, { ...entry, ...afterMeasuring(entry, usedBytes, { ...times, intervalMs }) });
     const limitation = this.limitation(key.split(" ", 1)[0] ?? "");
-    if (limitation) entry.elsewhere?.onLimit(limitation);
+    if (limitation) entry.external?.onLimit(limitation);
   }
 
-  /** Once, however often it fails. */
-  #say(problem: string): void {
-    if (!this.#isTroubled && !this.#isClosed) this.#options.log(`cannot measure the disk usage of tasks: ${problem}`);
-    this.#isTroubled = true;
+  /** Logs only the first of a series of failures. */
+  #logFailure(problem: string): void {
+    if (!this.#isFailing && !this.#isClosed) this.#options.log(`cannot measure the disk usage of tasks: ${problem}`);
+    this.#isFailing = true;
   }
 }

@@ -1,16 +1,23 @@
 /**
- * Measures directories with `du`, in a small shell that waits for orders. Spawning blocks Node in proportion to its heap, so that it is started
- * once and early; and its answers come through a pipe, for a full disk is when they count most.
+ * Measures directories with `du` in a small, long-lived shell. Spawning blocks Node for a time proportional to its heap size, so
+ * the shell is started once, early. Results come through a pipe instead of a file, because they matter most when the disk is
+ * full.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { systemPath } from "../../process/system-program.ts";
 import { shellQuote } from "../../process/shell-quote.ts";
 
-/** Of each line, shell words, the directories are measured; an empty line ends the answer. Links are not followed, mounts not entered. */
+/**
+ * Each input line is a list of shell-quoted directories to measure. An empty line ends the response. Symlinks are not followed
+ * and mounts are not entered.
+ */
 const program = `while IFS= read -r line; do eval "set -- $line"; du -skx -- "$@" 2> /dev/null; echo; done`;
 
-/** Behind the tasks in the queues for disk and processors, and not last: one that fills the disk keeps both busy. */
-const politely = 'exec ionice -c 2 -n 7 -t nice -n 10 /bin/sh -c "$0"';
+/**
+ * Run at a lower I/O and CPU priority than tasks, but not the lowest, because a task that is filling the disk would starve the
+ * measurement.
+ */
+const atLowPriority = 'exec ionice -c 2 -n 7 -t nice -n 10 /bin/sh -c "$0"';
 
 interface Waiting {
   readonly sizes: Map<string, number>;
@@ -27,9 +34,10 @@ export class DuShell {
   }
 
   /**
-   * The bytes that each directory takes on the disk: of sparse files what is written, of several links to a file one. One at a time.
-   * @param directories absolute paths without newlines; those that don't exist are missing in the answer
-   * @throws when the shell ended meanwhile; the next call starts another one
+   * Returns the disk usage of each directory in bytes. Sparse files count by their allocated size, and hard links count once.
+   * Only one call may be in progress at a time.
+   * @param directories absolute paths without newlines. Those that do not exist are omitted from the result.
+   * @throws if the shell exits during the call. The next call starts a new one.
    */
   measure(directories: readonly string[]): Promise<ReadonlyMap<string, number>> {
     const child = (this.#child ??= this.#start());
@@ -39,39 +47,39 @@ export class DuShell {
     });
   }
 
-  /** Ends it with the `du` that it runs. */
+  /** Kills the shell and any `du` that it is running. */
   close(): void {
     const child = this.#child;
-    this.#gone(child, "it was closed");
+    this.#onExit(child, "it was closed");
     if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
     try {
       process.kill(-child.pid, "SIGKILL");
     } catch {
-      // It has just ended.
+      // The shell has just exited.
     }
   }
 
   #start(): ChildProcess {
-    const child = spawn("/bin/sh", ["-c", politely, program], {
+    const child = spawn("/bin/sh", ["-c", atLowPriority, program], {
       stdio: ["pipe", "pipe", "ignore"],
       env: { PATH: systemPath() },
       cwd: "/",
       detached: true,
     });
     child.unref();
-    child.stdin?.on("error", () => undefined); // A write to a dead shell: `exit` tells.
-    child.on("error", (error) => this.#gone(child, error.message));
-    child.on("exit", (code, signal) => this.#gone(child, signal ?? `status ${code}`));
+    child.stdin?.on("error", () => undefined); // A write to a dead shell fails, but the `exit` event reports that.
+    child.on("error", (error) => this.#onExit(child, error.message));
+    child.on("exit", (code, signal) => this.#onExit(child, signal ?? `status ${code}`));
     let rest = "";
     child.stdout?.setEncoding("utf8").on("data", (text: string) => {
       const lines = (rest + text).split("\n");
       rest = lines.pop() ?? "";
-      for (const line of lines) this.#hear(line);
+      for (const line of lines) this.#onLine(line);
     });
     return child;
   }
 
-  #hear(line: string): void {
+  #onLine(line: string): void {
     const waiting = this.#waiting;
     if (line === "") {
       this.#waiting = undefined;
@@ -81,10 +89,10 @@ export class DuShell {
     waiting?.sizes.set(line.slice(tab + 1), Number(line.slice(0, tab)) * 1024);
   }
 
-  #gone(child: ChildProcess | undefined, why: string): void {
+  #onExit(child: ChildProcess | undefined, reason: string): void {
     if (this.#child !== child) return;
     this.#child = undefined;
-    this.#waiting?.reject(new Error(`du could not be run: ${why}`));
+    this.#waiting?.reject(new Error(`du could not be run: ${reason}`));
     this.#waiting = undefined;
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Volumes of a process container: host paths appear in the sandbox as links, for it shares the host's root. The links are made as the
- * task's user. The agent's own rights would follow whatever links the sandbox holds, those of other volumes included, to anywhere.
+ * Provides volumes to a process container. The container shares the host's root file system, so host paths appear in the sandbox
+ * as symlinks. The links are created as the task's user, because with the agent's privileges, existing symlinks in the sandbox
+ * (including other volumes) could redirect the write anywhere.
  */
 import { isAbsolute, join } from "node:path";
 import { err, ok, type ContainerVolume, type Result } from "@mesolite/base";
@@ -40,7 +41,10 @@ async function linkVolumes({ spec, sandbox, user, signal }: PreparedContainer, r
   return ok(undefined);
 }
 
-/** Shell text, to be run in the sandbox; undefined when there is nothing to link. What stands there already is left as it is. */
+/**
+ * Returns a shell command to run in the sandbox, or undefined if there is nothing to link. An existing file at that path is left
+ * unchanged.
+ */
 function linkCommand(volume: ContainerVolume, sandbox: string): Result<string | undefined> {
   const { containerPath, hostPath } = volume;
   if (hostPath === undefined) return err(`volume ${containerPath} has no host path; process containers can only link host paths`);
@@ -50,7 +54,7 @@ function linkCommand(volume: ContainerVolume, sandbox: string): Result<string | 
   if (path === undefined)
     return err(`volume ${containerPath} is outside the sandbox; use a relative container path, or an image`);
   const link = shellQuote(`.${path.slice(sandbox.length)}`.replace(/\/$/, ""));
-  // Whatever else stood in the place of a persistent volume would be taken for it, and be lost with the sandbox.
+  // Fail if the path exists. The task would mistake it for the persistent volume, and its data would be lost with the sandbox.
   if (volume.isPersistent)
     return ok(`[ ! -e ${link} ] && [ ! -L ${link} ] && mkdir -p "$(dirname ${link})" && ln -s ${shellQuote(target)} ${link}`);
   return ok(`[ -e ${link} ] || [ -L ${link} ] || { mkdir -p "$(dirname ${link})" && ln -s ${shellQuote(target)} ${link}; }`);
