@@ -1,12 +1,12 @@
 import { Allocator, type ExplainRequest, type RoleExplanation } from "@mesolite/allocator";
 import { assert, type Core, Random, unreachable } from "@mesolite/base";
 import { isOutstanding } from "./accounting/offers.ts";
-import { endDrains } from "./agents/drain.ts";
+import { completeDrains } from "./agents/drain.ts";
 import { pingDue, pongReceived } from "./agents/ping.ts";
 import { recoveredAgentsTimedOut } from "./agents/recovered-agents.ts";
 import { declareUnreachable, removeNext } from "./agents/removal-rate.ts";
 import { unregisterAgent } from "./agents/remove.ts";
-import { takeWhitelist } from "./agents/sync.ts";
+import { applyWhitelist } from "./agents/sync.ts";
 import { agentDisconnected } from "./agents/unreachable.ts";
 import {
   authenticationEnded,
@@ -63,7 +63,7 @@ export class Master implements Core<MasterEvent, MasterEffect> {
       this.deciding = { allocator: makeAllocator(event.flags, event.masterInfo), random: new Random(event.seed) };
     const turn: Turn = { state: this.state, ...this.deciding, nowMs, effects: [], puts: [] };
     handle(turn, event);
-    endDrains(turn);
+    completeDrains(turn);
     scheduleAllocation(turn);
     return finishTurn(turn);
   }
@@ -102,7 +102,7 @@ function handle(turn: Turn, event: MasterEvent): void {
     case "operatorStreamClosed":
       return void turn.state.subscribers.delete(event.streamId);
     case "whitelistRead":
-      return takeWhitelist(turn, event.hosts);
+      return applyWhitelist(turn, event.hosts);
     case "allocationDue":
       return runAllocation(turn, event.batch);
     case "pingDue":

@@ -1,6 +1,6 @@
 import { isShared, subtractResources } from "@mesolite/resources";
 import type { Offer_Operation, Resource } from "@mesolite/wire";
-import { type DeclineFilter, declineFilterOf, discardOffer, enterOffer, takeOffer } from "../accounting/offers.ts";
+import { type DeclineFilter, declineFilterOf, discardOffer, addOffer, takeOffer } from "../accounting/offers.ts";
 import type { AcceptedOffers, Accept } from "../state/accept.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
@@ -38,7 +38,7 @@ export function applyAccept(
   const rest = applySlice(turn, framework, accept, accepted);
   if (!first || !accepted || accepted.remaining.length === 0) return rest && { ...rest, isHeld: accepted?.isLost ?? false };
   if (rest) {
-    enterOffer(turn, { ...first, resources: accepted.remaining, accepted: true });
+    addOffer(turn, { ...first, resources: accepted.remaining, accepted: true });
     return { ...rest, isHeld: true };
   }
   recoverRemaining(turn, accept, accepted, accepted.remaining !== remaining);

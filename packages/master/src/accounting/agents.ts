@@ -4,55 +4,59 @@ import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { Turn } from "../turn.ts";
 
-// Every change of what is used or offered on an agent goes through here, so that the agent's record and the allocator agree.
+// All changes to an agent's used and offered resources go through this module, so that its record and the allocator agree.
 
 export function patchAgent(turn: Turn, agentId: string, change: Partial<AgentRecord>): void {
   const agent = turn.state.agents.get(agentId);
   if (agent) turn.state.agents.set(agentId, { ...agent, ...change });
 }
 
-/** No task, or an operation less, is left on an agent: when it is being drained, that may be over. */
+/** Call when an agent's last task or one of its operations is removed, because that may complete a drain. */
 export function noteEmptied(state: MasterState, agentId: string): void {
   if (state.agents.get(agentId)?.drain?.state === "DRAINING") state.perhapsDrained.add(agentId);
 }
 
-/** A task or executor starts to hold resources that the allocator already counts as the framework's. */
+/** Marks resources as used by a task or executor. The allocator must already count them for the framework. */
 export function use(turn: Turn, agentId: string, resources: readonly Resource[]): void {
   const agent = turn.state.agents.get(agentId);
   if (agent) patchAgent(turn, agentId, { used: addResources(agent.used, resources) });
 }
 
-/** A task or executor ended: its resources are free, and offered again soon. */
+/** Frees the resources of a terminated task or executor so that they can be offered again. */
 export function release(turn: Turn, frameworkId: string, agentId: string, resources: readonly Resource[]): void {
   const agent = turn.state.agents.get(agentId);
-  if (!agent) return; // The agent has been removed, and all its resources with it.
+  if (!agent) return; // The agent's resources were released when it was removed.
   patchAgent(turn, agentId, { used: subtractResources(agent.used, resources) });
   turn.allocator.recover({ frameworkId, agentId, resources }, turn.nowMs);
 }
 
 /**
- * Whether an agent has been heard with this version or a later one. Each report is the first message with its version: then it comes late, on
- * a connection of before, and the agent registers anew because that one has broken.
+ * Whether the master has already seen this resource version, or a later one, from the agent. A report is always the first message
+ * with its version, so such a report is stale: it came over a previous connection, and the agent reregisters because that
+ * connection broke.
  */
-export function isLate({ resourceVersion }: AgentRecord, told: Uint8Array | undefined): boolean {
-  if (told === undefined || resourceVersion === undefined) return false;
-  return isOfSameRun(told, resourceVersion) && !isEarlierVersion(resourceVersion, told);
+export function isStaleReport({ resourceVersion }: AgentRecord, reported: Uint8Array | undefined): boolean {
+  if (reported === undefined || resourceVersion === undefined) return false;
+  return isOfSameRun(reported, resourceVersion) && !isEarlierVersion(resourceVersion, reported);
 }
 
-/** The version that an agent has, when it says `told`. */
-export function latestVersion(agent: AgentRecord, told: Uint8Array | undefined): Uint8Array | undefined {
-  return isLate(agent, told) ? agent.resourceVersion : (told ?? agent.resourceVersion);
+/** Returns the version to record when the agent reports `reported`, ignoring stale reports. */
+export function latestVersion(agent: AgentRecord, reported: Uint8Array | undefined): Uint8Array | undefined {
+  return isStaleReport(agent, reported) ? agent.resourceVersion : (reported ?? agent.resourceVersion);
 }
 
-/** A message that only happens to carry a version shows that the report with that version was sent before it. */
-export function noteVersion(turn: Turn, agentId: string, told: UUID | undefined): void {
+/** Records the version carried by a message other than a report. It proves that the report with that version was sent earlier. */
+export function noteVersion(turn: Turn, agentId: string, reported: UUID | undefined): void {
   const known = turn.state.agents.get(agentId)?.resourceVersion;
-  if (told && known && isOfSameRun(told.value, known) && isEarlierVersion(known, told.value))
-    patchAgent(turn, agentId, { resourceVersion: told.value });
+  if (reported && known && isOfSameRun(reported.value, known) && isEarlierVersion(known, reported.value))
+    patchAgent(turn, agentId, { resourceVersion: reported.value });
 }
 
-/** Whether an agent has registered again since it sent a message with this version: what it says has been reported since, or is over. */
-export function isOvertaken({ agents }: MasterState, agentId: string, version: UUID | undefined): boolean {
+/**
+ * Whether the agent has reregistered since it sent a message with this version. The content of such a message has since been
+ * reported again or is obsolete.
+ */
+export function isStaleMessage({ agents }: MasterState, agentId: string, version: UUID | undefined): boolean {
   const known = agents.get(agentId)?.resourceVersion;
   return version !== undefined && known !== undefined && isEarlierVersion(version.value, known);
 }

@@ -13,7 +13,7 @@ export function findExecutor(
   return state.executors.get(agentId)?.get(frameworkId)?.get(executorId);
 }
 
-/** The executors on an agent, of all frameworks or of one. */
+/** Returns the executors on an agent, optionally only those of one framework. */
 export function executorsOnAgent(state: MasterState, agentId: string, ofFramework?: string): ExecutorRecord[] {
   const result: ExecutorRecord[] = [];
   for (const [frameworkId, byId] of state.executors.get(agentId) ?? []) {
@@ -23,7 +23,7 @@ export function executorsOnAgent(state: MasterState, agentId: string, ofFramewor
   return result;
 }
 
-/** A new executor, whose resources the allocator must already count. */
+/** Adds an executor. The allocator must already count its resources. */
 export function addExecutor(turn: Turn, executor: ExecutorRecord): void {
   const { executors } = turn.state;
   let byFramework = executors.get(executor.agentId);

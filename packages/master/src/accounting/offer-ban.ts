@@ -2,17 +2,17 @@ import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { Turn } from "../turn.ts";
 
-/** Why an agent is offered to nobody, whatever is free there. */
+/** Why an agent is not offered to any framework, regardless of its free resources. */
 export type OfferBan = "notConnected" | "deactivated" | "draining" | "drained" | "notListed" | "manyExecutors";
 
-/** Undefined: it may be offered. */
+/** Returns undefined if the agent may be offered. */
 export function offerBan(state: MasterState, { id, info, connected, deactivated, drain }: AgentRecord): OfferBan | undefined {
-  if (drain) return drain.state === "DRAINED" ? "drained" : "draining"; // Also why one that is away gets nothing when it is back.
+  if (drain) return drain.state === "DRAINED" ? "drained" : "draining"; // Checked first, because a drain still applies after the agent reconnects.
   if (!connected) return "notConnected";
   if (deactivated) return "deactivated";
   if (state.whitelist?.has(info.hostname) === false) return "notListed";
-  const most = state.flags.maxExecutorsPerAgent;
-  return most !== undefined && executorsOn(state, id) >= most ? "manyExecutors" : undefined;
+  const maxExecutors = state.flags.maxExecutorsPerAgent;
+  return maxExecutors !== undefined && executorsOn(state, id) >= maxExecutors ? "manyExecutors" : undefined;
 }
 
 function executorsOn({ executors }: MasterState, agentId: string): number {
@@ -21,13 +21,13 @@ function executorsOn({ executors }: MasterState, agentId: string): number {
   return count;
 }
 
-/** Called whenever anything of that has changed. */
+/** Must be called whenever an input of `offerBan` changes. */
 export function syncOfferBan(turn: Turn, agentId: string): void {
   const agent = turn.state.agents.get(agentId);
   if (agent) turn.allocator.setAgentActive(agentId, offerBan(turn.state, agent) === undefined);
 }
 
-/** For changes in the number of executors: mostly nobody counts them. */
+/** Call when the number of executors changes. Does nothing unless `maxExecutorsPerAgent` is set. */
 export function syncExecutorCount(turn: Turn, agentId: string): void {
   if (turn.state.flags.maxExecutorsPerAgent !== undefined) syncOfferBan(turn, agentId);
 }

@@ -8,8 +8,8 @@ import type { OfferRecord } from "../state/offer.ts";
 import { clearTimer, type Turn } from "../turn.ts";
 import { patchAgent } from "./agents.ts";
 
-/** Puts an offer into the books. */
-export function enterOffer(turn: Turn, offer: OfferRecord): void {
+/** Records an offer. */
+export function addOffer(turn: Turn, offer: OfferRecord): void {
   const { state } = turn;
   state.offers.set(offer.id, offer);
   addTo(state.offersByAgent, offer.agentId, offer.id);
@@ -18,7 +18,7 @@ export function enterOffer(turn: Turn, offer: OfferRecord): void {
   if (agent) patchAgent(turn, agent.id, { offered: addResources(agent.offered, offer.resources) });
 }
 
-/** Forgets an offer without giving its resources back: for whoever then says what becomes of them. */
+/** Removes an offer without recovering its resources. The caller is responsible for them. */
 export function takeOffer(turn: Turn, offer: OfferRecord): void {
   const { state } = turn;
   state.offers.delete(offer.id);
@@ -31,22 +31,23 @@ export function takeOffer(turn: Turn, offer: OfferRecord): void {
 }
 
 /**
- * The offer's resources are free again.
- * @param filter given when the framework declined them: it does not get them again for a while, others only with the next batch
+ * Removes an offer and frees its resources.
+ * @param filter set when the framework declined the offer. It is not offered the resources again for a while, and others get them
+ * only in the next batch round.
  */
 export function discardOffer(turn: Turn, offer: OfferRecord, filter?: DeclineFilter): void {
   takeOffer(turn, offer);
   const { frameworkId, agentId, resources } = offer;
   const agent = turn.state.agents.get(agentId);
-  // The framework may have declined the offer for that marker, so its filter does not apply.
+  // The framework may have declined the offer because of a marker that is now stale, so the filter is not applied.
   const filters = agent && hasStaleMarker(offer.offer, agent) ? undefined : filter;
   turn.allocator.recover({ frameworkId, agentId, resources, filters }, turn.nowMs);
 }
 
-/** What a declined offer leaves behind, in the allocator's form: its framework does not get the resources again for so long. */
+/** The filter created by a decline, in the allocator's format: how long the framework is not offered the resources again. */
 export type DeclineFilter = NonNullable<Recovery["filters"]>;
 
-/** The filter that a call asks for. Without any wish in it the default one. */
+/** Returns the filter that a call requests, or the default filter if it specifies no duration. */
 export function declineFilterOf(filters: Filters | undefined): DeclineFilter {
   return filters?.refuse_seconds === undefined ? {} : { refuseSeconds: filters.refuse_seconds };
 }
@@ -59,18 +60,18 @@ export function offersOfFramework(turn: Turn, frameworkId: string): OfferRecord[
   return pick(turn, turn.state.offersByFramework.get(frameworkId));
 }
 
-/** False for one that is gone, on its way back, or accepted. */
+/** False for an offer that has been removed or accepted, or is being returned to the allocator. */
 export function isOutstanding({ returningOffers }: MasterState, offer: OfferRecord | undefined): offer is OfferRecord {
   return offer !== undefined && offer.accepted !== true && !returningOffers.has(offer.id);
 }
 
-/** The framework's own offer of this id, if it is outstanding. */
+/** Returns the offer if it is outstanding and belongs to the framework. */
 export function outstandingOffer(turn: Turn, framework: FrameworkRecord, id: string): OfferRecord | undefined {
   const offer = turn.state.offers.get(id);
   return isOutstanding(turn.state, offer) && offer.frameworkId === framework.id ? offer : undefined;
 }
 
-/** The framework's own outstanding offers among `ids`, each once: what an ACCEPT uses up whether it is valid or not. */
+/** Returns the framework's outstanding offers among `ids`, without duplicates. An ACCEPT consumes these even if it is invalid. */
 export function outstandingOffers(turn: Turn, framework: FrameworkRecord, ids: readonly OfferID[]): OfferRecord[] {
   const wanted = new Set(ids.map((id) => id.value));
   return [...wanted].flatMap((id) => outstandingOffer(turn, framework, id) ?? []);

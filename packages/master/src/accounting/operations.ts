@@ -4,9 +4,10 @@ import type { MasterState } from "../state/master-state.ts";
 import type { Turn } from "../turn.ts";
 import { noteEmptied } from "./agents.ts";
 
-// Operations that agents have been told, until it is acknowledged how they ended. Every change of these books goes through here.
+// Tracks operations sent to agents until their terminal status is acknowledged. All changes to these indexes go through this
+// module.
 
-/** By their uuids as text, oldest first. */
+/** Operations by hex-encoded UUID, oldest first. */
 export type Operations = ReadonlyMap<string, Operation>;
 
 const none: Operations = new Map();
@@ -19,7 +20,7 @@ export function operationsOf({ operationsByFramework }: MasterState, frameworkId
   return operationsByFramework.get(frameworkId) ?? none;
 }
 
-/** Enters an operation, or takes the place of its earlier self. */
+/** Inserts or replaces an operation. */
 export function putOperation(state: MasterState, operation: Operation): void {
   const { agent_id, framework_id, uuid } = operation;
   const key = hexText(uuid.value);
@@ -48,8 +49,8 @@ function remove(index: Index, owner: string, key: string): void {
   if (found?.size === 0) index.delete(owner);
 }
 
-/** Counts up `master/operations/TYPE/STATE`. */
-export function countOperationEnd(
+/** Increments `master/operations/TYPE/STATE`. */
+export function countTerminalOperation(
   turn: Turn,
   { info, latest_status }: Operation,
   state: OperationState = latest_status.state,

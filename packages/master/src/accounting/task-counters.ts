@@ -14,8 +14,8 @@ const counterOf: Partial<Record<TaskState, CounterName>> = {
   TASK_GONE_BY_OPERATOR: "tasks_gone_by_operator",
 };
 
-/** Counts ends (or losses) of tasks of one framework: in total, by source and reason, and for its framework. */
-export function countTaskEnd(turn: Turn, frameworkId: string, state: TaskState, status: TaskStatus, tasks = 1): void {
+/** Counts terminated or lost tasks of one framework: in total, by source and reason, and in the framework's metrics. */
+export function countTerminalTask(turn: Turn, frameworkId: string, state: TaskState, status: TaskStatus, tasks = 1): void {
   const counter = counterOf[state];
   if (counter) count(turn, counter, tasks);
   const reasons = turn.state.counters.taskReasons;
@@ -28,7 +28,7 @@ export function countTaskEnd(turn: Turn, frameworkId: string, state: TaskState, 
   ends?.set(name, (ends.get(name) ?? 0) + tasks);
 }
 
-// Metric names keep the old word for an agent: dashboards know them so.
+// Metric names keep the term "slave" for compatibility with existing dashboards.
 function reasonKey(state: TaskState, status: TaskStatus): string {
   const parts = [state.toLowerCase()];
   if (status.source !== undefined) parts.push(status.source.toLowerCase().replace("agent", "slave"));

@@ -7,7 +7,7 @@ import type { TaskRecord } from "../state/task.ts";
 import type { Turn } from "../turn.ts";
 import { noteEmptied, release, use } from "./agents.ts";
 
-/** The framework's tasks; an empty collection is made for one that has none yet. */
+/** Returns the framework's tasks, creating an empty collection if needed. */
 export function frameworkTasks(state: MasterState, frameworkId: string): FrameworkTasks {
   let tasks = state.tasks.get(frameworkId);
   if (!tasks) {
@@ -21,7 +21,7 @@ export function findTask(state: MasterState, frameworkId: string, taskId: string
   return state.tasks.get(frameworkId)?.active.get(taskId);
 }
 
-/** The active tasks on an agent, of all frameworks or of one. */
+/** Returns the active tasks on an agent, optionally only those of one framework. */
 export function tasksOnAgent(state: MasterState, agentId: string, ofFramework?: string): TaskRecord[] {
   const result: TaskRecord[] = [];
   for (const [frameworkId, ids] of state.tasksByAgent.get(agentId) ?? []) {
@@ -42,13 +42,13 @@ export function agentsOfFramework(state: MasterState, frameworkId: string): Set<
   return ids;
 }
 
-/** A new active task. One that is not terminal holds its resources, which the allocator must already count. */
+/** Adds an active task. A non-terminal task holds its resources, which the allocator must already count. */
 export function addTask(turn: Turn, task: TaskRecord): void {
   enter(turn, task);
   if (!isTerminal(task.state)) use(turn, task.agentId, task.resources);
 }
 
-/** `addTask` for many tasks of one agent, whose books are brought up to date once. */
+/** Like `addTask` for many tasks on one agent, but updates the agent's used resources only once. */
 export function addTasks(turn: Turn, agentId: string, tasks: readonly TaskRecord[]): void {
   for (const task of tasks) enter(turn, task);
   const held = tasks.filter((task) => !isTerminal(task.state)).map((task) => task.resources);
@@ -76,8 +76,8 @@ export function replaceTask(turn: Turn, before: TaskRecord, after: TaskRecord): 
 }
 
 /**
- * Takes a task off the active ones. One that is not terminal gives its resources back.
- * @param last the record to keep, when it differs from the active one
+ * Removes a task from the active tasks and releases its resources if it is not terminal.
+ * @param last the record to keep, if it differs from the active one
  */
 export function removeTask(turn: Turn, task: TaskRecord, into: "completed" | "unreachable", last: TaskRecord = task): void {
   const tasks = frameworkTasks(turn.state, task.frameworkId);

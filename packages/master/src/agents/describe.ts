@@ -14,7 +14,7 @@ import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { mayBeFirstRelease } from "../state/volume-support.ts";
 
-/** What RegisterSlaveMessage and ReregisterSlaveMessage both say of an agent. */
+/** The agent fields common to RegisterSlaveMessage and ReregisterSlaveMessage. */
 export interface AgentClaim {
   readonly agent: AgentInfo;
   readonly checkpointed_resources?: readonly Resource[] | undefined;
@@ -37,7 +37,10 @@ export type AgentDescription = Pick<
   | "mayIgnoreVolumes"
 >;
 
-/** Checks an agent's claim and puts its resources into today's format; an error says why the agent cannot join. */
+/**
+ * Validates an agent's registration and converts its resources to post-refinement format. Returns an error if the agent cannot
+ * join.
+ */
 export function describeAgent(state: MasterState, from: string, claim: AgentClaim): Result<AgentDescription> {
   const mismatch = versionProblem(claim.version) ?? domainProblem(state, claim.agent);
   if (mismatch !== undefined) return err(mismatch);
@@ -48,8 +51,8 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
   const resources = normalize(toPostRefinement(given));
   const allocated = resources.find((resource) => resource.allocation_info !== undefined);
   if (allocated) return err(`the agent's resource '${formatResource(allocated)}' is already allocated to a role`);
-  const unwelcome = rightsProblem(state.flags.acls, state.authenticated.get(from), registrationRights(resources));
-  if (unwelcome !== undefined) return err(unwelcome);
+  const denied = rightsProblem(state.flags.acls, state.authenticated.get(from), registrationPermissions(resources));
+  if (denied !== undefined) return err(denied);
   const checkpointed = normalize(toPostRefinement(claim.checkpointed_resources ?? []));
   const total = withCheckpointed(resources, checkpointed);
   if (!total.ok) return total;
@@ -66,13 +69,13 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
   return ok({ ...description, mayIgnoreVolumes: mayIgnoreVolumes || undefined });
 }
 
-/** An agent that brings reservations makes them. */
-function registrationRights(resources: readonly Resource[]): readonly Right[] {
+/** An agent with static reservations also needs permission to reserve for those roles. */
+function registrationPermissions(resources: readonly Resource[]): readonly Right[] {
   const roles = new Set(resources.flatMap((resource) => reservationRole(resource) ?? []));
   return [{ action: "register_agents" }, ...[...roles].map(reserveRight)];
 }
 
-/** Whether an agent is near or far can only be told from a master that has a domain too. */
+/** The master needs a domain of its own to determine whether an agent is local or remote. */
 function domainProblem({ masterInfo, flags }: MasterState, { domain }: AgentInfo): string | undefined {
   if (domain !== undefined && masterInfo.domain === undefined) {
     return "the agent has a fault domain, but the master has none: start the master with --domain, or the agent without it";
@@ -82,10 +85,10 @@ function domainProblem({ masterInfo, flags }: MasterState, { domain }: AgentInfo
     : undefined;
 }
 
-/** The oldest agent that the protocol still suits (Mesos: MINIMUM_AGENT_VERSION). */
+/** The oldest supported agent version (MINIMUM_AGENT_VERSION in Mesos). */
 const minimum: readonly [number, number, number] = [1, 0, 0];
 
-/** What is wrong with an agent's version text, or undefined when it may join. */
+/** Returns an error if the agent's version is malformed or too old. */
 export function versionProblem(version: string | undefined): string | undefined {
   const match = /^(\d+)\.(\d+)\.(\d+)(?:[-+].*)?$/.exec(version ?? "");
   if (!match) return `the agent's version '${version ?? ""}' is not of the form 1.2.3`;
@@ -98,15 +101,15 @@ export function versionProblem(version: string | undefined): string | undefined 
   return undefined;
 }
 
-// Mesolite's own bounds: whatever is done with an agent's resources is to take milliseconds.
+// Limits specific to Mesolite, which keep any computation on an agent's resources within milliseconds.
 
-/** Entries: ten times the reservations and volumes that an agent has in earnest. */
+/** The maximum number of resource entries: ten times the reservations and volumes of a realistic agent. */
 const maxResources = 2_000;
 
-/** Ranges and items of sets, together: more than the ports, were every second one missing. */
+/** The maximum number of ranges and set items combined. It is enough for a port range with every second port missing. */
 const maxPieces = 50_000;
 
-/** Why an agent has too much of its resources to join; undefined when it has not. The text never repeats them. */
+/** Returns an error if the agent's resources exceed these limits. The message never includes the resources themselves. */
 export function excessProblem(resources: readonly Resource[]): string | undefined {
   if (resources.length > maxResources)
     return `the agent has ${resources.length} resources, more than the limit of ${maxResources}`;

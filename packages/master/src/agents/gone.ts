@@ -1,5 +1,5 @@
 import { isTerminal } from "@mesolite/wire";
-import { countTaskEnd } from "../accounting/task-counters.ts";
+import { countTerminalTask } from "../accounting/task-counters.ts";
 import { resumeWhenRecovered } from "../offers/allocator-recovery.ts";
 import { publishTaskUpdated } from "../outbox/operator-events.ts";
 import { tellStatus } from "../outbox/scheduler-events.ts";
@@ -8,7 +8,7 @@ import type { AgentLoss } from "../state/agent.ts";
 import { stepTask } from "../state/task-machine.ts";
 import { statusOf } from "../state/task-status.ts";
 import { clearTimer, persist, send, type Turn } from "../turn.ts";
-import { removeAgent, tellAgentLost } from "./remove.ts";
+import { removeAgent, notifyAgentLost } from "./remove.ts";
 
 const loss: AgentLoss = {
   state: "TASK_GONE_BY_OPERATOR",
@@ -16,7 +16,7 @@ const loss: AgentLoss = {
   because: "an operator marked the agent as gone",
 };
 
-/** An operator vouches that an agent and its tasks are gone for good. Should it come back, it is told to shut down. */
+/** Marks an agent and its tasks as permanently gone at an operator's request. If the agent comes back, it is shut down. */
 export function markGone(turn: Turn, id: string): void {
   const { agents, recoveredAgents, unreachableAgents, goneAgents, removals } = turn.state;
   const gone = { id, goneSinceMs: turn.nowMs };
@@ -27,30 +27,30 @@ export function markGone(turn: Turn, id: string): void {
     send(turn, agent.pid, { name: "mesos.internal.ShutdownMessage", body: { message: "Agent has been marked gone" } });
     return removeAgent(turn, agent, loss);
   }
-  if (unreachableAgents.delete(id)) return endUnreachable(turn, id);
-  // Of the tasks of one that never came back to this master nothing is known.
+  if (unreachableAgents.delete(id)) return markUnreachableTasksGone(turn, id);
+  // The master knows no tasks of an agent that never reregistered with it.
   if (!recoveredAgents.delete(id)) return;
   removals.delete(id);
   resumeWhenRecovered(turn);
   if (recoveredAgents.size === 0) clearTimer(turn, { kind: "recoveredAgentsTimedOut" });
-  tellAgentLost(turn, id);
+  notifyAgentLost(turn, id);
 }
 
-/** Its frameworks have heard that the tasks are out of reach; now they hear that nobody need wait for them. */
-function endUnreachable(turn: Turn, agentId: string): void {
+/** Reports the agent's unreachable tasks as gone, so that their frameworks stop waiting for them. */
+function markUnreachableTasksGone(turn: Turn, agentId: string): void {
   for (const { unreachable, completed } of turn.state.tasks.values()) {
     for (const task of [...unreachable.values()]) {
       if (task.agentId !== agentId) continue;
       unreachable.delete(task.id);
       if (isTerminal(task.state)) {
-        completed.push(task); // Lost already, to a framework that is not partition-aware.
+        completed.push(task); // Already reported lost to a framework that is not partition-aware.
         continue;
       }
       const status = statusOf(turn, task, loss.state, loss.reason, `Agent ${agentId} removed: ${loss.because}`);
       const ended = stepTask(task, { kind: "statusUpdated", status });
       completed.push(ended);
       publishTaskUpdated(turn, task, status, ended.state);
-      countTaskEnd(turn, task.frameworkId, status.state, status);
+      countTerminalTask(turn, task.frameworkId, status.state, status);
       const framework = turn.state.frameworks.get(task.frameworkId);
       if (framework) tellStatus(turn, framework, status);
     }

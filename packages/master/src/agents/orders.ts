@@ -8,17 +8,20 @@ import type { MasterState } from "../state/master-state.ts";
 import { persist, type Turn } from "../turn.ts";
 import { syncAgent } from "./sync.ts";
 
-/** What operators have decided about an agent, also about one that is away; undefined for one that is unknown or gone. */
-export function ordersFor({ agents, recoveredAgents, unreachableAgents }: MasterState, id: string): AgentOrders | undefined {
+/**
+ * Returns the operator-set state (deactivation, drain) of an agent, even a recovered or unreachable one. Undefined if the agent
+ * is unknown or gone.
+ */
+export function adminStateFor({ agents, recoveredAgents, unreachableAgents }: MasterState, id: string): AgentOrders | undefined {
   return agents.get(id) ?? recoveredAgents.get(id) ?? unreachableAgents.get(id);
 }
 
 /**
- * Enters a new decision about an agent. From one that is deactivated, offers are taken back; what is left of an ACCEPT under way stays, unless
- * the agent is drained: a task that comes after the kills would stay for ever.
+ * Stores an agent's operator-set state. Deactivation rescinds the agent's offers. The remainder of an ACCEPT in progress is
+ * rescinded only for a drain, because a task launched after the kills would never be stopped.
  */
-export function giveOrders(turn: Turn, id: string, given: AgentOrders): void {
-  const orders = ordersOf(given); // Also that there is no drain any more.
+export function setAdminState(turn: Turn, id: string, given: AgentOrders): void {
+  const orders = ordersOf(given); // Also clears the drain if `given` has none.
   const { agents, recoveredAgents, unreachableAgents } = turn.state;
   const [agent, recovered, unreachable] = [agents.get(id), recoveredAgents.get(id), unreachableAgents.get(id)];
   if (agent) {

@@ -4,19 +4,19 @@ import { log, setTimer, type Turn } from "../turn.ts";
 import { cancelRemoval, declareUnreachable } from "./removal-rate.ts";
 import { syncAgent } from "./sync.ts";
 
-// Each agent is pinged from an actor of its own, `slave-observer(N)`: agents answer to the sender.
+// Each agent is pinged from its own actor, `slave-observer(N)`, because agents reply to the sender.
 
-/** Starts to ping a newly admitted agent. */
+/** Starts pinging a newly admitted agent. */
 export function startObserving(turn: Turn, agentId: string): void {
   const number = ++turn.state.next.observer;
   turn.state.observers.set(agentId, { number, waiting: false, missed: 0 });
   ping(turn, agentId, number);
 }
 
-/** The ping timeout passed: an unanswered ping counts, too many make the agent unreachable; otherwise the next ping goes out. */
+/** Handles a ping timeout. Counts a missed ping, declares the agent unreachable after too many, and sends the next ping. */
 export function pingDue(turn: Turn, agentId: string, number: number): void {
   const observer = turn.state.observers.get(agentId);
-  if (observer?.number !== number) return; // The agent was removed meanwhile.
+  if (observer?.number !== number) return; // The agent has been removed in the meantime.
   if (observer.waiting) {
     observer.missed++;
     const isLost = observer.missed >= turn.state.flags.maxAgentPingTimeouts;
@@ -24,7 +24,7 @@ export function pingDue(turn: Turn, agentId: string, number: number): void {
       declareUnreachable(turn, agentId, { kind: "silent", because: `the agent did not respond to ${observer.missed} pings` });
     else log(turn, "warn", `Agent ${agentId} missed ${observer.missed} of ${turn.state.flags.maxAgentPingTimeouts} pings`);
   }
-  ping(turn, agentId, number); // Also one that waits to be declared unreachable: its answer would prevent that.
+  ping(turn, agentId, number); // Keep pinging an agent that is scheduled for removal, because a response cancels the removal.
 }
 
 export function pongReceived(turn: Turn, from: string, { disk_full = false }: internal.PongSlaveMessage): void {
@@ -37,7 +37,10 @@ export function pongReceived(turn: Turn, from: string, { disk_full = false }: in
   recordDiskState(turn, agentId, disk_full);
 }
 
-/** Decline filters are cleared when there is space again, because frameworks may have declined the agent for its marker. */
+/**
+ * Decline filters are cleared once there is space again, because frameworks may have declined the agent because of its full-disk
+ * marker.
+ */
 function recordDiskState(turn: Turn, agentId: string, isFull: boolean): void {
   const agent = turn.state.agents.get(agentId);
   if (!agent || (agent.isDiskFull === true) === isFull) return;
@@ -47,14 +50,14 @@ function recordDiskState(turn: Turn, agentId: string, isFull: boolean): void {
   log(turn, "info", `Agent ${agentId} (${agent.info.hostname}) has free disk space again`);
 }
 
-/** What the agent has may not be what the master believes. */
-export function askToRegister(turn: Turn, agentId: string): void {
+/** Makes the agent reregister, for when its state may differ from the master's view. */
+export function requestReregistration(turn: Turn, agentId: string): void {
   const agent = turn.state.agents.get(agentId);
   const observer = turn.state.observers.get(agentId);
   if (agent && observer) sendPing(turn, agent.pid, observer.number, false);
 }
 
-/** @param connected false tells the agent that it has to register again */
+/** @param connected false makes the agent reregister */
 function sendPing(turn: Turn, to: string, number: number, connected: boolean): void {
   const message = { name: "mesos.internal.PingSlaveMessage", body: { connected } } as const;
   turn.effects.push({ kind: "send", to, from: `slave-observer(${number})`, message });

@@ -4,12 +4,16 @@ import { log, type Turn } from "../turn.ts";
 import { declareUnreachable } from "./removal-rate.ts";
 import { markRecoveredUnreachable } from "./unreachable.ts";
 
-/** How many agents one step declares unreachable: a few milliseconds' worth. Every framework is told of each. */
+/**
+ * The number of agents that one step marks unreachable, which takes a few milliseconds. Every framework is notified of each
+ * agent.
+ */
 const sliceSize = 200;
 
 /**
- * Agents of the registry that have not come back --agent_reregister_timeout after the election are unreachable. When they are more
- * than --recovery_agent_removal_limit allows, something else is wrong (a network cut around the master, say) and the master ends.
+ * Marks agents from the registry unreachable if they have not reregistered within --agent_reregister_timeout of the election. If
+ * there are more than --recovery_agent_removal_limit allows, the master exits instead, because the cause is probably elsewhere
+ * (for example, the master is partitioned from the network).
  */
 export function recoveredAgentsTimedOut(turn: Turn): void {
   const { state } = turn;
@@ -23,15 +27,15 @@ export function recoveredAgentsTimedOut(turn: Turn): void {
     turn.effects.push({ kind: "exit", message });
     return;
   }
-  const isAtOnce = state.flags.agentRemovalIntervalMs === undefined;
-  const next = isAtOnce ? "now" : "one at a time (--agent_removal_rate_limit)";
+  const isImmediate = state.flags.agentRemovalIntervalMs === undefined;
+  const next = isImmediate ? "now" : "one at a time (--agent_removal_rate_limit)";
   log(turn, "warn", `${missing} agents in the registry did not reregister in time; marking them unreachable ${next}`);
-  if (isAtOnce) return markNextUnreachable(turn);
+  if (isImmediate) return markNextUnreachable(turn);
   const because = "the agent did not reregister in time after a master failover";
   for (const id of state.recoveredAgents.keys()) declareUnreachable(turn, id, { kind: "away", because });
 }
 
-/** The next agents that have still not come back. */
+/** Marks the next slice of recovered agents unreachable. */
 export function markNextUnreachable(turn: Turn): void {
   const { recoveredAgents } = turn.state;
   let left = sliceOf(turn.state.flags, sliceSize);

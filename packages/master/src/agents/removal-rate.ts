@@ -2,10 +2,10 @@ import type { Removal } from "../state/agent.ts";
 import { count, log, setTimer, type Turn } from "../turn.ts";
 import { markRecoveredUnreachable, markUnreachable } from "./unreachable.ts";
 
-// --agent_removal_rate_limit: when very many agents seem lost, it is rather the network between them and the master. So they are declared
-// unreachable one after the other, and those who are back before their turn have lost nothing.
+// Implements --agent_removal_rate_limit. When many agents appear lost at the same time, a network problem is the likely cause.
+// They are therefore marked unreachable one at a time, and an agent that responds before its scheduled removal keeps its tasks.
 
-/** Declares an agent unreachable: at once, or when its turn comes. */
+/** Marks an agent unreachable, either immediately or when the rate limit allows. */
 export function declareUnreachable(turn: Turn, agentId: string, removal: Removal): void {
   const { removals, flags } = turn.state;
   if (removals.has(agentId)) return;
@@ -15,7 +15,10 @@ export function declareUnreachable(turn: Turn, agentId: string, removal: Removal
   if (removals.size === 1) wakeForNext(turn);
 }
 
-/** An agent shows that it is alive. @param kind of removal that this speaks against; absent: any */
+/**
+ * Cancels the scheduled removal of an agent that proved to be alive.
+ * @param kind the kind of removal to cancel; any kind if absent
+ */
 export function cancelRemoval(turn: Turn, agentId: string, kind?: Removal["kind"]): void {
   const { removals } = turn.state;
   const removal = removals.get(agentId);
@@ -25,7 +28,7 @@ export function cancelRemoval(turn: Turn, agentId: string, kind?: Removal["kind"
   log(turn, "info", `Agent ${agentId} reconnected before it was marked unreachable`);
 }
 
-/** The next agent's turn has come. */
+/** Performs the next scheduled removal. */
 export function removeNext(turn: Turn): void {
   const { state, nowMs } = turn;
   const [next] = state.removals;

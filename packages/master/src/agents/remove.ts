@@ -1,8 +1,8 @@
 import { type internal, isTerminal, type OperationState } from "@mesolite/wire";
 import { executorsOnAgent, removeExecutor } from "../accounting/executors.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
-import { countOperationEnd, operationsOn, removeOperation } from "../accounting/operations.ts";
-import { countTaskEnd } from "../accounting/task-counters.ts";
+import { countTerminalOperation, operationsOn, removeOperation } from "../accounting/operations.ts";
+import { countTerminalTask } from "../accounting/task-counters.ts";
 import { removeTask, tasksOnAgent } from "../accounting/tasks.ts";
 import { forgetAuthentication } from "../authentication/exchanges.ts";
 import { rescindOffer } from "../offers/give-back.ts";
@@ -17,14 +17,15 @@ import type { TaskRecord } from "../state/task.ts";
 import { clearTimer, count, log, persist, type Turn } from "../turn.ts";
 
 /**
- * Takes an agent out of the cluster: its offers are rescinded, its tasks are unreachable or gone, frameworks are told of its loss.
- * The registry is the caller's business.
+ * Removes an agent from the cluster: rescinds its offers, marks its tasks unreachable or gone, and notifies frameworks. The
+ * caller must update the registry.
  */
 export function removeAgent(turn: Turn, agent: AgentRecord, loss: AgentLoss): void {
   const { state } = turn;
   log(turn, "warn", `Agent ${agent.id} at ${agent.pid} (${agent.info.hostname}) removed: ${loss.because}`);
   count(turn, "slave_removals");
-  // First of all, so that what was held there is dropped at once: given back task by task it takes a tenth of a second with thousands.
+  // Remove the agent first so that its holdings are dropped in one go. Releasing thousands of tasks one by one takes about 100
+  // ms.
   state.agents.delete(agent.id);
   turn.allocator.removeAgent(agent.id);
   for (const offer of offersOnAgent(turn, agent.id)) rescindOffer(turn, offer);
@@ -38,16 +39,16 @@ export function removeAgent(turn: Turn, agent: AgentRecord, loss: AgentLoss): vo
   if (atPid === agent.id) state.agentsByPid.delete(agent.pid);
   clearTimer(turn, { kind: "agentReregisterTimedOut", agentId: agent.id });
   clearTimer(turn, { kind: "pingDue", agentId: agent.id, observer: 0 });
-  // Otherwise the link is that of an agent that has the address by now.
+  // Otherwise the link belongs to another agent that now has this address.
   if (atPid === agent.id) {
     forgetAuthentication(turn, agent.pid);
     turn.effects.push({ kind: "unlink", to: agent.pid });
   }
-  tellAgentLost(turn, agent.id);
+  notifyAgentLost(turn, agent.id);
 }
 
-/** Tells everybody that an agent is no part of the cluster any more. */
-export function tellAgentLost(turn: Turn, agentId: string): void {
+/** Notifies operator subscribers and all frameworks that an agent has left the cluster. */
+export function notifyAgentLost(turn: Turn, agentId: string): void {
   publishAgentRemoved(turn, agentId);
   for (const framework of turn.state.frameworks.values()) {
     tell(turn, framework, { type: "FAILURE", failure: { agent_id: { value: agentId } } });
@@ -55,11 +56,11 @@ export function tellAgentLost(turn: Turn, agentId: string): void {
 }
 
 function loseTask(turn: Turn, task: TaskRecord, loss: AgentLoss): void {
-  // It has ended; only the acknowledgement was outstanding, and nobody is left to receive that.
+  // The task is already terminal. Only the acknowledgement was outstanding, and the agent can no longer receive it.
   if (isTerminal(task.state)) return removeTask(turn, task, "completed");
   const framework = turn.state.frameworks.get(task.frameworkId);
   const taskState = framework ? stateFor(framework, loss.state) : loss.state;
-  // The original's reason to a framework that is not partition-aware: the agent is lost, whoever says so.
+  // As in Mesos, TASK_LOST always carries REASON_AGENT_REMOVED, regardless of what caused the removal.
   const reason = taskState === "TASK_LOST" ? "REASON_AGENT_REMOVED" : loss.reason;
   const base = statusOf(turn, task, taskState, reason, `Agent ${task.agentId} removed: ${loss.because}`);
   const isUnreachable = loss.state === "TASK_UNREACHABLE";
@@ -69,11 +70,11 @@ function loseTask(turn: Turn, task: TaskRecord, loss: AgentLoss): void {
     : stepTask(task, { kind: "statusUpdated", status });
   removeTask(turn, task, isUnreachable ? "unreachable" : "completed", lost);
   publishTaskUpdated(turn, task, status, lost.state);
-  if (isTerminal(lost.state)) countTaskEnd(turn, task.frameworkId, lost.state, status);
+  if (isTerminal(lost.state)) countTerminalTask(turn, task.frameworkId, lost.state, status);
   if (framework) tellStatus(turn, framework, status);
 }
 
-/** An agent leaves for good: its tasks are gone. */
+/** Handles an agent that leaves permanently. Its tasks are reported gone. */
 export function unregisterAgent(turn: Turn, from: string, message: internal.UnregisterSlaveMessage): void {
   count(turn, "messages_unregister_slave");
   const id = message.agent_id.value;
@@ -86,7 +87,7 @@ export function unregisterAgent(turn: Turn, from: string, message: internal.Unre
   removeAgent(turn, agent, { state: "TASK_GONE", reason: "REASON_AGENT_REMOVED", because: "the agent unregistered" });
 }
 
-/** By what became of the agent's tasks. One that comes back tells its operations again. */
+/** The operation state for each kind of agent loss. An agent that comes back reports its operations again. */
 const states: Readonly<Record<AgentLoss["state"], readonly [OperationState, message: string]>> = {
   TASK_UNREACHABLE: ["OPERATION_UNREACHABLE", "Agent was marked unreachable"],
   TASK_GONE_BY_OPERATOR: ["OPERATION_GONE_BY_OPERATOR", "Agent has been marked gone"],
@@ -94,13 +95,13 @@ const states: Readonly<Record<AgentLoss["state"], readonly [OperationState, mess
   TASK_LOST: ["OPERATION_UNKNOWN", "Agent has left the cluster"],
 };
 
-/** An agent is removed: frameworks are told what is known of their operations there, once. */
+/** Drops the operations of a removed agent and sends their frameworks a single status update for each. */
 export function loseOperations(turn: Turn, agentId: string, loss: AgentLoss["state"]): void {
   const [state, message] = states[loss];
   const agent_id = { value: agentId };
   for (const operation of [...operationsOn(turn.state, agentId).values()]) {
     const { info, framework_id } = operation;
-    countOperationEnd(turn, operation, state);
+    countTerminalOperation(turn, operation, state);
     removeOperation(turn.state, operation);
     const framework = turn.state.frameworks.get(framework_id?.value ?? "");
     if (!framework || !info.id) continue;

@@ -5,7 +5,7 @@ import { forgetDeclineFilters, takeBack } from "../offers/give-back.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import { log, type Turn } from "../turn.ts";
 
-/** What the allocator must know of an agent besides its resources. */
+/** Returns the agent properties, other than resources, that the allocator needs. */
 export function traitsOf(agent: AgentRecord): AgentTraits {
   return {
     multiRole: agent.capabilities.has("MULTI_ROLE"),
@@ -14,7 +14,7 @@ export function traitsOf(agent: AgentRecord): AgentTraits {
   };
 }
 
-/** Gives the allocator a registered agent as the master now knows it. What is held there stays held. */
+/** Updates the allocator with a registered agent's current state. Existing holdings are kept. */
 export function syncAgent(turn: Turn, agentId: string, attributesChanged = false): void {
   const agent = turn.state.agents.get(agentId);
   if (!agent) return;
@@ -23,8 +23,12 @@ export function syncAgent(turn: Turn, agentId: string, attributesChanged = false
   if (attributesChanged) forgetDeclineFilters(turn, offersOnAgent(turn, agentId));
 }
 
-/** --whitelist, at the start and whenever its file has changed: only the agents on these hosts are offered. Their tasks go on. @param hosts absent: all */
-export function takeWhitelist(turn: Turn, hosts: readonly string[] | undefined): void {
+/**
+ * Applies --whitelist, at startup and whenever the file changes. Only agents on these hosts are offered; tasks on other agents
+ * keep running.
+ * @param hosts all hosts if absent
+ */
+export function applyWhitelist(turn: Turn, hosts: readonly string[] | undefined): void {
   const { state } = turn;
   state.whitelist = hosts && new Set(hosts);
   if (hosts?.length === 0) log(turn, "warn", "The --whitelist file lists no hosts, so no resources will be offered");

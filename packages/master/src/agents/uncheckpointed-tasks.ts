@@ -3,7 +3,7 @@
  * and has them killed if the agent comes back with them, because the framework may have replaced them by then.
  */
 import { isTerminal } from "@mesolite/wire";
-import { countTaskEnd } from "../accounting/task-counters.ts";
+import { countTerminalTask } from "../accounting/task-counters.ts";
 import { frameworkTasks, tasksOnAgent } from "../accounting/tasks.ts";
 import { clearBooks } from "../frameworks/remove.ts";
 import { publishTaskUpdated } from "../outbox/operator-events.ts";
@@ -42,13 +42,13 @@ function loseTask(turn: Turn, framework: FrameworkRecord, task: TaskRecord, mess
   if (!hasSentTerminalUpdate) tellStatus(turn, framework, status);
   if (isTerminal(task.state)) return task;
   publishTaskUpdated(turn, task, status, "TASK_LOST");
-  countTaskEnd(turn, framework.id, "TASK_LOST", status);
+  countTerminalTask(turn, framework.id, "TASK_LOST", status);
   return stepTask(task, { kind: "statusUpdated", status });
 }
 
 /**
- * Prepares running tasks that a reregistering agent reports and the master does not have. Those that were reported lost leave the completed
- * tasks, because they hold their resources until they are killed.
+ * Prepares running tasks that a reregistering agent reports and the master does not have. Tasks that were reported lost are
+ * removed from the completed tasks, because they hold their resources until they are killed.
  * @returns the tasks, with a pending kill on those of frameworks without checkpointing
  */
 export function reclaimLostTasks({ state }: Turn, tasks: readonly TaskRecord[]): readonly TaskRecord[] {

@@ -6,11 +6,14 @@ import { withdrawFrom } from "../offers/inverse-offers.ts";
 import { erase, keys, putUnreachable } from "../registry/registry.ts";
 import { type AgentOrders, ordersOf } from "../state/agent.ts";
 import { count, log, persist, setTimer, type Turn } from "../turn.ts";
-import { removeAgent, tellAgentLost } from "./remove.ts";
+import { removeAgent, notifyAgentLost } from "./remove.ts";
 import { syncAgent } from "./sync.ts";
 import { loseUncheckpointedTasks } from "./uncheckpointed-tasks.ts";
 
-/** The link to an agent broke. Checkpointed tasks keep running. The agent is not offered until it reregisters, which it must do in time. */
+/**
+ * Handles a broken link to an agent. Checkpointed tasks keep running. The agent is not offered until it reregisters, which it
+ * must do within the timeout.
+ */
 export function agentDisconnected(turn: Turn, pid: string): void {
   const agent = turn.state.agents.get(turn.state.agentsByPid.get(pid) ?? "");
   if (!agent?.connected) return;
@@ -23,7 +26,7 @@ export function agentDisconnected(turn: Turn, pid: string): void {
   setTimer(turn, turn.state.flags.agentReregisterTimeoutMs, { kind: "agentReregisterTimedOut", agentId: agent.id });
 }
 
-/** Declares a registered agent unreachable. It may come back; its tasks are unreachable until then. */
+/** Marks a registered agent unreachable. Its tasks stay unreachable until it comes back. */
 export function markUnreachable(turn: Turn, agentId: string, because: string): void {
   const agent = turn.state.agents.get(agentId);
   if (!agent) return;
@@ -32,7 +35,7 @@ export function markUnreachable(turn: Turn, agentId: string, because: string): v
   removeAgent(turn, agent, { state: "TASK_UNREACHABLE", reason: "REASON_AGENT_REMOVED", because });
 }
 
-/** Declares an agent unreachable that never came back to this master: of its tasks nothing is known. */
+/** Marks an agent unreachable that never reregistered with this master, so its tasks are unknown. */
 export function markRecoveredUnreachable(turn: Turn, agentId: string): void {
   const agent = turn.state.recoveredAgents.get(agentId);
   if (!agent) return;
@@ -42,7 +45,7 @@ export function markRecoveredUnreachable(turn: Turn, agentId: string): void {
   count(turn, "slave_removals");
   count(turn, "slave_removals/reason_unhealthy");
   resumeWhenRecovered(turn);
-  tellAgentLost(turn, agentId);
+  notifyAgentLost(turn, agentId);
 }
 
 function recordUnreachable(turn: Turn, id: string, orders: AgentOrders): void {

@@ -4,7 +4,7 @@ import { noteEmptied, patchAgent } from "../accounting/agents.ts";
 import { executorsOnAgent } from "../accounting/executors.ts";
 import { syncExecutorCount } from "../accounting/offer-ban.ts";
 import { discardOffer } from "../accounting/offers.ts";
-import { countTaskEnd } from "../accounting/task-counters.ts";
+import { countTerminalTask } from "../accounting/task-counters.ts";
 import { agentsOfFramework, frameworkTasks, tasksOnAgent } from "../accounting/tasks.ts";
 import { forgetAnswers, withdrawFromFramework } from "../offers/inverse-offers.ts";
 import { goOnLater } from "../outbox/job-queue.ts";
@@ -91,7 +91,7 @@ function endTasks(turn: Turn, frameworkId: string, tasks: readonly TaskRecord[],
   const { active, completed } = frameworkTasks(turn.state, frameworkId);
   const running = tasks.filter((task) => !isTerminal(task.state));
   const [any] = running;
-  if (any) countTaskEnd(turn, frameworkId, "TASK_KILLED", removedStatus(turn, any), running.length);
+  if (any) countTerminalTask(turn, frameworkId, "TASK_KILLED", removedStatus(turn, any), running.length);
   if (turn.state.subscribers.size > 0)
     for (const task of running) publishTaskUpdated(turn, task, removedStatus(turn, task), "TASK_KILLED");
   for (const task of tasks) active.delete(task.id);

@@ -1,7 +1,7 @@
 import type { Allocation } from "@mesolite/allocator";
 import type { Offer } from "@mesolite/wire";
 import { executorsOnAgent } from "../accounting/executors.ts";
-import { enterOffer } from "../accounting/offers.ts";
+import { addOffer } from "../accounting/offers.ts";
 import { offerFor } from "../outbox/downgrade.ts";
 import { tell } from "../outbox/scheduler-events.ts";
 import { parsePid } from "../protocol/pid.ts";
@@ -72,7 +72,7 @@ export function urlOf({ pid: text, info: { hostname } }: AgentRecord): Offer["ur
 }
 
 function keepOffer(turn: Turn, offer: OfferRecord): void {
-  enterOffer(turn, offer);
+  addOffer(turn, offer);
   const timeoutMs = turn.state.flags.offerTimeoutMs;
   if (timeoutMs !== undefined) setTimer(turn, timeoutMs, { kind: "offerTimedOut", offerId: offer.id });
 }

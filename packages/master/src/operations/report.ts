@@ -1,7 +1,7 @@
 import { hexText } from "@mesolite/base";
 import { checkpointedOf, convertResources, operationConversion, type Resources, unallocate } from "@mesolite/resources";
 import { type internal, isOperationOver, type Operation } from "@mesolite/wire";
-import { countOperationEnd, operationsOn, putOperation, removeOperation } from "../accounting/operations.ts";
+import { countTerminalOperation, operationsOn, putOperation, removeOperation } from "../accounting/operations.ts";
 import type { AgentDescription } from "../agents/describe.ts";
 import { tell } from "../outbox/scheduler-events.ts";
 import type { AgentRecord } from "../state/agent.ts";
@@ -84,7 +84,7 @@ export function settleMissed(turn: Turn, agent: AgentRecord, { again, lost }: Mi
 function dropOperation(turn: Turn, operation: Operation): void {
   const { info, agent_id, framework_id } = operation;
   removeOperation(turn.state, operation);
-  countOperationEnd(turn, operation, "OPERATION_DROPPED");
+  countTerminalOperation(turn, operation, "OPERATION_DROPPED");
   const message = `${info.type} did not reach agent ${agent_id?.value}, which no longer has the required resources`;
   log(turn, "warn", message);
   const framework = turn.state.frameworks.get(framework_id?.value ?? "");

@@ -1,7 +1,7 @@
 import { hexText, sameBytes } from "@mesolite/base";
 import { type internal, isOperationOver, type Operation, type OperationStatus } from "@mesolite/wire";
-import { countOperationEnd, operationsOn, putOperation, removeOperation } from "../accounting/operations.ts";
-import { askToRegister } from "../agents/ping.ts";
+import { countTerminalOperation, operationsOn, putOperation, removeOperation } from "../accounting/operations.ts";
+import { requestReregistration } from "../agents/ping.ts";
 import { confirmVolumeSupport, isProbeResponse } from "../agents/volume-probe.ts";
 import { tell } from "../outbox/scheduler-events.ts";
 import { count, log, send, type Turn } from "../turn.ts";
@@ -31,7 +31,7 @@ export function operationUpdated(turn: Turn, from: string, body: internal.Update
   count(turn, "valid_operation_status_updates");
   const next = withStatus(known, status);
   const isEnd = isOperationOver(status.state) && !isOperationOver(known.latest_status.state);
-  if (isEnd) countOperationEnd(turn, next);
+  if (isEnd) countTerminalOperation(turn, next);
   if (isEnd && status.state !== "OPERATION_FINISHED") distrust(turn, agentId, next);
   deliver(turn, from, next, next.statuses?.at(-1) ?? status);
 }
@@ -63,7 +63,7 @@ function withStatus(operation: Operation, given: OperationStatus): Operation {
 /** The books count the operation as done: without it the agent has other resources than they say. */
 function distrust(turn: Turn, agentId: string, { info, latest_status: { state, message } }: Operation): void {
   log(turn, "warn", `${info.type} on agent ${agentId} terminated with ${state}: ${message ?? "the agent gave no reason"}`);
-  askToRegister(turn, agentId);
+  requestReregistration(turn, agentId);
 }
 
 function deliver(turn: Turn, agentPid: string, operation: Operation, status: OperationStatus): void {

@@ -1,7 +1,7 @@
 import type { DrainConfig, master } from "@mesolite/wire";
-import { tellDrain } from "../agents/drain.ts";
+import { sendDrain } from "../agents/drain.ts";
 import { markGone } from "../agents/gone.ts";
-import { giveOrders, ordersFor } from "../agents/orders.ts";
+import { setAdminState, adminStateFor } from "../agents/orders.ts";
 import { log, type Turn } from "../turn.ts";
 import type { OperatorAnswer } from "./call.ts";
 
@@ -10,19 +10,19 @@ export const unknownAgent: OperatorAnswer = { status: 400, sentence: "Unknown ag
 
 /** DEACTIVATE_AGENT: an agent's resources are not offered any more. Its tasks go on. */
 export function deactivateAgent(turn: Turn, { agent_id: { value: id } }: master.Call_DeactivateAgent): OperatorAnswer {
-  const orders = ordersFor(turn.state, id);
+  const orders = adminStateFor(turn.state, id);
   if (!orders) return unknownAgent;
-  giveOrders(turn, id, { deactivated: true, drain: orders.drain });
+  setAdminState(turn, id, { deactivated: true, drain: orders.drain });
   log(turn, "info", `Agent ${id} deactivated by an operator`);
   return { status: 200 };
 }
 
 /** REACTIVATE_AGENT: they are offered again. Also ends what a drain leaves behind. */
 export function reactivateAgent(turn: Turn, { agent_id: { value: id } }: master.Call_ReactivateAgent): OperatorAnswer {
-  const orders = ordersFor(turn.state, id);
+  const orders = adminStateFor(turn.state, id);
   if (!orders?.deactivated) return { status: 400, sentence: "Agent is not deactivated" };
   if (orders.drain?.state === "DRAINING") return { status: 400, sentence: "Agent is still in the DRAINING state" };
-  giveOrders(turn, id, { deactivated: false });
+  setAdminState(turn, id, { deactivated: false });
   log(turn, "info", `Agent ${id} reactivated by an operator`);
   return { status: 200 };
 }
@@ -39,18 +39,18 @@ export function drainProblem(call: master.Call_DrainAgent): string | undefined {
  */
 export function drainAgent(turn: Turn, call: master.Call_DrainAgent): OperatorAnswer {
   const id = call.agent_id.value;
-  if (!ordersFor(turn.state, id)) return unknownAgent;
+  if (!adminStateFor(turn.state, id)) return unknownAgent;
   if (turn.state.agents.get(id)?.capabilities.has("AGENT_DRAINING") === false)
     return { status: 400, sentence: `Agent ${id} is not capable of draining` };
   const config: DrainConfig = { max_grace_period: graceOf(call), mark_gone: call.mark_gone ?? false };
-  giveOrders(turn, id, { deactivated: true, drain: { state: "DRAINING", config, startedAtMs: turn.nowMs } });
+  setAdminState(turn, id, { deactivated: true, drain: { state: "DRAINING", config, startedAtMs: turn.nowMs } });
   const agent = turn.state.agents.get(id);
   log(
     turn,
     "info",
     `Agent ${id} will be drained${agent ? "" : " when it reregisters"}${config.mark_gone ? " and then marked gone" : ""}`,
   );
-  if (agent) tellDrain(turn, agent);
+  if (agent) sendDrain(turn, agent);
   return { status: 200 };
 }
 
@@ -61,7 +61,7 @@ function graceOf({ max_grace_period: grace }: master.Call_DrainAgent): DrainConf
 /** MARK_AGENT_GONE: an agent never comes back, and neither do its tasks. */
 export function markAgentGone(turn: Turn, { agent_id: { value: id } }: master.Call_MarkAgentGone): OperatorAnswer {
   if (turn.state.goneAgents.has(id)) return { status: 200 };
-  if (!ordersFor(turn.state, id)) return { status: 404, sentence: `Agent '${id}' not found` };
+  if (!adminStateFor(turn.state, id)) return { status: 404, sentence: `Agent '${id}' not found` };
   log(turn, "info", `Agent ${id} was marked gone by an operator`);
   markGone(turn, id);
   return { status: 200 };

@@ -1,6 +1,6 @@
 import { type internal, isTerminal } from "@mesolite/wire";
 import { addExecutor } from "../accounting/executors.ts";
-import { countTaskEnd } from "../accounting/task-counters.ts";
+import { countTerminalTask } from "../accounting/task-counters.ts";
 import { addTasks } from "../accounting/tasks.ts";
 import type { AgentDescription } from "../agents/describe.ts";
 import { cancelRemoval } from "../agents/removal-rate.ts";
@@ -82,7 +82,7 @@ function endMissing(turn: Turn, task: TaskRecord): TaskRecord {
   const status = statusOf(turn, task, "TASK_GONE", "REASON_AGENT_REREGISTERED", "The agent reregistered without this task");
   const framework = turn.state.frameworks.get(task.frameworkId);
   if (framework) tellStatus(turn, framework, status);
-  countTaskEnd(turn, task.frameworkId, "TASK_GONE", status);
+  countTerminalTask(turn, task.frameworkId, "TASK_GONE", status);
   publishTaskUpdated(turn, task, status, "TASK_GONE");
   return { ...task, state: "TASK_GONE", statuses: [...task.statuses, status] };
 }

@@ -3,7 +3,7 @@ import { patchAgent } from "../accounting/agents.ts";
 import { offerBan } from "../accounting/offer-ban.ts";
 import { tasksOnAgent } from "../accounting/tasks.ts";
 import { type AgentDescription, describeAgent } from "../agents/describe.ts";
-import { askToRegister, startObserving } from "../agents/ping.ts";
+import { requestReregistration, startObserving } from "../agents/ping.ts";
 import { removeAgent } from "../agents/remove.ts";
 import { traitsOf } from "../agents/sync.ts";
 import { rejectStranger } from "../authentication/admission.ts";
@@ -55,7 +55,7 @@ function nameSuccessor(turn: Turn, known: AgentRecord): void {
     );
   }
   acknowledge(turn, known.pid, id);
-  askToRegister(turn, known.id);
+  requestReregistration(turn, known.id);
 }
 
 /** An agent registers again at its address. Where it was given its id as the successor of another one, that one will not come back. */
@@ -78,7 +78,7 @@ export function replaceAgentAt(turn: Turn, pid: string, successorId: string): vo
  */
 function acknowledgeAgain(turn: Turn, to: string, id: string): void {
   acknowledge(turn, to, id);
-  if (tasksOnAgent(turn.state, id).length > 0) askToRegister(turn, id);
+  if (tasksOnAgent(turn.state, id).length > 0) requestReregistration(turn, id);
 }
 
 function acknowledge(turn: Turn, to: string, id: string): void {

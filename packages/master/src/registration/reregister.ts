@@ -1,9 +1,9 @@
 import { resourcesEqual, withCheckpointed } from "@mesolite/resources";
 import type { AgentInfo, internal } from "@mesolite/wire";
-import { isLate, patchAgent } from "../accounting/agents.ts";
+import { isStaleReport, patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
 import { type AgentDescription, describeAgent } from "../agents/describe.ts";
-import { tellDrain } from "../agents/drain.ts";
+import { sendDrain } from "../agents/drain.ts";
 import { cancelRemoval } from "../agents/removal-rate.ts";
 import { syncAgent } from "../agents/sync.ts";
 import { rejectStranger } from "../authentication/admission.ts";
@@ -29,7 +29,7 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
   if (id === undefined) return log(turn, "warn", `Ignoring a reregistration without an agent ID from ${from}`);
   const known = turn.state.agents.get(id);
   // What has ended since would count again, on an agent that has given it to others by now. Each attempt has a version of its own.
-  if (known && isLate(known, message.resource_version_uuid?.value))
+  if (known && isStaleReport(known, message.resource_version_uuid?.value))
     return log(turn, "info", `Ignoring a stale reregistration of agent ${id}: a newer message has already arrived`);
   const problem =
     (turn.state.goneAgents.has(id) ? "Agent has been marked gone" : undefined) ??
@@ -53,7 +53,7 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
   else if (agent && !resourcesEqual(reported, described.checkpointed))
     tellCheckpointed(turn, agent, reported, described.checkpointed);
   for (const body of kills) send(turn, from, { name: "mesos.internal.KillTaskMessage", body });
-  if (agent) tellDrain(turn, agent);
+  if (agent) sendDrain(turn, agent);
   tellFrameworks(turn, from, message);
 }
 

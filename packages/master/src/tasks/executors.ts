@@ -1,5 +1,5 @@
 import type { internal, scheduler } from "@mesolite/wire";
-import { isOvertaken, noteVersion } from "../accounting/agents.ts";
+import { isStaleMessage, noteVersion } from "../accounting/agents.ts";
 import { findExecutor, removeExecutor } from "../accounting/executors.ts";
 import { tell } from "../outbox/scheduler-events.ts";
 import { isConnected, type FrameworkRecord } from "../state/framework.ts";
@@ -64,7 +64,7 @@ export function shutDownExecutor(turn: Turn, framework: FrameworkRecord, call: s
 export function executorExited(turn: Turn, message: internal.ExitedExecutorMessage): void {
   count(turn, "messages_exited_executor");
   const { agent_id, framework_id, executor_id, status, resource_version_uuid } = message;
-  if (isOvertaken(turn.state, agent_id.value, resource_version_uuid)) return;
+  if (isStaleMessage(turn.state, agent_id.value, resource_version_uuid)) return;
   noteVersion(turn, agent_id.value, resource_version_uuid);
   const executor = findExecutor(turn.state, agent_id.value, framework_id.value, executor_id.value);
   if (!executor)

@@ -1,6 +1,6 @@
 import { isValidUuid, sameBytes } from "@mesolite/base";
 import { type internal, isTerminal, type scheduler, type TaskStatus } from "@mesolite/wire";
-import { countTaskEnd } from "../accounting/task-counters.ts";
+import { countTerminalTask } from "../accounting/task-counters.ts";
 import { findTask, removeTask, replaceTask } from "../accounting/tasks.ts";
 import { shutDownFramework } from "../frameworks/agent-messages.ts";
 import { isNews, publishTaskUpdated } from "../outbox/operator-events.ts";
@@ -32,7 +32,7 @@ export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessa
   const next = stepTask(task, { kind: "statusUpdated", status, uuid, latestState: update.latest_state });
   replaceTask(turn, task, next);
   if (isNews(task, next, status)) publishTaskUpdated(turn, task, status, next.state);
-  if (!isTerminal(task.state) && isTerminal(next.state)) countTaskEnd(turn, framework.id, next.state, status);
+  if (!isTerminal(task.state) && isTerminal(next.state)) countTerminalTask(turn, framework.id, next.state, status);
   if (isTerminal(next.state) && uuid === undefined) removeTask(turn, next, "completed"); // Nobody will acknowledge it.
 }
 

@@ -11,33 +11,34 @@ import type { Offer_Operation } from "@mesolite/wire";
 import type { AgentRecord } from "../../state/agent.ts";
 import { volumeSupportProblem } from "../../state/volume-support.ts";
 
-/** Who wants resources of an agent converted. */
-export interface Asker {
+/** The framework or operator that requests a conversion of an agent's resources. */
+export interface Requester {
   readonly principal?: string | undefined;
-  /** The role to which a framework was offered them; an operator may reserve for any. */
+  /** The role that the framework was offered the resources in. Absent for an operator, who may reserve for any role. */
   readonly role?: string;
   readonly mayShare: boolean;
 }
 
 /**
- * What an operation would do on an agent, or why it is not to be had there. One function for each type, which frameworks and operators share.
- * Whether the resources are there, and free, is for whoever performs it to see.
+ * Returns an operation's effect on an agent, or an error if it is not possible there. There is one function per operation type,
+ * shared by frameworks and operators. The caller must check that the resources exist and are free.
  */
-export type Convert = (agent: AgentRecord, operation: Offer_Operation, asker: Asker) => Result<Conversion>;
+export type Convert = (agent: AgentRecord, operation: Offer_Operation, requester: Requester) => Result<Conversion>;
 
-/** `convert` for operations whose resources are valid and marked with the asker's role. */
+/** Wraps `convert` with checks that the resources are valid and allocated to the requester's role. */
 export function checked(convert: Convert): Convert {
-  return (agent, operation, asker) => {
+  return (agent, operation, requester) => {
     const resources = resourcesOfOperation(operation);
     if (resources.length === 0) return err("no resources are specified");
-    const problem = validateResources(resources) ?? allocationProblem(resources, asker) ?? volumeSupportProblem(agent, resources);
-    return problem === undefined ? convert(agent, operation, asker) : err(problem);
+    const problem =
+      validateResources(resources) ?? allocationProblem(resources, requester) ?? volumeSupportProblem(agent, resources);
+    return problem === undefined ? convert(agent, operation, requester) : err(problem);
   };
 }
 
 /**
- * The operation with its resources in today's form.
- * @param role of the offer: frameworks that have one role leave out that it is meant
+ * Returns the operation with its resources in post-refinement format.
+ * @param role the offer's role, which single-role frameworks omit from their resources
  */
 export function completeOperation(operation: Offer_Operation, role?: string): Offer_Operation {
   const mark = role === undefined ? {} : { allocation_info: { role } };
@@ -59,21 +60,21 @@ export function completeOperation(operation: Offer_Operation, role?: string): Of
   };
 }
 
-function allocationProblem(resources: readonly Resource[], { role }: Asker): string | undefined {
+function allocationProblem(resources: readonly Resource[], { role }: Requester): string | undefined {
   const other = resources.find(({ allocation_info }) => allocation_info?.role !== role);
   return (
     other && `'${other.name}' is allocated to role '${other.allocation_info?.role}', but the offer is allocated to role '${role}'`
   );
 }
 
-/** Reservations and volumes bear the name of who made them. */
-export function principalProblem(asker: Asker, named: string | undefined, field: string): string | undefined {
-  if (asker.principal === undefined || named === undefined || named === asker.principal) return undefined;
-  return `the request is from principal '${asker.principal}', but ${field} specifies principal '${named}'`;
+/** A principal named in a reservation or volume must match the requester's. */
+export function principalProblem(requester: Requester, named: string | undefined, field: string): string | undefined {
+  if (requester.principal === undefined || named === undefined || named === requester.principal) return undefined;
+  return `the request is from principal '${requester.principal}', but ${field} specifies principal '${named}'`;
 }
 
-/** Frameworks reserve for the role that they were offered the resources in. */
-export function roleProblem({ role }: Asker, resource: Resource): string | undefined {
+/** A framework may reserve only for the role that it was offered the resources in. */
+export function roleProblem({ role }: Requester, resource: Resource): string | undefined {
   const wanted = reservationRole(resource);
   return role === undefined || wanted === role
     ? undefined

@@ -13,8 +13,8 @@ import { rejectOperation } from "./reject.ts";
 import { sharedAfter } from "./shared-volumes.ts";
 
 /**
- * An operation on what remains of accepted offers: what comes after it in the same ACCEPT finds its result. As with the original nobody waits
- * for the agent, which hears of it before it hears of a task.
+ * Applies an operation to the remaining accepted resources, so that later operations in the same ACCEPT see its result. As in
+ * Mesos, the master does not wait for the agent, which receives the operation before any task that follows it.
  */
 export function convertOffer(convert: Convert): (turn: Turn, accepted: AcceptedOffers, portion: OperationPortion) => void {
   return (turn, accepted, { operation, isFirst }) => {
@@ -24,17 +24,17 @@ export function convertOffer(convert: Convert): (turn: Turn, accepted: AcceptedO
   };
 }
 
-/** @returns why it was not done; nothing has changed then */
+/** @returns an error message if the operation was rejected, in which case nothing has changed */
 function perform(turn: Turn, accepted: AcceptedOffers, given: Offer_Operation, convert: Convert): string | undefined {
   const { framework, agentId, role } = accepted;
   const agent = turn.state.agents.get(agentId);
   if (!agent?.connected || accepted.isLost)
     return `Agent ${agentId} has been removed, is disconnected, or has changed its resources`;
-  const unheard = given.id && feedbackProblem(turn, accepted, agent);
-  if (unheard !== undefined) return unheard;
+  const feedbackError = given.id && feedbackProblem(turn, accepted, agent);
+  if (feedbackError !== undefined) return feedbackError;
   const operation = completeOperation(given, role);
-  const asker = { principal: framework.info.principal, role, mayShare: framework.capabilities.has("SHARED_RESOURCES") };
-  const conversion = convert(agent, operation, asker);
+  const requester = { principal: framework.info.principal, role, mayShare: framework.capabilities.has("SHARED_RESOURCES") };
+  const conversion = convert(agent, operation, requester);
   if (!conversion.ok) return conversion.error;
   const forbidden = rightsProblem(turn.state.flags.acls, framework.info.principal, operationRights(operation, agent));
   if (forbidden !== undefined) return forbidden;
@@ -48,11 +48,11 @@ function perform(turn: Turn, accepted: AcceptedOffers, given: Offer_Operation, c
   return undefined;
 }
 
-/** Why nobody could tell the framework how an operation with an id has ended; undefined when it will be told. */
+/** Returns an error if feedback cannot be delivered for an operation that has an ID, and undefined otherwise. */
 function feedbackProblem(turn: Turn, { framework }: AcceptedOffers, { id, capabilities }: AgentRecord): string | undefined {
   if (driverPid(framework) !== undefined) {
     const message =
-      "The 'id' field was set in an offer operation, but operation feedback is not supported for the SchedulerDriver API"; // Mesos's words.
+      "The 'id' field was set in an offer operation, but operation feedback is not supported for the SchedulerDriver API"; // The wording matches Mesos.
     tell(turn, framework, {
       type: "ERROR",
       error: { message: `${message}; please use the HTTP scheduler API for this feature` },

@@ -2,11 +2,14 @@ import { taskForAgent } from "../../outbox/downgrade.ts";
 import { launchProblem } from "../../permissions/calls.ts";
 import type { AcceptedOffers, OperationPortion } from "../../state/accept.ts";
 import { send, type Turn } from "../../turn.ts";
-import { completeExecutor, completeTask, dropTask, enterExecutor, enterTask, versionsOf } from "./launch.ts";
+import { completeExecutor, completeTask, dropTask, recordExecutor, recordTask, versionsOf } from "./launch.ts";
 import { rejectTask } from "./reject.ts";
 import { groupProblem } from "./validate-task.ts";
 
-/** LAUNCH_GROUP: all tasks are launched, in one executor, or none, and each is answered with why not. */
+/**
+ * Handles LAUNCH_GROUP. Either all tasks are launched in one executor, or each gets a status update with the reason for the
+ * rejection.
+ */
 export function launchGroup(turn: Turn, accepted: AcceptedOffers, { operation, tasks: given }: OperationPortion): void {
   const { framework, agentId } = accepted;
   const agent = turn.state.agents.get(agentId);
@@ -14,14 +17,15 @@ export function launchGroup(turn: Turn, accepted: AcceptedOffers, { operation, t
     for (const task of given) dropTask(turn, accepted, task, agent);
     return;
   }
-  const asked = operation.launch_group?.executor;
+  const requestedExecutor = operation.launch_group?.executor;
   const { acls } = turn.state.flags;
-  const forbidden = acls && given.map((task) => launchProblem(acls, framework, task, asked)).find((one) => one !== undefined);
+  const forbidden =
+    acls && given.map((task) => launchProblem(acls, framework, task, requestedExecutor)).find((one) => one !== undefined);
   if (forbidden !== undefined) {
     for (const task of given) rejectTask(turn, framework, task, "TASK_ERROR", "REASON_TASK_GROUP_UNAUTHORIZED", forbidden);
     return;
   }
-  const executor = asked && completeExecutor(accepted, asked);
+  const executor = requestedExecutor && completeExecutor(accepted, requestedExecutor);
   const tasks = given.map((task) => completeTask(accepted, task));
   const problem =
     operation.id === undefined
@@ -32,9 +36,9 @@ export function launchGroup(turn: Turn, accepted: AcceptedOffers, { operation, t
     for (const task of given) rejectTask(turn, framework, task, "TASK_ERROR", "REASON_TASK_GROUP_INVALID", message);
     return;
   }
-  const isNew = enterExecutor(turn, accepted, agent, executor);
+  const isNew = recordExecutor(turn, accepted, agent, executor);
   const members = tasks.map((task) => ({ ...task, executor }));
-  for (const task of members) enterTask(turn, accepted, agent, task);
+  for (const task of members) recordTask(turn, accepted, agent, task);
   send(turn, agent.pid, {
     name: "mesos.internal.RunTaskGroupMessage",
     body: {

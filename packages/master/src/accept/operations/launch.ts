@@ -19,11 +19,11 @@ import { driverPid, type FrameworkRecord } from "../../state/framework.ts";
 import type { TaskDefinition, TaskRecord } from "../../state/task.ts";
 import { send, type Turn } from "../../turn.ts";
 import { rejectTask } from "./reject.ts";
-import { takeFurtherCopies } from "./shared-volumes.ts";
+import { takeAdditionalCopies } from "./shared-volumes.ts";
 import { completeHealthCheck } from "./validate-check.ts";
 import { taskProblem } from "./validate-task.ts";
 
-/** LAUNCH: each task on its own is launched, or answered with why not. */
+/** Handles LAUNCH. Each task is launched or rejected independently. */
 export function launch(turn: Turn, accepted: AcceptedOffers, { operation, tasks }: OperationPortion): void {
   if (operation.id !== undefined) return rejectLaunchWithId(turn, accepted, tasks);
   for (const given of tasks) {
@@ -45,13 +45,13 @@ export function launch(turn: Turn, accepted: AcceptedOffers, { operation, tasks 
   }
 }
 
-/** An id asks for feedback on the operation; launches answer with statuses of their tasks. */
+/** An operation ID requests operation feedback, but launches report through task status updates instead. */
 function rejectLaunchWithId(turn: Turn, { framework }: AcceptedOffers, tasks: readonly TaskInfo[]): void {
   const message = "The 'id' field cannot be set on a LAUNCH operation";
   for (const task of tasks) rejectTask(turn, framework, task, "TASK_ERROR", "REASON_TASK_INVALID", message);
 }
 
-/** Nothing is wrong with the task: it may be tried again elsewhere. */
+/** Drops a task for a reason unrelated to the task itself. The framework may retry it elsewhere. */
 export function dropTask(
   turn: Turn,
   { framework, agentId }: AcceptedOffers,
@@ -65,7 +65,10 @@ export function dropTask(
   else drop("REASON_INVALID_OFFERS", `Agent ${agentId} or its resources changed while the ACCEPT call was being processed`);
 }
 
-/** Fills in what schedulers may leave out: the allocation's role, the executor's framework, a health check's type. Resources in today's format. */
+/**
+ * Fills in the fields that schedulers may omit (allocation role, executor's framework ID, health check type) and converts
+ * resources to post-refinement format.
+ */
 export function completeTask(accepted: AcceptedOffers, given: TaskInfo): TaskInfo {
   const task = given.health_check ? { ...given, health_check: completeHealthCheck(given.health_check) } : given;
   const resources = completeResources(accepted, task.resources);
@@ -78,7 +81,10 @@ export function completeExecutor(accepted: AcceptedOffers, executor: ExecutorInf
   return { ...executor, framework_id, resources: completeResources(accepted, executor.resources) };
 }
 
-/** Alike tasks of one call share the list: equal resources are one object when they come in, see codec/interned.ts of wire. */
+/**
+ * Tasks of one call with equal resources share the result. Equal resources are decoded to a single object; see codec/interned.ts
+ * in the wire package.
+ */
 function completeResources(accepted: AcceptedOffers, given: readonly Resource[] = []): readonly Resource[] {
   const last = accepted.lastResources;
   if (last && given.length === last.given.length && given.every((resource, i) => resource === last.given[i]))
@@ -91,8 +97,8 @@ function completeResources(accepted: AcceptedOffers, given: readonly Resource[] 
 
 function launchTask(turn: Turn, accepted: AcceptedOffers, agent: AgentRecord, task: TaskInfo): void {
   const { framework } = accepted;
-  const isNew = enterExecutor(turn, accepted, agent, task.executor);
-  enterTask(turn, accepted, agent, task);
+  const isNew = recordExecutor(turn, accepted, agent, task.executor);
+  recordTask(turn, accepted, agent, task);
   send(turn, agent.pid, {
     name: "mesos.internal.RunTaskMessage",
     body: {
@@ -106,13 +112,16 @@ function launchTask(turn: Turn, accepted: AcceptedOffers, agent: AgentRecord, ta
   });
 }
 
-/** What the agent was like when it was offered: it drops launches that were made of another state. */
+/** The agent's resource version, sent with a launch. The agent drops launches that are based on a different version. */
 export function versionsOf({ resourceVersion }: AgentRecord): readonly internal.ResourceVersionUUID[] | undefined {
   return resourceVersion ? [{ uuid: { value: resourceVersion } }] : undefined;
 }
 
-/** Puts an executor into the books, unless it runs there already. @returns whether the agent must start one; a command's counts as new */
-export function enterExecutor(
+/**
+ * Records an executor unless it is already running.
+ * @returns whether the agent must start an executor, which is always true for a command task
+ */
+export function recordExecutor(
   turn: Turn,
   accepted: AcceptedOffers,
   agent: AgentRecord,
@@ -122,7 +131,7 @@ export function enterExecutor(
   const { framework, role } = accepted;
   if (findExecutor(turn.state, agent.id, framework.id, executor.executor_id.value)) return false;
   const resources = sumResources([executor.resources ?? []]);
-  takeFurtherCopies(turn, accepted, resources);
+  takeAdditionalCopies(turn, accepted, resources);
   const id = executor.executor_id.value;
   const info = withExecutorSecrets(executor, withoutValue);
   addExecutor(turn, { id, frameworkId: framework.id, agentId: agent.id, info, role, resources });
@@ -130,15 +139,15 @@ export function enterExecutor(
   return true;
 }
 
-/** Puts a task into the books. */
-export function enterTask(turn: Turn, accepted: AcceptedOffers, agent: AgentRecord, task: TaskInfo): void {
+/** Records a task and subtracts its resources from the accepted offers. */
+export function recordTask(turn: Turn, accepted: AcceptedOffers, agent: AgentRecord, task: TaskInfo): void {
   const resources = heldBy(accepted, task);
-  takeFurtherCopies(turn, accepted, resources);
+  takeAdditionalCopies(turn, accepted, resources);
   addTask(turn, newTask(accepted.framework, agent.id, accepted.role, resources, task));
   accepted.remaining = subtractResources(accepted.remaining, resources);
 }
 
-/** A task's resources without its executor's, as the algebra has them. */
+/** Returns the task's normalized resources, excluding its executor's. */
 function heldBy({ lastResources }: AcceptedOffers, { resources = [] }: TaskInfo): readonly Resource[] {
   return resources === lastResources?.completed ? lastResources.sum : sumResources([resources]);
 }
@@ -158,7 +167,7 @@ function newTask(
       framework_id: framework.info.id ?? { value: framework.id },
       executor_id: task.executor?.executor_id,
       agent_id: task.agent_id,
-      resources, // The same list as the record's: with 100,000 tasks a copy each is felt.
+      resources, // Shared with the record, because a copy per task is expensive with 100,000 tasks.
       labels: task.labels,
       discovery: task.discovery,
       container: task.container,

@@ -1,12 +1,12 @@
 import type { Offer_Operation, TaskInfo, TaskState, TaskStatus_Reason } from "@mesolite/wire";
-import { countTaskEnd } from "../../accounting/task-counters.ts";
+import { countTerminalTask } from "../../accounting/task-counters.ts";
 import { tell, tellStatus } from "../../outbox/scheduler-events.ts";
 import type { OperationPortion } from "../../state/accept.ts";
 import type { FrameworkRecord } from "../../state/framework.ts";
 import { masterStatus, stateFor } from "../../state/task-status.ts";
 import { log, type Turn } from "../../turn.ts";
 
-/** A task that never becomes one: the framework is told its end, the master keeps nothing of it. */
+/** Rejects a task at launch. The framework gets a terminal status update, and the master keeps no record of the task. */
 export function rejectTask(
   turn: Turn,
   framework: FrameworkRecord,
@@ -17,13 +17,13 @@ export function rejectTask(
 ): void {
   const about = { taskId: task.task_id.value, agentId: task.agent_id.value, executorId: task.executor?.executor_id.value };
   const status = masterStatus(turn, about, stateFor(framework, state), reason, message);
-  countTaskEnd(turn, framework.id, status.state, status);
+  countTerminalTask(turn, framework.id, status.state, status);
   tellStatus(turn, framework, status);
 }
 
 /**
- * Rejects an operation other than a launch. Only one that carries an id asked for feedback; the log has all.
- * @param agentId unknown where its offers are
+ * Rejects an operation other than a launch. Every rejection is logged, but only an operation with an ID gets feedback.
+ * @param agentId absent if the operation's offers are unknown
  */
 export function rejectOperation(
   turn: Turn,
@@ -43,8 +43,8 @@ export function rejectOperation(
 }
 
 /**
- * An operation cannot be tried, for its offers are invalid: every task in it is dropped (lost, for a framework that is not
- * partition-aware); one without tasks is answered if it carries an id.
+ * Drops an operation whose offers are invalid. Each of its tasks is reported dropped (lost, if the framework is not
+ * partition-aware). An operation other than a launch gets feedback if it has an ID.
  */
 export function dropOperation(
   turn: Turn,
@@ -58,7 +58,7 @@ export function dropOperation(
     rejectOperation(turn, framework, operation, `Operation attempted with invalid offers: ${problem}`);
 }
 
-/** Launches are answered by statuses of their tasks, never by one of the operation. */
+/** Launches report through task status updates, never through operation status updates. */
 export function isLaunch({ type }: Offer_Operation): boolean {
   return type === "LAUNCH" || type === "LAUNCH_GROUP";
 }

@@ -2,12 +2,12 @@ import { err } from "@mesolite/base";
 import { hasRefinedReservations, operationConversion } from "@mesolite/resources";
 import { checked, type Convert, principalProblem, roleProblem } from "./conversions.ts";
 
-/** RESERVE: keeps resources for a role, until somebody unreserves them. */
-export const reserve: Convert = checked((agent, operation, asker) => {
+/** RESERVE: reserves resources for a role until they are unreserved. */
+export const reserve: Convert = checked((agent, operation, requester) => {
   for (const resource of operation.reserve?.resources ?? []) {
     const problem =
-      roleProblem(asker, resource) ??
-      principalProblem(asker, resource.reservations?.at(-1)?.principal, "the reservation") ??
+      roleProblem(requester, resource) ??
+      principalProblem(requester, resource.reservations?.at(-1)?.principal, "the reservation") ??
       (hasRefinedReservations(resource) && !agent.capabilities.has("RESERVATION_REFINEMENT")
         ? `agent ${agent.id} does not support reservation refinement`
         : undefined);
@@ -16,5 +16,5 @@ export const reserve: Convert = checked((agent, operation, asker) => {
   return operationConversion(operation);
 });
 
-/** UNRESERVE: the resources are everybody's again, or the role's above. */
+/** UNRESERVE: returns the resources to the unreserved pool or to the parent reservation. */
 export const unreserve: Convert = checked((_agent, operation) => operationConversion(operation));

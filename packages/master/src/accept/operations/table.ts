@@ -8,10 +8,13 @@ import { rejectOperation } from "./reject.ts";
 import { reserve, unreserve } from "./reservations.ts";
 import { create, destroy, resizeVolume } from "./volumes.ts";
 
-/** Applies an operation, or a part of it. A rejected one is answered to the framework and leaves `accepted.remaining` as it was. */
+/**
+ * Applies an operation or a portion of it. A rejected operation is reported to the framework and leaves `accepted.remaining`
+ * unchanged.
+ */
 type Apply = (turn: Turn, accepted: AcceptedOffers, portion: OperationPortion) => void;
 
-/** What an ACCEPT can do with its offers: a new operation is a file and a row. */
+/** The handler for each operation type. To add an operation, add a file and an entry here. */
 const operations: Readonly<Record<Offer_Operation_Type, Apply>> = {
   LAUNCH: launch,
   LAUNCH_GROUP: launchGroup,

@@ -1,6 +1,6 @@
 import type { CheckInfo, CommandInfo, HealthCheck } from "@mesolite/wire";
 
-// What is wrong with a task's check or health check, or undefined. Whoever runs one relies on its type and on the member of that type.
+// Returns an error if a task's health check is invalid. Code that runs checks relies on `type` and the matching field being set.
 
 export function healthCheckProblem(check: HealthCheck): string | undefined {
   const { type, http } = check;
@@ -15,7 +15,7 @@ export function checkProblem(check: CheckInfo): string | undefined {
   return timesProblem("check", check) ?? typeProblem("check", check, check.command?.command);
 }
 
-/** Frameworks may leave the type of a health check out when its only member tells it; agents get it filled in. */
+/** Fills in a health check's type for the agent. Frameworks may omit it when only one of `command` and `http` is set. */
 export function completeHealthCheck(check: HealthCheck): HealthCheck {
   if (check.type !== undefined) return check;
   if (check.command && !check.http) return { ...check, type: "COMMAND" };

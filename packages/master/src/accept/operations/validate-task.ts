@@ -13,14 +13,14 @@ import type { AcceptedOffers } from "../../state/accept.ts";
 import type { AgentRecord } from "../../state/agent.ts";
 import type { MasterState } from "../../state/master-state.ts";
 import { volumeSupportProblem } from "../../state/volume-support.ts";
-import { furtherCopies } from "./shared-volumes.ts";
+import { additionalCopies } from "./shared-volumes.ts";
 import { checkProblem, healthCheckProblem } from "./validate-check.ts";
 import { containerPathProblem } from "./volumes.ts";
 
-/** More would hold up everything else, for a group is launched in one step. */
-const mostInGroup = 500;
+/** A group is launched in a single step, so a larger one would block the master for too long. */
+const maxGroupSize = 500;
 
-/** Why a group cannot be launched; undefined when all of it can. Its tasks have their executor and their resources complete. */
+/** Returns an error unless the whole group can be launched. The executor and the tasks must already have been completed. */
 export function groupProblem(
   state: MasterState,
   accepted: AcceptedOffers,
@@ -30,7 +30,7 @@ export function groupProblem(
 ): string | undefined {
   if (!executor) return "Task group needs an 'executor'";
   if (tasks.length === 0) return "Task group cannot be empty";
-  if (tasks.length > mostInGroup) return `Task group has ${tasks.length} tasks, more than the limit of ${mostInGroup}`;
+  if (tasks.length > maxGroupSize) return `Task group has ${tasks.length} tasks, more than the limit of ${maxGroupSize}`;
   const ids = new Set(tasks.map((task) => task.task_id.value));
   if (ids.size < tasks.length) return "Task group has two tasks with the same ID";
   const problem = executorProblem(state, accepted, agent, executor, "group");
@@ -64,7 +64,7 @@ function memberProblem(
   );
 }
 
-/** Why a task cannot be launched with what remains of the accepted offers; undefined when it can. Cheap checks first. */
+/** Returns an error if the task cannot be launched with the remaining accepted resources. Cheap checks run first. */
 export function taskProblem(
   state: MasterState,
   accepted: AcceptedOffers,
@@ -119,20 +119,20 @@ function taskResourcesProblem(accepted: AcceptedOffers, resources: readonly Reso
   return problem;
 }
 
-function amountsProblem(role: string, who: string, resources: readonly Resource[], required: boolean): string | undefined {
-  if (required && resources.length === 0) return `${who} uses no resources`;
+function amountsProblem(role: string, subject: string, resources: readonly Resource[], required: boolean): string | undefined {
+  if (required && resources.length === 0) return `${subject} uses no resources`;
   const problem = validateResources(resources);
-  if (problem !== undefined) return `${who} uses invalid resources: ${problem}`;
-  const stranger = resources.find((resource) => resource.allocation_info?.role !== role);
-  if (stranger) {
-    return `${who} uses resources allocated to role '${stranger.allocation_info?.role}', but the accepted offers are allocated to role '${role}'`;
+  if (problem !== undefined) return `${subject} uses invalid resources: ${problem}`;
+  const foreign = resources.find((resource) => resource.allocation_info?.role !== role);
+  if (foreign) {
+    return `${subject} uses resources allocated to role '${foreign.allocation_info?.role}', but the accepted offers are allocated to role '${role}'`;
   }
   for (const resource of resources) {
     const wrongPath = containerPathProblem(resource);
-    if (wrongPath !== undefined) return `${who} uses invalid resources: ${wrongPath}`;
+    if (wrongPath !== undefined) return `${subject} uses invalid resources: ${wrongPath}`;
   }
   const mixed = resources.find((r) => r.revocable && resources.some((other) => other.name === r.name && !other.revocable));
-  return mixed && `${who} mixes revocable and non-revocable '${mixed.name}'`;
+  return mixed && `${subject} mixes revocable and non-revocable '${mixed.name}'`;
 }
 
 function executorProblem(
@@ -162,25 +162,25 @@ function executorProblem(
   return amountsProblem(role, "Executor", executor.resources ?? [], false) ?? volumeSupportProblem(agent, executor.resources);
 }
 
-const leastExecutorCpus = 0.01;
-const leastExecutorMemMiB = 32;
+const minExecutorCpus = 0.01;
+const minExecutorMemMiB = 32;
 
-/** The original refuses one that could not live on what it has. Ours would need nothing, but may run on an agent of the original's. */
+/** Mesos rejects a default executor with too few resources. Mesolite's needs none, but the group may run on a Mesos agent. */
 function defaultExecutorProblem({ executor_id, command, container, resources = [] }: ExecutorInfo): string | undefined {
   const id = executor_id.value;
   if (command) return "'ExecutorInfo.command' must not be set for the default executor";
   if (container && container.type !== "MESOS") return "'ExecutorInfo.container.type' must be 'MESOS' for the default executor";
   if (container?.mesos?.image) return "'ExecutorInfo.container.mesos.image' must not be set for the default executor";
-  if (!((scalarTotal(resources, "cpus") ?? 0) >= leastExecutorCpus))
-    return `Executor '${id}' uses less than ${leastExecutorCpus} cpus`;
-  if (!((scalarTotal(resources, "mem") ?? 0) >= leastExecutorMemMiB))
-    return `Executor '${id}' uses less than ${leastExecutorMemMiB} MB of mem`;
+  if (!((scalarTotal(resources, "cpus") ?? 0) >= minExecutorCpus))
+    return `Executor '${id}' uses less than ${minExecutorCpus} cpus`;
+  if (!((scalarTotal(resources, "mem") ?? 0) >= minExecutorMemMiB))
+    return `Executor '${id}' uses less than ${minExecutorMemMiB} MB of mem`;
   return scalarTotal(resources, "disk") === undefined ? `Executor '${id}' uses no disk` : undefined;
 }
 
 /**
- * By their bytes: a text form would hide the difference of unset and default fields, which agents do compare. The values of secrets are not known
- * of the one that runs.
+ * Compares encoded bytes, because a text form would hide the difference between unset and default fields, which agents do
+ * compare. Secret values are ignored because the master does not keep them for the running executor.
  */
 function sameExecutor(known: ExecutorInfo, wanted: ExecutorInfo): boolean {
   return sameBytes(ExecutorInfo.encode(known), ExecutorInfo.encode(withExecutorSecrets(wanted, withoutValue)));
@@ -195,13 +195,13 @@ function fitProblem(
   const { framework, agentId, remaining } = accepted;
   const isNew = executor && !findExecutor(state, agentId, framework.id, executor.executor_id.value);
   const needed = sumResources([...tasks.map((task) => task.resources ?? []), (isNew && executor.resources) || []]);
-  if (containsResources([...remaining, ...furtherCopies(accepted, needed)], needed)) return undefined;
+  if (containsResources([...remaining, ...additionalCopies(accepted, needed)], needed)) return undefined;
   const what = tasks.length === 1 ? "Task" : "Task group";
-  const who = isNew ? `${what} and its executor use` : `${what} uses`;
-  return `${who} more resources ${brief(needed)} than available ${brief(remaining)}`;
+  const subject = isNew ? `${what} and its executor use` : `${what} uses`;
+  return `${subject} more resources ${brief(needed)} than available ${brief(remaining)}`;
 }
 
-/** With ports in thousands of pieces the text of each of thousands of refusals would have megabytes. */
+/** With thousands of port ranges, thousands of rejection messages could otherwise take megabytes each. */
 const maxTextLength = 2_000;
 
 function brief(resources: readonly Resource[]): string {

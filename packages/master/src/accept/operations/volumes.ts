@@ -1,52 +1,52 @@
 import { err, idProblem } from "@mesolite/base";
 import { isPersistentVolume, isSameVolume, operationConversion, reservationRole, type Resource } from "@mesolite/resources";
 import type { AgentRecord } from "../../state/agent.ts";
-import { type Asker, checked, type Convert, principalProblem } from "./conversions.ts";
+import { type Requester, checked, type Convert, principalProblem } from "./conversions.ts";
 
-/** CREATE: persistent volumes of reserved disk, whose data outlives tasks. */
-export const create: Convert = checked((agent, operation, asker) => {
+/** CREATE: creates persistent volumes on reserved disk. Their data outlives tasks. */
+export const create: Convert = checked((agent, operation, requester) => {
   const conversion = operationConversion(operation);
   if (!conversion.ok) return conversion;
   const names = new Set(agent.checkpointed.filter(isPersistentVolume).map(nameOf));
   for (const volume of operation.create?.volumes ?? []) {
     const name = nameOf(volume);
-    const problem = names.has(name) ? `volume ${name} already exists on the agent` : volumeProblem(agent, volume, asker);
+    const problem = names.has(name) ? `volume ${name} already exists on the agent` : volumeProblem(agent, volume, requester);
     if (problem !== undefined) return err(problem);
     names.add(name);
   }
   return conversion;
 });
 
-/** The ids of one role's volumes are directories side by side. */
+/** Volume IDs must be unique per role, because a role's volumes are sibling directories named by ID. */
 function nameOf(volume: Resource): string {
   return `'${volume.disk?.persistence?.id}' of role '${reservationRole(volume)}'`;
 }
 
-function volumeProblem({ id }: AgentRecord, volume: Resource, asker: Asker): string | undefined {
+function volumeProblem({ id }: AgentRecord, volume: Resource, requester: Requester): string | undefined {
   const persistence = volume.disk?.persistence;
   const wrongId = idProblem(persistence?.id ?? "");
   if (wrongId !== undefined) return `the volume's ID is invalid: ${wrongId}`;
-  if (volume.shared && !asker.mayShare)
+  if (volume.shared && !requester.mayShare)
     return `a framework needs the SHARED_RESOURCES capability to create shared volumes on agent ${id}`;
-  return principalProblem(asker, persistence?.principal, "'disk.persistence'") ?? containerPathProblem(volume);
+  return principalProblem(requester, persistence?.principal, "'disk.persistence'") ?? containerPathProblem(volume);
 }
 
-/** Why a task cannot have the volume where it says; undefined when it can, and for what is no persistent volume. */
+/** Returns an error if a persistent volume's container path is invalid. Other resources always pass. */
 export function containerPathProblem({ disk }: Resource): string | undefined {
   const path = disk?.persistence && disk.volume?.container_path;
   if (path === undefined || (path !== "" && !path.split("/").includes(".."))) return undefined;
   return `the container path '${path}' of volume '${disk?.persistence?.id}' is outside the sandbox`;
 }
 
-/** DESTROY: the volumes' disk is reserved disk again, and their data is gone. */
+/** DESTROY: deletes the volumes' data and turns them back into reserved disk. */
 export const destroy: Convert = checked((agent, operation) => {
   const used = operation.destroy?.volumes?.find((volume) => agent.used.some((held) => isSameVolume(volume, held)));
   return used ? err(`volume '${used.disk?.persistence?.id}' is in use by a task`) : operationConversion(operation);
 });
 
 /**
- * GROW_VOLUME: a persistent volume takes in disk of its own reservation. SHRINK_VOLUME: it gives some back. Its data stays where it is, also
- * when it takes more than is left.
+ * GROW_VOLUME adds disk from the same reservation to a persistent volume, and SHRINK_VOLUME releases some. The data is left in
+ * place, even if it exceeds the new size.
  */
 export const resizeVolume: Convert = checked((agent, operation) =>
   agent.capabilities.has("RESIZE_VOLUME") ? operationConversion(operation) : err(`agent ${agent.id} cannot resize volumes`),
