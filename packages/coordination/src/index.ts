@@ -6,7 +6,7 @@ export * from "./disk/sim-disk.ts";
 export * from "./embedded/embedded-election.ts";
 export * from "./embedded/embedded-store.ts";
 export { decodeFrame, encodeFrame, type Frame } from "./embedded/frame.ts";
-export * from "./ports.ts";
+export * from "./interfaces.ts";
 export { type Candidate, rankCandidates } from "./zookeeper/rank-candidates.ts";
 export { keysOfZkStore, readZkTree } from "./zookeeper/read-tree.ts";
 export { zkStoreNames } from "./zookeeper/store-layout.ts";

@@ -72,13 +72,13 @@ export function jsonReply(body: HttpBody): HttpReply {
   return { kind: "reply", status: 200, headers: { "Content-Type": mediaTypes.json }, body };
 }
 
-export function badRequest(sentence: string): HttpReply {
-  return textReply(400, sentence);
+export function badRequest(message: string): HttpReply {
+  return textReply(400, message);
 }
 
 /** @param message names the missing permission */
-export function forbidden(sentence: string): HttpReply {
-  return textReply(403, sentence);
+export function forbidden(message: string): HttpReply {
+  return textReply(403, message);
 }
 
 export function notFound(): HttpReply {
@@ -90,6 +90,6 @@ export function notImplemented(): HttpReply {
 }
 
 export function methodNotAllowed(allowed: readonly string[], method: string): HttpReply {
-  const sentence = `405 Method Not Allowed. Expecting one of { '${allowed.join("', '")}' }, but received '${method}'.`;
-  return textReply(405, sentence, { Allow: allowed.join(", ") });
+  const message = `405 Method Not Allowed. Expecting one of { '${allowed.join("', '")}' }, but received '${method}'.`;
+  return textReply(405, message, { Allow: allowed.join(", ") });
 }

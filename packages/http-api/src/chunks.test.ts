@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 
 describe("chunked", () => {
-  it("keeps the text, and makes slices of some tens of kilobytes", () => {
+  it("preserves the text and produces slices of a few tens of kilobytes", () => {
     fc.assert(
       fc.property(fc.array(fc.string({ minLength: 1, maxLength: 20_000 }), { maxLength: 30 }), (parts) => {
         const slices = [...chunked(parts)];
@@ -15,7 +15,7 @@ describe("chunked", () => {
     );
   });
 
-  it("hands pauses on at once", () => {
+  it("passes empty strings through immediately", () => {
     const slices = chunked(["a", "", "b"]);
     expect(slices.next().value).toBe("");
     expect([...slices]).toEqual(["ab"]);

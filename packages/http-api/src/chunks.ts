@@ -1,7 +1,13 @@
-/** A slice is sent once it has this many characters: large enough for a write, small enough to be done in well under a millisecond. */
+/**
+ * A slice is sent once it has this many characters, which is large enough for an efficient write and takes well under a
+ * millisecond to produce.
+ */
 const sliceChars = 32 * 1024;
 
-/** Joins small texts to slices of at least 32 Ki characters (the last may be shorter); an empty text is handed on as a pause. Lazy. */
+/**
+ * Lazily joins small strings into slices of at least 32 Ki characters (the last may be shorter). An empty string is passed
+ * through so that the writer can yield.
+ */
 export function* chunked(parts: Iterable<string>): Generator<string, void, undefined> {
   let pending = "";
   for (const part of parts) {
@@ -14,12 +20,12 @@ export function* chunked(parts: Iterable<string>): Generator<string, void, undef
   if (pending !== "") yield pending;
 }
 
-/** A text that is there whole stays so, and is sent with its length. */
+/** A complete string is not chunked, so it is sent with a content length. */
 export function textBody(text: string | Iterable<string>): string | Iterable<string> {
   return typeof text === "string" ? text : chunked(text);
 }
 
-/** `[…]`, one part for each item. */
+/** Yields a JSON array, one part per item. */
 export function* arrayParts<T>(items: Iterable<T>, write: (item: T) => string): Generator<string, void, undefined> {
   let separator = "[";
   for (const item of items) {

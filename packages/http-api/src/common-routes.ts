@@ -6,27 +6,27 @@ import { type BuildInfo, flagsObject, type SystemStats, systemJson, versionJson 
 import { prometheusReply } from "./prometheus.ts";
 import { jsonView, read, route, type RouteHandler, type WriteText } from "./table.ts";
 
-/** What the rows that every daemon has look at. */
+/** The context that the routes common to all daemons need. */
 export interface CommonContext {
-  /** Who asks: views leave out what he may not see. */
+  /** The caller's permissions, which views use to filter their output. */
   readonly viewer: Viewer;
-  /** Effective flag names and values as text, those without a value left out. */
+  /** The effective flag values as text. Flags without a value are omitted. */
   readonly flags: ReadonlyMap<string, string>;
   readonly build: BuildInfo;
   readonly system: SystemStats;
-  /** Verbosity now, and the one that the daemon was started with. */
+  /** The current verbosity. `initialLoggingLevel` is the verbosity at startup. */
   readonly loggingLevel: number;
   readonly initialLoggingLevel: number;
 }
 
 const open = { realm: "none" } as const;
 
-/** Rows of the process as a whole, whatever the daemon does. */
+/** The process-level routes that every daemon serves. */
 export function commonRoutes<Context extends CommonContext>(metricsJson: WriteText<Context>, metricsText: WriteText<Context>) {
   return {
     "/version": read("Returns the version and build information.", ({ build }: Context) => versionJson(build), open),
     "/metrics/snapshot": read("Returns all metrics as one JSON object.", metricsJson),
-    // Not of the original, whose users run a program beside it for this.
+    // A Mesolite extension. Apache Mesos needs a separate exporter for this.
     "/metrics/prometheus": route("Returns all metrics in the Prometheus text format.", ({ query }, context: Context) =>
       prometheusReply(textBody(metricsText(context, query))),
     ),

@@ -14,7 +14,7 @@ function help(path: string, accept = "*/*", query: Record<string, string> = {}) 
 }
 
 describe("help", () => {
-  it("is a line for each endpoint", () => {
+  it("lists one line per endpoint", () => {
     expect(help("/help")).toMatchObject({ status: 200, type: "text/x-markdown; charset=utf-8" });
     expect(help("/help").text.split("\n").slice(2)).toEqual([
       "* `/master/state`: All of it.",
@@ -24,21 +24,21 @@ describe("help", () => {
     ]);
   });
 
-  it("is a page with links for browsers", () => {
+  it("returns an HTML page with links to browsers", () => {
     const { type, text } = help("/help", "text/html,*/*;q=0.8");
     expect(type).toBe("text/html; charset=utf-8");
     expect(text).toContain('<a href="/help/master/state">');
     expect(text).toContain("Of &#60;roles&#62; &#38; &#34;users&#34;.");
   });
 
-  it("is of one process or one endpoint, where the original's documentation links to", () => {
+  it("can be limited to one process or endpoint, at the paths that the Mesos documentation links to", () => {
     expect(help("/help/master").text).not.toContain("/version");
     expect(help("/help/master/").text).toContain("/master/weights");
     expect(help("/help/master/state").text).toBe("## `/master/state`\n\n* `/master/state`: All of it.\n");
     for (const path of ["/help/none", "/help/master/sta", "/help/mas"]) expect(help(path).status).toBe(400);
   });
 
-  it("is JSON in the original's form", () => {
+  it("returns JSON in Apache Mesos's format", () => {
     const { processes } = JSON.parse(help("/help", "*/*", { format: "json" }).text);
     expect(processes).toMatchObject([
       { id: "master", endpoints: [{ name: "/state", text: expect.stringContaining("All of it.") }, { name: "/weights" }] },

@@ -1,28 +1,29 @@
 import { badRequest, type HttpReply, jsonReply } from "./answer.ts";
 import { type ApiRequest, header } from "./request.ts";
 
-/** One endpoint, as `/help` tells of it. */
+/** The description of one endpoint in `/help`. */
 export interface EndpointHelp {
-  /** `/master/state`: the process's id, and the endpoint's name below it. */
+  /** The process ID followed by the endpoint name, as in `/master/state`. */
   readonly path: string;
-  /** Empty: any. */
+  /** Empty if all methods are allowed. */
   readonly methods: readonly string[];
-  /** One sentence. */
+  /** A one-sentence description. */
   readonly about: string;
 }
 
 /**
- * GET /help, /help/ID and /help/ID/NAME: a page for browsers, Markdown for others, and with `?format=json` what the original's tools read.
- * @param endpoints all of this daemon
+ * Serves GET /help, /help/ID and /help/ID/NAME: HTML for browsers, Markdown for other clients, and Apache Mesos's JSON format
+ * with `?format=json`.
+ * @param endpoints all endpoints of this daemon
  */
 export function helpReply(request: ApiRequest, endpoints: readonly EndpointHelp[]): HttpReply {
   const [, ...parts] = request.path.split("/").filter((part) => part !== "");
-  const asked = parts.map((part) => `/${part}`).join("");
-  const shown = endpoints.filter(({ path }) => path === asked || path.startsWith(`${asked}/`)).toSorted(byPath);
-  if (shown.length === 0) return badRequest(`There is no help for '${asked}': /help lists all endpoints.\n`);
+  const prefix = parts.map((part) => `/${part}`).join("");
+  const shown = endpoints.filter(({ path }) => path === prefix || path.startsWith(`${prefix}/`)).toSorted(byPath);
+  if (shown.length === 0) return badRequest(`There is no help for '${prefix}': /help lists all endpoints.\n`);
   if (request.query.get("format") === "json") return jsonReply(processesJson(shown));
   const isPage = String(header(request, "accept") ?? "").includes("text/html");
-  const [type, body] = isPage ? ["text/html", page(asked, shown)] : ["text/x-markdown", markdown(asked, shown)];
+  const [type, body] = isPage ? ["text/html", page(prefix, shown)] : ["text/x-markdown", markdown(prefix, shown)];
   return { kind: "reply", status: 200, headers: { "Content-Type": `${type}; charset=utf-8` }, body };
 }
 
@@ -35,19 +36,19 @@ function usage({ methods, path }: EndpointHelp): string {
   return [...(methods.length === 0 ? [] : [methods.join(", ")]), path].join(" ");
 }
 
-function markdown(asked: string, endpoints: readonly EndpointHelp[]): string {
+function markdown(prefix: string, endpoints: readonly EndpointHelp[]): string {
   const lines = endpoints.map((endpoint) => `* \`${usage(endpoint)}\`: ${endpoint.about}\n`);
-  return `## ${asked === "" ? "HELP" : `\`${asked}\``}\n\n${lines.join("")}`;
+  return `## ${prefix === "" ? "HELP" : `\`${prefix}\``}\n\n${lines.join("")}`;
 }
 
-function page(asked: string, endpoints: readonly EndpointHelp[]): string {
+function page(prefix: string, endpoints: readonly EndpointHelp[]): string {
   const rows = endpoints.map(
     (endpoint) =>
       `<tr><td><a href="/help${escapeHtml(endpoint.path)}">${escapeHtml(usage(endpoint))}</a></td><td>${escapeHtml(endpoint.about)}</td></tr>\n`,
   );
-  const title = `Help${asked === "" ? "" : ` for ${escapeHtml(asked)}`}`;
+  const title = `Help${prefix === "" ? "" : ` for ${escapeHtml(prefix)}`}`;
   const style = "body{font:15px/1.5 system-ui,sans-serif;margin:2em}td{padding:.2em 1.5em .2em 0;vertical-align:top}";
-  const up = asked === "" ? "" : '<p><a href="/help">All endpoints</a></p>\n';
+  const up = prefix === "" ? "" : '<p><a href="/help">All endpoints</a></p>\n';
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><title>${title}</title><style>${style}</style></head>
 <body><h1>${title}</h1>

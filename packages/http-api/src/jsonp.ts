@@ -1,10 +1,13 @@
 import { badRequest, type HttpBody, type HttpReply, jsonReply } from "./answer.ts";
 import { chunked } from "./chunks.ts";
 
-/** `angular.callbacks._0`, `cb`, `a[1]`: what a page would name. Anything else could be a script of somebody else's. */
+/** Matches ordinary callback names such as `angular.callbacks._0`, `cb` and `a[1]`. Anything else could inject a script. */
 const callbackName = /^[\w$.[\]]{1,200}$/;
 
-/** JSON, or with `?jsonp=NAME` the script that calls NAME with it, for pages of other origins; 400 when that is no name. */
+/**
+ * Returns JSON, or with `?jsonp=NAME` a script that passes the JSON to NAME, for cross-origin pages. Responds with 400 if NAME is
+ * invalid.
+ */
 export function jsonOrJsonp(body: HttpBody, callback: string | null | undefined): HttpReply {
   if (callback === undefined || callback === null) return jsonReply(body);
   if (!callbackName.test(callback)) return badRequest("Query parameter 'jsonp' is not a valid function name");

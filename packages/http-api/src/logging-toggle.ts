@@ -2,7 +2,7 @@ import { parseDurationMs } from "@mesolite/base";
 import { badRequest, type HttpReply, type SetLoggingLevelAnswer, textReply } from "./answer.ts";
 import type { ApiRequest } from "./request.ts";
 
-/** /logging/toggle: the level as text, or with `level` and `duration` a higher one for that long. */
+/** Serves /logging/toggle: returns the current level as text, or raises it to `level` for `duration`. */
 export function toggleLogging(
   { query }: ApiRequest,
   context: { readonly loggingLevel: number; readonly initialLoggingLevel: number },

@@ -28,13 +28,13 @@ describe("a JSON body", () => {
   const utf16 = Buffer.from(`\uFEFF${text}`, "utf16le");
 
   it.each([Buffer.from(text), Buffer.from(`\uFEFF${text}`), utf16, utf16.subarray(2)])(
-    "is read as its file was saved",
+    "is decoded in the encoding that it was saved in",
     (body) => {
       expect(parseJson(body)).toEqual({ ok: true, value: { role: "é" } });
     },
   );
 
-  it("that is none is refused in the original's words", () => {
+  it("is rejected with Apache Mesos's message if it is invalid", () => {
     expect(parseJson(Buffer.from('{\n"a":1,}'))).toEqual({ ok: false, error: "syntax error at line 2 near: }" });
   });
 });

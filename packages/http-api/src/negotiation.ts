@@ -3,12 +3,15 @@ import { decodeText, err, ok, type Result } from "@mesolite/base";
 import { badRequest, type ContentFormat, mediaTypes, type HttpReply, textReply } from "./answer.ts";
 import { type ApiRequest, header } from "./request.ts";
 
-/** The message in the body, by its Content-Type: 400 without one or when it does not parse, 415 for a type that is no Mesos format. */
+/**
+ * Decodes the body according to its Content-Type. Fails with 400 if the header is missing or the body is invalid, and with 415
+ * for an unsupported type.
+ */
 export function decodeBody<M>(request: ApiRequest, codec: MessageCodec<M>): Result<M, HttpReply> {
   return decodeMessage(header(request, "content-type"), request.body, codec);
 }
 
-/** The same of a part of it. */
+/** Like {@link decodeBody}, with an explicit content type and bytes, which may be only part of a body. */
 export function decodeMessage<M>(
   contentType: string | undefined,
   body: Uint8Array,
@@ -38,26 +41,27 @@ function decodeJson<M>(body: Uint8Array, codec: MessageCodec<M>): Result<M, Http
   }
 }
 
-/** The sentence of what the codec refused; anything else that was thrown is a bug and goes on up. */
+/** Returns the message of a codec error. Any other error is a bug and is rethrown. */
 export function wireReason(error: unknown): string {
   if (error instanceof WireError) return `: ${error.message}`;
   throw error;
 }
 
-/** A parsed body, or where parsing stopped: in the original's words, so that scripts that look for them find them. */
+/** Parses a JSON body. Errors use Apache Mesos's wording, because scripts match on it. */
 export function parseJson(body: Uint8Array | string): Result<unknown> {
   const text = typeof body === "string" ? body : decodeUtf8(body);
   try {
     return ok(JSON.parse(text));
   } catch (error) {
-    // A file with a byte-order mark, or in UTF-16. Seldom: the many bodies of frameworks are not looked at for that.
+    // The body may have a byte-order mark or be UTF-16. That is rare, so it is only checked after a failure, which keeps
+    // framework calls fast.
     const decoded = typeof body === "string" ? undefined : decodeText(body);
     if (decoded?.ok && decoded.value !== text) return parseJson(decoded.value);
     return err(describeJsonError(text, (error as Error).message));
   }
 }
 
-/** Longest excerpt of a bad body that an answer repeats. */
+/** The maximum length of the excerpt of an invalid body in an error response. */
 const excerptChars = 200;
 
 function describeJsonError(text: string, message: string): string {
@@ -69,7 +73,7 @@ function describeJsonError(text: string, message: string): string {
   return `syntax error at line ${line} near: ${rest}`;
 }
 
-/** The format that the client gets: JSON when both are welcome, 406 when neither is. */
+/** Chooses the response format from the Accept header. Prefers JSON, and fails with 406 if neither format is acceptable. */
 export function acceptedFormat(request: ApiRequest): Result<ContentFormat, HttpReply> {
   const accept = header(request, "accept");
   if (accepts(accept, mediaTypes.json)) return ok("json");
@@ -77,7 +81,10 @@ export function acceptedFormat(request: ApiRequest): Result<ContentFormat, HttpR
   return err(textReply(406, `Expecting 'Accept' to allow '${mediaTypes.protobuf}' or '${mediaTypes.json}'`));
 }
 
-/** Whether an Accept header (none: anything) allows a media type. The most exact of its entries decides; `q=0` forbids. */
+/**
+ * Whether an Accept header allows a media type. A missing header allows everything. The most specific entry decides, and `q=0`
+ * rejects the type.
+ */
 export function accepts(accept: string | undefined, mediaType: string): boolean {
   if (accept === undefined) return true;
   const entries = accept

@@ -1,5 +1,5 @@
 import { deepEqual, equal } from "node:assert/strict";
-import type { Election, Membership } from "../ports.ts";
+import type { Election, Membership } from "../interfaces.ts";
 import type { ContractCase } from "./contract-case.ts";
 
 /** The test environment. Every case gets a new, empty group. */

@@ -1,5 +1,5 @@
 import { deepEqual, equal, ok } from "node:assert/strict";
-import { type Put, type Store, StoreError } from "../ports.ts";
+import { type Put, type Store, StoreError } from "../interfaces.ts";
 import type { ContractCase } from "./contract-case.ts";
 
 /** The test environment that an implementation provides. Every case gets a new, empty one. */

@@ -1,4 +1,4 @@
-import type { Election, Membership } from "../ports.ts";
+import type { Election, Membership } from "../interfaces.ts";
 
 /**
  * Leader election within one process. The first candidate leads until it resigns, and then the next one takes over. A leader is

@@ -8,7 +8,7 @@ import { electionContract } from "../contract/election-contract.ts";
 import { storeContract } from "../contract/store-contract.ts";
 import { nodeDisk } from "../disk/node-disk.ts";
 import { SimDisk } from "../disk/sim-disk.ts";
-import type { Put, Store, StoreError } from "../ports.ts";
+import type { Put, Store, StoreError } from "../interfaces.ts";
 import { EmbeddedGroup } from "./embedded-election.ts";
 import { openEmbeddedStore } from "./embedded-store.ts";
 

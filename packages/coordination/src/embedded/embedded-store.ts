@@ -1,6 +1,6 @@
 import { isOutOfSpace } from "@mesolite/base";
 import { type Disk, type DiskFile, type DiskLock, errorCode, LockHeldError } from "../disk/disk.ts";
-import { type Put, type Store, StoreError } from "../ports.ts";
+import { type Put, type Store, StoreError } from "../interfaces.ts";
 import { encodeFrame } from "./frame.ts";
 import { logName, readGenerations, type Recovered } from "./read-generations.ts";
 import { Reserve } from "./reserve.ts";

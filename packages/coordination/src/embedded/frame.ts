@@ -1,5 +1,5 @@
 import { crc32 } from "node:zlib";
-import type { Put } from "../ports.ts";
+import type { Put } from "../interfaces.ts";
 
 /**
  * The size of a frame header. A frame in a log or snapshot file holds the data of one sync under one checksum:

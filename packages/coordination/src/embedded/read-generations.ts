@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Disk } from "../disk/disk.ts";
-import { StoreError } from "../ports.ts";
+import { StoreError } from "../interfaces.ts";
 import { decodeFrame, findLaterFrame } from "./frame.ts";
 
 /** `<n>.log` holds the commits of generation n, and `<n>.snapshot` holds the contents before those commits. */

@@ -2,7 +2,7 @@ import { Random } from "@mesolite/base";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { SimDisk } from "../disk/sim-disk.ts";
-import type { Put, Store } from "../ports.ts";
+import type { Put, Store } from "../interfaces.ts";
 import { openEmbeddedStore, type ReservingStore } from "./embedded-store.ts";
 
 const reserveFileBytes = 2_000;

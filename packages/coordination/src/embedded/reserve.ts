@@ -7,7 +7,7 @@
  * indefinitely, as long as the data that changed since the disk became full fits into one file.
  */
 import type { Disk, DiskFile } from "../disk/disk.ts";
-import type { Put } from "../ports.ts";
+import type { Put } from "../interfaces.ts";
 import { decodeFrame, encodeFrame } from "./frame.ts";
 import { logName, readFrames, readGenerations, snapshotName } from "./read-generations.ts";
 

@@ -1,5 +1,5 @@
 import type { Disk, DiskFile } from "../disk/disk.ts";
-import type { Put } from "../ports.ts";
+import type { Put } from "../interfaces.ts";
 import { encodeFrame } from "./frame.ts";
 import { snapshotName } from "./read-generations.ts";
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
-import { StoreError } from "../ports.ts";
+import { StoreError } from "../interfaces.ts";
 import { register, type Registration, type RegistrationOptions, withdraw } from "./registration.ts";
 import { GroupWatch } from "./group-watch.ts";
 import { describeError, isSessionEnd, isTransient } from "./errors.ts";
@@ -85,7 +85,7 @@ export class Candidacy {
         else {
           const message = describeError(`cannot join the leader election in ${group}`, error, sessions.user);
           if (!isTransient(error) && refused(new StoreError("io", message, { cause: error }))) return;
-          sessions.complain(message);
+          sessions.logThrottled(message);
           await this.#pause(isTransient(error) ? transientRetryMs : rejectedRetryMs);
         }
       }

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { sameBytes } from "@mesolite/base";
 import { type ChangeRequest, isZooKeeperError, type ZooKeeper, type ZooKeeperErrorCode } from "@mesolite/zookeeper";
-import { StoreError } from "../ports.ts";
+import { StoreError } from "../interfaces.ts";
 import { describeError, isSessionEnd, isTransient, isRetryable } from "./errors.ts";
 import { privateMark, writesPath } from "./store-layout.ts";
 import type { ZkSessions } from "./zk-sessions.ts";

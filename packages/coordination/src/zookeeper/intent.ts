@@ -1,6 +1,6 @@
 import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
-import { type Put, StoreError } from "../ports.ts";
+import { type Put, StoreError } from "../interfaces.ts";
 import { split } from "./stored-value.ts";
 
 const deflate = promisify(deflateRaw);

@@ -1,5 +1,5 @@
 import type { Acl, ChangeRequest } from "@mesolite/zookeeper";
-import type { Put } from "../ports.ts";
+import type { Put } from "../interfaces.ts";
 import { changeOverheadBytes, maxMultiBytes, maxMultiChanges, nodePathOf } from "./store-layout.ts";
 import { encodeValue, type StoredValue } from "./stored-value.ts";
 

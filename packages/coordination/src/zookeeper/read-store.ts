@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import type { ZooKeeper } from "@mesolite/zookeeper";
-import { StoreError } from "../ports.ts";
+import { StoreError } from "../interfaces.ts";
 import { type FencedWriter, isCausedBy } from "./fenced-writer.ts";
 import { pooled } from "./pooled.ts";
 import { bucketNames, keyOf, privateMark, writesPath, zkStoreNames } from "./store-layout.ts";

@@ -1,5 +1,5 @@
 import { isZooKeeperError } from "@mesolite/zookeeper";
-import { StoreError } from "../ports.ts";
+import { StoreError } from "../interfaces.ts";
 import { pooled } from "./pooled.ts";
 import { describeError, isTransient } from "./errors.ts";
 import { bucketNames, keyOf } from "./store-layout.ts";

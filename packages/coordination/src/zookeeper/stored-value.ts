@@ -1,6 +1,6 @@
 import { promisify } from "node:util";
 import { deflateRaw, inflateRaw } from "node:zlib";
-import { StoreError } from "../ports.ts";
+import { StoreError } from "../interfaces.ts";
 import { maxPartBytes } from "./store-layout.ts";
 
 const deflate = promisify(deflateRaw);

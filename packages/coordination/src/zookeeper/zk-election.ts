@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Election, StoreError } from "../ports.ts";
+import { type Election, StoreError } from "../interfaces.ts";
 import { Candidacy } from "./candidacy.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
-import type { Membership } from "../ports.ts";
+import type { Membership } from "../interfaces.ts";
 import { GroupWatch } from "./group-watch.ts";
 import type { Candidate } from "./rank-candidates.ts";
 import { describeError, isSessionEnd, isTransient } from "./errors.ts";
@@ -70,7 +70,7 @@ class Follower {
         if (this.#stopped || this.#sessions.closed) return;
         this.#notify(undefined, undefined);
         if (isSessionEnd(error)) return;
-        this.#sessions.complain(describeError(`cannot watch the leader in ${this.#group}`, error, this.#sessions.user));
+        this.#sessions.logThrottled(describeError(`cannot watch the leader in ${this.#group}`, error, this.#sessions.user));
         await sleep(isTransient(error) ? transientRetryMs : rejectedRetryMs, undefined, { ref: false });
       }
     }

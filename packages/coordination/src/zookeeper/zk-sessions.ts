@@ -9,7 +9,7 @@ import {
   type ZooKeeperAddress,
   type ZooKeeperOptions,
 } from "@mesolite/zookeeper";
-import { StoreError } from "../ports.ts";
+import { StoreError } from "../interfaces.ts";
 
 export interface ZkSessionsOptions {
   /** `zk://user:password@host1:port1,host2:port2/path` */
@@ -86,7 +86,7 @@ export class ZkSessions {
   }
 
   /** Logs a message about an operation that is being retried. The same message is logged at most once a minute. */
-  complain(message: string): void {
+  logThrottled(message: string): void {
     const nowMs = performance.now();
     if (nowMs - (this.#lastLoggedMs.get(message) ?? -Infinity) < logIntervalMs) return;
     if (this.#lastLoggedMs.size >= maxRecentMessages) this.#lastLoggedMs.clear();
@@ -137,7 +137,7 @@ export class ZkSessions {
     // One of the client's users closed it.
     if (state.kind === "closed") this.#renewTimer = setTimeout(() => this.#renew(), 0);
     if (state.kind === "authFailed") {
-      this.complain(`ZooKeeper ${state.why} (user "${this.user ?? ""}"); retrying every 5 s`);
+      this.logThrottled(`ZooKeeper ${state.why} (user "${this.user ?? ""}"); retrying every 5 s`);
       this.#renewTimer = setTimeout(() => this.#renew(), authRetryMs);
     }
   }

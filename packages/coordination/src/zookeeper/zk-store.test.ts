@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { creatorAcl, digestAcl, openAcl, readAcl, ZooKeeper } from "@mesolite/zookeeper";
 import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import type { Put, Store } from "../ports.ts";
+import type { Put, Store } from "../interfaces.ts";
 import { ZkElection } from "./zk-election.ts";
 import { ZkSessions } from "./zk-sessions.ts";
 import { openZkStore } from "./zk-store.ts";

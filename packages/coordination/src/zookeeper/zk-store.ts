@@ -1,5 +1,5 @@
 import type { ZooKeeper } from "@mesolite/zookeeper";
-import { type Put, type Store, StoreError } from "../ports.ts";
+import { type Put, type Store, StoreError } from "../interfaces.ts";
 import { FencedWriter, isCausedBy } from "./fenced-writer.ts";
 import { decodeIntent, encodeIntent } from "./intent.ts";
 import { makePrivate } from "./make-private.ts";
@@ -121,7 +121,7 @@ class ZkStore implements Store {
     const [first, ...others] = await makePrivate(writer, client, root);
     if (first === undefined) return;
     const nodes = others.length === 0 ? first : `${first} and ${others.length} more`;
-    sessions.complain(
+    sessions.logThrottled(
       `cannot make the ZooKeeper node ${nodes} private: user "${sessions.user}" lacks the admin permission. Remove world:anyone with setAcl`,
     );
   }

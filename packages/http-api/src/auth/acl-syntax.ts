@@ -7,7 +7,7 @@ export function appProblem(path: string): string | undefined {
   return `"${path}" is not a valid app or group ID: expected an ID such as /eng/web, or /eng/% for everything under /eng`;
 }
 
-export function isTexts(values: unknown): values is readonly string[] {
+export function isStringArray(values: unknown): values is readonly string[] {
   return Array.isArray(values) && values.every((value) => typeof value === "string");
 }
 
@@ -17,11 +17,11 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
 
 export function unknownMemberIn(value: Readonly<Record<string, unknown>>, known: readonly string[]): string | undefined {
   const unknown = Object.keys(value).find((name) => !known.includes(name));
-  return unknown === undefined ? undefined : `unknown field "${unknown}"${orRather(unknown, known)}`;
+  return unknown === undefined ? undefined : `unknown field "${unknown}"${suggestionFor(unknown, known)}`;
 }
 
 /** Returns `: did you mean x or y?` if there are similar names, or otherwise lists the valid names if there are few. */
-export function orRather(name: string, known: readonly string[]): string {
+export function suggestionFor(name: string, known: readonly string[]): string {
   const near = nearestNames(name, known);
   if (near.length > 0) return `: did you mean ${near.join(" or ")}?`;
   return known.length > 10 ? "" : `: expected one of ${known.join(", ")}`;

@@ -3,10 +3,10 @@ import type { Result } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 import { type HttpReply, textReply } from "../answer.ts";
 import type { Realm } from "../table.ts";
-import { areSame } from "./are-same.ts";
+import { constantTimeEqual } from "./constant-time-equal.ts";
 import { parseBasicLogin } from "./basic-login.ts";
 import type { Credentials } from "./credentials.ts";
-import { areOfExecutor, type ExecutorIdentity } from "./executor-token.ts";
+import { areExecutorClaims, type ExecutorIdentity } from "./executor-token.ts";
 import { parseToken } from "./json-web-token.ts";
 
 /** The realms of a daemon that require authentication, and the credentials that it accepts. */
@@ -50,27 +50,28 @@ export type Admission =
   | { readonly kind: "admitted"; readonly principal: string; readonly by: "password" | "token" }
   | { readonly kind: "admitted"; readonly executor: ExecutorIdentity };
 
-const anybody: Admission = { kind: "admitted" };
-const nobody: Admission = { kind: "refused" };
+const anonymous: Admission = { kind: "admitted" };
+const rejected: Admission = { kind: "refused" };
 
 /** These realms never accept passwords. */
-const forExecutors: ReadonlySet<Realm> = new Set(["executor", "resource-provider"]);
+const executorRealms: ReadonlySet<Realm> = new Set(["executor", "resource-provider"]);
 
 /** As in Apache Mesos, a realm that does not require authentication ignores credentials, even wrong ones. */
 export function admit(locks: Locks, realm: Realm, authorization: string | undefined): Admission {
-  if (!locks.realms.has(realm)) return anybody;
+  if (!locks.realms.has(realm)) return anonymous;
   const token = /^Bearer +(\S+) *$/i.exec(authorization ?? "")?.[1];
-  if (token === undefined) return forExecutors.has(realm) ? nobody : logIn(locks, authorization);
+  if (token === undefined) return executorRealms.has(realm) ? rejected : logIn(locks, authorization);
   const { tokens, principalOf } = locks;
-  const ofPeople = forExecutors.has(realm) ? undefined : principalOf;
-  if (tokens?.realms.has(realm) && (ofPeople === undefined || namesExecutor(token))) return admitExecutor(tokens.read(token));
-  return ofPeople === undefined ? nobody : admitPrincipal(ofPeople(token));
+  const readOperator = executorRealms.has(realm) ? undefined : principalOf;
+  if (tokens?.realms.has(realm) && (readOperator === undefined || isExecutorToken(token)))
+    return admitExecutor(tokens.read(token));
+  return readOperator === undefined ? rejected : admitPrincipal(readOperator(token));
 }
 
 /** In a realm that accepts both kinds of token, the unverified claims decide which kind to check for. */
-function namesExecutor(token: string): boolean {
+function isExecutorToken(token: string): boolean {
   const parsed = parseToken(token);
-  return parsed.ok && areOfExecutor(parsed.value.claims);
+  return parsed.ok && areExecutorClaims(parsed.value.claims);
 }
 
 function admitExecutor(found: Result<ExecutorIdentity>): Admission {
@@ -90,29 +91,29 @@ const looksLikeToken = /^eyJ[\w-]*\.[\w-]+\.[\w-]*$/;
 /** Checks basic authentication. Browsers and old clients support nothing else, so the password may also be a token. */
 function logIn({ secrets, principalOf }: Locks, authorization: string | undefined): Admission {
   const login = parseBasicLogin(authorization);
-  if (login === undefined) return nobody;
+  if (login === undefined) return rejected;
   const { principal, secret } = login;
   const expected = secrets.get(principal);
   // An unknown principal takes as long as a wrong password, so that timing does not reveal which names exist.
-  const isRight = areSame(secret, expected ?? nobodys);
-  if (isRight && expected !== undefined) return { kind: "admitted", principal, by: "password" };
+  const matches = constantTimeEqual(secret, expected ?? dummySecret);
+  if (matches && expected !== undefined) return { kind: "admitted", principal, by: "password" };
   const token = principalOf && decodeUtf8(secret);
   if (principalOf && token !== undefined && looksLikeToken.test(token)) return admitPrincipal(principalOf(token), principal);
   return { kind: "refused", named: principal };
 }
 
-const nobodys = encodeUtf8("the secret of nobody");
+const dummySecret = encodeUtf8("the secret of nobody");
 
 /**
  * Builds the 401 responses of the master or agent, with Apache Mesos's realm names.
  * @param takesTokens whether operator tokens are accepted
  */
 export function refusalsOf(program: "master" | "agent", takesTokens = false): Locks["refusal"] {
-  const sentence = `This ${program} requires authentication: send a principal and secret, as in \`curl -u PRINCIPAL:SECRET\`${takesTokens ? orToken : ""}\n`;
+  const message = `This ${program} requires authentication: send a principal and secret, as in \`curl -u PRINCIPAL:SECRET\`${takesTokens ? orToken : ""}\n`;
   return (realm, refused) => {
     const name = `mesos-${program}-${realm}`;
-    const isForExecutors = forExecutors.has(realm) || (!takesTokens && refused?.problem !== undefined);
-    return isForExecutors ? executorChallenge(name, refused?.problem) : challenge(name, sentence, refused);
+    const isForExecutors = executorRealms.has(realm) || (!takesTokens && refused?.problem !== undefined);
+    return isForExecutors ? executorChallenge(name, refused?.problem) : challenge(name, message, refused);
   };
 }
 
@@ -121,16 +122,16 @@ export const orToken = ", or a token, as in `Authorization: Bearer TOKEN`";
 
 /** Uses the same header as Apache Mesos, because executor clients may inspect it. */
 function executorChallenge(realm: string, problem: string | undefined): HttpReply {
-  const sentence =
+  const message =
     problem === undefined
       ? "This agent requires executor authentication: send the token from MESOS_EXECUTOR_AUTHENTICATION_TOKEN as `Authorization: Bearer TOKEN`"
       : `The token ${problem}: this agent only accepts tokens that it issued to its executors`;
-  return tokenChallenge(realm, sentence, problem);
+  return tokenChallenge(realm, message, problem);
 }
 
-function tokenChallenge(realm: string, sentence: string, problem: string | undefined): HttpReply {
+function tokenChallenge(realm: string, message: string, problem: string | undefined): HttpReply {
   const why = problem === undefined ? "" : `, error="invalid_token", error_description="The token ${problem}"`;
-  return textReply(401, `${sentence}\n`, { "WWW-Authenticate": `Bearer realm="${realm}"${why}` });
+  return textReply(401, `${message}\n`, { "WWW-Authenticate": `Bearer realm="${realm}"${why}` });
 }
 
 /**
@@ -138,8 +139,8 @@ function tokenChallenge(realm: string, sentence: string, problem: string | undef
  * rejected.
  * @param realm shown to the user in the login prompt
  */
-export function challenge(realm: string, sentence: string, { named, problem }: Partial<Refused> = {}): HttpReply {
+export function challenge(realm: string, message: string, { named, problem }: Partial<Refused> = {}): HttpReply {
   if (problem !== undefined && named === undefined) return tokenChallenge(realm, `The token ${problem}`, problem);
-  const why = problem === undefined ? sentence : `The token ${problem}\n`;
+  const why = problem === undefined ? message : `The token ${problem}\n`;
   return textReply(401, why, { "WWW-Authenticate": `Basic realm="${realm}"` });
 }

@@ -34,11 +34,11 @@ test.each([
     "line 1, column 29: invalid value: put strings in double quotes, and write numbers like 0.5",
   ],
   ['{"principal":"ann",s3cret:1}', "line 1, column 20: invalid key: keys must be in double quotes"],
-])("refuses %j without a word of its secrets", (text, expected) => {
+])("rejects %j without revealing its secrets", (text, expected) => {
   expect(parseCredentials(text)).toEqual({ ok: false, error: expected });
 });
 
-test("a file for one program has one credential", () => {
+test("a single-credential file must contain exactly one credential", () => {
   expect(parseCredential("ann s3cret")).toEqual({ ok: true, value: { principal: "ann", secret: "s3cret" } });
   expect(parseCredential("ann s3cret\nbob other")).toEqual({
     ok: false,
@@ -48,7 +48,7 @@ test("a file for one program has one credential", () => {
 
 const word = fc.stringMatching(/^[^\s{[]\S{0,20}$/u);
 
-test("any words are read as lines, and any texts as JSON, to the same credentials", () => {
+test("the line format and the JSON format yield the same credentials", () => {
   const lineEnd = fc.constantFrom("\n", "\r\n", "\r", "\n\n");
   fc.assert(
     fc.property(fc.uniqueArray(word, { minLength: 1, maxLength: 5 }), word, lineEnd, (principals, secret, end) => {
@@ -59,7 +59,7 @@ test("any words are read as lines, and any texts as JSON, to the same credential
   );
 });
 
-test("whatever the file is, no secret is in the sentence that refuses it", () => {
+test("an error message never contains a secret", () => {
   const secret = "s3cret-of-ann";
   const around = fc.oneof(
     fc.string(),

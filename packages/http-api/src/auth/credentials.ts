@@ -1,4 +1,4 @@
-/** Files with principals and their secrets, as the flags `--credentials`, `--credential` and `--http_credentials` name them. */
+/** Parses the files of principals and secrets given by `--credentials`, `--credential` and `--http_credentials`. */
 import { err, ok, parseJsonText, type Result, splitLines } from "@mesolite/base";
 
 export interface Credential {
@@ -10,8 +10,8 @@ export interface Credential {
 export type Credentials = ReadonlyMap<string, string>;
 
 /**
- * The principals of a file: `{"credentials": [{"principal": …, "secret": …}]}`, or a line `PRINCIPAL SECRET` for each.
- * @returns else one sentence, which quotes no secret
+ * Parses a credentials file: `{"credentials": [{"principal": …, "secret": …}]}`, or one `PRINCIPAL SECRET` line per principal.
+ * @returns the credentials, or an error message that never contains a secret
  */
 export function parseCredentials(text: string): Result<Credentials> {
   const entries = looksLikeJson(text) ? credentialsOfJson(text) : credentialsOfLines(text);
@@ -19,14 +19,14 @@ export function parseCredentials(text: string): Result<Credentials> {
   if (entries.value.length === 0) return err("no credentials found");
   const secrets = new Map<string, string>();
   for (const { principal, secret } of entries.value) {
-    // Which of the two counts would depend on who reads the file.
+    // Different programs could disagree on which duplicate applies.
     if (secrets.has(principal)) return err(`duplicate principal "${principal}"`);
     secrets.set(principal, secret);
   }
   return ok(secrets);
 }
 
-/** The one credential of a file: `{"principal": …, "secret": …}`, or `PRINCIPAL SECRET`; also a list that has a single one. */
+/** Parses a file with a single credential: `{"principal": …, "secret": …}`, `PRINCIPAL SECRET`, or a list with one entry. */
 export function parseCredential(text: string): Result<Credential> {
   const all = parseCredentials(text);
   if (!all.ok) return all;

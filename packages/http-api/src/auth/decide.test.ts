@@ -104,7 +104,7 @@ describe.each<[string, AclAction, readonly AclRule[], boolean, readonly Row[]]>(
   });
 });
 
-/** The original's two tables: whether a rule's entity speaks of who asks, and whether it allows it. */
+/** Apache Mesos's two lookup tables: whether a rule's entity matches the request, and whether it allows the request. */
 function match(asked: string | undefined, entity: AclEntity, isRole: boolean): { speaks: boolean; allows: boolean } {
   if (entity === "ANY") return { speaks: true, allows: true };
   if (entity === "NONE") return { speaks: true, allows: false };
@@ -119,7 +119,7 @@ function match(asked: string | undefined, entity: AclEntity, isRole: boolean): {
   return { speaks: isThere, allows: isThere };
 }
 
-test("any rules decide as the original's tables do", () => {
+test("decisions match Apache Mesos's tables for any rules", () => {
   const name = fc.constantFrom("a", "b", "a/b", "a/b/c", "ab", "a/%", "a/b/%");
   const entity = fc.oneof(fc.constantFrom("ANY" as const, "NONE" as const), fc.array(name, { maxLength: 3 }));
   const rules = fc.array(fc.record({ principals: entity, objects: entity }), { maxLength: 4 });

@@ -1,6 +1,6 @@
 import { type AclAction, aclActions, type AclObjects } from "./acl-actions.ts";
 
-/** Whom, or what, a rule is about: everybody, nobody, or those with these names. */
+/** The principals or objects of a rule: all, none, or a list of names. */
 export type AclEntity = "ANY" | "NONE" | readonly string[];
 
 export interface AclRule {
@@ -8,17 +8,20 @@ export interface AclRule {
   readonly objects: AclEntity;
 }
 
-/** Who may do what. Plain data: a recorded master has it among its flags. */
+/** The parsed ACL file. It is plain data, because a master's recording stores it with the flags. */
 export interface Acls {
-  /** Whether that is allowed of which no rule speaks. */
+  /** Whether to allow an action that no rule matches. */
   readonly permissive: boolean;
-  /** In the order of the file. */
+  /** The rules of each action, in file order. */
   readonly rules: { readonly [A in AclAction]?: readonly AclRule[] };
-  /** In the order of the file. */
+  /** The policies in file order. */
   readonly appPolicies?: readonly AppPolicy[];
 }
 
-/** What the definitions with certain ids may use, with the member names of the file. docs/operations/authorization.md describes each member. */
+/**
+ * What the definitions with certain IDs may use. The field names are those of the ACL file, and are described in
+ * docs/operations/authorization.md.
+ */
 export interface AppPolicy {
   readonly apps: readonly string[];
   readonly unrestricted?: boolean;
@@ -33,77 +36,77 @@ export interface AppPolicy {
   readonly custom_executors?: boolean;
 }
 
-/** Somebody wants to do something. */
+/** An authorization request. */
 export interface AclQuestion {
-  /** Who was authenticated, or is believed. Of anybody else only rules for ANY and NONE speak. */
+  /** The authenticated or claimed principal. If absent, only rules for ANY and NONE match. */
   readonly principal?: string | undefined;
   readonly action: AclAction;
-  /** A role, a user, a path…; absent when it is about nothing in particular, or about everything. */
+  /** A role, user, path or similar. Absent if the action has no specific object, or applies to all objects. */
   readonly object?: string | undefined;
 }
 
 export interface AclDecision {
   readonly isAllowed: boolean;
-  /** The place, from 0, of the rule that decides among those of its action; absent when none speaks of it. */
+  /** The 0-based index of the deciding rule among the action's rules. Absent if no rule matched. */
   readonly rule?: number;
 }
 
-/** The first rule that speaks of both decides. One that says NONE speaks of everybody, to forbid it. */
+/** The first rule that matches both the principal and the object decides. NONE matches everything and denies it. */
 export function decide({ rules, permissive }: Acls, { principal, action, object }: AclQuestion): AclDecision {
   const { kind } = aclActions[action];
   const named = kind === "whole" ? undefined : object;
   for (const [rule, { principals, objects }] of (rules[action] ?? []).entries())
-    if (speaksOf(principals, principal, "name") && speaksOf(objects, named, kind))
+    if (matches(principals, principal, "name") && matches(objects, named, kind))
       return { isAllowed: principals !== "NONE" && objects !== "NONE", rule };
   return { isAllowed: permissive };
 }
 
 /**
- * Whether an action is allowed whatever it is done to. It may say no where a later rule forbids only what an earlier one has allowed: it is
- * asked where nobody knows to what something is done.
+ * Whether an action is allowed on every object, for cases where the object is unknown. It is conservative: it may return false if
+ * a later rule only denies what an earlier rule has already allowed.
  */
 export function allowsAll({ rules, permissive }: Acls, principal: string | undefined, action: AclAction): boolean {
   for (const { principals, objects } of rules[action] ?? []) {
-    if (!speaksOf(principals, principal, "name")) continue;
+    if (!matches(principals, principal, "name")) continue;
     if (principals === "NONE" || objects === "NONE") return false;
     if (objects === "ANY") return true;
   }
   return permissive;
 }
 
-/** Whether there may be something that an action is allowed to be done to: where not, nobody needs to ask. */
+/** Whether the action may be allowed on at least one object. If not, individual objects need not be checked. */
 export function allowsSome({ rules, permissive }: Acls, principal: string | undefined, action: AclAction): boolean {
   for (const { principals, objects } of rules[action] ?? []) {
-    if (!speaksOf(principals, principal, "name")) continue;
+    if (!matches(principals, principal, "name")) continue;
     if (principals !== "NONE" && objects !== "NONE" && objects.length > 0) return true;
     if (typeof objects === "string") return false;
   }
   return permissive;
 }
 
-/** Why the rules forbid it, to whoever asked; undefined when they allow it. */
+/** Returns the error message for the caller if the rules deny the request, otherwise undefined. */
 export function refusalText(acls: Acls, question: AclQuestion): string | undefined {
   return decide(acls, question).isAllowed ? undefined : refusalSentence(question);
 }
 
-/** What whoever is refused reads: the right that is missing. */
+/** The error message for a denied request, which names the missing permission. */
 export function refusalSentence({ principal, action, object }: AclQuestion): string {
   const who = principal === undefined ? "An unauthenticated client" : `Principal '${principal}'`;
   return `${who} is not authorized for ${object === undefined ? action : `${action} of '${object}'`}`;
 }
 
-/** Whether ids and patterns such as `/eng/%` include an id. */
+/** Whether a list of IDs and patterns such as `/eng/%` covers an ID. */
 export function coversApp(apps: readonly string[], id: string): boolean {
-  return speaksOf(apps, id, "app");
+  return matches(apps, id, "app");
 }
 
-function speaksOf(entity: AclEntity, name: string | undefined, kind: AclObjects["kind"]): boolean {
+function matches(entity: AclEntity, name: string | undefined, kind: AclObjects["kind"]): boolean {
   if (typeof entity === "string") return true;
   if (name === undefined) return false;
   return entity.includes(name) || ((kind === "role" || kind === "app") && entity.some((value) => isBelow(name, value)));
 }
 
-/** @param value `eng/%` has all names below `eng`, but not `eng` itself */
+/** @param value a pattern; `eng/%` matches all names below `eng`, but not `eng` itself */
 function isBelow(name: string, value: string): boolean {
   return value.endsWith("/%") && name.length >= value.length && name.startsWith(value.slice(0, -1));
 }

@@ -11,14 +11,14 @@ const nowSec = 1_700_000_000;
 const read = (token: string) => readExecutorToken(token, sign, nowSec);
 
 const part = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString("base64url");
-/** As anybody makes one who has the key. */
+/** Signs an arbitrary payload and header with the key. */
 function signed(payload: unknown, header: unknown = { alg: "HS256" }): string {
   const text = `${part(header)}.${part(payload)}`;
   return `${text}.${Buffer.from(sign(text)).toString("base64url")}`;
 }
 
-/** RFC 7515, appendix A.1: the key and token of others. */
-test("the example of the standard is signed rightly", () => {
+/** The key and token are from RFC 7515, appendix A.1. */
+test("accepts the signature of the RFC's example token", () => {
   const key = Buffer.from("AyM1SysPpbyDfgZld3umj1qzKObwVMkoqQ-EstJQLr_T-1qS0gZH75aKtMN3Yj0iPS4hcgUuTwjAzZr1Z9CAow", "base64url");
   const token =
     "eyJ0eXAiOiJKV1QiLA0KICJhbGciOiJIUzI1NiJ9.eyJpc3MiOiJqb2UiLA0KICJleHAiOjEzMDA4MTkzODAsDQogImh0dHA6Ly9leGFtcGxlLmNvbS9pc19yb290Ijp0cnVlfQ.dBjftJeZ4CVP-mB92K27uhbUJU1p1r_wW1gFWFOEjXk";
@@ -29,7 +29,7 @@ test("the example of the standard is signed rightly", () => {
 
 const ids = fc.string({ unit: "binary", maxLength: 255 }).filter((id) => id.isWellFormed());
 
-test("every executor is known by its token, which no other key makes", () => {
+test("a token identifies its executor and is only valid with its own key", () => {
   fc.assert(
     fc.property(ids, ids, ids, (frameworkId, executorId, containerId) => {
       const someone = { frameworkId, executorId, containerId };
@@ -44,7 +44,7 @@ test("every executor is known by its token, which no other key makes", () => {
   );
 });
 
-test("a token with one character changed, left out or put in is refused with a sentence", () => {
+test("rejects a token with a changed, removed or inserted character", () => {
   const token = executorToken(identity, sign);
   fc.assert(
     fc.property(fc.nat(token.length - 1), fc.string({ maxLength: 2 }), (at, inserted) => {
@@ -55,7 +55,7 @@ test("a token with one character changed, left out or put in is refused with a s
   );
 });
 
-test("whatever comes, there is an answer that quotes nothing of it", () => {
+test("error messages never quote the input", () => {
   fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => void expect(read(text).ok).toBe(false)));
   fc.assert(
     fc.property(fc.json(), fc.json(), (header, payload) => {
@@ -86,7 +86,7 @@ test.each([
   expect(read(token)).toEqual({ ok: false, error });
 });
 
-test("clocks may differ by a minute", () => {
+test("tolerates a minute of clock skew", () => {
   for (const times of [{ exp: nowSec - 59 }, { nbf: nowSec + 59 }, { exp: nowSec + 9, nbf: nowSec - 9, iat: 0 }])
     expect(read(signed({ ...claims, ...times }))).toEqual({ ok: true, value: identity });
 });

@@ -1,10 +1,10 @@
-/** Tokens by which an agent knows executors again: JSON web tokens with HMAC-SHA256, in the original's form. */
+/** Tokens that identify executors to their agent: JSON Web Tokens with HMAC-SHA256, in Apache Mesos's format. */
 import { err, ok, type Result } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
-import { areSame } from "./are-same.ts";
+import { constantTimeEqual } from "./constant-time-equal.ts";
 import { base64Url, type Claims, parseToken, timeProblem, tokenOf } from "./json-web-token.ts";
 
-/** Who an executor is: the claims `fid`, `eid` and `cid`. */
+/** An executor's identity, from the claims `fid`, `eid` and `cid`. */
 export interface ExecutorIdentity {
   readonly frameworkId: string;
   readonly executorId: string;
@@ -14,19 +14,19 @@ export interface ExecutorIdentity {
 /** HMAC-SHA256 with a key that only the shell knows. */
 export type Sign = (text: string) => Uint8Array;
 
-/** It has no end: it dies with the container that it names. */
+/** The token has no expiration time. It becomes useless when its container is destroyed. */
 export function executorToken({ frameworkId, executorId, containerId }: ExecutorIdentity, sign: Sign): string {
   return tokenOf("HS256", { fid: frameworkId, eid: executorId, cid: containerId }, sign);
 }
 
-/** @returns else what is wrong with it: see `parseToken` */
+/** @returns the executor's identity, or the reason the token is invalid: see `parseToken` */
 export function readExecutorToken(token: string, sign: Sign, nowSec: number): Result<ExecutorIdentity> {
   const parsed = parseToken(token);
   if (!parsed.ok) return parsed;
   const { algorithm, signed, signature, claims } = parsed.value;
   if (algorithm !== "HS256") return err("is not signed with HS256");
-  // As texts, for several of them stand for the same bytes.
-  if (!areSame(encodeUtf8(signature), encodeUtf8(base64Url(sign(signed))))) return err("has an invalid signature");
+  // Compare the encoded signatures, because several encodings decode to the same bytes.
+  if (!constantTimeEqual(encodeUtf8(signature), encodeUtf8(base64Url(sign(signed))))) return err("has an invalid signature");
   if (!claims) return err("has no claims");
   const problem = timeProblem(claims, nowSec);
   if (problem !== undefined) return err(problem);
@@ -40,6 +40,6 @@ export function readExecutorToken(token: string, sign: Sign, nowSec: number): Re
  * Whether the claims identify an executor. Such a token is never accepted as an operator's, whichever key signed it. All three claims are
  * required, because identity providers use single ones for other purposes: Okta's `cid` is the client ID.
  */
-export function areOfExecutor(claims: Claims | undefined): boolean {
+export function areExecutorClaims(claims: Claims | undefined): boolean {
   return claims !== undefined && ["fid", "eid", "cid"].every((name) => Object.hasOwn(claims, name));
 }

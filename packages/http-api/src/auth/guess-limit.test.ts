@@ -5,7 +5,7 @@ function guess(limit: GuessLimit, times: number, address = "10.0.0.1", name = "a
   return Array.from({ length: times }, () => limit.guessedWrong(address, name, nowMs));
 }
 
-test("ten wrong passwords in a row bring a pause, which grows", () => {
+test("ten consecutive wrong passwords start a lockout that grows with each further failure", () => {
   const limit = new GuessLimit();
   expect(guess(limit, 9)).not.toContain(true);
   expect(limit.pauseMs("10.0.0.1", "ann", 0)).toBe(0);
@@ -18,14 +18,14 @@ test("ten wrong passwords in a row bring a pause, which grows", () => {
   expect(limit.pauseMs("10.0.0.1", "ann", 0)).toBe(30_000);
 });
 
-test("others don't wait: at other addresses, and with other names", () => {
+test("does not affect other addresses or other names", () => {
   const limit = new GuessLimit();
   guess(limit, 20);
   expect(limit.pauseMs("10.0.0.2", "ann", 0)).toBe(0);
   expect(limit.pauseMs("10.0.0.1", "marathon", 0)).toBe(0);
 });
 
-test("a right password ends the row, and so does time", () => {
+test("resets the failure count after a correct password or after a timeout", () => {
   const limit = new GuessLimit();
   guess(limit, 9);
   limit.guessedRight("10.0.0.1", "ann");
@@ -34,7 +34,7 @@ test("a right password ends the row, and so does time", () => {
   expect(limit.pauseMs("10.0.0.1", "ann", 600_001)).toBe(0);
 });
 
-test("it remembers ten thousand, however many names are tried", () => {
+test("tracks at most ten thousand entries, however many names are tried", () => {
   const limit = new GuessLimit();
   guess(limit, 10);
   for (let i = 0; i < 9_999; i++) limit.guessedWrong("10.0.0.1", `name${i}`, 0);
@@ -42,5 +42,5 @@ test("it remembers ten thousand, however many names are tried", () => {
   limit.guessedWrong("10.0.0.1", "one more", 0);
   expect(limit.pauseMs("10.0.0.1", "ann", 0)).toBe(0);
   guess(limit, 10, "10.0.0.1", "x".repeat(101));
-  expect(limit.pauseMs("10.0.0.1", "y".repeat(10_000), 0)).toBe(1_000); // Together.
+  expect(limit.pauseMs("10.0.0.1", "y".repeat(10_000), 0)).toBe(1_000); // Overlong names share one entry.
 });

@@ -1,48 +1,51 @@
-/** Wrong passwords in a row that cost nothing: somebody who looks for the right one. */
-const freeGuesses = 10;
-/** After the next one; each further one doubles it. */
-const firstPauseMs = 1_000;
-const longestPauseMs = 30_000;
-/** Then a row of them is over. */
-const forgottenAfterMs = 10 * 60_000;
-/** Addresses and names together: some MB. Who would push one out has to guess as often in vain. */
-const mostRemembered = 10_000;
-/** Longer names count as one, so that they need no room. */
-const longestName = 100;
+/** The number of consecutive failures at which the first lockout starts. Fewer are tolerated as typos. */
+const lockoutThreshold = 10;
+/** The length of the first lockout. Each further failure doubles it. */
+const firstLockoutMs = 1_000;
+const maxLockoutMs = 30_000;
+/** The failure count resets after this long without a failure or lockout. */
+const resetAfterMs = 10 * 60_000;
+/**
+ * The maximum number of address and name pairs, which take a few MB. Evicting an entry costs an attacker this many failed
+ * attempts.
+ */
+const maxEntries = 10_000;
+/** Longer names share one entry per address, which limits memory use. */
+const maxNameLength = 100;
 
-interface Row {
+interface Failures {
   readonly guesses: number;
   readonly pauseEndsMs: number;
 }
 
 /**
- * Slows down who guesses passwords: by address and name, so that others are let in meanwhile, also those behind the same address who have
- * another name.
+ * Throttles password guessing per address and name, so that other clients can still log in, including those at the same address
+ * with a different name.
  */
 export class GuessLimit {
-  private readonly rows = new Map<string, Row>();
+  private readonly rows = new Map<string, Failures>();
 
-  /** Whether nobody has guessed wrong of late. */
+  /** Whether no failures are on record. */
   get isQuiet(): boolean {
     return this.rows.size === 0;
   }
 
-  /** How long nothing that this address says for this name counts; 0: it does. */
+  /** Returns how much longer logins with this address and name are locked out, or 0. */
   pauseMs(address: string, name: string, nowMs: number): number {
     return Math.max(0, (this.rows.get(keyOf(address, name))?.pauseEndsMs ?? 0) - nowMs);
   }
 
-  /** @returns whether a pause begins for the first time in this row */
+  /** @returns whether this failure starts the first lockout of the series */
   guessedWrong(address: string, name: string, nowMs: number): boolean {
     const key = keyOf(address, name);
     const before = this.rows.get(key);
-    const isOver = before === undefined || nowMs - before.pauseEndsMs > forgottenAfterMs;
+    const isOver = before === undefined || nowMs - before.pauseEndsMs > resetAfterMs;
     const guesses = isOver ? 1 : before.guesses + 1;
-    const beyond = guesses - freeGuesses;
-    const pauseMs = beyond < 0 ? 0 : Math.min(longestPauseMs, firstPauseMs * 2 ** beyond);
-    this.rows.delete(key); // The oldest are the first in the map.
+    const beyond = guesses - lockoutThreshold;
+    const pauseMs = beyond < 0 ? 0 : Math.min(maxLockoutMs, firstLockoutMs * 2 ** beyond);
+    this.rows.delete(key); // Reinsert the entry, so that the map stays ordered from oldest to newest.
     this.rows.set(key, { guesses, pauseEndsMs: nowMs + pauseMs });
-    if (this.rows.size > mostRemembered) this.rows.delete(this.rows.keys().next().value ?? "");
+    if (this.rows.size > maxEntries) this.rows.delete(this.rows.keys().next().value ?? "");
     return beyond === 0;
   }
 
@@ -52,5 +55,5 @@ export class GuessLimit {
 }
 
 function keyOf(address: string, name: string): string {
-  return name.length > longestName ? address : `${address} ${name}`;
+  return name.length > maxNameLength ? address : `${address} ${name}`;
 }

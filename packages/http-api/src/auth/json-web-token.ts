@@ -1,30 +1,32 @@
-/** JSON web tokens (RFC 7519) in the compact form: what is common to those of executors and those of people. */
+/** JSON Web Tokens (RFC 7519) in compact form: the code that executor tokens and operator tokens share. */
 import { err, ok, type Result } from "@mesolite/base";
 import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 
 export type Claims = Readonly<Record<string, unknown>>;
 
-/** A token whose signature nobody has looked at yet. */
+/** A parsed token whose signature has not been verified. */
 export interface UncheckedToken {
   readonly algorithm: string;
-  /** Which of several keys is said to have signed it. */
+  /** The ID of the key that the token claims to be signed with. */
   readonly keyId: string | undefined;
-  /** What the signature is about. */
+  /** The text that the signature covers. */
   readonly signed: string;
-  /** In base64url. */
+  /** Encoded in base64url. */
   readonly signature: string;
-  /** Undefined: there are none. */
+  /** Undefined if the payload is not a JSON object. */
   readonly claims: Claims | undefined;
 }
 
-/** Ids have up to 255 characters, which JSON and base64 make eight of each at most. Node takes headers of 16 KiB. */
-const mostChars = 8_192;
-/** Clocks that differ by less are taken for right. */
+/**
+ * IDs have up to 255 characters, each of which becomes at most eight in JSON and base64. Node accepts headers of up to 16 KiB.
+ */
+const maxTokenChars = 8_192;
+/** The tolerated clock skew. */
 const toleranceSec = 60;
 
-/** @returns else what is wrong with it, as a part of a sentence that begins with "the token" and quotes nothing of it */
+/** @returns the token, or an error text that completes "The token …" and never quotes the token */
 export function parseToken(token: string): Result<UncheckedToken> {
-  if (token.length > mostChars) return err("is too long");
+  if (token.length > maxTokenChars) return err("is too long");
   const [head = "", body = "", signature = "", ...rest] = token.split(".");
   const header = jsonOf(head);
   const algorithm = header?.["alg"];
@@ -41,7 +43,9 @@ export function parseToken(token: string): Result<UncheckedToken> {
   });
 }
 
-/** What is wrong with the times of a token, in the words of `parseToken`; undefined: it is valid now. */
+/**
+ * Checks a token's time claims. Returns an error text like those of `parseToken`, or undefined if the token is currently valid.
+ */
 export function timeProblem({ exp: end, nbf: begin }: Claims, nowSec: number): string | undefined {
   if (!isTimeOrAbsent(end) || !isTimeOrAbsent(begin)) return "has a time claim that is not a number";
   if (end !== undefined && nowSec >= end + toleranceSec) return "has expired";
@@ -49,7 +53,7 @@ export function timeProblem({ exp: end, nbf: begin }: Claims, nowSec: number): s
   return undefined;
 }
 
-/** @param sign of the algorithm that is named */
+/** @param sign must implement `algorithm` */
 export function tokenOf(algorithm: string, claims: Claims, sign: (text: string) => Uint8Array): string {
   const header = `{"alg":"${algorithm}","typ":"JWT"}`;
   const signed = `${base64Url(encodeUtf8(header))}.${base64Url(encodeUtf8(JSON.stringify(claims)))}`;

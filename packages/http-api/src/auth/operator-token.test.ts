@@ -15,13 +15,13 @@ const read = (token: string) => readOperatorToken(token, signers, "mesolite", no
 const ann = { sub: "ann", aud: "mesolite", exp: nowSec + 60 };
 
 const part = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString("base64url");
-/** As anybody makes one who has the key. */
+/** Signs an arbitrary payload and header with the key. */
 function signed(payload: unknown, header: unknown = { alg: "HS256" }): string {
   const text = `${part(header)}.${part(payload)}`;
   return `${text}.${Buffer.from(sign(text)).toString("base64url")}`;
 }
 
-test("every principal is known by its token until it ends", () => {
+test("a token identifies its principal until it expires", () => {
   const names = fc.string({ unit: fc.constantFrom("a", "ß", "🐬", "/", " ", '"', "\n", "."), minLength: 1, maxLength: 255 });
   fc.assert(
     fc.property(names, fc.integer({ min: -1_000, max: 1_000 }), (principal, leftSec) => {
@@ -32,7 +32,7 @@ test("every principal is known by its token until it ends", () => {
   );
 });
 
-test("executors and people are never taken for each other, though one key signs for both", () => {
+test("executor tokens and operator tokens are not interchangeable, even with the same key", () => {
   const executor = executorToken({ frameworkId: "f", executorId: "e", containerId: "c" }, sign);
   expect(read(executor)).toEqual({ ok: false, error: "is an executor token" });
   const person = operatorToken({ principal: "ann", audience: "mesolite", endSec: nowSec + 60 }, signer);
@@ -53,12 +53,12 @@ test.each(["cid", "eid", "fid"])("an operator's token may have the claim %s", (c
   expect(read(signed({ ...ann, [claim]: "0oa-client" }))).toEqual({ ok: true, value: "ann" });
 });
 
-test("whatever comes, there is an answer that quotes nothing of it", () => {
+test("error messages never quote the input", () => {
   fc.assert(fc.property(fc.string(), (text) => void expect(read(text).ok).toBe(false)));
   fc.assert(
     fc.property(fc.json(), fc.json(), (header, payload) => {
       const answer = read(signed(JSON.parse(payload), JSON.parse(header)));
-      // It is sent in a header, within quotes.
+      // The error text is sent as a quoted string in a header.
       if (!answer.ok) expect(answer.error).toMatch(/^[a-zA-Z0-9 ()]+$/);
     }),
   );

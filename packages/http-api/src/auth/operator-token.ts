@@ -1,12 +1,12 @@
-/** Tokens that people and their programs show in place of a password. */
+/** Tokens that operators and their tools send instead of a password. */
 import { err, ok, type Result } from "@mesolite/base";
-import { areOfExecutor } from "./executor-token.ts";
+import { areExecutorClaims } from "./executor-token.ts";
 import { type Claims, parseToken, timeProblem, tokenOf, type UncheckedToken } from "./json-web-token.ts";
 
 export interface OperatorClaims {
-  /** `sub`: to whom rules apply, as after a password. */
+  /** `sub`: the principal that ACLs are checked against, as after a password login. */
   readonly principal: string;
-  /** `aud`: for whom it is. An identity provider signs tokens for other programs as well, with the same key. */
+  /** `aud`: the intended recipient. An identity provider uses the same key to sign tokens for other services. */
   readonly audience: string;
   /** `exp`, in seconds since the epoch. */
   readonly endSec: number;
@@ -17,7 +17,7 @@ export interface TokenSigner {
   readonly sign: (text: string) => Uint8Array;
 }
 
-/** Whose signatures count; keys are the shell's. */
+/** Verifies signatures against the trusted keys, which stay in the shell. */
 export interface KnownSigners {
   readonly algorithms: readonly string[];
   readonly haveSigned: (token: UncheckedToken) => boolean;
@@ -27,7 +27,7 @@ export function operatorToken({ principal, audience, endSec }: OperatorClaims, {
   return tokenOf(algorithm, { sub: principal, aud: audience, exp: endSec }, sign);
 }
 
-/** @returns the principal, or what is wrong with the token: see `parseToken` */
+/** @returns the principal, or the reason the token is invalid: see `parseToken` */
 export function readOperatorToken(token: string, signers: KnownSigners, audience: string, nowSec: number): Result<string> {
   const parsed = parseToken(token);
   if (!parsed.ok) return parsed;
@@ -39,7 +39,7 @@ export function readOperatorToken(token: string, signers: KnownSigners, audience
 }
 
 function principalIn(claims: Claims, audience: string, nowSec: number): Result<string> {
-  if (areOfExecutor(claims)) return err("is an executor token");
+  if (areExecutorClaims(claims)) return err("is an executor token");
   if (claims["exp"] === undefined) return err("has no expiration time (exp)");
   const problem = timeProblem(claims, nowSec);
   if (problem !== undefined) return err(problem);
@@ -49,7 +49,7 @@ function principalIn(claims: Claims, audience: string, nowSec: number): Result<s
   return typeof principal === "string" && principal !== "" ? ok(principal) : err("has no subject (sub)");
 }
 
-/** Whom a token names, for who shows it: nobody has checked that. */
+/** Returns the token's principal without verifying the token. Meant for the client that sends it. */
 export function principalOfToken(token: string): string | undefined {
   const parsed = parseToken(token);
   const principal = parsed.ok ? parsed.value.claims?.["sub"] : undefined;

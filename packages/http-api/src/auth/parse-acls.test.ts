@@ -8,7 +8,7 @@ import { aclRuleText, parseAcls } from "./parse-acls.ts";
 const any = { type: "ANY" };
 const none = { type: "NONE" };
 
-test("a file's rules are read in their order", () => {
+test("reads rules in file order", () => {
   const text = JSON.stringify({
     permissive: false,
     run_tasks: [
@@ -33,10 +33,10 @@ test("a file's rules are read in their order", () => {
   expect(parseAcls("{}")).toEqual({ ok: true, value: { permissive: true, rules: {} } });
 });
 
-test("every action has the name and the member that Mesos's schema gives it", () => {
+test("every action has the same name and field as in Mesos's schema", () => {
   for (const action of aclActionNames) {
     const file = { [action]: [{ principals: any, [aclActions[action].member]: any }] };
-    if (/_(apps|marathon)$/.test(action)) continue; // Marathon's are ours.
+    if (/_(apps|marathon)$/.test(action)) continue; // The Marathon actions are Mesolite extensions.
     expect(flags.ACLs.toJsonText(flags.ACLs.fromJson(file)), action).toBe(JSON.stringify({ permissive: true, ...file }));
     expect(parseAcls(JSON.stringify(file))).toMatchObject({ ok: true });
   }
@@ -90,12 +90,12 @@ test.each([
     '{"update_marathon":[{"principals":{"type":"ANY"},"parts":{"values":["metrics"]}}]}',
     'rule 1 of "update_marathon": rules do not support the resource "metrics": expected one of leader, events, config, artifacts',
   ],
-])("refuses %s with a sentence", (text, sentence) => {
+])("rejects %s with an error message", (text, sentence) => {
   const read = parseAcls(text);
   expect(read.ok ? read.value : read.error.replace(/ \(near .*/, "")).toBe(sentence);
 });
 
-test("a rule is shown as it stands in the file", () => {
+test("formats a rule as it appears in the file", () => {
   expect(aclRuleText("unreserve_resources", { principals: "NONE", objects: ["ann"] })).toBe(
     '{"principals":{"type":"NONE"},"reserver_principals":{"values":["ann"]}}',
   );
@@ -103,10 +103,10 @@ test("a rule is shown as it stands in the file", () => {
 
 const anyEntity: fc.Arbitrary<AclEntity> = fc.oneof(fc.constantFrom("ANY" as const, "NONE" as const), fc.array(fc.string()));
 const anyRule = fc.record({ principals: anyEntity, objects: anyEntity });
-/** Their objects may have any name. */
+/** Actions whose objects can have any name. */
 const namedFreely = ["run_tasks", "register_frameworks", "teardown_frameworks"] as const;
 
-test("whatever rules are written as they are shown, they are read as they were", () => {
+test("formatted rules parse back to the same rules", () => {
   const anyRules = fc.dictionary(fc.constantFrom(...namedFreely), fc.array(anyRule, { maxLength: 4 }), { noNullPrototype: true });
   fc.assert(
     fc.property(fc.boolean(), anyRules, (permissive, rules) => {
@@ -115,13 +115,13 @@ test("whatever rules are written as they are shown, they are read as they were",
       );
       const text = `{${[`"permissive":${permissive}`, ...lines].join(",\n")}}`;
       expect(parseAcls(text)).toEqual({ ok: true, value: { permissive, rules } });
-      // A file that was cut off lets nobody in, and shuts nobody out.
+      // A truncated file must be rejected rather than partly applied.
       expect(parseAcls(text.slice(0, -1)).ok).toBe(false);
     }),
   );
 });
 
-test("any JSON is read, or refused in one line", () => {
+test("any JSON is either parsed or rejected with a one-line error", () => {
   const anyValue = fc.oneof(
     fc.jsonValue(),
     fc.dictionary(

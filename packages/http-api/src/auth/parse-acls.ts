@@ -1,24 +1,26 @@
-/** The file that `--acls` names: `{"permissive": false, "run_tasks": [{"principals": …, "users": …}, …], …}`. */
+/** Parses the `--acls` file: `{"permissive": false, "run_tasks": [{"principals": …, "users": …}, …], …}`. */
 import { err, ok, parseJsonText, repeatedName, type Result } from "@mesolite/base";
 import { type AclAction, aclActionNames, aclActions, aclPaths, isAclAction, marathonParts } from "./acl-actions.ts";
-import { appProblem, isRecord, isTexts, orRather, unknownMemberIn } from "./acl-syntax.ts";
+import { appProblem, isRecord, isStringArray, suggestionFor, unknownMemberIn } from "./acl-syntax.ts";
 import type { AclEntity, AclRule, Acls } from "./decide.ts";
 import { parseAppPolicies } from "./parse-app-policies.ts";
 
-/** @returns else one sentence. Nothing is passed over: a rule with a typo would leave a door open, or shut */
+/**
+ * @returns the ACLs or an error message. Unknown fields are errors, because ignoring a typo would silently allow or deny access
+ */
 export function parseAcls(text: string): Result<Acls> {
   const parsed = parseJsonText(text);
   if (!parsed.ok) return parsed;
   const { value } = parsed;
   if (!isRecord(value)) return err('expected an object, such as {"permissive":true,"run_tasks":[]}');
-  const twice = repeatedName(text); // The parser keeps the last one only.
+  const twice = repeatedName(text); // The JSON parser would silently keep only the last duplicate.
   if (twice !== undefined) return err(twice);
   const { permissive = true, app_policies, ...actions } = value;
   if (typeof permissive !== "boolean") return err('"permissive" must be true or false');
   const rules: { [A in AclAction]?: readonly AclRule[] } = {};
   for (const [action, listed] of Object.entries(actions)) {
     if (!isAclAction(action))
-      return err(`unknown action "${action}"${orRather(action, [...aclActionNames, "permissive", "app_policies"])}`);
+      return err(`unknown action "${action}"${suggestionFor(action, [...aclActionNames, "permissive", "app_policies"])}`);
     const read = rulesOf(action, listed);
     if (!read.ok) return read;
     rules[action] = read.value;
@@ -28,7 +30,7 @@ export function parseAcls(text: string): Result<Acls> {
   return policies.ok ? ok({ permissive, rules, appPolicies: policies.value }) : policies;
 }
 
-/** A rule as it stands in the file. */
+/** Formats a rule as it appears in the file. */
 export function aclRuleText(action: AclAction, { principals, objects }: AclRule): string {
   return JSON.stringify({ principals: entityJson(principals), [aclActions[action].member]: entityJson(objects) });
 }
@@ -60,21 +62,21 @@ function ruleOf(action: AclAction, rule: unknown): Result<AclRule> {
   if (kind === "whole" && typeof objects.value === "object")
     return err(`"${member}" can only be {"type":"ANY"} or {"type":"NONE"} here`);
   const named = typeof objects.value === "object" ? objects.value : [];
-  const problem = named.map((object) => aclObjectProblem(action, object)).find((sentence) => sentence !== undefined);
+  const problem = named.map((object) => aclObjectProblem(action, object)).find((message) => message !== undefined);
   if (problem !== undefined) return err(problem);
   return ok({ principals: principals.value, objects: objects.value });
 }
 
-/** Why a rule with this object would never speak of anything, or undefined. */
+/** Returns why a rule with this object could never match, or undefined if the object is valid. */
 export function aclObjectProblem(action: AclAction, object: string): string | undefined {
   if (aclActions[action].kind === "app") return appProblem(object);
   if (action === "view_marathon" || action === "update_marathon") return partProblem(object, marathonParts[action]);
   if (action !== "get_endpoints" || aclPaths.includes(object)) return undefined;
-  return `rules do not support the path "${object}"${orRather(object, aclPaths)}`;
+  return `rules do not support the path "${object}"${suggestionFor(object, aclPaths)}`;
 }
 
 function partProblem(part: string, known: readonly string[]): string | undefined {
-  return known.includes(part) ? undefined : `rules do not support the resource "${part}"${orRather(part, known)}`;
+  return known.includes(part) ? undefined : `rules do not support the resource "${part}"${suggestionFor(part, known)}`;
 }
 
 function entityOf(member: string, entity: unknown): Result<AclEntity> {
@@ -84,10 +86,10 @@ function entityOf(member: string, entity: unknown): Result<AclEntity> {
   const unknownMember = unknownMemberIn(entity, ["type", "values"]);
   if (unknownMember !== undefined) return err(`"${member}": ${unknownMember}`);
   const { type = "SOME", values } = entity;
-  if (type === "SOME") return isTexts(values) ? ok(values) : err(`"${member}": ${expected}`);
+  if (type === "SOME") return isStringArray(values) ? ok(values) : err(`"${member}": ${expected}`);
   if (type !== "ANY" && type !== "NONE") return err(`"${member}" has the invalid type ${JSON.stringify(type)}: ${expected}`);
-  // The original would pass over the values: whoever wrote them meant something else.
-  if (values !== undefined && !(isTexts(values) && values.length === 0))
+  // Apache Mesos would ignore the values, which is probably not what the author intended.
+  if (values !== undefined && !(isStringArray(values) && values.length === 0))
     return err(`"${member}" has both the type ${type} and values: ${expected}`);
   return ok(type);
 }

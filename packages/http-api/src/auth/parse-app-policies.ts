@@ -1,5 +1,5 @@
 import { err, ok, type Result } from "@mesolite/base";
-import { appProblem, isRecord, isTexts, unknownMemberIn } from "./acl-syntax.ts";
+import { appProblem, isRecord, isStringArray, unknownMemberIn } from "./acl-syntax.ts";
 import type { AppPolicy } from "./decide.ts";
 
 type Check = (entry: string) => string | undefined;
@@ -27,7 +27,7 @@ const lists: Readonly<Record<string, Check>> = {
 };
 const switches: readonly string[] = ["privileged", "custom_executors", "unrestricted"];
 
-/** Reads the member `app_policies` of an ACL file. */
+/** Parses the `app_policies` field of an ACL file. */
 export function parseAppPolicies(listed: unknown): Result<readonly AppPolicy[]> {
   if (!Array.isArray(listed)) return err('"app_policies" must be a list of policies');
   for (const [index, policy] of listed.entries()) {
@@ -55,7 +55,7 @@ function policyProblem(policy: unknown): string | undefined {
 function memberProblem(name: string, value: unknown): string | undefined {
   const check = lists[name];
   if (!check) return typeof value === "boolean" ? undefined : `"${name}" must be true or false`;
-  if (!isTexts(value)) return `"${name}" must be a list of strings`;
+  if (!isStringArray(value)) return `"${name}" must be a list of strings`;
   const invalid = value.find((entry) => check(entry) !== undefined);
   return invalid === undefined ? undefined : `"${name}" contains the invalid value ${JSON.stringify(invalid)}: ${check(invalid)}`;
 }

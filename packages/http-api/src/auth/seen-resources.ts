@@ -2,7 +2,7 @@ import { type Resource, resourcesOfOperation } from "@mesolite/resources";
 import type { Offer_Operation } from "@mesolite/wire";
 import type { Viewer } from "./viewer.ts";
 
-/** Whoever may not see one of the roles that a resource is reserved for or allocated to does not see it. */
+/** A resource is visible only if the viewer may see every role that it is reserved for or allocated to. */
 export function seesResource(viewer: Viewer, { reservations = [], role, allocation_info }: Resource): boolean {
   if (viewer.seesAll) return true;
   const roles = [...reservations.map((reservation) => reservation.role), role === "*" ? undefined : role, allocation_info?.role];
@@ -13,7 +13,7 @@ export function seenResources(viewer: Viewer, resources: readonly Resource[] = [
   return viewer.seesAll ? resources : resources.filter((resource) => seesResource(viewer, resource));
 }
 
-/** An operation is seen by who sees all that it is about. */
+/** An operation is visible only if all of its resources are. */
 export function seesOperation(viewer: Viewer, operation: Offer_Operation): boolean {
   return viewer.seesAll || resourcesOfOperation(operation).every((resource) => seesResource(viewer, resource));
 }

@@ -1,7 +1,10 @@
-/** Who runs what names nobody: an agent that can choose between users is root. */
-const agentsUser = "root";
+/** The default when no user is specified. An agent that can switch users runs as root. */
+const defaultUser = "root";
 
-/** The user of whom rules speak: the first that is named, from the task or container itself to its framework. An empty name is none. */
+/**
+ * Returns the user that ACLs are checked against: the first non-empty name. Pass the names in order, from the task or container
+ * to its framework.
+ */
 export function userOf(...names: readonly (string | undefined)[]): string {
-  return names.find((name) => name !== undefined && name !== "") ?? agentsUser;
+  return names.find((name) => name !== undefined && name !== "") ?? defaultUser;
 }

@@ -9,7 +9,7 @@ const name = fc.constantFrom("ann", "bob", "eng", "eng/web", "eng/%", "*");
 const everyOrNone = fc.constantFrom("ANY" as const, "NONE" as const);
 const entity: fc.Arbitrary<AclEntity> = fc.oneof(everyOrNone, fc.array(name, { maxLength: 3 }));
 
-/** Rules that a file can have. */
+/** Generates rules that are valid in an ACL file. */
 const acls: fc.Arbitrary<Acls> = fc.record({
   permissive: fc.boolean(),
   rules: fc
@@ -26,7 +26,7 @@ const acls: fc.Arbitrary<Acls> = fc.record({
 });
 const principal = fc.option(name, { nil: undefined });
 
-test("a viewer remembers what the rules say", () => {
+test("a viewer's cached decisions match the rules", () => {
   const asked = fc.array(fc.tuple(fc.constantFrom(...aclActionNames), fc.option(name, { nil: undefined })), { maxLength: 10 });
   fc.assert(
     fc.property(acls, principal, asked, (acls, principal, asked) => {
@@ -40,7 +40,7 @@ test("a viewer remembers what the rules say", () => {
   );
 });
 
-test("who may always do something may do it to everything, who lacks a right to nothing; a refusal of all names the right", () => {
+test("mayAlways holds for every object, lacks for none, and a denial for all objects names the permission", () => {
   let always = 0;
   fc.assert(
     fc.property(acls, principal, (acls, principal) => {
@@ -61,8 +61,8 @@ test("who may always do something may do it to everything, who lacks a right to 
   expect(always).toBeGreaterThan(10);
 });
 
-describe("the file", () => {
-  it("says what its rules say, whatever they are", () => {
+describe("the ACL file", () => {
+  it("round-trips any rules", () => {
     fc.assert(
       fc.property(acls, (acls) => {
         const actions = Object.entries(acls.rules) as [AclAction, NonNullable<Acls["rules"][AclAction]>][];
@@ -75,7 +75,7 @@ describe("the file", () => {
     );
   });
 
-  it("of any kind is read, or refused in one line", () => {
+  it("is either parsed or rejected with a one-line error", () => {
     const word = fc.constantFrom("permissive", "run_tasks", "principals", "users", "type", "values", "ANY", "NONE", "SOME", "x");
     const { value } = fc.letrec((tie) => ({
       value: fc.oneof(
@@ -105,7 +105,7 @@ describe("the file", () => {
   });
 });
 
-test("a principal is the same viewer whenever he asks; without rules all are", () => {
+test("reuses one viewer per principal, and one for all principals without ACLs", () => {
   const viewerOf = viewersOf({ permissive: false, rules: {} });
   expect(viewerOf("ann")).toBe(viewerOf("ann"));
   expect(viewerOf("ann")).not.toBe(viewerOf(undefined));

@@ -4,13 +4,13 @@ import type { Credential } from "../credentials.ts";
 import { type AuthenticateeMessage, type AuthenticatorMessage, cramMd5, excerpt, type HmacMd5 } from "./messages.ts";
 
 /**
- * One exchange, as the side sees it that proves who it is.
- * asked - the AuthenticateMessage was sent, and the mechanisms are awaited;
- * started - one was chosen, and the challenge is awaited;
- * answered - the proof was sent;
- * completed - it was accepted;
- * refused - it was not: no other exchange with this credential will end better;
- * failed - the peer can't authenticate anybody, or does not keep to the protocol.
+ * The client's state in one CRAM-MD5 exchange.
+ * - `asked`: it has sent the AuthenticateMessage and waits for the mechanisms.
+ * - `started`: it has chosen a mechanism and waits for the challenge.
+ * - `answered`: it has sent the response to the challenge.
+ * - `completed`: the response was accepted.
+ * - `refused`: the response was rejected, so retrying with this credential is pointless.
+ * - `failed`: the peer cannot authenticate clients, or violated the protocol.
  */
 export type Authenticatee =
   | { readonly phase: "asked" }
@@ -25,7 +25,7 @@ export interface AuthenticateeStep {
   readonly reply?: AuthenticateeMessage;
 }
 
-/** What the answer is made of. */
+/** The inputs for computing the response to a challenge. */
 export interface Proof {
   readonly credential: Credential;
   readonly hmacMd5: HmacMd5;
@@ -36,11 +36,11 @@ export function stepAuthenticatee(authenticatee: Authenticatee, message: Authent
   if (phase === "completed" || phase === "refused" || phase === "failed") return { authenticatee };
   switch (message.name) {
     case "mesos.internal.AuthenticationMechanismsMessage":
-      return phase === "asked" ? start(message.body.mechanisms ?? []) : outOfTurn("mechanisms");
+      return phase === "asked" ? start(message.body.mechanisms ?? []) : unexpected("mechanisms");
     case "mesos.internal.AuthenticationStepMessage":
-      return phase === "started" ? answer(message.body.data, proof) : outOfTurn("step");
+      return phase === "started" ? answer(message.body.data, proof) : unexpected("step");
     case "mesos.internal.AuthenticationCompletedMessage":
-      return phase === "answered" ? { authenticatee: { phase: "completed" } } : outOfTurn("completed");
+      return phase === "answered" ? { authenticatee: { phase: "completed" } } : unexpected("completed");
     case "mesos.internal.AuthenticationFailedMessage":
       return { authenticatee: { phase: "refused" } };
     case "mesos.internal.AuthenticationErrorMessage":
@@ -67,7 +67,7 @@ function answer(challenge: Uint8Array, { credential: { principal, secret }, hmac
   };
 }
 
-function outOfTurn(what: string): AuthenticateeStep {
+function unexpected(what: string): AuthenticateeStep {
   return fail(`Unexpected authentication '${what}' received`);
 }
 

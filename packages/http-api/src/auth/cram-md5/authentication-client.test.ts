@@ -8,7 +8,7 @@ const master = "10.0.0.2:5050";
 const hmacMd5 = (key: string, data: Uint8Array): string => `${key.length}/${key.charCodeAt(key.length - 1)}/${data.join()}`;
 const idOf = (pid: string): string => pid.slice(0, pid.indexOf("@"));
 
-/** An agent and a master that hear each other at once; the master asks for every proof that it is offered. */
+/** An agent and a master with synchronous message delivery. The master starts an exchange for every authentication request. */
 function scene(secret: string) {
   const ended: (AuthenticationOutcome | ProofOutcome)[] = [];
   const sent: unknown[] = [];
@@ -35,7 +35,7 @@ function scene(secret: string) {
   return { client, ended, sent };
 }
 
-test("a client and a server of ours agree on the secret, and never send it", () => {
+test("the client and the server authenticate without sending the secret", () => {
   const { client, ended, sent } = scene("s3cret");
   client.begin({ master: `master@${master}`, number: 4 });
   expect(ended).toEqual([
@@ -45,13 +45,13 @@ test("a client and a server of ours agree on the secret, and never send it", () 
   expect(JSON.stringify(sent)).not.toContain("s3cret");
 });
 
-test("or on its being wrong", () => {
+test("the client reports a wrong secret as refused", () => {
   const { client, ended } = scene("s3cred");
   client.begin({ master: `master@${master}`, number: 4 });
   expect(ended.at(-1)).toEqual({ number: 4, outcome: "refused" });
 });
 
-test("hears only its master, about the exchange that was begun last", () => {
+test("the client only accepts messages from its master for the latest exchange", () => {
   const ended: ProofOutcome[] = [];
   const client = new AuthenticationClient({
     proof: { credential: { principal: "agent", secret: "s3cret" }, hmacMd5 },

@@ -4,12 +4,12 @@ import type { AuthenticateeMessage, AuthenticatorMessage } from "./messages.ts";
 
 const prefix = "crammd5-authenticatee(";
 
-/** Whether a libprocess id is that of a client, at work or not. */
+/** Whether a libprocess ID has the form of an authentication client's ID, whether or not that client is active. */
 export function isAuthenticationClient(id: string): boolean {
   return id.startsWith(prefix);
 }
 
-/** Begins an exchange, at the master itself. */
+/** Sent to the master process itself to start an exchange. */
 export interface AuthenticateRequest {
   readonly name: "mesos.internal.AuthenticateMessage";
   readonly body: authentication.AuthenticateMessage;
@@ -18,53 +18,56 @@ export interface AuthenticateRequest {
 export interface ProofOutcome {
   readonly number: number;
   readonly outcome: "completed" | "refused" | "failed";
-  /** Why it failed. */
+  /** The reason for a failure. */
   readonly problem?: string;
 }
 
-export interface AuthenticationClientParts {
+export interface AuthenticationClientOptions {
   readonly proof: Proof;
-  /** Of the process that is to be authenticated. */
+  /** Returns the pid of the process to authenticate. */
   readonly pid: () => string;
-  /** @param from the id of this client */
+  /** @param from the libprocess ID of this client */
   readonly send: (from: string, to: string, message: AuthenticateRequest | AuthenticateeMessage) => void;
   readonly ended: (outcome: ProofOutcome) => void;
 }
 
-/** The one exchange with a master that was asked for last. */
+/** Runs the client side of authentication with a master. Only the most recently started exchange is active. */
 export class AuthenticationClient {
-  readonly #parts: AuthenticationClientParts;
+  readonly #options: AuthenticationClientOptions;
   #number = 0;
   #master = "";
   #state: Authenticatee = { phase: "failed", problem: "authentication has not started" };
 
-  constructor(parts: AuthenticationClientParts) {
-    this.#parts = parts;
+  constructor(options: AuthenticationClientOptions) {
+    this.#options = options;
   }
 
   begin({ master, number }: { readonly master: string; readonly number: number }): void {
     this.#number = number;
     this.#master = master;
     this.#state = { phase: "asked" };
-    this.#parts.send(this.#id, master, { name: "mesos.internal.AuthenticateMessage", body: { pid: this.#parts.pid() } });
+    this.#options.send(this.#id, master, { name: "mesos.internal.AuthenticateMessage", body: { pid: this.#options.pid() } });
   }
 
-  /** A message for the client `to`. What is for an earlier exchange, or not from the master's address, is dropped. */
+  /**
+   * Handles a message for the client `to`. Drops messages for earlier exchanges and messages that are not from the master's
+   * address.
+   */
   hear(from: string, to: string, message: AuthenticatorMessage): void {
     if (to !== this.#id || addressOf(from) !== addressOf(this.#master)) return;
     const before = this.#state;
-    const { authenticatee, reply } = stepAuthenticatee(before, message, this.#parts.proof);
+    const { authenticatee, reply } = stepAuthenticatee(before, message, this.#options.proof);
     this.#state = authenticatee;
-    if (reply) this.#parts.send(this.#id, from, reply);
-    if (authenticatee !== before) this.#tellEnd(authenticatee);
+    if (reply) this.#options.send(this.#id, from, reply);
+    if (authenticatee !== before) this.#reportOutcome(authenticatee);
   }
 
   get #id(): string {
     return `${prefix}${this.#number})`;
   }
 
-  #tellEnd(state: Authenticatee): void {
-    const { ended } = this.#parts;
+  #reportOutcome(state: Authenticatee): void {
+    const { ended } = this.#options;
     const number = this.#number;
     if (state.phase === "failed") ended({ number, outcome: "failed", problem: state.problem });
     if (state.phase === "completed" || state.phase === "refused") ended({ number, outcome: state.phase });

@@ -33,7 +33,7 @@ function answerTo(challenge: string): AuthenticateeMessage {
   return { name: "mesos.internal.AuthenticationStepMessage", body: { data } };
 }
 
-test("tells whose secret somebody knows, before it tells him", () => {
+test("reports the authenticated principal before it notifies the peer", () => {
   const { server, sent, ended, challenge } = scene();
   challenge(7);
   server.hear(peer, "crammd5-authenticator-session(7)", answerTo("<1>"));
@@ -42,7 +42,7 @@ test("tells whose secret somebody knows, before it tells him", () => {
   expect(sent.at(-1)?.message.name).toBe("mesos.internal.AuthenticationCompletedMessage");
 });
 
-test("an answer to another challenge is none", () => {
+test("rejects a response to a different challenge", () => {
   const { server, sent, ended, challenge } = scene();
   challenge(1);
   challenge(2);
@@ -51,7 +51,7 @@ test("an answer to another challenge is none", () => {
   expect(sent.at(-1)?.message.name).toBe("mesos.internal.AuthenticationFailedMessage");
 });
 
-test("hears nothing from others, or for sessions that are over", () => {
+test("ignores messages from other peers and for finished sessions", () => {
   const { server, sent, ended, challenge } = scene();
   challenge(1);
   const before = sent.length;

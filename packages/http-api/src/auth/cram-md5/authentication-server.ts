@@ -10,12 +10,12 @@ import type { AuthenticateeMessage, AuthenticatorMessage } from "./messages.ts";
 
 const prefix = "crammd5-authenticator-session(";
 
-/** Whether a libprocess id is that of a session, open or not. */
+/** Whether a libprocess ID has the form of a session's ID, whether or not that session is open. */
 export function isAuthenticationSession(id: string): boolean {
   return id.startsWith(prefix);
 }
 
-/** Who wants to be authenticated, and by which process he speaks. */
+/** `pid` is the process to authenticate, and `from` is the process that runs the exchange on its behalf. */
 export interface AuthenticationRequest {
   readonly pid: string;
   readonly number: number;
@@ -25,16 +25,16 @@ export interface AuthenticationRequest {
 export interface AuthenticationOutcome {
   readonly pid: string;
   readonly number: number;
-  /** Whose secret is known there. Absent: nobody's, and `problem` says why. */
+  /** The authenticated principal. If absent, authentication failed and `problem` gives the reason. */
   readonly principal?: string;
   readonly problem?: string;
 }
 
-export interface AuthenticationServerParts {
+export interface AuthenticationServerOptions {
   readonly secrets: Secrets;
-  /** Fresh and unguessable bytes. */
+  /** Must return new, unpredictable bytes on every call. */
   readonly newChallenge: () => Uint8Array;
-  /** @param from the id of a session */
+  /** @param from the libprocess ID of a session */
   readonly send: (from: string, to: string, message: AuthenticatorMessage) => void;
   readonly ended: (outcome: AuthenticationOutcome) => void;
 }
@@ -45,42 +45,42 @@ interface Exchange {
   readonly session: AuthenticatorSession;
 }
 
-/** The exchanges that somebody has asked for, by their numbers. He bounds how many there are, and how long they take. */
+/** Runs the server side of the exchanges that the caller starts, keyed by number. The caller limits their count and duration. */
 export class AuthenticationServer {
-  readonly #parts: AuthenticationServerParts;
+  readonly #options: AuthenticationServerOptions;
   readonly #open = new Map<number, Exchange>();
 
-  constructor(parts: AuthenticationServerParts) {
-    this.#parts = parts;
+  constructor(options: AuthenticationServerOptions) {
+    this.#options = options;
   }
 
   begin({ pid, number, from: peer }: AuthenticationRequest): void {
-    this.#proceed(number, { pid, peer }, openSession(this.#parts.newChallenge()));
+    this.#proceed(number, { pid, peer }, openSession(this.#options.newChallenge()));
   }
 
   end(number: number): void {
     this.#open.delete(number);
   }
 
-  /** A message for the session `to`. What is for none, or not from its peer, is dropped. */
+  /** Handles a message for the session `to`. Drops it if there is no such session or the sender is not the session's peer. */
   hear(from: string, to: string, message: AuthenticateeMessage): void {
     const number = Number(to.slice(prefix.length, -1));
     const open = this.#open.get(number);
-    if (open?.peer === from) this.#proceed(number, open, stepSession(open.session, message, this.#parts.secrets));
+    if (open?.peer === from) this.#proceed(number, open, stepSession(open.session, message, this.#options.secrets));
   }
 
   #proceed(number: number, { pid, peer }: Omit<Exchange, "session">, { session, reply }: AuthenticatorStep): void {
-    const { send, ended } = this.#parts;
+    const { send, ended } = this.#options;
     const outcome = outcomeOf(session);
     if (outcome) {
       this.#open.delete(number);
-      ended({ pid, number, ...outcome }); // Before the peer hears of it, who registers at once.
+      ended({ pid, number, ...outcome }); // Report before replying, because the peer registers as soon as it gets the reply.
     } else this.#open.set(number, { pid, peer, session });
     if (reply) send(`${prefix}${number})`, peer, reply);
   }
 }
 
-/** Undefined while an answer is awaited. */
+/** Returns undefined while the session is waiting for the peer. */
 function outcomeOf(session: AuthenticatorSession): Pick<AuthenticationOutcome, "principal" | "problem"> | undefined {
   switch (session.phase) {
     case "offered":

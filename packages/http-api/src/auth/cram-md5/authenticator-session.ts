@@ -4,12 +4,12 @@ import type { Credentials } from "../credentials.ts";
 import { type AuthenticateeMessage, type AuthenticatorMessage, cramMd5, excerpt, type HmacMd5 } from "./messages.ts";
 
 /**
- * One exchange, as the side sees it that wants a proof.
- * offered - the mechanisms were named, and the peer has to choose one;
- * challenged - it was given the challenge;
- * completed - it knows the secret of `principal`;
- * refused - it does not, or there is no such principal;
- * failed - it does not keep to the protocol.
+ * The server's state in one CRAM-MD5 exchange.
+ * - `offered`: it has sent the mechanisms and waits for the peer to choose one.
+ * - `challenged`: it has sent the challenge.
+ * - `completed`: the peer knows the secret of `principal`.
+ * - `refused`: the secret is wrong, or the principal is unknown.
+ * - `failed`: the peer violated the protocol.
  */
 export type AuthenticatorSession =
   | { readonly phase: "offered"; readonly challenge: Uint8Array }
@@ -20,17 +20,17 @@ export type AuthenticatorSession =
 
 export interface AuthenticatorStep {
   readonly session: AuthenticatorSession;
-  /** To be sent to the peer. Absent: it has had its last answer. */
+  /** The message to send to the peer. Absent if the exchange had already finished. */
   readonly reply?: AuthenticatorMessage;
 }
 
-/** What the peer's answer is compared with. */
+/** The inputs for verifying the peer's response. */
 export interface Secrets {
   readonly credentials: Credentials;
   readonly hmacMd5: HmacMd5;
 }
 
-/** @param challenge fresh and unguessable: who could ask for the same one again could repeat an answer that he has overheard */
+/** @param challenge must be new and unpredictable, because an eavesdropper could replay the response to a repeated challenge */
 export function openSession(challenge: Uint8Array): AuthenticatorStep {
   return {
     session: { phase: "offered", challenge },
@@ -46,7 +46,7 @@ export function stepSession(session: AuthenticatorSession, message: Authenticate
         : fail("Unexpected authentication 'step' received");
     case "challenged":
       return message.name === "mesos.internal.AuthenticationStepMessage"
-        ? judge(session.challenge, message.body.data, secrets)
+        ? verify(session.challenge, message.body.data, secrets)
         : fail("Unexpected authentication 'start' received");
     case "completed":
     case "refused":
@@ -65,19 +65,19 @@ function challenge(bytes: Uint8Array, mechanism: string): AuthenticatorStep {
   };
 }
 
-/** Longer than any principal with its digest: what is more is not looked at. */
-const mostAnswerBytes = 4_096;
+/** Longer than any principal plus its digest. Larger responses are rejected without being parsed. */
+const maxResponseBytes = 4_096;
 
-/** The answer is `PRINCIPAL DIGEST`; a principal may have blanks. */
-function judge(given: Uint8Array, answer: Uint8Array, { credentials, hmacMd5 }: Secrets): AuthenticatorStep {
-  const text = answer.length <= mostAnswerBytes ? decodeUtf8(answer) : "";
+/** The response has the form `PRINCIPAL DIGEST`. The principal may contain spaces. */
+function verify(given: Uint8Array, answer: Uint8Array, { credentials, hmacMd5 }: Secrets): AuthenticatorStep {
+  const text = answer.length <= maxResponseBytes ? decodeUtf8(answer) : "";
   const end = text.lastIndexOf(" ");
   if (end < 0) return fail("The response does not consist of a principal and a digest");
   const principal = text.slice(0, end);
   const secret = credentials.get(principal);
-  // Also without a secret, so that the time does not tell which principals there are.
-  const isRight = sameDigest(hmacMd5(secret ?? "", given), text.slice(end + 1));
-  if (secret === undefined || !isRight) {
+  // Compute the digest even for an unknown principal, so that timing does not reveal which principals exist.
+  const matches = sameDigest(hmacMd5(secret ?? "", given), text.slice(end + 1));
+  if (secret === undefined || !matches) {
     return {
       session: { phase: "refused", principal: excerpt(principal) },
       reply: { name: "mesos.internal.AuthenticationFailedMessage", body: {} },
@@ -89,10 +89,10 @@ function judge(given: Uint8Array, answer: Uint8Array, { credentials, hmacMd5 }: 
   };
 }
 
-/** Takes as long for a digest that is wrong at its beginning as for one that is wrong at its end. */
-function sameDigest(right: string, given: string): boolean {
-  let difference = right.length ^ given.length;
-  for (let i = 0; i < right.length; i++) difference |= right.charCodeAt(i) ^ given.charCodeAt(i);
+/** Compares two digests in constant time. */
+function sameDigest(expected: string, given: string): boolean {
+  let difference = expected.length ^ given.length;
+  for (let i = 0; i < expected.length; i++) difference |= expected.charCodeAt(i) ^ given.charCodeAt(i);
   return difference === 0;
 }
 

@@ -7,7 +7,7 @@ import { type AuthenticatorSession, openSession, stepSession } from "./authentic
 import type { AuthenticateeMessage, AuthenticatorMessage } from "./messages.ts";
 
 const hmacMd5 = (key: string, data: Uint8Array): string => createHmac("md5", key).update(data).digest("hex");
-/** The example of RFC 2195. */
+/** The example from RFC 2195. */
 const challenge = encodeUtf8("<1896.697170952@postoffice.reston.mci.net>");
 const digest = "b913a602c7eda7a495b4e6e7334d3890";
 const credential = { principal: "tim", secret: "tanstaaftanstaaf" };
@@ -15,7 +15,7 @@ const secrets = { credentials: new Map([["tim", credential.secret]]), hmacMd5 };
 
 const step = (data: string) => ({ name: "mesos.internal.AuthenticationStepMessage", body: { data: encodeUtf8(data) } }) as const;
 
-describe("a session of the side that wants a proof", () => {
+describe("the authenticator session", () => {
   const messages = {
     starts: { name: "mesos.internal.AuthenticationStartMessage", body: { mechanism: "CRAM-MD5" } },
     startsOtherwise: { name: "mesos.internal.AuthenticationStartMessage", body: { mechanism: "PLAIN" } },
@@ -34,7 +34,7 @@ describe("a session of the side that wants a proof", () => {
     failed: { phase: "failed", problem: "." },
   } as const satisfies Record<AuthenticatorSession["phase"], AuthenticatorSession>;
 
-  /** What is not named changes nothing. */
+  /** Messages that are not listed leave the state unchanged. */
   const table: Record<AuthenticatorSession["phase"], Partial<Record<keyof typeof messages, AuthenticatorSession["phase"]>>> = {
     offered: {
       starts: "challenged",
@@ -67,7 +67,7 @@ describe("a session of the side that wants a proof", () => {
     failed: "mesos.internal.AuthenticationErrorMessage",
   } as const;
 
-  describe.each(Object.keys(table) as AuthenticatorSession["phase"][])("that is %s", (phase) => {
+  describe.each(Object.keys(table) as AuthenticatorSession["phase"][])("in phase %s", (phase) => {
     test.each(Object.keys(messages) as (keyof typeof messages)[])("%s", (name) => {
       const after = table[phase][name];
       const { session, reply } = stepSession(sessions[phase], messages[name], secrets);
@@ -77,7 +77,7 @@ describe("a session of the side that wants a proof", () => {
   });
 });
 
-describe("the side that proves who it is", () => {
+describe("the authenticatee", () => {
   const messages = {
     offers: { name: "mesos.internal.AuthenticationMechanismsMessage", body: { mechanisms: ["PLAIN", "CRAM-MD5"] } },
     offersOthers: { name: "mesos.internal.AuthenticationMechanismsMessage", body: { mechanisms: ["PLAIN"] } },
@@ -90,7 +90,7 @@ describe("the side that proves who it is", () => {
   type Phase = Authenticatee["phase"];
   const isEnded = { refuses: "refused", errs: "failed" } as const;
   const outOfTurn = { offers: "failed", offersOthers: "failed", challenges: "failed", accepts: "failed" } as const;
-  /** What is not named changes nothing. */
+  /** Messages that are not listed leave the state unchanged. */
   const table: Record<Phase, Partial<Record<keyof typeof messages, Phase>>> = {
     asked: { ...isEnded, ...outOfTurn, offers: "started" },
     started: { ...isEnded, ...outOfTurn, challenges: "answered" },
@@ -100,7 +100,7 @@ describe("the side that proves who it is", () => {
     failed: {},
   };
 
-  describe.each(Object.keys(table) as Phase[])("that has: %s", (phase) => {
+  describe.each(Object.keys(table) as Phase[])("in phase %s", (phase) => {
     test.each(Object.keys(messages) as (keyof typeof messages)[])("%s", (name) => {
       const before: Authenticatee = phase === "failed" ? { phase, problem: "." } : { phase };
       const { authenticatee, reply } = stepAuthenticatee(before, messages[name], { credential, hmacMd5 });
@@ -109,13 +109,13 @@ describe("the side that proves who it is", () => {
     });
   });
 
-  test("answers as RFC 2195 has it", () => {
+  test("responds as specified in RFC 2195", () => {
     const { reply } = stepAuthenticatee({ phase: "started" }, messages.challenges, { credential, hmacMd5 });
     expect(reply?.name === "mesos.internal.AuthenticationStepMessage" && decodeUtf8(reply.body.data)).toBe(`tim ${digest}`);
   });
 });
 
-/** Both sides at once: what each said last may be lost, repeated or overtaken by anything said before. */
+/** Runs both sides together. `order` selects the messages to deliver, so they can be lost, duplicated or reordered. */
 function exchange(secret: string, order: readonly number[]) {
   const opened = openSession(challenge);
   let { session } = opened;
@@ -145,7 +145,7 @@ function exchange(secret: string, order: readonly number[]) {
 
 const inTurn = [1, 0, 1, 0, 1];
 
-test("an exchange in turn ends as the secret deserves", () => {
+test("an in-order exchange accepts the correct secret and rejects a wrong one", () => {
   expect(exchange(credential.secret, inTurn)).toEqual({
     session: { phase: "completed", principal: "tim" },
     authenticatee: { phase: "completed" },
@@ -158,7 +158,7 @@ test("an exchange in turn ends as the secret deserves", () => {
 
 const anyOrder = fc.array(fc.oneof({ weight: 3, arbitrary: fc.constantFrom(0, 1) }, fc.nat(7)), { maxLength: 12 });
 
-test("whatever comes in whatever order, a wrong secret is never accepted", () => {
+test("never accepts a wrong secret, whatever the message order", () => {
   fc.assert(
     fc.property(anyOrder, fc.string(), (order, secret) => {
       fc.pre(secret !== credential.secret);
@@ -185,7 +185,7 @@ const anyMessage: fc.Arbitrary<AuthenticateeMessage> = fc.oneof(
   }),
 );
 
-test("nobody is let in by messages that are made up", () => {
+test("never accepts arbitrary messages as proof", () => {
   fc.assert(
     fc.property(fc.array(anyMessage), (messages) => {
       let { session } = openSession(challenge);

@@ -1,8 +1,9 @@
 import type { authentication, NamedMessage } from "@mesolite/wire";
 
-// CRAM-MD5 over libprocess: who wants to be let in proves that he knows a secret, by a digest of bytes that he is given, and never tells it.
+// CRAM-MD5 over libprocess. The client proves that it knows a secret by returning a digest of the server's challenge, without
+// sending the secret.
 
-/** What is said by the side that proves who it is, once the other has answered its AuthenticateMessage. */
+/** The messages that the client sends after the server has responded to its AuthenticateMessage. */
 export type AuthenticateeMessage =
   | NamedMessage<"AuthenticationStartMessage", authentication.AuthenticationStartMessage>
   | NamedMessage<"AuthenticationStepMessage", authentication.AuthenticationStepMessage>;
@@ -12,7 +13,7 @@ export const authenticateeMessageNames = [
   "mesos.internal.AuthenticationStepMessage",
 ] as const satisfies readonly AuthenticateeMessage["name"][];
 
-/** What is said by the side that wants a proof. */
+/** The messages that the server sends. */
 export type AuthenticatorMessage =
   | NamedMessage<"AuthenticationMechanismsMessage", authentication.AuthenticationMechanismsMessage>
   | NamedMessage<"AuthenticationStepMessage", authentication.AuthenticationStepMessage>
@@ -30,12 +31,12 @@ export const authenticatorMessageNames = [
 
 export const cramMd5 = "CRAM-MD5";
 
-/** HMAC-MD5 of `data` under `key`, as 32 hexadecimal digits in lower case. Given by whoever has a library for it. */
+/** Returns the HMAC-MD5 of `data` under `key` as 32 lowercase hex digits. The caller supplies the implementation. */
 export type HmacMd5 = (key: string, data: Uint8Array) => string;
 
-/** What a peer wrote, short enough for a line of a log. */
+/** Truncates text from a peer so that it fits into a log line. */
 export function excerpt(text: string): string {
-  return text.length <= mostQuoted ? text : `${text.slice(0, mostQuoted)}…`;
+  return text.length <= maxExcerptChars ? text : `${text.slice(0, maxExcerptChars)}…`;
 }
 
-const mostQuoted = 100;
+const maxExcerptChars = 100;
