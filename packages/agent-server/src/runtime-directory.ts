@@ -3,16 +3,16 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 
 /**
- * Where an agent keeps what is needed until the machine restarts. As in Mesos, an ordinary user's agent, who may not write to /var/run, has a
- * folder among the temporary files, unless --runtime_dir names one.
- * @param usual the flag's default
+ * Returns the directory for state that is needed only until the next reboot. As in Mesos, an unprivileged agent that cannot write
+ * to /var/run falls back to the temporary directory, unless --runtime_dir is set.
+ * @param defaultDir the flag's default value
  */
-export function runtimeDirectory(given: string | undefined, usual: string, canWrite = isWritable): string {
-  if (given !== undefined) return resolve(given); // The launch helper works in another directory.
-  return canWrite(usual) ? usual : join(tmpdir(), "mesos/runtime");
+export function runtimeDirectory(given: string | undefined, defaultDir: string, canWrite = isWritable): string {
+  if (given !== undefined) return resolve(given); // The launch helper has a different working directory.
+  return canWrite(defaultDir) ? defaultDir : join(tmpdir(), "mesos/runtime");
 }
 
-/** Whether a directory is there to be written to, or can be created. */
+/** Whether the directory exists and is writable, or can be created. */
 function isWritable(path: string): boolean {
   try {
     accessSync(path, constants.W_OK | constants.X_OK);

@@ -19,24 +19,32 @@ function flagsOf(specs: readonly FlagSpec[], ...argv: readonly string[]): Flags 
   return outcome.flags;
 }
 
-test("an agent whose link meta/slaves/latest was removed starts as a new one, and only then", async () => {
+test("starts as a new agent only if the meta/slaves/latest symlink was removed", async () => {
   const place = mkdtempSync(join(tmpdir(), "mesolite-agent-"));
   onTestFinished(() => rmSync(place, { recursive: true }));
   const master = await startMaster(await masterOptionsFromFlags(flagsOf(masterFlags, "--port=0", "--registry=in_memory"), log));
   onTestFinished(() => master.stop());
-  const folders = ["work_dir", "runtime_dir", "fetcher_cache_dir"].map((name) => `--${name}=${place}/${name}`);
+  const directories = ["work_dir", "runtime_dir", "fetcher_cache_dir"].map((name) => `--${name}=${place}/${name}`);
   const latest = join(place, "work_dir/meta/slaves/latest");
-  const flags = [...folders, `--master=${new URL(master.url).host}`, "--containerizers=mesos", "--isolation=posix/cpu,posix/mem"];
+  const flags = [
+    ...directories,
+    `--master=${new URL(master.url).host}`,
+    "--containerizers=mesos",
+    "--isolation=posix/cpu,posix/mem",
+  ];
 
-  let port = "0"; // Kept from the first start on: another one would change who the agent is.
+  let port = "0"; // Reused after the first start, because a different port would change the agent's identity.
 
-  /** Ids of the agents that are connected. */
+  /** Returns the IDs of the connected agents. */
   async function connected(): Promise<readonly string[]> {
     const { slaves } = (await (await fetch(`${master.url}/slaves`)).json()) as { slaves: { id: string; active: boolean }[] };
     return slaves.filter(({ active }) => active).map(({ id }) => id);
   }
 
-  /** Starts the agent, waits until it has registered, and stops it. @returns who it was */
+  /**
+   * Starts the agent, waits until it has registered, and stops it.
+   * @returns the agent ID
+   */
   async function run(): Promise<string> {
     const own = [`--port=${port}`, "--registration_backoff_factor=1ms", "--no-systemd_enable_support"];
     const agent = await startAgent(await agentOptionsFromFlags(flagsOf(agentFlags, ...flags, ...own), log));

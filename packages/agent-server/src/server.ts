@@ -34,27 +34,30 @@ import { containerEffects } from "./containers/container-effects.ts";
 import { openExecutorSocket } from "./executors/executor-socket.ts";
 import { DiskReporter } from "./work-dir/disk-usage.ts";
 import { electedMaster, fixedMaster } from "./master-detection/master-finder.ts";
-import { isIdentityRemoved, showIdentity } from "./work-dir/identity-link.ts";
+import { isIdentityRemoved, writeIdentityLink } from "./work-dir/identity-link.ts";
 import { arrangeVolumes } from "./volumes/arrange-volumes.ts";
 import { restrictVolumes } from "./volumes/restrict-volumes.ts";
 import { openContainerizer } from "./containers/open-containerizer.ts";
 import { removeSandbox } from "./work-dir/remove-sandbox.ts";
-import { withRoomFromSandboxes } from "./work-dir/reclaim-space.ts";
+import { withSpaceReclamation } from "./work-dir/reclaim-space.ts";
 
 const messageNames: ReadonlySet<string> = new Set(agentInboundNames);
 const processId = "slave(1)";
 const pong = { name: "mesos.internal.PongSlaveMessage", body: { disk_full: true } } as const;
 
 export interface AgentDaemon extends Daemon {
-  /** Tasks that are not over. They go on when the agent stops. */
+  /** Returns the number of non-terminal tasks. They keep running when the agent stops. */
   runningTasks(): number;
-  /** Why its tasks may take more than they asked for, as a sentence; undefined: they can't. */
+  /** A warning that says why tasks can exceed their requested resources. Undefined if they cannot. */
   readonly notLimited: string | undefined;
-  /** Asks again who leads, now: for a master that was started after its agents. */
-  lookForMaster(): void;
+  /** Repeats master detection immediately. Use this when a master starts after its agents. */
+  redetectMaster(): void;
 }
 
-/** Starts an agent: recovers its containers, listens, registers. @throws StartError */
+/**
+ * Starts an agent, which recovers its containers, starts listening and registers with the master.
+ * @throws StartError
+ */
 export function startAgent(options: AgentOptions): Promise<AgentDaemon> {
   const { log, auditLog } = options;
   return startServer({ name: "agent", subject: "The agent", tls: { listens: true }, auditLog, log }, (server) =>
@@ -66,10 +69,10 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const { log, core: config } = options;
   const env = nodeEnv();
   const store = await server.openStore(`${config.workDir}/meta`, "work_dir");
-  const { containerizer: makers, fetches, isolation, notLimited } = await openContainerizer(options);
-  server.onStop(() => makers.close());
+  const { containerizer: backends, fetches, isolation, notLimited } = await openContainerizer(options);
+  server.onStop(() => backends.close());
   const secrets = agentSecrets(options);
-  const containerizer = secrets.containers(makers);
+  const containerizer = secrets.containers(backends);
   const nested = new NestedContainers(containerizer, { runtimeDir: options.runtimeDir, owner: config.workDir });
   const ownContainers: Containerizer = {
     ...containerizer,
@@ -82,7 +85,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   let runner: CoreRunner<AgentEvent> | undefined;
   const feed = (event: AgentEvent): void => runner?.dispatchFact(event);
   const disk = new DiskReporter(config.workDir, () => store.space.shortage(), feed);
-  /** The core is blocked, because its last step can't be stored even in the reserve. */
+  /** Whether the core is blocked because its last step cannot be persisted, even in the reserved disk space. */
   let isBlocked = false;
   const masters = options.zookeeper && watchMasters(options.zookeeper, (message) => log.warn(message));
   if (masters) server.onStop(() => masters.close());
@@ -105,14 +108,15 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     executors: { streams, dispatch: (event) => runner?.dispatch(event) ?? false, feed },
   });
   server.onStop(() => streams.closeAll());
-  // Messages have a bound, as limits.md says: whoever sends them asks again or is told by reconciliation. Facts come once.
+  // The message queue is bounded (see limits.md): if a message is dropped, its sender retries or reconciles. Facts occur only
+  // once, so they bypass the limit.
   const onMessage = (from: string, message: AgentInbound): void => {
     if (message.name === "mesos.internal.RunTaskMessage" || message.name === "mesos.internal.RunTaskGroupMessage")
       disk.reportChange();
     // A pong acknowledges nothing, so it need not wait for the commit. Without it the master would mark all tasks unreachable.
     if (isBlocked && message.name === "mesos.internal.PingSlaveMessage" && isAtMaster(core.state, from))
       node.send(processId, from, pong.name, encodeInternal(pong));
-    runner?.dispatch({ kind: "messageReceived", from, message: secrets.closeIn(message) });
+    runner?.dispatch({ kind: "messageReceived", from, message: secrets.encryptInbound(message) });
   };
   const authentication =
     options.credential &&
@@ -146,19 +150,19 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const running = runCore<AgentEvent, AgentEffect>({
     core,
     isUrgent,
-    store: withRoomFromSandboxes(store, sandboxes, log),
+    store: withSpaceReclamation(store, sandboxes, log),
     env,
     log,
     onFatal: (error) => server.crash(error.message),
     onFull: (why) => (isBlocked = why !== undefined),
     executors: {
-      send: ({ to, message }) => node.send(processId, to, message.name, encodeInternal(secrets.openFor(message))),
+      send: ({ to, message }) => node.send(processId, to, message.name, encodeInternal(secrets.decryptOutbound(message))),
       link: ({ to }) => node.link(to),
       unlink: ({ to }) => node.unlink(to),
-      sendToExecutor: ({ streamId, event }) => streams.send(streamId, secrets.openForExecutor(event)),
+      sendToExecutor: ({ streamId, event }) => streams.send(streamId, secrets.decryptForExecutor(event)),
       closeExecutorStream: ({ streamId }) => streams.close(streamId),
-      authenticate: (asked) => authentication?.begin(asked),
-      detectMaster: () => finder.look(),
+      authenticate: (request) => authentication?.begin(request),
+      detectMaster: () => finder.refresh(),
       ...containerEffects(
         ownContainers,
         feed,
@@ -172,7 +176,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
         void removeSandbox(path).then((error) => feed({ kind: "pathRemoved", path, ...(error === undefined ? {} : { error }) })),
       showIdentity: ({ agentId }) => {
         try {
-          showIdentity(config.workDir, agentId);
+          writeIdentityLink(config.workDir, agentId);
         } catch (error) {
           log.warn(`Failed to create the symlink ${config.workDir}/meta/slaves/latest: ${(error as Error).message}`);
         }
@@ -209,12 +213,15 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     url,
     leave: () => feed({ kind: "unregisterRequested" }),
     notLimited,
-    lookForMaster: () => finder.look(),
+    redetectMaster: () => finder.refresh(),
     runningTasks: () => countTasks(core.state),
   };
 }
 
-/** Of a thousand tasks launched at once the first is to be told running before the last has been looked at. */
+/**
+ * Prioritizes these events so that, in a burst of a thousand launches, the first task is reported as running before the last
+ * launch is processed.
+ */
 function isUrgent(event: AgentEvent): boolean {
   if (event.kind === "containerStarted") return true;
   return event.kind === "messageReceived" && event.message.name === "mesos.internal.StatusUpdateAcknowledgementMessage";

@@ -22,19 +22,19 @@ const action: fc.Arbitrary<Action> = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constantFrom("crash" as const, "loseMaster" as const) }) },
 );
 
-/** What an honest outsider wrote down: which uuids were ever sent and not acknowledged since. */
+/** An independent record of the launched tasks and acknowledged updates, to check the agent against. */
 class Ledger {
   readonly world = new World().up();
   readonly launched = new Set<string>();
   readonly acknowledged: string[] = [];
-  /** Of each launched task, in the order in which acknowledgements left them. */
+  /** The acknowledged updates of each launched task, in order. */
   readonly history = new Map<string, string[]>();
 
   perform(step: Action): void {
     const { world } = this;
     switch (step.kind) {
       case "run":
-        // An agent that has not heard of its master for long looks for another one, and takes orders from none.
+        // An agent that has had no contact with its master for too long restarts detection and ignores launches in the meantime.
         if (this.launched.has(step.task) || world.agent.state.phase !== "running") return;
         this.launched.add(step.task);
         world.run(commandTask(step.task));
@@ -73,7 +73,10 @@ class Ledger {
     return [...this.world.boxes.values()].find((box) => box.spec.taskId === taskId)?.phase;
   }
 
-  /** Seen: told, and told again. Unseen: it starts, or ends, while no agent looks, and the next one must find out. */
+  /**
+   * If `seen`, the exit is reported to the agent. Otherwise the container starts or exits unobserved, and the next agent process
+   * must discover that.
+   */
   private exit(step: Action & { kind: "exit" }): void {
     const phase = this.phase(step.task);
     const exit = { kind: "exited", code: step.code } as const;
@@ -87,7 +90,9 @@ class Ledger {
     }
   }
 
-  /** What the next process reads is what the last one knew: every update that waited, every task and how far it was. */
+  /**
+   * Checks that the restarted agent recovers what the previous process knew: every pending update, and every task with its phase.
+   */
   private crash(): void {
     const before = memory(this.world);
     this.world.crash().start();
@@ -103,14 +108,14 @@ class Ledger {
   }
 }
 
-/** Found by chance too seldom. */
+/** Random generation produces this sequence too rarely. */
 const acknowledgedThenCrash: Action[] = [
   ...(["run", "start", "ack", "ack"] as const).map((kind) => ({ kind, task: "a" }) as const),
   { kind: "crash" },
 ];
 
-describe("whatever happens to an agent", () => {
-  it("forgets no running container, reports every task to its end, in order, and leaves no record behind", () => {
+describe("under any sequence of events, an agent", () => {
+  it("tracks every running container, reports every task in order up to its terminal status, and leaks no records", () => {
     fc.assert(
       fc.property(fc.array(action, { maxLength: 40 }), (actions) => {
         const ledger = new Ledger();
@@ -155,7 +160,10 @@ function memory(world: World): unknown {
   return { tasks: tasks.sort(), updates: updates.sort(), sandboxes: [...gc.keys()].sort() };
 }
 
-/** Every container that is asked for or runs, and is not to be destroyed, belongs to an executor; every launched task that has not completed is on record. */
+/**
+ * Checks that every requested or running container that is not being destroyed belongs to an executor, and that every launched
+ * task that has not completed has a record.
+ */
 function checkNothingForgotten({ world, launched }: Ledger): void {
   const { state } = world.agent;
   for (const box of world.boxes.values()) {
@@ -171,7 +179,7 @@ function checkNothingForgotten({ world, launched }: Ledger): void {
   }
 }
 
-/** Calm: containers do as they are told, everything is acknowledged. */
+/** Runs to quiescence: every container starts and exits normally, and every update is acknowledged. */
 function settle(ledger: Ledger): void {
   const { world } = ledger;
   for (const taskId of ledger.launched) {

@@ -6,7 +6,7 @@ import type { AgentEvent } from "./state/event.ts";
 import { type AgentInbound, agentInboundNames } from "./state/message.ts";
 import type { AgentPhase } from "./state/agent-state.ts";
 
-/** One world for every phase of the agent, with a task in every phase of a task where the agent can have one. */
+/** One world for each agent phase. Where the phase allows tasks, the world has a task in every task phase. */
 const worlds: { readonly [P in AgentPhase | "exiting"]: () => World } = {
   recovering: () => busy().crash().start(),
   disconnected: () => new World().start().recover(),
@@ -100,7 +100,7 @@ const bodies: { readonly [M in AgentInbound as M["name"]]: M["body"] } = {
   "mesos.internal.ExecutorToFrameworkMessage": { ...ids, data: new Uint8Array(1) },
 };
 
-/** Every kind of event, each about a container in every phase, and about nothing known. */
+/** Returns every kind of event, for a container in each phase and for an unknown container. */
 function everyEvent(world: World): readonly AgentEvent[] {
   const containers = [...[...world.boxes.values()].map((box) => box.spec.containerId), "unknown"];
   const about = containers.flatMap((containerId): AgentEvent[] => [
@@ -154,12 +154,12 @@ function everyEvent(world: World): readonly AgentEvent[] {
   ];
 }
 
-/** An executor that nobody knows yet is told to end, as by the original: it asks only once. */
-function isGoodbye({ message }: Extract<AgentEffect, { kind: "send" }>): boolean {
+/** As in Apache Mesos, an unknown executor is shut down, because it tries to register only once. */
+function isExecutorShutdown({ message }: Extract<AgentEffect, { kind: "send" }>): boolean {
   return message.name === "mesos.internal.ShutdownExecutorMessage";
 }
 
-describe("every phase of the agent meets every event", () => {
+describe("every event in every agent phase", () => {
   it.each(Object.entries(worlds))("%s", (phase, make) => {
     const count = everyEvent(make()).length;
     for (let i = 0; i < count; i++) {
@@ -172,27 +172,29 @@ describe("every phase of the agent meets every event", () => {
       if (phase === "exiting") expect(effects).toEqual([]);
       if (phase === "recovering" && event.kind !== "containersRecovered") {
         expect(
-          effects.filter((effect) => (effect.kind === "send" && !isGoodbye(effect)) || effect.kind === "launchContainer"),
+          effects.filter(
+            (effect) => (effect.kind === "send" && !isExecutorShutdown(effect)) || effect.kind === "launchContainer",
+          ),
           JSON.stringify(event),
         ).toEqual([]);
       }
-      // Whatever happened, the store is one that the next process can read, and that forgets nothing.
+      // After any event, the next process must be able to read the store without losing anything.
       if (phase !== "exiting") expect(readable(world), JSON.stringify(event)).toBe(true);
     }
   });
 
-  it("has a body for every message", () => {
+  it("has a sample body for every inbound message", () => {
     expect(Object.keys(bodies)).toEqual([...agentInboundNames]);
   });
 
-  it("insists on being started, once", () => {
+  it("requires exactly one started event, before any other", () => {
     expect(() => new Agent().step({ kind: "pingTimedOut" }, 0)).toThrow("'started'");
     const world = new World().start();
     expect(() => world.start()).toThrow("started once");
   });
 });
 
-/** The open containers of the state are those of its store. */
+/** Whether the store holds the same non-terminated containers as the in-memory state. */
 function readable(world: World): boolean {
   const open = [...world.agent.state.containers.values()].filter((owner) => owner.phase !== "ended");
   world.overrides = {};

@@ -47,15 +47,15 @@ import { acknowledge, runOfTask, onUpdateRetryDue, streamKey } from "./updates/t
 import { finishTurn, log, type Turn } from "./state/turn.ts";
 
 /**
- * The agent's state machine: registers with the leading master, runs command tasks in containers, reports what becomes of them until
- * somebody acknowledges, and remembers enough to go on after a crash. Every event has an answer in every state; the first one must be
- * `started`, and comes once.
+ * The agent's state machine. It registers with the leading master, runs tasks in containers, retries their status updates until
+ * they are acknowledged, and persists enough state to recover from a crash. Every event is handled in every state. The first
+ * event must be `started`, which occurs exactly once.
  */
 export class Agent implements Core<AgentEvent, AgentEffect> {
   #state: AgentState | undefined;
   #random: Random | undefined;
 
-  /** For views. There is none before `started`. */
+  /** The state, for API views. It does not exist before `started`. */
   get state(): AgentState {
     return must(this.#state, "the agent's state (the first event must be 'started')");
   }
@@ -159,7 +159,7 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
   }
 }
 
-/** Late events of containers that have completed are nothing to act on. */
+/** Ignores late events for containers that have completed. */
 function withContainer(turn: Turn, containerId: string, act: (run: TaskRun) => void): void {
   const run = turn.state.containers.get(containerId);
   if (run && "task" in run) act(run);
@@ -170,19 +170,22 @@ interface ExecutorIds {
   readonly executorId: string;
 }
 
-/** An executor that ended while its call was on its way has nothing more to say. */
+/** Ignores calls from an executor that terminated while the call was queued. */
 function withExecutor(turn: Turn, ids: ExecutorIds, act: (executor: ExecutorRecord) => void): void {
   const executor = findExecutor(turn.state, ids.frameworkId, ids.executorId);
   if (executor?.kind === "custom" && executor.phase !== "ended") act(executor);
 }
 
-/** Registrations and pings judge their sender themselves or by phase; everything else is only taken from the leading master, or from a framework's own driver. */
+/**
+ * Pings and executor driver messages are validated by their own handlers. All other messages are accepted only from the leading
+ * master or from the framework's own scheduler driver.
+ */
 function onMessage(turn: Turn, from: string, message: AgentInbound): void {
   if (message.name === "mesos.internal.PingSlaveMessage") return onPing(turn, from, message.body.connected);
-  if (isOfDriver(message)) return onDriverMessage(turn, from, message);
+  if (isDriverMessage(message)) return onDriverMessage(turn, from, message);
   const { state } = turn;
   const listening = state.phase === "running" || state.phase === "registering";
-  if (!listening || (from !== state.masterPid && !isOfScheduler(state, from, message))) {
+  if (!listening || (from !== state.masterPid && !isFromScheduler(state, from, message))) {
     return log(
       turn,
       "warn",
@@ -192,14 +195,14 @@ function onMessage(turn: Turn, from: string, message: AgentInbound): void {
   onMasterMessage(turn, message);
 }
 
-/** Old scheduler drivers talk to their executors without the master. */
-function isOfScheduler({ frameworks }: AgentState, from: string, message: AgentInbound): boolean {
+/** Old scheduler drivers send messages to their executors directly, bypassing the master. */
+function isFromScheduler({ frameworks }: AgentState, from: string, message: AgentInbound): boolean {
   return (
     message.name === "mesos.internal.FrameworkToExecutorMessage" && frameworks.get(message.body.framework_id.value)?.pid === from
   );
 }
 
-function isOfDriver(message: AgentInbound): message is DriverInbound {
+function isDriverMessage(message: AgentInbound): message is DriverInbound {
   switch (message.name) {
     case "mesos.internal.RegisterExecutorMessage":
     case "mesos.internal.ReregisterExecutorMessage":
@@ -254,14 +257,17 @@ function onMasterMessage(turn: Turn, message: MasterInbound): void {
   }
 }
 
-/** While the agent registers, acknowledgements are from before: the master that it registers with was told of these updates, and waits for them. */
+/**
+ * Acknowledgements that arrive during registration are stale, so they are ignored. The registration has told the master about
+ * these updates, and the master still expects them.
+ */
 function onAcknowledged(turn: Turn, frameworkId: string, taskId: string, uuid: Uint8Array): void {
-  const isFromBefore = turn.state.phase !== "running";
-  if (isFromBefore) return log(turn, "warn", `Ignoring an acknowledgement for task ${taskId}: the agent is registering`);
+  const isStale = turn.state.phase !== "running";
+  if (isStale) return log(turn, "warn", `Ignoring an acknowledgement for task ${taskId}: the agent is registering`);
   if (!acknowledge(turn, frameworkId, taskId, uuid)) return;
   const run = runOfTask(turn.state, frameworkId, taskId);
-  const waits = turn.state.streams.has(streamKey(frameworkId, taskId));
-  if (run?.phase === "ended" && !waits) completeRun(turn, frameworkId, taskId);
+  const hasPendingUpdates = turn.state.streams.has(streamKey(frameworkId, taskId));
+  if (run?.phase === "ended" && !hasPendingUpdates) completeRun(turn, frameworkId, taskId);
 }
 
 function recordDiskShortage(turn: Turn, shortage: string | undefined): void {

@@ -4,26 +4,29 @@ import { askUrl, masterLocator } from "@mesolite/net";
 import { readTextFile } from "@mesolite/runtime";
 
 const timeoutMs = 2_000;
-/** More than any master says of itself. */
-const maxAnswerBytes = 1_000_000;
+/** Far larger than any real GET_MASTER response. */
+const maxResponseBytes = 1_000_000;
 
 interface MasterInfo {
   readonly pid?: string;
   readonly hostname?: string;
 }
 
-/** What --master names, as far as it can be told now. */
+/** The result of one attempt to resolve --master. */
 export interface DetectedMaster {
-  /** Undefined when nobody leads or the name can't be resolved. */
+  /** Undefined if no leader is elected or the name cannot be resolved. */
   readonly pid?: string | undefined;
   readonly hostname?: string | undefined;
-  /** Why the master itself has not told its pid: then `pid` is the address that --master gives, and the master's own may be another. */
+  /**
+   * Why the master did not report its PID. If set, `pid` is derived from the --master address and may differ from the master's
+   * real PID.
+   */
   readonly problem?: string | undefined;
 }
 
 /**
- * The leading master's pid for what --master names. The master is asked for it: one that listens on every address advertises one of them,
- * and its messages carry that.
+ * Returns the PID of the leading master for a --master value. The master itself is queried, because a master that listens on all
+ * addresses advertises only one of them and uses that one in its messages.
  */
 export async function detectMaster(master: string): Promise<DetectedMaster> {
   const locator = masterLocator(master, { readFile: readTextFile });
@@ -31,40 +34,43 @@ export async function detectMaster(master: string): Promise<DetectedMaster> {
   const url = locator.value.current();
   if (url === undefined) return { problem: "no leader is elected" };
   try {
-    const { pid, hostname } = await askForInfo(url);
+    const { pid, hostname } = await fetchMasterInfo(url);
     return { pid, hostname };
   } catch (error) {
     return pidOf(url, `${url} ${problemOf(error)}`);
   }
 }
 
-async function askForInfo(url: string): Promise<MasterInfo & { readonly pid: string }> {
+async function fetchMasterInfo(url: string): Promise<MasterInfo & { readonly pid: string }> {
   const json = JSON.stringify({ type: "GET_MASTER" });
-  const { status, text } = await askUrl(`${url}/api/v1`, { json, deadlineMs: timeoutMs, maxBytes: maxAnswerBytes });
-  if (status === 401) return askForLeader(url);
-  if (status !== 200) throw new Answer(`responded with ${status} ${text.slice(0, 100)}`.trim());
+  const { status, text } = await askUrl(`${url}/api/v1`, { json, deadlineMs: timeoutMs, maxBytes: maxResponseBytes });
+  if (status === 401) return fetchLeaderViaRedirect(url);
+  if (status !== 200) throw new UnexpectedResponse(`responded with ${status} ${text.slice(0, 100)}`.trim());
   const info = masterInfoIn(text);
-  if (info?.pid === undefined) throw new Answer("responded, but is not a Mesos master");
+  if (info?.pid === undefined) throw new UnexpectedResponse("responded, but is not a Mesos master");
   return { ...info, pid: info.pid };
 }
 
-/** Of a master whose API wants credentials: where it redirects to is for everybody. The original's doesn't tell the pid: it is at the address then. */
-async function askForLeader(url: string): Promise<MasterInfo & { readonly pid: string }> {
+/**
+ * Uses /redirect, which needs no credentials, when the master's API requires authentication. Apache Mesos does not include its
+ * PID in that response, so the PID is then derived from the address.
+ */
+async function fetchLeaderViaRedirect(url: string): Promise<MasterInfo & { readonly pid: string }> {
   const { status, headers } = await askUrl(`${url}/redirect`, {
     deadlineMs: timeoutMs,
-    maxBytes: maxAnswerBytes,
+    maxBytes: maxResponseBytes,
     maxRedirects: 0,
   });
-  if (status !== 307 || headers.location === undefined) throw new Answer(`responded with ${status} to /redirect`);
+  if (status !== 307 || headers.location === undefined) throw new UnexpectedResponse(`responded with ${status} to /redirect`);
   const pid = headers[leaderPidHeader.toLowerCase()];
   if (typeof pid === "string") return { pid, hostname: new URL(headers.location, url).hostname };
   const address = await pidAt(url);
-  if (address === undefined) throw new Answer("cannot be resolved");
+  if (address === undefined) throw new UnexpectedResponse("cannot be resolved");
   return { pid: address };
 }
 
-/** What a server says that is not what a leading master says. */
-class Answer extends Error {}
+/** The server responded, but not as a leading master would. */
+class UnexpectedResponse extends Error {}
 
 function masterInfoIn(text: string): MasterInfo | undefined {
   try {
@@ -75,7 +81,7 @@ function masterInfoIn(text: string): MasterInfo | undefined {
 }
 
 function problemOf(error: unknown): string {
-  if (error instanceof Answer) return error.message;
+  if (error instanceof UnexpectedResponse) return error.message;
   return `is unreachable: ${(error as Error).message}`;
 }
 

@@ -4,96 +4,96 @@ import type { MasterInfo } from "@mesolite/wire";
 import { type DetectedMaster, detectMaster } from "./detect-master.ts";
 
 /**
- * Called with the leading master's pid, undefined while nobody leads, and again at every change.
- * @param isBack the master answers for the first time since it was found silent
+ * Called with the leading master's PID, or undefined if there is no leader, and again on every change.
+ * @param isBack this is the master's first response since it was found unreachable
  */
 export type OnPid = (pid: string | undefined, isBack?: boolean) => void;
 
-/** Hears what stands between the agent and its master, and when nothing does. */
+/** Receives reports of why the master is unreachable and of the end of the outage. */
 export type Outage = Pick<OutageLog, "tell" | "over">;
 
-/** Tells an agent who leads. */
+/** Detects the leading master for an agent. */
 export interface MasterFinder {
   start(onPid: OnPid): Promise<void>;
-  /** Looks again, now, and calls back with what is found, changed or not. */
-  look(): void;
-  /** Of the leading master's host, where it told. */
+  /** Repeats the detection now and calls back with the result, even if it has not changed. */
+  refresh(): void;
+  /** Returns the hostname of the leading master, if the master reported it. */
   hostname(): string | undefined;
   stop(): void;
 }
 
 /**
- * How soon a master that has not told its own pid is asked again: with the time that a question and a registration may take, agents are
- * back within 5 s of its first answer. The spread keeps thousands that have lost it at the same moment from asking at the same moment.
+ * The retry interval for a master that has not reported its PID. Allowing for the request and the registration, agents are back
+ * within 5 s of the master's return. The jitter keeps thousands of agents that lost the master together from retrying together.
  */
-const repeatMs = { least: 1_000, most: 2_000 };
+const retryDelayMs = { min: 1_000, max: 2_000 };
 
 /**
- * For `host:port` and whatever else names one master for good. Goes on asking until the master itself answers, and tells what changes:
- * the agent drops every message of a pid that it does not know.
+ * Creates a finder for `host:port` or any other fixed master address. It retries until the master itself responds and reports
+ * every change, because the agent drops all messages from an unknown PID.
  */
 export function fixedMaster(master: string, outage: Outage, detect = detectMaster): MasterFinder {
-  let tell: OnPid = () => {};
-  /** What the master told last outlives its outages: most come back under the same pid. */
+  let notify: OnPid = () => {};
+  /** The last PID that the master reported is kept through outages, because most masters come back with the same PID. */
   let known: DetectedMaster | undefined;
-  let isSilent = false;
-  let newestLook = 0;
-  let repeat: NodeJS.Timeout | undefined;
+  let isUnreachable = false;
+  let latestAttempt = 0;
+  let retryTimer: NodeJS.Timeout | undefined;
 
-  async function look(isAsked: boolean): Promise<void> {
-    const thisLook = ++newestLook;
-    clearTimeout(repeat);
+  async function refresh(isExplicit: boolean): Promise<void> {
+    const attempt = ++latestAttempt;
+    clearTimeout(retryTimer);
     const found = await detect(master);
-    if (thisLook !== newestLook) return;
+    if (attempt !== latestAttempt) return;
     const before = known?.pid;
-    const isBack = isSilent && found.problem === undefined;
-    isSilent = found.problem !== undefined;
-    if (!isSilent || !known || known.problem !== undefined) known = found;
+    const isBack = isUnreachable && found.problem === undefined;
+    isUnreachable = found.problem !== undefined;
+    if (!isUnreachable || !known || known.problem !== undefined) known = found;
     if (found.problem === undefined) outage.over();
     else {
       outage.tell(`No master found for --master=${master}: ${found.problem}`);
-      const waitMs = repeatMs.least + Math.random() * (repeatMs.most - repeatMs.least);
-      repeat = setTimeout(() => void look(false), waitMs).unref();
+      const waitMs = retryDelayMs.min + Math.random() * (retryDelayMs.max - retryDelayMs.min);
+      retryTimer = setTimeout(() => void refresh(false), waitMs).unref();
     }
-    if (isAsked || isBack || known.pid !== before) tell(known.pid, isBack);
+    if (isExplicit || isBack || known.pid !== before) notify(known.pid, isBack);
   }
 
   return {
     start: async (onPid) => {
-      tell = onPid;
-      void look(true);
+      notify = onPid;
+      void refresh(true);
     },
-    look: () => void look(true),
+    refresh: () => void refresh(true),
     hostname: () => known?.hostname,
     stop: () => {
-      newestLook++;
-      clearTimeout(repeat);
+      latestAttempt++;
+      clearTimeout(retryTimer);
       outage.over();
     },
   };
 }
 
-/** For a group of masters of which one leads. */
+/** Creates a finder for a group of masters with an elected leader. */
 export function electedMaster(master: string, group: LeaderWatch, outage: Outage): MasterFinder {
-  let tell: OnPid = () => {};
+  let notify: OnPid = () => {};
   let leader: MasterInfo | undefined;
   let watch: { stop(): void } | undefined;
   const problem = `No leading master at --master=${withoutCredentials(master)}`;
   return {
     start: async (onPid) => {
-      tell = onPid;
+      notify = onPid;
       outage.tell(problem);
       watch = await group.watchLeader((data) => {
         leader = data && readMasterInfo(data);
         if (leader) outage.over();
         else outage.tell(problem);
-        tell(leader?.pid);
+        notify(leader?.pid);
       });
     },
-    look: () => void setImmediate(() => tell(leader?.pid)),
+    refresh: () => void setImmediate(() => notify(leader?.pid)),
     hostname: () => leader?.hostname,
     stop: () => {
-      tell = () => {};
+      notify = () => {};
       watch?.stop();
       outage.over();
     },

@@ -6,51 +6,53 @@ import { type executor, type SecretChange, withExecutorSecrets, withTaskSecrets,
 import type { AgentOptions } from "../agent-options.ts";
 
 /**
- * Secrets on their way through an agent: closed before its core hears of a task, and so in all that it stores, shows and tells its master;
- * opened for the containers and executors that they are for.
+ * Encrypts a task's secrets before the agent core sees the task, so they stay encrypted in everything that the agent stores,
+ * exposes or sends to the master. They are decrypted only for the containers and executors that use them.
  */
 export interface AgentSecrets {
-  readonly closeIn: (message: AgentInbound) => AgentInbound;
-  readonly openFor: (message: AgentOutbound) => AgentOutbound;
-  readonly openForExecutor: (event: executor.Event) => executor.Event;
-  readonly containers: (maker: Containerizer) => Containerizer;
+  readonly encryptInbound: (message: AgentInbound) => AgentInbound;
+  readonly decryptOutbound: (message: AgentOutbound) => AgentOutbound;
+  readonly decryptForExecutor: (event: executor.Event) => executor.Event;
+  readonly containers: (backend: Containerizer) => Containerizer;
 }
 
-/** The key lives as long as tasks do: until the machine restarts. */
+/** The key is in the runtime directory, so it lasts as long as tasks can: until the next reboot. */
 export function agentSecrets({ runtimeDir, core, log }: Pick<AgentOptions, "runtimeDir" | "core" | "log">): AgentSecrets {
-  const own = `${runtimeDir}/secrets-${ownerTag(core.workDir)}`;
+  const basePath = `${runtimeDir}/secrets-${ownerTag(core.workDir)}`;
   mkdirSync(runtimeDir, { recursive: true });
-  const box = ownSecretKey(`${own}.key`, log);
-  const close: SecretChange = (secret) => changed(secret, (data) => box.close(data));
-  const open: SecretChange = (secret) => changed(secret, (data) => box.open(data));
+  const box = ownSecretKey(`${basePath}.key`, log);
+  const encrypt: SecretChange = (secret) => mapSecretValue(secret, (data) => box.close(data));
+  const decrypt: SecretChange = (secret) => mapSecretValue(secret, (data) => box.open(data));
   return {
-    closeIn(message) {
+    encryptInbound(message) {
       if (message.name === "mesos.internal.RunTaskMessage")
-        return { ...message, body: { ...message.body, task: withTaskSecrets(message.body.task, close) } };
+        return { ...message, body: { ...message.body, task: withTaskSecrets(message.body.task, encrypt) } };
       if (message.name !== "mesos.internal.RunTaskGroupMessage") return message;
       const { executor, task_group } = message.body;
-      const tasks = withTasksSecrets(task_group.tasks, close);
-      const body = { ...message.body, executor: withExecutorSecrets(executor, close), task_group: { ...task_group, tasks } };
+      const tasks = withTasksSecrets(task_group.tasks, encrypt);
+      const body = { ...message.body, executor: withExecutorSecrets(executor, encrypt), task_group: { ...task_group, tasks } };
       return { ...message, body };
     },
-    openFor(message) {
+    decryptOutbound(message) {
       if (message.name !== "mesos.internal.RunTaskMessage") return message;
-      return { ...message, body: { ...message.body, task: withTaskSecrets(message.body.task, open) } };
+      return { ...message, body: { ...message.body, task: withTaskSecrets(message.body.task, decrypt) } };
     },
-    openForExecutor(event) {
+    decryptForExecutor(event) {
       const { launch, launch_group } = event;
-      if (launch) return { ...event, launch: { ...launch, task: withTaskSecrets(launch.task, open) } };
+      if (launch) return { ...event, launch: { ...launch, task: withTaskSecrets(launch.task, decrypt) } };
       if (!launch_group) return event;
-      const tasks = withTasksSecrets(launch_group.task_group.tasks, open);
+      const tasks = withTasksSecrets(launch_group.task_group.tasks, decrypt);
       return { ...event, launch_group: { ...launch_group, task_group: { ...launch_group.task_group, tasks } } };
     },
-    containers: (maker) =>
-      openSecrets(maker, { directory: own, open: (closed) => box.open(closed), switchUser: core.switchUser }),
+    containers: (backend) =>
+      openSecrets(backend, { directory: basePath, open: (closed) => box.open(closed), switchUser: core.switchUser }),
   };
 }
 
-/** Without its value where that can't be opened: the executor misses it, which is better than to have nonsense. */
-function changed(
+/**
+ * Transforms a secret's value. If decryption fails, the value is omitted, because a missing secret is better than a garbled one.
+ */
+function mapSecretValue(
   secret: Parameters<SecretChange>[0],
   change: (data: Uint8Array) => Uint8Array | undefined,
 ): ReturnType<SecretChange> {

@@ -24,7 +24,7 @@ function place() {
   return { root, path, to, make, remove };
 }
 
-it("makes a volume, and moves it with its data out of the way", () => {
+it("creates a volume, and moves it aside with its data on removal", () => {
   const { path, to, make, remove } = place();
   expect(arrangeVolumes([make])).toEqual({ done: ["m"], problems: [] });
   writeFileSync(join(path, "file"), "data");
@@ -35,16 +35,16 @@ it("makes a volume, and moves it with its data out of the way", () => {
   expect(readdirSync(to)).toEqual(["file"]);
 });
 
-it("leaves a newer volume of the same name alone when steps are done again", () => {
+it("leaves a newer volume with the same name alone when steps are repeated", () => {
   const { path, make, remove } = place();
   const steps = [remove, { ...make, id: "n" }];
-  arrangeVolumes(steps); // There was none to remove.
+  arrangeVolumes(steps); // There was no volume to remove.
   writeFileSync(join(path, "file"), "new data");
   arrangeVolumes(steps);
   expect(readdirSync(path)).toEqual(["file"]);
 });
 
-it("empties a volume that is a whole disk, and leaves its mount point", () => {
+it("empties a MOUNT volume and keeps its mount point", () => {
   const { root, remove } = place();
   const path = join(root, "disk");
   const to = join(path, ".destroyed-1");
@@ -59,7 +59,7 @@ it("empties a volume that is a whole disk, and leaves its mount point", () => {
   expect(readdirSync(path)).toEqual([".destroyed-1", "file"]);
 });
 
-it("goes on with emptying a disk where a crash ended it", () => {
+it("resumes emptying a disk after a crash", () => {
   const { root, remove } = place();
   const path = join(root, "disk");
   const to = join(path, ".destroyed-1");
@@ -77,7 +77,7 @@ it("goes on with emptying a disk where a crash ended it", () => {
   expect(readdirSync(to)).toEqual(["a", "b"]);
 });
 
-it("says what it could not do, and does the rest", () => {
+it("reports failed steps and performs the others", () => {
   const { root, make } = place();
   writeFileSync(join(root, "file"), "");
   const { done, problems } = arrangeVolumes([{ ...make, id: "bad", path: join(root, "file", "data") }, make]);
@@ -85,7 +85,7 @@ it("says what it could not do, and does the rest", () => {
   expect(problems).toHaveLength(1);
 });
 
-it("closes a new volume to other users, and hides the names of its role's volumes", () => {
+it("denies other users access to a new volume and to the listing of its role's volumes", () => {
   const { root, make } = place();
   const path = join(root, "volumes", "roles", "web", "data");
   arrangeVolumes([{ ...make, path }]);

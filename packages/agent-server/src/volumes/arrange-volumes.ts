@@ -6,9 +6,9 @@ import { restrictVolume } from "@mesolite/containers";
 type Steps = Extract<AgentEffect, { kind: "arrangeVolumes" }>["steps"];
 
 /**
- * Makes directories of new volumes, and moves those of destroyed ones out of the way. At once, for a task on the volume may be the next thing
- * that is asked for. A step that was done before a crash is done again without harm.
- * @returns the ids of what is done, and a sentence for each step that failed
+ * Creates the directories of new volumes and moves those of destroyed volumes aside. This is synchronous, because the next effect
+ * may launch a task on the volume. Steps are idempotent, so they can be repeated after a crash.
+ * @returns the IDs of the completed steps, and an error message for each failed step
  */
 export function arrangeVolumes(
   steps: Steps,
@@ -33,13 +33,13 @@ function makeVolume(path: string): void {
   restrictVolume(path);
 }
 
-/** Where `to` exists the step was done before, and at `path` may be a newer volume of the same name by now. */
+/** If `to` exists, the step has already been performed, and `path` may now hold a newer volume with the same name. */
 function moveAway({ path, to, isMount }: Extract<Steps[number], { kind: "remove" }>, rename: typeof renameSync): void {
   if (existsSync(to)) return;
   mkdirSync(dirname(to), { recursive: true });
   if (!isMount && existsSync(path)) return rename(path, to);
   const names = existsSync(path) ? readdirSync(path).filter((name) => !name.startsWith(".destroyed-")) : [];
-  const part = `${to}.part`; // Only a whole one has its name.
+  const part = `${to}.part`; // Renamed to `to` only when the move is complete.
   mkdirSync(part, { recursive: true });
   for (const name of names) rename(join(path, name), join(part, name));
   rename(part, to);

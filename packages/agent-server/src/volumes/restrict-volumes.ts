@@ -2,7 +2,7 @@ import { type AgentState, volumesOnDisk } from "@mesolite/agent";
 import { restrictVolume } from "@mesolite/containers";
 import type { Logger } from "@mesolite/runtime";
 
-/** Closes the persistent volumes that Apache Mesos or an earlier release has left readable for every user. */
+/** Restricts access to persistent volumes that Apache Mesos or an earlier release left world-readable. */
 export function restrictVolumes(state: AgentState, log: Pick<Logger, "warn">): void {
   for (const { path, hasOtherUsers } of volumesOnDisk(state)) {
     try {

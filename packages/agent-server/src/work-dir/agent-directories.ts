@@ -1,7 +1,9 @@
 import { lstat, readdir } from "node:fs/promises";
 import type { AgentDirectory } from "@mesolite/agent";
 
-/** What lies below `<work_dir>/slaves`, links like `latest` left out; none when it can't be read. */
+/**
+ * Lists the directories in `<work_dir>/slaves`, excluding symlinks such as `latest`. Returns an empty list if it cannot be read.
+ */
 export async function agentDirectories(workDir: string): Promise<readonly AgentDirectory[]> {
   const parent = `${workDir}/slaves`;
   const names = await readdir(parent).catch(() => []);

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { usedShare } from "./disk-usage.ts";
+import { usedFraction } from "./disk-usage.ts";
 
-test("blocks that are kept for root are free, as in Mesos", () => {
-  // What statfs(2) says of an ext4 file system with its usual 5 % for root.
-  expect(usedShare({ blocks: 1_000, bfree: 900, bavail: 850 } as { blocks: number; bfree: number })).toBeCloseTo(0.1);
-  expect(usedShare({ blocks: 0, bfree: 0 })).toBe(0);
+test("counts blocks reserved for root as free, as Mesos does", () => {
+  // The statfs(2) result for an ext4 file system with the default 5% reserved for root.
+  expect(usedFraction({ blocks: 1_000, bfree: 900, bavail: 850 } as { blocks: number; bfree: number })).toBeCloseTo(0.1);
+  expect(usedFraction({ blocks: 0, bfree: 0 })).toBe(0);
 });

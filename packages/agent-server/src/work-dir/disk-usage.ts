@@ -1,7 +1,10 @@
 import { statfsSync } from "node:fs";
 import type { AgentEvent } from "@mesolite/agent";
 
-/** Reports the state of the work directory's disk to the agent's core. A full disk counts as wholly used, whatever it has run out of. */
+/**
+ * Reports the state of the work directory's disk to the agent core. A full disk is reported as 100% used, whichever resource has
+ * run out.
+ */
 export class DiskReporter {
   readonly #workDir: string;
   readonly #shortage: () => string | undefined;
@@ -15,7 +18,7 @@ export class DiskReporter {
     this.#feed = feed;
   }
 
-  /** The used part of the disk, 0 to 1. */
+  /** Returns the used fraction of the disk, from 0 to 1. */
   usage(): number {
     return this.#shortage() === undefined ? diskUsage(this.#workDir) : 1;
   }
@@ -32,16 +35,16 @@ export class DiskReporter {
   }
 }
 
-/** The used part of the file system of a directory, 0 to 1; 0 when it can't be told. */
+/** Returns the used fraction of a directory's file system, from 0 to 1, or 0 if it cannot be determined. */
 function diskUsage(path: string): number {
   try {
-    return usedShare(statfsSync(path));
+    return usedFraction(statfsSync(path));
   } catch {
     return 0;
   }
 }
 
-/** As the original counts: blocks that are kept for root are not used. */
-export function usedShare({ blocks, bfree }: { readonly blocks: number; readonly bfree: number }): number {
+/** As in Apache Mesos, blocks that are reserved for root count as free. */
+export function usedFraction({ blocks, bfree }: { readonly blocks: number; readonly bfree: number }): number {
   return blocks === 0 ? 0 : 1 - bfree / blocks;
 }

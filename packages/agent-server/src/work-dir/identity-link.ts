@@ -1,40 +1,43 @@
 import { mkdirSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from "node:fs";
 
 /**
- * Mesos keeps who an agent is behind the link `<work_dir>/meta/slaves/latest`, and whoever removes that link makes a new agent of it:
- * playbooks do so for changed attributes. Here the store knows who the agent is; the link, beside a directory of the agent's name, tells
- * what its operator wants.
+ * Mesos stores an agent's identity behind the symlink `<work_dir>/meta/slaves/latest`. Operators and playbooks remove the symlink
+ * to start as a new agent, for example after changing attributes. Mesolite keeps the identity in its store, but maintains the
+ * symlink and a directory named after the agent ID in order to detect such a removal.
  */
 function parentOf(workDir: string): string {
   return `${workDir}/meta/slaves`;
 }
 
-/** The link was there, and somebody removed it. */
+/** Whether the symlink once existed and has been removed. */
 export function isIdentityRemoved(workDir: string): boolean {
   const names = namesIn(parentOf(workDir));
   return names.length > 0 && !names.includes("latest");
 }
 
-/** @throws the system's error when the link can't be made */
-export function showIdentity(workDir: string, agentId: string): void {
+/** @throws the system error if the symlink cannot be created */
+export function writeIdentityLink(workDir: string, agentId: string): void {
   const parent = parentOf(workDir);
   mkdirSync(parent, { recursive: true });
   const others = namesIn(parent).filter((name) => name !== agentId && name !== "latest");
   for (const name of others) removeIfEmpty(`${parent}/${name}`);
-  // The link comes before its directory, which alone would say that the link was removed.
-  const made = `${parent}/latest.new`;
-  rmSync(made, { force: true });
-  symlinkSync(agentId, made);
-  renameSync(made, `${parent}/latest`);
+  // Create the symlink first, because a directory without a symlink would look as if the symlink had been removed.
+  const temporary = `${parent}/latest.new`;
+  rmSync(temporary, { force: true });
+  symlinkSync(agentId, temporary);
+  renameSync(temporary, `${parent}/latest`);
   mkdirSync(`${parent}/${agentId}`, { recursive: true });
 }
 
-/** Ours are. In one of Mesos's own agent are its checkpoints, which it may be started with again. */
+/**
+ * Mesolite's directories are empty. One created by an Apache Mesos agent holds checkpoints, which are kept so that it can be
+ * started again.
+ */
 function removeIfEmpty(directory: string): void {
   try {
     rmdirSync(directory);
   } catch {
-    // Whatever is there, it is not ours.
+    // The directory is not empty, so Mesolite did not create it.
   }
 }
 

@@ -1,10 +1,10 @@
 import { type Store, StoreError } from "@mesolite/coordination";
 import { expect, test } from "vitest";
-import { withRoomFromSandboxes } from "./reclaim-space.ts";
+import { withSpaceReclamation } from "./reclaim-space.ts";
 
 const log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
-test("old sandboxes go while nothing can be saved, each once, and none else", async () => {
+test("removes only old sandboxes, each once, while state cannot be saved", async () => {
   const disk = { full: false };
   const old = Array.from({ length: 20 }, (_, i) => `/s${i}`);
   const removed: string[] = [];
@@ -18,7 +18,7 @@ test("old sandboxes go while nothing can be saved, each once, and none else", as
     },
   };
   const remove = async (path: string) => void removed.push(path);
-  const store = withRoomFromSandboxes(inner, { find: async () => old, remove }, log as never);
+  const store = withSpaceReclamation(inner, { find: async () => old, remove }, log as never);
   await store.commit([]);
   expect(removed).toEqual([]);
   disk.full = true;

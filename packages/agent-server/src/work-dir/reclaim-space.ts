@@ -1,25 +1,25 @@
 import { type Put, type Store, StoreError } from "@mesolite/coordination";
 import type { Logger } from "@mesolite/runtime";
 
-/** Removals between two attempts to save, which are a second apart. */
+/** The maximum number of removals between two commit attempts, which are one second apart. */
 const removalsPerAttempt = 16;
 
-export interface SandboxesToSpare {
-  /** Paths that GC would remove from a disk as full as this one is now, oldest first. */
+export interface ReclaimableSandboxes {
+  /** Returns the paths that GC would remove at the current disk usage, oldest first. */
   find(): Promise<readonly string[]>;
-  /** @returns why it could not be removed, or undefined */
+  /** @returns an error message, or undefined on success */
   remove(path: string): Promise<string | undefined>;
 }
 
 /**
- * The agent's store, on the disk that its sandboxes fill. While nothing can be saved the core waits, and its GC with it: then old
- * sandboxes are removed from here. The core finds them gone when its own turn comes.
+ * Wraps the agent's store, which shares its disk with the sandboxes. While commits fail, the core and its GC are blocked, so this
+ * wrapper removes old sandboxes itself. The core later finds them already gone.
  */
-export function withRoomFromSandboxes(store: Store, sandboxes: SandboxesToSpare, log: Logger): Store {
-  /** Tried since the disk became full: the core's list does not change while it waits. */
+export function withSpaceReclamation(store: Store, sandboxes: ReclaimableSandboxes, log: Logger): Store {
+  /** The paths tried since the disk became full. The core's list does not change while the core is blocked. */
   const tried = new Set<string>();
 
-  async function makeRoom(): Promise<void> {
+  async function reclaimSpace(): Promise<void> {
     const paths = (await sandboxes.find()).filter((path) => !tried.has(path)).slice(0, removalsPerAttempt);
     for (const path of paths) {
       tried.add(path);
@@ -36,7 +36,7 @@ export function withRoomFromSandboxes(store: Store, sandboxes: SandboxesToSpare,
         await store.commit(puts);
         tried.clear();
       } catch (error) {
-        if (error instanceof StoreError && error.fault === "full") await makeRoom();
+        if (error instanceof StoreError && error.fault === "full") await reclaimSpace();
         throw error;
       }
     },

@@ -19,7 +19,7 @@ function sandbox(framework: string, executor: string, container: string): string
   return path;
 }
 
-test("with a sandbox go the directories that only led to it", async () => {
+test("removes a sandbox together with its empty parent directories", async () => {
   const [first, second, other] = [sandbox("f", "e", "c1"), sandbox("f", "e", "c2"), sandbox("f", "x", "c3")];
   expect(await removeSandbox(first)).toBeUndefined();
   expect(readdirSync(dirname(second)).toSorted()).toEqual(["c2", "latest"]);
@@ -30,7 +30,7 @@ test("with a sandbox go the directories that only led to it", async () => {
   expect(await removeSandbox(other)).toBeUndefined();
 });
 
-test("the directory of a former agent goes whole, and what stands beside it stays", async () => {
+test("removes the whole directory of a former agent and keeps its siblings", async () => {
   sandbox("f", "e", "c1");
   symlinkSync("S0", join(place, "slaves/latest"));
   const found = await agentDirectories(place);
@@ -41,7 +41,7 @@ test("the directory of a former agent goes whole, and what stands beside it stay
   expect(await agentDirectories(join(place, "nothing"))).toEqual([]);
 });
 
-test("what is mounted in a sandbox is unmounted, and its contents stay", async (context) => {
+test("unmounts mounts in a sandbox and keeps their contents", async (context) => {
   if (process.getuid?.() !== 0) context.skip("needs root");
   const path = sandbox("f", "e", "c1");
   const volume = join(place, "volume");

@@ -5,9 +5,10 @@ import { basename, dirname, join } from "node:path";
 import { promisify } from "node:util";
 
 /**
- * Removes `…/frameworks/<id>/executors/<id>/runs/<id>` and those of its parents below `frameworks` that are empty then, or the whole
- * directory of a former agent. What is mounted in it is unmounted first: removing through a mount would delete what belongs to others.
- * @returns why it could not be removed, or undefined; it may be tried again
+ * Removes either a sandbox (`…/frameworks/<id>/executors/<id>/runs/<id>`) and its empty parents below `frameworks`, or the whole
+ * directory of a former agent. Mounts inside it are unmounted first, because removing through a mount would delete data outside
+ * the sandbox.
+ * @returns an error message, or undefined on success. A failed removal can be retried
  */
 export async function removeSandbox(path: string): Promise<string | undefined> {
   try {
@@ -20,7 +21,10 @@ export async function removeSandbox(path: string): Promise<string | undefined> {
   }
 }
 
-/** Innermost first. Fields are separated by spaces; those inside are written in octal. */
+/**
+ * Returns the mount points at or below `path`, innermost first. In mountinfo, fields are separated by spaces, and spaces within a
+ * field are escaped in octal.
+ */
 async function mountsBelow(path: string): Promise<readonly string[]> {
   const lines = (await readFile("/proc/self/mountinfo", "utf8")).split("\n");
   const mounts = lines.map((line) =>
@@ -29,7 +33,7 @@ async function mountsBelow(path: string): Promise<readonly string[]> {
   return mounts.filter((mount) => mount.startsWith(`${path}/`) || mount === path).toReversed();
 }
 
-/** An executor that begins at the same moment makes its directories again. */
+/** An executor that starts concurrently recreates the directories that it needs. */
 async function removeEmptyParents(path: string): Promise<void> {
   const runs = dirname(path);
   await removeDeadLink(join(runs, "latest"));
@@ -44,7 +48,7 @@ async function removeEmptyParents(path: string): Promise<void> {
   }
 }
 
-/** Leads to the newest run; when that is gone, to nowhere. */
+/** Removes the `latest` symlink if the run that it points to is gone. */
 async function removeDeadLink(link: string): Promise<void> {
   if (!existsSync(link)) await rm(link, { force: true });
 }

@@ -3,7 +3,10 @@ import type { ContainerUsage } from "@mesolite/base";
 import type { AgentEvent, ExecutorSubscribed } from "../state/event.ts";
 import type { ContainerAnswer } from "./operator/containers/container-answer.ts";
 
-/** The shell measures these containers and hands over what it found (a container that is gone may be missing); `finish` makes the reply. */
+/**
+ * Asks the shell to measure these containers and pass the results to `finish`, which builds the response. Containers that are
+ * gone may be missing from the results.
+ */
 export interface UsageAnswer {
   readonly kind: "usage";
   readonly containerIds: readonly string[];
@@ -19,7 +22,7 @@ export interface ExecutorCallAnswer {
   readonly event?: Extract<AgentEvent, { kind: "executorUpdated" | "executorSpoke" }>;
 }
 
-/** The answer is a stream of events, whose id the shell draws and feeds with `executorSubscribed`. */
+/** The response is an event stream. The shell generates the stream ID and passes it to the core in `executorSubscribed`. */
 export interface SubscribeExecutorAnswer extends Omit<ExecutorSubscribed, "kind" | "connection"> {
   readonly kind: "subscribeExecutor";
   readonly format: ContentFormat;

@@ -2,7 +2,7 @@ import type { CalledContainer } from "@mesolite/base";
 import type { CommonContext } from "@mesolite/http-api";
 import type { AgentState } from "../state/agent-state.ts";
 
-/** What became of the fetches of tasks since the start, and the cache's room and use. */
+/** Fetcher counters since the agent started, and the capacity and usage of the fetcher cache. */
 export interface FetchStatistics {
   readonly succeeded: number;
   readonly failed: number;
@@ -10,19 +10,21 @@ export interface FetchStatistics {
   readonly cachedBytes: number;
 }
 
-/** What runs because of calls, and is known to the shell alone. */
+/** The containers launched through the operator API. Only the shell tracks them. */
 export interface CalledContainers {
   find(containerId: string): CalledContainer | undefined;
   running(): readonly CalledContainer[];
-  /** Where one lives, or has lived, and as whom: undefined for who is not known, or not any more. */
+  /**
+   * Returns the parent and user of a running or exited container, or undefined if the container is unknown or no longer tracked.
+   */
   placeOf(containerId: string): Pick<CalledContainer, "parent" | "user"> | undefined;
 }
 
-/** All that an answer depends on besides the request: read-only, of the moment of the request. */
+/** The read-only context that a response depends on besides the request, as of the time of the request. */
 export interface ApiContext extends CommonContext {
   readonly state: AgentState;
   readonly nowMs: number;
-  /** Name of the leading master's host, where the shell knows one better than the address. */
+  /** The hostname of the leading master, if the shell knows more than its address. */
   readonly masterHostname?: string | undefined;
   readonly fetches?: FetchStatistics;
   readonly called?: CalledContainers;

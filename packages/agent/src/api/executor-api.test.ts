@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { ask, contextOf, requestOf } from "../../test/ask.ts";
 import { commandTask, World } from "../../test/world.ts";
 
-it("an executor's heartbeat is taken, and that is all", () => {
+it("accepts an executor heartbeat without further action", () => {
   const world = new World().up();
   const executor = { executor_id: { value: "e" }, command: { value: "./run" } };
   world.run({ ...commandTask("a"), command: undefined, executor });

@@ -14,7 +14,9 @@ import type { AgentState } from "../state/agent-state.ts";
 import type { ApiAnswer } from "./answer.ts";
 import type { ApiContext } from "./context.ts";
 
-/** POST /api/v1/executor: SUBSCRIBE opens a stream of events, other calls are taken on their word. */
+/**
+ * Handles POST /api/v1/executor. SUBSCRIBE opens an event stream. Other valid calls are accepted before the core processes them.
+ */
 export function executorApi(request: ApiRequest, { state }: ApiContext): ApiAnswer {
   if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
   const decoded = decodeBody(request, executor.Call);
@@ -32,7 +34,7 @@ export function executorApi(request: ApiRequest, { state }: ApiContext): ApiAnsw
       const { unacknowledged_tasks = [], unacknowledged_updates = [] } = call.subscribe ?? {};
       return {
         kind: "subscribeExecutor",
-        // Without a wish it gets what it sent.
+        // Without an Accept header, respond in the format of the request.
         format: header(request, "accept") === undefined ? sentFormat(request) : format.value,
         ...ids,
         unacknowledgedTasks: unacknowledged_tasks.map((task) => task.task_id.value),
@@ -56,7 +58,7 @@ function sentFormat(request: ApiRequest): "json" | "protobuf" {
   return header(request, "content-type") === mediaTypes.protobuf ? "protobuf" : "json";
 }
 
-/** Why a call of an executor is turned away. */
+/** The reason for rejecting an executor call. */
 export interface ExecutorCallProblem {
   readonly status: 400 | 403 | 501 | 503;
   readonly message: string;
@@ -65,8 +67,8 @@ export interface ExecutorCallProblem {
 const uuidLength = 16;
 
 /**
- * Judges a call before the core hears of it; undefined: it is one to act on. Status codes are the original's.
- * @param caller who its token says it is; undefined: nobody is asked for one
+ * Validates a call before it reaches the core, and returns undefined if it is valid. The status codes match Apache Mesos.
+ * @param caller the identity from the executor's token, or undefined if executor authentication is disabled
  */
 export function executorCallProblem(
   state: AgentState,
@@ -75,8 +77,8 @@ export function executorCallProblem(
 ): ExecutorCallProblem | undefined {
   if (state.phase === "recovering" && call.type !== "SUBSCRIBE")
     return { status: 503, message: "Agent has not finished recovery" };
-  const formal = formalProblem(call);
-  if (formal !== undefined) return { status: 400, message: `Failed to validate Executor::Call: ${formal}` };
+  const invalid = validationError(call);
+  if (invalid !== undefined) return { status: 400, message: `Failed to validate Executor::Call: ${invalid}` };
   if (call.type === undefined || call.type === "UNKNOWN") return { status: 501, message: "Unknown call type" };
   const frameworkId = call.framework_id.value;
   if (caller && (caller.frameworkId !== frameworkId || caller.executorId !== call.executor_id.value)) return foreignToken(call);
@@ -84,7 +86,7 @@ export function executorCallProblem(
   const found = findExecutor(state, frameworkId, call.executor_id.value);
   if (found?.kind !== "custom" || found.phase === "ended")
     return { status: 400, message: `Executor cannot be found: ${call.executor_id.value}` };
-  if (caller && caller.containerId !== found.containerId) return foreignToken(call); // It has ended, and another one has its name.
+  if (caller && caller.containerId !== found.containerId) return foreignToken(call); // The token is from an earlier executor with the same ID.
   if (call.type !== "SUBSCRIBE" && found.connection?.kind !== "stream")
     return { status: 403, message: "Executor is not subscribed" };
   return undefined;
@@ -95,8 +97,11 @@ function foreignToken({ executor_id, framework_id }: executor.Call): ExecutorCal
   return { status: 403, message };
 }
 
-/** SUBSCRIBE without its member is a subscription of nothing unacknowledged: clients leave out what is empty. */
-function formalProblem({ type, update, message, executor_id, framework_id }: executor.Call): string | undefined {
+/**
+ * A SUBSCRIBE call without a `subscribe` field is valid and means that nothing is unacknowledged, because clients omit empty
+ * messages.
+ */
+function validationError({ type, update, message, executor_id, framework_id }: executor.Call): string | undefined {
   if (type === "UPDATE") {
     if (!update) return "Expecting 'update' to be present";
     const { uuid } = update.status;

@@ -11,16 +11,19 @@ import { isOpen } from "../state/executor-table.ts";
 import { sandboxOf } from "../state/sandbox-path.ts";
 import type { TaskRecord, TaskRun } from "../state/task-run.ts";
 
-/** An executor that hosts tasks, with those that are not acknowledged to their end. */
+/** An executor that hosts tasks, with the tasks whose terminal update has not been acknowledged yet. */
 export interface HostSnapshot {
   readonly executor: ExecutorRecord;
   readonly tasks: readonly TaskRun[];
 }
 
-/** What answers list as an executor. A command is its own: references to records, for there may be thousands. */
+/**
+ * An executor as listed in API responses. A command task is its own executor. Holds references to records instead of copies,
+ * because there may be thousands.
+ */
 export type ShownExecutor = TaskRun | HostSnapshot;
 
-/** Both kinds in the same words. Made when it is written, one at a time. */
+/** A common view of command tasks and hosting executors. Views are created one at a time during serialization. */
 export interface ExecutorView {
   readonly executorId: string;
   readonly frameworkId: string;
@@ -30,29 +33,29 @@ export interface ExecutorView {
   readonly source: string;
   readonly directory: string;
   readonly labels: ExecutorInfo["labels"];
-  /** Its own, and what its tasks hold. */
+  /** The executor's own resources. `held` lists those of its tasks. */
   readonly resources: readonly Resource[];
   readonly held: readonly Resource[];
   readonly queued: readonly TaskRecord[];
   readonly launched: readonly TaskRecord[];
-  /** Over, but not acknowledged. */
+  /** Terminal tasks whose final update has not been acknowledged. */
   readonly terminated: readonly TaskRecord[];
   readonly completed: readonly TaskRecord[];
-  /** What its container may use; `Infinity`: as much as there is. */
+  /** The memory limit of the executor's container. `Infinity` means unlimited. */
   readonly memLimitMiB: number;
 }
 
-/** Where sandboxes are, and which tasks are shown. */
-export interface Looking {
+/** The location of the sandboxes, and a filter for the tasks that the caller may view. */
+export interface ViewOptions {
   readonly workDir: string;
   readonly sees: (task: TaskRecord) => boolean;
 }
 
-export function viewExecutor(shown: ShownExecutor, looking: Looking): ExecutorView {
-  return "executor" in shown ? viewHost(shown, looking) : viewCommand(shown, looking);
+export function viewExecutor(shown: ShownExecutor, viewOptions: ViewOptions): ExecutorView {
+  return "executor" in shown ? viewHost(shown, viewOptions) : viewCommand(shown, viewOptions);
 }
 
-function viewCommand(run: TaskRun, { workDir, sees }: Looking): ExecutorView {
+function viewCommand(run: TaskRun, { workDir, sees }: ViewOptions): ExecutorView {
   const { info } = run.task;
   const { executorId, frameworkId, containerId, pid } = run;
   return {
@@ -72,7 +75,7 @@ function viewCommand(run: TaskRun, { workDir, sees }: Looking): ExecutorView {
   };
 }
 
-function viewHost({ executor, tasks }: HostSnapshot, { workDir, sees }: Looking): ExecutorView {
+function viewHost({ executor, tasks }: HostSnapshot, { workDir, sees }: ViewOptions): ExecutorView {
   const { info, executorId, frameworkId, containerId, pid } = executor;
   const held = tasks.filter(isOpen).flatMap(({ task }) => task.info.resources ?? []);
   return {
@@ -97,13 +100,13 @@ function memLimitOf(task: Pick<TaskInfo, "resources" | "limits">, allowanceMemMi
   return memLimitMiB;
 }
 
-function listsOf(runs: readonly TaskRun[], sees: Looking["sees"]): Pick<ExecutorView, "queued" | "launched" | "terminated"> {
+function listsOf(runs: readonly TaskRun[], sees: ViewOptions["sees"]): Pick<ExecutorView, "queued" | "launched" | "terminated"> {
   const inPhase = (phase: TaskRun["phase"]): readonly TaskRecord[] =>
     runs.filter((run) => run.phase === phase && sees(run.task)).map(({ task }) => task);
   return { queued: inPhase("launching"), launched: inPhase("running"), terminated: inPhase("ended") };
 }
 
-/** A command's is the one that the original would run for it. */
+/** For a command task, returns the ExecutorInfo that Apache Mesos would generate. */
 export function shownExecutorInfo(shown: ShownExecutor, launcherDir: string): ExecutorInfo {
   if ("executor" in shown) return { ...shown.executor.info, framework_id: { value: shown.executor.frameworkId } };
   return commandExecutorInfo(shown.task.info, shown.frameworkId, launcherDir);

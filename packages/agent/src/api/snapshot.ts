@@ -1,6 +1,6 @@
 import { userOf, type Viewer } from "@mesolite/http-api";
 import { tasksOf } from "../state/executor-table.ts";
-import type { Looking, ShownExecutor } from "./executor-view.ts";
+import type { ViewOptions, ShownExecutor } from "./executor-view.ts";
 import { executorsOf, type FrameworkRecord } from "../state/framework-record.ts";
 import { userOfExecutor, userOfTask } from "./permissions/users.ts";
 import type { AgentState } from "../state/agent-state.ts";
@@ -15,7 +15,7 @@ export interface FrameworkSnapshot {
   readonly completedExecutors: readonly ShownExecutor[];
 }
 
-export interface AgentSnapshot extends Looking {
+export interface AgentSnapshot extends ViewOptions {
   /** Named in the command of each executor. */
   readonly launcherDir: string;
   readonly frameworks: readonly FrameworkSnapshot[];

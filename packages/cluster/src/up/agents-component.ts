@@ -47,7 +47,7 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
     failed: Promise.race(agents.map((agent) => agent.failed)),
     runningTasks: () => agents.reduce((sum, agent) => sum + agent.runningTasks(), 0),
     onMasterStarted: () => {
-      for (const agent of agents) agent.lookForMaster();
+      for (const agent of agents) agent.redetectMaster();
     },
     stop: () => cleanup.run(),
   };

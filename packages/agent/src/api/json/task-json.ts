@@ -2,7 +2,7 @@ import { labelsJson, limitsJson, quote, resourcesJson, statusesJson } from "@mes
 import { ContainerInfo, DiscoveryInfo, HealthCheck } from "@mesolite/wire";
 import type { TaskRecord } from "../../state/task-run.ts";
 
-/** A task as `/state` shows it: the members are the master's. */
+/** Serializes a task for `/state`, with the same fields as the master uses. */
 export function taskJson(task: TaskRecord): string {
   const { info } = task;
   let json = `{"id":${quote(info.task_id.value)},"name":${quote(info.name)},"framework_id":${quote(task.frameworkId)}`;

@@ -16,7 +16,7 @@ import { totalOf } from "../../resources/checkpoint.ts";
 import type { AgentState } from "../../state/agent-state.ts";
 import { isOpen } from "../../state/executor-table.ts";
 import type { ApiContext } from "../context.ts";
-import type { Looking, ShownExecutor } from "../executor-view.ts";
+import type { ViewOptions, ShownExecutor } from "../executor-view.ts";
 import { frameworkParts } from "../json/framework-json.ts";
 import { type FrameworkSnapshot, snapshotAgent } from "../snapshot.ts";
 
@@ -34,7 +34,7 @@ export function stateParts(context: ApiContext): Generator<string, void, undefin
   })();
 }
 
-function* listParts(frameworks: readonly FrameworkSnapshot[], looking: Looking): Generator<string, void, undefined> {
+function* listParts(frameworks: readonly FrameworkSnapshot[], looking: ViewOptions): Generator<string, void, undefined> {
   for (const [index, framework] of frameworks.entries()) {
     if (index > 0) yield ",";
     yield* frameworkParts(framework, looking);
