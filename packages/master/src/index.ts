@@ -15,4 +15,4 @@ export { type Published, seenEvent } from "./snapshots/visible-event.ts";
 export { recordedMaster } from "./recorded-master.ts";
 export { agentFilesRefusal, statisticsRefusal, terminalRefusal } from "./permissions/agent-proxy.ts";
 export { schedulerCallProblem } from "./protocol/validate-call.ts";
-export { severalCallsHeader } from "./api/batched-calls.ts";
+export { batchedCallsHeader } from "./api/batched-calls.ts";

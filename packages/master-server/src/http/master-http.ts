@@ -7,7 +7,7 @@ import {
   type EventFormat,
   findRoute,
   routes,
-  severalCallsHeader,
+  batchedCallsHeader,
   statisticsRefusal,
   terminalRefusal,
 } from "@mesolite/master";
@@ -238,7 +238,7 @@ function subscribe(
   const streamId = newId();
   const stream = openEventStream(request.response, {
     contentType: mediaTypes[result.format],
-    headers: { "Mesos-Stream-Id": streamId, ...severalCallsHeader },
+    headers: { "Mesos-Stream-Id": streamId, ...batchedCallsHeader },
     onClose: () => {
       leading.streams.remove(streamId);
       leading.runner.dispatchFact({ kind: "schedulerStreamClosed", streamId });

@@ -5,28 +5,28 @@ import type { SchedulerCalled } from "../protocol/inbound.ts";
 import { schedulerCallProblem } from "../protocol/validate-call.ts";
 
 /**
- * By which a scheduler learns that it may send several acknowledgements in one request, as RecordIO. The original takes none so: when thousands
- * of tasks begin at once, a request for each of their updates is more work than all the rest of their launch.
+ * Advertises to schedulers that they may batch acknowledgements in one RecordIO request, which Mesos does not support. When
+ * thousands of tasks start together, one request per update costs more than all the rest of their launch.
  */
-export const severalCallsHeader = { "Accept-Post": recordType };
+export const batchedCallsHeader = { "Accept-Post": recordType };
 
-/** To read them takes some 10 ms, which nobody else may have to wait longer. */
-const mostCalls = 5_000;
-/** Looked at together: a body may promise millions of records that are no calls. */
-const pieceBytes = 65_536;
+/** Parsing this many calls takes about 10 ms, which is the longest that other requests should be blocked. */
+const maxCalls = 5_000;
+/** The body is decoded in chunks of this size, because it may contain millions of records that are not valid calls. */
+const chunkBytes = 65_536;
 
 /** @returns undefined when the body is a single call */
-export function severalCalls(request: ApiRequest): Result<readonly SchedulerCalled[], HttpReply> | undefined {
+export function batchedCalls(request: ApiRequest): Result<readonly SchedulerCalled[], HttpReply> | undefined {
   if (header(request, "content-type") !== recordType) return undefined;
   const calls: SchedulerCalled[] = [];
   const decoder = new RecordDecoder();
-  for (let at = 0; at < request.body.length; at += pieceBytes) {
-    const { records, error } = decoder.push(request.body.subarray(at, at + pieceBytes));
+  for (let at = 0; at < request.body.length; at += chunkBytes) {
+    const { records, error } = decoder.push(request.body.subarray(at, at + chunkBytes));
     for (const record of records) {
       const call = callOf(record, request);
       if (!call.ok) return call;
       calls.push(call.value);
-      if (calls.length > mostCalls) return err(badRequest(`A request can contain at most ${mostCalls} calls`));
+      if (calls.length > maxCalls) return err(badRequest(`A request can contain at most ${maxCalls} calls`));
     }
     if (error) return err(badRequest(error.message));
   }

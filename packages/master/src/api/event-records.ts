@@ -10,20 +10,20 @@ import { measuredListing } from "../views/listing/measured-listing.ts";
 /** Mesos's DEFAULT_HEARTBEAT_INTERVAL. */
 export const operatorHeartbeatMs = 15_000;
 
-/** An event of the operator API as a record of its stream. */
+/** Encodes an operator API event as a RecordIO record. */
 export function eventRecord(event: master.Event, format: ContentFormat): Uint8Array {
   return encodeRecord(format === "json" ? encodeUtf8(eventText(event)) : master.Event.encode(event));
 }
 
-/** Agents are shown as everywhere in the master's answers. */
+/** Serializes agents the same way as all other responses of the master. */
 function eventText(event: master.Event): string {
   if (event.agent_added === undefined) return master.Event.toJsonText(event);
   return `{"type":"AGENT_ADDED","agent_added":{"agent":${agentText(event.agent_added.agent)}}}`;
 }
 
 /**
- * SUBSCRIBED, a subscriber's first record, with the whole state. A record begins with its length, so all of it is made twice: first to be
- * measured, with an empty piece wherever others may have their turn, and then to be sent.
+ * Yields SUBSCRIBED, a subscriber's first record, which contains the whole state. A record starts with its length, so the content
+ * is generated twice: first to measure it, yielding empty chunks so that other work can run, and then to send it.
  */
 export function subscribedRecord(
   cluster: ClusterSnapshot,
@@ -61,5 +61,5 @@ function* binaryRecord(cluster: ClusterSnapshot): Generator<Uint8Array, void, un
   yield interval;
 }
 
-/** The number of `Event.subscribed`. */
+/** The protobuf field number of `Event.subscribed`. */
 const subscribedId = 2;

@@ -11,7 +11,7 @@ import { scheduler } from "@mesolite/wire";
 import { schedulerCallProblem } from "../protocol/validate-call.ts";
 import type { ApiAnswer } from "../views/api-response.ts";
 import type { ApiContext } from "../views/context.ts";
-import { severalCalls } from "./batched-calls.ts";
+import { batchedCalls } from "./batched-calls.ts";
 import { rejectUnlessLeading } from "./leader-redirect.ts";
 
 /**
@@ -22,7 +22,7 @@ export function schedulerApi(request: ApiRequest, context: ApiContext): ApiAnswe
   const rejected = rejectUnlessLeading(request, context);
   if (rejected !== undefined) return rejected;
   if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
-  const several = severalCalls(request);
+  const several = batchedCalls(request);
   if (several) return several.ok ? { kind: "events", events: several.value } : several.error;
   const decoded = decodeBody(request, scheduler.Call);
   if (!decoded.ok) return decoded.error;

@@ -18,27 +18,27 @@ import {
   taskStateRow,
 } from "./rows.ts";
 
-// The cluster for the web pages: lines of JSON, each with one member that says what it has. SUBSCRIBE of the operator API tells the same of
-// tasks, but begins with 78 MB for 100,000 of them, which take seconds; and it has no word of offers, resources
-// in use, drains and quota, for which a page would have to poll. These lines are 11 MB, and tell of everything that changes.
+// The cluster state for the web UI, as newline-delimited JSON in which each key names a kind of data. The operator API's
+// SUBSCRIBE also reports tasks, but it starts with 78 MB for 100,000 of them, which takes seconds. It also omits offers, used
+// resources, drains and quota, so the UI would have to poll. This format needs 11 MB and streams every change.
 
-/** What a line may tell: rows replace those of the same id. */
+/** One line of the stream. A row replaces any earlier row with the same ID. */
 export interface ClusterLine {
   readonly about?: About;
   readonly agents?: readonly AgentRow[];
-  /** Ids of agents that are no part of the cluster any more. */
+  /** IDs of agents that have left the cluster. */
   readonly agentsGone?: readonly string[];
-  /** `[id, sinceMs, host]` of the agents that are unreachable, all of them; the host is "" where nobody remembers it. */
+  /** The full list of unreachable agents, as `[id, sinceMs, host]`. The host is "" if it is no longer known. */
   readonly unreachable?: readonly (readonly [string, number, string])[];
   readonly frameworks?: readonly FrameworkRow[];
   readonly tasks?: readonly TaskRow[];
   readonly taskStates?: readonly TaskStateRow[];
   readonly offers?: readonly OfferRow[];
   readonly offersGone?: readonly string[];
-  /** Roles that have a quota or a weight, all of them: `[role, weight, guarantees, limits]`. */
+  /** All roles that have a quota or a weight, as `[role, weight, guarantees, limits]`. */
   readonly roles?: readonly RoleRow[];
   readonly machines?: readonly MachineRow[];
-  /** The state is whole: from now on come changes. */
+  /** Marks the end of the initial snapshot. Later lines are changes. */
   readonly complete?: true;
 }
 
@@ -52,7 +52,7 @@ export interface About {
   readonly version: string;
   readonly cluster: string;
   readonly electedMs: number;
-  /** Rights that whoever reads this has over nothing at all. */
+  /** The actions that the caller is not permitted on any object. */
   readonly lacks: readonly AclAction[];
 }
 
@@ -60,10 +60,10 @@ export function lineText(line: ClusterLine): string {
   return `${JSON.stringify(line)}\n`;
 }
 
-/** So many rows are a line: a browser parses it within a millisecond or two. */
+/** A browser parses a line with this many rows in one or two milliseconds. */
 const rowsPerLine = 500;
 
-/** All that somebody may see of the cluster, line by line: what is running comes before what has ended. */
+/** Yields the part of the cluster state that the viewer may see, line by line. Active tasks come before completed ones. */
 export function* clusterLines(cluster: ClusterSnapshot, state: MasterState): Generator<string, void, undefined> {
   const frameworks = [
     ...cluster.frameworks.map(({ framework }) => frameworkRow(framework, 0, cluster.viewer)),
@@ -117,7 +117,7 @@ export function machineRows({ state: { machines }, viewer }: Seen): readonly Mac
   return viewer.may("get_maintenance_schedules") ? [...machines.values()].map(machineRow) : [];
 }
 
-/** What an event tells of a task, or undefined: the rest is told by {@link ClusterWatch}. */
+/** Returns the line for a task event, or undefined for other events. {@link ClusterWatch} reports all other changes. */
 export function eventLine({ task_added: added, task_updated: updated }: master.Event): string | undefined {
   if (added) return lineText({ tasks: [taskRow(added.task satisfies Task)] });
   if (!updated) return undefined;

@@ -6,7 +6,7 @@ import { clusterLines } from "./cluster-lines.ts";
 
 export const linesType = "application/x-ndjson";
 
-/** GET /cluster: the cluster of this moment; with `?follow=true` a stream that goes on with what changes. */
+/** GET /cluster: a snapshot of the cluster. With `?follow=true`, the response continues as a stream of changes. */
 export function clusterView({ query }: ApiRequest, { state, viewer }: ApiContext): ApiAnswer {
   if (query.get("follow") === "true") return { kind: "subscribeToEvents", format: "lines" };
   const body = chunked(clusterLines(snapshotCluster(state, viewer), state));

@@ -4,31 +4,33 @@ import type { AgentRecord, CompletedFramework, FrameworkRecord, MasterState, Off
 import { type ClusterLine, lineText, machineRows, roleRows } from "./cluster-lines.ts";
 import { agentRow, frameworkRow, offerRow } from "./rows.ts";
 
-/** Offers that are answered sooner are nobody's concern, and there are thousands of them a second. */
+/**
+ * Only offers outstanding for this long are reported. Short-lived ones are of no interest, and there can be thousands per second.
+ */
 const heldMs = 1_000;
 
-/** So many rows of each kind are told at a look: a few milliseconds' worth. The others come with the next one. */
-const mostRows = 1_000;
+/** The maximum number of rows of each kind per poll, which takes a few milliseconds. The rest follow in the next poll. */
+const maxRows = 1_000;
 
 /**
- * Finds what has changed since it looked last, of all that no event tells: agents with what is used of them, frameworks, offers that are held, roles,
- * machines. The state's records are replaced when they change, so that a look at 10,000 agents is as many comparisons. Who has joined since the last look
- * hears of some changes twice, which changes nothing.
+ * Polls the state for changes that no event reports: agents and their used resources, frameworks, outstanding offers, roles and
+ * machines. State records are replaced when they change, so polling 10,000 agents takes 10,000 identity comparisons. A subscriber
+ * that joined since the last poll receives some changes twice, which is harmless.
  */
 export class ClusterWatch {
-  readonly #agents: Seen<AgentRecord>;
-  readonly #frameworks: Seen<FrameworkRecord>;
-  readonly #completed: Seen<CompletedFramework>;
-  readonly #offers = new Seen<OfferRecord>(new Map(), Object.is);
+  readonly #agents: ChangeTracker<AgentRecord>;
+  readonly #frameworks: ChangeTracker<FrameworkRecord>;
+  readonly #completed: ChangeTracker<CompletedFramework>;
+  readonly #offers = new ChangeTracker<OfferRecord>(new Map(), Object.is);
   #settings: readonly unknown[] = [];
   #unreachable: readonly string[] = [];
-  /** Hosts of agents that were seen, while they are unreachable: the master forgets them. */
+  /** Hostnames of unreachable agents, kept here because the master discards them. */
   readonly #lostHosts = new Map<string, string>();
 
   constructor(state: MasterState) {
-    this.#agents = new Seen(state.agents, isSameToReaders);
-    this.#frameworks = new Seen(state.frameworks, Object.is);
-    this.#completed = new Seen(state.completedFrameworks, Object.is);
+    this.#agents = new ChangeTracker(state.agents, isSameAgentRow);
+    this.#frameworks = new ChangeTracker(state.frameworks, Object.is);
+    this.#completed = new ChangeTracker(state.completedFrameworks, Object.is);
   }
 
   look(state: MasterState, nowMs: number): Changes {
@@ -36,7 +38,7 @@ export class ClusterWatch {
     const hasNewSettings = !isSameList(settings, this.#settings);
     this.#settings = settings;
     return {
-      ...this.#lookAtAgents(state),
+      ...this.#pollAgents(state),
       frameworks: this.#frameworks.look(state.frameworks).changed,
       completed: this.#completed.look(state.completedFrameworks).changed,
       offers: this.#offers.look(heldOffers(state, nowMs)),
@@ -44,16 +46,16 @@ export class ClusterWatch {
     };
   }
 
-  /** The newest agents that are out of reach, as a line: more of them help nobody. */
+  /** Returns a line with the most recently unreachable agents. A longer list would not be useful. */
   unreachable({ unreachableAgents }: MasterState): ClusterLine {
-    const newest = [...unreachableAgents.values()].slice(-mostRows);
+    const newest = [...unreachableAgents.values()].slice(-maxRows);
     return { unreachable: newest.map(({ id, unreachableSinceMs }) => [id, unreachableSinceMs, this.#lostHosts.get(id) ?? ""]) };
   }
 
-  #lookAtAgents(state: MasterState): Pick<Changes, "agents" | "unreachable"> {
+  #pollAgents(state: MasterState): Pick<Changes, "agents" | "unreachable"> {
     const agents = this.#agents.look(state.agents);
     for (const { id, info } of agents.gone) if (state.unreachableAgents.has(id)) this.#lostHosts.set(id, info.hostname);
-    const unreachable = [...state.unreachableAgents.keys()].slice(-mostRows);
+    const unreachable = [...state.unreachableAgents.keys()].slice(-maxRows);
     if (isSameList(unreachable, this.#unreachable)) return { agents };
     this.#unreachable = unreachable;
     for (const id of this.#lostHosts.keys()) if (!state.unreachableAgents.has(id)) this.#lostHosts.delete(id);
@@ -61,29 +63,29 @@ export class ClusterWatch {
   }
 }
 
-/** What a look has found, as lines for somebody who sees this much of it. None when nothing has changed for him. */
+/** Returns the lines for the changes that the viewer may see, which can be none. */
 export function changeLines(changes: Changes, seen: { readonly state: MasterState; readonly viewer: Viewer }): readonly string[] {
   const { state, viewer } = seen;
   const { agents, unreachable, offers, hasNewSettings } = changes;
-  const told: ClusterLine[] = [];
-  if (agents.changed.length > 0) told.push({ agents: agents.changed.map(agentRow) });
-  if (agents.gone.length > 0) told.push({ agentsGone: agents.gone.map(({ id }) => id) });
-  if (unreachable) told.push(unreachable);
+  const lines: ClusterLine[] = [];
+  if (agents.changed.length > 0) lines.push({ agents: agents.changed.map(agentRow) });
+  if (agents.gone.length > 0) lines.push({ agentsGone: agents.gone.map(({ id }) => id) });
+  if (unreachable) lines.push(unreachable);
   const frameworks = [
     ...changes.frameworks.map((framework) => ({ framework, unregisteredAtMs: 0 })),
     ...changes.completed,
   ].filter(({ framework }) => seesFramework(viewer, framework.info));
   if (frameworks.length > 0)
-    told.push({
+    lines.push({
       frameworks: frameworks.map(({ framework, unregisteredAtMs }) => frameworkRow(framework, unregisteredAtMs, viewer)),
     });
-  const isSeen = ({ frameworkId }: OfferRecord): boolean => seesFrameworkId(viewer, state, frameworkId);
-  const held = offers.changed.filter(isSeen);
-  if (held.length > 0) told.push({ offers: held.map(offerRow) });
-  const over = offers.gone.filter(isSeen);
-  if (over.length > 0) told.push({ offersGone: over.map(({ id }) => id) });
-  if (hasNewSettings) told.push({ roles: roleRows(seen), machines: machineRows(seen) });
-  return told.map(lineText);
+  const isVisible = ({ frameworkId }: OfferRecord): boolean => seesFrameworkId(viewer, state, frameworkId);
+  const held = offers.changed.filter(isVisible);
+  if (held.length > 0) lines.push({ offers: held.map(offerRow) });
+  const removed = offers.gone.filter(isVisible);
+  if (removed.length > 0) lines.push({ offersGone: removed.map(({ id }) => id) });
+  if (hasNewSettings) lines.push({ roles: roleRows(seen), machines: machineRows(seen) });
+  return lines.map(lineText);
 }
 
 interface Change<T> {
@@ -91,20 +93,20 @@ interface Change<T> {
   readonly gone: readonly T[];
 }
 
-/** What has changed between two looks, for {@link changeLines}. */
+/** The changes between two polls, for {@link changeLines}. */
 export interface Changes {
   readonly agents: Change<AgentRecord>;
-  /** Where other ones are than before. */
+  /** Set if the list of unreachable agents changed. */
   readonly unreachable?: ClusterLine;
   readonly frameworks: readonly FrameworkRecord[];
   readonly completed: readonly CompletedFramework[];
   readonly offers: Change<OfferRecord>;
-  /** Quota, weights or the maintenance schedule are other ones. */
+  /** Whether quota, weights or the maintenance schedule changed. */
   readonly hasNewSettings: boolean;
 }
 
-/** Records as they were told last. */
-class Seen<T> {
+/** The records as last reported. */
+class ChangeTracker<T> {
   readonly #records: Map<string, T>;
   readonly #isSame: (before: T, now: T) => boolean;
 
@@ -118,7 +120,7 @@ class Seen<T> {
     for (const [id, record] of now) {
       const before = this.#records.get(id);
       if (before !== undefined && this.#isSame(before, record)) continue;
-      if (changed.length >= mostRows) break;
+      if (changed.length >= maxRows) break;
       changed.push(record);
       this.#records.set(id, record);
     }
@@ -132,8 +134,8 @@ class Seen<T> {
   }
 }
 
-/** An agent's record is also replaced whenever something of it is offered, which is told by the offers that are held. */
-function isSameToReaders(before: AgentRecord, now: AgentRecord): boolean {
+/** Ignores changes to offered resources, which also replace the agent's record but are reported through the offer rows. */
+function isSameAgentRow(before: AgentRecord, now: AgentRecord): boolean {
   return (
     before === now ||
     (before.info === now.info &&

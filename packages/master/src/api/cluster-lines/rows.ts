@@ -3,14 +3,26 @@ import { type Resource, toMillis } from "@mesolite/resources";
 import type { Task, TaskStatus } from "@mesolite/wire";
 import { type AgentRecord, type FrameworkRecord, isActive, type MachineRecord, type OfferRecord } from "../../state/index.ts";
 
-/** `[cpus, gpus, mem, disk]`, memory and disk in MiB, whatever role they are reserved or allocated to. */
+/** `[cpus, gpus, mem, disk]`, summed over all roles. Memory and disk are in MiB. */
 export type Amounts = readonly [number, number, number, number];
 
-/** `[id, host, port, state, sinceMs, total, used, attributes]`; `sinceMs`: when it registered first. */
-export type AgentRow = readonly [string, string, number, AgentWord, number, Amounts, Amounts, Readonly<Record<string, string>>];
-export type AgentWord = "active" | "deactivated" | "disconnected" | "draining" | "drained";
+/** `[id, host, port, state, sinceMs, total, used, attributes]`. `sinceMs` is the time of the first registration. */
+export type AgentRow = readonly [
+  string,
+  string,
+  number,
+  AgentRowState,
+  number,
+  Amounts,
+  Amounts,
+  Readonly<Record<string, string>>,
+];
+export type AgentRowState = "active" | "deactivated" | "disconnected" | "draining" | "drained";
 
-/** `[id, name, state, user, host, roles, web page, sinceMs, endedMs, mayEnd]`; `endedMs` is 0 while it has not ended; `mayEnd`: whether who reads this may tear it down. */
+/**
+ * `[id, name, state, user, host, roles, web UI URL, sinceMs, endedMs, mayTearDown]`. `endedMs` is 0 until the framework
+ * completes. `mayTearDown` is whether the viewer may tear it down.
+ */
 export type FrameworkRow = readonly [
   string,
   string,
@@ -25,8 +37,9 @@ export type FrameworkRow = readonly [
 ];
 
 /**
- * `[id, name, framework, agent, executor, state, sinceMs, amounts, role, health, message]`: `executor` is "" for a command task, `health` 1 or 0 as
- * the last check said and -1 where nothing checks it; `message`: what was said of a state of trouble. A task of a group has "/" before its executor.
+ * `[id, name, framework, agent, executor, state, sinceMs, amounts, role, health, message]`. `executor` is "" for a command task
+ * and has a "/" prefix for a task in a group. `health` is 1 or 0 for the last health check result, or -1 if there is none.
+ * `message` is the status message, included only when it indicates a problem.
  */
 export type TaskRow = readonly [string, string, string, string, string, string, number, Amounts, string, number, string];
 
@@ -36,16 +49,18 @@ export type TaskStateRow = readonly [string, string, string, number, number, str
 /** `[id, framework, agent, role, sinceMs, amounts]` */
 export type OfferRow = readonly [string, string, string, string, number, Amounts];
 
-/** `[host, ip, mode, startMs, durationMs]` of a machine in the maintenance schedule; `durationMs` is 0 when nobody said how long. */
+/**
+ * `[host, ip, mode, startMs, durationMs]` of a machine in the maintenance schedule. `durationMs` is 0 if no duration was given.
+ */
 export type MachineRow = readonly [string, string, MachineRecord["mode"], number, number];
 
-const places: Readonly<Record<string, number>> = { cpus: 0, gpus: 1, mem: 2, disk: 3 };
+const columns: Readonly<Record<string, number>> = { cpus: 0, gpus: 1, mem: 2, disk: 3 };
 
 export function amounts(resources: readonly Resource[]): Amounts {
   const millis: [number, number, number, number] = [0, 0, 0, 0];
   for (const { name, scalar } of resources) {
-    const place = places[name];
-    if (place !== undefined && scalar !== undefined) millis[place]! += toMillis(scalar.value);
+    const column = columns[name];
+    if (column !== undefined && scalar !== undefined) millis[column]! += toMillis(scalar.value);
   }
   return [millis[0] / 1000, millis[1] / 1000, millis[2] / 1000, millis[3] / 1000];
 }
@@ -53,7 +68,7 @@ export function amounts(resources: readonly Resource[]): Amounts {
 export function agentRow(agent: AgentRecord): AgentRow {
   const { id, info, registeredAtMs, total, used } = agent;
   const attributes = Object.fromEntries((info.attributes ?? []).map((attribute) => [attribute.name, attributeText(attribute)]));
-  return [id, info.hostname, info.port ?? 5051, agentWord(agent), registeredAtMs, amounts(total), amounts(used), attributes];
+  return [id, info.hostname, info.port ?? 5051, agentRowState(agent), registeredAtMs, amounts(total), amounts(used), attributes];
 }
 
 type Attribute = NonNullable<AgentRecord["info"]["attributes"]>[number];
@@ -64,21 +79,32 @@ function attributeText({ text, scalar, ranges, set }: Attribute): string {
   return set ? (set.item ?? []).join(", ") : (text?.value ?? "");
 }
 
-function agentWord(agent: AgentRecord): AgentWord {
+function agentRowState(agent: AgentRecord): AgentRowState {
   if (isActive(agent)) return "active";
-  if (agent.drain) return agent.drain.state === "DRAINED" ? "drained" : "draining"; // Also of one that is away: it is why nothing comes when it is back.
+  if (agent.drain) return agent.drain.state === "DRAINED" ? "drained" : "draining"; // A drain takes precedence over a disconnect, because it still blocks offers after the agent reconnects.
   return agent.deactivated ? "deactivated" : "disconnected";
 }
 
-/** @param endedMs 0 while it has not ended */
+/** @param endedMs 0 unless the framework has completed */
 export function frameworkRow(
   { id, info, phase, roles, registeredAtMs }: FrameworkRecord,
   endedMs: number,
   viewer: Viewer,
 ): FrameworkRow {
   const state = endedMs > 0 ? "completed" : phase;
-  const mayEnd = viewer.may("teardown_frameworks", info.principal);
-  return [id, info.name, state, info.user, info.hostname ?? "", roles, info.webui_url ?? "", registeredAtMs, endedMs, mayEnd];
+  const mayTearDown = viewer.may("teardown_frameworks", info.principal);
+  return [
+    id,
+    info.name,
+    state,
+    info.user,
+    info.hostname ?? "",
+    roles,
+    info.webui_url ?? "",
+    registeredAtMs,
+    endedMs,
+    mayTearDown,
+  ];
 }
 
 export function taskRow(task: Task): TaskRow {
@@ -101,7 +127,7 @@ export function taskRow(task: Task): TaskRow {
   ];
 }
 
-/** When a task came into its state: a later result of a check does not count. */
+/** Returns the time at which the task entered its state. */
 function sinceMs(statuses: readonly TaskStatus[], state: string): number {
   const since = statuses.findLast((status) => status.state === state) ?? statuses.at(-1);
   return Math.round((since?.timestamp ?? 0) * 1000);
@@ -116,15 +142,15 @@ function health(status: TaskStatus | undefined): number {
   return status?.healthy === undefined ? -1 : Number(status.healthy);
 }
 
-/** Longer ones are for the log: there may be 100,000 of them. */
-const messageChars = 200;
+/** Messages are truncated because there can be 100,000 of them. The log has the full text. */
+const maxMessageChars = 200;
 
-/** Of tasks that are well nobody reads it, but for the limit that holds one back. The lines after the first are statistics. */
+/** Omits the message of a healthy task unless it reports a resource limit. Keeps only the first line; the rest is statistics. */
 function message(status: TaskStatus | undefined): string {
   if (status?.message === undefined || status.state === "TASK_FINISHED") return "";
-  const isWell = status.state === "TASK_RUNNING" && status.healthy !== false;
-  if (isWell && !status.reason?.startsWith("REASON_CONTAINER_LIMITATION")) return "";
-  return status.message.slice(0, messageChars).split("\n", 1)[0] ?? "";
+  const isHealthy = status.state === "TASK_RUNNING" && status.healthy !== false;
+  if (isHealthy && !status.reason?.startsWith("REASON_CONTAINER_LIMITATION")) return "";
+  return status.message.slice(0, maxMessageChars).split("\n", 1)[0] ?? "";
 }
 
 export function offerRow({ id, frameworkId, agentId, role, madeAtMs, resources }: OfferRecord): OfferRow {

@@ -6,7 +6,7 @@ import type { AgentRecord } from "../../state/index.ts";
 export function capacityFor(
   wanted: Quantities,
   agents: ReadonlyMap<string, AgentRecord>,
-  asked: readonly string[],
+  requestedIds: readonly string[],
 ): ClusterCapacity {
   let largeEnough = 0;
   let nearest: AgentRecord | undefined;
@@ -14,17 +14,17 @@ export function capacityFor(
   for (const agent of agents.values()) {
     const total = quantitiesOf(agent.total);
     if (quantitiesContain(total, wanted)) largeEnough += 1;
-    const part = lackingPart(wanted, total);
+    const part = missingFraction(wanted, total);
     if (part >= smallest) continue;
     smallest = part;
     nearest = agent;
   }
-  const named = asked.flatMap((id) => agents.get(id) ?? []).map(agentSize);
+  const named = requestedIds.flatMap((id) => agents.get(id) ?? []).map(agentSize);
   return { largeEnough, ...(largeEnough > 0 || nearest === undefined ? {} : { nearest: agentSize(nearest) }), agents: named };
 }
 
-/** Each resource counts by the part of it that is missing. */
-function lackingPart(wanted: Quantities, total: Quantities): number {
+/** Sums the missing fraction of each requested resource. */
+function missingFraction(wanted: Quantities, total: Quantities): number {
   let part = 0;
   for (const [name, millis] of wanted) part += Math.max(0, millis - (total.get(name) ?? 0)) / millis;
   return part;

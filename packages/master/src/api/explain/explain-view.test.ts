@@ -41,7 +41,7 @@ function res(text: string): Resources {
   return parsed.value;
 }
 
-/** The recorded cluster's agent and two of its frameworks in an allocator of their own. */
+/** Builds a separate allocator with the recorded cluster's agent and two of its frameworks. */
 function cluster(total = "cpus:4;mem:4096", used: ReadonlyMap<string, Resources> = new Map()): Allocator {
   const allocator = new Allocator();
   const agent = { hostname: "agent.example", multiRole: true, hierarchicalRole: true, region: undefined };
@@ -63,7 +63,7 @@ function refusal(query: string): string {
 }
 
 describe("GET /explain", () => {
-  it("names who holds what since when, and what would help", () => {
+  it("reports the holders, their resources and start times, and a remedy", () => {
     const allocator = cluster();
     const [role = ""] = state.frameworks.get(commandFramework)?.roles ?? [];
     allocator.suppress(groupFramework, [], 0);
@@ -85,7 +85,7 @@ describe("GET /explain", () => {
     expect(answer?.agents[0]?.text).toContain(`${name} (role ${role}) has held cpus:4; mem:4096 for 3 min`);
   });
 
-  it("names them too where only disk and ports are free, and for whom the rest is reserved", () => {
+  it("reports holders and reservations when only disk and ports are free", () => {
     const [role = ""] = state.frameworks.get(commandFramework)?.roles ?? [];
     const used = new Map([[commandFramework, allocate(res("cpus:4;mem:4096"), role)]]);
     const allocator = cluster("cpus:4;mem:4096;mem(ops):512;disk:2048", used);
@@ -98,7 +98,7 @@ describe("GET /explain", () => {
     expect(agent?.reason).toMatchObject({ kind: "tooSmall", holders: [{ frameworkName: name, offered: {} }] });
   });
 
-  it("names who comes first, and what a quota limit is", () => {
+  it("reports the framework that comes first, and quota limits", () => {
     const [role = ""] = state.frameworks.get(commandFramework)?.roles ?? [];
     const used = new Map([[groupFramework, allocate(res("cpus:1"), state.frameworks.get(groupFramework)?.roles[0] ?? "")]]);
     const text = (allocator: Allocator, id: string): string | undefined =>
@@ -117,7 +117,7 @@ describe("GET /explain", () => {
     );
   });
 
-  it("says when a filter ends, once", () => {
+  it("reports a filter's expiry only once", () => {
     const allocator = cluster();
     const offers = allocator.allocate({ nowMs: nowMs - 8000, random: new Random(1), scope: "all" });
     for (const offer of offers) allocator.recover({ ...offer, filters: { refuseSeconds: 120 } }, nowMs - 8000);
@@ -127,13 +127,13 @@ describe("GET /explain", () => {
     expect(agent?.changeTexts).toEqual(["wait 112 s, or make the framework revive offers"]);
   });
 
-  it("counts machines that are down for maintenance, whose agents are in no list", () => {
+  it("counts machines that are down for maintenance, whose agents are not listed", () => {
     const machines = new Map([...state.machines].map(([key, machine]) => [key, { ...machine, mode: "DOWN" as const }]));
     const answer = explain(`framework_id=${groupFramework}`, cluster(), { state: { ...state, machines } });
     expect(answer.frameworks[0]?.roles[0]?.summary.at(-1)).toMatchObject({ kind: "machineDown", agents: 1 });
   });
 
-  it("tells an agent that is being drained from one that is drained", () => {
+  it("distinguishes a draining agent from a drained one", () => {
     const allocator = cluster();
     allocator.setAgentActive(agentId, false);
     const texts = (["DRAINING", "DRAINED"] as const).map((drained) => {
@@ -145,7 +145,7 @@ describe("GET /explain", () => {
     expect(texts).toEqual([expect.stringMatching(/is draining/), expect.stringMatching(/is drained/)]);
   });
 
-  it("tells a deactivated agent from one that is not connected", () => {
+  it("distinguishes a deactivated agent from a disconnected one", () => {
     const allocator = cluster();
     allocator.setAgentActive(agentId, false);
     const texts = ([true, false] as const).map((connected) => {
@@ -156,7 +156,7 @@ describe("GET /explain", () => {
     expect(texts).toEqual(["an operator deactivated the agent", "the agent is not connected to the master"]);
   });
 
-  it("is bounded by what one moment allows: so many pairs that 100,000 looks do, and the agents named are shared among them", () => {
+  it("limits the pairs to 100,000 evaluations and divides the listed agents among them", () => {
     const of = must(state.frameworks.get(groupFramework), groupFramework);
     const asked: ExplainRequest[] = [];
     const explained = { reason: undefined, share: 0, roleShare: 0, counts: {}, agents: [] };
@@ -183,7 +183,7 @@ describe("GET /explain", () => {
     expect(ask(200_000, 12, `&agent_id=${agentId}`)).toEqual([10, 3, 2]);
   });
 
-  it("explains a role for all of its frameworks, and a pause for everyone", () => {
+  it("explains a role for all of its frameworks, and a paused allocator", () => {
     const [role = ""] = state.frameworks.get(groupFramework)?.roles ?? [];
     const allocator = cluster();
     expect(explain(`role=${role}`, allocator).frameworks.map((f) => f.frameworkId)).toContain(groupFramework);
@@ -196,7 +196,7 @@ describe("GET /explain", () => {
     expect(explain(`framework_id=${groupFramework}`, allocator).frameworks[0]?.roles[0]?.reason).toEqual({ kind: "recovering" });
   });
 
-  it("says whether any agent is large enough for a task, else which comes nearest, and what the asked agents have", () => {
+  it("reports whether any agent can fit a task, the nearest one otherwise, and the totals of requested agents", () => {
     const room = (query: string) => explain(`framework_id=${groupFramework}${query}`, cluster()).room;
     const { id, info, total } = must(state.agents.get(agentId), agentId);
     const whole = { agentId: id, hostname: info.hostname, total: quantitiesToNumbers(quantitiesOf(total)) };
@@ -207,7 +207,7 @@ describe("GET /explain", () => {
     expect(refusal(`framework_id=${groupFramework}&cpus=many`)).toMatch(/^400 .*'cpus'/);
   });
 
-  it("recommends no framework to wait for more than an agent has in all", () => {
+  it("does not suggest freeing more than an agent's total", () => {
     const allocator = new Allocator({ minAllocatable: [quantitiesFromNumbers({ cpus: 16 })] });
     const roles = [...(state.frameworks.get(groupFramework)?.roles ?? [])];
     allocator.addFramework(groupFramework, { roles, suppressedRoles: [], traits }, true, 0);
@@ -218,7 +218,7 @@ describe("GET /explain", () => {
     ]);
   });
 
-  it("refuses in a sentence what it cannot explain", () => {
+  it("rejects invalid requests with an error message", () => {
     expect(refusal("")).toMatch(/^400 Specify a framework or a role/);
     expect(refusal(`framework_id=${groupFramework}&limit=1000`)).toMatch(/^400 .*'limit'/);
     expect(refusal("framework_id=nobody")).toMatch(/^404 Unknown framework nobody/);
@@ -234,7 +234,7 @@ describe("GET /prospects", () => {
     return { status: reply.status, text: textOf(reply.body) };
   };
 
-  it("tells of each agent the offer that a framework could get, and all that the agent has", () => {
+  it("returns the possible offer and the total resources of each agent", () => {
     const { status, text } = ask(`?framework_id=${groupFramework}&role=new`);
     expect(status).toBe(200);
     const { agents, ...rest } = JSON.parse(text);
@@ -243,7 +243,7 @@ describe("GET /prospects", () => {
     expect(rest).toEqual({ excluded: [], limitLeft: {}, headroomLeft: {}, isPaused: false });
   });
 
-  it("counts what the framework is being offered, and what others give back just now", () => {
+  it("includes resources offered to the framework and offers that others are returning", () => {
     const busy = clusterState();
     const offered = (id: string, frameworkId: string, role: string, text: string) => {
       busy.offers.set(id, { id, frameworkId, agentId, role, resources: allocate(res(text), role) } as unknown as OfferRecord);
@@ -259,7 +259,7 @@ describe("GET /prospects", () => {
     expect(Offer.fromJson(agents[0].offer).resources).toMatchObject([{ name: "cpus", scalar: { value: 1.5 } }]);
   });
 
-  it("refuses what names no framework, no role or no page", () => {
+  it("rejects a missing framework or role, an invalid page and an unknown framework", () => {
     expect(ask("?role=new").status).toBe(400);
     expect(ask(`?framework_id=${groupFramework}`).status).toBe(400);
     expect(ask(`?framework_id=${groupFramework}&role=new&from=x`).status).toBe(400);

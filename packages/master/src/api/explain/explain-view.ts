@@ -31,8 +31,8 @@ import { capacityFor } from "./capacity.ts";
 import { unacknowledged } from "./unacknowledged.ts";
 
 /**
- * An answer is of one moment, so that it is made at once. A look at one agent for one pair of framework and role takes up to 0.15 µs, to
- * name an agent with what would help up to 50: some 15 ms for as many looks as are allowed.
+ * The response is a consistent snapshot, so it is computed synchronously. Evaluating one agent for one framework and role takes
+ * up to 0.15 µs, and listing an agent with its remedies up to 50 µs. This limit keeps a request at about 15 ms.
  */
 const maxLooks = 100_000;
 const maxPairs = 10;
@@ -44,7 +44,7 @@ interface Pair {
   readonly role: string;
 }
 
-/** Scalars of a task, as query parameters. */
+/** The query parameters that describe a task's scalar resources. */
 const scalars = ["cpus", "mem", "disk", "gpus", "network_bandwidth"] as const;
 
 /** GET /explain?framework_id=…|role=…[&agent_id=…][&limit=…][&cpus=…&mem=…&disk=…&gpus=…[&agents=ID,ID…]] */
@@ -57,22 +57,24 @@ export function explainView({ query }: ApiRequest, context: ApiContext): ApiAnsw
   const wanted = wantedOf(query);
   if (typeof wanted === "string") return badRequest(wanted);
   const { state, viewer } = context;
-  const refusal = explainRefusal(context, frameworkId, role);
+  const refusal = explainDenial(context, frameworkId, role);
   if (refusal !== undefined) return forbidden(refusal);
   if (frameworkId !== undefined && !state.frameworks.has(frameworkId))
     return textReply(404, unknownFramework(state, frameworkId));
   if (agentId !== undefined && !state.agents.has(agentId)) return agentNotFound(state, agentId);
   const all = pairsOf(state, frameworkId, role);
   const pairs = all.filter((pair) => seesFramework(viewer, pair.framework.info) && viewer.may("view_roles", pair.role));
-  const hidden = pairs.length === 0 && all[0] && explainRefusal(context, all[0].framework.id, all[0].role);
+  const hidden = pairs.length === 0 && all[0] && explainDenial(context, all[0].framework.id, all[0].role);
   if (hidden) return forbidden(hidden);
   if (pairs.length === 0) return textReply(404, `No framework is subscribed to role ${role ?? ""}`);
-  const asked = (query.get("agents") ?? "").split(",").slice(0, maxAgents);
-  const room = wanted && { room: { ...capacityFor(wanted, state.agents, asked), ...quotaLeft(context, frameworkId, role) } };
+  const requestedIds = (query.get("agents") ?? "").split(",").slice(0, maxAgents);
+  const room = wanted && {
+    room: { ...capacityFor(wanted, state.agents, requestedIds), ...quotaLeft(context, frameworkId, role) },
+  };
   return jsonReply(JSON.stringify({ ...explanationOf(context, pairs, agentId, limit), ...room }));
 }
 
-/** What a framework may use in a role over all agents. */
+/** Returns the quota that remains for a framework in a role, across all agents. */
 function quotaLeft(
   { allocator, viewer }: ApiContext,
   frameworkId: string | undefined,
@@ -83,7 +85,7 @@ function quotaLeft(
   return { ...(limitLeft && { limitLeft }), ...(headroomLeft && { headroomLeft }) };
 }
 
-/** What a task wants; undefined when that is not said. A string is a sentence for who asked wrongly. */
+/** Parses the task's resources from the query. Returns undefined if none are given, or an error message if one is invalid. */
 function wantedOf(query: ApiRequest["query"]): Quantities | string | undefined {
   const numbers: Record<string, number> = {};
   for (const name of scalars) {
@@ -101,8 +103,11 @@ function limitOf(text: string | undefined): number | undefined {
   return /^\d{1,3}$/.test(text) && Number(text) <= maxAgents ? Number(text) : undefined;
 }
 
-/** Which right is missing to see a framework, or a role. Nobody knows which framework an unknown name is meant for: it may be a hidden one. */
-export function explainRefusal(
+/**
+ * Returns an error if the caller may not view the framework or role. An unknown framework ID requires permission to view all
+ * frameworks, so that it cannot be distinguished from a hidden one.
+ */
+export function explainDenial(
   { state, viewer }: ApiContext,
   frameworkId: string | undefined,
   role: string | undefined,
@@ -150,13 +155,13 @@ function explanationOf(
 ): OfferExplanation {
   const { agents, recoveredAgents, unreachableAgents } = context.state;
   const perPair = agentId === undefined ? Math.max(1, agents.size) : 1;
-  const looked = pairs.slice(0, Math.max(1, Math.min(maxPairs, Math.floor(maxLooks / perPair))));
-  const named = Math.ceil(limit / looked.length);
-  const explained = looked.map(({ framework, role }) => ({
+  const evaluated = pairs.slice(0, Math.max(1, Math.min(maxPairs, Math.floor(maxLooks / perPair))));
+  const named = Math.ceil(limit / evaluated.length);
+  const explained = evaluated.map(({ framework, role }) => ({
     framework,
     answer: explainPair(context, framework, role, agentId, named),
   }));
-  const frameworks = [...new Set(looked.map(({ framework }) => framework))].map((framework) => ({
+  const frameworks = [...new Set(evaluated.map(({ framework }) => framework))].map((framework) => ({
     frameworkId: framework.id,
     name: framework.info.name,
     phase: framework.phase,
@@ -168,7 +173,7 @@ function explanationOf(
     atMs: context.nowMs,
     agents: { registered: agents.size, recovered: recoveredAgents.size, unreachable: unreachableAgents.size },
     frameworks,
-    leftOut: pairs.length - looked.length,
+    leftOut: pairs.length - evaluated.length,
   };
 }
 
@@ -193,7 +198,7 @@ function explainPair(
   const [explained] = allocator.explain({ frameworkId: framework.id, role, agentId, limit }, nowMs) ?? [];
   const { share = 0, roleShare = 0, counts = {} } = explained ?? {};
   const reason = reasonOf(state, allocator.isPaused, explained);
-  const agents = (explained?.agents ?? []).map((agent) => agentAnswer(state, viewer, agent, nowMs));
+  const agents = (explained?.agents ?? []).map((agent) => agentResponse(state, viewer, agent, nowMs));
   const summary: ReasonCount[] = (Object.entries(counts) as [AgentReason["kind"], number][])
     .sort(([, a], [, b]) => b - a)
     .map(([kind, count]) => ({ kind, agents: count, text: summaryText(kind) }));
@@ -213,32 +218,34 @@ function roleText(summary: RoleOffers["summary"]): string {
   return summary.map(({ agents, text }) => `${agents} ${agents === 1 ? "agent" : "agents"}: ${text}`).join("; ");
 }
 
-function agentAnswer(
+function agentResponse(
   state: MasterState,
   viewer: Viewer,
   { agentId, reason, changes }: AgentExplanation,
   nowMs: number,
 ): AgentOffers {
   const agent = state.agents.get(agentId);
-  const answered = answerOf(state, viewer, agentId, reason);
+  const responseReason = reasonResponse(state, viewer, agentId, reason);
   const removal = state.removals.get(agentId);
   const lost = removal && { kind: removal.kind, because: removal.because, text: lostText(removal.because) };
-  const text = reasonText(answered, nowMs);
+  const text = reasonText(responseReason, nowMs);
   return {
     agentId,
     hostname: agent?.info.hostname ?? agentId,
-    reason: answered,
+    reason: responseReason,
     text: lost ? `${text}; ${lost.text}` : text,
     ...(lost && { lost }),
     changes,
     changeTexts: changes.map((change) =>
-      answered.kind === "agentInactive" && change.kind === "activateAgent" ? unbanText(answered.why) : changeText(change, nowMs),
+      responseReason.kind === "agentInactive" && change.kind === "activateAgent"
+        ? unbanText(responseReason.why)
+        : changeText(change, nowMs),
     ),
     total: quantitiesToNumbers(quantitiesOf(agent?.total ?? [])),
   };
 }
 
-function answerOf(state: MasterState, viewer: Viewer, agentId: string, reason: AgentReason): OfferReason {
+function reasonResponse(state: MasterState, viewer: Viewer, agentId: string, reason: AgentReason): OfferReason {
   switch (reason.kind) {
     case "agentInactive":
       return { kind: "agentInactive", why: banOf(state, agentId) };
@@ -246,14 +253,14 @@ function answerOf(state: MasterState, viewer: Viewer, agentId: string, reason: A
     case "tooSmall":
       return {
         ...reason,
-        holders: reason.holders.map((holder) => holderAnswer(state, viewer, agentId, holder)),
-        reservedFor: [...new Set(reason.reservedFor.map((role) => seenRole(viewer, role)))],
+        holders: reason.holders.map((holder) => holderResponse(state, viewer, agentId, holder)),
+        reservedFor: [...new Set(reason.reservedFor.map((role) => visibleRole(viewer, role)))],
       };
     case "quotaLimit":
       return viewer.may("get_quotas", reason.role) ? reason : { kind: "quotaLimit", role: reason.role };
     case "wouldBeOffered": {
       const { first, ...rest } = reason;
-      return first === undefined ? rest : { ...rest, first: { ...first, ...seenNames(state, viewer, first) } };
+      return first === undefined ? rest : { ...rest, first: { ...first, ...visibleNames(state, viewer, first) } };
     }
     default:
       return reason;
@@ -265,9 +272,9 @@ function banOf(state: MasterState, agentId: string): OfferBan {
   return (agent && offerBan(state, agent)) ?? "notConnected";
 }
 
-function holderAnswer(state: MasterState, viewer: Viewer, agentId: string, holder: AllocatorHolder): Holder {
+function holderResponse(state: MasterState, viewer: Viewer, agentId: string, holder: AllocatorHolder): Holder {
   const offered = offeredTo(state, agentId, holder.frameworkId, holder.role);
-  return { ...holder, ...seenNames(state, viewer, holder), offered };
+  return { ...holder, ...visibleNames(state, viewer, holder), offered };
 }
 
 interface Named {
@@ -276,14 +283,14 @@ interface Named {
   readonly role: string;
 }
 
-/** Who stands in the way, as far as whoever asks may know it. */
-function seenNames(state: MasterState, viewer: Viewer, { frameworkId, role }: Omit<Named, "frameworkName">): Named {
-  const names = { frameworkId, frameworkName: nameOf(state, frameworkId), role: seenRole(viewer, role) };
+/** Names a competing framework and its role, hiding whichever the caller may not view. */
+function visibleNames(state: MasterState, viewer: Viewer, { frameworkId, role }: Omit<Named, "frameworkName">): Named {
+  const names = { frameworkId, frameworkName: nameOf(state, frameworkId), role: visibleRole(viewer, role) };
   if (seesFrameworkId(viewer, state, frameworkId)) return names;
   return { ...names, frameworkId: "", frameworkName: "a hidden framework" };
 }
 
-function seenRole(viewer: Viewer, role: string): string {
+function visibleRole(viewer: Viewer, role: string): string {
   return viewer.may("view_roles", role) ? role : hiddenRole;
 }
 
@@ -291,7 +298,7 @@ function nameOf(state: MasterState, frameworkId: string): string {
   return state.frameworks.get(frameworkId)?.info.name ?? frameworkId;
 }
 
-/** What of an agent is in offers that a framework has not answered in a role. */
+/** Returns the agent's resources that are in outstanding offers to a framework in a role. */
 function offeredTo(state: MasterState, agentId: string, frameworkId: string, role: string): Readonly<Record<string, number>> {
   const offers = [...(state.offersByAgent.get(agentId) ?? [])].map((id) => state.offers.get(id));
   const mine = offers.filter((offer) => offer?.frameworkId === frameworkId && offer.role === role);

@@ -15,16 +15,16 @@ import { advertisedInfo } from "../../state/agent-markers.ts";
 import type { AgentRecord, FrameworkRecord, MasterState } from "../../state/index.ts";
 import type { ApiAnswer } from "../../views/api-response.ts";
 import type { ApiContext } from "../../views/context.ts";
-import { explainRefusal } from "./explain-view.ts";
+import { explainDenial } from "./explain-view.ts";
 import { summaryText } from "./messages.ts";
 
-/** Agents a page: some 5 ms of writing. */
+/** Agents per page. Serializing a page takes about 5 ms. */
 const pageSize = 500;
 
 /**
- * GET /prospects?framework_id=…&role=…[&from=…]: a page of agents, each as the offer that the framework could get of it in the role were
- * it to ask, and with all that the agent has (`total`). `limitLeft` and `headroomLeft` are what quota leaves over all agents. `next`, where
- * there are more agents, is the `from` of the next page.
+ * GET /prospects?framework_id=…&role=…[&from=…]: returns a page of agents, each with the offer that the framework could get in
+ * the role and with the agent's `total`. `limitLeft` and `headroomLeft` are what quota leaves across all agents. If there are
+ * more agents, `next` is the `from` of the next page.
  */
 export function prospectsView({ query }: ApiRequest, context: ApiContext): ApiAnswer {
   const { state, allocator, viewer } = context;
@@ -32,7 +32,7 @@ export function prospectsView({ query }: ApiRequest, context: ApiContext): ApiAn
   if (frameworkId === undefined || role === undefined)
     return badRequest("Specify a framework and a role: /prospects?framework_id=ID&role=ROLE");
   if (!/^\d{1,9}$/.test(from)) return badRequest("Query parameter 'from' must be the value of 'next' in the previous page");
-  const refusal = explainRefusal(context, frameworkId, role);
+  const refusal = explainDenial(context, frameworkId, role);
   if (refusal !== undefined) return forbidden(refusal);
   const framework = state.frameworks.get(frameworkId);
   const found = allocator.prospects({ frameworkId, role, from: Number(from), limit: pageSize });
@@ -41,7 +41,7 @@ export function prospectsView({ query }: ApiRequest, context: ApiContext): ApiAn
     const agent = state.agents.get(agentId);
     if (!agent) return [];
     const offered = allocate(offeredAlready(state, frameworkId, agentId, role), role);
-    return [prospectJson(framework, agent, role, offered.length === 0 ? resources : sumResources([resources, offered]))];
+    return [agentCapacityJson(framework, agent, role, offered.length === 0 ? resources : sumResources([resources, offered]))];
   });
   const excluded = (Object.entries(found.excluded) as [AgentReason["kind"], number][]).map(([kind, count]) => ({
     kind,
@@ -54,7 +54,10 @@ export function prospectsView({ query }: ApiRequest, context: ApiContext): ApiAn
   return jsonReply(`{"agents":[${agents.join(",")}],${rest.slice(1)}`);
 }
 
-/** What the framework could use of its present offers, and of what is on its way back: somebody who asks between two offers is told the same. */
+/**
+ * Returns the usable resources in the framework's own offers and in offers being returned, so that the response does not depend
+ * on whether offers are outstanding.
+ */
 function offeredAlready(state: MasterState, frameworkId: string, agentId: string, role: string): Resources {
   return [...(state.offersByAgent.get(agentId) ?? [])].flatMap((id) => {
     const offer = state.offers.get(id);
@@ -63,7 +66,12 @@ function offeredAlready(state: MasterState, frameworkId: string, agentId: string
   });
 }
 
-function prospectJson({ id, capabilities }: FrameworkRecord, agent: AgentRecord, role: string, resources: Resources): string {
+function agentCapacityJson(
+  { id, capabilities }: FrameworkRecord,
+  agent: AgentRecord,
+  role: string,
+  resources: Resources,
+): string {
   const offer = offerFor(capabilities, {
     id: { value: "" },
     framework_id: { value: id },

@@ -4,10 +4,10 @@ import type { MasterState } from "../../state/index.ts";
 import type { TaskRecord } from "../../state/task.ts";
 import { unacknowledgedText } from "./messages.ts";
 
-/** Schedulers acknowledge within milliseconds; agents repeat after ten seconds what nobody has acknowledged. */
-const longMs = 10_000;
+/** Schedulers normally acknowledge within milliseconds, and agents retry an unacknowledged update after ten seconds. */
+const minWaitMs = 10_000;
 
-/** Tasks of which a framework hears nothing more, as it has not acknowledged what it was told last. */
+/** Counts the tasks whose further updates are blocked because the framework has not acknowledged the last one. */
 export function unacknowledged(
   { tasks }: Pick<MasterState, "tasks">,
   frameworkId: string,
@@ -15,16 +15,16 @@ export function unacknowledged(
 ): Pick<FrameworkOffers, "unacknowledged"> {
   let [count, sinceMs] = [0, nowMs];
   for (const task of tasks.get(frameworkId)?.active.values() ?? []) {
-    const toldAtMs = (task.statuses.at(-1)?.timestamp ?? Infinity) * 1000;
-    if (!isWaiting(task) || nowMs - toldAtMs < longMs) continue;
+    const sentAtMs = (task.statuses.at(-1)?.timestamp ?? Infinity) * 1000;
+    if (!isWaiting(task) || nowMs - sentAtMs < minWaitMs) continue;
     count++;
-    sinceMs = Math.min(sinceMs, toldAtMs);
+    sinceMs = Math.min(sinceMs, sentAtMs);
   }
   if (count === 0) return {};
   return { unacknowledged: { tasks: count, sinceMs, text: unacknowledgedText(count, nowMs - sinceMs) } };
 }
 
-/** Its agent has newer to tell; or it has ended, which is forgotten once it is acknowledged. */
+/** Whether the agent has a newer state to send, or the task is terminal and will be removed once acknowledged. */
 function isWaiting({ state, forwardedState }: TaskRecord): boolean {
   return forwardedState !== undefined && (forwardedState !== state || isTerminal(state));
 }
