@@ -6,7 +6,7 @@ const [hierarchy, root, runtimeDir, ...all] = process.argv.slice(2);
 const place = { runtimeDir, tag: "groups", hierarchy, root };
 const taken = await takeLink(place, { name: "e0", speed: 12_500_000 });
 if (!taken.ok) throw new Error(taken.error);
-const shares = new LinkShares(taken.value, { egress: {}, ingress: {}, holdsExisting: true, cpus: 5 }, console.log);
+const shares = new LinkShares(taken.value, { egress: {}, ingress: {}, isolateExisting: true, cpus: 5 }, console.log);
 for (const [id, cpus] of all.map((one) => one.split("=")))
   shares.add({ id, cpus: Number(cpus) }, [
     { kind: "group", value: `${hierarchy}/${root}/${id}`.slice("/sys/fs/cgroup/".length) },

@@ -107,7 +107,7 @@ test("parses container bandwidth rates as bytes per second or auto", async () =>
   const flags = ["--egress_rate_per_cpu=auto", "--ingress_rate_per_cpu=1MB", "--egress_ceil_limit=2MB", "--eth0_name=eth1"];
   const { name, rules } = (await optionsOf(...flags, "--no-ingress_isolate_existing_containers")).isolation.link;
   expect([name, rules.egress.perCpu, rules.egress.ceiling, rules.ingress.perCpu]).toEqual(["eth1", "auto", 2 ** 21, 2 ** 20]);
-  expect(rules.holdsExisting).toBe(false);
+  expect(rules.isolateExisting).toBe(false);
   await expect(optionsOf("--ingress_rate_per_cpu=much")).rejects.toThrow(
     "--ingress_rate_per_cpu=much: expected bytes per second",
   );

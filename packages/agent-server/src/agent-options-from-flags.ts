@@ -191,11 +191,11 @@ function linkOf(flags: AgentServerFlags): IsolationOptions["link"] {
     ceiling: flags[`${direction}_ceil_limit`],
   });
   const egress = { ...rule("egress"), burst: flags.egress_burst };
-  const holdsExisting = flags.ingress_isolate_existing_containers;
+  const isolateExisting = flags.ingress_isolate_existing_containers;
   return {
     name: flags.eth0_name,
     speed: flags.network_link_speed,
-    rules: { egress, ingress: rule("ingress"), holdsExisting, cpus: availableParallelism() },
+    rules: { egress, ingress: rule("ingress"), isolateExisting, cpus: availableParallelism() },
   };
 }
 

@@ -159,21 +159,21 @@ export class FetchProcesses {
 
   async #onMessage(running: Running, line: string, socket: Socket): Promise<void> {
     running.hasNewMessage = true;
-    const word = parseMessage(line);
-    switch (word?.kind) {
+    const parsed = parseMessage(line);
+    switch (parsed?.kind) {
       case "alive":
         return;
       case "fetching":
-        return running.listener.onItem?.(word.item);
+        return running.listener.onItem?.(parsed.item);
       case "room": {
-        const grant: FetchGrant = { bytes: (await running.listener.onRoom?.(word.bytes, word.wanted)) ?? 0 };
+        const grant: FetchGrant = { bytes: (await running.listener.onRoom?.(parsed.bytes, parsed.wanted)) ?? 0 };
         socket.write(`${JSON.stringify(grant)}\n`);
         return;
       }
       case "done":
       case "noRoom":
       case "failed":
-        running.last = word;
+        running.last = parsed;
         return;
       case undefined:
         socket.destroy();
@@ -183,12 +183,12 @@ export class FetchProcesses {
 
 function parseMessage(line: string): FetchMessage | undefined {
   try {
-    const word = JSON.parse(line) as Partial<Record<string, unknown>>;
-    const count = (name: string): number => (Number.isSafeInteger(word[name]) ? Math.max(0, word[name] as number) : 0);
-    switch (word["kind"]) {
+    const parsed = JSON.parse(line) as Partial<Record<string, unknown>>;
+    const count = (name: string): number => (Number.isSafeInteger(parsed[name]) ? Math.max(0, parsed[name] as number) : 0);
+    switch (parsed["kind"]) {
       case "alive":
       case "noRoom":
-        return { kind: word["kind"] };
+        return { kind: parsed["kind"] };
       case "fetching":
         return { kind: "fetching", item: count("item") };
       case "room":
@@ -196,7 +196,7 @@ function parseMessage(line: string): FetchMessage | undefined {
       case "done":
         return { kind: "done", bytes: count("bytes") };
       case "failed":
-        return { kind: "failed", error: String(word["error"]).slice(0, maxErrorLength) };
+        return { kind: "failed", error: String(parsed["error"]).slice(0, maxErrorLength) };
       default:
         return undefined;
     }

@@ -18,7 +18,7 @@ import type { Sandbox } from "../sandbox/create-sandbox.ts";
 export interface PreparedContainer {
   readonly spec: ContainerSpec;
   readonly sandbox: Sandbox;
-  /** The owner of the sandbox. Undefined: the agent's user. */
+  /** The owner of the sandbox. Undefined means the agent's user. */
   readonly user: SystemUser | undefined;
   /** Aborts when the launch is cancelled. */
   readonly signal: AbortSignal;
@@ -35,7 +35,10 @@ export interface MeasuredContainer {
   readonly containerId: string;
   readonly cpus: number;
   readonly cpuLimit?: number | undefined;
-  /** Returns the host pids of a process container and its nested containers. Without cgroups, this scans all processes of the machine. */
+  /**
+   * Returns the host pids of a process container and its nested containers. Without cgroups, this scans all processes on the
+   * host.
+   */
   readonly pids?: () => Promise<readonly number[]>;
 }
 
@@ -46,7 +49,10 @@ export interface Isolator {
   started?(spec: ContainerSpec, container: RunningContainer): void;
   /** Called when the resources of a running container change. Returns the new limits. */
   update?(containerId: string, resources: ContainerResources): Limits | void;
-  /** Polled every 2 s, so it must be cheap. Returns the limit that the container has exceeded, for which it is then killed. */
+  /**
+   * Polled every 2 s, so it must be cheap. Returns the limit that the container has exceeded, if any. The container is then
+   * killed.
+   */
   limitation?(containerId: string): Limitation | undefined;
   /** Polled with `limitation`. Returns a notice for the framework and the sandbox if the container was throttled. Notices must be rare. */
   news?(containerId: string): string | undefined;

@@ -32,7 +32,7 @@ test.each([
     false,
   ],
   ["v1, none", cgroupsV1, { "/cg/memory/mesos/c1/memory.oom_control": "under_oom 0\noom_kill 0\n" }, false],
-] as const)("a container is ended for its own limit alone, not when the kernel killed for %s", (_name, make, contents, ended) => {
+] as const)("terminates a container only for its own limit, given an OOM kill caused by %s", (_name, make, contents, ended) => {
   const { tree, files } = fakeTree();
   for (const [path, text] of Object.entries(contents)) files.set(path, text);
   expect(memoryIsolator(make(roots, tree), () => []).limitation?.("c1") !== undefined).toBe(ended);
@@ -64,24 +64,20 @@ test.each([
     false,
   ],
   ["one that the log has forgotten", [{ victimOf: "c1", limitOf: undefined }], true],
-])(
-  "v1: of a container that met its limit before, the kernel's log tells whose limit it was killed for: %s",
-  (_, kills, ended) => {
-    const { tree, files } = fakeTree();
-    const cgroups = cgroupsV1(roots, tree);
-    cgroups.nest("n1", "c1");
-    files.set("/cg/memory/mesos/c1/memory.failcnt", "9\n");
-    for (const path of ["c1", "c1/mesos/n1"])
-      files.set(`/cg/memory/mesos/${path}/memory.oom_control`, "under_oom 0\noom_kill 1\n");
-    const others = [
-      { victimOf: "c2", limitOf: "c2" },
-      { victimOf: "c2", limitOf: undefined },
-    ];
-    expect(memoryIsolator(cgroups, () => [...others, ...kills]).limitation?.("c1") !== undefined).toBe(ended);
-  },
-);
+])("v1: if a container has hit its limit before, the kernel log decides which limit caused the kill: %s", (_, kills, ended) => {
+  const { tree, files } = fakeTree();
+  const cgroups = cgroupsV1(roots, tree);
+  cgroups.nest("n1", "c1");
+  files.set("/cg/memory/mesos/c1/memory.failcnt", "9\n");
+  for (const path of ["c1", "c1/mesos/n1"]) files.set(`/cg/memory/mesos/${path}/memory.oom_control`, "under_oom 0\noom_kill 1\n");
+  const others = [
+    { victimOf: "c2", limitOf: "c2" },
+    { victimOf: "c2", limitOf: undefined },
+  ];
+  expect(memoryIsolator(cgroups, () => [...others, ...kills]).limitation?.("c1") !== undefined).toBe(ended);
+});
 
-test("the sentence has the limit, the peak and the kernel's statistics", () => {
+test("the message contains the limit, the peak usage and the kernel's statistics", () => {
   const { tree, files } = fakeTree();
   const at = (name: string, text: string) => files.set(`/cg/mesos/c1/${name}`, text);
   at("memory.events", "low 0\nhigh 0\nmax 7\noom 1\noom_kill 2\n");
@@ -94,6 +90,6 @@ test("the sentence has the limit, the peak and the kernel's statistics", () => {
   });
 });
 
-test("no container gets less than a shell needs", () => {
+test("raises a tiny limit to the minimum that a shell needs", () => {
   expect(memoryBytes(1)).toBe(32 * 2 ** 20);
 });

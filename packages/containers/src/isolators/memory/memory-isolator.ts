@@ -1,4 +1,7 @@
-/** A container's memory: limited by its cgroup. What the kernel kills for it ends the container, and its statistics tell why. */
+/**
+ * Limits a container's memory with its cgroup. If the limit causes an OOM kill, the whole container is terminated, and the status
+ * message includes its memory statistics.
+ */
 import { type ContainerResources, formatBytes, type Limitation, ok } from "@mesolite/base";
 import { memoryLimitFiles } from "../../cgroup/cgroup-limits.ts";
 import { type Cgroups, parseCounters, parseLimit } from "../../cgroup/cgroups.ts";
@@ -20,12 +23,12 @@ function limitsOf({ memMiB, memLimitMiB }: ContainerResources): Limits {
 export function memoryIsolator(cgroups: Cgroups | undefined, oomKills: OomKills = kernelOomKills): Isolator {
   if (!cgroups) return limiting;
   const files = { ...memoryLimitFiles[cgroups.version], ...(cgroups.version === 2 ? filesV2 : filesV1) };
-  if (cgroups.version === 1) oomKills(); // A long log takes a second: it is known when the first container ends.
+  if (cgroups.version === 1) oomKills(); // Reading a long kernel log takes a second, so start now to be done before the first container exits.
   const read = (id: string, file: string) => cgroups.read(id, "memory", file);
   return {
     ...limiting,
     limitation(id) {
-      // The cheap question first: every container that ends is asked, and few were killed.
+      // Do the cheap check first, because this runs for every exiting container and few were OOM-killed.
       if (!files.wasKilled(cgroups, id, oomKills)) return undefined;
       return memoryLimitation({
         limitBytes: parseLimit(read(id, files.limit)),
@@ -45,12 +48,12 @@ export function memoryIsolator(cgroups: Cgroups | undefined, oomKills: OomKills 
   };
 }
 
-/** What the two versions call the same things. */
+/** The file and counter names that differ between cgroup v1 and v2. */
 interface MemoryFiles {
   readonly maxUsage: string;
-  /** The counter in memory.stat. */
+  /** The name of the anonymous memory counter in memory.stat. */
   readonly anonymous: string;
-  /** Whether the kernel killed a process of it, or of one nested in it, because it met its own limit. */
+  /** Whether the kernel killed a process in this container, or in a nested one, because this container reached its own limit. */
   readonly wasKilled: (cgroups: Cgroups, id: string, oomKills: OomKills) => boolean;
 }
 
@@ -58,23 +61,27 @@ const filesV1: MemoryFiles = {
   maxUsage: "memory.max_usage_in_bytes",
   anonymous: "total_rss",
   /**
-   * `oom_kill` counts any killer's victims, also when the whole machine is short. The limit's own always finds it met before; so may
-   * another, of a task that once filled it with files. Then the kernel's log decides, if it tells of every victim.
+   * `oom_kill` counts all OOM victims, including those of a host-wide shortage. A nonzero `memory.failcnt` is necessary but not
+   * sufficient, because the task may have hit its limit earlier with page cache alone. In that case the kernel log decides,
+   * provided that it lists every victim.
    */
   wasKilled(cgroups, id, oomKills) {
     const inside = [id, ...cgroups.nestedIn(id)];
     const killsIn = (one: string) => parseCounters(cgroups.read(one, "memory", "memory.oom_control")).get("oom_kill") ?? 0;
     const kills = inside.reduce((sum, one) => sum + killsIn(one), 0);
     if (kills === 0 || Number(cgroups.read(id, "memory", "memory.failcnt") ?? 1) === 0) return false;
-    const told = oomKills().filter(({ victimOf }) => inside.includes(victimOf));
-    return told.length < kills || told.some(({ limitOf }) => limitOf === id);
+    const logged = oomKills().filter(({ victimOf }) => inside.includes(victimOf));
+    return logged.length < kills || logged.some(({ limitOf }) => limitOf === id);
   },
 };
 
 const filesV2: MemoryFiles = {
   maxUsage: "memory.peak", // Since Linux 5.19.
   anonymous: "anon",
-  /** `oom_kill` as above. `oom` counts calls of the killer for a limit: this cgroup's own in the file for itself (since Linux 5.2). */
+  /**
+   * `oom_kill` has the same meaning as in v1. `oom` counts how often a limit invoked the OOM killer. In memory.events.local
+   * (Linux 5.2 and later), it counts only this cgroup's own limit.
+   */
   wasKilled(cgroups, id) {
     const events = parseCounters(cgroups.read(id, "memory", "memory.events"));
     if ((events.get("oom_kill") ?? 0) === 0) return false;
@@ -89,7 +96,7 @@ interface MemoryState {
   readonly statistics: string;
 }
 
-/** memory.stat has some hundred lines; a status message should not. */
+/** memory.stat can have a hundred lines or more, which is too long for a status message. */
 const maxStatisticsLines = 12;
 
 function memoryLimitation(memory: MemoryState): Limitation {

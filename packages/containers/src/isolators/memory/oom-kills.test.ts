@@ -10,11 +10,11 @@ test.each([
   ["the machine", record("global_oom", "/mesos/c1"), { victimOf: "c1", limitOf: undefined }],
   ["a program that writes there too", record("oom_memcg=/mesos/c1", "/mesos/c1", 14), undefined],
   ["another record", "4,339,380878792,-;soft_limit_in_bytes is deprecated\n", undefined],
-])("the kernel's log tells who was short of memory: %s", (_name, text, kill) => {
+])("parses the cause of an OOM kill from the kernel log: %s", (_name, text, kill) => {
   expect(parseOomKill(text)).toEqual(kill);
 });
 
-test("the log is opened when it can be, and each record is read once", () => {
+test("opens the log once it is readable, and reads each record once", () => {
   const waiting = [record("global_oom", "/mesos/c1"), "", record("global_oom", "/mesos/c2")];
   let readable = false;
   let opened = 0;
@@ -30,7 +30,7 @@ test("the log is opened when it can be, and each record is read once", () => {
   expect(opened).toBe(2);
 });
 
-test("a long log is read piece by piece, and holds nobody up", () => {
+test("reads a long log in batches, without blocking the event loop", () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const longest = 1_000;

@@ -1,31 +1,37 @@
 /**
- * The kernel's log tells of each process that was killed for want of memory who was short of it: the machine, or a cgroup at its limit.
- * Counters of cgroup v1 don't.
+ * Reads OOM kills from the kernel log. Unlike the cgroup v1 counters, the log shows whether the host or a particular cgroup ran
+ * out of memory.
  */
 import { constants, openSync, readSync } from "node:fs";
 
 export interface OomKill {
-  /** Name of the cgroup that the process was in: that of a container is its id. */
+  /** The name of the victim's cgroup. A container's cgroup is named after its id. */
   readonly victimOf: string;
-  /** Name of the cgroup that had met its limit; undefined: the machine was short. */
+  /** The name of the cgroup that reached its limit. Undefined if the whole host ran out of memory. */
   readonly limitOf: string | undefined;
 }
 
-/** Kills that the log still tells of, or told of before, the oldest first; none where it can't be read. */
+/** Returns the OOM kills read from the log so far, oldest first. Returns none if the log is unreadable. */
 export type OomKills = () => readonly OomKill[];
 
-/** Some 10 ms of work. An ordinary machine's buffer holds up to 10,000 (1 MiB): the rest is read after a pause. */
-const maxRecordsAtOnce = 1_000;
+/** About 10 ms of work. A typical log buffer (1 MiB) holds up to 10,000 records. The remaining ones are read after a pause. */
+const maxRecordsPerBatch = 1_000;
 const pauseMs = 50;
-/** Those of containers that end now are among the latest. */
+/** Only recent kills matter for containers that are exiting now. */
 const maxKills = 1_000;
-/** Longer records do not exist: the kernel's CONSOLE_EXT_LOG_MAX. */
+/** The maximum record size, which is the kernel's CONSOLE_EXT_LOG_MAX. */
 const recordBytes = 8192;
 
-/** The log of this machine. It is opened at the first question, which is best asked early, and stays open, so that no record is read twice. */
+/**
+ * Reads this host's kernel log. The first call opens the log, so make that call early. The log stays open, so that no record is
+ * read twice.
+ */
 export const kernelOomKills: OomKills = oomKillsOf(openKernelLog);
 
-/** @param open returns what gives the next record, or undefined when there is none yet; undefined when there is no log for us */
+/**
+ * @param open returns a reader, or undefined if the log is unavailable. The reader returns the next record, or undefined if there
+ * is none yet.
+ */
 export function oomKillsOf(open: () => (() => string | undefined) | undefined): OomKills {
   let next: (() => string | undefined) | undefined;
   let kills: readonly OomKill[] = [];
@@ -34,7 +40,7 @@ export function oomKillsOf(open: () => (() => string | undefined) | undefined): 
   function read(): void {
     next ??= open();
     const more: OomKill[] = [];
-    let left = maxRecordsAtOnce;
+    let left = maxRecordsPerBatch;
     for (; left > 0; left--) {
       const record = next?.();
       if (record === undefined) break;
@@ -52,7 +58,10 @@ export function oomKillsOf(open: () => (() => string | undefined) | undefined): 
   };
 }
 
-/** A record as /dev/kmsg gives it. Of the kernel itself, whose priorities are below 8: others may write there too. Since Linux 5.0. */
+/**
+ * Parses a /dev/kmsg record (Linux 5.0 and later). Other programs can write to the log too, so only the kernel's own records,
+ * with priorities below 8, are accepted.
+ */
 export function parseOomKill(record: string): OomKill | undefined {
   const found = /^[0-7],[^;]*;oom-kill:constraint=.*?,(?:global_oom|oom_memcg=([^,]*)),task_memcg=([^,]*),/.exec(record);
   const name = (path: string) => path.slice(path.lastIndexOf("/") + 1);
@@ -69,7 +78,8 @@ function openKernelLog(): (() => string | undefined) | undefined {
       try {
         return buffer.toString("latin1", 0, readSync(file, buffer));
       } catch (error) {
-        // EPIPE: the next records were overwritten before they were read; those that are left follow. EAGAIN: there is none.
+        // EPIPE means that some records were overwritten before they were read, and reading can continue. EAGAIN means that there
+        // are no more records.
         return (error as NodeJS.ErrnoException).code === "EPIPE" ? "" : undefined;
       }
     };

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { ClassNumbers } from "./class-numbers.ts";
 import { minors } from "./rules.ts";
 
-test("a container keeps its number; an ended one's is given away when its class is gone", () => {
+test("a container keeps its number, which is reused only after its class is removed", () => {
   const numbers = new ClassNumbers({ old: minors.first });
   const [old, young] = [numbers.of("old"), numbers.of("young")];
   expect([old, young, numbers.of("young")]).toEqual([minors.first, minors.first + 1, minors.first + 1]);
@@ -12,13 +12,13 @@ test("a container keeps its number; an ended one's is given away when its class 
   expect(numbers.of("next")).toBe(young + 1);
 });
 
-test("what is found in the kernel and belongs to nobody is dead", () => {
+test("marks a class found in the kernel as dead if no container owns it", () => {
   const numbers = new ClassNumbers({ old: minors.first });
   numbers.found([minors.first, minors.first + 5]);
   expect([...numbers.dead]).toEqual([minors.first + 5]);
 });
 
-test("when all numbers were given, free ones are found again; when none is free, a container can't start", () => {
+test("wraps around to reuse freed numbers, and throws if none is free", () => {
   const numbers = new ClassNumbers({});
   for (let i = minors.first; i <= minors.last; i++) numbers.of(String(i));
   expect(() => numbers.of("one more")).toThrow("no traffic class is left");

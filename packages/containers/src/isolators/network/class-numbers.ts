@@ -1,20 +1,20 @@
-/** Which traffic class is whose. A number is free again only when all that belonged to it has been removed. */
+/** Allocates traffic class numbers to containers. A number is reused only after its class and counters have been removed. */
 import { minors } from "./rules.ts";
 
 export class ClassNumbers {
   readonly #numbers: Map<string, number>;
   readonly #taken: Set<number>;
-  /** Of ended containers, whose classes and counters are still there. */
+  /** The numbers of exited containers whose classes and counters still exist. */
   readonly dead = new Set<number>();
   #next: number = minors.first;
 
-  /** @param known of containers that ran before the agent did */
+  /** @param known the numbers of containers that were running before the agent started */
   constructor(known: Readonly<Record<string, number>>) {
     this.#numbers = new Map(Object.entries(known));
     this.#taken = new Set(this.#numbers.values());
   }
 
-  /** The same for a container each time, also after a restart of the agent. */
+  /** Returns the container's number, allocating one if necessary. The number is stable across agent restarts. */
   of(containerId: string): number {
     const known = this.#numbers.get(containerId);
     if (known !== undefined) return known;
@@ -25,17 +25,20 @@ export class ClassNumbers {
     return this.#next;
   }
 
-  /** Containers that have one. */
+  /** The ids of the containers that have a number. */
   get owners(): readonly string[] {
     return [...this.#numbers.keys()];
   }
 
-  /** To be remembered for the agent's next start. */
+  /** Returns the allocations, to be saved for the agent's next start. */
   toRecord(): Readonly<Record<string, number>> {
     return Object.fromEntries(this.#numbers);
   }
 
-  /** @returns false when the container has none */
+  /**
+   * Marks the container's number as dead.
+   * @returns false if the container has no number
+   */
   end(containerId: string): boolean {
     const number = this.#numbers.get(containerId);
     if (number === undefined) return false;
@@ -44,7 +47,7 @@ export class ClassNumbers {
     return true;
   }
 
-  /** Found in the kernel: what belongs to nobody is dead. */
+  /** Records the numbers found in the kernel. Those that no container owns are marked as dead. */
   found(numbers: Iterable<number>): void {
     for (const number of numbers) {
       if (!this.#taken.has(number)) this.dead.add(number);
@@ -52,7 +55,7 @@ export class ClassNumbers {
     }
   }
 
-  /** All of it is removed. */
+  /** Releases a number whose class and counters have been removed. */
   free(number: number): void {
     this.dead.delete(number);
     this.#taken.delete(number);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { readClasses, readSets } from "./counters.ts";
 
-test("what nft counted, by set and class", () => {
+test("parses nft counters by set and class", () => {
   const elem = [
     { elem: { val: "none", counter: { packets: 17, bytes: 884 } } },
     { elem: { val: "4d65:12", counter: { packets: 2, bytes: 3000 } } },
@@ -21,7 +21,7 @@ test("what nft counted, by set and class", () => {
   );
 });
 
-test("what tc tells of classes, those of the queue itself left out", () => {
+test("parses tc class statistics and skips the qdisc's own classes", () => {
   const text = `class htb 4d65:1 root rate 98Mbit ceil 98Mbit burst 20000b cburst 20000b
  Sent 9 bytes 9 pkt (dropped 9, overlimits 9 requeues 9)
  backlog 0b 0p requeues 0

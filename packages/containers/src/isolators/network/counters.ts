@@ -1,4 +1,4 @@
-/** What `nft` and `tc` tell of traffic, by the number of the container's class. */
+/** Parses the traffic counters of `nft` and `tc`, keyed by each container's class number. */
 import { err, ok, type Result } from "@mesolite/base";
 import { type Link, machineClass, minorOf, type Tables } from "./rules.ts";
 import { run } from "./tools.ts";
@@ -8,7 +8,7 @@ export interface Count {
   readonly packets: number;
 }
 
-interface NftAnswer {
+interface NftOutput {
   readonly nftables: readonly {
     readonly set?: {
       readonly name: string;
@@ -18,9 +18,12 @@ interface NftAnswer {
   }[];
 }
 
-/** @param text of `nft -j list sets`. @returns by set's name */
+/**
+ * @param text the output of `nft -j list sets`
+ * @returns the counters, keyed by set name
+ */
 export function readSets(text: string): ReadonlyMap<string, ReadonlyMap<number, Count>> {
-  const { nftables } = JSON.parse(text) as NftAnswer;
+  const { nftables } = JSON.parse(text) as NftOutput;
   return new Map(
     nftables.flatMap(({ set }) => {
       if (!set) return [];
@@ -33,7 +36,7 @@ export function readSets(text: string): ReadonlyMap<string, ReadonlyMap<number, 
   );
 }
 
-/** What a container's class has sent, and what waits in it. */
+/** The traffic that a container's class has sent, and its current backlog. */
 export interface Sent extends Count {
   readonly drops: number;
   readonly overlimits: number;
@@ -42,7 +45,7 @@ export interface Sent extends Count {
   readonly qlen: number;
 }
 
-/** @param text of `tc -s class show`: iproute2 has no JSON for it before 6.9 */
+/** @param text the output of `tc -s class show`, which has no JSON format before iproute2 6.9 */
 export function readClasses(text: string): ReadonlyMap<number, Sent> {
   const found = new Map<number, Sent>();
   for (const part of text.split(/^class htb /m)) {
@@ -61,14 +64,14 @@ const unitOf: Readonly<Record<string, number>> = { K: 1024, M: 1024 ** 2 };
 
 export interface Counters {
   readonly classes: ReadonlyMap<number, Sent>;
-  /** What came for each, and what was left of it after drops. */
+  /** Inbound traffic per class. `arrivals` is counted before drops, and `receipts` after them. */
   readonly arrivals: ReadonlyMap<number, Count>;
   readonly receipts: ReadonlyMap<number, Count>;
-  /** By the clock that never goes back. */
+  /** Monotonic time. */
   readonly atMs: number;
 }
 
-/** @returns an error when the queue or a table is missing */
+/** @returns an error if the qdisc or a table is missing */
 export async function readCounters({ name }: Link, { known }: Tables): Promise<Result<Counters>> {
   const [sent, counted] = await Promise.all([
     run("tc", ["-s", "class", "show", "dev", name]),

@@ -26,11 +26,11 @@ test.each([
     [74, 25],
   ],
   ["none taken is a choice", [{ cpus: 1, mbits: 0 }, { cpus: 1 }], [0, 98]],
-] as const)("a link of 100 Mbit/s is promised to containers: %s", (_name, sharers, expected) => {
+] as const)("divides a 100 Mbit/s link among containers: %s", (_name, sharers, expected) => {
   expect(mbits(...sharers)).toEqual(expected);
 });
 
-test("all promises can be kept together", () => {
+test("the guarantees never add up to more than the link's capacity", () => {
   const sharer = fc.record({
     cpus: fc.double({ min: 0, max: 64, noNaN: true }),
     mbits: fc.option(fc.integer({ min: 0, max: 2000 }), { nil: undefined }),

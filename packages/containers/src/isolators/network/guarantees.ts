@@ -1,30 +1,39 @@
-/** What each container of a machine is promised of its link, when all of them want more than there is. */
+/** Computes the bandwidth that each container is guaranteed when the link is congested. */
 
 export interface Sharer {
   readonly id: string;
   readonly cpus: number;
-  /** Of the resource `network_bandwidth`. Undefined: the container took none, and shares by its cpus what is left. */
+  /**
+   * The container's `network_bandwidth` resource. Containers without it share the remaining bandwidth in proportion to their
+   * cpus.
+   */
   readonly mbits?: number | undefined;
 }
 
-/** Kept for what belongs to no container: the agent's own messages, a login, name look-ups. They may take more while there is room. */
-export const machinePart = 0.02;
-/** Kept for containers that took no `network_bandwidth`, however much of it others took. */
-const leastForOthers = 0.05;
-/** A container that asked for no CPU has something to send nevertheless. */
-const leastCpus = 0.01;
+/**
+ * The fraction reserved for host traffic, such as the agent's own messages, SSH and DNS. The host may use more while the link has
+ * spare capacity.
+ */
+export const hostFraction = 0.02;
+/** The fraction reserved for containers without `network_bandwidth`, however much of it other containers have claimed. */
+const minFractionForOthers = 0.05;
+/** A container that requested no CPU still needs some bandwidth. */
+const minCpus = 0.01;
 
 export const bytesPerMbit = 125_000;
 
-/** @param speed of the link. @returns by id, in the same unit a second; together at most the speed without the machine's part */
+/**
+ * @param speed the link speed in bytes per second
+ * @returns the guarantees in bytes per second, by container id. Their sum is at most the speed minus the host's share.
+ */
 export function guarantees(speed: number, sharers: readonly Sharer[]): ReadonlyMap<string, number> {
-  const whole = speed * (1 - machinePart);
+  const whole = speed * (1 - hostFraction);
   const taken = sharers.filter((one) => one.mbits !== undefined);
   const others = sharers.filter((one) => one.mbits === undefined);
   const wanted = sum(taken, bytesOf);
-  const room = others.length === 0 ? whole : whole * (1 - leastForOthers);
-  const scale = Math.min(1, room / wanted);
-  const left = whole - Math.min(wanted, room);
+  const capacity = others.length === 0 ? whole : whole * (1 - minFractionForOthers);
+  const scale = Math.min(1, capacity / wanted);
+  const left = whole - Math.min(wanted, capacity);
   const cpus = sum(others, cpusOf);
   return new Map([
     ...taken.map((one) => [one.id, bytesOf(one) * scale] as const),
@@ -37,7 +46,7 @@ function bytesOf({ mbits = 0 }: Sharer): number {
 }
 
 function cpusOf({ cpus }: Sharer): number {
-  return Math.max(leastCpus, cpus);
+  return Math.max(minCpus, cpus);
 }
 
 function sum<T>(all: readonly T[], of: (one: T) => number): number {

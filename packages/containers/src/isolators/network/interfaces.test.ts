@@ -12,7 +12,7 @@ const files: Readonly<Record<string, string>> = {
 };
 const read = (path: string) => files[path];
 
-test("the link is that of the nearest default route, with its speed", () => {
+test("picks the interface of the default route with the lowest metric, and reads its speed", () => {
   expect(findLink({}, read)).toEqual({ ok: true, value: { name: "eth0", speed: 125_000_000 } });
   expect(findLink({ name: "veth1a", speed: 5 }, read)).toEqual({ ok: true, value: { name: "veth1a", speed: 5 } });
   expect(interfacesIn(files["/proc/net/dev"] ?? "").get("veth1a")).toEqual({ received: 7, sent: 8 });
@@ -26,7 +26,7 @@ test.each([
     "interface veth1a does not report its speed: set it in bytes per second, such as --network_link_speed=",
   ],
   [{}, (path: string) => (path === "/proc/net/dev" ? read(path) : undefined), "no default route: set --eth0_name"],
-])("what %j lacks is named, and how to give it", (flags, from, sentence) => {
+])("with %j, the error says what is missing and how to set it", (flags, from, message) => {
   const found = findLink(flags, from);
-  expect(found.ok ? "" : found.error).toContain(sentence);
+  expect(found.ok ? "" : found.error).toContain(message);
 });

@@ -1,17 +1,17 @@
-/** The machine's network interfaces, as the kernel's files tell of them. */
+/** Reads the host's network interfaces from /proc and /sys. */
 import { readFileSync } from "node:fs";
 import { err, ok, type Result } from "@mesolite/base";
 import type { Link } from "./rules.ts";
 import { bytesPerMbit } from "./guarantees.ts";
 
 export interface LinkFlags {
-  /** `--eth0_name`; undefined: the interface of the default route. */
+  /** `--eth0_name`. The default is the interface of the default route. */
   readonly name?: string | undefined;
-  /** `--network_link_speed`, in bytes a second. */
+  /** `--network_link_speed`, in bytes per second. */
   readonly speed?: number | undefined;
 }
 
-/** @param read a kernel file; undefined when there is none, or when the interface has no answer */
+/** @param read reads a kernel file. Returns undefined if the file does not exist or the interface has no value for it. */
 export function findLink(flags: LinkFlags, read: (path: string) => string | undefined = readKernelFile): Result<Link> {
   const all = interfacesIn(read("/proc/net/dev") ?? "");
   const name = flags.name ?? defaultInterface(read("/proc/net/route") ?? "");
@@ -31,7 +31,10 @@ export interface Traffic {
   readonly sent: number;
 }
 
-/** Bytes over each interface so far. @param text of /proc/net/dev: eight numbers on what came, then those on what went */
+/**
+ * Returns the total bytes received and sent per interface.
+ * @param text the content of /proc/net/dev, which has eight receive columns followed by the transmit columns
+ */
 export function interfacesIn(text: string): ReadonlyMap<string, Traffic> {
   const rows = text
     .split("\n")
@@ -44,7 +47,7 @@ export function interfacesIn(text: string): ReadonlyMap<string, Traffic> {
   );
 }
 
-/** @param text of /proc/net/route: the destination is the second word, and 0 where the default route is */
+/** @param text the content of /proc/net/route. The second column is the destination, which is 0 for a default route. */
 function defaultInterface(text: string): string | undefined {
   const rows = text
     .split("\n")
@@ -60,6 +63,6 @@ export function readKernelFile(path: string): string | undefined {
   try {
     return readFileSync(path, "utf8");
   } catch {
-    return undefined; // EINVAL: an interface that is down, or has no speed.
+    return undefined; // Reading fails with EINVAL if the interface is down or has no speed.
   }
 }

@@ -1,18 +1,18 @@
 /**
- * What an agent remembers of the link that it shares out, in its runtime directory: by this it knows after a crash that the queue there
- * is its own, and which class is whose; and one that starts without `network/bandwidth` knows what to give back.
+ * Stores the bandwidth isolation state in the agent's runtime directory. After a crash, the agent uses it to recognize its own
+ * qdisc and to map classes to containers. An agent that starts without `network/bandwidth` uses it to clean up.
  */
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 
 export interface LinkRecord {
   readonly link: string;
-  /** Of containers, by id. */
+  /** The class numbers, by container id. */
   readonly minors: Readonly<Record<string, number>>;
 }
 
 interface Stored extends LinkRecord {
   readonly version: 1;
-  /** A restart of the machine leaves neither queues nor tables. */
+  /** The boot id. A reboot removes all qdiscs and tables, so a record from an earlier boot is ignored. */
   readonly boot: string;
 }
 
@@ -26,7 +26,7 @@ export class LinkFile {
     this.#path = `${runtimeDir}/network-${tag}.json`;
   }
 
-  /** Undefined: this agent shares out no link. */
+  /** Returns undefined if this agent does not manage a link. */
   read(): LinkRecord | undefined {
     try {
       const stored = JSON.parse(readFileSync(this.#path, "utf8")) as Stored;
@@ -36,7 +36,7 @@ export class LinkFile {
     }
   }
 
-  /** What changed since the last time. */
+  /** Merges `changes` into the last written record, and writes it only if it differs. */
   update(changes: Partial<LinkRecord>): void {
     const record = this.#last && { ...this.#last, ...changes };
     if (record && JSON.stringify(record) !== JSON.stringify(this.#last)) this.write(record);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { addressesIn, addressesV6In, groupOf } from "./marks-of-process.ts";
 
-test("a process's cgroup in either version", () => {
+test("finds a process's cgroup in v1 and v2", () => {
   const text = "12:net_cls,net_prio:/docker/ab\n5:memory:/docker/cd\n0::/system.slice/docker-ab.scope\n";
   expect([groupOf(text, "net_cls"), groupOf(text, "memory"), groupOf(text, ""), groupOf(text, "pids")]).toEqual([
     "/docker/ab",
@@ -11,7 +11,7 @@ test("a process's cgroup in either version", () => {
   ]);
 });
 
-test("a network namespace's addresses by which others reach it", () => {
+test("finds the externally reachable addresses of a network namespace", () => {
   const trie = `Main:
   +-- 0.0.0.0/0 3 0 5
      |-- 0.0.0.0

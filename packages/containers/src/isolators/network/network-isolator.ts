@@ -1,8 +1,9 @@
 /**
- * A process container's share of the machine's link. Its cgroup has the class of its traffic (version 1), or is mapped to it.
+ * Gives a process container its share of the host's link. Its cgroup either stores its traffic class (v1) or is mapped to it
+ * (v2).
  *
- * Most tasks of a crowd end soon, and would cost a launch more than they can send. So a container has a class when it has lived for a
- * second. Until then it takes what others leave of the link.
+ * In a large batch, most tasks exit quickly, and setting up a class would cost more than the little that they can send. A
+ * container therefore gets its class only after one second. Until then it uses the bandwidth that others leave unused.
  */
 import { existsSync } from "node:fs";
 import { rmdir } from "node:fs/promises";
@@ -14,31 +15,31 @@ import { marksOfProcess } from "./marks-of-process.ts";
 import { classOf, type Mark } from "./rules.ts";
 import { groupName, joinNetCls } from "./take-link.ts";
 
-const youthMs = 1000;
+const classDelayMs = 1000;
 
 export function networkIsolator(cgroups: Cgroups, shares: LinkShares): Isolator {
   const { hierarchy, root } = shares.place;
-  /** For a nested container the outermost one: it sends and receives as a part of that. */
+  /** Maps a nested container to its outermost ancestor, whose share it uses. */
   const outer = new Map<string, string>();
-  const young = new Map<string, { readonly spec: ContainerSpec; readonly atMs: number }>();
+  const pending = new Map<string, { readonly spec: ContainerSpec; readonly atMs: number }>();
   let timer: NodeJS.Timeout | undefined;
 
   const add = (spec: ContainerSpec, isOld: boolean): void => {
     const { containerId: id, parent, cpus, networkMbits: mbits } = spec;
-    const whose = outer.get(id) ?? id;
+    const ownerId = outer.get(id) ?? id;
     if (cgroups.version === 1)
-      joinNetCls(`${hierarchy}/net_cls/${root}/${whose}`, classOf(shares.minorOf(whose)), () => cgroups.pids(id) ?? []);
+      joinNetCls(`${hierarchy}/net_cls/${root}/${ownerId}`, classOf(shares.minorOf(ownerId)), () => cgroups.pids(id) ?? []);
     const marks: Mark[] = cgroups.version === 2 ? [{ kind: "group", value: groupName(hierarchy, `${root}/${id}`) }] : [];
     if (parent === undefined) shares.add({ id, cpus, mbits }, marks, isOld);
   };
-  const look = (): void => {
-    const grownMs = performance.now() - youthMs;
-    for (const [id, { spec, atMs }] of young) {
-      if (atMs > grownMs) break; // The others are younger.
-      young.delete(id);
+  const poll = (): void => {
+    const cutoffMs = performance.now() - classDelayMs;
+    for (const [id, { spec, atMs }] of pending) {
+      if (atMs > cutoffMs) break; // The remaining containers are younger.
+      pending.delete(id);
       add(spec, false);
     }
-    if (young.size > 0) return;
+    if (pending.size > 0) return;
     clearInterval(timer);
     timer = undefined;
   };
@@ -46,13 +47,13 @@ export function networkIsolator(cgroups: Cgroups, shares: LinkShares): Isolator 
     prepare({ spec }) {
       const { containerId, parent } = spec;
       if (parent !== undefined) outer.set(containerId, outer.get(parent) ?? parent);
-      young.set(containerId, { spec, atMs: performance.now() });
-      timer ??= setInterval(look, youthMs / 4).unref();
+      pending.set(containerId, { spec, atMs: performance.now() });
+      timer ??= setInterval(poll, classDelayMs / 4).unref();
       return ok(undefined);
     },
     recover(spec) {
       const { containerId, parent } = spec;
-      if (!cgroups.exists(containerId)) return; // Older than this agent's cgroups.
+      if (!cgroups.exists(containerId)) return; // The container was started before the agent used cgroups.
       if (parent !== undefined) outer.set(containerId, outer.get(parent) ?? parent);
       add(spec, true);
     },
@@ -60,7 +61,7 @@ export function networkIsolator(cgroups: Cgroups, shares: LinkShares): Isolator 
     news: (id) => shares.news(id),
     release(id) {
       outer.delete(id);
-      young.delete(id);
+      pending.delete(id);
       shares.remove(id);
     },
     async usage({ containerId }) {
@@ -78,9 +79,9 @@ export function dockerNetworkIsolator(shares: LinkShares): Isolator {
   const ownGroup = (id: string): string => `${hierarchy}/net_cls/${root}/${id}`;
   const add = ({ containerId: id, cpus, networkMbits: mbits }: ContainerSpec, pid: number | undefined, isOld: boolean): void => {
     if (pid === undefined) return;
-    const place = { hierarchy, version: shares.cgroupVersion, own: ownGroup(id) };
+    const location = { hierarchy, version: shares.cgroupVersion, own: ownGroup(id) };
     members.add(id);
-    shares.add({ id, cpus, mbits }, marksOfProcess(pid, shares.minorOf(id), place), isOld);
+    shares.add({ id, cpus, mbits }, marksOfProcess(pid, shares.minorOf(id), location), isOld);
   };
   return {
     started: (spec, { pid }) => add(spec, pid, false),
@@ -99,11 +100,11 @@ export function dockerNetworkIsolator(shares: LinkShares): Isolator {
   };
 }
 
-function usageFrom({ counters, minor, promised, ceiling, heldTo }: LinkUsage): Partial<ContainerUsage> {
+function usageFrom({ counters, minor, promised, ceiling, throttledTo }: LinkUsage): Partial<ContainerUsage> {
   const limits = {
     netTxRateLimit: Math.round(promised),
     netTxBurstRateLimit: Math.round(ceiling),
-    ...(heldTo !== undefined && { netRxRateLimit: Math.round(heldTo) }),
+    ...(throttledTo !== undefined && { netRxRateLimit: Math.round(throttledTo) }),
   };
   if (!counters) return limits;
   const none = { bytes: 0, packets: 0 };

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { boundsOf, type RateRule } from "./rate-rule.ts";
+import { rateLimitsOf, type RateRule } from "./rate-rule.ts";
 
 test.each<[string, RateRule, number, number, number]>([
   ["nothing", {}, 2, 1000e3, 1000e3],
@@ -13,6 +13,6 @@ test.each<[string, RateRule, number, number, number]>([
   ["a rate for each CPU, at least", { perCpu: 200e3, minimum: 150e3 }, 0.1, 150e3, 150e3],
   ["a rate for each CPU, at least what an executor needs", { perCpu: 200e3 }, 0.1, 125e3, 125e3],
   ["more than the link has", { perContainer: 5000e3 }, 2, 1000e3, 1000e3],
-])("of a link of 1000 kB/s and 4 CPUs a container may have, by %s", (_name, rule, cpus, limit, ceiling) => {
-  expect(boundsOf(rule, cpus, { speed: 1000e3, cpus: 4 })).toEqual({ limit, ceiling });
+])("computes the limits on a 1000 kB/s link with 4 CPUs from %s", (_name, rule, cpus, limit, ceiling) => {
+  expect(rateLimitsOf(rule, cpus, { speed: 1000e3, cpus: 4 })).toEqual({ limit, ceiling });
 });

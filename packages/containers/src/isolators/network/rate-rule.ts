@@ -1,30 +1,30 @@
-/** What the flags `--egress_*` and `--ingress_*` say about one direction, in bytes a second, and what follows for a container. */
+/** The `--egress_*` or `--ingress_*` flags for one direction, in bytes per second, and the container limits derived from them. */
 
 export interface RateRule {
-  /** `--*_rate_limit_per_container`; 0 and undefined: none. */
+  /** `--*_rate_limit_per_container`. 0 and undefined mean no limit. */
   readonly perContainer?: number | undefined;
-  /** `--*_rate_per_cpu`; "auto": the link's speed over the machine's CPUs. */
+  /** `--*_rate_per_cpu`. "auto" means the link speed divided by the host's CPU count. */
   readonly perCpu?: number | "auto" | undefined;
-  /** `--minimum_*_rate_limit` and `--maximum_*_rate_limit` bound what `perCpu` gives. */
+  /** `--minimum_*_rate_limit` and `--maximum_*_rate_limit` clamp the rate computed from `perCpu`. */
   readonly minimum?: number | undefined;
   readonly maximum?: number | undefined;
-  /** `--*_ceil_limit`: what a container may reach beyond its limit while others leave room. */
+  /** `--*_ceil_limit`: the rate that a container may reach above its limit while the link has spare capacity. */
   readonly ceiling?: number | undefined;
   /** `--*_burst`, in bytes. */
   readonly burst?: number | undefined;
 }
 
-export interface Bounds {
-  /** What the container is promised at most. */
+export interface RateLimits {
+  /** The upper limit of the container's guaranteed rate. */
   readonly limit: number;
-  /** What it never exceeds. */
+  /** The rate that the container can never exceed. */
   readonly ceiling: number;
 }
 
-/** Mesos's: a container must be able to talk to its agent. */
+/** The same default as in Mesos. A container must be able to reach its agent. */
 const defaultMinimum = 125_000;
 
-export function boundsOf(rule: RateRule, cpus: number, link: { readonly speed: number; readonly cpus: number }): Bounds {
+export function rateLimitsOf(rule: RateRule, cpus: number, link: { readonly speed: number; readonly cpus: number }): RateLimits {
   const limit = limitOf(rule, cpus, link.speed / link.cpus) ?? link.speed;
   const ceiling = rule.ceiling ?? limit;
   return { limit: Math.min(limit, ceiling, link.speed), ceiling: Math.min(ceiling, link.speed) };

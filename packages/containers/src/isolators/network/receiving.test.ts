@@ -1,16 +1,16 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type Demand, divide, lookAgain } from "./receiving.ts";
+import { type Demand, divide, updateDemands } from "./receiving.ts";
 
 interface Task {
   readonly share: number;
-  /** What its senders would send over a link of its own. */
+  /** The rate at which the task would receive on an uncontended link. */
   readonly wants: number;
-  /** Senders press with each connection: unhindered, a link is divided by these. */
+  /** Without throttling, a link is divided in proportion to the number of connections. */
   readonly connections: number;
 }
 
-/** What arrives on a link when nobody but the limits hinders the senders. */
+/** Returns each task's inbound rate when only the given limits throttle the senders. */
 function arrivals(speed: number, tasks: readonly Task[], limits: readonly number[]): readonly number[] {
   return divide(
     speed,
@@ -18,11 +18,11 @@ function arrivals(speed: number, tasks: readonly Task[], limits: readonly number
   );
 }
 
-/** The last of so many looks at such a link, and what arrives after it. */
-function after(looks: number, speed: number, tasks: readonly Task[], start: ReadonlyMap<string, Demand> = new Map()) {
+/** Simulates the given number of polls. Returns the final state and the resulting inbound rates. */
+function after(polls: number, speed: number, tasks: readonly Task[], start: ReadonlyMap<string, Demand> = new Map()) {
   let demands = start;
-  const limitsOf = () => tasks.map((_, i) => demands.get(String(i))?.heldTo ?? Infinity);
-  for (let look = 0; look < looks; look++) {
+  const limitsOf = () => tasks.map((_, i) => demands.get(String(i))?.throttledTo ?? Infinity);
+  for (let poll = 0; poll < polls; poll++) {
     const limits = limitsOf();
     const arrived = arrivals(speed, tasks, limits);
     const receivers = tasks.map(({ share, wants }, i) => {
@@ -30,7 +30,7 @@ function after(looks: number, speed: number, tasks: readonly Task[], start: Read
       const dropped = Math.min(wants, speed) > one && one >= (limits[i] ?? 0) ? one * 0.02 : 0;
       return { id: String(i), share, arrived: one, dropped };
     });
-    demands = lookAgain(demands, { speed, arrived: arrived.reduce((a, b) => a + b, 0), receivers });
+    demands = updateDemands(demands, { speed, arrived: arrived.reduce((a, b) => a + b, 0), receivers });
   }
   return { demands, arrived: arrivals(speed, tasks, limitsOf()).map((one) => Math.round(one)) };
 }
@@ -66,50 +66,50 @@ test.each([
   expect(after(20, 100, tasks).arrived).toEqual(arrived);
 });
 
-test("a task that wakes up beside a greedy one has its due two looks later", () => {
+test("a task that becomes active next to a greedy one gets its share within two polls", () => {
   const before = after(20, 100, [greedy, { share: 80, wants: 0, connections: 1 }]);
   expect(before.arrived).toEqual([100, 0]);
   expect(after(2, 100, [greedy, { share: 80, wants: Infinity, connections: 1 }], before.demands).arrived).toEqual([19, 81]);
 });
 
-test("whoever is held back is let go when the others have ended", () => {
+test("stops throttling a task once the other tasks have exited", () => {
   const held = after(5, 100, [greedy, { share: 80, wants: Infinity, connections: 1 }]);
-  expect(held.demands.get("0")?.heldTo).toBeCloseTo(19);
+  expect(held.demands.get("0")?.throttledTo).toBeCloseTo(19);
   expect(after(2, 100, [greedy], held.demands).arrived).toEqual([100]);
 });
 
-test("what the machine itself receives is not the containers' to divide, but for half of the link", () => {
+test("subtracts the host's own traffic, but leaves at least half of the link to containers", () => {
   const receivers = [
     { id: "greedy", share: 50, arrived: 35, dropped: 0 },
     { id: "modest", share: 50, arrived: 5, dropped: 0 },
   ];
-  expect(lookAgain(new Map(), { speed: 100, arrived: 60, receivers }).size).toBe(0);
-  expect(lookAgain(new Map(), { speed: 100, arrived: 75, receivers }).get("greedy")?.heldTo).toBeCloseTo(30);
-  expect(lookAgain(new Map(), { speed: 100, arrived: 100, receivers }).get("greedy")?.heldTo).toBeCloseTo(25);
+  expect(updateDemands(new Map(), { speed: 100, arrived: 60, receivers }).size).toBe(0);
+  expect(updateDemands(new Map(), { speed: 100, arrived: 75, receivers }).get("greedy")?.throttledTo).toBeCloseTo(30);
+  expect(updateDemands(new Map(), { speed: 100, arrived: 100, receivers }).get("greedy")?.throttledTo).toBeCloseTo(25);
 });
 
 const amount = fc.double({ min: 0, max: 200, noNaN: true });
 const share = fc.double({ min: 0.01, max: 100, noNaN: true });
 
-test("a division: never more than there is or is wanted, and each its part by share or what it wants", () => {
+test("divide never exceeds capacity or demand, and gives each party its fair share or its demand", () => {
   const all = fc.array(fc.record({ share, wants: fc.oneof(amount, fc.constant(Infinity)) }), { minLength: 1, maxLength: 12 });
   fc.assert(
-    fc.property(all, fc.double({ min: 1, max: 1000, noNaN: true }), (ones, room) => {
-      const parts = divide(room, ones);
+    fc.property(all, fc.double({ min: 1, max: 1000, noNaN: true }), (ones, capacity) => {
+      const parts = divide(capacity, ones);
       const total = (values: readonly number[]) => values.reduce((a, b) => a + b, 0);
       const shares = total(ones.map((one) => one.share));
-      expect(total(parts)).toBeLessThanOrEqual(room * 1.000001);
-      // Nothing is left while somebody wants more.
-      expect(total(parts)).toBeGreaterThanOrEqual(Math.min(room, total(ones.map((one) => one.wants))) * 0.999999);
+      expect(total(parts)).toBeLessThanOrEqual(capacity * 1.000001);
+      // No capacity is left unused while there is unmet demand.
+      expect(total(parts)).toBeGreaterThanOrEqual(Math.min(capacity, total(ones.map((one) => one.wants))) * 0.999999);
       for (const [i, one] of ones.entries()) {
         expect(parts[i]).toBeLessThanOrEqual(one.wants);
-        expect(parts[i]).toBeGreaterThanOrEqual(Math.min(one.wants, (room * one.share) / shares) * 0.999999);
+        expect(parts[i]).toBeGreaterThanOrEqual(Math.min(one.wants, (capacity * one.share) / shares) * 0.999999);
       }
     }),
   );
 });
 
-test("whatever its neighbours do, each task comes to four fifths of its due, or of what it wants", () => {
+test("each task gets at least 80% of its fair share or its demand, whatever other tasks do", () => {
   const task = fc.record({
     weight: fc.integer({ min: 1, max: 16 }),
     wants: fc.oneof(fc.double({ min: 0.5, max: 100, noNaN: true }), fc.constant(Infinity)),
@@ -120,7 +120,7 @@ test("whatever its neighbours do, each task comes to four fifths of its due, or 
       const weights = drawn.reduce((sum, one) => sum + one.weight, 0);
       const tasks = drawn.map((one) => ({ ...one, share: (100 * one.weight) / weights }));
       const { demands } = after(30, 100, tasks);
-      const limits = tasks.map((_, i) => demands.get(String(i))?.heldTo ?? Infinity);
+      const limits = tasks.map((_, i) => demands.get(String(i))?.throttledTo ?? Infinity);
       for (const [i, arrived] of arrivals(100, tasks, limits).entries()) {
         const one = tasks[i];
         if (one) expect(arrived).toBeGreaterThanOrEqual(0.8 * Math.min(one.wants, one.share));

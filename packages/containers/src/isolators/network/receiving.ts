@@ -1,119 +1,137 @@
 /**
- * Who is held back in receiving, and to what. A machine can't delay what others send to it: it can only drop what exceeds a rate, upon
- * which the senders slow down. So somebody has to find out what each container wants, and hold back those alone that take more than
- * the others leave. This is decided anew about once a second, from what each received meanwhile.
+ * Decides which containers to throttle on ingress, and to what rate. A host cannot delay inbound traffic. It can only drop
+ * packets above a rate, which makes the senders slow down. This code therefore estimates each container's demand, and throttles
+ * only those that take more than the others leave unused. It runs about once per second, using the traffic received since the
+ * previous poll.
  *
- * Rates in bytes a second.
+ * Rates are in bytes per second.
  */
 
 export interface Receiver {
   readonly id: string;
-  /** What it is promised. */
+  /** The container's guaranteed rate. */
   readonly share: number;
-  /** What arrived for it, also what was dropped. */
+  /** The container's inbound rate, including dropped packets. */
   readonly arrived: number;
   readonly dropped: number;
 }
 
-/** What is remembered of a container between two looks. */
+/** The state kept for a container between polls. */
 export interface Demand {
-  /** Infinity: more than it gets. */
+  /** The estimated demand. Infinity means more than the container currently gets. */
   readonly wants: number;
-  /** Its part of the link by the last division. */
+  /** The rate allocated to the container at the last poll. */
   readonly gets: number;
-  /** Undefined: nothing is dropped. */
-  readonly heldTo: number | undefined;
-  /** Looks since it last showed that it wants more than it gets. */
-  readonly contentFor: number;
+  /** The ingress limit. Undefined if the container is not throttled. */
+  readonly throttledTo: number | undefined;
+  /** The number of polls since the container last showed unmet demand. */
+  readonly satisfiedPolls: number;
 }
 
-export interface Look {
-  /** The link's speed, and what arrived over it in all: for containers, for the machine itself, and what was dropped. */
+export interface IngressSample {
+  /**
+   * The link speed and, in `arrived`, the total inbound rate, which includes container traffic, host traffic and dropped packets.
+   */
   readonly speed: number;
   readonly arrived: number;
   readonly receivers: readonly Receiver[];
 }
 
-/** A link with more room than this keeps nobody waiting. */
-const busyPart = 0.7;
-/** Full links measure a little less than their speed: headers, gaps between frames. */
-const usablePart = 0.95;
-/** However much the machine itself receives, which nobody limits. */
-const leastForContainers = 0.5;
-/** A container that takes this much of what it gets would take more. */
-const content = 0.85;
-/** Room to grow beyond what a container received, by which it can show that it wants more. */
+/** Below this utilization, the link is not congested. */
+const busyFraction = 0.7;
+/** A saturated link measures slightly below its nominal speed, because of headers and inter-frame gaps. */
+const usableFraction = 0.95;
+/** Containers share at least this fraction of the link, however much unthrottled traffic the host itself receives. */
+const minContainerFraction = 0.5;
+/** A container that uses this fraction of its allocation is assumed to want more. */
+const saturatedFraction = 0.85;
+/** Headroom above a container's measured rate, which lets it show that it wants more. */
 const growth = 1.25;
-const slackPart = 0.02;
-/** A container that doesn't take its part keeps it for so many looks, for connections need seconds to gain speed. Then it lends it bit by bit. */
-const patience = 5;
-const lending = 0.8;
-/** A new limit replaces an old one only when it differs by this much: each replacement lets a second's worth pass. */
-const noticeable = 0.15;
-/** The two counters of what arrived and what was left of it are not read in one moment. */
+const slackFraction = 0.02;
+/**
+ * A container keeps an unused allocation for this many polls, because connections take seconds to ramp up. After that, the
+ * allocation shrinks gradually.
+ */
+const gracePolls = 5;
+const decayFactor = 0.8;
+/**
+ * A limit is replaced only if it changes by this fraction, because each replacement lets one second's worth of traffic through.
+ */
+const minLimitChange = 0.15;
+/**
+ * The counters before and after drops are not read atomically, so a smaller difference does not prove that packets were dropped.
+ */
 const certainlyDropped = 0.05;
-/** Whoever receives less than this part of its share is idle, and needs no room. */
-const idlePart = 0.005;
+/** A container that receives less than this fraction of its share is idle, and needs no headroom. */
+const idleFraction = 0.005;
 
-/** @returns who wants what, by id; empty while the link has room for all and nobody is held back */
-export function lookAgain(before: ReadonlyMap<string, Demand>, look: Look): ReadonlyMap<string, Demand> {
-  const { speed, receivers } = look;
-  const isHeld = [...before.values()].some((one) => one.heldTo !== undefined);
-  if (!isHeld && look.arrived < speed * busyPart) return new Map();
+/** @returns each container's demand, by id. Empty while the link is not congested and no container is throttled. */
+export function updateDemands(before: ReadonlyMap<string, Demand>, sample: IngressSample): ReadonlyMap<string, Demand> {
+  const { speed, receivers } = sample;
+  const isThrottled = [...before.values()].some((one) => one.throttledTo !== undefined);
+  if (!isThrottled && sample.arrived < speed * busyFraction) return new Map();
   const wants = receivers.map((one) => wantOf(one, before.get(one.id)));
-  const own = look.arrived - receivers.reduce((sum, one) => sum + one.arrived, 0);
-  const room = Math.max(speed * usablePart - Math.max(0, own), speed * leastForContainers);
+  const own = sample.arrived - receivers.reduce((sum, one) => sum + one.arrived, 0);
+  const capacity = Math.max(speed * usableFraction - Math.max(0, own), speed * minContainerFraction);
   const parts = divide(
-    room,
+    capacity,
     receivers.map(({ share }, i) => ({ share, wants: wants[i] ?? 0 })),
   );
   const active = receivers.map((one) => !isIdle(one));
-  const squeezed = receivers.map((one, i) => active[i] === true && one.arrived < (parts[i] ?? 0) * content);
+  const squeezed = receivers.map((one, i) => active[i] === true && one.arrived < (parts[i] ?? 0) * saturatedFraction);
   const [activeCount, squeezedCount] = [active, squeezed].map((flags) => flags.filter(Boolean).length);
   return new Map(
     receivers.map((one, i) => {
       const [gets = 0, wanted = 0] = [parts[i], wants[i]];
-      const heldTo = before.get(one.id)?.heldTo;
-      // Whoever is held back stays so while others receive anything: without it they could not show that they want more.
-      const [flags, count = 0] = heldTo === undefined ? [squeezed, squeezedCount] : [active, activeCount];
+      const throttledTo = before.get(one.id)?.throttledTo;
+      // A throttled container stays throttled while others receive any traffic. Otherwise they could not show that they want
+      // more.
+      const [flags, count = 0] = throttledTo === undefined ? [squeezed, squeezedCount] : [active, activeCount];
       const harms = count > (flags[i] === true ? 1 : 0);
-      const contentFor = wanted === Infinity ? 0 : (before.get(one.id)?.contentFor ?? 0) + 1;
+      const satisfiedPolls = wanted === Infinity ? 0 : (before.get(one.id)?.satisfiedPolls ?? 0) + 1;
       return [
         one.id,
-        { wants: wanted, gets, contentFor, heldTo: harms && gets < wanted ? limitOf(one, gets, heldTo) : undefined },
+        {
+          wants: wanted,
+          gets,
+          satisfiedPolls,
+          throttledTo: harms && gets < wanted ? limitOf(one, gets, throttledTo) : undefined,
+        },
       ];
     }),
   );
 }
 
 function isIdle({ share, arrived }: Receiver): boolean {
-  return arrived <= share * idlePart;
+  return arrived <= share * idleFraction;
 }
 
 function wantOf(one: Receiver, before: Demand | undefined): number {
   const { share, arrived, dropped } = one;
-  const room = isIdle(one) ? share * idlePart : arrived * growth + share * slackPart;
+  const capacity = isIdle(one) ? share * idleFraction : arrived * growth + share * slackFraction;
   if (dropped > arrived * certainlyDropped) return Infinity;
-  if (before === undefined || arrived >= before.gets * content) return isIdle(one) ? room : Infinity;
-  return Math.max(room, before.gets * (before.contentFor < patience ? 1 : lending));
-}
-
-/** A limit costs a container some of what it may have, since connections shy at drops: it is for those that take more. */
-function limitOf({ arrived }: Receiver, gets: number, heldTo: number | undefined): number | undefined {
-  if (heldTo === undefined) return arrived > gets ? gets : undefined;
-  return Math.abs(gets - heldTo) > heldTo * noticeable ? gets : heldTo;
+  if (before === undefined || arrived >= before.gets * saturatedFraction) return isIdle(one) ? capacity : Infinity;
+  return Math.max(capacity, before.gets * (before.satisfiedPolls < gracePolls ? 1 : decayFactor));
 }
 
 /**
- * Divides by shares: nobody gets more than it wants, and what somebody leaves goes to the others.
- * @returns in the order of `all`, together at most `room`
+ * Limits only containers that exceed their allocation. A limit costs some throughput, because connections back off after drops.
  */
-export function divide(room: number, all: readonly { readonly share: number; readonly wants: number }[]): readonly number[] {
+function limitOf({ arrived }: Receiver, gets: number, throttledTo: number | undefined): number | undefined {
+  if (throttledTo === undefined) return arrived > gets ? gets : undefined;
+  return Math.abs(gets - throttledTo) > throttledTo * minLimitChange ? gets : throttledTo;
+}
+
+/**
+ * Weighted max-min fair division: no party gets more than it wants, and unused capacity goes to the others.
+ * @returns the allocations in the order of `all`. Their sum is at most `capacity`.
+ */
+export function divide(capacity: number, all: readonly { readonly share: number; readonly wants: number }[]): readonly number[] {
   const parts = all.map(() => 0);
-  // In the order in which they are satisfied, when what each gets grows evenly by its share.
+  // Sort by the order in which demands are met as all allocations grow in proportion to their shares.
   const order = all.map((one, i) => ({ ...one, i, need: one.wants / one.share })).toSorted((a, b) => (a.need < b.need ? -1 : 1));
   let shares = all.reduce((sum, one) => sum + one.share, 0);
-  let left = room;
+  let left = capacity;
   for (const { i, share, wants } of order) {
     const part = Math.min(wants, (left * share) / shares);
     parts[i] = part;

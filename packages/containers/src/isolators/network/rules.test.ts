@@ -4,7 +4,7 @@ import {
   classidMark,
   classText,
   forgetMarksText,
-  holdText,
+  ingressLimitText,
   type Mark,
   markText,
   minorOf,
@@ -16,7 +16,7 @@ import {
 const tables = { known: "t", held: "t_held" };
 const link = { name: "eth0", speed: 12_500_000 };
 
-/** What is said of one hook's packets, in order. */
+/** Returns the rules of one chain, in order. */
 function rulesOf(version: 1 | 2, chain: string): readonly string[] {
   const start = `add rule inet t ${chain} `;
   const lines = baseText(tables, link, version).split("\n");
@@ -36,7 +36,7 @@ test("cgroup v1: a packet's class is that of its socket's cgroup", () => {
   expect(baseText(tables, link, 1)).not.toContain("groups");
 });
 
-test("cgroup v2: a packet's class is that to which its socket's cgroup is mapped, on each level where containers are", () => {
+test("cgroup v2: maps a socket's cgroup to a class at every level that can hold containers", () => {
   const classify = [2, 3, 4].map((level) => `meta priority set socket cgroupv2 level ${level} map @groups`);
   expect(rulesOf(2, "sent")).toEqual(classify.map((one) => `oifname "eth0" ${one}`));
   expect(rulesOf(2, "arrived").slice(0, 3)).toEqual(classify.map((one) => `iifname "eth0" ${one}`));
@@ -44,7 +44,7 @@ test("cgroup v2: a packet's class is that to which its socket's cgroup is mapped
   expect(forgetMarksText(tables, 2)).toContain("flush map inet t groups\n");
 });
 
-test.each([1, 2] as const)("cgroup v%i: containers with a network of their own are known by address", (version) => {
+test.each([1, 2] as const)("cgroup v%i: identifies containers with their own network by address", (version) => {
   expect(rulesOf(version, "passing")).toEqual([
     'oifname "eth0" meta priority set ip saddr map @addresses4',
     'iifname "eth0" meta priority set ip daddr map @addresses4',
@@ -58,23 +58,23 @@ test.each<[Mark, string]>([
   [{ kind: "group", value: "mesos/c1" }, 'add element inet t groups { "mesos/c1" : 4d65:1f }\n'],
   [{ kind: "address", value: "172.17.0.2" }, "add element inet t addresses4 { 172.17.0.2 : 4d65:1f }\n"],
   [{ kind: "address", value: "fd00::2" }, "add element inet t addresses6 { fd00::2 : 4d65:1f }\n"],
-])("a container is known by %j", (mark, text) => {
+])("identifies a container by %j", (mark, text) => {
   expect(markText(tables, mark, 0x1f)).toBe(text);
 });
 
-test("an address is taken away before somebody else gets it", () => {
+test("removes an address mapping before the address is reassigned", () => {
   expect(removeAddressText(tables, "172.17.0.2")).toBe("delete element inet t addresses4 { 172.17.0.2 }\n");
 });
 
-test("whoever is held back has a chain of its own, which changes without a moment without limit", () => {
+test("a throttled container has its own chain, which is updated atomically", () => {
   const limit = "add rule inet t_held c1f limit rate over 2500000 bytes/second burst 131072 bytes drop\n";
   const element = "element inet t_held rates { 4d65:1f";
-  expect(holdText(tables, 0x1f, true, 2.5e6)).toBe(`add chain inet t_held c1f\n${limit}add ${element} : jump c1f }\n`);
-  expect(holdText(tables, 0x1f, false, 2.5e6)).toBe(`flush chain inet t_held c1f\n${limit}`);
-  expect(holdText(tables, 0x1f, false, undefined)).toBe(`delete ${element} }\ndelete chain inet t_held c1f\n`);
+  expect(ingressLimitText(tables, 0x1f, true, 2.5e6)).toBe(`add chain inet t_held c1f\n${limit}add ${element} : jump c1f }\n`);
+  expect(ingressLimitText(tables, 0x1f, false, 2.5e6)).toBe(`flush chain inet t_held c1f\n${limit}`);
+  expect(ingressLimitText(tables, 0x1f, false, undefined)).toBe(`delete ${element} }\ndelete chain inet t_held c1f\n`);
 });
 
-test("the queue is a little slower than the link; rates are bytes a second; turns and bursts grow with them", () => {
+test("the qdisc is slightly slower than the link, rates are in bytes per second, and quantum and burst scale with the rate", () => {
   expect(queueText(link)).toBe(
     "qdisc add dev eth0 root handle 4d65: htb default ffff\n" +
       "class replace dev eth0 parent 4d65: classid 4d65:1 htb rate 12250000bps ceil 12250000bps quantum 200000 burst 20000 cburst 20000\n",
@@ -88,7 +88,7 @@ test("the queue is a little slower than the link; rates are bytes a second; turn
   expect(removeClassText(link, 0x1f)).toBe("class del dev eth0 classid 4d65:1f\n");
 });
 
-test("only containers have a number", () => {
+test("only container classes have a number", () => {
   expect(["4d65:1f", "4d65:1", "4d65:ffff", "none", "8001:1f", "31"].map(minorOf)).toEqual([
     0x1f,
     undefined,

@@ -1,23 +1,27 @@
 /**
- * What `tc` and `nft` are told, as text for their standard input.
+ * Generates the commands that `tc` and `nft` read from stdin.
  *
- * Sending: the link's queue is HTB with a class for each container. nftables gives every packet the class of its sender as priority,
- * by which HTB finds it. Receiving: nftables gives the packet the class of its receiver in the same way, counts it, and drops what
- * exceeds the rate of a container that is held back.
+ * Egress: the link's qdisc is HTB, with one class per container. nftables sets each packet's priority to its sender's class, and
+ * HTB classifies by that priority. Ingress: nftables sets the receiver's class in the same way, counts the packet, and drops
+ * traffic above the rate of a throttled container.
  *
- * A container's packets are known by its sockets' cgroup, through a map to classes: of net_cls.classid in version 1, of cgroups in version 2.
- * In version 1 the key equals the class, but nftables 1.1 refuses to assign it directly, because the types differ. Those of a network namespace of its own, as on Docker's bridge, are forwarded, and known by its addresses.
+ * Packets are attributed to a container by their socket's cgroup, through a map to classes. The map's key is net_cls.classid in
+ * cgroup v1 and the cgroup in v2. In v1 the key equals the class, but nftables 1.1 refuses to assign it directly, because the
+ * types differ. Packets of a container with its own network namespace, as on Docker's bridge, are forwarded, and are attributed
+ * by IP address.
  */
 
-/** "Me": the handle of our queue, by which it is told from an operator's, and the upper half of all classes. */
+/**
+ * The handle of our qdisc ("Me" in ASCII), which distinguishes it from an operator's. It is also the major number of all classes.
+ */
 const handle = "4d65";
 const major = 0x4d65;
-/** Of everything that belongs to no container. */
+/** The class for traffic that belongs to no container. */
 const machineMinor = 0xffff;
-/** The numbers for containers; below it are those of the queue itself. */
+/** The range of minor numbers for containers. Lower numbers are reserved for the qdisc itself. */
 export const minors = { first: 0x10, last: 0xfff0 } as const;
 
-/** As net_cls.classid has it. */
+/** Returns the class id in the format of net_cls.classid. */
 export function classOf(minor: number): number {
   return major * 0x10000 + minor;
 }
@@ -30,10 +34,10 @@ function nameOf(minor: number): string {
   return `${handle}:${minor.toString(16)}`;
 }
 
-/** There as long as the queue is. */
+/** This class exists for as long as the qdisc does. */
 export const machineClass = nameOf(machineMinor);
 
-/** Of a packet or element: undefined when it belongs to no container. */
+/** Returns the minor number of a class name, or undefined if the class does not belong to a container. */
 export function minorOf(name: string): number | undefined {
   const [upper, lower] = name.split(":");
   const minor = Number.parseInt(lower ?? "", 16);
@@ -42,21 +46,23 @@ export function minorOf(name: string): number | undefined {
 
 export interface Link {
   readonly name: string;
-  /** Bytes a second. */
+  /** In bytes per second. */
   readonly speed: number;
 }
 
-/** Which of the tables that are named so are ours; the second one is made anew whenever the agent starts. */
+/** The names of our nftables tables. `held` is recreated every time the agent starts. */
 export interface Tables {
   readonly known: string;
   readonly held: string;
 }
 
-/** Headers and gaps between frames, which HTB doesn't count: the queue must build up here, not in the network card. */
-const countedPart = 0.98;
+/**
+ * Leaves a margin for headers and inter-frame gaps, which HTB does not count. Packets must queue in HTB, not in the network card.
+ */
+const countedFraction = 0.98;
 
 export function queueText(link: Link): string {
-  const whole = Math.floor(link.speed * countedPart);
+  const whole = Math.floor(link.speed * countedFraction);
   return lines(
     `qdisc add dev ${link.name} root handle ${handle}: htb default ${machineMinor.toString(16)}`,
     `class replace dev ${link.name} parent ${handle}: classid ${handle}:1 htb ${ratesText(whole, whole, whole)}`,
@@ -67,11 +73,14 @@ export function removeQueueText(link: string): string {
   return lines(`qdisc del dev ${link} root`);
 }
 
-/** @param promised bytes a second; @param burst bytes that may go at the ceiling's rate */
+/**
+ * @param promised the guaranteed rate in bytes per second
+ * @param burst the number of bytes that may be sent at the ceiling rate
+ */
 export function classText(link: Link, minor: number | "machine", promised: number, ceiling: number, burst?: number): string {
   const name = nameOf(minor === "machine" ? machineMinor : minor);
-  const whole = Math.floor(link.speed * countedPart);
-  const rates = ratesText(Math.min(promised * countedPart, whole), Math.min(ceiling, whole), whole, burst);
+  const whole = Math.floor(link.speed * countedFraction);
+  const rates = ratesText(Math.min(promised * countedFraction, whole), Math.min(ceiling, whole), whole, burst);
   return lines(`class replace dev ${link.name} parent ${handle}:1 classid ${name} htb ${rates}`);
 }
 
@@ -79,28 +88,37 @@ export function removeClassText(link: Link, minor: number): string {
   return lines(`class del dev ${link.name} classid ${nameOf(minor)}`);
 }
 
-/** What is left over is lent in turns of a quantum each: by shares as well, but at least a packet, and at most what HTB calls sane. */
-const quantum = { least: 3000, most: 200_000 } as const;
-/** A class is served this long at a time: much shorter, and a fast link is not filled. */
+/**
+ * HTB lends spare bandwidth one quantum at a time. The quantum is proportional to the share, but at least one packet and at most
+ * the largest value that HTB accepts without a warning.
+ */
+const quantum = { min: 3000, max: 200_000 } as const;
+/** How long a class may send at a time. With much shorter bursts, a fast link is not saturated. */
 const burstSecs = 0.001;
-const leastBurst = 20_000;
+const minBurst = 20_000;
 
-/** In tc's words "bps" is bytes a second. */
+/** In tc, "bps" means bytes per second. */
 function ratesText(rate: number, ceiling: number, whole: number, burst = 0): string {
-  const turn = Math.round(Math.min(quantum.most, Math.max(quantum.least, (quantum.most * rate) / whole)));
-  const spurt = Math.round(Math.max(leastBurst, ceiling * burstSecs));
+  const turn = Math.round(Math.min(quantum.max, Math.max(quantum.min, (quantum.max * rate) / whole)));
+  const ceilingBurst = Math.round(Math.max(minBurst, ceiling * burstSecs));
   const rates = `rate ${Math.max(1000, Math.floor(rate))}bps ceil ${Math.max(1000, Math.floor(ceiling))}bps`;
-  return `${rates} quantum ${turn} burst ${Math.max(spurt, Math.round(burst))} cburst ${spurt}`;
+  return `${rates} quantum ${turn} burst ${Math.max(ceilingBurst, Math.round(burst))} cburst ${ceilingBurst}`;
 }
 
-/** Beside those in which operators filter (0): what they drop is neither counted nor held against anyone. */
+/**
+ * These run just after the usual filter priority (0), so packets that an operator's firewall drops are not counted against any
+ * container.
+ */
 const priorities = { classify: 10, hold: 11, count: 12 } as const;
-/** Of containers in cgroup v2's tree: `mesos/ID`, `docker/ID`, `system.slice/docker-ID.scope`, and two deeper ones. */
+/**
+ * The depths at which containers appear in the cgroup v2 tree: `mesos/ID`, `docker/ID` and `system.slice/docker-ID.scope`, plus
+ * two deeper levels.
+ */
 const levels = [2, 3, 4] as const;
 
 /**
- * Everything but what belongs to single containers. It may be said again at any time: classes and counters that exist stay, and rules
- * of an older release are replaced, in one step.
+ * Returns all rules that are not specific to one container. They can be applied again at any time: existing classes and counters
+ * are kept, and the rules of an older release are replaced atomically.
  */
 export function baseText(tables: Tables, { name }: Link, version: 1 | 2): string {
   const { known, held } = tables;
@@ -156,7 +174,10 @@ export function removeTablesText({ known, held }: Tables): string {
   return lines(...[known, held].flatMap((table) => [`add table inet ${table}`, `delete table inet ${table}`]));
 }
 
-/** By what a container's packets are known. `group`: as nft names it, below /sys/fs/cgroup. `classid`: its net_cls.classid. */
+/**
+ * Identifies a container's packets. A `group` is a cgroup path relative to /sys/fs/cgroup, as nft expects it. A `classid` is a
+ * net_cls.classid.
+ */
 export type Mark = { readonly kind: "group" | "address" | "classid"; readonly value: string };
 
 export function classidMark(minor: number): Mark {
@@ -169,18 +190,21 @@ export function markText({ known }: Tables, { kind, value }: Mark, minor: number
   return lines(`add element inet ${known} ${addressMap(value)} { ${value} : ${nameOf(minor)} }`);
 }
 
-/** An address goes to the next container soon. */
+/** Needed because addresses are soon reassigned to other containers. */
 export function removeAddressText({ known }: Tables, address: string): string {
   return lines(`delete element inet ${known} ${addressMap(address)} { ${address} }`);
 }
 
-/** Before all marks are said again. Those of cgroups that are gone can't be named any more. */
+/**
+ * Flushes all marks before they are added again. The marks of deleted cgroups cannot be removed individually, because they can no
+ * longer be named.
+ */
 export function forgetMarksText({ known }: Tables, version: 1 | 2): string {
   const maps = [version === 1 ? "classids" : "groups", "addresses4", "addresses6"];
   return lines(...maps.map((map) => `flush map inet ${known} ${map}`));
 }
 
-/** Adding first: what isn't there can't be deleted. */
+/** Adds each element first, because deleting a missing element fails. */
 export function forgetCountersText({ known }: Tables, minor: number): string {
   const element = `{ ${nameOf(minor)} }`;
   return lines(
@@ -195,17 +219,20 @@ function addressMap(address: string): string {
   return address.includes(":") ? "addresses6" : "addresses4";
 }
 
-/** Room for two of the largest packets that the kernel puts together from what arrives. */
-const heldBurst = 131_072;
+/** Holds two of the largest packets that the kernel coalesces from inbound traffic. */
+const ingressBurst = 131_072;
 
-/** @param isNew nobody has held it back before. @param rate bytes a second; undefined: no longer */
-export function holdText({ held }: Tables, minor: number, isNew: boolean, rate: number | undefined): string {
+/**
+ * @param isNew whether the container is not currently throttled
+ * @param rate in bytes per second; undefined removes the limit
+ */
+export function ingressLimitText({ held }: Tables, minor: number, isNew: boolean, rate: number | undefined): string {
   const chain = `c${minor.toString(16)}`;
   const element = `inet ${held} rates { ${nameOf(minor)}`;
   if (rate === undefined) return lines(`delete element ${element} }`, `delete chain inet ${held} ${chain}`);
   return lines(
     isNew ? `add chain inet ${held} ${chain}` : `flush chain inet ${held} ${chain}`,
-    `add rule inet ${held} ${chain} limit rate over ${Math.max(1000, Math.floor(rate))} bytes/second burst ${heldBurst} bytes drop`,
+    `add rule inet ${held} ${chain} limit rate over ${Math.max(1000, Math.floor(rate))} bytes/second burst ${ingressBurst} bytes drop`,
     ...(isNew ? [`add element ${element} : jump ${chain} }`] : []),
   );
 }

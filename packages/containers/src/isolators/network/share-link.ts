@@ -3,7 +3,8 @@ import type { LinkShares } from "./link-shares.ts";
 import { giveBackLink } from "./take-link.ts";
 
 /**
- * Starts bandwidth sharing once all containers have been recovered. On close, restores the link's own queue if no container is left.
+ * Starts bandwidth sharing once all containers have been recovered. On close, restores the link's default qdisc if no container
+ * is left.
  * @param containerizer all containerizers of the agent, composed
  */
 export function shareLink(containerizer: Containerizer, shares: LinkShares): Containerizer {

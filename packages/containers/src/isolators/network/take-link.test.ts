@@ -2,7 +2,7 @@ import { tmpdir } from "node:os";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { rulesProblem, takeLink } from "./take-link.ts";
 
-test("an agent that is not root is told so, before anything is touched", async () => {
+test("fails before changing anything if the agent is not root", async () => {
   const uid = vi.spyOn(process, "getuid").mockReturnValue(1000);
   onTestFinished(() => uid.mockRestore());
   const place = { runtimeDir: tmpdir(), tag: "t", hierarchy: "/none", root: "mesos" };

@@ -5,7 +5,7 @@ import { err, ok, type Result } from "@mesolite/base";
 import { findLink, type LinkFlags } from "./interfaces.ts";
 import { LinkFile, type LinkRecord } from "./link-file.ts";
 import { baseText, classText, isOurs, type Link, queueText, removeQueueText, removeTablesText, type Tables } from "./rules.ts";
-import { machinePart } from "./guarantees.ts";
+import { hostFraction } from "./guarantees.ts";
 import { run } from "./tools.ts";
 
 export interface LinkPlace {
@@ -132,7 +132,7 @@ async function install(link: Link, tables: Tables, version: 1 | 2): Promise<Resu
   const queue = await rootQueue(link.name);
   if (!queue.ok) return queue;
   if (queue.value && isOurs(queue.value)) return ok(undefined);
-  const text = queueText(link) + classText(link, "machine", link.speed * machinePart, link.speed);
+  const text = queueText(link) + classText(link, "machine", link.speed * hostFraction, link.speed);
   const queued = await run("tc", ["-batch", "-"], text);
   if (queued.ok) return ok(undefined);
   return err(
