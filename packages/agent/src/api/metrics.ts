@@ -4,7 +4,7 @@ import type { TaskRun } from "../state/task-run.ts";
 import type { ApiContext } from "./context.ts";
 import { allocated } from "./views/state-view.ts";
 
-/** Everything of `/metrics/snapshot` by name, sorted. */
+/** Returns all metrics of `/metrics/snapshot`, sorted by name. */
 export function agentMetrics(context: ApiContext): ReadonlyMap<string, number> {
   const metrics = new Map<string, number>([
     ...unmeasured,
@@ -17,7 +17,7 @@ export function agentMetrics(context: ApiContext): ReadonlyMap<string, number> {
   return new Map([...metrics].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Always listed, always 0: nobody measures them here, or nothing of the kind exists. */
+/** These metrics are always reported as 0, because Mesolite either does not measure them or lacks the feature. */
 const unmeasured: readonly (readonly [string, number])[] = [
   "containerizer/mesos/container_destroy_errors",
   "containerizer/mesos/provisioner/bind/remove_rootfs_errors",

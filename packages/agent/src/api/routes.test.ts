@@ -32,7 +32,7 @@ const agentInfo = {
   ],
 } as const;
 
-/** GET_AGENT was recorded of an agent without static reservations. */
+/** The GET_AGENT fixture was recorded from an agent without static reservations. */
 const plainInfo: AgentInfo = { ...agentInfo, resources: agentInfo.resources.filter((resource) => resource !== reserved) };
 
 const labels = { labels: [{ key: "tk", value: "tv" }] };
@@ -54,7 +54,9 @@ const healthCheck = {
   grace_period_seconds: 10,
 } as const;
 
-/** One task runs and is healthy, one is over and acknowledged, one over and not; one framework is complete. */
+/**
+ * Creates an agent with a running healthy task, an acknowledged and an unacknowledged terminal task, and a completed framework.
+ */
 function busy(info: AgentInfo = agentInfo): World {
   const world = new World({ agentInfo: info }).up();
   world.run(
@@ -99,7 +101,10 @@ const usage: ContainerUsage = {
 };
 const json = { "Content-Type": "application/json", Accept: "application/json" };
 
-/** What only task groups and persistent volumes have; completed tasks here had no health check; and a completed framework without MULTI_ROLE shows `role`, which is tested apart. */
+/**
+ * Fields that this world does not populate: those of task groups and persistent volumes, health checks of completed tasks, and
+ * `role` of a completed framework without MULTI_ROLE, which is tested separately.
+ */
 const unfilled =
   /parent|\.type$|\.executors\[\]\.completed_tasks\[\]\.labels|completed_tasks\[\]\.(health_check|statuses\[\]\.(healthy|reason))|\.disk|completed_frameworks\[\](\.framework_info)?\.role$|queued_tasks|statuses\[\]\.timestamp|executor_id\.value$|\.executor_id$|completed_frameworks.*\.executors\[\]/;
 
@@ -109,7 +114,7 @@ function expectShape(text: string, shape: Shape): void {
   expect(placesOf(shape).filter((place) => !seen.has(place) && !unfilled.test(place))).toEqual([]);
 }
 
-describe("v0 endpoints have the members and types of the original's", () => {
+describe("v0 endpoints have the same fields and types as in Apache Mesos", () => {
   it.each(Object.entries(v0Shapes))("%s", (line, shape) => {
     const reply = replyOf(requestOf(line), contextOf(busy()), usage);
     expect(reply.status).toBe(200);
@@ -118,17 +123,19 @@ describe("v0 endpoints have the members and types of the original's", () => {
   });
 });
 
-it("/help has a sentence for every path, and one of each leads to its own", () => {
+it("/help describes every route and lists only existing routes", () => {
   const context = contextOf(new World().up());
   const text = textOf(replyOf(requestOf("GET /help"), context).body);
   const named = [...text.matchAll(/^\* `(?:[A-Z, ]+ )?(\/.+)`: \S.+\.$/gm)].map(([, path = ""]) => path);
   expect(named.filter((path) => !routes.has(path))).toEqual([]);
-  const told = new Set(named.flatMap((path) => [path, path.replace("/slave(1)", "")]));
-  expect([...routes.keys()].filter((path) => !told.has(path) && !told.has(path.replace(/\.json$/, "")))).toEqual(["/help"]);
+  const documented = new Set(named.flatMap((path) => [path, path.replace("/slave(1)", "")]));
+  expect([...routes.keys()].filter((path) => !documented.has(path) && !documented.has(path.replace(/\.json$/, "")))).toEqual([
+    "/help",
+  ]);
   expect(textOf(replyOf(requestOf("GET /help/slave(1)/state"), context).body)).toContain("/slave(1)/state");
 });
 
-describe("v1 reads have the members and types of the original's", () => {
+describe("v1 read calls have the same fields and types as in Apache Mesos", () => {
   it.each(Object.entries(v1Shapes))("%s", (type, shape) => {
     const body = JSON.stringify({ type, ...(type === "GET_METRICS" ? { get_metrics: {} } : {}) });
     const reply = replyOf(requestOf("POST /api/v1", json, body), contextOf(busy(plainInfo)), usage);
@@ -140,7 +147,7 @@ describe("v1 reads have the members and types of the original's", () => {
   });
 
   it.each(["GET_STATE", "GET_TASKS", "GET_EXECUTORS", "GET_FRAMEWORKS", "GET_CONTAINERS", "GET_AGENT"] as const)(
-    "%s says the same in protobuf",
+    "%s returns the same data in protobuf",
     (type) => {
       const context = contextOf(busy());
       const ofJson = textOf(replyOf(requestOf("POST /api/v1", json, JSON.stringify({ type })), context, usage).body);
@@ -153,14 +160,14 @@ describe("v1 reads have the members and types of the original's", () => {
   );
 });
 
-describe("the agent's other answers", () => {
-  it("tells the same to Prometheus", () => {
+describe("other agent endpoints", () => {
+  it("exports the same metrics in Prometheus format", () => {
     const reply = replyOf(requestOf("GET /metrics/prometheus"), contextOf(busy()));
     expect(reply.headers["Content-Type"]).toMatch(/^text\/plain; version=0\.0\.4/);
     expect(textOf(reply.body)).toMatch(/^mesos_slave_tasks_running 1$/m);
   });
 
-  it("names every recorded metric", () => {
+  it("reports every metric that Apache Mesos reports", () => {
     const text = textOf(replyOf(requestOf("GET /metrics/snapshot"), contextOf(busy())).body);
     const metrics = JSON.parse(text) as Record<string, number>;
     expect(Object.keys(metrics)).toEqual([...metricNames].sort());
@@ -173,7 +180,7 @@ describe("the agent's other answers", () => {
     });
   });
 
-  it("tells what a container holds with the executor that the original would run, and a limit only where there is one", () => {
+  it("includes the command executor's overhead in container resources, and reports a limit only if there is one", () => {
     const world = new World().up();
     world.run(commandTask("t", { resources: [scalar("cpus", 0.2), scalar("mem", 64)] }));
     world.containerStarted("t");
@@ -202,7 +209,7 @@ describe("the agent's other answers", () => {
     });
   });
 
-  it("counts fetches, and messages for executors that are here and that are not", () => {
+  it("counts fetches, and framework messages for known and unknown executors", () => {
     const world = busy();
     const [framework] = world.agent.state.frameworks.values();
     const executorId = [...(framework?.runs.values() ?? [])].find(({ phase }) => phase === "running")?.executorId ?? "";
@@ -221,7 +228,7 @@ describe("the agent's other answers", () => {
     });
   });
 
-  it("answers /health without a body, and the old spellings", () => {
+  it("serves /health with an empty body, and the legacy paths", () => {
     const context = contextOf(busy());
     expect(replyOf(requestOf("GET /health"), context)).toEqual({ kind: "reply", status: 200, headers: {}, body: "" });
     for (const path of [
@@ -235,21 +242,21 @@ describe("the agent's other answers", () => {
     }
   });
 
-  it("wraps JSON for pages of other origins", () => {
+  it("supports JSONP", () => {
     const reply = replyOf(requestOf("GET /state?jsonp=cb"), contextOf(busy()));
     expect(reply.headers).toEqual({ "Content-Type": "text/javascript" });
     expect(textOf(reply.body)).toMatch(/^cb\(\{.*\}\)$/s);
     expect(replyOf(requestOf("GET /containers?jsonp=a;b"), contextOf(busy())).status).toBe(400);
   });
 
-  it("picks one container", () => {
+  it("filters /containers by container ID", () => {
     const world = busy();
     const id = world.box("runs").spec.containerId;
     expect(JSON.parse(textOf(replyOf(requestOf(`GET /containers?container_id=${id}`), contextOf(world)).body))).toHaveLength(1);
     expect(JSON.parse(textOf(replyOf(requestOf("GET /containers?container_id=x"), contextOf(world)).body))).toEqual([]);
   });
 
-  it("shows role for a framework of one role, and queued tasks", () => {
+  it("shows the role of a single-role framework, and queued tasks", () => {
     const world = new World().up();
     world.run(commandTask("q"));
     const state = JSON.parse(textOf(replyOf(requestOf("GET /state"), contextOf(world)).body));
@@ -259,7 +266,7 @@ describe("the agent's other answers", () => {
     });
   });
 
-  it("leaves files and the log level to the shell", () => {
+  it("delegates file access and the log level to the shell", () => {
     const context = contextOf(busy());
     expect(ask(requestOf("GET /files/browse.json?path=/x"), context)).toMatchObject({ kind: "files", operation: "browse" });
     const read = JSON.stringify({ type: "READ_FILE", read_file: { path: "/slave/log", offset: 3 } });
@@ -315,11 +322,11 @@ describe("the agent's other answers", () => {
       text,
     ],
     ["POST /api/v1", json, '{"type":"PRUNE_IMAGES"}', 501, "501 Not Implemented.", text],
-  ])("%s %j %s: %d", (line, headers, body, status, sentence, expected) => {
+  ])("%s %j %s: %d", (line, headers, body, status, message, expected) => {
     const reply = replyOf(requestOf(line, headers as Record<string, string>, body), contextOf(busy()));
     expect({ status: reply.status, text: textOf(reply.body), headers: reply.headers }).toEqual({
       status,
-      text: sentence,
+      text: message,
       headers: expected,
     });
   });
@@ -329,19 +336,19 @@ describe("the agent's other answers", () => {
     ["/slave(1)/flags//", "/flags"],
     ["/state.json/x/y", "/state"],
     ["/metrics/snapshot/", "/metrics/snapshot"],
-  ])("%s is %s: trailing slashes go, and the path is shortened until a route fits", (path, same) => {
+  ])("routes %s to %s by dropping trailing slashes and segments until a route matches", (path, same) => {
     const context = contextOf(busy());
     expect(replyOf(requestOf(`GET ${path}`), context)).toEqual(replyOf(requestOf(`GET ${same}`), context));
   });
 
-  it("shows nothing of the cluster before recovery is over", () => {
+  it("returns 503 for state endpoints until recovery has finished", () => {
     const world = new World().start();
     for (const line of ["GET /state", "GET /containers", "GET /monitor/statistics"])
       expect(replyOf(requestOf(line), contextOf(world)).status).toBe(503);
     expect(replyOf(requestOf("GET /health"), contextOf(world)).status).toBe(200);
   });
 
-  it("streams large states in slices", () => {
+  it("streams a large state in chunks", () => {
     const world = new World().up();
     for (let i = 0; i < 300; i++) world.run(commandTask(`t${i}`));
     const body = replyOf(requestOf("GET /state"), contextOf(world)).body as Iterable<string>;

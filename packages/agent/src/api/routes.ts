@@ -24,13 +24,13 @@ import { containersView, statisticsView } from "./views/usage-views.ts";
 
 type Rows = Readonly<Record<string, Route<ApiContext, ApiAnswer>>>;
 
-/** Rows that need to know all containers. */
+/** For routes that need to know all containers, and so must wait for recovery. */
 const recovered = {
   gate: (_request: unknown, { state }: ApiContext) =>
     state.phase === "recovering" ? textReply(503, "Agent has not finished recovery") : undefined,
 };
 
-/** Endpoints of the agent process: each also below `/slave(1)`. */
+/** The endpoints of the agent process. Each is also served under `/slave(1)`. */
 const agentRows: Rows = {
   "/state": read("The agent's state: frameworks, executors, tasks and flags.", stateParts, recovered),
   "/flags": route("The flags that this agent was started with.", flagsView),
@@ -41,7 +41,7 @@ const agentRows: Rows = {
     recovered,
   ),
   "/monitor/statistics": route("The resource usage of each running executor.", statisticsView, recovered),
-  // Launches and removals under way are not tracked by step, so that none is ever stuck here.
+  // Mesolite does not track the steps of launches and removals, so this list is always empty.
   "/containerizer/debug": read("Pending container launches and removals.", () => '{"pending":[]}'),
   "/api/v1": route('The operator API: POST a call such as {"type":"GET_CONTAINERS"}.', operatorApi, {
     realm: "readwrite",
@@ -64,10 +64,10 @@ const processRows: Rows = {
   "/files/browse": { ...common["/files/browse"], about: "Lists the files of the sandbox directory given by ?path=." },
 };
 
-/** Every path that the agent answers, and how. */
+/** The agent's routing table. */
 export const routes = routeTable("slave(1)", agentRows, processRows, ["/state", "/flags", "/monitor/statistics"]);
 
-/** The route of a path, or undefined: 404. */
+/** Returns the route for a path, or undefined if the response should be 404. */
 export function findRoute(path: string): FoundRoute<ApiContext, ApiAnswer> | undefined {
   return nearestRoute(routes, path);
 }

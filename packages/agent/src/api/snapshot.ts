@@ -6,7 +6,7 @@ import { userOfExecutor, userOfTask } from "./permissions/users.ts";
 import type { AgentState } from "../state/agent-state.ts";
 import type { FrameworkInfo } from "@mesolite/wire";
 
-/** One framework as references to immutable records: may be read after the state has moved on. */
+/** A snapshot of one framework. It references immutable records, so it stays valid when the state changes. */
 export interface FrameworkSnapshot {
   readonly id: string;
   readonly info: FrameworkInfo;
@@ -16,19 +16,19 @@ export interface FrameworkSnapshot {
 }
 
 export interface AgentSnapshot extends ViewOptions {
-  /** Named in the command of each executor. */
+  /** The directory that appears in the command of each command executor. */
   readonly launcherDir: string;
   readonly frameworks: readonly FrameworkSnapshot[];
   /** Oldest first. */
   readonly completedFrameworks: readonly FrameworkSnapshot[];
 }
 
-/** What runs or ran here at this moment, as far as somebody may see it. */
+/** Takes a snapshot of the running and completed work on this agent, filtered by the viewer's permissions. */
 export function snapshotAgent(state: AgentState, viewer: Viewer): AgentSnapshot {
   const shown = (frameworks: ReadonlyMap<string, FrameworkRecord>): readonly FrameworkSnapshot[] =>
     [...frameworks.values()]
       .filter(({ info }) => viewer.may("view_frameworks", userOf(info.user)))
-      .map((framework) => seenExecutors(state, viewer, snapshotFramework(framework)));
+      .map((framework) => filterExecutors(state, viewer, snapshotFramework(framework)));
   return {
     launcherDir: state.config.launcherDir,
     workDir: state.config.workDir,
@@ -38,15 +38,15 @@ export function snapshotAgent(state: AgentState, viewer: Viewer): AgentSnapshot 
   };
 }
 
-/** Who may not see an executor does not see its tasks here. */
-function seenExecutors(state: AgentState, viewer: Viewer, framework: FrameworkSnapshot): FrameworkSnapshot {
+/** Removes the executors that the viewer may not see, together with their tasks. */
+function filterExecutors(state: AgentState, viewer: Viewer, framework: FrameworkSnapshot): FrameworkSnapshot {
   if (viewer.seesAll) return framework;
-  const isSeen = (shown: ShownExecutor): boolean =>
+  const isVisible = (shown: ShownExecutor): boolean =>
     viewer.may("view_executors", userOfExecutor(state, "executor" in shown ? shown.executor : shown));
   return {
     ...framework,
-    executors: framework.executors.filter(isSeen),
-    completedExecutors: framework.completedExecutors.filter(isSeen),
+    executors: framework.executors.filter(isVisible),
+    completedExecutors: framework.completedExecutors.filter(isVisible),
   };
 }
 

@@ -13,13 +13,16 @@ import type { ApiContext } from "./context.ts";
 import { type ExecutorView, type ShownExecutor, viewExecutor } from "./executor-view.ts";
 import { snapshotFramework } from "./snapshot.ts";
 
-/** What was measured of an executor's container, with the limits that the agent set. */
+/** Combines the measured usage of an executor's container with the limits that the agent set. */
 export function resourceStatistics(view: ExecutorView, usage: ContainerUsage | undefined, nowMs: number): ResourceStatistics {
   const { resources, held, memLimitMiB } = view;
   return measuredStatistics({ ...containerResources({ resources: [...resources, ...held] }, 0), memLimitMiB }, usage, nowMs);
 }
 
-/** The same of any container. 0 of something, or no resources at all: it was given none of its own, and there is no limit to tell. */
+/**
+ * Builds the statistics of any container. If a resource is 0 or `given` is undefined, the container has none of its own, and no
+ * limit is reported.
+ */
 export function measuredStatistics(
   given: Pick<ContainerResources, "cpus" | "memMiB" | "memLimitMiB"> | undefined,
   usage: ContainerUsage | undefined,
@@ -60,7 +63,7 @@ export function measuredStatistics(
   };
 }
 
-/** The original's name for what the kernel counts where it could slow a container down. */
+/** Mesos calls these I/O counters "throttling" statistics, after the kernel layer that collects them. */
 function throttlingStatistics({ device, requests, bytes }: DeviceTransfers): CgroupInfo_Blkio_Throttling_Statistics {
   return {
     device: device && { major_number: device[0], minor_number: device[1] },
@@ -77,9 +80,9 @@ function wireOperation(name: string): CgroupInfo_Blkio_Operation {
   return name in CgroupInfo_Blkio_Operation ? (name as CgroupInfo_Blkio_Operation) : "UNKNOWN";
 }
 
-/** Executors whose container runs, commands among them, as far as somebody may see them. */
+/** Returns the executors, including command tasks, that have a running container and that the viewer may see. */
 export function measurable({ state, viewer }: Pick<ApiContext, "state" | "viewer">): readonly ExecutorView[] {
-  const looking = { workDir: state.config.workDir, sees: () => true };
+  const viewOptions = { workDir: state.config.workDir, sees: () => true };
   const isShown = (shown: ShownExecutor): boolean => {
     const owner = "executor" in shown ? shown.executor : shown;
     return owner.phase === "running" && (viewer.seesAll || viewer.may("view_containers", userOfExecutor(state, owner)));
@@ -87,11 +90,11 @@ export function measurable({ state, viewer }: Pick<ApiContext, "state" | "viewer
   return [...state.frameworks.values()].flatMap((framework) =>
     snapshotFramework(framework)
       .executors.filter(isShown)
-      .map((shown) => viewExecutor(shown, looking)),
+      .map((shown) => viewExecutor(shown, viewOptions)),
   );
 }
 
-/** v0 answers sort members by name; the message's text has them in the order of the schema. */
+/** v0 responses sort fields by name, whereas the message's own JSON text uses schema order. */
 function sortedJson(json: unknown, doubles: ReadonlySet<string>): string {
   const object = json as Readonly<Record<string, unknown>>;
   const members = Object.keys(object)
@@ -110,12 +113,14 @@ const doubleMembers: ReadonlySet<string> = new Set(
   ResourceStatistics.schema.fields.filter((field) => field.kind === "double").map((field) => field.name),
 );
 
-/** The `statistics` of `/monitor/statistics` and `/containers`. */
+/** Serializes the `statistics` field of `/monitor/statistics` and `/containers`. */
 export function statisticsJson(statistics: ResourceStatistics): string {
   return sortedJson(ResourceStatistics.toJson(statistics), doubleMembers);
 }
 
-/** The `status` of `/containers`: without networks, as the original's process containers report themselves. */
+/**
+ * Serializes the `status` field of `/containers`. It has no network information, like that of process containers in Apache Mesos.
+ */
 export function statusJson(view: ExecutorView): string {
   return ContainerStatus.toJsonText(statusOf(view));
 }

@@ -5,7 +5,7 @@ import { type ShownExecutor, shownExecutorInfo, viewExecutor } from "../executor
 import { taskMessage } from "../../store/task-message.ts";
 import type { AgentSnapshot } from "../snapshot.ts";
 
-/** Every list of an answer as its member's name and items; unlike in other v1 answers, empty ones are printed too. */
+/** The lists of a response, as pairs of field name and items. Unlike in other v1 responses, empty lists are also serialized. */
 type Lists<T> = readonly (readonly [name: string, items: readonly T[]])[];
 
 function* objectParts<T>(lists: Lists<T>, write: (item: T) => string): Generator<string, void, undefined> {
@@ -26,16 +26,21 @@ function everyCompleted(snapshot: AgentSnapshot): readonly ShownExecutor[] {
   return [...snapshot.frameworks, ...snapshot.completedFrameworks].flatMap(({ completedExecutors }) => completedExecutors);
 }
 
-/** queued: waits for its container, or its executor; launched: runs; terminated: over, not acknowledged; completed: over and acknowledged. */
+/**
+ * A queued task is waiting for its container or executor, and a launched task is running. A terminal task is listed as terminated
+ * until its final update is acknowledged, and as completed afterwards.
+ */
 function taskLists(snapshot: AgentSnapshot): Lists<TaskRecord> {
   const views = everyExecutor(snapshot).map((shown) => viewExecutor(shown, snapshot));
-  const over = everyCompleted(snapshot).flatMap((shown) => ("task" in shown ? [shown.task] : shown.executor.completedTasks));
+  const completedTasks = everyCompleted(snapshot).flatMap((shown) =>
+    "task" in shown ? [shown.task] : shown.executor.completedTasks,
+  );
   return [
     ["pending_tasks", []],
     ["queued_tasks", views.flatMap(({ queued }) => queued)],
     ["launched_tasks", views.flatMap(({ launched }) => launched)],
     ["terminated_tasks", views.flatMap(({ terminated }) => terminated)],
-    ["completed_tasks", [...over.filter(snapshot.sees), ...views.flatMap(({ completed }) => completed)]],
+    ["completed_tasks", [...completedTasks.filter(snapshot.sees), ...views.flatMap(({ completed }) => completed)]],
   ];
 }
 
@@ -88,14 +93,14 @@ const writers: Readonly<Record<ListingCall, (snapshot: AgentSnapshot) => Generat
   GET_STATE: stateParts,
 };
 
-/** `{"type":"GET_TASKS","get_tasks":{…}}` in parts. */
+/** Serializes a response such as `{"type":"GET_TASKS","get_tasks":{…}}` in chunks. */
 export function* listingJson(type: ListingCall, snapshot: AgentSnapshot): Generator<string, void, undefined> {
   yield `{"type":"${type}","${type.toLowerCase()}":`;
   yield* writers[type](snapshot);
   yield "}";
 }
 
-/** The same as a message, made whole: an agent's records are bounded to some thousands. */
+/** Builds the same response as one protobuf message. That is affordable because an agent has at most a few thousand records. */
 export function listingMessage(type: ListingCall, snapshot: AgentSnapshot): agent.Response {
   const tasks = (lists: Lists<TaskRecord>) => Object.fromEntries(lists.map(([name, items]) => [name, items.map(taskMessage)]));
   const executors = (lists: Lists<ShownExecutor>) =>

@@ -11,10 +11,10 @@ it.each([
   { type: "REMOVE_RESOURCE_PROVIDER_CONFIG", remove_resource_provider_config: info },
   { type: "MARK_RESOURCE_PROVIDER_GONE", mark_resource_provider_gone: { resource_provider_id: { value: "p" } } },
   { type: "PRUNE_IMAGES" },
-])("there are no resource providers and no images: $type is answered with 501", (call) => {
+])("returns 501 for $type, because resource providers and image pruning are not implemented", (call) => {
   expect(replyOf(requestOf("POST /api/v1", json, JSON.stringify(call)), contextOf(new World().up())).status).toBe(501);
 });
 
-it("the API of resource providers is answered with 501", () => {
+it("returns 501 for the resource provider API", () => {
   expect(replyOf(requestOf("POST /api/v1/resource_provider", json, "{}"), contextOf(new World().up())).status).toBe(501);
 });

@@ -22,17 +22,20 @@ import type { AgentState } from "../../state/agent-state.ts";
 import { listOperations } from "../../updates/resource-version.ts";
 import type { ApiAnswer } from "../answer.ts";
 import type { ApiContext } from "../context.ts";
-import { callRefusal, type Carried } from "../permissions/call-refusal.ts";
+import { callRefusal, type CallPayload } from "../permissions/call-refusal.ts";
 import { agentMetrics } from "../metrics.ts";
 import { snapshotAgent } from "../snapshot.ts";
 import { attachOutput, killContainer, openSession, removeContainer, waitForContainer } from "./containers/container-calls.ts";
 import { executorRefusal } from "./containers/executor-rights.ts";
-import { launchAlone, launchNested } from "./containers/launch-container.ts";
+import { launchStandalone, launchNested } from "./containers/launch-container.ts";
 import { listContainers } from "./containers/list-containers.ts";
 import { streamFormat } from "./containers/stream-format.ts";
 import { listingJson, listingMessage } from "./listings.ts";
 
-/** POST /api/v1: method, content type, body, call and Accept are checked in this order; the first that fails answers. */
+/**
+ * Handles POST /api/v1. It checks the method, content type, body, call and Accept header in that order, and responds with the
+ * first failure.
+ */
 export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer {
   if (context.state.phase === "recovering") return textReply(503, "Agent has not finished recovery");
   if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
@@ -41,11 +44,11 @@ export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer
   const problem = validateCall(call.value);
   if (problem !== undefined) return badRequest(`Failed to validate agent::Call: ${problem}`);
   const { type = "UNKNOWN" } = call.value;
-  const member = members[type];
-  const carried = (member && (call.value[member] as Carried | undefined)) ?? {};
+  const member = payloadFields[type];
+  const payload = (member && (call.value[member] as CallPayload | undefined)) ?? {};
   const refused = request.executor
-    ? executorRefusal(type, carried, request.executor, context)
-    : callRefusal(type, carried, context);
+    ? executorRefusal(type, payload, request.executor, context)
+    : callRefusal(type, payload, context);
   if (refused) return refused;
   const streamed = streamedAnswer(call.value, request, context);
   if (streamed) return streamed;
@@ -53,7 +56,7 @@ export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer
   return format.ok ? perform(call.value, format.value, context) : format.error;
 }
 
-/** Of the calls that are answered with a stream. */
+/** Handles the calls that have a streaming response. Returns undefined for all others. */
 function streamedAnswer(call: agent.Call, request: ApiRequest, context: ApiContext): ApiAnswer | undefined {
   const { type, launch_nested_container_session: session, attach_container_output: output } = call;
   const opens = type === "LAUNCH_NESTED_CONTAINER_SESSION" ? session : undefined;
@@ -67,8 +70,8 @@ function streamedAnswer(call: agent.Call, request: ApiRequest, context: ApiConte
 
 type CallType = NonNullable<agent.Call["type"]>;
 
-/** The member that a call of each type must carry; types that carry nothing are absent. */
-const members: { readonly [T in CallType]?: keyof agent.Call } = {
+/** The required payload field for each call type. Types without a payload are omitted. */
+const payloadFields: { readonly [T in CallType]?: keyof agent.Call } = {
   GET_METRICS: "get_metrics",
   SET_LOGGING_LEVEL: "set_logging_level",
   LIST_FILES: "list_files",
@@ -92,7 +95,7 @@ const members: { readonly [T in CallType]?: keyof agent.Call } = {
 
 function validateCall(call: agent.Call): string | undefined {
   if (call.type === undefined) return "Expecting 'type' to be present";
-  const member = members[call.type];
+  const member = payloadFields[call.type];
   return member !== undefined && call[member] === undefined ? `Expecting '${member}' to be present` : undefined;
 }
 
@@ -123,7 +126,7 @@ function perform(call: agent.Call, format: ContentFormat, context: ApiContext): 
     case "SET_LOGGING_LEVEL":
     case "LIST_FILES":
     case "READ_FILE":
-      return askShell(call, format);
+      return delegateToShell(call, format);
     case "LAUNCH_CONTAINER":
     case "LAUNCH_NESTED_CONTAINER":
     case "WAIT_CONTAINER":
@@ -135,7 +138,7 @@ function perform(call: agent.Call, format: ContentFormat, context: ApiContext): 
       return containerCall(type, call, format, context);
     case "ATTACH_CONTAINER_INPUT":
       return textReply(415, `Expecting 'Content-Type' to be ${recordType} for ${type}`);
-    // Resource providers and image pruning are not built yet. Streamed answers were made before.
+    // Resource providers and image pruning are not implemented. Streaming calls were handled earlier.
     case "UNKNOWN":
     case "LAUNCH_NESTED_CONTAINER_SESSION":
     case "ATTACH_CONTAINER_OUTPUT":
@@ -178,7 +181,7 @@ const smallReads: Readonly<Record<SmallRead, (context: ApiContext) => Omit<agent
   }),
   GET_METRICS: (context) => ({ get_metrics: { metrics: [...agentMetrics(context)].map(([name, value]) => ({ name, value })) } }),
   GET_LOGGING_LEVEL: ({ loggingLevel }) => ({ get_logging_level: { level: loggingLevel } }),
-  GET_OPERATIONS: ({ state, viewer }) => ({ get_operations: seenOperations(state, viewer) }),
+  GET_OPERATIONS: ({ state, viewer }) => ({ get_operations: visibleOperations(state, viewer) }),
   // There are no resource providers.
   GET_RESOURCE_PROVIDERS: () => ({ get_resource_providers: {} }),
   GET_AGENT: ({ state: { info, drain }, viewer }) => ({
@@ -190,7 +193,7 @@ const smallReads: Readonly<Record<SmallRead, (context: ApiContext) => Omit<agent
   }),
 };
 
-function seenOperations(state: AgentState, viewer: Viewer): agent.Response_GetOperations {
+function visibleOperations(state: AgentState, viewer: Viewer): agent.Response_GetOperations {
   return { operations: listOperations(state).operations.filter(({ info }) => seesOperation(viewer, info)) };
 }
 
@@ -205,7 +208,7 @@ function containers(call: agent.Call, context: ApiContext, format: ContentFormat
 
 type ContainerCall = Extract<CallType, `${"LAUNCH" | "WAIT" | "KILL" | "REMOVE"}_${"NESTED_" | ""}CONTAINER`>;
 
-/** Old and new names mean the same, and carry the same. */
+/** The deprecated `NESTED` calls have the same meaning and payload as their replacements. */
 function containerCall(type: ContainerCall, call: agent.Call, format: ContentFormat, context: ApiContext): ApiAnswer {
   const launch = type === "LAUNCH_CONTAINER" ? call.launch_container : call.launch_nested_container;
   const wait = type === "WAIT_CONTAINER" ? call.wait_container : call.wait_nested_container;
@@ -213,7 +216,7 @@ function containerCall(type: ContainerCall, call: agent.Call, format: ContentFor
   const remove = type === "REMOVE_CONTAINER" ? call.remove_container : call.remove_nested_container;
   switch (type) {
     case "LAUNCH_CONTAINER":
-      return (must(launch, type).container_id.parent ? launchNested : launchAlone)(must(launch, type), context);
+      return (must(launch, type).container_id.parent ? launchNested : launchStandalone)(must(launch, type), context);
     case "LAUNCH_NESTED_CONTAINER":
       return launchNested(must(launch, type), context);
     case "WAIT_CONTAINER":
@@ -236,7 +239,7 @@ function encode(response: agent.Response, format: ContentFormat): string | Uint8
   return format === "json" ? agent.Response.toJsonText(response) : agent.Response.encode(response);
 }
 
-function askShell(call: agent.Call, format: ContentFormat): ApiAnswer {
+function delegateToShell(call: agent.Call, format: ContentFormat): ApiAnswer {
   if (call.list_files !== undefined && call.type === "LIST_FILES")
     return { kind: "listFiles", path: call.list_files.path, format };
   if (call.read_file !== undefined && call.type === "READ_FILE") return { kind: "readFile", ...call.read_file, format };

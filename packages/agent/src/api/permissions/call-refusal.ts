@@ -5,20 +5,23 @@ import type { ApiContext } from "../context.ts";
 import { filesRefusal } from "./files-refusal.ts";
 import { userOfContainer } from "./users.ts";
 
-/** What a call carries in the member that its type names, as far as rights are concerned. */
-export interface Carried {
+/** The parts of a call's payload that matter for authorization. */
+export interface CallPayload {
   readonly container_id?: ContainerID;
   readonly command?: CommandInfo | undefined;
   readonly path?: string;
 }
 
-/** Which right whoever calls the operator API lacks; undefined when he may do it. Lists are for everybody: what he may not see is left out of them. */
-export function callRefusal(type: agent.Call_Type, carried: Carried, context: Asking): HttpReply | undefined {
-  const missing = context.viewer.seesAll ? undefined : missingRight(type, carried, context);
+/**
+ * Authorizes an operator API call. Returns a 403 response that names the missing permission, or undefined if the call is allowed.
+ * List calls are always allowed, because their results are filtered instead.
+ */
+export function callRefusal(type: agent.Call_Type, payload: CallPayload, context: AuthorizationContext): HttpReply | undefined {
+  const missing = context.viewer.seesAll ? undefined : missingPermission(type, payload, context);
   return missing === undefined ? undefined : forbidden(missing);
 }
 
-function missingRight(type: agent.Call_Type, carried: Carried, context: Asking): string | undefined {
+function missingPermission(type: agent.Call_Type, payload: CallPayload, context: AuthorizationContext): string | undefined {
   const { viewer } = context;
   switch (type) {
     case "GET_FLAGS":
@@ -27,29 +30,29 @@ function missingRight(type: agent.Call_Type, carried: Carried, context: Asking):
       return viewer.refusal("set_log_level");
     case "LIST_FILES":
     case "READ_FILE":
-      return filesRefusal(context, carried.path ?? "");
+      return filesRefusal(context, payload.path ?? "");
     case "LAUNCH_CONTAINER":
     case "LAUNCH_NESTED_CONTAINER":
-      return launchRefusal(context, carried, {
+      return launchRefusal(context, payload, {
         asUser: "launch_nested_containers_as_user",
         underParent: "launch_nested_containers_under_parent_with_user",
       });
     case "LAUNCH_NESTED_CONTAINER_SESSION":
-      return launchRefusal(context, carried, {
+      return launchRefusal(context, payload, {
         asUser: "launch_nested_container_sessions_as_user",
         underParent: "launch_nested_container_sessions_under_parent_with_user",
       });
     case "WAIT_CONTAINER":
     case "WAIT_NESTED_CONTAINER":
-      return containerRefusal(context, carried, "wait");
+      return containerRefusal(context, payload, "wait");
     case "KILL_CONTAINER":
     case "KILL_NESTED_CONTAINER":
-      return containerRefusal(context, carried, "kill");
+      return containerRefusal(context, payload, "kill");
     case "REMOVE_CONTAINER":
     case "REMOVE_NESTED_CONTAINER":
-      return containerRefusal(context, carried, "remove");
+      return containerRefusal(context, payload, "remove");
     case "ATTACH_CONTAINER_OUTPUT":
-      return userRefusal(context, "attach_containers_output", carried.container_id?.value ?? "");
+      return userRefusal(context, "attach_containers_output", payload.container_id?.value ?? "");
     case "ADD_RESOURCE_PROVIDER_CONFIG":
     case "UPDATE_RESOURCE_PROVIDER_CONFIG":
     case "REMOVE_RESOURCE_PROVIDER_CONFIG":
@@ -70,38 +73,45 @@ function missingRight(type: agent.Call_Type, carried: Carried, context: Asking):
     case "GET_OPERATIONS":
     case "GET_TASKS":
     case "GET_AGENT":
-    case "GET_RESOURCE_PROVIDERS": // There are none.
-    case "ATTACH_CONTAINER_INPUT": // Its body names the container: see attachRefusal.
+    case "GET_RESOURCE_PROVIDERS": // There are no resource providers.
+    case "ATTACH_CONTAINER_INPUT": // The container is named in the streamed body. See attachRefusal.
       return undefined;
     default:
       return unreachable(type);
   }
 }
 
-/** Of ATTACH_CONTAINER_INPUT. */
-export function attachRefusal(context: Asking, containerId: string): HttpReply | undefined {
+/** Authorizes ATTACH_CONTAINER_INPUT. */
+export function attachRefusal(context: AuthorizationContext, containerId: string): HttpReply | undefined {
   const missing = userRefusal(context, "attach_containers_input", containerId);
   return missing === undefined ? undefined : forbidden(missing);
 }
 
-type Asking = Pick<ApiContext, "state" | "called" | "viewer">;
+type AuthorizationContext = Pick<ApiContext, "state" | "called" | "viewer">;
 
-/** Who launches something in a container needs a right over the container's user, and one over that whom he names. */
+/** Launching a nested container requires permissions for both the parent container's user and the requested user. */
 function launchRefusal(
-  context: Asking,
-  { container_id, command }: Carried,
+  context: AuthorizationContext,
+  { container_id, command }: CallPayload,
   { asUser, underParent }: { readonly asUser: AclAction; readonly underParent: AclAction },
 ): string | undefined {
   const { viewer } = context;
   const parent = container_id?.parent;
   if (!parent) return viewer.refusal("launch_standalone_containers");
-  const around = userOfContainer(context, parent.value);
-  if (around === undefined) return undefined; // The call says that there is no such container.
-  return viewer.refusal(underParent, around) ?? viewer.refusal(asUser, userOf(command?.user, around));
+  const parentUser = userOfContainer(context, parent.value);
+  if (parentUser === undefined) return undefined; // The call handler reports that the parent does not exist.
+  return viewer.refusal(underParent, parentUser) ?? viewer.refusal(asUser, userOf(command?.user, parentUser));
 }
 
-/** Who waits for, kills or removes a container: what the agent knows of it counts, not where the call says that it lives. */
-function containerRefusal(context: Asking, { container_id }: Carried, verb: "wait" | "kill" | "remove"): string | undefined {
+/**
+ * Authorizes waiting for, killing or removing a container. The agent's record of the parent takes precedence over the parent that
+ * the call claims.
+ */
+function containerRefusal(
+  context: AuthorizationContext,
+  { container_id }: CallPayload,
+  verb: "wait" | "kill" | "remove",
+): string | undefined {
   const { state, called, viewer } = context;
   const { value = "", parent } = container_id ?? {};
   const place = called?.placeOf(value) ?? { parent };
@@ -109,7 +119,7 @@ function containerRefusal(context: Asking, { container_id }: Carried, verb: "wai
   return userRefusal(context, `${verb}_nested_containers`, value);
 }
 
-function userRefusal(context: Asking, action: AclAction, containerId: string): string | undefined {
+function userRefusal(context: AuthorizationContext, action: AclAction, containerId: string): string | undefined {
   const user = userOfContainer(context, containerId);
   return user === undefined ? context.viewer.refusalOfAll(action) : context.viewer.refusal(action, user);
 }

@@ -4,7 +4,10 @@ import { userOfContainer, usersOfSandbox } from "./users.ts";
 
 const log = "/slave/log";
 
-/** Which right somebody lacks to see what is at a path of the `/files` endpoints; undefined also where there is nothing. */
+/**
+ * Authorizes access to a path of the `/files` endpoints. Returns a message that names the missing permission, or undefined if
+ * access is allowed or the path does not exist.
+ */
 export function filesRefusal(context: Pick<ApiContext, "state" | "called" | "viewer">, path: string): string | undefined {
   const { state, viewer } = context;
   if (viewer.seesAll) return undefined;

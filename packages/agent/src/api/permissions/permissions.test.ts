@@ -7,7 +7,7 @@ import type { ApiContext } from "../context.ts";
 import { attachRefusal } from "./call-refusal.ts";
 import { filesRefusal } from "./files-refusal.ts";
 
-/** Ann may do what has one of these names, to what runs as `nobody`. Whatever else there is, is forbidden. */
+/** Builds ACLs that allow ann the given actions on objects of the user `nobody`, and deny everything else. */
 function rules(actions: readonly AclAction[]): Acls {
   const list = actions.map((action) => {
     const objects = aclActions[action].kind === "whole" ? ("ANY" as const) : ["nobody"];
@@ -16,7 +16,10 @@ function rules(actions: readonly AclAction[]): Acls {
   return { permissive: false, rules: Object.fromEntries(list) };
 }
 
-/** An agent with a task of its framework's user, one of root's, a session of root in the first, and a container that stands alone. */
+/**
+ * An agent with a task that runs as the framework's user, a task that runs as root, a root session in the first task, and a
+ * standalone container.
+ */
 const world = new World().up();
 world.run(commandTask("t"));
 world.run(commandTask("r", {}, { value: "sleep 1000", user: "root" }));
@@ -49,7 +52,7 @@ const within = (value: string, parent: string) => ({ container_id: { value, pare
 const own = (value: string) => ({ container_id: { value } });
 type Row = readonly [type: string, carried: object, ...needed: readonly AclAction[]];
 
-describe("a call takes", () => {
+describe("required permissions", () => {
   const rows: readonly Row[] = [
     ["GET_FLAGS", {}, "view_flags"],
     ["SET_LOGGING_LEVEL", { level: 1, duration: { nanoseconds: 1 } }, "set_log_level"],
@@ -63,7 +66,7 @@ describe("a call takes", () => {
     ["WAIT_NESTED_CONTAINER", within("inner", idOf("t")), "wait_nested_containers"],
     ["KILL_NESTED_CONTAINER", within("inner", idOf("t")), "kill_nested_containers"],
     ["REMOVE_NESTED_CONTAINER", within("inner", idOf("t")), "remove_nested_containers"],
-    ["KILL_CONTAINER", own("inner"), "kill_nested_containers"], // It says that it stands alone: the agent knows better.
+    ["KILL_CONTAINER", own("inner"), "kill_nested_containers"], // The call claims that the container is standalone, but the agent knows its parent.
     ["KILL_CONTAINER", own(idOf("t")), "kill_nested_containers"],
     ["WAIT_CONTAINER", own("alone"), "wait_standalone_containers"],
     ["KILL_CONTAINER", own("alone"), "kill_standalone_containers"],
@@ -96,7 +99,7 @@ function nestedLaunch(what: "container" | "container_session"): readonly AclActi
   return [`launch_nested_${what}s_as_user`, `launch_nested_${what}s_under_parent_with_user`];
 }
 
-test("what runs as another user takes a right over that one", () => {
+test("a container of another user requires the permission for that user", () => {
   const context = seenBy("ann", [
     "attach_containers_output",
     "attach_containers_input",
@@ -115,12 +118,12 @@ test("what runs as another user takes a right over that one", () => {
     undefined,
     expect.stringContaining("of 'root'"),
   ]);
-  // The member that counts is that of the call's type.
+  // Only the field that matches the call's type is authorized.
   const both = { type: "KILL_NESTED_CONTAINER", kill_nested_container: within("x", idOf("r")), kill_container: own("inner") };
   expect(statusOf(context, { ...both, kill_nested_container: own(idOf("r")) })).toContain("of 'root'");
 });
 
-test("files are those of their sandbox's user, under each spelling of a path", () => {
+test("files are authorized against the sandbox's user, however the path is spelled", () => {
   const context = seenBy("ann", ["access_sandboxes"]);
   const { sandboxDir } = world.box("r").spec;
   const [mine, roots] = ["t", "r"].map((id) => `/frameworks/f-1/executors/${id}/runs/latest`);
@@ -132,13 +135,13 @@ test("files are those of their sandbox's user, under each spelling of a path", (
     `/.${sandboxDir}/x`,
   ])
     expect(filesRefusal(context, path), path).toBe("Principal 'ann' is not authorized for access_sandboxes of 'root'");
-  expect(filesRefusal(context, "/nowhere")).toBeUndefined(); // There is nothing: 404.
+  expect(filesRefusal(context, "/nowhere")).toBeUndefined(); // The path does not exist, so the result is a 404.
   expect(filesRefusal(context, "/var/lib/agent/containers/gone/stdout")).toBe(
     "Principal 'ann' is not authorized for access_sandboxes",
   );
 });
 
-describe("in a pod of the users nobody and daemon", () => {
+describe("in a pod whose tasks run as nobody and daemon", () => {
   const refusal = "Principal 'ann' is not authorized for access_sandboxes of 'daemon'";
   const sandbox = "/frameworks/f-1/executors/pod/runs/latest";
 
@@ -169,7 +172,7 @@ describe("in a pod of the users nobody and daemon", () => {
       expect(refusalAt(path), path).toBe(refusal);
   });
 
-  it("the container around both needs the permission for root", () => {
+  it("the pod's parent container needs the permission for root", () => {
     const pod = withPod();
     const call = { type: "KILL_CONTAINER", kill_container: own(pod.box("pod").spec.containerId) };
     expect(statusOf(annIn(pod, "kill_nested_containers"), call)).toContain("of 'root'");
@@ -186,7 +189,7 @@ test("a nested container without a user runs as the user that was authorized, no
   expect(answer).toMatchObject({ kind: "launchCalled", spec: { user: "daemon" } });
 });
 
-describe("lists leave out", () => {
+describe("list filtering", () => {
   const views = ["view_frameworks", "view_executors", "view_tasks"] as const;
   const listed = (actions: readonly AclAction[]) => {
     const { frameworks } = JSON.parse(textOf(replyOf(requestOf("GET /state"), seenBy("ann", actions)).body));
@@ -204,11 +207,11 @@ describe("lists leave out", () => {
     ],
     [["view_frameworks", "view_tasks"], ["framework"]],
     [["view_executors", "view_tasks"], []],
-  ] as const)("with the rights %j all but %j", (actions, expected) => {
+  ] as const)("with the permissions %j, shows only %j", (actions, expected) => {
     expect(listed(actions)).toEqual(expected);
   });
 
-  it("the same from the calls, and containers whose user is hidden", () => {
+  it("filters v1 calls in the same way, and hides containers of users that the caller may not view", () => {
     const context = seenBy("ann", [...views, "view_containers"]);
     const send = (type: string, more = {}) =>
       JSON.parse(textOf(replyOf(requestOf("POST /api/v1", headers, JSON.stringify({ type, ...more })), context).body));

@@ -6,7 +6,7 @@ import { findExecutor, groupTasks } from "../../state/executor-table.ts";
 import type { TaskRecord, TaskRun } from "../../state/task-run.ts";
 import type { ApiContext } from "../context.ts";
 
-// Of whom rules speak: the user that something runs as, by the name that its framework gave.
+// Determines the user that ACLs are checked against: the user that a task or executor runs as, as specified by its framework.
 
 type Frameworks = Pick<AgentState, "frameworks" | "completedFrameworks">;
 
@@ -15,16 +15,16 @@ export function userOfTask(state: Frameworks, { info, frameworkId }: TaskRecord,
   return userOf(command?.user, own?.command?.user, executor?.command?.user, userOfFramework(state, frameworkId));
 }
 
-/** Of an executor; a command is its own. */
+/** Returns the user of an executor. A command task is its own executor. */
 export function userOfExecutor(state: AgentState, owner: TaskRun | ExecutorRecord): string {
   if (!("task" in owner)) return userOf(owner.info.command?.user, userOfFramework(state, owner.frameworkId));
   return userOfTask(state, owner.task, findExecutor(state, owner.frameworkId, owner.executorId)?.info);
 }
 
 /**
- * The users whose files are at a place in a sandbox. The sandbox of a task group holds the files of all its tasks.
- * @param nested the nested container in whose sandbox the place is
- * @returns no user if they are unknown
+ * Returns the users whose files are at a path in a sandbox. The sandbox of a task group holds the files of all its tasks.
+ * @param nested the nested container whose sandbox contains the path
+ * @returns an empty list if the users are unknown
  */
 export function usersOfSandbox(
   { state, called }: Pick<ApiContext, "state" | "called">,
@@ -34,11 +34,14 @@ export function usersOfSandbox(
   const tasks = owner.kind === "default" ? groupTasks(state, owner) : undefined;
   const own = tasks?.filter(({ containerId }) => nested !== undefined && containerId === nested);
   const users = (own?.length ? own : tasks)?.map(({ task }) => userOfTask(state, task)) ?? [userOfExecutor(state, owner)];
-  const ofCalled = nested === undefined ? undefined : called?.placeOf(nested)?.user;
-  return ofCalled && users.length > 0 ? [...users, ofCalled] : users;
+  const nestedUser = nested === undefined ? undefined : called?.placeOf(nested)?.user;
+  return nestedUser && users.length > 0 ? [...users, nestedUser] : users;
 }
 
-/** The container around a task group gives access to all its tasks, so it counts as the agent's if one of them has another user. */
+/**
+ * The parent container of a task group gives access to all its tasks, so it counts as running as the agent's user if any task has
+ * a different user.
+ */
 function userOfOwner(state: AgentState, owner: TaskRun | ExecutorRecord): string {
   const user = userOfExecutor(state, owner);
   if (owner.kind !== "default") return user;
@@ -46,7 +49,7 @@ function userOfOwner(state: AgentState, owner: TaskRun | ExecutorRecord): string
   return runsAsAgent || groupTasks(state, owner).some(({ task }) => userOfTask(state, task) !== user) ? userOf() : user;
 }
 
-/** Undefined of a container that nobody remembers. */
+/** Returns undefined for a container that is no longer tracked. */
 export function userOfContainer(context: Pick<ApiContext, "state" | "called">, containerId: string): string | undefined {
   const { state, called } = context;
   const owner = state.containers.get(containerId);

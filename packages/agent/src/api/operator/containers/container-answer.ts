@@ -2,21 +2,21 @@ import type { ContainerSpec, Exit, Limitation, SessionSpec } from "@mesolite/bas
 import type { HttpReply } from "@mesolite/http-api";
 import type { StreamFormat } from "./stream-format.ts";
 
-/** How a container ended, as far as anybody knows. */
+/** How a container terminated, as far as it is known. */
 export interface ContainerEnd {
   readonly exit: Exit;
   readonly limitation?: Limitation | undefined;
 }
 
-/** What the shell does with a container, which alone can. */
+/** A container action for the shell to perform, because the core cannot do I/O. */
 export type ContainerAnswer =
-  /** 200; 202 when there is one of this id. */
+  /** The response is 200, or 202 if a container with this ID already exists. */
   | { readonly kind: "launchCalled"; readonly spec: ContainerSpec }
-  /** The answer is its output, and it ends with its client. */
+  /** The response streams the session's output. The session is closed when the client disconnects. */
   | {
       readonly kind: "openSession";
       readonly containerId: string;
-      /** The container in whose place it runs. */
+      /** The ID of the parent container in which the session runs. */
       readonly place: string;
       readonly session: SessionSpec;
       readonly stream: StreamFormat;
@@ -27,14 +27,14 @@ export type ContainerAnswer =
       readonly sandboxDir: string | undefined;
       readonly stream: StreamFormat;
     }
-  /** `finish` is told nothing when no such container runs, or has ended lately. */
+  /** `finish` receives undefined if no such container is running or has recently exited. */
   | {
       readonly kind: "waitForContainer";
       readonly containerId: string;
       readonly finish: (end: ContainerEnd | undefined) => HttpReply;
     }
   | { readonly kind: "killContainer"; readonly containerId: string; readonly signal: number }
-  /** `aloneDir`: where its sandbox is if it stood alone. */
+  /** `aloneDir` is the sandbox directory of a standalone container. */
   | { readonly kind: "removeCalled"; readonly containerId: string; readonly aloneDir: string | undefined };
 
 const answerKinds: Readonly<Record<ContainerAnswer["kind"], true>> = {

@@ -6,8 +6,8 @@ import { ContainerInput } from "./container-input.ts";
 
 const json = { "Content-Type": "application/json" };
 
-/** An agent with a running task, and a call about its container. */
-function asked(type: string, member: (containerId: string) => object, headers: Record<string, string> = json) {
+/** Sends a call about a running task's container to a new agent. */
+function sendCall(type: string, member: (containerId: string) => object, headers: Record<string, string> = json) {
   const world = new World().up();
   const environment = { variables: [{ name: "OWN", value: "1" }] };
   world.run(commandTask("t", {}, { value: "sleep 1000", environment }));
@@ -23,10 +23,10 @@ const mem = (value: number) => ({ name: "mem", type: "SCALAR", scalar: { value }
 
 const inside = (value: string, parent: string) => ({ container_id: { value, parent: { value: parent } } });
 
-describe("calls for single containers", () => {
-  it("a session runs with the variables that the task's command was started with", () => {
+describe("container calls", () => {
+  it("runs a session with the environment of the task's command", () => {
     const command = { value: "env", environment: { variables: [{ name: "MINE", value: "2" }] } };
-    const { world, containerId, answer } = asked("LAUNCH_NESTED_CONTAINER_SESSION", (id) => ({ ...inside("s", id), command }));
+    const { world, containerId, answer } = sendCall("LAUNCH_NESTED_CONTAINER_SESSION", (id) => ({ ...inside("s", id), command }));
     const { environment, sandboxDir } = world.box("t").spec;
     expect(answer).toMatchObject({
       kind: "openSession",
@@ -35,8 +35,8 @@ describe("calls for single containers", () => {
     });
   });
 
-  it("a nested container has a sandbox within its parent's, and only its command's variables", () => {
-    const { world, containerId, answer } = asked("LAUNCH_NESTED_CONTAINER", (id) => ({
+  it("gives a nested container a sandbox inside its parent's and only its own environment", () => {
+    const { world, containerId, answer } = sendCall("LAUNCH_NESTED_CONTAINER", (id) => ({
       ...inside("n", id),
       command: { value: "true" },
     }));
@@ -47,10 +47,10 @@ describe("calls for single containers", () => {
     });
   });
 
-  it("a container without a parent stands alone: with its resources, however many, and as the agent's user", () => {
+  it("launches a container without a parent as standalone, with any amount of resources, as the agent's user", () => {
     const resources = [mem(1e6), { name: "cpus", type: "SCALAR", scalar: { value: 0.5 } }];
     const limits = { cpus: { value: 2 }, mem: { value: "Infinity" } };
-    const { answer } = asked("LAUNCH_CONTAINER", () => ({ ...alone, resources, limits }));
+    const { answer } = sendCall("LAUNCH_CONTAINER", () => ({ ...alone, resources, limits }));
     const sandboxDir = "/var/lib/agent/containers/web";
     expect(answer).toMatchObject({
       kind: "launchCalled",
@@ -70,8 +70,8 @@ describe("calls for single containers", () => {
     expect(answer).toHaveProperty("spec.parent", undefined);
   });
 
-  it("what is nested in one that stands alone runs as its user", () => {
-    const { world, answer: outer } = asked("LAUNCH_CONTAINER", () => ({ ...alone, command: { ...command, user: "daemon" } }));
+  it("runs a container nested in a standalone container as that container's user", () => {
+    const { world, answer: outer } = sendCall("LAUNCH_CONTAINER", () => ({ ...alone, command: { ...command, user: "daemon" } }));
     if (outer.kind !== "launchCalled") throw new Error(outer.kind);
     const called = { find: () => ({ containerId: "web", spec: outer.spec }), running: () => [] };
     const call = { type: "LAUNCH_CONTAINER", launch_container: { ...inside("n", "web"), command } };
@@ -80,8 +80,8 @@ describe("calls for single containers", () => {
     expect(inner).toMatchObject({ kind: "launchCalled", spec: { parent: "web", frameworkId: "", user: "daemon", sandboxDir } });
   });
 
-  it("the sandbox of a container that stood alone is removed with it, also when nobody remembers it", () => {
-    const remove = (container_id: object) => asked("REMOVE_CONTAINER", () => ({ container_id })).answer;
+  it("removes the sandbox of a standalone container even if the container is no longer tracked", () => {
+    const remove = (container_id: object) => sendCall("REMOVE_CONTAINER", () => ({ container_id })).answer;
     expect(remove({ value: "web" })).toMatchObject({ containerId: "web", aloneDir: "/var/lib/agent/containers/web" });
     expect(remove({ value: "n", parent: { value: "p" } })).toMatchObject({ containerId: "n", aloneDir: undefined });
   });
@@ -111,10 +111,10 @@ describe("calls for single containers", () => {
     ["KILL_CONTAINER", { container_id: { value: "n" }, signal: 0 }, 400, "Invalid signal 0: expected a number from 1 to 64"],
     ["KILL_CONTAINER", { container_id: { value: "n" }, signal: -9 }, 400, "Invalid signal -9"],
     ["KILL_NESTED_CONTAINER", { container_id: { value: "n" }, signal: 65 }, 400, "Invalid signal 65"],
-  ])("%s of %j: %d", (type, member, status, sentence) => {
-    const { answer } = asked(type, () => member);
+  ])("%s with %j returns %d", (type, member, status, message) => {
+    const { answer } = sendCall(type, () => member);
     expect(answer).toMatchObject({ kind: "reply", status });
-    expect(answer.kind === "reply" && textOf(answer.body)).toContain(sentence);
+    expect(answer.kind === "reply" && textOf(answer.body)).toContain(message);
   });
 
   it.each([
@@ -122,24 +122,24 @@ describe("calls for single containers", () => {
     ["KILL_CONTAINER", { signal: 1 }, 1],
     ["KILL_NESTED_CONTAINER", { signal: 64 }, 64],
   ])("%s %j sends signal %d", (type, member, signal) => {
-    const { answer } = asked(type, () => ({ container_id: { value: "n" }, ...member }));
+    const { answer } = sendCall(type, () => ({ container_id: { value: "n" }, ...member }));
     expect(answer).toEqual({ kind: "killContainer", containerId: "n", signal });
   });
 
-  it("a path is no id of a container", () => {
-    const { answer } = asked("LAUNCH_NESTED_CONTAINER", (id) => ({ ...inside("../../x", id), command: { value: "true" } }));
+  it("rejects a path as a container ID", () => {
+    const { answer } = sendCall("LAUNCH_NESTED_CONTAINER", (id) => ({ ...inside("../../x", id), command: { value: "true" } }));
     expect(answer).toMatchObject({ kind: "reply", status: 400 });
   });
 
-  it("how a container ended is told in the form of wait(2); an unknown one with 404", () => {
-    const { answer } = asked("WAIT_NESTED_CONTAINER", () => inside("n", "p"));
+  it("reports the exit status in wait(2) format, and 404 for an unknown container", () => {
+    const { answer } = sendCall("WAIT_NESTED_CONTAINER", () => inside("n", "p"));
     if (answer.kind !== "waitForContainer") throw new Error(answer.kind);
-    const told = (end: Parameters<typeof answer.finish>[0]) => textOf(answer.finish(end).body);
-    expect(JSON.parse(told({ exit: { kind: "exited", code: 2 } }))).toMatchObject({
+    const responseText = (end: Parameters<typeof answer.finish>[0]) => textOf(answer.finish(end).body);
+    expect(JSON.parse(responseText({ exit: { kind: "exited", code: 2 } }))).toMatchObject({
       wait_nested_container: { exit_status: 512 },
     });
     const limitation = { reason: "REASON_CONTAINER_LIMITATION_MEMORY", message: "too much" } as const;
-    expect(JSON.parse(told({ exit: { kind: "signaled", signal: 9 }, limitation }))).toMatchObject({
+    expect(JSON.parse(responseText({ exit: { kind: "signaled", signal: 9 }, limitation }))).toMatchObject({
       wait_nested_container: { exit_status: 9, state: "TASK_FAILED", ...limitation },
     });
     expect(answer.finish(undefined).status).toBe(404);
@@ -154,7 +154,7 @@ describe("calls for single containers", () => {
       { "Content-Type": "application/recordio", "Message-Content-Type": "application/x-protobuf" },
     ],
   ])("a client that sends %j gets a stream of %j", (accept, headers) => {
-    const { answer } = asked("ATTACH_CONTAINER_OUTPUT", (id) => ({ container_id: { value: id } }), { ...json, ...accept });
+    const { answer } = sendCall("ATTACH_CONTAINER_OUTPUT", (id) => ({ container_id: { value: id } }), { ...json, ...accept });
     expect(answer).toMatchObject({ kind: "attachOutput", stream: { headers } });
   });
 
@@ -163,19 +163,19 @@ describe("calls for single containers", () => {
     { Accept: "application/recordio", "Message-Accept": "text/plain" },
     { Accept: "application/json", "Message-Accept": "application/json" },
   ])("a client that sends %j gets 406", (accept) => {
-    const { answer } = asked("ATTACH_CONTAINER_OUTPUT", (id) => ({ container_id: { value: id } }), { ...json, ...accept });
+    const { answer } = sendCall("ATTACH_CONTAINER_OUTPUT", (id) => ({ container_id: { value: id } }), { ...json, ...accept });
     expect(answer).toMatchObject({ kind: "reply", status: 406 });
   });
 });
 
-describe("the stream of input", () => {
+describe("the input stream", () => {
   const record = (attach_container_input: object) =>
     encodeRecord(encodeUtf8(JSON.stringify({ type: "ATTACH_CONTAINER_INPUT", attach_container_input })));
   const container = record({ type: "CONTAINER_ID", container_id: { value: "c" } });
   const io = (process_io: object) => record({ type: "PROCESS_IO", process_io });
   const typed = (data: string) => io({ type: "DATA", data: { type: "STDIN", data: btoa(data) } });
 
-  it("gives the same steps, however it is cut", () => {
+  it("yields the same steps regardless of chunk boundaries", () => {
     const size = { rows: 2, columns: 3 };
     const all = Buffer.concat([
       container,
@@ -204,7 +204,7 @@ describe("the stream of input", () => {
     ["output", Buffer.concat([container, io({ type: "DATA", data: { type: "STDOUT", data: "" } })])],
     ["a size without numbers", Buffer.concat([container, io({ type: "CONTROL", control: { type: "TTY_INFO", tty_info: {} } })])],
     ["no type", Buffer.concat([container, io({})])],
-  ])("%s is refused", (_what, bytes) => {
+  ])("rejects %s", (_what, bytes) => {
     expect(new ContainerInput("json").push(bytes).problem?.status).toBe(400);
   });
 });

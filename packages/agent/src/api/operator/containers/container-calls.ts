@@ -1,4 +1,4 @@
-/** The operator calls for single containers: those of tasks and executors, and those that were launched by such calls. */
+/** The operator calls that target a single container: a task's, an executor's, or one launched through this API. */
 import { isRunnable } from "@mesolite/base";
 import { badRequest, type ContentFormat, type HttpReply, mediaTypes, textReply } from "@mesolite/http-api";
 import { agent, type ContainerID } from "@mesolite/wire";
@@ -10,17 +10,17 @@ import { alonePath } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
 import type { ContainerAnswer, ContainerEnd } from "./container-answer.ts";
-import { noSecrets, placeFor } from "./launch-container.ts";
-import { findPlace } from "./place.ts";
+import { noSecrets, findParent } from "./launch-container.ts";
+import { findRunningContainer } from "./place.ts";
 import type { StreamFormat } from "./stream-format.ts";
 
-/** LAUNCH_NESTED_CONTAINER_SESSION */
+/** Handles LAUNCH_NESTED_CONTAINER_SESSION. */
 export function openSession(
   { container_id, command, container }: agent.Call_LaunchNestedContainerSession,
   stream: StreamFormat,
   context: ApiContext,
 ): ContainerAnswer | HttpReply {
-  const place = placeFor(container_id, context);
+  const place = findParent(container_id, context);
   if (!place.ok) return place.error;
   const { containerId, containerizer, environment, sandboxDir } = place.value;
   if (hasSecrets({ command, container })) return badRequest(noSecrets);
@@ -43,12 +43,12 @@ export function openSession(
   };
 }
 
-/** ATTACH_CONTAINER_OUTPUT */
+/** Handles ATTACH_CONTAINER_OUTPUT. */
 export function attachOutput(id: ContainerID, stream: StreamFormat, context: ApiContext): ContainerAnswer {
-  return { kind: "attachOutput", containerId: id.value, sandboxDir: findPlace(context, id.value)?.sandboxDir, stream };
+  return { kind: "attachOutput", containerId: id.value, sandboxDir: findRunningContainer(context, id.value)?.sandboxDir, stream };
 }
 
-/** WAIT_CONTAINER, and WAIT_NESTED_CONTAINER, whose answers have a name each. */
+/** Handles WAIT_CONTAINER and WAIT_NESTED_CONTAINER, which differ only in the name of the response field. */
 export function waitForContainer(
   type: "WAIT_CONTAINER" | "WAIT_NESTED_CONTAINER",
   id: ContainerID,
@@ -59,9 +59,9 @@ export function waitForContainer(
     containerId: id.value,
     finish: (end) => {
       if (!end) return unknownContainer(id);
-      const told = endMessage(end);
+      const payload = endMessage(end);
       const response: agent.Response =
-        type === "WAIT_CONTAINER" ? { type, wait_container: told } : { type, wait_nested_container: told };
+        type === "WAIT_CONTAINER" ? { type, wait_container: payload } : { type, wait_nested_container: payload };
       const body = format === "json" ? agent.Response.toJsonText(response) : agent.Response.encode(response);
       return { kind: "reply", status: 200, headers: { "Content-Type": mediaTypes[format] }, body };
     },
@@ -75,15 +75,15 @@ function endMessage({ exit, limitation }: ContainerEnd): agent.Response_WaitCont
   };
 }
 
-/** Linux has as many, real-time signals among them. */
-const lastSignal = 64;
+/** The highest signal number on Linux, including real-time signals. */
+const maxSignal = 64;
 
 export function killContainer({ container_id, signal = 9 }: agent.Call_KillContainer): ContainerAnswer | HttpReply {
-  if (signal < 1 || signal > lastSignal) return badRequest(`Invalid signal ${signal}: expected a number from 1 to ${lastSignal}`);
+  if (signal < 1 || signal > maxSignal) return badRequest(`Invalid signal ${signal}: expected a number from 1 to ${maxSignal}`);
   return { kind: "killContainer", containerId: container_id.value, signal };
 }
 
-/** REMOVE_CONTAINER, REMOVE_NESTED_CONTAINER */
+/** Handles REMOVE_CONTAINER and REMOVE_NESTED_CONTAINER. */
 export function removeContainer({ value, parent }: ContainerID, { state }: ApiContext): ContainerAnswer | HttpReply {
   if (!isUsableId(value)) return badRequest(`'${value}' is not a valid container ID`);
   return { kind: "removeCalled", containerId: value, aloneDir: parent ? undefined : alonePath(state.config.workDir, value) };

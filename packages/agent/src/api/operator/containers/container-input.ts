@@ -1,4 +1,7 @@
-/** ATTACH_CONTAINER_INPUT, the one call whose body is a stream: the container first, then what is typed there. */
+/**
+ * Parses ATTACH_CONTAINER_INPUT, the only call with a streaming body. The first record names the container, and the rest carry
+ * its input.
+ */
 import { err, ok, type Result, type TerminalSize } from "@mesolite/base";
 import { badRequest, type ContentFormat, type HttpReply, textReply, wireReason } from "@mesolite/http-api";
 import { agent, decodeUtf8, RecordDecoder } from "@mesolite/wire";
@@ -11,16 +14,16 @@ export type InputStep =
 
 export interface InputSteps {
   readonly steps: readonly InputStep[];
-  /** What comes after the steps is no input: nothing more is read. */
+  /** Set if the data after the steps is invalid. The caller must stop reading. */
   readonly problem?: HttpReply | undefined;
 }
 
-/** Of one record. Clients send what was typed, or a file in pieces of some KB. */
-export const mostRecordBytes = 4 * 1024 * 1024;
+/** The size limit of one record. Clients send keystrokes, or a file in chunks of a few KB. */
+export const maxRecordBytes = 4 * 1024 * 1024;
 
 export class ContainerInput {
   readonly #format: ContentFormat;
-  readonly #records = new RecordDecoder(mostRecordBytes);
+  readonly #records = new RecordDecoder(maxRecordBytes);
   #isAttached = false;
 
   constructor(format: ContentFormat) {
@@ -38,13 +41,13 @@ export class ContainerInput {
     return { steps, problem: error && badRequest(error.message) };
   }
 
-  /** What to say when the stream has ended here. */
+  /** Call at the end of the stream. Returns an error response if the stream ended prematurely. */
   end(): HttpReply | undefined {
     if (!this.#records.atBoundary) return badRequest("The stream ended in the middle of a record");
     return this.#isAttached ? undefined : badRequest("The stream ended before it specified a container");
   }
 
-  /** @returns undefined for a sign of life */
+  /** @returns undefined for a heartbeat */
   #stepOf(record: Uint8Array): Result<InputStep | undefined, HttpReply> {
     const call = this.#decode(record);
     if (!call.ok) return call;

@@ -3,7 +3,10 @@ import { ask, contextOf, requestOf } from "../../../../test/ask.ts";
 import { commandTask, World } from "../../../../test/world.ts";
 import { inputRefusal } from "./executor-rights.ts";
 
-/** An agent with an executor of user `web` and a task of somebody else; in the executor's container lives `in`, and in that `deep`. */
+/**
+ * Creates an agent with an executor that runs as `web` and an unrelated task. Container `in` is nested in the executor's
+ * container, and `deep` is nested in `in`.
+ */
 function world() {
   const world = new World().up();
   const info = { executor_id: { value: "e" }, command: { value: "./run", user: "web" } };
@@ -34,8 +37,8 @@ const json = { "Content-Type": "application/json" };
 const command = { value: "true" };
 const inside = (value: string, parent: string) => ({ container_id: { value, parent: { value: parent } } });
 
-describe("with the token of an executor", () => {
-  it("containers are launched, awaited and ended within its own, at any depth", () => {
+describe("with an executor token", () => {
+  it("allows launching, waiting for and killing containers nested in the executor's own, at any depth", () => {
     const { call, own } = world();
     for (const parent of [own, "in", "deep"])
       expect(call("LAUNCH_NESTED_CONTAINER", { ...inside("n", parent), command })).toMatchObject({ kind: "launchCalled" });
@@ -45,7 +48,7 @@ describe("with the token of an executor", () => {
     expect(call("REMOVE_NESTED_CONTAINER", inside("forgotten", own))).toMatchObject({ kind: "removeCalled" });
   });
 
-  it("nobody else's are touched, whatever the call says of their parents", () => {
+  it("denies access to other containers, whichever parent the call claims", () => {
     const { call, own, other } = world();
     const refused = [
       call("LAUNCH_NESTED_CONTAINER", { ...inside("n", other), command }),
@@ -62,14 +65,14 @@ describe("with the token of an executor", () => {
       });
   });
 
-  it("a launch runs as the executor's user", () => {
+  it("allows a launch only as the executor's user", () => {
     const { call, own } = world();
     const as = (user: string) => call("LAUNCH_NESTED_CONTAINER", { ...inside("n", own), command: { ...command, user } });
     expect(as("web")).toMatchObject({ kind: "launchCalled", spec: { user: "web" } });
     expect(as("root")).toMatchObject({ status: 403, body: expect.stringContaining("the executor runs as web") });
   });
 
-  it("operators' calls and other endpoints are not for it", () => {
+  it("denies operator calls and other endpoints", () => {
     const { call, executor, context } = world();
     expect(call("GET_STATE")).toMatchObject({
       status: 403,
@@ -78,7 +81,7 @@ describe("with the token of an executor", () => {
     expect(ask({ ...requestOf("GET /logging/toggle?level=1&duration=5mins"), executor }, context)).toMatchObject({ status: 403 });
   });
 
-  it("it types within its own containers", () => {
+  it("allows input only to the executor's own containers", () => {
     const { called, executor, other } = world();
     expect(inputRefusal("deep", executor, { called })).toBeUndefined();
     expect(inputRefusal(other, executor, { called })).toMatchObject({ status: 403 });

@@ -1,4 +1,4 @@
-/** Containers that are launched by calls: in another one, or alone. */
+/** Launches nested and standalone containers through the operator API. */
 import { err, ok, type Result } from "@mesolite/base";
 import { badRequest, type HttpReply, textReply } from "@mesolite/http-api";
 import { isPersistentVolume, isReserved, limitsProblem, toPostRefinement, validateResources } from "@mesolite/resources";
@@ -10,42 +10,43 @@ import { alonePath, nestedSandbox } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
 import type { ContainerAnswer } from "./container-answer.ts";
-import { findPlace, nobodys, type Place } from "./place.ts";
+import { findRunningContainer, noFramework, type ParentContainer } from "./place.ts";
 
-/** LAUNCH_NESTED_CONTAINER carries less. */
+/** LAUNCH_NESTED_CONTAINER has a subset of these fields. */
 type Launch = agent.Call_LaunchContainer;
 
-/** LAUNCH_NESTED_CONTAINER, and LAUNCH_CONTAINER with a parent. */
+/** Handles LAUNCH_NESTED_CONTAINER, and LAUNCH_CONTAINER with a parent. */
 export function launchNested(launch: Launch, context: ApiContext): ContainerAnswer | HttpReply {
-  const place = placeFor(launch.container_id, context);
+  const place = findParent(launch.container_id, context);
   if (!place.ok) return place.error;
   const sandboxDir = nestedSandbox(place.value.sandboxDir, launch.container_id.value);
   return launchIn({ ...place.value, parentId: place.value.containerId, sandboxDir }, launch, context);
 }
 
 /**
- * LAUNCH_CONTAINER without a parent. The master hears nothing of it: it may take what is offered to frameworks, and more than the agent has.
+ * Handles LAUNCH_CONTAINER without a parent. The master is not informed, so the container may use resources that are offered to
+ * frameworks, and even more than the agent has.
  */
-export function launchAlone(launch: Launch, context: ApiContext): ContainerAnswer | HttpReply {
+export function launchStandalone(launch: Launch, context: ApiContext): ContainerAnswer | HttpReply {
   const { value } = launch.container_id;
   if (!isUsableId(value)) return badRequest(`'${value}' is not a valid container ID`);
   if (toPostRefinement(launch.resources ?? []).some(isReserved))
     return badRequest("A standalone container cannot use reserved resources");
   const sandboxDir = alonePath(context.state.config.workDir, value);
-  return launchIn({ parentId: undefined, sandboxDir, frameworkId: "", executorId: "", framework: nobodys }, launch, context);
+  return launchIn({ parentId: undefined, sandboxDir, frameworkId: "", executorId: "", framework: noFramework }, launch, context);
 }
 
-interface Where extends Pick<Place, "sandboxDir" | "frameworkId" | "executorId" | "framework"> {
+interface LaunchTarget extends Pick<ParentContainer, "sandboxDir" | "frameworkId" | "executorId" | "framework"> {
   readonly parentId: string | undefined;
 }
 
-/** It gets no variables but its command's own: whoever launches it knows what it needs. */
-function launchIn(where: Where, { container_id, ...what }: Launch, { state }: ApiContext): ContainerAnswer | HttpReply {
-  const problem = launchProblem(what);
+/** The container gets only its command's variables and MESOS_SANDBOX, because the caller knows what it needs. */
+function launchIn(target: LaunchTarget, { container_id, ...fields }: Launch, { state }: ApiContext): ContainerAnswer | HttpReply {
+  const problem = launchProblem(fields);
   if (problem !== undefined) return badRequest(problem);
   const containerId = container_id.value;
-  const spec = containerSpec(what, {
-    ...where,
+  const spec = containerSpec(fields, {
+    ...target,
     kind: "grouped",
     taskId: containerId,
     config: state.config,
@@ -55,13 +56,13 @@ function launchIn(where: Where, { container_id, ...what }: Launch, { state }: Ap
     kept: none,
   });
   if (!spec.ok) return badRequest(spec.error);
-  const environment = { MESOS_SANDBOX: where.sandboxDir, ...commandVariables(what.command) };
+  const environment = { MESOS_SANDBOX: target.sandboxDir, ...commandVariables(fields.command) };
   return { kind: "launchCalled", spec: { ...spec.value, environment } };
 }
 
 const none: readonly never[] = [];
 
-/** What is launched by calls is stored as it is said. */
+/** Containers launched through the API are stored as specified, without encryption. */
 export const noSecrets = "Containers launched through the agent API cannot use secrets: only tasks and executors can";
 
 function launchProblem({ command, container, resources = [], limits = {} }: Omit<Launch, "container_id">): string | undefined {
@@ -74,10 +75,10 @@ function launchProblem({ command, container, resources = [], limits = {} }: Omit
   return validateResources(resources) ?? (limited && `The container ${limited}`);
 }
 
-/** The running container around one that is to be. */
-export function placeFor(id: ContainerID, context: ApiContext): Result<Place, HttpReply> {
+/** Finds the running parent of a container that is about to be launched. */
+export function findParent(id: ContainerID, context: ApiContext): Result<ParentContainer, HttpReply> {
   if (!id.parent) return err(badRequest("Failed to validate agent::Call: Expecting 'container_id.parent' to be present"));
   if (!isUsableId(id.value)) return err(badRequest(`'${id.value}' is not a valid container ID`));
-  const place = findPlace(context, id.parent.value);
+  const place = findRunningContainer(context, id.parent.value);
   return place ? ok(place) : err(textReply(404, `Container ${id.parent.value} cannot be found`));
 }

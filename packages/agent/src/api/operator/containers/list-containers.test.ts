@@ -5,7 +5,10 @@ import { contextOf } from "../../../../test/ask.ts";
 import { commandTask, framework, scalar, World } from "../../../../test/world.ts";
 import { listContainers } from "./list-containers.ts";
 
-/** An agent with a command and a group of one, something nested in the group's task, a session there, and a container alone with one in it. */
+/**
+ * Creates an agent with a command task, a group of one task with a nested container and a session in it, and a standalone
+ * container with a nested one.
+ */
 function busy() {
   const world = new World().up();
   world.run(commandTask("command"));
@@ -36,13 +39,13 @@ it.each([
   [{ show_nested: true }, ["member", "inner", "session"]],
   [{ show_standalone: true }, ["alone"]],
   [{ show_nested: true, show_standalone: true }, ["member", "inner", "session", "alone", "beside"]],
-] as const)("%j lists containers of executors, and %j", (call, more) => {
+] as const)("%j lists the executor containers and %j", (call, more) => {
   const { idOf, list } = busy();
   const ids = more.map((name) => (name === "member" ? idOf(name) : name));
   expect(list(call).map(({ container_id }) => container_id.value)).toEqual([idOf("command"), idOf("e"), ...ids]);
 });
 
-it("each has all its parents, its process and what it uses; its framework is that of the outermost", () => {
+it("lists each container with its parents, PID and usage, and the framework only on the outermost", () => {
   const { idOf, list } = busy();
   const containers = list({ show_nested: true, show_standalone: true });
   const find = (id: string) => containers.find(({ container_id }) => container_id.value === id);

@@ -1,4 +1,4 @@
-/** GET_CONTAINERS */
+/** Handles GET_CONTAINERS. */
 import type { ContainerResources, ContainerUsage } from "@mesolite/base";
 import type { agent, ContainerID } from "@mesolite/wire";
 import { containerResources } from "../../../containers/container-spec.ts";
@@ -13,21 +13,21 @@ export interface ContainerListing {
   readonly list: (usages: ReadonlyMap<string, ContainerUsage>) => readonly Container[];
 }
 
-/** Containers of executors and commands; those inside others, and those that stand alone, for who asks for them. */
+/** Lists the containers of executors and command tasks. Nested and standalone containers are included only on request. */
 export function listContainers(
-  { show_nested: showsNested = false, show_standalone: showsAlone = false }: agent.Call_GetContainers,
+  { show_nested: showsNested = false, show_standalone: showsStandalone = false }: agent.Call_GetContainers,
   context: ApiContext,
 ): ContainerListing {
   const { nowMs, viewer } = context;
   const executors = measurable(context);
   const all = innerContainers(context);
-  const isSeen = ({ containerId, parent }: Inner): boolean =>
+  const isVisible = ({ containerId, parent }: Inner): boolean =>
     viewer.seesAll ||
     (parent === undefined
       ? viewer.may("view_standalone_containers")
       : viewer.may("view_containers", userOfContainer(context, containerId)));
   const inner = all.filter((one) => {
-    return (showsNested || one.parent === undefined) && (showsAlone || !one.isOfAlone) && isSeen(one);
+    return (showsNested || one.parent === undefined) && (showsStandalone || !one.isOfAlone) && isVisible(one);
   });
   return {
     containerIds: [...executors, ...inner].map(({ containerId }) => containerId),
@@ -42,13 +42,13 @@ interface Inner {
   readonly containerId: string;
   readonly parent: string | undefined;
   readonly pid: number | undefined;
-  /** It stands alone, or lives in one that does. */
+  /** Whether the container is standalone or nested in a standalone container. */
   readonly isOfAlone: boolean;
-  /** Undefined: of a session, which shares those of its place. */
+  /** Undefined for a session, which shares the resources of its parent. */
   readonly resources: ContainerResources | undefined;
 }
 
-/** Tasks of groups, and whatever was launched by calls. */
+/** Returns the containers of grouped tasks and those launched through the API. */
 function innerContainers({ state, called }: ApiContext): readonly Inner[] {
   const members = [...state.containers.values()].flatMap((owner): readonly Inner[] => {
     if (owner.kind !== "grouped" || owner.phase !== "running") return [];
@@ -72,7 +72,7 @@ function innerContainers({ state, called }: ApiContext): readonly Inner[] {
   ];
 }
 
-/** Like the original's, it names no framework and no executor: the container at the end of its parents does. */
+/** As in Apache Mesos, the message has no framework or executor ID. Those are on the outermost container. */
 function innerMessage(
   { containerId, parent, pid, resources }: Inner,
   all: readonly Inner[],

@@ -9,35 +9,35 @@ import { sandboxOf } from "../../../state/sandbox-path.ts";
 import { taskIdOf, type TaskRun } from "../../../state/task-run.ts";
 import type { ApiContext } from "../../context.ts";
 
-/** A place in which somebody may run something: a running container. */
-export interface Place extends Pick<
+/** A running container in which a nested container or session can be launched. */
+export interface ParentContainer extends Pick<
   ContainerSpec,
   "containerId" | "containerizer" | "sandboxDir" | "frameworkId" | "executorId"
 > {
   readonly environment: Environment;
-  /** With the user that it runs as: so does what names none. */
+  /** The framework, with `user` set to the container's user. Nested containers that specify no user inherit it. */
   readonly framework: FrameworkInfo;
 }
 
-/** Of what an operator launched beside all tasks: it runs as the agent's own user, if it names none. */
-export const nobodys: FrameworkInfo = { user: "", name: "" };
+/** The placeholder framework for standalone containers. They run as the agent's user unless they specify one. */
+export const noFramework: FrameworkInfo = { user: "", name: "" };
 
-/** The container of a task or executor, or one that was launched by a call. */
-export function findPlace(context: ApiContext, containerId: string): Place | undefined {
+/** Finds the running container of a task or executor, or one launched through the API. */
+export function findRunningContainer(context: ApiContext, containerId: string): ParentContainer | undefined {
   const { state, called } = context;
   const owner = state.containers.get(containerId);
-  if (!owner) return calledPlace(context, called?.find(containerId)?.spec);
+  if (!owner) return apiContainer(context, called?.find(containerId)?.spec);
   const framework = state.frameworks.get(owner.frameworkId)?.info;
   if (!framework || owner.phase !== "running") return undefined;
   const { frameworkId, executorId } = owner;
   const sandboxDir = sandboxOf(owner, state.config.workDir);
   const user = ("task" in owner ? owner.task.info : owner.info).command?.user || framework.user;
   const place = { containerId, frameworkId, executorId, framework: { ...framework, user }, sandboxDir };
-  return { ...place, ...("task" in owner ? taskPlace(context, owner, framework, sandboxDir) : executorPlace(owner)) };
+  return { ...place, ...("task" in owner ? taskEnvironment(context, owner, framework, sandboxDir) : executorEnvironment(owner)) };
 }
 
-function calledPlace({ state }: ApiContext, spec: ContainerSpec | undefined): Place | undefined {
-  const framework = spec?.frameworkId === "" ? nobodys : state.frameworks.get(spec?.frameworkId ?? "")?.info;
+function apiContainer({ state }: ApiContext, spec: ContainerSpec | undefined): ParentContainer | undefined {
+  const framework = spec?.frameworkId === "" ? noFramework : state.frameworks.get(spec?.frameworkId ?? "")?.info;
   if (!spec || !framework) return undefined;
   const { containerId, frameworkId, executorId, containerizer, environment, sandboxDir, user = "" } = spec;
   return {
@@ -51,17 +51,17 @@ function calledPlace({ state }: ApiContext, spec: ContainerSpec | undefined): Pl
   };
 }
 
-function executorPlace({ spec }: ExecutorRecord): Pick<Place, "containerizer" | "environment"> {
+function executorEnvironment({ spec }: ExecutorRecord): Pick<ParentContainer, "containerizer" | "environment"> {
   return { containerizer: spec?.containerizer ?? "mesos", environment: spec?.environment ?? {} };
 }
 
-/** The variables that its command was started with: made again, for they are not kept. */
-function taskPlace(
+/** Recomputes the environment that the task's command was started with, because it is not stored. */
+function taskEnvironment(
   { state }: ApiContext,
   run: TaskRun,
   framework: FrameworkInfo,
   sandboxDir: string,
-): Pick<Place, "containerizer" | "environment"> {
+): Pick<ParentContainer, "containerizer" | "environment"> {
   const { info } = run.task;
   const { frameworkId, executorId, containerId } = run;
   const containerizer = containerizerOf(info);

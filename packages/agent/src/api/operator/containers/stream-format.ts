@@ -10,13 +10,13 @@ import {
 } from "@mesolite/http-api";
 import { err, ok, type Result } from "@mesolite/base";
 
-/** How a streamed answer is written: always as records, whatever its type is called. */
+/** The format of a streaming response. The body is always RecordIO, whatever the content type says. */
 export interface StreamFormat {
   readonly messages: ContentFormat;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** The original's order: who takes anything gets `application/json`, with records in it. */
+/** Negotiates in the same order as Apache Mesos: a client that accepts anything gets RecordIO labeled as `application/json`. */
 export function streamFormat(request: ApiRequest): Result<StreamFormat, HttpReply> {
   const accept = header(request, "accept");
   const messageAccept = header(request, "message-accept");
@@ -33,7 +33,7 @@ export function streamFormat(request: ApiRequest): Result<StreamFormat, HttpRepl
   return ok({ messages, headers: { "Content-Type": recordType, "Message-Content-Type": mediaTypes[messages] } });
 }
 
-/** Whether the request's body is a stream of records: only ATTACH_CONTAINER_INPUT has one. */
+/** Whether the request body is a RecordIO stream. Only ATTACH_CONTAINER_INPUT has one. */
 export function isStreamed(headers: ApiRequest["headers"]): boolean {
   return headers["content-type"] === recordType;
 }
