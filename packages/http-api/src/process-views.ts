@@ -1,11 +1,11 @@
-/** What every daemon says of its program and its machine, whatever it does. */
+/** The build and system information that every daemon reports. */
 import { jsonDouble } from "@mesolite/wire";
 import { quote } from "./quote.ts";
 
-/** What this program was made from. Absent fields are left out of answers. */
+/** Build information. Absent fields are omitted from responses. */
 export interface BuildInfo {
   readonly version: string;
-  /** As text: `2026-11-22 06:31:20`. */
+  /** Formatted like `2026-11-22 06:31:20`. */
   readonly date: string;
   readonly timeSeconds: number;
   readonly user: string;
@@ -16,14 +16,14 @@ export interface BuildInfo {
 
 /** The machine's load, read by the shell. */
 export interface SystemStats {
-  /** Over 1, 5 and 15 minutes. */
+  /** The load averages over 1, 5 and 15 minutes. */
   readonly load: readonly [number, number, number];
   readonly cpus: number;
   readonly memTotalBytes: number;
   readonly memFreeBytes: number;
 }
 
-/** The build's members in the order of `/state`, without braces. */
+/** Returns the build fields as JSON without braces, in the order that `/state` uses. */
 export function buildMembers(build: BuildInfo): string {
   let json = `"version":${quote(build.version)}`;
   if (build.gitSha !== undefined) json += `,"git_sha":${quote(build.gitSha)}`;
@@ -36,7 +36,7 @@ export function flagsObject(flags: ReadonlyMap<string, string>): string {
   return `{${[...flags].map(([name, value]) => `${quote(name)}:${quote(value)}`).join(",")}}`;
 }
 
-/** Sorted by name, unlike the same members of `/state`. */
+/** The fields are sorted by name, unlike in `/state`. */
 export function versionJson(build: BuildInfo): string {
   let json = `{"build_date":${quote(build.date)},"build_time":${jsonDouble(build.timeSeconds)},"build_user":${quote(build.user)}`;
   if (build.gitBranch !== undefined) json += `,"git_branch":${quote(build.gitBranch)}`;

@@ -1,4 +1,4 @@
-/** Metrics in the text format that Prometheus fetches. */
+/** The content type of the Prometheus text format. */
 import type { HttpBody, HttpReply } from "./answer.ts";
 
 export const prometheusType = "text/plain; version=0.0.4; charset=utf-8";

@@ -1,7 +1,9 @@
-/** Text that needs no escape is only wrapped: ids, hosts and states are most of what a state answer quotes. */
+/**
+ * Matches text that needs no escaping. This fast path covers IDs, hosts and states, which are most strings in a state response.
+ */
 const plain = /^[\x20\x21\x23-\x5b\x5d-\x7e]*$/;
 
-/** JSON text of a string. */
+/** Returns a string as a JSON literal. */
 export function quote(text: string): string {
   return plain.test(text) ? `"${text}"` : JSON.stringify(text);
 }

@@ -24,19 +24,19 @@ function ask(method: string, path: string, isBusy = false): string | undefined {
   return answer && `${answer.status} ${[...(answer.body as Iterable<string>)].join("")}`;
 }
 
-it("finds a daemon's own rows with and without its process, old ones with .json too", () => {
+it("routes a daemon's own paths with and without the process prefix, and legacy paths with .json", () => {
   const paths = ["/state", "/state.json", "/daemon/state", "/daemon/state.json", "/quota", "/daemon/quota", "/version", "/help"];
   expect(new Set(table.keys())).toEqual(new Set(paths));
 });
 
-it("shortens a path until a row fits, and tells the handler what is below it", () => {
+it("matches the longest route prefix and passes the rest of the path to the handler", () => {
   expect(ask("GET", "/version//")).toBe("200 [1,2]");
   expect(ask("PUT", "/daemon/quota/a/b/")).toBe("200 /a/b");
   expect(ask("GET", "/versions")).toBeUndefined();
   expect(ask("GET", `/state${"/x".repeat(10_000)}`)).toBe('200 {"busy":false}');
 });
 
-it("turns away at the gate, then for the method", () => {
+it("checks the gate before the method", () => {
   expect(ask("DELETE", "/state", true)).toBe("503 later");
   expect(ask("DELETE", "/state")).toBe('200 {"busy":false}');
   expect(ask("DELETE", "/quota", true)).toBe(
@@ -44,7 +44,7 @@ it("turns away at the gate, then for the method", () => {
   );
 });
 
-it("lists all rows once in /help, with the methods that they name", () => {
+it("lists each route once in /help, with its methods", () => {
   const lines = ask("GET", "/help")?.match(/^\*.*/gm);
   expect(lines).toEqual([
     "* `GET, PUT /daemon/quota`: Who may have how much.",

@@ -1,33 +1,36 @@
-/** The router of master and agent: a table of endpoints by path, and how a request finds its row and is answered by it. */
+/** The router of the master and the agent: a table of routes by path, route lookup, and dispatch to handlers. */
 import { emptyReply, type HttpReply, methodNotAllowed, textReply } from "./answer.ts";
 import { textBody } from "./chunks.ts";
 import { helpReply } from "./help.ts";
 import { jsonOrJsonp } from "./jsonp.ts";
 import type { ApiRequest } from "./request.ts";
 
-/** Whose credentials an endpoint asks for when authentication is on. Its name is `mesos-master-` or `mesos-agent-` and this. */
+/** The authentication realm of an endpoint. The full realm name is this value prefixed with `mesos-master-` or `mesos-agent-`. */
 export type Realm = "readonly" | "readwrite" | "scheduler" | "executor" | "resource-provider" | "none";
 
-/** @param below what of the path is below its route: `/ROLE` of `/quota/ROLE` */
+/** @param below the rest of the path after the route, such as `/ROLE` in `/quota/ROLE` */
 export type RouteHandler<Context, Answer> = (request: ApiRequest, context: Context, below: string) => Answer;
 
-/** By method; `*` for all that are not named. Without `*` any other method gets 405. */
+/** Handlers by HTTP method, where `*` matches all other methods. Without `*`, other methods get 405. */
 type Methods<Context, Answer> = Readonly<Record<string, RouteHandler<Context, Answer>>>;
 
 export interface Route<Context, Answer> {
-  /** One sentence, for `/help`. */
+  /** A one-sentence description for `/help`. */
   readonly about: string;
   readonly realm: Realm;
-  /** Somebody with the token of an executor is let in as well; what he may do there is the handler's to say. */
+  /** Whether executor tokens are also accepted. The handler must then check what the executor may do. */
   readonly takesTokens?: boolean;
-  /** Answers in place of the handlers while this daemon can't: it does not lead, or has not recovered yet. */
+  /**
+   * Responds instead of the handlers while the daemon cannot serve the route, because it is not the leader or is still
+   * recovering.
+   */
   readonly gate?: (request: ApiRequest, context: Context) => HttpReply | undefined;
   readonly methods: Methods<Context, Answer>;
 }
 
 type Access<Context> = Partial<Pick<Route<Context, unknown>, "realm" | "gate" | "takesTokens">>;
 
-/** A row of the table. A single handler answers to every method; whoever may read may ask, unless `access` says otherwise. */
+/** Defines a route. A single handler serves all methods. The realm is `readonly` unless `access` overrides it. */
 export function route<Context, Answer>(
   about: string,
   handlers: RouteHandler<Context, Answer> | Methods<Context, Answer>,
@@ -36,10 +39,10 @@ export function route<Context, Answer>(
   return { about, realm: "readonly", ...access, methods: typeof handlers === "function" ? { "*": handlers } : handlers };
 }
 
-/** Writes the text of an answer: whole, or in parts that are sent as they come. */
+/** Produces a response body, either as one string or in parts that are streamed. */
 export type WriteText<Context> = (context: Context, query: ReadonlyMap<string, string>) => string | Iterable<string>;
 
-/** A row that answers JSON to every method, as the original does. */
+/** Defines a route that returns JSON for every method, as Apache Mesos does. */
 export function read<Context>(about: string, write: WriteText<Context>, access?: Access<Context>): Route<Context, HttpReply> {
   return route(about, jsonView(write), access);
 }
@@ -49,7 +52,7 @@ export function jsonView<Context>(write: WriteText<Context>): RouteHandler<Conte
   return ({ query }, context) => jsonOrJsonp(textBody(write(context, query)), query.get("jsonp"));
 }
 
-/** Says by its status alone that the daemon runs. */
+/** The health check handler, which responds with an empty 200. */
 export function alive(): HttpReply {
   return emptyReply(200);
 }
@@ -58,10 +61,12 @@ type Rows<Context, Answer> = Readonly<Record<string, Route<Context, Answer>>>;
 export type RouteTable<Context, Answer> = ReadonlyMap<string, Route<Context, Answer>>;
 
 /**
- * Every path that a daemon answers, `/help` among them.
- * @param id of the libprocess process that has the daemon's own rows: they are found with and without it, `/master/state` and `/state`
- * @param common rows of the process as a whole
- * @param old own paths that tools still ask for with `.json` behind them, as files are; the original dropped these spellings in 1.8
+ * Builds the table of all paths that a daemon serves, including `/help`.
+ * @param id the daemon's libprocess ID; its own routes are served with and without this prefix, as in `/master/state` and
+ * `/state`
+ * @param common the process-level routes
+ * @param old own paths that are also served with a `.json` suffix, like `/files/…`, because tools still use it although Apache
+ * Mesos dropped it in 1.8
  */
 export function routeTable<Context, Answer>(
   id: string,
@@ -78,7 +83,7 @@ export function routeTable<Context, Answer>(
     about,
     methods: Object.keys(methods).filter((method) => method !== "*"),
   }));
-  // The list does not name itself.
+  // `/help` does not list itself.
   return table.set(
     "/help",
     route("", (request) => helpReply(request, endpoints), { realm: "none" }),
@@ -90,13 +95,13 @@ export interface FoundRoute<Context, Answer> {
   readonly below: string;
 }
 
-/** Longer than any route: a path's beginning beyond it is not looked up. */
-const longestRouteChars = 100;
+/** Longer than any route. Longer path prefixes are not looked up. */
+const maxRouteChars = 100;
 
 /**
- * The route of a path as libprocess finds it: slashes at its end go, then the path is shortened part by part until a route fits.
- * @param path decoded, without query
- * @returns the route, and what of the path is below it ("" or "/x/y"); undefined when none fits
+ * Finds a route as libprocess does: strips trailing slashes, then removes path segments from the end until a route matches.
+ * @param path the decoded path without the query
+ * @returns the route and the rest of the path ("" or "/x/y"), or undefined if no route matches
  */
 export function nearestRoute<Context, Answer>(
   table: RouteTable<Context, Answer>,
@@ -105,13 +110,13 @@ export function nearestRoute<Context, Answer>(
   let length = path.length;
   while (path[length - 1] === "/") length--;
   for (let end = length; end > 0; end = path.lastIndexOf("/", end - 1)) {
-    const found = end <= longestRouteChars ? table.get(path.slice(0, end)) : undefined;
+    const found = end <= maxRouteChars ? table.get(path.slice(0, end)) : undefined;
     if (found !== undefined) return { route: found, below: path.slice(end, length) };
   }
   return undefined;
 }
 
-/** Answers one request for a route. The caller has authenticated it against the route's realm. */
+/** Dispatches a request to a route. The caller must already have authenticated it against the route's realm. */
 export function answerRoute<Context, Answer>(
   { route: { gate, methods, takesTokens = false }, below }: FoundRoute<Context, Answer>,
   request: ApiRequest,

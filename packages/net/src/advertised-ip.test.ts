@@ -3,23 +3,23 @@ import { expect, test } from "vitest";
 import { advertisedIp, isAnyAddress } from "./advertised-ip.ts";
 import { listenFault } from "./listen-fault.ts";
 
-test("a definite address is advertised as it is", async () => {
+test("advertises a specific bind address unchanged", async () => {
   expect(await advertisedIp("127.0.0.2", "127.0.0.1")).toBe("127.0.0.2");
   expect(await advertisedIp("localhost")).toMatch(/^127\./);
 });
 
-test("an any-address advertises the route to the master, never itself", async () => {
+test("for a wildcard address, advertises the source address of the route to the master", async () => {
   for (const any of ["0.0.0.0", "::", undefined]) expect(await advertisedIp(any, "127.0.0.1")).toBe("127.0.0.1");
 });
 
-test("without a master, or with one that can't be resolved, it is an address of this machine", async () => {
+test("advertises a local address if there is no master or its name does not resolve", async () => {
   for (const towards of [undefined, "no-such-host.invalid"]) {
     const ip = await advertisedIp("0.0.0.0", towards);
     expect([isIPv4(ip), isAnyAddress(ip)]).toEqual([true, false]);
   }
 });
 
-test("a port that is taken is named with the flag to change", async () => {
+test("the error for a port in use names the flag to change", async () => {
   const server = createServer();
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const { port } = server.address() as { port: number };
@@ -31,7 +31,7 @@ test("a port that is taken is named with the flag to change", async () => {
   await new Promise((resolve) => server.close(resolve));
 });
 
-test("a port that is none is named with the flag", () => {
+test("the error for an invalid port names the flag", () => {
   let error: unknown;
   try {
     createServer().listen(99_999);

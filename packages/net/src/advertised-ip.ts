@@ -4,17 +4,17 @@ import { isIPv4 } from "node:net";
 import { hostname, networkInterfaces } from "node:os";
 
 /**
- * The IPv4 address that others are told, for a daemon that listens on `bindIp`. A definite address is told as it is. An
- * any-address is never told: instead the address of the route to `towards` (the master), else what the host's name resolves to,
- * else the first address of an interface, else 127.0.0.1.
- * @param towards host that this daemon talks to, if it talks to one
+ * Returns the IPv4 address to advertise for a daemon that listens on `bindIp`. A specific address is advertised unchanged. For a
+ * wildcard address, the first available of these is used: the source address of the route to `towards` (the master), the address
+ * of the hostname, the first interface address, or 127.0.0.1.
+ * @param towards a host that this daemon connects to, if any
  */
 export async function advertisedIp(bindIp: string | undefined, towards?: string): Promise<string> {
   if (bindIp !== undefined && !isAnyAddress(bindIp)) return isIPv4(bindIp) ? bindIp : resolve(bindIp);
   const route = towards === undefined ? undefined : await routeTo(towards).catch(() => undefined);
   if (route !== undefined && !isAnyAddress(route)) return route;
   const named = await resolve(hostname()).catch(() => undefined);
-  // Debian lets a host's own name mean 127.0.1.1, where nobody else would find it.
+  // Debian resolves a host's own name to 127.0.1.1, which other machines cannot reach.
   if (named !== undefined && !isAnyAddress(named) && !named.startsWith("127.")) return named;
   return firstInterface() ?? named ?? "127.0.0.1";
 }
@@ -27,7 +27,7 @@ async function resolve(host: string): Promise<string> {
   return (await lookup(host, { family: 4 })).address;
 }
 
-/** Connecting a UDP socket sends nothing, but makes the kernel choose the address to send from. */
+/** Connecting a UDP socket sends nothing, but makes the kernel choose the source address. */
 async function routeTo(host: string): Promise<string> {
   const target = await resolve(host);
   const socket = createSocket("udp4");

@@ -11,15 +11,15 @@ import {
 } from "@mesolite/resources";
 import { jsonDouble } from "@mesolite/wire";
 
-/** Amounts by name, whatever role they are reserved or allocated to. Revocable ones count under `<name>_revocable`. */
+/** Resource amounts by name, summed across roles. Revocable resources are counted under `<name>_revocable`. */
 export interface ResourceTotals {
-  /** In whole thousandths, so that sums are exact. */
+  /** In integer thousandths, so that sums are exact. */
   readonly scalarMillis: Map<string, number>;
   readonly ranges: Map<string, Range[]>;
   readonly sets: Map<string, Set<string>>;
 }
 
-/** These four are shown even when there is nothing of them, in the order in which the original happens to print them. */
+/** These four are always shown, even if zero, in the order in which Apache Mesos happens to print them. */
 const always = ["disk", "mem", "gpus", "cpus"] as const;
 
 export function newTotals(): ResourceTotals {
@@ -33,7 +33,7 @@ export function addToTotals(totals: ResourceTotals, resources: readonly Resource
       totals.scalarMillis.set(name, (totals.scalarMillis.get(name) ?? 0) + toMillis(resource.scalar.value));
     } else if (resource.ranges !== undefined) {
       const held = totals.ranges.get(name) ?? [];
-      // One by one: as arguments of a single call, more than some 100,000 would be too many.
+      // Push one at a time, because spreading more than about 100,000 arguments overflows the stack.
       for (const range of resource.ranges.range ?? []) held.push(range);
       totals.ranges.set(name, held);
     } else if (resource.set !== undefined) {
@@ -53,7 +53,7 @@ export function totalsJson(totals: ResourceTotals): string {
   return `{${json.slice(1)}}`;
 }
 
-/** The v0 form of resources: one number or text for each name, whatever list it stands in. */
+/** Formats resources in the v0 form: one number or string per name, summed over all lists. */
 export function resourcesJson(...lists: readonly (readonly Resource[])[]): string {
   const [first = [], ...more] = lists;
   return (more.length === 0 ? plainJson(first) : undefined) ?? totalsOf(lists);
@@ -65,7 +65,7 @@ function totalsOf(lists: readonly (readonly Resource[])[]): string {
   return totalsJson(totals);
 }
 
-/** What nearly every task holds, without collections in between: some of the four usual scalars, each once. */
+/** A fast path without intermediate collections for the common case: only non-revocable cpus, mem, disk and gpus. */
 function plainJson(resources: readonly Resource[]): string | undefined {
   let disk = 0;
   let mem = 0;

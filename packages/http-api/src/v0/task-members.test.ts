@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { statusesJson } from "./task-members.ts";
 
-test("a status tells its message only of a limit that was met, and of that the first line", () => {
+test("includes a status message only for a resource limit violation, and only its first line", () => {
   const status = { task_id: { value: "t" }, state: "TASK_FAILED", timestamp: 1, message: "too\nmuch" } as const;
   const told = { ...status, reason: "REASON_CONTAINER_LIMITATION_DISK" } as const;
   expect(JSON.parse(statusesJson([status, told]))).toEqual([

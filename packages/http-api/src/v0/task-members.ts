@@ -1,4 +1,4 @@
-/** What master and agent write alike of a task in v0 JSON. */
+/** The v0 JSON task fields that the master and the agent share. */
 import {
   CgroupInfo,
   ContainerID,
@@ -13,15 +13,15 @@ import {
 } from "@mesolite/wire";
 import { quote, quoteAll } from "../quote.ts";
 
-/** With the comma before it; nothing where a task has no limits. */
+/** Returns the `limits` field with a leading comma, or an empty string if the task has no limits. */
 export function limitsJson(limits: Readonly<Record<string, { readonly value: number }>>): string {
   const entries = Object.entries(limits).map(([name, scalar]) => `${quote(name)}:${jsonDouble(scalar.value)}`);
   return entries.length === 0 ? "" : `,"limits":{${entries.join(",")}}`;
 }
 
-/** A list of labels without the message around it. */
+/** Returns the labels as a bare JSON array, without the enclosing message. */
 export function labelsJson(labels: Labels): string {
-  const text = LabelsCodec.toJsonText(labels); // Made once for labels that many tasks share.
+  const text = LabelsCodec.toJsonText(labels); // The text is cached for labels that many tasks share.
   return text === "{}" ? "[]" : text.slice('{"labels":'.length, -1);
 }
 
@@ -37,13 +37,14 @@ function statusJson(status: TaskStatus): string {
   if (status.labels !== undefined) json += `,"labels":${labelsJson(status.labels)}`;
   if (status.container_status !== undefined) json += `,"container_status":${containerStatusJson(status.container_status)}`;
   if (status.healthy !== undefined) json += `,"healthy":${status.healthy}`;
-  // The original leaves out all messages. By this one the pages tell which limit a task has met; the lines after the first are statistics.
+  // Apache Mesos omits all status messages. The web UI needs this one to show which limit the task exceeded. The lines after the
+  // first are statistics.
   if (status.reason?.startsWith("REASON_CONTAINER_LIMITATION") && status.message !== undefined)
     json += `,"message":${quote(status.message.split("\n", 1)[0] ?? "")}`;
   return `${json}}`;
 }
 
-/** Less than the message: no pids. */
+/** Writes a subset of the message's fields, without pids. */
 function containerStatusJson(status: ContainerStatus): string {
   const fields: string[] = [];
   if (status.container_id !== undefined) fields.push(`"container_id":${ContainerID.toJsonText(status.container_id)}`);

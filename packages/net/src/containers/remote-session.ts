@@ -1,6 +1,6 @@
 /**
- * Runs a command in a container of any Mesos agent and talks to it: the agent's operator API, as far as that takes. One connection
- * brings the output, one takes the input, and one waits for the end.
+ * Runs an interactive command in a container on any Mesos agent, through the agent's operator API. A session uses three
+ * connections: one for output, one for input, and one that waits for the exit status.
  */
 import { type IncomingMessage, type OutgoingHttpHeaders, type ClientRequest, request } from "node:http";
 import { urlToHttpOptions } from "node:url";
@@ -12,9 +12,9 @@ import { agent, type CommandInfo, type ContainerID, encodeRecord, RecordDecoder 
 
 export interface RemoteCommand {
   readonly command: CommandInfo;
-  /** On a terminal of this size. */
+  /** If set, the command runs on a terminal of this size. */
   readonly terminal?: TerminalSize | undefined;
-  /** The `Authorization` header of all that is asked of the agent. */
+  /** The `Authorization` header for all requests to the agent. */
   readonly authorization?: string | undefined;
 }
 
@@ -24,15 +24,15 @@ export interface RemoteOutput {
 }
 
 export interface RemoteSession {
-  /** @throws a sentence when the connection breaks */
+  /** @throws if the connection breaks */
   readonly output: AsyncIterable<RemoteOutput>;
-  /** Resolves when there is room for more. */
+  /** Resolves when more input can be written. */
   write(bytes: Uint8Array): Promise<void>;
   endInput(): void;
   resize(size: TerminalSize): void;
-  /** As a shell tells it: 128 + the signal that ended the command. Undefined: nobody knows. */
+  /** The exit status as a shell reports it (128 + the signal number if the command was killed), or undefined if it is unknown. */
   readonly status: Promise<number | undefined>;
-  /** Ends the command, if it runs. */
+  /** Kills the command if it is still running. */
   close(): void;
 }
 
@@ -40,31 +40,34 @@ export type SessionProblem =
   | { readonly kind: "unreachable"; readonly message: string }
   | { readonly kind: "refused"; readonly status: number; readonly message: string };
 
-interface Door {
+interface Endpoint {
   readonly origin: string;
   readonly authorization: string | undefined;
 }
 
 const protobuf = "application/x-protobuf";
 const connectTimeoutMs = 10_000;
-/** Signs of life on the way in, as the original's clients send them: between are proxies that close what is silent. */
+/**
+ * The heartbeat interval on the input stream. Like Apache Mesos's clients, we send heartbeats because proxies close idle
+ * connections.
+ */
 const heartbeatMs = 30_000;
-/** Of the text of a refusal. */
-const keptChars = 1_000;
+/** Error response bodies are truncated to this length. */
+const maxErrorChars = 1_000;
 
 /**
- * @param origin `http://host:port`; a login may stand before the host, as in `openUrl`
- * @param id of the session: one that the agent has not had
- * @param place the container to run in
+ * @param origin `http://host:port`, optionally with credentials before the host, as in `openUrl`
+ * @param id the session's container ID, which must be new to the agent
+ * @param parent the container to run in
  */
 export async function openRemoteSession(
   origin: string,
   id: string,
-  place: ContainerID,
+  parent: ContainerID,
   { command, terminal, authorization }: RemoteCommand,
 ): Promise<Result<RemoteSession, SessionProblem>> {
-  const door: Door = { origin, authorization };
-  const container_id: ContainerID = { value: id, parent: place };
+  const endpoint: Endpoint = { origin, authorization };
+  const container_id: ContainerID = { value: id, parent };
   const container = terminal && ({ type: "MESOS", tty_info: { window_size: terminal } } as const);
   const launch: agent.Call = {
     type: "LAUNCH_NESTED_CONTAINER_SESSION",
@@ -72,9 +75,9 @@ export async function openRemoteSession(
   };
   try {
     const accept = { "Content-Type": protobuf, Accept: recordType, "Message-Accept": protobuf };
-    const output = await answerTo(post(door, accept, agent.Call.encode(launch)));
-    if (output.statusCode !== 200) return err(await refusalOf(output));
-    return ok(new OpenSession(door, container_id, output));
+    const output = await responseTo(post(endpoint, accept, agent.Call.encode(launch)));
+    if (output.statusCode !== 200) return err(await errorOf(output));
+    return ok(new OpenSession(endpoint, container_id, output));
   } catch (error) {
     return err({ kind: "unreachable", message: (error as Error).message });
   }
@@ -83,27 +86,27 @@ export async function openRemoteSession(
 class OpenSession implements RemoteSession {
   readonly output: AsyncIterable<RemoteOutput>;
   readonly status: Promise<number | undefined>;
-  readonly #answer: IncomingMessage;
+  readonly #response: IncomingMessage;
   readonly #input: ClientRequest;
-  readonly #beat: NodeJS.Timeout;
+  readonly #heartbeat: NodeJS.Timeout;
 
-  constructor(door: Door, container_id: ContainerID, answer: IncomingMessage) {
-    this.#answer = answer;
-    this.output = outputOf(answer);
-    this.status = exitStatus(door, container_id);
+  constructor(endpoint: Endpoint, container_id: ContainerID, response: IncomingMessage) {
+    this.#response = response;
+    this.output = outputOf(response);
+    this.status = exitStatus(endpoint, container_id);
     const types = { "Content-Type": recordType, "Message-Content-Type": protobuf, Accept: protobuf };
-    this.#input = post(door, types);
-    // The agent answers when it takes no more; what has become of the command is told by the others.
+    this.#input = post(endpoint, types);
+    // The agent responds when it stops accepting input. The other two connections report the command's outcome.
     this.#input.on("error", () => undefined).on("response", (taken) => taken.resume());
     this.#send({ type: "CONTAINER_ID", container_id });
     const heartbeat = { interval: { nanoseconds: heartbeatMs * 1e6 } };
-    this.#beat = setInterval(() => this.#control({ type: "HEARTBEAT", heartbeat }), heartbeatMs).unref();
-    answer.once("close", () => this.close());
+    this.#heartbeat = setInterval(() => this.#control({ type: "HEARTBEAT", heartbeat }), heartbeatMs).unref();
+    response.once("close", () => this.close());
   }
 
   async write(data: Uint8Array): Promise<void> {
     const input = this.#input;
-    if (data.length === 0 || input.destroyed) return; // Nothing means the end.
+    if (data.length === 0 || input.destroyed) return; // Empty data would signal the end of the input.
     await new Promise<void>((resolve) => {
       const done = (): void => {
         input.off("close", done);
@@ -123,9 +126,9 @@ class OpenSession implements RemoteSession {
   }
 
   close(): void {
-    clearInterval(this.#beat);
+    clearInterval(this.#heartbeat);
     this.#input.destroy();
-    this.#answer.destroy();
+    this.#response.destroy();
   }
 
   #control(control: agent.ProcessIO_Control): void {
@@ -139,9 +142,9 @@ class OpenSession implements RemoteSession {
   }
 }
 
-async function* outputOf(answer: IncomingMessage): AsyncGenerator<RemoteOutput> {
+async function* outputOf(response: IncomingMessage): AsyncGenerator<RemoteOutput> {
   const records = new RecordDecoder();
-  for await (const chunk of answer) {
+  for await (const chunk of response) {
     const batch = records.push(chunk as Buffer);
     for (const record of batch.records) {
       const { type, data } = agent.ProcessIO.decode(record);
@@ -152,14 +155,14 @@ async function* outputOf(answer: IncomingMessage): AsyncGenerator<RemoteOutput> 
   }
 }
 
-/** Asked for at the start: an agent of the original forgets a session when it has ended. */
-async function exitStatus(door: Door, container_id: ContainerID): Promise<number | undefined> {
+/** Requested when the session starts, because an Apache Mesos agent forgets a session once it has exited. */
+async function exitStatus(endpoint: Endpoint, container_id: ContainerID): Promise<number | undefined> {
   const call: agent.Call = { type: "WAIT_NESTED_CONTAINER", wait_nested_container: { container_id } };
   try {
-    const answer = await answerTo(post(door, { "Content-Type": protobuf, Accept: protobuf }, agent.Call.encode(call)));
+    const response = await responseTo(post(endpoint, { "Content-Type": protobuf, Accept: protobuf }, agent.Call.encode(call)));
     const chunks: Buffer[] = [];
-    for await (const chunk of answer) chunks.push(chunk as Buffer);
-    if (answer.statusCode !== 200) return undefined;
+    for await (const chunk of response) chunks.push(chunk as Buffer);
+    if (response.statusCode !== 200) return undefined;
     const told = agent.Response.decode(Buffer.concat(chunks)).wait_nested_container?.exit_status;
     return told === undefined ? undefined : shellStatus(told);
   } catch {
@@ -167,13 +170,13 @@ async function exitStatus(door: Door, container_id: ContainerID): Promise<number
   }
 }
 
-/** From the form of wait(2). */
+/** Converts a wait(2) status. */
 function shellStatus(status: number): number {
   const signal = status & 0x7f;
   return signal === 0 ? (status >> 8) & 0xff : 128 + signal;
 }
 
-function post({ origin, authorization }: Door, types: OutgoingHttpHeaders, body?: Uint8Array): ClientRequest {
+function post({ origin, authorization }: Endpoint, types: OutgoingHttpHeaders, body?: Uint8Array): ClientRequest {
   const url = new URL(`${origin}/api/v1`);
   const headers = { ...types, ...(authorization === undefined ? loginOf(url) : { Authorization: authorization }) };
   const sent = request({
@@ -183,7 +186,7 @@ function post({ origin, authorization }: Door, types: OutgoingHttpHeaders, body?
     headers,
     ...nodeConnection(url, connectTimeoutMs),
   });
-  // Only until it is connected: a session may be silent for hours.
+  // The timeout only covers connecting, because a session may be idle for hours.
   sent.setTimeout(connectTimeoutMs, () => sent.destroy(new Error(`connection timed out after ${connectTimeoutMs / 1000} s`)));
   sent.once("socket", (socket) => {
     if (socket.connecting) socket.once("connect", () => sent.setTimeout(0));
@@ -194,20 +197,20 @@ function post({ origin, authorization }: Door, types: OutgoingHttpHeaders, body?
   return sent;
 }
 
-function answerTo(sent: ClientRequest): Promise<IncomingMessage> {
+function responseTo(sent: ClientRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     sent.on("response", resolve);
-    // A name with several addresses fails with an error for each, and no words of its own.
+    // Connecting to a name with several addresses fails with an aggregate error that has an empty message.
     sent.on("error", (error: NodeJS.ErrnoException) => reject(error.message === "" ? new Error(error.code) : error));
   });
 }
 
-async function refusalOf(answer: IncomingMessage): Promise<SessionProblem> {
+async function errorOf(response: IncomingMessage): Promise<SessionProblem> {
   let text = "";
-  for await (const chunk of answer) {
+  for await (const chunk of response) {
     text += String(chunk);
-    if (text.length > keptChars) break;
+    if (text.length > maxErrorChars) break;
   }
-  const status = answer.statusCode ?? 0;
-  return { kind: "refused", status, message: text.trim().slice(0, keptChars) || `HTTP ${status}` };
+  const status = response.statusCode ?? 0;
+  return { kind: "refused", status, message: text.trim().slice(0, maxErrorChars) || `HTTP ${status}` };
 }

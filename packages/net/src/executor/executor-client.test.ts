@@ -13,12 +13,12 @@ afterEach(async () => {
   for (const close of closers.splice(0).reverse()) await close();
 });
 
-/** An agent as far as the client sees it. It acknowledges nothing by itself. */
+/** A mock agent. It never acknowledges updates by itself. */
 class Agent {
   readonly calls: executor.Call[] = [];
   readonly headers: IncomingMessage["headers"][] = [];
   readonly paths: (string | undefined)[] = [];
-  /** Answers to the next calls, in place of the usual ones. */
+  /** Status codes that override the responses to the next calls. */
   readonly refusals: number[] = [];
   readonly #kind: ContentKind;
   #listening: HttpListening | undefined;
@@ -139,29 +139,32 @@ const launch: executor.Event = {
   launch: { task: { name: "t", task_id: { value: "t" }, agent_id: { value: "S" } } },
 };
 
-test.each(["json", "protobuf"] as const)("a task from launch to its acknowledged end, over %s", async (contentKind) => {
-  const agent = await agentOf(contentKind);
-  const { client, events } = connect(agent.port, { token: "a.b.c" }, { contentKind });
-  await vi.waitFor(() => expect(events).toEqual(["SUBSCRIBED"]));
-  expect(agent.calls[0]).toMatchObject({ type: "SUBSCRIBE", executor_id: { value: "E" }, framework_id: { value: "F" } });
-  expect(agent.headers[0]).toMatchObject({ authorization: "Bearer a.b.c" });
-  expect(agent.paths[0]).toBe("/slave(1)/api/v1/executor");
-  agent.send(launch);
-  await vi.waitFor(() => expect(events).toContain("LAUNCH"));
-  expect(client.update(update("TASK_RUNNING", 1))).toBe(true);
-  const message = client.message(new Uint8Array([7]));
-  client.update(update("TASK_FINISHED", 2));
-  expect(await message).toEqual({ kind: "accepted" });
-  await vi.waitFor(() => expect(agent.ofType("UPDATE")).toHaveLength(2));
-  expect(agent.calls.map(({ type }) => type)).toEqual(["SUBSCRIBE", "UPDATE", "MESSAGE", "UPDATE"]);
-  expect(agent.ofType("UPDATE")[0]?.update?.status).toEqual(update("TASK_RUNNING", 1));
-  expect(client.unacknowledged).toBe(2);
-  agent.acknowledge(update("TASK_RUNNING", 1));
-  agent.acknowledge(update("TASK_FINISHED", 2));
-  await vi.waitFor(() => expect(client.unacknowledged).toBe(0));
-});
+test.each(["json", "protobuf"] as const)(
+  "runs a task from launch to its acknowledged terminal update over %s",
+  async (contentKind) => {
+    const agent = await agentOf(contentKind);
+    const { client, events } = connect(agent.port, { token: "a.b.c" }, { contentKind });
+    await vi.waitFor(() => expect(events).toEqual(["SUBSCRIBED"]));
+    expect(agent.calls[0]).toMatchObject({ type: "SUBSCRIBE", executor_id: { value: "E" }, framework_id: { value: "F" } });
+    expect(agent.headers[0]).toMatchObject({ authorization: "Bearer a.b.c" });
+    expect(agent.paths[0]).toBe("/slave(1)/api/v1/executor");
+    agent.send(launch);
+    await vi.waitFor(() => expect(events).toContain("LAUNCH"));
+    expect(client.update(update("TASK_RUNNING", 1))).toBe(true);
+    const message = client.message(new Uint8Array([7]));
+    client.update(update("TASK_FINISHED", 2));
+    expect(await message).toEqual({ kind: "accepted" });
+    await vi.waitFor(() => expect(agent.ofType("UPDATE")).toHaveLength(2));
+    expect(agent.calls.map(({ type }) => type)).toEqual(["SUBSCRIBE", "UPDATE", "MESSAGE", "UPDATE"]);
+    expect(agent.ofType("UPDATE")[0]?.update?.status).toEqual(update("TASK_RUNNING", 1));
+    expect(client.unacknowledged).toBe(2);
+    agent.acknowledge(update("TASK_RUNNING", 1));
+    agent.acknowledge(update("TASK_FINISHED", 2));
+    await vi.waitFor(() => expect(client.unacknowledged).toBe(0));
+  },
+);
 
-test("an agent that comes back is told what it did not acknowledge, once, and then what is new", async () => {
+test("sends unacknowledged updates once to a restarted agent, followed by new ones", async () => {
   const agent = await agentOf();
   const { client, events, ends } = connect(agent.port);
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -172,7 +175,7 @@ test("an agent that comes back is told what it did not acknowledge, once, and th
   await agent.close();
   await vi.waitFor(async () => expect(await client.message(new Uint8Array(1))).toMatchObject({ kind: "failed" }));
   client.update(update("TASK_FINISHED", 2));
-  agent.refusals.push(503); // It has not finished its recovery.
+  agent.refusals.push(503); // The agent is still recovering.
   await agent.listen();
   await vi.waitFor(() => expect(agent.ofType("SUBSCRIBE")).toHaveLength(3));
   expect(agent.ofType("SUBSCRIBE")[2]?.subscribe).toMatchObject({
@@ -186,7 +189,7 @@ test("an agent that comes back is told what it did not acknowledge, once, and th
   expect(ends).toEqual([]);
 });
 
-test("an update that the agent could not take now is sent again before the next; one that it refuses is not", async () => {
+test("retries an update after a temporary failure before sending the next, and does not retry a rejected one", async () => {
   const agent = await agentOf();
   const { client, events, refused } = connect(agent.port);
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -205,7 +208,7 @@ test("an update that the agent could not take now is sent again before the next;
   expect(client.unacknowledged).toBe(2);
 });
 
-test("an executor without checkpoints ends with its agent", async () => {
+test("an executor without checkpointing stops when its agent does", async () => {
   const agent = await agentOf();
   const { events, ends } = connect(agent.port, { isCheckpointed: false });
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -215,7 +218,7 @@ test("an executor without checkpoints ends with its agent", async () => {
   );
 });
 
-test("an agent that does not come back in time is given up", async () => {
+test("stops if the agent does not return within the recovery timeout", async () => {
   const agent = await agentOf();
   const { events, ends } = connect(agent.port, { recoveryTimeoutMs: 100 });
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -224,7 +227,7 @@ test("an agent that does not come back in time is given up", async () => {
   await vi.waitFor(() => expect(ends).toEqual(["could not reconnect to the agent within 0.1 s"]));
 });
 
-test.each([400, 401, 403, 501])("an agent that answers %i to the subscription is given up at once", async (status) => {
+test.each([400, 401, 403, 501])("stops immediately if the agent responds to the subscription with %i", async (status) => {
   const agent = await agentOf();
   agent.refusals.push(status);
   const { ends } = connect(agent.port);
@@ -232,7 +235,7 @@ test.each([400, 401, 403, 501])("an agent that answers %i to the subscription is
   expect(agent.calls).toHaveLength(1);
 });
 
-test("ERROR ends it, and so does a stream that breaks after SHUTDOWN", async () => {
+test("stops after an ERROR event, and when the stream breaks after SHUTDOWN", async () => {
   const agent = await agentOf();
   const first = connect(agent.port);
   await vi.waitFor(() => expect(first.events).toHaveLength(1));
@@ -246,7 +249,7 @@ test("ERROR ends it, and so does a stream that breaks after SHUTDOWN", async () 
   await vi.waitFor(() => expect(second.ends).toHaveLength(1));
 });
 
-test("messages of more than 16 MiB don't wait", async () => {
+test("rejects a message when more than 16 MiB would be queued", async () => {
   const agent = await agentOf();
   const { client, events } = connect(agent.port);
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -264,7 +267,7 @@ test.each<readonly [string, Behaviour]>([
   ["sends a record that is no event", says(`${stream}5\n\xff\xff\xff\xff\xff`)],
   ["sends half a record", says(`${stream}100\nabc`)],
   ["redirects", says("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 0\r\n\r\n")],
-])("an agent that %s is given up in time, with a sentence", async (_name, behaviour) => {
+])("times out with an error message if the agent %s", async (_name, behaviour) => {
   const port = await uglyServer(() => behaviour);
   const reasons: string[] = [];
   const { ends } = connect(
@@ -276,7 +279,7 @@ test.each<readonly [string, Behaviour]>([
   for (const reason of [...reasons, ...ends]) expect(reason).toMatch(/^.{10,1300}$/s);
 });
 
-test("the agent's unix socket comes before its address", async () => {
+test("prefers the agent's unix socket to its address", async () => {
   const other = await agentOf();
   const scratch = scratchFolder("executor");
   closers.push(() => scratch.remove());

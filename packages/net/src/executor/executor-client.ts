@@ -5,32 +5,35 @@ import { Unacknowledged } from "./unacknowledged.ts";
 
 export interface ExecutorClientOptions {
   readonly settings: ExecutorSettings;
-  /** Default protobuf. */
+  /** Defaults to protobuf. */
   readonly contentKind?: ContentKind | undefined;
-  /** In order, one at a time; must not throw. */
+  /** Called for each event, in order. Must not throw. */
   readonly onEvent: (event: executor.Event) => void;
-  /** The stream broke, or could not be had; another attempt follows by itself. */
+  /** Called when the stream broke or could not be opened. The client retries automatically. */
   readonly onDisconnected?: ((reason: string) => void) | undefined;
-  /** There will be no agent any more: the executor is to end. Called once at most, and not after `close`. */
+  /**
+   * Called when the client has stopped trying to reach the agent, so the executor should exit. Called at most once, and never
+   * after `close`.
+   */
   readonly onGivenUp: (reason: string) => void;
-  /** An update that the agent does not take; it is not sent again. */
+  /** Called when the agent rejects an update. The update is not retried. */
   readonly onUpdateRefused: (status: TaskStatus, reason: string) => void;
-  /** Uniform number in [0, 1) for the jitter of attempts. */
+  /** Returns a uniform random number in [0, 1) for retry jitter. */
   readonly random?: (() => number) | undefined;
-  /** How long the agent may take to answer a call. Default 15,000. */
+  /** The timeout for the agent's response to a call. Default 15,000. */
   readonly answerTimeoutMs?: number | undefined;
 }
 
 export interface ExecutorClient {
   start(): void;
   /**
-   * Sends an update, which needs a uuid, after what was sent before it; again and again, until the agent has stored it.
-   * @returns false when so many wait for a lost agent that there is no room; a task's last update always has some
+   * Queues an update, which must have a uuid, and retries it in order until the agent has stored it.
+   * @returns false if the buffer of unacknowledged updates is full; a terminal update is always accepted
    */
   update(status: TaskStatus): boolean;
-  /** Sends bytes to the scheduler, after what was sent before them. They may get lost, and are while there is no stream. */
+  /** Queues a message to the scheduler. Delivery is best effort, and messages are dropped while the client is not subscribed. */
   message(data: Uint8Array): Promise<CallOutcome>;
-  /** Updates that the agent has not said it has stored. */
+  /** The number of updates that the agent has not acknowledged. */
   readonly unacknowledged: number;
   close(): void;
 }
@@ -41,16 +44,16 @@ interface Waiting {
   readonly settle: (outcome: CallOutcome) => void;
 }
 
-/** Taken when this module is loaded: an author's test with fake timers has them for the tasks, not for the connection. */
+/** Captured at module load, so that fake timers in an executor author's tests affect the tasks but not the connection. */
 const { setTimeout, clearTimeout } = globalThis;
 
 const firstBackoffMs = 50;
-/** Until an update that may not have arrived is sent again. */
+/** The delay before resending an update that may not have arrived. */
 const updateRetryMs = 200;
-/** Messages waiting for their turn. */
+/** The limit on the total size of queued messages. */
 const maxWaitingBytes = 16 * 1024 * 1024;
-/** Longer timers of Node's come at once. */
-const longestTimerMs = 2 ** 31 - 1;
+/** Node fires timers with a longer delay immediately. */
+const maxTimerMs = 2 ** 31 - 1;
 
 /** A client of Mesos's v1 executor API. */
 export function createExecutorClient(options: ExecutorClientOptions): ExecutorClient {
@@ -60,10 +63,10 @@ export function createExecutorClient(options: ExecutorClientOptions): ExecutorCl
 class Client implements ExecutorClient {
   readonly #options: ExecutorClientOptions;
   readonly #unacknowledged = new Unacknowledged();
-  /** Sent one after the other while there is a stream. */
+  /** Calls that are sent one at a time while the client is subscribed. */
   #outbox: Waiting[] = [];
   #waitingBytes = 0;
-  /** Whose calls are being sent. */
+  /** The connection that the send loop is currently running for. */
   #sender: ApiConnection<executor.Call> | undefined;
   #connection: ApiConnection<executor.Call> | undefined;
   #isSubscribed = false;
@@ -71,8 +74,8 @@ class Client implements ExecutorClient {
   #ended = false;
   #backoffMs = firstBackoffMs;
   #retry: NodeJS.Timeout | undefined;
-  /** Runs while there is no stream. */
-  #patience: NodeJS.Timeout | undefined;
+  /** The recovery timeout, which runs while the client is not subscribed. */
+  #recoveryTimer: NodeJS.Timeout | undefined;
 
   constructor(options: ExecutorClientOptions) {
     this.#options = options;
@@ -90,7 +93,7 @@ class Client implements ExecutorClient {
   update(status: TaskStatus): boolean {
     const kept = this.#unacknowledged.add(status);
     if (!kept) return false;
-    // Without a stream the next SUBSCRIBE has it.
+    // Without a connection, the update is included in the next SUBSCRIBE.
     if (this.#connection) void this.#send({ type: "UPDATE", update: { status: kept } }, 0);
     return true;
   }
@@ -105,7 +108,7 @@ class Client implements ExecutorClient {
   close(): void {
     this.#ended = true;
     clearTimeout(this.#retry);
-    clearTimeout(this.#patience);
+    clearTimeout(this.#recoveryTimer);
     this.#drop();
   }
 
@@ -123,11 +126,11 @@ class Client implements ExecutorClient {
     this.#connection = connection;
     const call = this.#call({ type: "SUBSCRIBE", subscribe: this.#unacknowledged.toSubscribe() });
     void connection.subscribe(call).then((outcome) => {
-      if (this.#connection === connection) this.#answered(connection, outcome);
+      if (this.#connection === connection) this.#onSubscribeOutcome(connection, outcome);
     });
   }
 
-  #answered(connection: ApiConnection<executor.Call>, outcome: SubscribeOutcome): void {
+  #onSubscribeOutcome(connection: ApiConnection<executor.Call>, outcome: SubscribeOutcome): void {
     if (outcome.kind === "failed") return this.#lost(outcome.message);
     if (outcome.kind === "refused") return this.#refused(outcome.status, outcome.message);
     const decoder = new RecordDecoder();
@@ -143,12 +146,12 @@ class Client implements ExecutorClient {
     outcome.body.on("end", () => ended());
   }
 
-  /** An agent that is not ready yet is asked again; any other refusal is for good. */
+  /** Retries if the agent is not ready yet. Any other rejection is permanent. */
   #refused(status: number, message: string): void {
-    const isPassing = status === 404 || (status >= 500 && status !== 501);
+    const isTransient = status === 404 || (status >= 500 && status !== 501);
     const reason = `the agent rejected the subscription: ${status} ${message}`;
-    if (isPassing) this.#tryAgain(reason);
-    else this.#giveUp(reason);
+    if (isTransient) this.#scheduleRetry(reason);
+    else this.#fail(reason);
   }
 
   #received(record: Uint8Array): void {
@@ -165,7 +168,7 @@ class Client implements ExecutorClient {
       case "SUBSCRIBED":
         this.#isSubscribed = true;
         this.#backoffMs = firstBackoffMs;
-        clearTimeout(this.#patience);
+        clearTimeout(this.#recoveryTimer);
         void this.#sendAll();
         break;
       case "LAUNCH":
@@ -181,8 +184,8 @@ class Client implements ExecutorClient {
         this.#isShuttingDown = true;
         break;
       case "ERROR":
-        return this.#giveUp(`the agent reported an error: ${event.error?.message ?? "no reason given"}`);
-      default: // What only the executor itself has to do with.
+        return this.#fail(`the agent reported an error: ${event.error?.message ?? "no reason given"}`);
+      default: // Other events only concern the executor itself.
     }
     this.#options.onEvent(event);
   }
@@ -210,7 +213,7 @@ class Client implements ExecutorClient {
 
   async #sent(first: Waiting, outcome: CallOutcome): Promise<void> {
     const { update } = first.call;
-    if (outcome.kind === "refused" && outcome.status === 403) return this.#lost(outcome.message); // It knows of no stream.
+    if (outcome.kind === "refused" && outcome.status === 403) return this.#lost(outcome.message); // The agent no longer knows this subscription.
     if (outcome.kind === "failed" && update) return pause(updateRetryMs);
     this.#outbox.shift();
     this.#settle(first, outcome);
@@ -224,34 +227,34 @@ class Client implements ExecutorClient {
     settle(outcome);
   }
 
-  /** Nobody answers, or the stream broke. */
+  /** Handles an unreachable agent or a broken stream. */
   #lost(reason: string): void {
     const { settings } = this.#options;
     const what = `lost the connection to the agent at ${settings.socketPath ?? settings.agentUrl}: ${reason}`;
-    if (this.#isShuttingDown) this.#giveUp(what);
-    else if (!settings.isCheckpointed) this.#giveUp(`${what}; the executor cannot reconnect because checkpointing is disabled`);
-    else this.#tryAgain(what);
+    if (this.#isShuttingDown) this.#fail(what);
+    else if (!settings.isCheckpointed) this.#fail(`${what}; the executor cannot reconnect because checkpointing is disabled`);
+    else this.#scheduleRetry(what);
   }
 
-  #tryAgain(reason: string): void {
+  #scheduleRetry(reason: string): void {
     const wasSubscribed = this.#isSubscribed;
     this.#drop();
     if (wasSubscribed) this.#waitForAgent();
-    // An agent that comes back waits for its executors as long as the longest pause is: half of it leaves time to answer.
-    const longestMs = this.#options.settings.maxBackoffMs / 2;
-    const waitMs = Math.min(this.#backoffMs, longestMs) * (0.5 + (this.#options.random ?? Math.random)() / 2);
-    this.#backoffMs = Math.min(this.#backoffMs * 2, longestMs);
+    // A restarted agent waits for its executors as long as the maximum backoff, so using half of it leaves time to respond.
+    const maxMs = this.#options.settings.maxBackoffMs / 2;
+    const waitMs = Math.min(this.#backoffMs, maxMs) * (0.5 + (this.#options.random ?? Math.random)() / 2);
+    this.#backoffMs = Math.min(this.#backoffMs * 2, maxMs);
     this.#retry = setTimeout(() => this.#attempt(), waitMs);
     this.#options.onDisconnected?.(reason);
   }
 
   #waitForAgent(): void {
     const { recoveryTimeoutMs } = this.#options.settings;
-    const late = (): void => this.#giveUp(`could not reconnect to the agent within ${recoveryTimeoutMs / 1_000} s`);
-    this.#patience = setTimeout(late, Math.min(recoveryTimeoutMs, longestTimerMs));
+    const onTimeout = (): void => this.#fail(`could not reconnect to the agent within ${recoveryTimeoutMs / 1_000} s`);
+    this.#recoveryTimer = setTimeout(onTimeout, Math.min(recoveryTimeoutMs, maxTimerMs));
   }
 
-  #giveUp(reason: string): void {
+  #fail(reason: string): void {
     if (this.#ended) return;
     this.close();
     this.#options.onGivenUp(reason);

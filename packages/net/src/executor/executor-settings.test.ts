@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { executorSettings } from "./executor-settings.ts";
 
-/** As Mesos 1.11 starts an executor. */
+/** The environment that Mesos 1.11 gives an executor. */
 const env = {
   MESOS_AGENT_ENDPOINT: "127.0.0.1:5051",
   MESOS_CHECKPOINT: "1",
@@ -13,7 +13,7 @@ const env = {
   MESOS_SUBSCRIPTION_BACKOFF_MAX: "2secs",
 };
 
-test("the environment of an executor says where its agent is, and how long to wait for it", () => {
+test("reads the agent's address and timeouts from the environment", () => {
   expect(executorSettings(env)).toEqual({
     ok: true,
     value: {
@@ -31,7 +31,7 @@ test("the environment of an executor says where its agent is, and how long to wa
   });
 });
 
-test("an agent without checkpoints leaves variables out; others have a socket, a token and a number", () => {
+test("applies defaults for missing variables, and reads the socket, token and agent number", () => {
   const { MESOS_CHECKPOINT: _, MESOS_RECOVERY_TIMEOUT: _timeout, ...rest } = env;
   const found = executorSettings({
     ...rest,
@@ -44,7 +44,7 @@ test("an agent without checkpoints leaves variables out; others have a socket, a
   });
 });
 
-test("an agent that speaks TLS says so as libprocess hears it; its socket needs none", () => {
+test("uses https if LIBPROCESS_SSL_ENABLED is set, except over the unix socket", () => {
   const secure = { ...env, LIBPROCESS_SSL_ENABLED: "true" };
   expect(executorSettings(secure)).toMatchObject({ value: { agentUrl: "https://127.0.0.1:5051" } });
   const bySocket = { ...secure, MESOS_DOMAIN_SOCKET: "/run/agent.sock" };
@@ -58,7 +58,7 @@ test.each([
   [{ MESOS_AGENT_ENDPOINT: "127.0.0.1:99999" }, /^MESOS_AGENT_ENDPOINT: expected ip:port/],
   [{ MESOS_RECOVERY_TIMEOUT: "soon" }, /^MESOS_RECOVERY_TIMEOUT: expected a duration/],
   [{ MESOS_SUBSCRIPTION_BACKOFF_MAX: "-1secs" }, /^MESOS_SUBSCRIPTION_BACKOFF_MAX: expected a non-negative duration/],
-])("%o is named", (wrong, sentence) => {
+])("reports the invalid variable in %o", (wrong, sentence) => {
   const found = executorSettings({ ...env, ...wrong });
   expect(found.ok ? "" : found.error).toMatch(sentence);
 });

@@ -1,30 +1,30 @@
 import { err, ok, parseDurationMs, type Result } from "@mesolite/base";
 import { tlsSettings } from "../tls/tls-settings.ts";
 
-/** What an agent tells an executor in its environment. */
+/** The settings that an agent passes to an executor in its environment. */
 export interface ExecutorSettings {
   readonly frameworkId: string;
   readonly executorId: string;
-  /** `http://ip:port`, or https where LIBPROCESS_SSL_ENABLED says that the agent speaks TLS. */
+  /** `http://ip:port`, or https if LIBPROCESS_SSL_ENABLED is set. */
   readonly agentUrl: string;
-  /** Where the agent takes calls. */
+  /** The path of the agent's executor API. */
   readonly path: string;
-  /** The agent's unix socket; it comes before `agentUrl`. */
+  /** The agent's unix socket, which takes precedence over `agentUrl`. */
   readonly socketPath: string | undefined;
   readonly token: string | undefined;
-  /** Whether tasks outlive their agent's process. */
+  /** Whether tasks survive a restart of the agent process. */
   readonly isCheckpointed: boolean;
   /** How long a checkpointed executor waits for its agent. */
   readonly recoveryTimeoutMs: number;
-  /** Longest pause between two attempts to subscribe. */
+  /** The maximum delay between subscription attempts. */
   readonly maxBackoffMs: number;
-  /** From the agent's SHUTDOWN until it ends the container. */
+  /** The time between the SHUTDOWN event and the agent killing the container. */
   readonly shutdownGraceMs: number;
 }
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Reads the variables `MESOS_…` of an executor. The error names the one that is missing or wrong. */
+/** Reads an executor's `MESOS_…` variables. The error names the variable that is missing or invalid. */
 export function executorSettings(env: Environment): Result<ExecutorSettings> {
   const needed = ["MESOS_FRAMEWORK_ID", "MESOS_EXECUTOR_ID", "MESOS_AGENT_ENDPOINT"] as const;
   const missing = needed.find((name) => !env[name]);
@@ -36,7 +36,7 @@ export function executorSettings(env: Environment): Result<ExecutorSettings> {
   const agentUrl = `${tls.value.isEnabled && socketPath === undefined ? "https" : "http"}://${env["MESOS_AGENT_ENDPOINT"]}`;
   if (!/^https?:\/\/[^\s/@]+:\d+$/.test(agentUrl) || !URL.canParse(agentUrl))
     return err(`MESOS_AGENT_ENDPOINT: expected ip:port, got "${env["MESOS_AGENT_ENDPOINT"]}"`);
-  // The defaults are Mesos's, for agents that leave a variable out.
+  // If the agent does not set a variable, Mesos's default applies.
   const recovery = durationOf(env, "MESOS_RECOVERY_TIMEOUT", "15mins");
   const backoff = durationOf(env, "MESOS_SUBSCRIPTION_BACKOFF_MAX", "2secs");
   const grace = durationOf(env, "MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD", "5secs");
@@ -57,13 +57,13 @@ export function executorSettings(env: Environment): Result<ExecutorSettings> {
   });
 }
 
-/** Several agents in one process have numbers: `slave(2)@ip:port`. */
+/** Agents that share a process are numbered, as in `slave(2)@ip:port`. */
 function agentProcess(pid: string | undefined): string {
   return /^(slave\(\d+\))@/.exec(pid ?? "")?.[1] ?? "slave(1)";
 }
 
-function durationOf(env: Environment, name: string, usual: string): Result<number> {
-  const parsed = parseDurationMs(env[name] || usual);
+function durationOf(env: Environment, name: string, fallback: string): Result<number> {
+  const parsed = parseDurationMs(env[name] || fallback);
   if (!parsed.ok) return err(`${name}: ${parsed.error}`);
   return parsed.value < 0 ? err(`${name}: expected a non-negative duration, got "${env[name]}"`) : parsed;
 }

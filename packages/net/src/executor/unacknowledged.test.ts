@@ -8,7 +8,7 @@ function update(state: TaskState, uuid: number, dataBytes = 0): TaskStatus {
   return { task_id: { value: "t" }, state, uuid: new Uint8Array(16).fill(uuid), data: new Uint8Array(dataBytes) };
 }
 
-test("what is not acknowledged is subscribed with, in order", () => {
+test("SUBSCRIBE includes unacknowledged tasks and updates in order", () => {
   const kept = new Unacknowledged();
   kept.launched(task("t"));
   kept.launched(task("other"));
@@ -26,7 +26,7 @@ test("what is not acknowledged is subscribed with, in order", () => {
   });
 });
 
-test("without room updates are refused, but for a task's last one, which loses its data", () => {
+test("rejects updates when full, except a terminal update, which is kept without its data", () => {
   const kept = new Unacknowledged(3_000);
   expect(kept.add(update("TASK_RUNNING", 1, 2_000))).toBeDefined();
   expect(kept.add(update("TASK_RUNNING", 2, 2_000))).toBeUndefined();

@@ -1,21 +1,21 @@
 import { type executor, isTerminal, type TaskInfo, TaskStatus } from "@mesolite/wire";
 
-/** Everything here goes into one SUBSCRIBE, of which agents take 64 MiB, tasks included. */
-const usualMaxBytes = 16 * 1024 * 1024;
-/** An update in memory takes about so much more than on the wire. */
+/** Everything must fit into one SUBSCRIBE call, including the tasks, and agents accept at most 64 MiB. */
+const defaultMaxBytes = 16 * 1024 * 1024;
+/** The approximate memory overhead of an update beyond its encoded size. */
 const overheadBytes = 256;
-/** What is left of the message of an update that came when there was no room. */
-const keptCharacters = 1_000;
+/** When the buffer is full, a terminal update's message is truncated to this length. */
+const maxMessageChars = 1_000;
 
-/** The tasks and updates of an executor that its agent may not have stored yet: an agent that comes back is told of them. */
+/** An executor's tasks and updates that the agent may not have stored yet. They are resent when the executor resubscribes. */
 export class Unacknowledged {
   readonly #maxBytes: number;
   readonly #tasks = new Map<string, TaskInfo>();
-  /** By uuid, in the order in which they were made. */
+  /** Keyed by uuid, in creation order. */
   readonly #updates = new Map<string, TaskStatus>();
   #bytes = 0;
 
-  constructor(maxBytes = usualMaxBytes) {
+  constructor(maxBytes = defaultMaxBytes) {
     this.#maxBytes = maxBytes;
   }
 
@@ -28,8 +28,9 @@ export class Unacknowledged {
   }
 
   /**
-   * A task's last update is always kept, for nobody would learn of its end otherwise: without data when there is no room.
-   * @returns the update as it was kept; undefined when there is no room for it
+   * Buffers an update. A terminal update is always kept, because the framework would otherwise never learn that the task ended,
+   * but its data is dropped if the buffer is full.
+   * @returns the update as it was stored, or undefined if the buffer is full
    */
   add(status: TaskStatus): TaskStatus | undefined {
     const fits = this.#bytes + bytesOf(status) <= this.#maxBytes;
@@ -40,7 +41,7 @@ export class Unacknowledged {
     return kept;
   }
 
-  /** The agent has stored the update, and so knows the task. */
+  /** Records that the agent has stored the update, which implies that it knows the task. */
   acknowledged(taskId: string, uuid: Uint8Array | undefined): void {
     this.#tasks.delete(taskId);
     this.forget(uuid);
@@ -66,7 +67,7 @@ function bytesOf(status: TaskStatus): number {
 }
 
 function bareOf({ task_id, state, reason, message, source, executor_id, agent_id, timestamp, uuid }: TaskStatus): TaskStatus {
-  return { task_id, state, reason, message: message?.slice(0, keptCharacters), source, executor_id, agent_id, timestamp, uuid };
+  return { task_id, state, reason, message: message?.slice(0, maxMessageChars), source, executor_id, agent_id, timestamp, uuid };
 }
 
 function keyOf(uuid: Uint8Array | undefined): string {

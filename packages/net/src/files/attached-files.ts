@@ -5,42 +5,42 @@ import { FolderListings, type FolderListing, type ListingLimits, type Page } fro
 import { openInside, type OpenedFile, truePath } from "./open-inside.ts";
 
 /**
- * The directories and files that a daemon shows over HTTP, each under one or more virtual paths: sandboxes, logs. A request can
- * reach what is below an attached path and nothing else: what a symbolic link inside a sandbox points at counts only if it
- * lies in the same attached tree. Names that are not UTF-8 are written as `textOfBytes` does.
+ * The directories and files that a daemon serves over HTTP, such as sandboxes and logs, each under one or more virtual paths. A
+ * request can only reach what is below an attached path: a symbolic link in a sandbox is followed only if its target is in the
+ * same attached tree. Names that are not valid UTF-8 are encoded with `textOfBytes`.
  */
 export interface AttachedFiles {
-  /** Shows `realPath` (need not exist yet) under `virtualPath`; a second time replaces it. */
+  /** Serves `realPath`, which need not exist yet, under `virtualPath`. Replaces any previous mapping. */
   attach(virtualPath: string, realPath: string): void;
   detach(virtualPath: string): void;
   /** Virtual path to real path, for `/files/debug`. */
   entries(): ReadonlyMap<string, string>;
-  /** @returns undefined when nothing is attached there, it does not exist or lies outside */
+  /** @returns undefined if the path is not attached, does not exist, or resolves outside the attached tree */
   open(virtualPath: string): Promise<OpenedFile | undefined>;
   /** Like `open`, but a task log includes its rotated files. */
   openContinuous(virtualPath: string): Promise<ContinuousFile | undefined>;
   /**
-   * What is in a directory, or on a page of it; a page of a file is the file itself.
-   * @param signal aborted once the answer is sent or its reader has left: the work ends with the last reader
-   * @returns undefined where `open` would, and for a file without a page
-   * @throws HttpError 503 when too many long listings are being sent
+   * Lists a directory, or one page of it. Requesting a page of a file returns the file itself.
+   * @param signal aborted when the response has been sent or the client has disconnected; the work stops when no clients are left
+   * @returns undefined in the same cases as `open`, and for a file if `page` is undefined
+   * @throws HttpError 503 if too many large listings are in progress
    */
   list(virtualPath: string, page: Page | undefined, signal: AbortSignal): Promise<FolderListing | undefined>;
 }
 
-/** What a virtual path leads to: `rest` below the real path `root`. */
+/** The target of a virtual path: `rest` below the real path `root`. */
 export interface FilesPlace {
   readonly root: string;
   readonly rest: string;
-  /** Other real paths into which links that are listed may lead: they are shown as what is there. */
+  /** Other real paths that symbolic links may point into. Listings show such links as their targets. */
   readonly linked?: readonly string[] | undefined;
   /** Receives the path below `root` with all links resolved. A hidden file is treated as missing. */
   readonly isHidden?: ((relative: string) => boolean) | undefined;
 }
 
 /**
- * @param lookUp resolves virtual paths that are not attached one by one (a sandbox found by its ids): attached path and real path
- * @param lookedUp those that `lookUp` would find, for `entries`
+ * @param lookUp resolves virtual paths that are not attached individually, such as a sandbox that is found by its IDs
+ * @param lookedUp lists the paths that `lookUp` would resolve, for `entries`
  */
 export function attachedFiles(
   lookUp?: (virtualPath: string) => FilesPlace | undefined,

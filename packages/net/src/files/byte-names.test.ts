@@ -5,23 +5,23 @@ import { bytesOfText, textOfBytes } from "./byte-names.ts";
 const bytes = (...parts: (string | number)[]): string =>
   Buffer.concat(parts.map((part) => (typeof part === "number" ? Buffer.from([part]) : Buffer.from(part)))).toString("latin1");
 
-test.each(["plain.txt", "é→😀", "a\nb%#?\"' \u202e", "\u{10FE7F}"])("a name in UTF-8 is itself: %j", (name) => {
+test.each(["plain.txt", "é→😀", "a\nb%#?\"' \u202e", "\u{10FE7F}"])("leaves the UTF-8 name %j unchanged", (name) => {
   expect(textOfBytes(bytes(name))).toBe(name);
 });
 
-test("bytes that are no characters stand as private ones, between those that are", () => {
+test("encodes invalid bytes as private-use characters and keeps the valid characters", () => {
   expect(textOfBytes(bytes("caf", 0xe9, " é", 0xff))).toBe("caf\u{10FEE9} é\u{10FEFF}");
   expect(textOfBytes(bytes(0xe2, 0x82))).toBe("\u{10FEE2}\u{10FE82}");
 });
 
-test("a name with such a private character in earnest is told from the byte that it stands for", () => {
-  const earnest = textOfBytes(bytes("\u{10FEE9}"));
-  expect(earnest).not.toBe(textOfBytes(bytes(0xe9)));
-  expect(bytesOfText(earnest)).toBe(bytes("\u{10FEE9}"));
+test("distinguishes a real private-use character from the byte that it would encode", () => {
+  const literal = textOfBytes(bytes("\u{10FEE9}"));
+  expect(literal).not.toBe(textOfBytes(bytes(0xe9)));
+  expect(bytesOfText(literal)).toBe(bytes("\u{10FEE9}"));
 });
 
-test("every name comes back, also through JSON and an address", () => {
-  // Bytes that begin and go on characters, more often than chance has them.
+test("every name round-trips, including through JSON and a URL", () => {
+  // Favor UTF-8 lead and continuation bytes.
   const byte = fc.oneof(fc.integer({ min: 1, max: 255 }), fc.constantFrom(0xf4, 0x8f, 0xb8, 0xbb, 0xa9, 0xc3, 0xe2, 0x80));
   fc.assert(
     fc.property(fc.array(byte), (name) => {

@@ -1,43 +1,45 @@
 import { isUtf8 } from "node:buffer";
 
-// A file's name is bytes; JSON and addresses hold text. Names that are UTF-8 are themselves. In others each byte that is no part of a
-// character stands as one of the 128 characters U+10FE80 to U+10FEFF, U+10FE00 plus the byte: private ones at the very end of Unicode, which
-// survive JSON, addresses and normalisation. A name that has such a character in earnest is written byte by byte too, so that no two
-// names are written alike.
+// File names are bytes, but JSON and URLs hold text. Valid UTF-8 names are used unchanged. In other names, each invalid byte is
+// escaped as U+10FE00 plus its value, which gives U+10FE80 to U+10FEFF: private-use characters that survive JSON, URLs and
+// normalization. If a name really contains such a character, its bytes are escaped too, so that the encoding is unambiguous.
 
-const firstStandIn = 0x10fe00;
-const standIns = /[\u{10FE80}-\u{10FEFF}]/u;
+const escapeBase = 0x10fe00;
+const escapes = /[\u{10FE80}-\u{10FEFF}]/u;
 
-/** The text of a name or path. @param bytes a character a byte ("latin1") */
+/**
+ * Encodes a name or path as text.
+ * @param bytes one character per byte ("latin1")
+ */
 export function textOfBytes(bytes: string): string {
   // oxlint-disable-next-line no-control-regex -- every ASCII character, as most names have no other.
   if (/^[\0-\x7f]*$/.test(bytes)) return bytes;
   const buffer = Buffer.from(bytes, "latin1");
   const text = buffer.toString("utf8");
-  if (isUtf8(buffer) && !standIns.test(text)) return text;
+  if (isUtf8(buffer) && !escapes.test(text)) return text;
   let written = "";
   for (let at = 0; at < buffer.length;) {
     const character = buffer.subarray(at, at + lengthOfCharacter(buffer[at] as number));
     const read = character.toString("utf8");
-    const isItself = isUtf8(character) && !standIns.test(read);
-    written += isItself ? read : String.fromCodePoint(firstStandIn + (buffer[at] as number));
-    at += isItself ? character.length : 1;
+    const isUnescaped = isUtf8(character) && !escapes.test(read);
+    written += isUnescaped ? read : String.fromCodePoint(escapeBase + (buffer[at] as number));
+    at += isUnescaped ? character.length : 1;
   }
   return written;
 }
 
-/** The text without stand-ins, for who can't read them back: the name that a download is saved under. */
-export function withoutStandIns(text: string): string {
+/** Replaces escaped bytes with underscores, for uses that cannot decode them, such as the file name of a download. */
+export function withoutEscapes(text: string): string {
   return text.replace(/[\u{10FE80}-\u{10FEFF}]/gu, "_");
 }
 
-/** The bytes that a text stands for, a character a byte: what {@link textOfBytes} wrote is read back. */
+/** The inverse of {@link textOfBytes}. Returns one character per byte. */
 export function bytesOfText(text: string): string {
   const bytes = (part: string): string => Buffer.from(part, "utf8").toString("latin1");
-  if (!standIns.test(text)) return bytes(text);
+  if (!escapes.test(text)) return bytes(text);
   return text
     .split(/([\u{10FE80}-\u{10FEFF}])/u)
-    .map((part) => (standIns.test(part) ? String.fromCharCode((part.codePointAt(0) as number) - firstStandIn) : bytes(part)))
+    .map((part) => (escapes.test(part) ? String.fromCharCode((part.codePointAt(0) as number) - escapeBase) : bytes(part)))
     .join("");
 }
 

@@ -36,7 +36,7 @@ const maxAttempts = 20;
 
 export class ContinuousFile {
   readonly #current: Segment;
-  /** Undefined: the file is not a task log. */
+  /** Undefined if the file is not a task log. */
   readonly #log: RotatedFiles | undefined;
 
   private constructor(current: Segment, log?: RotatedFiles) {
@@ -169,7 +169,7 @@ class RotatedFiles {
     try {
       return parseLogIndex((await readAt(file, 0, Math.min(file.size, maxLogIndexBytes))).toString());
     } catch {
-      return []; // The task has put a directory there.
+      return []; // The task has replaced the index with a directory.
     } finally {
       await file.handle.close();
     }

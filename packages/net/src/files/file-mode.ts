@@ -10,7 +10,7 @@ const letters: Readonly<Record<number, string>> = {
   [constants.S_IFBLK]: "b",
 };
 
-/** What stat gives as `ls -l` prints it, `-rw-r--r--`; like Mesos without setuid, setgid and sticky bits. */
+/** Formats a file mode like `ls -l`, as in `-rw-r--r--`. Like Mesos, it omits the setuid, setgid and sticky bits. */
 export function modeText(mode: number): string {
   const bits = [..."rwxrwxrwx"].map((letter, i) => (mode & (1 << (8 - i)) ? letter : "-")).join("");
   return (letters[mode & constants.S_IFMT] ?? "?") + bits;

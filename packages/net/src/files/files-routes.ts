@@ -8,34 +8,34 @@ import { untilAnswered } from "../http/incoming-request.ts";
 import { sendFile } from "../http/send-file.ts";
 import { giveUpWhenStalled } from "../http/stalled-client.ts";
 import type { AttachedFiles } from "./attached-files.ts";
-import { withoutStandIns } from "./byte-names.ts";
+import { withoutEscapes } from "./byte-names.ts";
 import type { ContinuousFile } from "./continuous-file.ts";
 import { modeText } from "./file-mode.ts";
 import type { FolderEntry, Page } from "./folder-listings.ts";
 
-/** Why somebody must not see what is at a path, or undefined. */
+/** Returns why the principal may not access a path, or undefined if access is allowed. */
 export type FilesRule = (path: string, principal: string | undefined) => string | undefined;
 
-/** One read answers this much at most: sixteen pages, as in Mesos; pailers ask again. */
+/** The maximum size of one read: sixteen pages, as in Mesos. Log viewers (pailers) request the rest separately. */
 export const maxReadBytes = 16 * 4096;
-/** Entries of a page whose `limit` is not given. */
-const usualPage = 1_000;
+/** The page size if `limit` is not given. */
+const defaultPageSize = 1_000;
 
 /**
- * `/files/browse`, `/files/read`, `/files/download` and `/files/debug` of Mesos, each also with `.json` behind it. Not of the original:
- * `browse` with `limit`, `offset` or `contains` answers a page, `{"total", "offset", "entries"}`. `read`, and `download` with
- * `offset`, continue across the rotations of a task log.
+ * Adds Mesos's `/files/browse`, `/files/read`, `/files/download` and `/files/debug`, each also with a `.json` suffix. As a
+ * Mesolite extension, `browse` with `limit`, `offset` or `contains` returns a page: `{"total", "offset", "entries"}`. `read`, and
+ * `download` with `offset`, continue across the rotations of a task log.
  */
 export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles, refusal: FilesRule = () => undefined): void {
   const pathOf = (request: HttpRequest): string => {
     const path = pathIn(request);
-    const sentence = refusal(path, request.principal);
-    if (sentence !== undefined) throw new HttpError(403, sentence);
+    const message = refusal(path, request.principal);
+    if (message !== undefined) throw new HttpError(403, message);
     return path;
   };
   const add = (name: string, handler: (request: HttpRequest) => Promise<Answer | typeof taken>): void => {
     for (const path of [`/files/${name}`, `/files/${name}.json`])
-      for (const below of ["", "/*"]) app.route("GET", path + below, handler); // As every path is shortened until it fits.
+      for (const below of ["", "/*"]) app.route("GET", path + below, handler); // Like libprocess, match any path below the route.
   };
   add("browse", async (request) => {
     const path = pathOf(request);
@@ -43,8 +43,8 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
     const listing = await files.list(path, page, untilAnswered(request.response));
     if (!listing) throw notFound();
     const { total, entries } = listing;
-    const folder = listing.isFile ? posix.dirname(path) : path;
-    const shown = arrayParts(entries, (entry) => entryJson(folder, entry));
+    const directory = listing.isFile ? posix.dirname(path) : path;
+    const shown = arrayParts(entries, (entry) => entryJson(directory, entry));
     if (page) return answerJson(request, pageParts(total, page.offset, shown));
     const answer = answerJson(request, chunked(shown));
     return { ...answer, headers: { ...answer.headers, "X-Total-Count": String(total) } };
@@ -59,7 +59,7 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
     const path = pathOf(request);
     const headers = {
       "Content-Type": "application/octet-stream",
-      "Content-Disposition": attachment(withoutStandIns(posix.basename(path))),
+      "Content-Disposition": attachment(withoutEscapes(posix.basename(path))),
     };
     if (request.query.has("offset")) {
       const offset = numberOf(request, "offset", 0, 0);
@@ -87,18 +87,18 @@ function* pageParts(total: number, offset: number, entries: Iterable<string>): G
   yield "}";
 }
 
-function entryJson(folder: string, { name, mode, ...entry }: FolderEntry): string {
-  return JSON.stringify({ path: entryPath(folder, name), ...entry, mode: modeText(mode) });
+function entryJson(directory: string, { name, mode, ...entry }: FolderEntry): string {
+  return JSON.stringify({ path: entryPath(directory, name), ...entry, mode: modeText(mode) });
 }
 
-/** The virtual path of an entry of a folder. */
-export function entryPath(folder: string, name: string): string {
-  return posix.join(folder, name);
+/** Returns the virtual path of a directory entry. */
+export function entryPath(directory: string, name: string): string {
+  return posix.join(directory, name);
 }
 
 /**
- * Up to 64 KiB of a file as text. Offset -1 asks for the size only, as pailers do at first; one beyond the end is answered likewise, so
- * that who follows a log that was cut off comes back to it. Bytes that are no UTF-8 come as U+FFFD.
+ * Reads up to 64 KiB of a file as text. Offset -1, which log viewers send first, returns only the size. So does an offset beyond
+ * the end, which lets a client that follows a truncated log resynchronize. Invalid UTF-8 becomes U+FFFD.
  */
 async function readText(file: ContinuousFile, offset: number, length: number): Promise<{ offset: number; data: string }> {
   if (offset === -1 || offset >= file.size) return { offset: file.size, data: "" };
@@ -157,18 +157,18 @@ function pageOf(request: HttpRequest): Page | undefined {
   if (!["limit", "offset", "contains"].some((name) => query.has(name))) return undefined;
   return {
     offset: numberOf(request, "offset", 0, 0),
-    limit: numberOf(request, "limit", usualPage, 0),
+    limit: numberOf(request, "limit", defaultPageSize, 0),
     contains: query.get("contains") ?? "",
   };
 }
 
-function numberOf(request: HttpRequest, name: string, absent: number, least = -1): number {
+function numberOf(request: HttpRequest, name: string, fallback: number, min = -1): number {
   const text = request.query.get(name);
-  if (text === null) return absent;
+  if (text === null) return fallback;
   const value = Number(text);
   if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(value))
     throw new HttpError(400, `${name}: expected a whole number, got "${text.slice(0, 40)}"\n`);
-  if (value < least) throw new HttpError(400, `${name}: expected ${least} or more, got ${value}\n`);
+  if (value < min) throw new HttpError(400, `${name}: expected ${min} or more, got ${value}\n`);
   return value;
 }
 

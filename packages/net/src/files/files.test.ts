@@ -56,7 +56,7 @@ const get = (path: string): Promise<Response> => fetch(url + path);
 const read = async (path: string, more = ""): Promise<unknown> =>
   (await get(`/files/read?path=${encodeURIComponent(path)}${more}`)).json();
 
-test("browse lists names, sizes, modes and owners, without what leads outside", async () => {
+test("browse lists names, sizes, modes and owners, and omits links that lead outside", async () => {
   const list = (await (await get("/files/browse?path=/run/latest")).json()) as {
     path: string;
     size: number;
@@ -86,7 +86,7 @@ test("browse lists names, sizes, modes and owners, without what leads outside", 
     expect((await get(`/files/${path}?path=/run/latest/sub`)).status).toBe(200);
 });
 
-test("read gives slices of at most 64 KiB, and the size for offset -1", async () => {
+test("read returns at most 64 KiB, and the size for offset -1", async () => {
   expect(await read("/run/latest/stdout")).toEqual({ offset: 6, data: "" });
   expect(await read("/run/latest/stdout", "&offset=-1&length=10")).toEqual({ offset: 6, data: "" });
   expect(await read("/run/latest/stdout", "&offset=0")).toEqual({ offset: 0, data: "hello\n" });
@@ -99,7 +99,7 @@ test("read gives slices of at most 64 KiB, and the size for offset -1", async ()
   expect((await get("/files/read?path=/master/log&offset=0&jsonp=a;b")).status).toBe(400);
 });
 
-test("debug names all that can be reached", async () => {
+test("debug lists all reachable paths", async () => {
   const sandbox = join(dir, "sandbox");
   expect(await (await get("/files/debug")).json()).toEqual({
     "/by-id": sandbox,
@@ -109,7 +109,7 @@ test("debug names all that can be reached", async () => {
   });
 });
 
-test("download gives the whole file as attachment", async () => {
+test("download returns the whole file as an attachment", async () => {
   const answer = await get("/files/download?path=/run/latest/large");
   expect([answer.headers.get("content-disposition"), answer.headers.get("content-length")]).toEqual([
     'attachment; filename="large"',
@@ -118,7 +118,7 @@ test("download gives the whole file as attachment", async () => {
   expect(await answer.text()).toHaveLength(200_000);
 });
 
-test("download names files of any language; browsers that know no UTF-8 get a name too", async () => {
+test("download supports non-ASCII file names, with an ASCII fallback", async () => {
   await writeFile(join(dir, "sandbox", 'bé"→\u0001(1).txt'), "inner");
   const answer = await get(`/files/download?path=${encodeURIComponent('/run/latest/bé"→\u0001(1).txt')}`);
   expect([answer.status, await answer.text()]).toEqual([200, "inner"]);
@@ -136,7 +136,7 @@ test.each([
   ["\u202egpj.exe", "\u202egpj.exe", "attachment; filename=\"_gpj.exe\"; filename*=UTF-8''%E2%80%AEgpj.exe"],
   [" ", " ", 'attachment; filename=" "'],
   ["a\\b", "a\\b", "attachment; filename=\"a_b\"; filename*=UTF-8''a%5Cb"],
-])("a folder and a file in it, both named %j, are listed, opened, read and downloaded", async (name, real, saved) => {
+])("a directory and a file in it, both named %j, can be listed, opened, read and downloaded", async (name, real, saved) => {
   const folder = Buffer.concat([Buffer.from(`${dir}/sandbox/sub/`), Buffer.from(real)]);
   await mkdir(folder);
   await writeFile(Buffer.concat([folder, Buffer.from("/"), Buffer.from(real)]), "inside");
@@ -150,7 +150,7 @@ test.each([
   expect([await download.text(), download.headers.get("content-disposition")]).toEqual(["inside", saved]);
 });
 
-test("a file whose answer can't begin is closed", async () => {
+test("closes the file if the response cannot be started", async () => {
   let handle: FileHandle | undefined;
   app.route("GET", "/files/broken", async (request): Promise<typeof taken> => {
     handle = await open(join(dir, "secret"));
@@ -173,17 +173,20 @@ test.each([
   ["/by-id//etc/passwd", 404],
   ["/run/latest/sub/inner\0", 404],
   ["", 400],
-])("%j is never read or downloaded", async (path, status) => {
+])("never reads or downloads %j", async (path, status) => {
   for (const call of ["read", "download"])
     expect((await get(`/files/${call}?offset=0&path=${encodeURIComponent(path)}`)).status).toBe(status);
 });
 
-test.each(["offset=x", "offset=-2", "length=1.5", "length=-7"])("read with %s is a 400 that names it", async (query) => {
-  const answer = await get(`/files/read?path=/master/log&${query}`);
-  expect([answer.status, (await answer.text()).startsWith(query.split("=")[0] ?? "")]).toEqual([400, true]);
-});
+test.each(["offset=x", "offset=-2", "length=1.5", "length=-7"])(
+  "read with %s returns a 400 that names the parameter",
+  async (query) => {
+    const answer = await get(`/files/read?path=/master/log&${query}`);
+    expect([answer.status, (await answer.text()).startsWith(query.split("=")[0] ?? "")]).toEqual([400, true]);
+  },
+);
 
-test("static files: types, ETag, fallback for pages but not for scripts, nothing outside", async () => {
+test("static files have types and ETags, fall back for pages but not scripts, and stay inside the root", async () => {
   const first = await get("/sub/inner");
   expect([first.status, await first.text(), first.headers.get("cache-control")]).toEqual([200, "inner", "no-cache"]);
   const again = await fetch(`${url}/sub/inner`, { headers: { "If-None-Match": first.headers.get("etag") ?? "" } });
@@ -195,7 +198,7 @@ test("static files: types, ETag, fallback for pages but not for scripts, nothing
     expect(await (await get(path)).text()).not.toMatch(/secret|root:/);
 });
 
-test("a link into a tree that belongs to the folder is shown as what is there; others stay links, or are left out", async () => {
+test("lists a link into a linked tree as its target, and shows other links as links or omits them", async () => {
   const volume = await mkdtemp(join(tmpdir(), "mesolite-volume-"));
   const sandbox = await mkdtemp(join(tmpdir(), "mesolite-sandbox-"));
   onTestFinished(() => Promise.all([volume, sandbox].map((path) => rm(path, { recursive: true }))).then(() => undefined));
@@ -272,7 +275,7 @@ test.each(["", "{", "[null]", '[{"inode":1,"offset":-5}]', '[{"inode":1,"offset"
   },
 );
 
-test("a hidden file is missing, also through a link", async () => {
+test("treats a hidden file as missing, even through a link", async () => {
   const isHidden = (relative: string): boolean => relative.startsWith("sub/");
   const files = attachedFiles((path) => ({ root: join(dir, "sandbox"), rest: path.slice(1), isHidden }));
   expect([await files.open("/sub/inner"), await files.open("/fine")]).toEqual([undefined, undefined]);
