@@ -11,7 +11,7 @@ import { type Job, type JobId, jobKey, type JobOf } from "./state/job.ts";
 import { continueAnswering, tellLatest } from "./tasks/reconcile.ts";
 import type { Turn } from "./turn.ts";
 
-/** The next slice of each kind of job; what is left after it goes back into the queue (`goOnLater`). */
+/** Runs the next slice of each kind of job. Any remaining work is requeued with `goOnLater`. */
 const slices: { readonly [Kind in Job["kind"]]: (turn: Turn, job: JobOf<Kind>) => void } = {
   allocate: continueAllocation,
   markUnreachable: markNextUnreachable,
@@ -25,12 +25,12 @@ const slices: { readonly [Kind in Job["kind"]]: (turn: Turn, job: JobOf<Kind>) =
   removeFramework: continueRemoval,
 };
 
-/** A job's turn has come: it leaves the queue, a slice of it is done, and the next job's turn is near. */
+/** Dequeues a job, runs one slice of it and schedules the next job. */
 export function continueJob(turn: Turn, id: JobId): void {
   const { jobs } = turn.state;
   const job = jobs.get(jobKey(id));
   jobs.delete(jobKey(id));
   const othersWait = jobs.size > 0;
   if (job) (slices[job.kind] as (turn: Turn, job: Job) => void)(turn, job);
-  if (othersWait) wakeForFirst(turn); // Otherwise `goOnLater` has done it, if anything is left.
+  if (othersWait) wakeForFirst(turn); // Otherwise `goOnLater` has already set the timer if any work remains.
 }

@@ -17,7 +17,7 @@ const subscribed: MasterEvent = {
   subscribe: { framework_info: { user: "u", name: "f", roles: ["*"], capabilities: [{ type: "MULTI_ROLE" }] } },
 };
 
-test("is equal after equal events, and not after others", () => {
+test("is equal after equal events and differs otherwise", () => {
   const [one, two] = [started(), started()];
   expect(text(masterDigest(one))).toBe(text(masterDigest(two)));
   one.step(subscribed, 2_000);
@@ -26,18 +26,18 @@ test("is equal after equal events, and not after others", () => {
   expect(text(masterDigest(one))).not.toBe(text(masterDigest(two)));
 });
 
-test("is of the moment of the call, however late it is read", () => {
+test("captures the state at the time of the call, however late it is read", () => {
   const master = started();
   master.step(subscribed, 2_000);
   const before = text(masterDigest(master));
   const pieces = masterDigest(master);
-  master.step({ kind: "heartbeatDue", streamId: "s" }, 17_000); // Counts up in place.
+  master.step({ kind: "heartbeatDue", streamId: "s" }, 17_000); // Increments counters in place.
   master.step({ kind: "schedulerStreamClosed", streamId: "s" }, 18_000);
   expect(text(pieces)).toBe(before);
   expect(text(masterDigest(master))).not.toBe(before);
 });
 
-test("is the same before and after somebody asked for reasons", () => {
+test("is not changed by an explain request", () => {
   const world = new World();
   world.newAgent().register();
   const framework = world.newScheduler().subscribe();

@@ -4,12 +4,13 @@ import type { FrameworkRecord } from "./state/framework.ts";
 import type { MasterState } from "./state/master-state.ts";
 
 /**
- * The state as canonical text in pieces, to be hashed: two masters with the same digest answer alike from then on, but for what only the
- * allocator's filters, the timers, the jobs and late messages know. Immutable records are referred to, what changes in place is written at the call: 4 to 17 ms
- * for 200,000 tasks and 10,000 agents. The indices among the state's Maps are left out, as they follow from the rest.
+ * Returns the state as chunks of canonical text for hashing. Two masters with the same digest behave the same from then on,
+ * except for state held only in the allocator's filters, timers, jobs and stale messages. Immutable records are captured by
+ * reference and mutable state is serialized during the call, which takes 4 to 17 ms for 200,000 tasks and 10,000 agents. Indexes
+ * are omitted because they are derived from the rest.
  */
 export function masterDigest({ state, allocator }: Master): Iterable<string> {
-  const now = changing(state);
+  const now = mutableStateText(state);
   const roles = [...new Set([...state.frameworks.values()].flatMap((framework) => framework.roles))];
   const shares = roles.map((role) => [role, allocator.roleShare(role), allocator.activeFilters(role)]);
   const records: readonly (readonly [string, readonly unknown[]])[] = [
@@ -19,7 +20,7 @@ export function masterDigest({ state, allocator }: Master): Iterable<string> {
     ["goneAgents", [...state.goneAgents.values()]],
     ["offers", [...state.offers.values()]],
     ...operationsOf(state),
-    // Left out where there are none: recordings of before they were known keep their hashes.
+    // Omitted when empty, so that recordings that predate these fields keep their hashes.
     ...(state.authentications > 0 ? [["authenticated", [...state.authenticated, ...state.authenticating]] as const] : []),
     ...(state.machines.size > 0 ? [["machines", [...state.machines.values(), ...state.inverseAsks]] as const] : []),
     [
@@ -35,7 +36,7 @@ export function masterDigest({ state, allocator }: Master): Iterable<string> {
   return pieces([now, canonicalText(shares), String(allocator.isPaused)], records);
 }
 
-/** The first release knew none: where there were none, its recordings have no word of them. */
+/** The first release had no operations, so they are omitted when there are none to keep its recordings valid. */
 function operationsOf({ operations, operationEnds }: MasterState): readonly (readonly [string, readonly unknown[]])[] {
   if (operations.size + operationEnds.size === 0) return [];
   return [
@@ -52,8 +53,8 @@ function* pieces(texts: readonly string[], records: readonly (readonly [string, 
   }
 }
 
-/** What is counted up in place, and what is too small to matter. */
-function changing(state: MasterState): string {
+/** Serializes the state that is mutated in place or is small enough to serialize eagerly. */
+function mutableStateText(state: MasterState): string {
   const {
     masterInfo,
     flags,
@@ -72,7 +73,7 @@ function changing(state: MasterState): string {
   return canonicalText([once, counters, observersOf(state), [...state.frameworksByStream], frameworks, completed]);
 }
 
-/** One for each agent: by hand, as the general way takes ten times as long. */
+/** There is one observer per agent, so they are formatted by hand. The generic serializer takes ten times as long. */
 function observersOf({ observers }: MasterState): string {
   let text = "";
   for (const [agentId, { number, waiting, missed }] of observers) text += `${agentId} ${number} ${waiting} ${missed}\n`;

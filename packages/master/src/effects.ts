@@ -44,26 +44,32 @@ export type MasterEffect =
   | {
       readonly kind: "send";
       readonly to: string;
-      /** The id part of the sender when it is not the master itself: `slave-observer(3)`. */
+      /** The ID part of the sender if it is not the master itself, such as `slave-observer(3)`. */
       readonly from?: string;
       readonly message: AgentBoundMessage | DriverBoundMessage;
     }
   | { readonly kind: "link"; readonly to: string }
   | { readonly kind: "unlink"; readonly to: string }
-  /** Ask the process at `from` to prove that the agent or scheduler driver at `pid` knows a secret. Answered by `authenticationEnded`. */
+  /**
+   * Challenge the process at `from` to prove that the agent or scheduler driver at `pid` knows a secret. The result arrives as
+   * `authenticationEnded`.
+   */
   | { readonly kind: "authenticate"; readonly pid: string; readonly number: number; readonly from: string }
-  /** Nobody waits for the answer any more. */
+  /** Cancel an authentication exchange. */
   | { readonly kind: "endAuthentication"; readonly number: number }
   | Reply
-  /** One record on a scheduler's event stream. Streams that are closed already are fine. */
+  /** Send one record on a scheduler's event stream. Ignored if the stream is already closed. */
   | { readonly kind: "sendEvent"; readonly streamId: string; readonly event: scheduler.Event }
-  /** The first record for a new subscriber of the operator API: the cluster as it is now. It hears what is published from now on. */
+  /**
+   * Send the current cluster state as the first record to a new operator API subscriber, which receives all events published
+   * afterwards.
+   */
   | { readonly kind: "sendState"; readonly streamId: string; readonly cluster: ClusterSnapshot }
-  /** An event for all subscribers of the operator API who may see it: `seenEvent` says what of it each gets. */
+  /** Publish an event to the operator API subscribers that may see it. `seenEvent` filters it for each one. */
   | ({ readonly kind: "publish" } & Published)
-  /** Ends a scheduler's or a subscriber's stream after what was sent on it. The driver need not report it as closed. */
+  /** Close a scheduler's or subscriber's stream after its pending records. The driver need not report the close. */
   | { readonly kind: "closeStream"; readonly streamId: string }
-  /** A line about what a peer does in vain. It may do so thousands of times a second: the log has some of these lines, and a count. */
+  /** Log a rejected action of a peer. A peer can cause thousands per second, so only some lines and a count are logged. */
   | { readonly kind: "logPeer"; readonly pid: string; readonly message: string }
-  /** This master cannot go on; the process ends with `message`. */
+  /** Exit the process with `message`, because this master cannot continue. */
   | { readonly kind: "exit"; readonly message: string };

@@ -5,7 +5,7 @@
 import { isTerminal } from "@mesolite/wire";
 import { countTerminalTask } from "../accounting/task-counters.ts";
 import { frameworkTasks, tasksOnAgent } from "../accounting/tasks.ts";
-import { clearBooks } from "../frameworks/remove.ts";
+import { clearFrameworkOnAgent } from "../frameworks/remove.ts";
 import { publishTaskUpdated } from "../outbox/operator-events.ts";
 import { tellStatus } from "../outbox/scheduler-events.ts";
 import type { AgentRecord } from "../state/agent.ts";
@@ -30,7 +30,7 @@ export function loseUncheckpointedTasks(turn: Turn, agent: AgentRecord): void {
       active.delete(task.id);
       completed.push(loseTask(turn, framework, task, `Agent ${agent.info.hostname} disconnected`));
     }
-    clearBooks(turn, id, agent.id);
+    clearFrameworkOnAgent(turn, id, agent.id);
     turn.allocator.releaseHoldings(id, agent.id);
   }
 }

@@ -1,7 +1,9 @@
 import { type ApiRequest, emptyReply, type HttpReply, leaderPidHeader, notFound, textReply } from "@mesolite/http-api";
 import type { ApiContext } from "../views/context.ts";
 
-/** A master that does not lead, or has not finished recovering, answers nothing else: 307 or 503. Undefined: go on. */
+/**
+ * Returns a 307 or 503 if this master is not the leader or has not finished recovery, and undefined if the request may proceed.
+ */
 export function rejectUnlessLeading(request: ApiRequest, context: ApiContext): HttpReply | undefined {
   if (context.role === "following") return redirect(request, context);
   if (context.role === "recovering") return textReply(503, "Master has not finished recovery");
@@ -9,8 +11,8 @@ export function rejectUnlessLeading(request: ApiRequest, context: ApiContext): H
 }
 
 /**
- * To the same place on the leader, without scheme. `/redirect` itself leads to the leader's root and has nothing below it.
- * The leader's own host is used as it was announced; without one its address.
+ * Redirects to the same URL on the leader, without a scheme. `/redirect` goes to the leader's root, and paths below it are not
+ * found. Uses the leader's advertised hostname, or its IP address if it has none.
  */
 export function redirect(request: ApiRequest, { leader }: ApiContext): HttpReply {
   if (leader === undefined) return textReply(503, "No leader elected");

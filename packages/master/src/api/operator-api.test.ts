@@ -34,18 +34,18 @@ const reads = [
   "GET_MAINTENANCE_SCHEDULE",
 ] as const;
 
-describe("reads say the same in both formats", () => {
+describe("reads return the same data in JSON and protobuf", () => {
   it.each(reads)("%s", (type) => {
     const body: master.Call = type === "GET_METRICS" ? { type, get_metrics: {} } : { type };
     const binary = replyOf(requestOf("POST /api/v1", protobuf, master.Call.encode(body)), context);
     expect(binary.headers).toEqual({ "Content-Type": "application/x-protobuf" });
     const text = textOf(replyOf(requestOf("POST /api/v1", json, JSON.stringify(body)), context).body);
     const decoded = master.Response.decode(bytesOf(binary.body));
-    // Through the codec, which leaves out the empty lists that the text shows.
+    // Compare through the codec, which omits the empty lists that appear in the JSON text.
     expect(decoded).toEqual(withCheckpoint(decoded, master.Response.fromJson(JSON.parse(text))));
   });
 
-  it("streams large ones in slices", () => {
+  it("streams large responses in slices", () => {
     const state = clusterState();
     const statuses = [{ task_id: { value: "n" }, state: "TASK_RUNNING" as const, timestamp: 1 }];
     for (let i = 0; i < 2000; i++)
@@ -58,7 +58,7 @@ describe("reads say the same in both formats", () => {
   });
 });
 
-/** JSON input has no `checkpoint` of agents: the codec keeps that to the binary form. */
+/** Restores the agents' `checkpoint` field, which the codec reads only from protobuf. */
 function withCheckpoint(from: master.Response, to: master.Response): master.Response {
   const copy = (agents: master.Response["get_agents"]): master.Response["get_agents"] =>
     agents && {
@@ -86,7 +86,7 @@ describe("an empty master", () => {
   });
 });
 
-describe("what the shell does", () => {
+describe("calls handled by the shell", () => {
   it("lists and reads files", () => {
     expect(call({ type: "LIST_FILES", list_files: { path: "/p" } })).toEqual({
       kind: "listFiles",
@@ -97,7 +97,7 @@ describe("what the shell does", () => {
     expect(call({ type: "READ_FILE", read_file }, json)).toEqual({ kind: "readFile", ...read_file, format: "json" });
   });
 
-  it("opens a stream of events", () => {
+  it("opens an event stream", () => {
     expect(call({ type: "SUBSCRIBE" }, json)).toEqual({ kind: "subscribeToEvents", format: "json" });
   });
 
@@ -141,13 +141,13 @@ describe("writes", () => {
     "DRAIN_AGENT",
     "START_MAINTENANCE",
     "GROW_VOLUME",
-  ] as const)("%s needs its member", (type) => {
+  ] as const)("%s requires its payload field", (type) => {
     const reply = call({ type });
     const text = `Failed to validate master::Call: Expecting '${type.toLowerCase()}' to be present`;
     expect(reply).toMatchObject({ kind: "reply", status: 400, body: text });
   });
 
-  it("are not done for a type that does not exist yet", () => {
+  it("return 501 for an unknown type", () => {
     expect(call({ type: "UNKNOWN" })).toMatchObject({ status: 501 });
   });
 });

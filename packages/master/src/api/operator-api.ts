@@ -6,7 +6,10 @@ import type { ApiAnswer } from "../views/api-response.ts";
 import type { ApiContext } from "../views/context.ts";
 import { rejectUnlessLeading } from "./leader-redirect.ts";
 
-/** POST /api/v1: leader, method, content type, body, call and Accept are checked in this order; the first that fails answers. */
+/**
+ * POST /api/v1. Checks leadership, method, content type, body, call and Accept header in that order, and responds with the first
+ * failure.
+ */
 export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer {
   const rejected = rejectUnlessLeading(request, context);
   if (rejected !== undefined) return rejected;
@@ -24,7 +27,7 @@ export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer
   return answer ? answer({ type, carried, format: format.value, context }) : operatorEvent(call.value, request);
 }
 
-/** Hands a valid write to the core. */
+/** Passes a validated write to the core. */
 export function operatorEvent(call: master.Call, request: ApiRequest): ApiAnswer {
   return { kind: "event", event: { kind: "operatorCall", requestId: request.requestId, call, principal: request.principal } };
 }

@@ -10,13 +10,13 @@ function get(path: string, more = context): { status: number; text: string; head
   return { status: reply.status, text: textOf(reply.body), headers: reply.headers };
 }
 
-describe("spellings", () => {
-  it.each(["/state", "/state-summary", "/slaves", "/frameworks", "/tasks", "/roles", "/flags"])("%s has four", (path) => {
+describe("path aliases", () => {
+  it.each(["/state", "/state-summary", "/slaves", "/frameworks", "/tasks", "/roles", "/flags"])("%s has four aliases", (path) => {
     const { text } = get(path);
     for (const other of [`/master${path}`, `${path}.json`, `/master${path}.json`]) expect(get(other).text).toBe(text);
   });
 
-  it("knows no path outside", () => {
+  it("returns 404 for unknown paths", () => {
     for (const path of ["/", "/master", "/master/", "/nope", "/api/v2", "/redirected", "/master/version"])
       expect(get(path).status).toBe(404);
   });
@@ -27,25 +27,25 @@ describe("spellings", () => {
     ["/state/x/y", "/state"],
     ["/slaves.json/", "/slaves"],
     ["/version/", "/version"],
-  ])("%s is %s: trailing slashes go, and the path is shortened until a route fits", (path, same) => {
+  ])("%s resolves to %s by dropping trailing slashes and segments until a route matches", (path, same) => {
     expect(get(path)).toEqual(get(same));
   });
 
-  it("shortens the paths of calls too", () => {
+  it("drops trailing segments from API paths too", () => {
     const call = { "content-type": "application/json", accept: "application/json" };
-    const asked = (path: string): unknown => replyOf(requestOf(`POST ${path}`, call, '{"type":"GET_HEALTH"}'), context);
-    expect(asked("/api/v1/operator")).toEqual(asked("/api/v1"));
-    expect(asked("/api/v1/")).toMatchObject({ status: 200 });
+    const respond = (path: string): unknown => replyOf(requestOf(`POST ${path}`, call, '{"type":"GET_HEALTH"}'), context);
+    expect(respond("/api/v1/operator")).toEqual(respond("/api/v1"));
+    expect(respond("/api/v1/")).toMatchObject({ status: 200 });
   });
 });
 
-it("/help has a sentence for every path, and one of each leads to its own", () => {
+it("/help describes every route and lists only existing paths", () => {
   const { text } = get("/help");
   const named = [...text.matchAll(/^\* `(?:[A-Z, ]+ )?(\/.+)`: \S.+\.$/gm)].map(([, path = ""]) => path);
   expect(named.filter((path) => !routes.has(path))).toEqual([]);
-  const told = new Set(named.flatMap((path) => [path, path.replace(/^\/master/, "")]));
+  const documented = new Set(named.flatMap((path) => [path, path.replace(/^\/master/, "")]));
   const old = /\.json$/;
-  expect([...routes.keys()].filter((path) => !told.has(path) && !told.has(path.replace(old, "")))).toEqual(["/help"]);
+  expect([...routes.keys()].filter((path) => !documented.has(path) && !documented.has(path.replace(old, "")))).toEqual(["/help"]);
   expect(get("/help/master/state").text).toContain("/master/state");
   expect(get("/help/nothing").status).toBe(400);
 });
@@ -69,27 +69,27 @@ describe("realms", () => {
   });
 });
 
-describe("small answers", () => {
-  it("says health without a body", () => {
+describe("simple endpoints", () => {
+  it("reports health with an empty body", () => {
     expect(get("/master/health")).toEqual({ status: 200, text: "", headers: {} });
   });
 
-  it("wraps JSON for pages of another origin", () => {
+  it("supports JSONP", () => {
     const { text, headers } = get("/master/state?jsonp=angular.callbacks._0");
     expect(headers).toEqual({ "Content-Type": "text/javascript" });
     expect(text).toBe(`angular.callbacks._0(${get("/state").text})`);
   });
 
-  it("refuses a callback that is no name", () => {
+  it("rejects a JSONP callback that is not an identifier", () => {
     expect(get("/state?jsonp=alert(1)//").status).toBe(400);
   });
 
-  it("hands file endpoints to the shell", () => {
+  it("passes file endpoints to the shell", () => {
     const answer = ask(requestOf("GET /files/read?path=/master/log&offset=0"), context);
     expect(answer).toMatchObject({ kind: "files", operation: "read" });
   });
 
-  it("picks one agent, one framework, or none", () => {
+  it("filters by agent ID or framework ID", () => {
     expect(get("/slaves?slave_id=nope").text).toBe('{"slaves":[],"recovered_slaves":[]}');
     expect(JSON.parse(get(`/slaves?slave_id=${agentId}`).text).slaves).toHaveLength(1);
     expect(get("/frameworks?framework_id=nope").text).toBe(
@@ -99,10 +99,10 @@ describe("small answers", () => {
   });
 });
 
-describe("a master that does not lead", () => {
+describe("a master that is not the leader", () => {
   const follower = contextOf(clusterState(), { role: "following" });
 
-  it("sends clients to the leader, path and query included", () => {
+  it("redirects to the leader, preserving path and query", () => {
     const expected = { status: 307, text: "", headers: { Location: "//master.example:5050/master/state?a=%20b" } };
     expect(get("/master/state?a=%20b", follower)).toEqual(expected);
     expect(get("/redirect", follower).headers).toEqual({
@@ -112,17 +112,17 @@ describe("a master that does not lead", () => {
     expect(get("/master/redirect/x", follower).status).toBe(404);
   });
 
-  it("says so when there is no leader", () => {
+  it("returns 503 when there is no leader", () => {
     const nobody = contextOf(clusterState(), { role: "following", leader: undefined });
     expect(get("/state", nobody)).toMatchObject({ status: 503, text: "No leader elected" });
     expect(replyOf(requestOf("POST /api/v1"), nobody)).toMatchObject({ status: 503 });
   });
 
-  it("answers for itself what concerns itself", () => {
+  it("serves the endpoints that describe itself", () => {
     for (const path of ["/health", "/version", "/flags", "/metrics/snapshot"]) expect(get(path, follower).status).toBe(200);
   });
 
-  it("makes everybody wait for recovery", () => {
+  it("returns 503 during recovery", () => {
     const recovering = contextOf(clusterState(), { role: "recovering" });
     for (const path of ["/api/v1", "/api/v1/scheduler", "/state", "/master/tasks"]) {
       expect(get(path, recovering)).toMatchObject({ status: 503, text: "Master has not finished recovery" });
@@ -144,12 +144,12 @@ describe("GET /tasks", () => {
     return tasks.map((each) => each.statuses[0]?.timestamp ?? 0);
   };
 
-  it("gives a hundred, newest first", () => {
+  it("returns 100 tasks by default, newest first", () => {
     expect(times("")).toHaveLength(100);
     expect(times("")).toEqual(times("").toSorted((left, right) => right - left));
   });
 
-  it("pages in order", () => {
+  it("paginates in order", () => {
     const all = times("order=asc&limit=1000");
     expect(all).toHaveLength(254);
     expect(all).toEqual(all.toSorted((left, right) => left - right));
@@ -158,19 +158,19 @@ describe("GET /tasks", () => {
     expect(times("limit=x&offset=-1")).toHaveLength(100);
   });
 
-  it("gives all for a limit below zero", () => {
+  it("returns all tasks for a negative limit", () => {
     expect(times("limit=-1")).toEqual(times("limit=1000"));
     expect(times("limit=-1&offset=250")).toHaveLength(4);
   });
 
-  it("picks by framework and task", () => {
+  it("filters by framework and task", () => {
     expect(times("task_id=n3")).toEqual([1_021]);
     expect(times("framework_id=nope")).toEqual([]);
   });
 });
 
 describe("/logging/toggle", () => {
-  it("tells the level", () => {
+  it("returns the level", () => {
     expect(get("/logging/toggle")).toEqual({
       status: 200,
       text: "0\n",
@@ -183,14 +183,14 @@ describe("/logging/toggle", () => {
     ["duration=1mins", "Expecting 'level=value' in query.\n"],
     ["level=-1&duration=1mins", "Invalid level '-1'.\n"],
     ["level=0&duration=1mins", "'0' < original level.\n"],
-  ])("refuses %s", (query, text) => {
+  ])("rejects %s", (query, text) => {
     expect(get(`/logging/toggle?${query}`, contextOf(clusterState(), { initialLoggingLevel: 1 }))).toMatchObject({
       status: 400,
       text,
     });
   });
 
-  it("raises it for a while", () => {
+  it("raises the level temporarily", () => {
     const answer = ask(requestOf("POST /logging/toggle?level=3&duration=1mins"), context);
     expect(answer).toEqual({ kind: "setLoggingLevel", level: 3, durationMs: 60_000 });
   });

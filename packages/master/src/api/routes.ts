@@ -32,7 +32,7 @@ import * as v0 from "./v0-writes.ts";
 
 type Rows = Readonly<Record<string, Route<ApiContext, ApiAnswer>>>;
 
-/** Rows of the cluster, which the leader alone knows; those without it every master answers for itself. */
+/** Route options for cluster state, which only the leader serves. Every master serves the routes without this gate itself. */
 const leading = { gate: rejectUnlessLeading };
 const changing = { ...leading, realm: "readwrite" } as const;
 const open = { realm: "none" } as const;
@@ -45,11 +45,11 @@ function resources(field: "resources" | "volumes", call: keyof typeof v0.resourc
   return (request) => v0.resourceWrite(request, field, v0.resourceCalls[call]);
 }
 
-/** Endpoints of the master process: each also below `/master`. */
+/** The endpoints of the master process. Each is also served under `/master`. */
 const masterRows: Rows = {
   "/state": read("Returns the master's full state: agents, frameworks, tasks and flags.", stateParts, leading),
   "/state-summary": read("Summarizes agents and frameworks, with task counts by state.", stateSummaryParts, leading),
-  // Not of the original: what the web pages show.
+  // Not in Mesos. Provides the data for the web UI.
   "/cluster": route(
     "Returns the cluster state as newline-delimited JSON; ?follow=true also streams later changes.",
     { GET: clusterView },
@@ -67,7 +67,7 @@ const masterRows: Rows = {
     leading,
   ),
   "/roles": read("Lists roles with their weights, frameworks and resources.", rolesParts, leading),
-  // These two are not of the original.
+  // These two endpoints are not in Mesos.
   "/explain": route(
     "Explains why a framework (?framework_id=) or a role (?role=) does not receive more offers.",
     { GET: explainView },
@@ -132,7 +132,7 @@ const processRows: Rows = {
   "/registrar(1)/registry": read("Returns the registry, which is the state that survives a master failover.", registryParts),
 };
 
-/** Every path that the master answers, and how. */
+/** All routes that the master serves. */
 export const routes = routeTable("master", masterRows, processRows, [
   "/state",
   "/state-summary",
@@ -144,7 +144,7 @@ export const routes = routeTable("master", masterRows, processRows, [
   "/redirect",
 ]);
 
-/** The route of a path, or undefined: 404, or a file of the web pages. */
+/** Returns the route for a path. Undefined means that the path is a web UI file or not found. */
 export function findRoute(path: string): FoundRoute<ApiContext, ApiAnswer> | undefined {
   return nearestRoute(routes, path);
 }

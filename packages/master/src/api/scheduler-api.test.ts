@@ -25,7 +25,7 @@ describe("SUBSCRIBE", () => {
     expect(post(call, { Accept: "application/x-protobuf" })).toMatchObject({ kind: "subscribe", format: "protobuf" });
   });
 
-  it("fills the principal in, and refuses another one", () => {
+  it("fills in the authenticated principal and rejects a different one", () => {
     expect(post(call, {}, "p")).toMatchObject({ principal: "p", subscribe: { framework_info: { principal: "p" } } });
     const named: scheduler.Call = { ...call, subscribe: { framework_info: { ...info, principal: "q" } } };
     expect(refusal(named, {}, "p")).toEqual([
@@ -34,7 +34,7 @@ describe("SUBSCRIBE", () => {
     ]);
   });
 
-  it("refuses a stream id, another id inside, and formats that nobody speaks", () => {
+  it("rejects a stream ID, a mismatched framework ID and unsupported formats", () => {
     expect(refusal(call, { "Mesos-Stream-Id": "s" })).toEqual([
       400,
       "Subscribe calls should not include the 'Mesos-Stream-Id' header",
@@ -68,12 +68,12 @@ describe("other calls", () => {
     "MESSAGE",
     "REQUEST",
     "UPDATE_FRAMEWORK",
-  ] as const)("%s needs its member", (type) => {
-    const sentence = `Failed to validate scheduler::Call: Expecting '${type.toLowerCase()}' to be present`;
-    expect(refusal({ type, framework_id })).toEqual([400, sentence]);
+  ] as const)("%s requires its payload field", (type) => {
+    const message = `Failed to validate scheduler::Call: Expecting '${type.toLowerCase()}' to be present`;
+    expect(refusal({ type, framework_id })).toEqual([400, message]);
   });
 
-  it("check what is inside", () => {
+  it("have their payload validated", () => {
     const acknowledge = { agent_id: { value: "a" }, task_id: { value: "t" }, uuid: new Uint8Array(3) };
     expect(refusal({ type: "ACKNOWLEDGE", framework_id, acknowledge })[0]).toBe(400);
     const update_framework = { framework_info: { ...info, id: { value: "f2" } } };
@@ -82,7 +82,7 @@ describe("other calls", () => {
     );
   });
 
-  it("must be messages", () => {
+  it("are rejected if the body cannot be decoded", () => {
     const broken = requestOf("POST /api/v1/scheduler", { "Content-Type": "application/x-protobuf" }, new Uint8Array([10, 200]));
     const reply = replyOf(broken, context);
     expect([reply.status, textOf(reply.body)]).toEqual([400, expect.stringMatching(/^Failed to parse body into Call protobuf/)]);
@@ -91,7 +91,7 @@ describe("other calls", () => {
   });
 });
 
-describe("several acknowledgements in one request", () => {
+describe("batched acknowledgements", () => {
   const acknowledgement = (taskId: string): scheduler.Call => ({
     type: "ACKNOWLEDGE",
     framework_id: { value: "f1" },
@@ -104,7 +104,7 @@ describe("several acknowledgements in one request", () => {
   const protobuf = (...calls: scheduler.Call[]): Uint8Array =>
     Buffer.concat(calls.map((call) => encodeRecord(scheduler.Call.encode(call))));
 
-  it("go to the core one by one, and have one answer", () => {
+  it("go to the core individually and get a single response", () => {
     const calls = ["1", "2"].map(acknowledgement);
     const events = calls.map((call) => ({ kind: "schedulerCall", requestId: "request-1", streamId: "s", call, principal: "p" }));
     expect(postAll(protobuf(...calls), "application/x-protobuf")).toEqual({ kind: "events", events });
@@ -157,8 +157,8 @@ describe("several acknowledgements in one request", () => {
       400,
       "Failed to validate scheduler::Call: Expecting 'acknowledge' to be present",
     ],
-  ])("are refused as a whole in a body %s", (_, body, messages, status, sentence) => {
+  ])("are all rejected for a body %s", (_, body, messages, status, message) => {
     const answer = postAll(body, messages);
-    expect(answer.kind === "reply" && [answer.status, textOf(answer.body)]).toEqual([status, sentence]);
+    expect(answer.kind === "reply" && [answer.status, textOf(answer.body)]).toEqual([status, message]);
   });
 });

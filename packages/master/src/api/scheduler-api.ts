@@ -15,15 +15,15 @@ import { batchedCalls } from "./batched-calls.ts";
 import { rejectUnlessLeading } from "./leader-redirect.ts";
 
 /**
- * POST /api/v1/scheduler: leader, method, content type, body, call, then (where the answer is a stream) Accept. Whether the
- * framework exists, is subscribed and sends the right stream id is the core's to check.
+ * POST /api/v1/scheduler. Checks leadership, method, content type, body, call and, for a streaming response, the Accept header.
+ * The core checks that the framework exists, is subscribed and sends the right stream ID.
  */
 export function schedulerApi(request: ApiRequest, context: ApiContext): ApiAnswer {
   const rejected = rejectUnlessLeading(request, context);
   if (rejected !== undefined) return rejected;
   if (request.method !== "POST") return methodNotAllowed(["POST"], request.method);
-  const several = batchedCalls(request);
-  if (several) return several.ok ? { kind: "events", events: several.value } : several.error;
+  const batch = batchedCalls(request);
+  if (batch) return batch.ok ? { kind: "events", events: batch.value } : batch.error;
   const decoded = decodeBody(request, scheduler.Call);
   if (!decoded.ok) return decoded.error;
   const call = decoded.value;
@@ -40,18 +40,18 @@ function principalProblem(call: scheduler.Call, principal: string | undefined): 
   return `Authenticated principal '${principal}' does not match principal '${named}' set in \`FrameworkInfo\``;
 }
 
-function subscribe(call: scheduler.Call, asked: scheduler.Call_Subscribe, request: ApiRequest): ApiAnswer {
+function subscribe(call: scheduler.Call, subscription: scheduler.Call_Subscribe, request: ApiRequest): ApiAnswer {
   const format = acceptedFormat(request);
   if (!format.ok) return format.error;
   if (header(request, "mesos-stream-id") !== undefined) {
     return badRequest("Subscribe calls should not include the 'Mesos-Stream-Id' header");
   }
-  const info = asked.framework_info;
+  const info = subscription.framework_info;
   const framework_info = info.principal === undefined ? { ...info, principal: request.principal } : info;
   return {
     kind: "subscribe",
     format: format.value,
-    subscribe: { ...asked, framework_info },
+    subscribe: { ...subscription, framework_info },
     frameworkId: call.framework_id?.value,
     principal: request.principal,
   };
@@ -67,7 +67,7 @@ function schedulerEvent(call: scheduler.Call, request: ApiRequest): ApiAnswer {
   };
 }
 
-/** This call checks Accept too, although its answer has no body. */
+/** This call checks the Accept header although its response has no body. */
 function rejectFormat(request: ApiRequest): HttpReply | undefined {
   const format = acceptedFormat(request);
   return format.ok ? undefined : format.error;

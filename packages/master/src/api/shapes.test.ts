@@ -7,7 +7,7 @@ import { v1Shapes } from "./fixtures/v1-shapes.ts";
 
 const json = { "Content-Type": "application/json", Accept: "application/json" };
 
-/** Recorded places that the state does not fill: it has no schedulers of the old driver. */
+/** Recorded fields that the test state does not fill, because it has no driver-based schedulers. */
 const unfilled = /^.*\.completed_frameworks\[\]\.pid/;
 
 function expectShape(text: string, shape: Shape): void {
@@ -16,7 +16,7 @@ function expectShape(text: string, shape: Shape): void {
   expect(placesOf(shape).filter((place) => !seen.has(place) && !unfilled.test(place))).toEqual([]);
 }
 
-describe("v0 endpoints have the members and types of the original's", () => {
+describe("v0 endpoints have the same fields and types as in Mesos", () => {
   it.each(Object.entries(v0Shapes))("%s", (line, shape) => {
     const reply = replyOf(requestOf(line), contextOf(clusterState()));
     expect(reply.status).toBe(200);
@@ -25,7 +25,7 @@ describe("v0 endpoints have the members and types of the original's", () => {
   });
 });
 
-describe("v1 reads have the members and types of the original's", () => {
+describe("v1 reads have the same fields and types as in Mesos", () => {
   it.each(Object.entries(v1Shapes))("%s", (type, shape) => {
     const body = JSON.stringify({ type, ...(type === "GET_METRICS" ? { get_metrics: {} } : {}) });
     const reply = replyOf(requestOf("POST /api/v1", json, body), contextOf(clusterState()));

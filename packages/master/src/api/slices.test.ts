@@ -6,18 +6,19 @@ import { replyOf } from "../../test/ask.ts";
 import { agentId, clusterState, commandFramework, contextOf, requestOf, task } from "../../test/cluster.ts";
 import type { MasterState } from "../state/index.ts";
 
-// Answers that look at every agent or task let others have their turn meanwhile. Counted in records, as time depends on the machine.
+// Responses that scan every agent or task must yield to other work. Measured in records read, because time depends on the
+// machine.
 
 const agents = 4_000;
 const tasks = 6_000;
-const atMostInOneSlice = 2_000;
+const maxReadsPerSlice = 2_000;
 
-let looks = 0;
+let reads = 0;
 
-/** The record, which counts how often one of its members is read. */
+/** Returns a copy of the record that counts reads of one field. */
 function counting<T extends object>(record: T, member: keyof T): T {
   const value = record[member];
-  return Object.defineProperty({ ...record }, member, { enumerable: true, get: () => (looks++, value) });
+  return Object.defineProperty({ ...record }, member, { enumerable: true, get: () => (reads++, value) });
 }
 
 function largeState(): MasterState {
@@ -32,21 +33,21 @@ function largeState(): MasterState {
   return state;
 }
 
-/** The most looks between two pieces of the body, and all together. */
+/** Returns the maximum number of reads between two chunks of the body, and the total. */
 function slicesOf(body: HttpBody): { readonly most: number; readonly all: number } {
   if (typeof body === "string") throw new Error("the body was made at once");
-  let most = looks; // What was done before the first piece is asked for counts too.
-  let all = looks;
-  looks = 0;
+  let most = reads; // Work done before the first chunk is requested also counts.
+  let all = reads;
+  reads = 0;
   for (const _ of body as Iterable<string | Uint8Array>) {
-    most = Math.max(most, looks);
-    all += looks;
-    looks = 0;
+    most = Math.max(most, reads);
+    all += reads;
+    reads = 0;
   }
   return { most, all };
 }
 
-describe("no slice looks at very many records", () => {
+describe("no slice reads too many records", () => {
   const context = contextOf(largeState());
   const v1 = (type: master.Call_Type, format: "json" | "x-protobuf"): ReturnType<typeof requestOf> => {
     const call: master.Call = type === "GET_METRICS" ? { type, get_metrics: {} } : { type };
@@ -61,9 +62,9 @@ describe("no slice looks at very many records", () => {
     ["GET_METRICS", v1("GET_METRICS", "json"), agents + tasks],
     ["GET_METRICS in binary", v1("GET_METRICS", "x-protobuf"), agents + tasks],
   ])("%s", (_, request, least) => {
-    looks = 0;
+    reads = 0;
     const { most, all } = slicesOf(replyOf(request, context).body);
     expect(all).toBeGreaterThanOrEqual(least);
-    expect(most).toBeLessThanOrEqual(atMostInOneSlice);
+    expect(most).toBeLessThanOrEqual(maxReadsPerSlice);
   });
 });

@@ -56,7 +56,7 @@ describe("v0 writes become operator calls", () => {
     ["POST /machine/down", "nope", "Failed to parse the request body as a JSON array of machines"],
     ["POST /maintenance/schedule", '{"windows":[{}]}', "unavailability"],
     ["DELETE /quota", "", "DELETE /quota/ROLE"],
-  ])("%s %s is refused", (line, body, text) => {
+  ])("%s %s is rejected", (line, body, text) => {
     const reply = replyOf(requestOf(line, {}, body), context);
     expect(reply.status).toBe(400);
     expect(textOf(reply.body)).toContain(text);
@@ -67,7 +67,7 @@ describe("v0 writes become operator calls", () => {
     ["PUT /quota", "GET, POST, DELETE"],
     ["PUT /maintenance/schedule", "GET, POST"],
     ["POST /maintenance/status", "GET"],
-  ])("%s: 405, allowed are %s", (line, allow) => {
+  ])("%s returns 405 and allows %s", (line, allow) => {
     const reply = replyOf(requestOf(line), context);
     expect(reply.status).toBe(405);
     expect(reply.headers["Allow"]).toBe(allow);

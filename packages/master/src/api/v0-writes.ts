@@ -15,8 +15,8 @@ import { operatorCallProblem } from "../operator-calls/table.ts";
 import type { ApiAnswer } from "../views/api-response.ts";
 import { operatorEvent } from "./operator-api.ts";
 
-// Writes of the endpoints that are older than the operator API. Each becomes the operator call that means the same, so that
-// there is one place that decides and one that answers.
+// The write endpoints that predate the operator API. Each is translated to the equivalent operator call, so that the logic and
+// the responses exist only once.
 
 /** POST /teardown, form `frameworkId`. */
 export function teardown(request: ApiRequest): ApiAnswer {
@@ -48,7 +48,7 @@ export function machineUp(request: ApiRequest): ApiAnswer {
   return fromArray(request, MachineID, "machines", (machines) => ({ type: "STOP_MAINTENANCE", stop_maintenance: { machines } }));
 }
 
-/** POST /maintenance/schedule, a whole schedule that replaces the one before. */
+/** POST /maintenance/schedule, with a complete schedule that replaces the current one. */
 export function updateSchedule(request: ApiRequest): ApiAnswer {
   const schedule = decodeJsonBody(request, maintenance.Schedule, "schedule");
   if (!schedule.ok) return badRequest(schedule.error);
@@ -62,7 +62,7 @@ export function setQuota(request: ApiRequest): ApiAnswer {
   return write(request, { type: "SET_QUOTA", set_quota: { quota_request: quotaRequest.value } });
 }
 
-/** DELETE /quota/ROLE; a role may have slashes. */
+/** DELETE /quota/ROLE. The role may contain slashes. */
 export function removeQuota(request: ApiRequest, below: string): ApiAnswer {
   const role = below.replace(/^\//, "");
   if (role === "")
@@ -135,7 +135,9 @@ function decodeValue<M>(value: unknown, codec: MessageCodec<M>): Result<M> {
   }
 }
 
-/** The fields of an `application/x-www-form-urlencoded` body, whatever its Content-Type says. Of a repeated field the last value. */
+/**
+ * Decodes an `application/x-www-form-urlencoded` body, regardless of its Content-Type. The last value of a repeated field wins.
+ */
 export function decodeForm(body: Uint8Array): Result<ReadonlyMap<string, string>> {
   const fields = new Map<string, string>();
   for (const pair of decodeUtf8(body).split(/[&;]/)) {

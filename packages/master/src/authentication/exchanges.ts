@@ -3,18 +3,25 @@ import type { MasterMessage, MessageReceived } from "../protocol/inbound.ts";
 import { parsePid } from "../protocol/pid.ts";
 import { clearTimer, count, log, logPeer, send, setTimer, type Turn } from "../turn.ts";
 
-// Who authenticates over libprocess. The exchange itself is the shell's, for it needs the secrets, and what a core is told is recorded.
+// Tracks authentication over libprocess. The shell runs the exchange itself, because it needs the secrets and all core events are
+// recorded.
 
 /**
- * Mesolite's own bound. An exchange takes milliseconds: when a master is elected, the agents of the largest cluster have some hundreds
- * under way. Beyond it the oldest is dropped; its peer begins again after its own timeout.
+ * A limit specific to Mesolite. An exchange takes milliseconds, so even the largest cluster has only a few hundred in progress
+ * after an election. Beyond the limit the oldest exchange is dropped, and its peer retries after its own timeout.
  */
-const mostOpen = 1_000;
+const maxOpenExchanges = 1_000;
 
-/** Likewise: pids that one who knows a secret can make up. Those of the largest cluster are fewer; the oldest would have to authenticate again. */
-const mostAuthenticated = 100_000;
+/**
+ * Limits the pids that a client with a valid secret can invent. The largest cluster has fewer. Beyond the limit the oldest must
+ * authenticate again.
+ */
+const maxAuthenticated = 100_000;
 
-/** Somebody at `from` asks on behalf of the agent or scheduler driver at `pid`, which is another process on the same machine. */
+/**
+ * Starts an exchange. The sender `from` acts on behalf of the agent or scheduler driver at `pid`, which is another actor on the
+ * same host.
+ */
 export function beginAuthentication(turn: Turn, from: string, pid: string): void {
   count(turn, "messages_authenticate");
   const { state } = turn;
@@ -26,7 +33,7 @@ export function beginAuthentication(turn: Turn, from: string, pid: string): void
   state.authenticated.delete(pid);
   drop(turn, pid);
   for (const oldest of state.authenticating.keys()) {
-    if (state.authenticating.size < mostOpen) break;
+    if (state.authenticating.size < maxOpenExchanges) break;
     drop(turn, oldest);
   }
   const number = ++state.authentications;
@@ -48,28 +55,28 @@ function drop(turn: Turn, pid: string): void {
   turn.effects.push({ kind: "endAuthentication", number: open.number });
 }
 
-/** @returns the registration that has waited for this */
+/** @returns the registration that was waiting for this authentication, if any */
 export function authenticationEnded(turn: Turn, event: AuthenticationEnded): MessageReceived | undefined {
   const { pid, number, principal, problem } = event;
   const { authenticating, authenticated } = turn.state;
   const open = authenticating.get(pid);
-  if (open?.number !== number) return undefined; // Another was begun since.
+  if (open?.number !== number) return undefined; // A newer exchange has superseded this one.
   authenticating.delete(pid);
   clearTimer(turn, { kind: "authenticationTimedOut", pid });
   if (principal === undefined) logPeer(turn, pid, `Authentication of ${pid} was unsuccessful: ${problem}`);
   else {
     log(turn, "info", `Successfully authenticated principal '${principal}' at ${pid}`);
     for (const oldest of authenticated.keys()) {
-      if (authenticated.size < mostAuthenticated) break;
+      if (authenticated.size < maxAuthenticated) break;
       authenticated.delete(oldest);
     }
     authenticated.set(pid, principal);
-    turn.effects.push({ kind: "link", to: pid }); // Its break is how one is forgotten that never registers.
+    turn.effects.push({ kind: "link", to: pid }); // Link to the peer, so that a disconnect clears the entry even if it never registers.
   }
   return open.waiting;
 }
 
-/** @returns the registration that has waited for this */
+/** @returns the registration that was waiting for this authentication, if any */
 export function authenticationTimedOut(turn: Turn, pid: string): MessageReceived | undefined {
   const open = turn.state.authenticating.get(pid);
   drop(turn, pid);
@@ -77,12 +84,15 @@ export function authenticationTimedOut(turn: Turn, pid: string): MessageReceived
   return open?.waiting;
 }
 
-/** Whoever was at the pid is gone: the next one there has to authenticate itself. */
+/** Call when the process at `pid` is gone, so that the next one at that address must authenticate again. */
 export function forgetAuthentication(turn: Turn, pid: string): void {
   turn.state.authenticated.delete(pid);
 }
 
-/** Holds a registration back whose sender is being authenticated. @returns true for one that waits from now on */
+/**
+ * Defers a registration whose sender is still authenticating.
+ * @returns true if the registration was deferred
+ */
 export function awaitAuthentication({ state: { authenticating } }: Turn, event: MessageReceived): boolean {
   const open = authenticating.get(event.from);
   if (!open || !isRegistration(event.message)) return false;

@@ -2,7 +2,7 @@ import { agentsOfFramework } from "../accounting/tasks.ts";
 import { driverPid, isConnected, type FrameworkRecord } from "../state/framework.ts";
 import { send, type Turn } from "../turn.ts";
 
-/** Tells an agent of a framework's description, and where its driver is. Without that its executors' messages go by way of the master. */
+/** Sends an agent the framework's info and driver pid. Without the pid, executor messages are routed through the master. */
 export function sendFrameworkUpdate(turn: Turn, agentPid: string, framework: FrameworkRecord): void {
   if (!isConnected(framework)) return;
   send(turn, agentPid, {
@@ -11,7 +11,7 @@ export function sendFrameworkUpdate(turn: Turn, agentPid: string, framework: Fra
   });
 }
 
-/** Tells every connected agent that has work of the framework. */
+/** Sends the update to every connected agent that runs tasks or executors of the framework. */
 export function broadcastFrameworkUpdate(turn: Turn, framework: FrameworkRecord): void {
   for (const agentId of agentsOfFramework(turn.state, framework.id)) {
     const agent = turn.state.agents.get(agentId);

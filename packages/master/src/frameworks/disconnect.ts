@@ -8,39 +8,38 @@ import { forgetConnection } from "./connection.ts";
 import { removeFramework } from "./remove.ts";
 import { putFramework } from "./sync.ts";
 
-/** A scheduler's stream ended. */
+/** Handles the close of a scheduler's stream. */
 export function streamClosed(turn: Turn, streamId: string): void {
   disconnect(turn, turn.state.frameworksByStream.get(streamId));
 }
 
-/** So long after a link was made again its next break is news: longer than an attempt to connect takes. */
-const mendingMs = 30_000;
+/** A break within this time after relinking means that the relink failed. It must be longer than a connection attempt. */
+const relinkWindowMs = 30_000;
 
 /**
- * The link to a scheduler's driver broke. That may be all that broke, and the driver, whose own link stands, would wait for offers for ever:
- * the link is made once more, which fails at once where nobody listens.
+ * Handles a broken link to a scheduler driver. If only this direction broke, the driver's own link is still up and it would wait
+ * for offers forever. The master therefore relinks once, which fails immediately if the driver is gone.
  */
 export function driverLinkBroken(turn: Turn, pid: string): void {
   const { frameworks, frameworksByPid } = turn.state;
   const framework = frameworks.get(frameworksByPid.get(pid) ?? "");
   if (framework?.connection.kind !== "driver") return;
   const { connection } = framework;
-  if (turn.nowMs - (connection.mendedAtMs ?? -Infinity) < mendingMs) return driverDisconnected(turn, pid);
+  if (turn.nowMs - (connection.mendedAtMs ?? -Infinity) < relinkWindowMs) return driverDisconnected(turn, pid);
   frameworks.set(framework.id, { ...framework, connection: { ...connection, mendedAtMs: turn.nowMs } });
   turn.effects.push({ kind: "link", to: pid });
-  takeBack(turn, offersOfFramework(turn, framework.id)); // Some may have been lost on their way.
+  takeBack(turn, offersOfFramework(turn, framework.id)); // Some offers may have been lost in transit.
   withdrawFromFramework(turn, framework.id);
 }
 
-/** A scheduler's driver is gone. */
 export function driverDisconnected(turn: Turn, pid: string): void {
   disconnect(turn, turn.state.frameworksByPid.get(pid));
 }
 
-/** A framework's scheduler is gone: no more offers, and its failover timer runs. */
+/** Stops offers to a framework whose scheduler disconnected, and starts its failover timer. */
 function disconnect(turn: Turn, frameworkId: string | undefined): void {
   const framework = turn.state.frameworks.get(frameworkId ?? "");
-  if (!framework) return; // Closed from here, or of a former life.
+  if (!framework) return; // The master closed the connection itself, or it belonged to a previous subscription.
   const timeoutMs = failoverTimeoutMs(framework.info);
   log(
     turn,
@@ -63,7 +62,10 @@ export function failoverTimedOut(turn: Turn, frameworkId: string): void {
   }
 }
 
-/** A driver aborts: its framework is offered nothing more. Its tasks go on, and the failover timer begins when the driver's process ends. */
+/**
+ * Handles an aborted driver. The framework gets no more offers and its tasks keep running. The failover timer starts when the
+ * driver's process exits.
+ */
 export function deactivateFramework(turn: Turn, pid: string, frameworkId: string): void {
   count(turn, "messages_deactivate_framework");
   const framework = turn.state.frameworks.get(frameworkId);

@@ -2,7 +2,7 @@ import type { FrameworkRecord } from "../state/framework.ts";
 import type { DriverMessages } from "../state/peers.ts";
 import type { Turn } from "../turn.ts";
 
-/** Counts a message of a registered framework's driver; of those without a principal there is no metric. */
+/** Counts a message from a registered framework's driver. Frameworks without a principal have no such metric. */
 export function countDriverMessage({ state }: Turn, pid: string, what: keyof DriverMessages): void {
   const frameworkId = state.frameworksByPid.get(pid);
   const principal = frameworkId === undefined ? undefined : state.frameworks.get(frameworkId)?.info.principal;
@@ -12,7 +12,7 @@ export function countDriverMessage({ state }: Turn, pid: string, what: keyof Dri
   state.messagesByPrincipal.set(principal, counts);
 }
 
-/** The counts of a principal end with its last framework. */
+/** Drops a principal's counts when its last framework is removed. */
 export function forgetDriverMessages({ state }: Turn, { info: { principal } }: FrameworkRecord): void {
   if (principal === undefined || !state.messagesByPrincipal.has(principal)) return;
   for (const other of state.frameworks.values()) if (other.info.principal === principal) return;

@@ -21,8 +21,8 @@ import { closeConnection } from "./connection.ts";
 import { forgetDriverMessages } from "./driver-message-counts.ts";
 
 /**
- * Ends a framework for good: nobody hears it or of it any more, and its id is never accepted again. That is at once; its offers, agents
- * and tasks, which may be thousands, are cleared up in slices.
+ * Removes a framework permanently. It is disconnected immediately and its ID is never accepted again. Its offers and tasks, which
+ * can number in the thousands, are cleaned up in slices.
  */
 export function removeFramework(turn: Turn, framework: FrameworkRecord, because: string): void {
   const { state } = turn;
@@ -43,51 +43,53 @@ export function removeFramework(turn: Turn, framework: FrameworkRecord, because:
   continueRemoval(turn, { kind: "removeFramework", frameworkId: framework.id, offerIds, agentIds, unkept });
 }
 
-/** How many offers and agents one step clears up: a few milliseconds' worth. */
+/** The number of offers and agents that one step cleans up, which takes a few milliseconds. */
 const sliceSize = 200;
 
-/** After so many tasks a step looks at no further agent: a few milliseconds' worth as well. */
+/** A step starts no further agent after this many tasks, which also take a few milliseconds. */
 const tasksPerSlice = 2_000;
 
-/** Takes a removed framework out of the books of its next agents. */
+/** Cleans up the next slice of a removed framework's offers and agents. */
 export function continueRemoval(turn: Turn, rest: JobOf<"removeFramework">): void {
   const { state, allocator } = turn;
   const { frameworkId, offerIds, agentIds } = rest;
-  const most = sliceOf(state.flags, sliceSize);
-  for (const id of offerIds.slice(0, most)) {
+  const maxItems = sliceOf(state.flags, sliceSize);
+  for (const id of offerIds.slice(0, maxItems)) {
     const offer = state.offers.get(id);
     if (offer) discardOffer(turn, offer);
   }
   let { unkept } = rest;
   let agents = 0;
-  for (let tasks = 0; agents < agentIds.length && agents + offerIds.length < most && tasks < tasksPerSlice; agents++) {
-    const ended = leaveAgent(turn, frameworkId, agentIds[agents] ?? "", unkept);
-    unkept = Math.max(0, unkept - ended);
-    tasks += ended;
+  for (let tasks = 0; agents < agentIds.length && agents + offerIds.length < maxItems && tasks < tasksPerSlice; agents++) {
+    const killed = removeFromAgent(turn, frameworkId, agentIds[agents] ?? "", unkept);
+    unkept = Math.max(0, unkept - killed);
+    tasks += killed;
   }
-  const next = { ...rest, offerIds: offerIds.slice(most), agentIds: agentIds.slice(agents), unkept };
+  const next = { ...rest, offerIds: offerIds.slice(maxItems), agentIds: agentIds.slice(agents), unkept };
   if (next.offerIds.length + next.agentIds.length > 0) return goOnLater(turn, next);
-  endUnreachable(turn, frameworkId, unkept);
+  markUnreachableTasksKilled(turn, frameworkId, unkept);
   allocator.removeFramework(frameworkId);
   state.leavingFrameworks.delete(frameworkId);
   const removed = state.completedFrameworks.get(frameworkId);
   if (removed) publishFrameworkRemoved(turn, removed.framework);
-  forgetOldest(turn);
+  evictOldestCompleted(turn);
 }
 
-/** @returns how many tasks the framework had on the agent, the first `unkept` of which are forgotten */
-function leaveAgent(turn: Turn, frameworkId: string, agentId: string, unkept: number): number {
+/**
+ * @returns the number of tasks that the framework had on the agent. The first `unkept` of them are not kept as completed tasks.
+ */
+function removeFromAgent(turn: Turn, frameworkId: string, agentId: string, unkept: number): number {
   const agent = turn.state.agents.get(agentId);
   if (agent) shutDownFramework(turn, agent.pid, frameworkId);
   const tasks = tasksOnAgent(turn.state, agentId, frameworkId);
-  endTasks(turn, frameworkId, tasks, unkept);
-  clearBooks(turn, frameworkId, agentId);
+  markTasksKilled(turn, frameworkId, tasks, unkept);
+  clearFrameworkOnAgent(turn, frameworkId, agentId);
   turn.allocator.releaseHoldings(frameworkId, agentId);
   return tasks.length;
 }
 
-/** All of an agent at once: one by one, the books of an agent with thousands of tasks would take seconds. */
-function endTasks(turn: Turn, frameworkId: string, tasks: readonly TaskRecord[], unkept: number): void {
+/** Marks all given tasks killed in bulk. Updating the agent's accounting per task would take seconds with thousands of tasks. */
+function markTasksKilled(turn: Turn, frameworkId: string, tasks: readonly TaskRecord[], unkept: number): void {
   const { active, completed } = frameworkTasks(turn.state, frameworkId);
   const running = tasks.filter((task) => !isTerminal(task.state));
   const [any] = running;
@@ -95,17 +97,17 @@ function endTasks(turn: Turn, frameworkId: string, tasks: readonly TaskRecord[],
   if (turn.state.subscribers.size > 0)
     for (const task of running) publishTaskUpdated(turn, task, removedStatus(turn, task), "TASK_KILLED");
   for (const task of tasks) active.delete(task.id);
-  for (const task of tasks.slice(unkept)) completed.push(ended(turn, task));
+  for (const task of tasks.slice(unkept)) completed.push(killed(turn, task));
 }
 
-/** Last of all, so that a task whose agent is lost meanwhile is among them. */
-function endUnreachable(turn: Turn, frameworkId: string, unkept: number): void {
+/** Runs last, so that it includes tasks whose agent became unreachable during the removal. */
+function markUnreachableTasksKilled(turn: Turn, frameworkId: string, unkept: number): void {
   const { unreachable } = frameworkTasks(turn.state, frameworkId);
-  endTasks(turn, frameworkId, [...unreachable.values()], unkept);
+  markTasksKilled(turn, frameworkId, [...unreachable.values()], unkept);
   unreachable.clear();
 }
 
-function ended(turn: Turn, task: TaskRecord): TaskRecord {
+function killed(turn: Turn, task: TaskRecord): TaskRecord {
   return isTerminal(task.state) ? task : stepTask(task, { kind: "statusUpdated", status: removedStatus(turn, task) });
 }
 
@@ -113,8 +115,8 @@ function removedStatus(turn: Turn, task: TaskRecord): TaskStatus {
   return statusOf(turn, task, "TASK_KILLED", "REASON_FRAMEWORK_REMOVED", `Framework ${task.frameworkId} removed`);
 }
 
-/** The agent's books without the framework. */
-export function clearBooks(turn: Turn, frameworkId: string, agentId: string): void {
+/** Removes the framework's tasks and executors from the agent's indexes and recomputes its used resources. */
+export function clearFrameworkOnAgent(turn: Turn, frameworkId: string, agentId: string): void {
   const { tasksByAgent, executors } = turn.state;
   for (const index of [tasksByAgent, executors]) {
     const byFramework = index.get(agentId);
@@ -133,8 +135,10 @@ function complete(turn: Turn, framework: FrameworkRecord): void {
   turn.state.completedFrameworks.set(framework.id, { id: framework.id, framework: last, unregisteredAtMs: turn.nowMs });
 }
 
-/** One whose removal goes on is kept: its id must not come back before. */
-function forgetOldest({ state }: Turn): void {
+/**
+ * Evicts the oldest completed frameworks. One whose removal is still in progress is kept, so that its ID cannot be reused yet.
+ */
+function evictOldestCompleted({ state }: Turn): void {
   const { completedFrameworks, leavingFrameworks, flags, tasks } = state;
   for (const oldest of completedFrameworks.keys()) {
     if (completedFrameworks.size <= flags.maxCompletedFrameworks) break;

@@ -4,12 +4,12 @@ import { forgetQuiet } from "../offers/inverse-offers.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import { count, log, type Turn } from "../turn.ts";
 
-// SUPPRESS and REVIVE: a framework's interest in offers, by role. None means all; one that it does not have makes the call
-// invalid as a whole, as in the original. The 202 has been sent by then: only the log tells.
+// SUPPRESS and REVIVE turn offers off and on by role. An empty list means all roles. As in Mesos, a role that the framework does
+// not have invalidates the whole call. The 202 has already been sent, so the error is only logged.
 
 export function suppress(turn: Turn, framework: FrameworkRecord, roles: readonly string[] = []): void {
   count(turn, "messages_suppress_offers");
-  if (namesStranger(turn, framework, "SUPPRESS", roles)) return;
+  if (hasUnknownRole(turn, framework, "SUPPRESS", roles)) return;
   const affected = roles.length === 0 ? framework.roles : roles;
   turn.state.frameworks.set(framework.id, {
     ...framework,
@@ -18,10 +18,10 @@ export function suppress(turn: Turn, framework: FrameworkRecord, roles: readonly
   turn.allocator.suppress(framework.id, affected, turn.nowMs);
 }
 
-/** Also forgets the filters of these roles. */
+/** Also clears the filters of these roles. */
 export function revive(turn: Turn, framework: FrameworkRecord, roles: readonly string[] = []): void {
   count(turn, "messages_revive_offers");
-  if (namesStranger(turn, framework, "REVIVE", roles)) return;
+  if (hasUnknownRole(turn, framework, "REVIVE", roles)) return;
   const affected = roles.length === 0 ? framework.roles : roles;
   const isAffected = new Set(affected);
   const suppressedRoles = new Set([...framework.suppressedRoles].filter((role) => !isAffected.has(role)));
@@ -34,10 +34,10 @@ export function revive(turn: Turn, framework: FrameworkRecord, roles: readonly s
   );
 }
 
-function namesStranger(turn: Turn, framework: FrameworkRecord, call: string, roles: readonly string[]): boolean {
+function hasUnknownRole(turn: Turn, framework: FrameworkRecord, call: string, roles: readonly string[]): boolean {
   const own = new Set(framework.roles);
-  const stranger = roles.find((role) => !own.has(role));
-  if (stranger === undefined) return false;
-  log(turn, "warn", `Ignoring ${call} from framework ${framework.id}: '${stranger}' is not one of its roles`);
+  const unknownRole = roles.find((role) => !own.has(role));
+  if (unknownRole === undefined) return false;
+  log(turn, "warn", `Ignoring ${call} from framework ${framework.id}: '${unknownRole}' is not one of its roles`);
   return true;
 }

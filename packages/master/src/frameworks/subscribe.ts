@@ -13,16 +13,16 @@ import { closeConnection, openConnection, startHeartbeat } from "./connection.ts
 import { putFramework } from "./sync.ts";
 import { frameworkProblem } from "./validate-framework.ts";
 
-/** A SUBSCRIBE, from whichever door it came. */
+/** A SUBSCRIBE call, received over HTTP or from a driver. */
 export interface Subscription {
   readonly connection: OpenConnection;
   readonly frameworkId?: string | undefined;
   readonly wishes: scheduler.Call_Subscribe;
-  /** Takes the framework over from a scheduler elsewhere. Always so over HTTP. */
+  /** Whether to take the framework over from a scheduler at another address. Always true over HTTP. */
   readonly force: boolean;
 }
 
-/** SUBSCRIBE: a new framework, the return of a known one, or of one that only agents and its own scheduler remember. */
+/** Handles SUBSCRIBE for a new framework, a known one, or one that only agents and its scheduler still know. */
 export function subscribe(turn: Turn, subscription: Subscription): void {
   const { connection, wishes } = subscription;
   const info = wishes.framework_info;
@@ -45,22 +45,26 @@ function subscriptionProblem(
   const { wishes, connection } = subscription;
   if (id !== undefined && completedFrameworks.has(id)) return "Framework has been removed";
   const { principal } = wishes.framework_info;
-  const rights = registrationRights(wishes.framework_info);
-  const problem = frameworkProblem(flags, wishes) ?? rightsProblem(flags.acls, principal, rights);
+  const permissions = registrationRights(wishes.framework_info);
+  const problem = frameworkProblem(flags, wishes) ?? rightsProblem(flags.acls, principal, permissions);
   if (problem !== undefined) return problem;
-  // A framework may get one, and over HTTP keeps it where nobody asks for it: or locking a cluster, and opening it again, would shut out who runs there.
+  // A framework may gain a principal, and over HTTP it keeps its principal when it subscribes without one. Otherwise enabling or
+  // disabling authentication would lock out running frameworks.
   const isKept = principal === undefined && connection.kind === "http";
   if (known?.info.principal !== undefined && known.info.principal !== principal && !isKept)
     return "Changing framework's principal is not allowed.";
-  return known && isOvertaken(known, subscription) ? "Framework failed over" : undefined;
+  return known && isSuperseded(known, subscription) ? "Framework failed over" : undefined;
 }
 
-/** Another scheduler has taken the framework over since this one was subscribed. Of a recovered one nobody knows where its scheduler was. */
-function isOvertaken(known: FrameworkRecord, { connection, force }: Subscription): boolean {
+/**
+ * Whether another scheduler has taken over the framework since this one subscribed. Never true for a recovered framework, whose
+ * previous address is unknown.
+ */
+function isSuperseded(known: FrameworkRecord, { connection, force }: Subscription): boolean {
   return !force && known.phase !== "recovered" && driverPid(known) !== addressOf(connection);
 }
 
-/** Over HTTP the 200 has been sent: the problem is an event on the stream, which then ends. */
+/** Over HTTP the 200 has already been sent, so the error is sent as an event and the stream is then closed. */
 export function rejectSubscription(turn: Turn, connection: OpenConnection, info: FrameworkInfo, message: string): void {
   const line = `Subscription of framework '${info.name}' was rejected: ${message}`;
   if (connection.kind === "http") log(turn, "warn", line);
@@ -86,9 +90,13 @@ function addFramework(turn: Turn, id: string, { connection, wishes }: Subscripti
   start(turn, framework, connection);
 }
 
-/** The scheduler comes back: what was offered to its former life is free, and only the new connection counts. */
-function failOver(turn: Turn, known: FrameworkRecord, { connection: asked, wishes }: Subscription): void {
-  const connection = asked.kind === "driver" && driverPid(known) === asked.pid ? { ...asked, isBack: true as const } : asked;
+/**
+ * Handles a resubscription. Offers made to the previous subscription are recovered, and only the new connection is used from now
+ * on.
+ */
+function failOver(turn: Turn, known: FrameworkRecord, { connection: requested, wishes }: Subscription): void {
+  const connection =
+    requested.kind === "driver" && driverPid(known) === requested.pid ? { ...requested, isBack: true as const } : requested;
   const isSame = addressOf(known.connection) === addressOf(connection);
   const offers = offersOfFramework(turn, known.id);
   withdrawFromFramework(turn, known.id);
@@ -97,10 +105,10 @@ function failOver(turn: Turn, known: FrameworkRecord, { connection: asked, wishe
     closeConnection(turn, known, "Framework failed over");
     giveBack(turn, offers);
   }
-  turn.allocator.setFrameworkActive(known.id, false, turn.nowMs); // Forgets what its former life declined.
+  turn.allocator.setFrameworkActive(known.id, false, turn.nowMs); // Clears the filters of the previous subscription.
   forgetDeclineFilters(turn, offers);
   clearTimer(turn, { kind: "failoverTimedOut", frameworkId: known.id });
-  // User and checkpoint cannot change while tasks run under them: silently kept, as the original does.
+  // User and checkpoint cannot change while tasks run under them. As in Mesos, the old values are silently kept.
   const { principal = known.info.principal } = wishes.framework_info;
   const info = { ...wishes.framework_info, principal, user: known.info.user, checkpoint: known.info.checkpoint };
   const { offerConstraints: _, ...kept } = known;
@@ -120,12 +128,12 @@ function failOver(turn: Turn, known: FrameworkRecord, { connection: asked, wishe
 function start(turn: Turn, framework: FrameworkRecord, connection: OpenConnection): void {
   putFramework(turn, framework);
   openConnection(turn, framework.id, connection);
-  tellSubscribed(turn, framework);
+  sendSubscribed(turn, framework);
   startHeartbeat(turn, connection);
 }
 
-/** The answer to SUBSCRIBE. */
-export function tellSubscribed(turn: Turn, framework: FrameworkRecord): void {
+/** Sends SUBSCRIBED. */
+export function sendSubscribed(turn: Turn, framework: FrameworkRecord): void {
   tell(turn, framework, {
     type: "SUBSCRIBED",
     subscribed: {

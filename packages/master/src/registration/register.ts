@@ -6,7 +6,7 @@ import { type AgentDescription, describeAgent } from "../agents/describe.ts";
 import { requestReregistration, startObserving } from "../agents/ping.ts";
 import { removeAgent } from "../agents/remove.ts";
 import { traitsOf } from "../agents/sync.ts";
-import { rejectStranger } from "../authentication/admission.ts";
+import { rejectUnauthenticatedAgent } from "../authentication/admission.ts";
 import { resumeWhenRecovered } from "../offers/allocator-recovery.ts";
 import { publishAgentAdded } from "../outbox/operator-events.ts";
 import { erase, keys, putAgent, sameInfo } from "../registry/registry.ts";
@@ -17,7 +17,7 @@ import { clearTimer, count, log, persist, send, type Turn } from "../turn.ts";
 /** A new agent asks to join. Refusals are only logged, as agents expect: they ask again. */
 export function registerAgent(turn: Turn, from: string, message: internal.RegisterSlaveMessage): void {
   count(turn, "messages_register_slave");
-  if (rejectStranger(turn, from, "registration")) return;
+  if (rejectUnauthenticatedAgent(turn, from, "registration")) return;
   const description = describeAgent(turn.state, from, message);
   if (!description.ok) {
     return log(turn, "warn", `Agent at ${from} (${message.agent.hostname}) was rejected: ${description.error}`);

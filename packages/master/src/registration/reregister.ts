@@ -6,7 +6,7 @@ import { type AgentDescription, describeAgent } from "../agents/describe.ts";
 import { sendDrain } from "../agents/drain.ts";
 import { cancelRemoval } from "../agents/removal-rate.ts";
 import { syncAgent } from "../agents/sync.ts";
-import { rejectStranger } from "../authentication/admission.ts";
+import { rejectUnauthenticatedAgent } from "../authentication/admission.ts";
 import { sendFrameworkUpdate, shutDownFramework } from "../frameworks/agent-messages.ts";
 import { rescindOffer } from "../offers/give-back.ts";
 import { hearsOperations, possibleOf, tellCheckpointed } from "../operations/convert.ts";
@@ -24,7 +24,7 @@ import { connectionOf, machineDown, shutDownAgent } from "./register.ts";
 /** An agent that has an id registers: after its own restart, a broken link, a partition, or the election of this master. */
 export function reregisterAgent(turn: Turn, from: string, message: internal.ReregisterSlaveMessage): void {
   count(turn, "messages_reregister_slave");
-  if (rejectStranger(turn, from, "re-registration")) return;
+  if (rejectUnauthenticatedAgent(turn, from, "re-registration")) return;
   const id = message.agent.id?.value;
   if (id === undefined) return log(turn, "warn", `Ignoring a reregistration without an agent ID from ${from}`);
   const known = turn.state.agents.get(id);

@@ -1,8 +1,8 @@
 import type { scheduler } from "@mesolite/wire";
-import { strangerProblem, withPrincipal } from "../authentication/admission.ts";
+import { driverAuthenticationProblem, withPrincipal } from "../authentication/admission.ts";
 import { beginAuthentication } from "../authentication/exchanges.ts";
 import { deactivateFramework, driverDisconnected } from "../frameworks/disconnect.ts";
-import { rejectSubscription, subscribe, tellSubscribed } from "../frameworks/subscribe.ts";
+import { rejectSubscription, subscribe, sendSubscribed } from "../frameworks/subscribe.ts";
 import type { DriverMessage } from "../protocol/driver-messages.ts";
 import { schedulerCallProblem } from "../protocol/validate-call.ts";
 import type { Turn } from "../turn.ts";
@@ -43,13 +43,13 @@ function register(
   const wishes = { ...asked, framework_info: withPrincipal(turn, pid, asked.framework_info) };
   const problem =
     schedulerCallProblem({ type: "SUBSCRIBE", framework_id: { value: callId ?? "" }, subscribe: wishes }) ??
-    strangerProblem(turn, pid, wishes.framework_info) ??
+    driverAuthenticationProblem(turn, pid, wishes.framework_info) ??
     (turn.state.agentsByPid.has(pid) ? `An agent is registered at ${pid}` : undefined);
   if (problem !== undefined) return rejectSubscription(turn, connection, wishes.framework_info, problem);
   const frameworkId = callId === "" ? undefined : callId;
   const here = turn.state.frameworks.get(turn.state.frameworksByPid.get(pid) ?? "");
   // A driver repeats itself until it has heard the answer.
-  if (here?.phase === "active" && frameworkId === undefined) return tellSubscribed(turn, here);
+  if (here?.phase === "active" && frameworkId === undefined) return sendSubscribed(turn, here);
   // A pid is one scheduler: what was registered there before has left without a word.
   if (here && here.id !== frameworkId) driverDisconnected(turn, pid);
   subscribe(turn, { connection, frameworkId, wishes, force });
