@@ -1,10 +1,10 @@
 // Shares the link e0 by cgroup v2 alone: `share-groups.mjs HIERARCHY ROOT RUNTIME_DIR NAME=CPUS ...`, until it is ended.
 import { once } from "node:events";
-import { giveBackLink, LinkShares, takeLink } from "../../packages/containers/dist/index.js";
+import { releaseLink, LinkShares, acquireLink } from "../../packages/containers/dist/index.js";
 
 const [hierarchy, root, runtimeDir, ...all] = process.argv.slice(2);
 const place = { runtimeDir, tag: "groups", hierarchy, root };
-const taken = await takeLink(place, { name: "e0", speed: 12_500_000 });
+const taken = await acquireLink(place, { name: "e0", speed: 12_500_000 });
 if (!taken.ok) throw new Error(taken.error);
 const shares = new LinkShares(taken.value, { egress: {}, ingress: {}, isolateExisting: true, cpus: 5 }, console.log);
 for (const [id, cpus] of all.map((one) => one.split("=")))
@@ -16,5 +16,5 @@ console.log("shares the link");
 const hold = setInterval(() => {}, 1000);
 await once(process, "SIGTERM");
 await shares.close();
-await giveBackLink(place);
+await releaseLink(place);
 clearInterval(hold);

@@ -1,5 +1,5 @@
 import { type AgentConfig, defaultAgentConfig, routes } from "@mesolite/agent";
-import { ioLimit, mostProcesses, pidsLimit } from "@mesolite/containers";
+import { ioLimit, hostProcessLimit, pidsLimit } from "@mesolite/containers";
 import { masterLocator } from "@mesolite/net";
 import { agentResources, parseAttributes, scalarTotal } from "@mesolite/resources";
 import { type Logger, readTextFile } from "@mesolite/runtime";
@@ -239,7 +239,7 @@ function ioLimitOf(flags: AgentServerFlags, workDir: string): string | undefined
 
 function pidsLimitOf(flags: AgentServerFlags): number {
   const text = flags.cgroups_pids_limit;
-  const limit = pidsLimit(text, mostProcesses());
+  const limit = pidsLimit(text, hostProcessLimit());
   if (!limit.ok) throw new StartError(`agent: --cgroups_pids_limit=${text}: ${limit.error}`);
   return limit.value;
 }

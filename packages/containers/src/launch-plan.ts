@@ -1,13 +1,13 @@
 /**
- * What isolators add to the launch of one container. Each isolator returns a part, the parts are merged, and the containerizer applies the
- * result: `process/apply-plan.ts` with cgroups and namespaces, `docker/apply-plan.ts` through the Engine API. A containerizer never ignores a
- * part that it cannot apply: the launch fails instead.
+ * What isolators add to the launch of one container. Each isolator returns a part, the parts are merged, and the containerizer
+ * applies the result: `process/apply-plan.ts` with cgroups and namespaces, `docker/apply-plan.ts` through the Engine API. If a
+ * containerizer cannot apply a part, the launch fails.
  */
 import { isAbsolute } from "node:path";
 import { type ContainerResources, type Environment, err, ok, type Result } from "@mesolite/base";
 
 export interface LaunchPlan {
-  /** For the command, its checks and its sessions. A variable of the task with the same name takes precedence, as in Mesos. */
+  /** Variables for the command, its checks and its sessions. As in Mesos, a task variable with the same name takes precedence. */
   readonly env: Environment;
   readonly mounts: readonly BindMount[];
   readonly devices: readonly Device[];
@@ -66,7 +66,7 @@ export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<
   });
 }
 
-/** Names everything in a plan that only one isolator may set. */
+/** Lists the settings of a plan that only one isolator may set. */
 function settingsOf({
   env = {},
   mounts = [],

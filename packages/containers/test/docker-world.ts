@@ -9,7 +9,7 @@ import { engineSocket } from "../../../tests/support/needs.ts";
 import type { Behaviour, ContractHarness } from "../src/contract/cases.ts";
 import { DockerContainerizer, type DockerContainerizerOptions } from "../src/docker/docker-containerizer.ts";
 import type { Isolator } from "../src/isolators/isolator.ts";
-import { chooseIsolators, type IsolatorParts } from "../src/isolators/table.ts";
+import { chooseIsolators, type IsolatorOptions } from "../src/isolators/table.ts";
 import { startLaunching } from "../src/process/launching.ts";
 import { ownerTag } from "../src/process/script-runner.ts";
 
@@ -17,7 +17,7 @@ import { ownerTag } from "../src/process/script-runner.ts";
 export const shellImage = `mesolite-test/shell:${randomUUID()}`;
 
 type DockerWorldOptions = Omit<DockerContainerizerOptions, "isolators"> &
-  Pick<IsolatorParts, "enableCfs" | "pidsLimit" | "disk"> & { readonly isolation: string };
+  Pick<IsolatorOptions, "enableCfs" | "pidsLimit" | "disk"> & { readonly isolation: string };
 
 export interface DockerWorld extends ContractHarness {
   readonly directory: string;

@@ -6,13 +6,13 @@ import { join } from "node:path";
 import type { ContainerSpec } from "@mesolite/base";
 import type { Behaviour, ContractHarness } from "../src/contract/cases.ts";
 import type { Isolator } from "../src/isolators/isolator.ts";
-import { chooseIsolators, type IsolatorParts } from "../src/isolators/table.ts";
+import { chooseIsolators, type IsolatorOptions } from "../src/isolators/table.ts";
 import { type LaunchingOptions, startLaunching } from "../src/process/launching.ts";
 import { ProcessContainerizer, type ProcessContainerizerOptions } from "../src/process/process-containerizer.ts";
 
 type ProcessWorldOptions = Omit<ProcessContainerizerOptions, "isolators"> &
   LaunchingOptions &
-  Pick<IsolatorParts, "enableCfs" | "pidsLimit" | "disk"> & { readonly isolation?: string };
+  Pick<IsolatorOptions, "enableCfs" | "pidsLimit" | "disk"> & { readonly isolation?: string };
 
 export interface ProcessWorld extends ContractHarness {
   readonly directory: string;

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
 import {
   type Cgroups,
-  idleIsolators,
+  unsupportedIsolators,
   selectCgroups,
   sharesLink,
-  wantedControllers,
+  requiredControllers,
   setRootCpuWeight,
 } from "@mesolite/containers";
 import type { Logger } from "@mesolite/runtime";
@@ -38,9 +38,9 @@ export function chooseIsolation(options: IsolationOptions, log: Logger): ChosenI
 const posixIsolators = "posix/cpu,posix/mem";
 
 function chooseRequested(options: IsolationOptions, names: string, log: Logger): ChosenIsolation {
-  for (const name of idleIsolators(names)) log.warn(`--isolation: ${name} has no effect; tasks run without it`);
+  for (const name of unsupportedIsolators(names)) log.warn(`--isolation: ${name} has no effect; tasks run without it`);
   if (!listOf(names).some(usesCgroups)) return { names, notLimited: noLimitsWarning(`--isolation=${names}`, options.usual) };
-  const wanted = wantedControllers(names);
+  const wanted = requiredControllers(names);
   const cgroups = selectCgroups(options, wanted);
   if (cgroups.ok) return { names, cgroups: cgroups.value };
   const hasBaseControllers = wanted.length > 0 && selectCgroups(options).ok;
@@ -50,7 +50,7 @@ function chooseRequested(options: IsolationOptions, names: string, log: Logger):
 
 function chooseDefault(options: IsolationOptions): ChosenIsolation {
   const names = listOf(options.usual);
-  const all = selectCgroups(options, wantedControllers(options.usual));
+  const all = selectCgroups(options, requiredControllers(options.usual));
   if (all.ok) return { names: options.usual, cgroups: all.value };
   const some = selectCgroups(options);
   if (!some.ok)
@@ -58,13 +58,13 @@ function chooseDefault(options: IsolationOptions): ChosenIsolation {
       names: [posixIsolators, ...names.filter((name) => !usesCgroups(name))].join(","),
       notLimited: noLimitsWarning(some.error, options.usual),
     };
-  const supported = names.filter((name) => wantedControllers(name).length === 0);
+  const supported = names.filter((name) => requiredControllers(name).length === 0);
   const missing = names.filter((name) => !supported.includes(name)).join(" and ");
   return { names: supported.join(","), cgroups: some.value, notLimited: `Tasks run without ${missing}: ${all.error}` };
 }
 
 function ioLimitProblem({ hierarchy, root }: IsolationOptions, { names, cgroups }: ChosenIsolation): string | undefined {
-  if (!wantedControllers(names).includes("blkio")) return "requires cgroups/blkio in --isolation";
+  if (!requiredControllers(names).includes("blkio")) return "requires cgroups/blkio in --isolation";
   if (cgroups?.version === 1) return "requires cgroup v2: boot the kernel with systemd.unified_cgroup_hierarchy=1";
   return existsSync(`${hierarchy}/${root}/io.max`)
     ? undefined
@@ -73,7 +73,7 @@ function ioLimitProblem({ hierarchy, root }: IsolationOptions, { names, cgroups 
 
 /** @param defaults the default isolators, which would have enforced the limits */
 function noLimitsWarning(why: string, defaults: string): string {
-  const what = wantedControllers(defaults).includes("pids") ? "CPU, memory and process" : "CPU and memory";
+  const what = requiredControllers(defaults).includes("pids") ? "CPU, memory and process" : "CPU and memory";
   return `Tasks run without ${what} limits: ${why}`;
 }
 

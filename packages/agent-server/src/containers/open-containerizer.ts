@@ -9,7 +9,7 @@ import {
   executorsSlice,
   type FetchStatistics,
   measuresDisk,
-  giveBackLink,
+  releaseLink,
   LinkShares,
   ownerTag,
   parseDockerConfig,
@@ -17,8 +17,8 @@ import {
   shareLink,
   sharesLink,
   startLaunching,
-  takeLink,
-  wantedControllers,
+  acquireLink,
+  requiredControllers,
 } from "@mesolite/containers";
 import { StartError } from "@mesolite/service";
 import type { AgentOptions } from "../agent-options.ts";
@@ -72,7 +72,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       backends.docker = docker;
       log.info(`Connected to Docker Engine ${await docker.checkEngine()} at ${options.docker.socket}`);
       const { isolation, usual } = options.isolation;
-      if (wantedControllers(isolation ?? usual).includes("pids") && !(await docker.canLimitProcesses())) {
+      if (requiredControllers(isolation ?? usual).includes("pids") && !(await docker.canLimitProcesses())) {
         const problem = "the Docker Engine cannot limit processes, because its cgroups have no pids controller";
         if (isolation !== undefined) throw new Error(`--isolation=${isolation}: ${problem}; remove cgroups/pids`);
         log.warn(problem);
@@ -82,7 +82,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     await composeContainerizers(backends).close();
     disk?.close();
     await launching.close();
-    if (shares?.isUnused) await giveBackLink(shares.place);
+    if (shares?.isUnused) await releaseLink(shares.place);
     throw new StartError(`agent: ${error instanceof Error ? error.message : String(error)}`);
   }
   const all = shares ? shareLink(composeContainerizers(backends), shares) : composeContainerizers(backends);
@@ -142,7 +142,7 @@ async function restoreLinkOnError<T>(shares: LinkShares | undefined, choose: () 
   try {
     return choose();
   } catch (error) {
-    if (shares?.isUnused) await giveBackLink(shares.place);
+    if (shares?.isUnused) await releaseLink(shares.place);
     throw error;
   }
 }
@@ -152,13 +152,13 @@ async function openLink({ isolation, runtimeDir, core, log }: AgentOptions): Pro
   const { hierarchy, root, link } = isolation;
   const place = { runtimeDir, tag: ownerTag(core.workDir), hierarchy, root };
   if (!sharesLink(isolation.isolation)) {
-    const given = await giveBackLink(place);
+    const given = await releaseLink(place);
     if (!given.ok) log.warn(`Failed to remove the queueing discipline and rules of network/bandwidth: ${given.error}`);
     else if (given.value !== undefined)
       log.info(`Restored the original queueing discipline of ${given.value}, because network/bandwidth is disabled`);
     return undefined;
   }
-  const taken = await takeLink(place, link);
+  const taken = await acquireLink(place, link);
   if (!taken.ok) throw new StartError(`agent: --isolation=${isolation.isolation}: ${taken.error}`);
   const { name, speed } = taken.value.link;
   log.info(`Containers share ${name}, ${Math.round(speed / 125_000)} Mbit/s`);

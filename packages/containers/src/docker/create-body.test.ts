@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import { type ContainerResources, type ContainerSpec, dockerContainerName, type DockerSpec } from "@mesolite/base";
 import { nginx, nginxContainer } from "../../test/nginx.ts";
 import { updateLimits } from "../isolators/isolator.ts";
-import { chooseIsolators, type IsolatorParts } from "../isolators/table.ts";
+import { chooseIsolators, type IsolatorOptions } from "../isolators/table.ts";
 import { emptyPlan, type Limits } from "../launch-plan.ts";
 import { applyPlan, updateBody } from "./apply-plan.ts";
 import { parseContainerName } from "./container-name.ts";
@@ -18,7 +18,7 @@ const settings = { sandboxDirectory: "/mnt/mesos/sandbox", ownerTag: "tag" };
 const spec: ContainerSpec = { ...nginxContainer, environment: { A: "1" } };
 const { containerId } = spec;
 
-const isolators = chooseIsolators(undefined, { containerizer: "docker", enableCfs: false } as IsolatorParts);
+const isolators = chooseIsolators(undefined, { containerizer: "docker", enableCfs: false } as IsolatorOptions);
 
 function limitsOf(resources: ContainerResources): Limits {
   return updateLimits(isolators, containerId, resources);

@@ -70,7 +70,7 @@ export class DockerIsolation {
         for (const isolator of isolators) {
           const limitation = isolator.limitation?.(containerId);
           if (limitation) this.#kill(containerId, limitation);
-          const message = isolator.news?.(containerId);
+          const message = isolator.throttleNotice?.(containerId);
           if (message !== undefined) onHeldBack({ containerId, message });
         }
       } catch (error) {

@@ -55,7 +55,7 @@ export interface Isolator {
    */
   limitation?(containerId: string): Limitation | undefined;
   /** Polled with `limitation`. Returns a notice for the framework and the sandbox if the container was throttled. Notices must be rare. */
-  news?(containerId: string): string | undefined;
+  throttleNotice?(containerId: string): string | undefined;
   /** Returns this isolator's part of the container's statistics. */
   usage?(container: MeasuredContainer): Promise<Partial<ContainerUsage>> | Partial<ContainerUsage>;
   /** Called when all processes of the container are gone. Also called for failed launches, and for ids that were never prepared. */

@@ -7,24 +7,24 @@ import type { Cgroups } from "../cgroup/cgroups.ts";
 import { applyPlan } from "../process/apply-plan.ts";
 import type { ScriptRunner } from "../process/script-runner.ts";
 import { type Isolator, planLaunch, type PreparedContainer } from "./isolator.ts";
-import { chooseIsolators, idleIsolators, wantedControllers } from "./table.ts";
+import { chooseIsolators, unsupportedIsolators, requiredControllers } from "./table.ts";
 
-test("each name that does nothing here is told, those that do something are not", () => {
-  expect(idleIsolators("cgroups/cpu,disk/xfs, namespaces/pid,posix/mem")).toEqual(["disk/xfs", "namespaces/pid"]);
-  expect(idleIsolators("cgroups/cpu,cgroups/mem")).toEqual([]);
-  expect(idleIsolators("")).toEqual([]);
-  expect(idleIsolators(undefined)).toEqual([]);
+test("reports only the isolator names that have no effect", () => {
+  expect(unsupportedIsolators("cgroups/cpu,disk/xfs, namespaces/pid,posix/mem")).toEqual(["disk/xfs", "namespaces/pid"]);
+  expect(unsupportedIsolators("cgroups/cpu,cgroups/mem")).toEqual([]);
+  expect(unsupportedIsolators("")).toEqual([]);
+  expect(unsupportedIsolators(undefined)).toEqual([]);
 });
 
-test("what is named needs its controller", () => {
-  expect([wantedControllers(undefined), wantedControllers("cgroups"), wantedControllers("cgroups/mem,cgroups/pids")]).toEqual([
-    [],
-    [],
-    ["pids"],
-  ]);
+test("requires the controllers of the named isolators", () => {
+  expect([
+    requiredControllers(undefined),
+    requiredControllers("cgroups"),
+    requiredControllers("cgroups/mem,cgroups/pids"),
+  ]).toEqual([[], [], ["pids"]]);
 });
 
-/** Those of a container without volumes, for which no script runs. */
+/** Returns the default isolators. The container has no volumes, so no script runner is needed. */
 function chosen(cgroups: Cgroups): readonly Isolator[] {
   return chooseIsolators(undefined, { cgroups, enableCfs: false, pidsLimit: 100, runner: undefined as unknown as ScriptRunner });
 }
@@ -53,7 +53,7 @@ test.each([
       "/cg/mesos/c1/memory.max": "max",
     },
   ],
-])("%s: where there are cgroups, cpu and memory are limited", async (_version, make, written) => {
+])("%s: limits CPU and memory whenever cgroups are available", async (_version, make, written) => {
   const { tree, files } = fakeTree();
   const container = { spec: { containerId: "c1", volumes: [], ...limits } } as unknown as PreparedContainer;
   const cgroups = make(roots, tree);
@@ -62,7 +62,7 @@ test.each([
   expect(Object.fromEntries(files)).toEqual(written);
 });
 
-test("together they measure what a container uses", async () => {
+test("the isolators' statistics combine into the container's usage", async () => {
   const { tree, files } = fakeTree();
   const at = (name: string, text: string) => files.set(`/cg/mesos/c1/${name}`, text);
   at("cpu.stat", "usage_usec 3000000\nuser_usec 2000000\nsystem_usec 1000000\n");
@@ -86,13 +86,13 @@ test("together they measure what a container uses", async () => {
   });
 });
 
-test("an isolator takes part in a container's life from its launch to its removal, also over an agent's restart", async () => {
-  const said: string[] = [];
+test("calls an isolator from a container's launch to its removal, including across an agent restart", async () => {
+  const calls: string[] = [];
   const probe: Isolator = {
-    prepare: ({ spec }) => (said.push(`prepare ${spec.taskId}`), { ok: true, value: undefined }),
+    prepare: ({ spec }) => (calls.push(`prepare ${spec.taskId}`), { ok: true, value: undefined }),
     usage: () => ({ netRxBytes: 7 }),
-    recover: (spec) => void said.push(`recover ${spec.taskId}`),
-    release: () => void said.push("release"),
+    recover: (spec) => void calls.push(`recover ${spec.taskId}`),
+    release: () => void calls.push("release"),
     limitation: () => ({ reason: "REASON_CONTAINER_LIMITATION_DISK", message: "full" }),
   };
   const world = processWorld({ switchUser: false });
@@ -105,10 +105,10 @@ test("an isolator takes part in a container's life from its launch to its remova
     const second = await world.make([probe]);
     const ended = new Promise((resolve) => second.onExit(resolve));
     await second.recover([spec]);
-    expect(await ended).toMatchObject({ limitation: { message: "full" } }); // It is asked, and the container killed.
+    expect(await ended).toMatchObject({ limitation: { message: "full" } }); // The isolator is polled, and the container is killed.
     await second.destroy(spec.containerId);
     await second.close();
-    expect(said).toEqual(["prepare t", "recover t", "release"]);
+    expect(calls).toEqual(["prepare t", "recover t", "release"]);
   } finally {
     world.remove();
   }

@@ -1,4 +1,4 @@
-/** Which names of --isolation do something, and what. The names are the original's, old ones included. */
+/** Maps the names in --isolation to isolators. The names are those of Mesos, including deprecated ones. */
 import type { ContainerSpec } from "@mesolite/base";
 import type { Cgroups, OptionalController } from "../cgroup/cgroups.ts";
 import type { ScriptRunner } from "../process/script-runner.ts";
@@ -14,8 +14,8 @@ import type { LinkShares } from "./network/link-shares.ts";
 import { pidsIsolator } from "./pids/pids-isolator.ts";
 import { processesIsolator } from "./processes/processes-isolator.ts";
 
-/** What isolators are made of. */
-export interface IsolatorParts {
+/** The settings and dependencies from which isolators are created. */
+export interface IsolatorOptions {
   /** Each containerizer has its own instance of every isolator. The default is "mesos". */
   readonly containerizer?: ContainerSpec["containerizer"];
   /** The cgroups of process containers. Undefined for Docker, and if cgroups are unavailable or --isolation names none. */
@@ -26,52 +26,55 @@ export interface IsolatorParts {
   readonly enableCfs: boolean;
   /** `--cgroups_pids_limit` as a number. */
   readonly pidsLimit: number;
-  /** For `io.max`. */
+  /** The line to write to `io.max`. */
   readonly ioLimit?: string | undefined;
-  /** Undefined: nobody measures disk use. See `measuresDisk`. */
+  /** Undefined if disk usage is not measured. See `measuresDisk`. */
   readonly disk?: DiskWatch | undefined;
   readonly runner: ScriptRunner;
-  /** Undefined: --isolation does not ask for them, see {@link sharesLink}. */
+  /** Undefined unless --isolation enables bandwidth isolation. See {@link sharesLink}. */
   readonly shares?: LinkShares | undefined;
 }
 
 interface Row {
   readonly names: readonly string[];
-  /** At work without being named. */
+  /** The isolator is enabled even if --isolation does not name it. */
   readonly always?: true;
-  /** What its cgroups need beside cpu and memory. */
+  /** The cgroup controller that the isolator needs in addition to cpu and memory. */
   readonly controller?: OptionalController;
-  /** Returns undefined if the isolator does not apply to this machine or containerizer. */
-  readonly make: (parts: IsolatorParts) => Isolator | undefined;
+  /** Returns undefined if the isolator does not apply to this host or containerizer. */
+  readonly make: (options: IsolatorOptions) => Isolator | undefined;
 }
 
 const diskNames: readonly string[] = ["disk/du", "posix/disk"];
 
-/** Whether somebody has to make a `DiskWatch`. */
+/** Whether the caller needs to create a `DiskWatch`. */
 export function measuresDisk(isolation: string | undefined): boolean {
   return namesIn(isolation).some((name) => diskNames.includes(name));
 }
 
-/** What shares out the machine's link. The original's isolator with this aim has containers in namespaces, with ports of their own. */
+/**
+ * The names that enable bandwidth isolation. In Mesos, `network/port_mapping` also gives each container its own network namespace
+ * and ports.
+ */
 const linkIsolator = ["network/bandwidth", "network/port_mapping"];
 
-/** In the order in which they prepare a container. CPU and memory are limited wherever that is possible. */
+/** Isolators prepare a container in this order. CPU and memory are limited whenever possible. */
 const table: readonly Row[] = [
   // The engine mounts the volumes of a Docker container.
   {
     names: ["filesystem/posix"],
     always: true,
-    make: (parts) => (isDocker(parts) ? undefined : filesystemIsolator(parts.runner)),
+    make: (options) => (isDocker(options) ? undefined : filesystemIsolator(options.runner)),
   },
   {
     names: ["cgroups/cpu", "cgroups/all", "cgroups"],
     always: true,
-    make: (parts) => (canLimit(parts) ? cpuIsolator(parts.cgroups, parts.enableCfs) : undefined),
+    make: (options) => (canLimit(options) ? cpuIsolator(options.cgroups, options.enableCfs) : undefined),
   },
   {
     names: ["cgroups/mem", "cgroups/all", "cgroups"],
     always: true,
-    make: (parts) => (canLimit(parts) ? memoryIsolator(parts.cgroups) : undefined),
+    make: (options) => (canLimit(options) ? memoryIsolator(options.cgroups) : undefined),
   },
   {
     names: ["cgroups/blkio", "cgroups/all"],
@@ -81,11 +84,11 @@ const table: readonly Row[] = [
   {
     names: ["cgroups/pids", "cgroups/all"],
     controller: "pids",
-    make: (parts) => (canLimit(parts) ? pidsIsolator(parts.cgroups, parts.pidsLimit, parts.hierarchy) : undefined),
+    make: (options) => (canLimit(options) ? pidsIsolator(options.cgroups, options.pidsLimit, options.hierarchy) : undefined),
   },
-  // These apply to every container that requests them: see `linux-words.ts`.
+  // These apply to every container that requests them. See `linux-args.ts`.
   { names: ["linux/capabilities", "posix/rlimits"], always: true, make: () => undefined },
-  { names: diskNames, make: (parts) => parts.disk && (isDocker(parts) ? dockerDiskIsolator : diskIsolator)(parts.disk) },
+  { names: diskNames, make: (options) => options.disk && (isDocker(options) ? dockerDiskIsolator : diskIsolator)(options.disk) },
   { names: ["posix/cpu", "posix/mem", "posix", "process"], always: true, make: ({ cgroups }) => processesIsolator(cgroups) },
   {
     names: linkIsolator,
@@ -95,24 +98,24 @@ const table: readonly Row[] = [
   },
 ];
 
-function isDocker({ containerizer }: IsolatorParts): boolean {
+function isDocker({ containerizer }: IsolatorOptions): boolean {
   return containerizer === "docker";
 }
 
 /** The Docker Engine applies limits even if the agent cannot write to cgroups. */
-function canLimit(parts: IsolatorParts): boolean {
-  return isDocker(parts) || parts.cgroups !== undefined;
+function canLimit(options: IsolatorOptions): boolean {
+  return isDocker(options) || options.cgroups !== undefined;
 }
 
-/** @param isolation the flag's text; undefined when it was not given */
-export function chooseIsolators(isolation: string | undefined, parts: IsolatorParts): readonly Isolator[] {
+/** @param isolation the value of --isolation, or undefined if the flag is not set */
+export function chooseIsolators(isolation: string | undefined, options: IsolatorOptions): readonly Isolator[] {
   return rowsOf(isolation)
-    .map((row) => row.make(parts))
+    .map((row) => row.make(options))
     .filter((isolator) => isolator !== undefined);
 }
 
-/** What `selectCgroups` has to find for them. */
-export function wantedControllers(isolation: string | undefined): readonly OptionalController[] {
+/** Returns the controllers that `selectCgroups` must find for these isolators. */
+export function requiredControllers(isolation: string | undefined): readonly OptionalController[] {
   return rowsOf(isolation).flatMap(({ controller }) => controller ?? []);
 }
 
@@ -121,8 +124,11 @@ function rowsOf(isolation: string | undefined): readonly Row[] {
   return table.filter((row) => row.always === true || row.names.some((name) => named.has(name)));
 }
 
-/** The names in --isolation that change nothing here: whoever gives one believes that tasks are isolated so. */
-export function idleIsolators(isolation: string | undefined): readonly string[] {
+/**
+ * Returns the names in --isolation that have no effect. The operator must be warned, or would assume that tasks have this
+ * isolation.
+ */
+export function unsupportedIsolators(isolation: string | undefined): readonly string[] {
   const known = new Set(table.flatMap((row) => row.names));
   return namesIn(isolation).filter((name) => !known.has(name));
 }

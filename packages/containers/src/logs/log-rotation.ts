@@ -63,7 +63,7 @@ export function taskRotationOf(
 }
 
 interface Setting {
-  /** The name under which the operator or the task gave it. */
+  /** The parameter or variable name, as the operator or the task spelled it. */
   readonly name: string;
   readonly text: string | undefined;
   readonly isSecret?: boolean;
@@ -75,7 +75,7 @@ function applyParameters(base: LogRotation, lookUp: (parameter: string) => Setti
   for (const stream of logStreams) {
     const size = lookUp(`max_${stream}_size`);
     const options = lookUp(`logrotate_${stream}_options`);
-    // Errors and warnings quote the value.
+    // Secrets are rejected because errors and warnings quote the value.
     const secret = [size, options].find(({ isSecret }) => isSecret);
     if (secret) return err(`${secret.name} cannot be a secret: set it to a plain value`);
     const maxBytes = size.text === undefined ? ok(base[stream].maxBytes) : parseSize(size.text);

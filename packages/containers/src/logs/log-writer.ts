@@ -16,7 +16,10 @@ interface OpenJob {
   readonly isDocker: boolean;
 }
 
-/** Beyond this many files of finished jobs that still have to mention dropped output, only the agent's log mentions it. */
+/**
+ * The maximum number of finished jobs' files that are waiting to record dropped output. Further drops appear only in the agent's
+ * log.
+ */
 const maxUnreportedFiles = 1000;
 const unlimited = { maxBytes: Number.POSITIVE_INFINITY, rotatedFiles: 0 };
 
@@ -24,7 +27,7 @@ export class LogWriter {
   readonly #directory: string;
   readonly #warn: (message: string) => void;
   readonly #open = new Map<string, OpenJob>();
-  /** Files of finished jobs that dropped output and have had no room to say so, with their sandbox. */
+  /** Files of finished jobs that dropped output but had no disk space to record that, mapped to their sandbox. */
   readonly #unreported = new Map<RotatingFile, string>();
   /** Containers whose job could not be opened. The warning is sent once, although every scan retries. */
   readonly #failing = new Set<string>();
@@ -160,7 +163,7 @@ function dockerOutputOf(
 /** File times come from a clock that lags by up to one kernel tick. */
 const fileClockLagMs = 10;
 
-/** Returns when output last reached the sandbox, or 0. */
+/** Returns the time of the last write to the sandbox's logs, or 0. */
 function lastWriteMs(sandboxDir: string): number {
   const stats = logStreams.map((stream) => lstatSync(`${sandboxDir}/${stream}`, { throwIfNoEntry: false }));
   return Math.max(...stats.map((one) => (one && one.size > 0 ? one.mtimeMs + fileClockLagMs : 0)));

@@ -7,9 +7,9 @@ import type { RotatingFile } from "./rotating-file.ts";
 
 /** Shared by all pipes: every read is written before the next one starts. */
 const buffer = Buffer.allocUnsafe(64 * 1024);
-/** A pipe holds at most 1 MiB by default. The limit ends a flush while a process keeps writing. */
+/** A pipe holds at most 1 MiB by default. The limit lets a flush finish even if a process keeps writing. */
 const maxFlushReads = 32;
-/** A pipe whose write took longer, because of a rotation or a slow disk, lets the other pipes go first. */
+/** If a write takes longer than this, because of a rotation or a slow disk, its pipe yields to the other pipes. */
 const maxTurnMs = 1;
 
 /** Returns undefined if no process has the FIFOs open: the container has not started yet, or it has exited. */
@@ -39,7 +39,7 @@ function copyPipes(fds: Readonly<Record<LogStream, number>>, files: LogFiles): O
     drain();
     for (const stream of logStreams) sockets[stream].destroy();
   };
-  // Only stdout is sure to report its end: the kernel reports none for a FIFO that had no writer when it was opened.
+  // Only stdout reliably reports EOF. The kernel reports none for a FIFO that had no writer when it was opened.
   const ended = new Promise<void>((resolve) => sockets.stdout.once("close", () => resolve())).then(close);
   return { ready: Promise.resolve(), ended, flush: async () => drain(), close };
 }
@@ -54,7 +54,7 @@ function follow(fd: number, file: RotatingFile): Socket {
   };
   const options: SocketConstructorOpts & { onread: OnReadOpts } = { fd, writable: false, onread: { buffer, callback } };
   const socket = new Socket(options);
-  return socket.on("error", () => undefined); // "close" follows.
+  return socket.on("error", () => undefined); // A "close" event follows.
 }
 
 function copyOnce(fd: number, file: RotatingFile): "copied" | "empty" | "closed" {

@@ -56,7 +56,7 @@ test("a rotation that was interrupted is completed", () => {
   const { sandboxDir, file, path, read, write, offsets } = newSandbox();
   write("aaaaaaaaaabbbbbbbbbb");
   file.close();
-  // The state after the index was written and the older file was moved.
+  // Recreate the state after the index was written and the older file was moved.
   fs.writeFileSync(path(".stdout.next"), "");
   const next = { inode: fs.statSync(path(".stdout.next")).ino, offset: 20 };
   fs.writeFileSync(path(".stdout.index"), JSON.stringify([next, ...parseLogIndex(read(".stdout.index"))]));

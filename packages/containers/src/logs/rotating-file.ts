@@ -1,8 +1,8 @@
 /**
  * One stream of a task's output on disk: `stdout`, `stdout.1` and so on, and their index (log-index.ts in base).
  *
- * The writer may run as root while the sandbox belongs to the task. It therefore works relative to an open descriptor of the sandbox,
- * follows no links, and appends only to regular files that have a single name.
+ * The writer may run as root while the sandbox belongs to the task. It therefore works relative to an open descriptor of the
+ * sandbox, never follows symlinks, and appends only to regular files with a single hard link.
  */
 import {
   closeSync,
@@ -35,7 +35,7 @@ export class RotatingFile {
   #fd: number | undefined;
   /** Newest first. While `#fd` is open, the first entry describes it. */
   #index: readonly LogIndexEntry[] = [];
-  /** Bytes that could not be written and that the file does not mention yet. */
+  /** The number of dropped bytes that have not been reported in the file yet. */
   #droppedBytes = 0;
   #lastError = "";
 
@@ -98,7 +98,7 @@ export class RotatingFile {
         if (written < bytes.length) this.#inSandbox((directory) => this.#rotate(directory, fstatSync(fd).size));
       }
     } catch (error) {
-      // Without the system call and the path, which Node appends after a comma.
+      // Strip the system call and the path, which Node appends after a comma.
       this.#lastError = (error as Error).message.split(",", 1).join();
       this.close();
     }
@@ -198,7 +198,7 @@ export class RotatingFile {
   }
 }
 
-/** Returns undefined unless the path names a regular file with a single name. Opening a device could have side effects. */
+/** Returns undefined unless the path is a regular file with a single hard link. Opening a device could have side effects. */
 function openRegular(path: string, flags: number): number | undefined {
   const isRegular = (stats: Stats | undefined): boolean => stats?.isFile() === true && stats.nlink === 1;
   if (!isRegular(lstatSync(path, { throwIfNoEntry: false }))) return undefined;

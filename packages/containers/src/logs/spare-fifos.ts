@@ -1,4 +1,7 @@
-/** A stock of unused FIFOs. Node cannot create them, and running `mkfifo` for each task would add about a quarter to the cost of a launch. */
+/**
+ * A pool of unused FIFOs. Node cannot create them, and running `mkfifo` for each task would add about a quarter to the cost of a
+ * launch.
+ */
 import { randomUUID } from "node:crypto";
 import { readdirSync, renameSync, rmSync } from "node:fs";
 import type { ScriptRunner } from "../process/script-runner.ts";
@@ -19,7 +22,10 @@ export class SpareFifos {
     this.#names = this.#list();
   }
 
-  /** Puts a FIFO at `path`, which is in the same directory. @throws when none can be created */
+  /**
+   * Moves a spare FIFO to `path`, which must be in the same directory.
+   * @throws if no FIFO can be created
+   */
   async take(path: string): Promise<void> {
     for (;;) {
       const name = this.#names.pop();

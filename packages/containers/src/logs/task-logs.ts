@@ -1,4 +1,4 @@
-/** The agent's side of task logs: creates a job for each container, and sends requests about it to the log writer. */
+/** The agent's side of task logs. Creates a job for each container, and sends requests about it to the log writer. */
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { type ContainerSpec, type LogStream, logStreams, ok, type Result } from "@mesolite/base";
 import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
@@ -17,9 +17,9 @@ import { type DockerSource, jobPath, type LogJob, type LogPipes, parseJobName, t
 export interface TaskLogsOptions {
   readonly runtimeDir: string;
   readonly owner: string;
-  /** "sandbox": no rotation, and processes write directly to their files. Absent: the defaults. */
+  /** With "sandbox", logs are not rotated and processes write directly to their files. If absent, the default settings apply. */
   readonly logger?: LoggerSettings | "sandbox" | undefined;
-  /** What `executorsSlice` returns. */
+  /** The result of `executorsSlice`. */
   readonly writerCgroups?: readonly string[];
   readonly log: (message: string) => void;
 }
@@ -61,7 +61,7 @@ export class TaskLogs {
   /** Creates the job of a container whose sandbox exists. @throws when the job cannot be stored or the writer does not respond */
   async add(spec: ContainerSpec, user: Owner | undefined, rotation: LogRotation | null, docker?: DockerSource): Promise<void> {
     const { containerId, sandboxDir } = spec;
-    await this.remove(containerId); // An earlier attempt that never started.
+    await this.remove(containerId); // Clean up after an earlier attempt that never started.
     const { problem } = this.#writer;
     if (problem !== undefined) throw new Error(problem);
     const owner = user && { uid: user.uid, gid: user.gid };

@@ -1,4 +1,6 @@
-/** The agent's connection to its log writer. Starts the writer when needed, and repeats requests that a dead writer left unanswered. */
+/**
+ * The agent's connection to its log writer. Starts the writer when needed, and resends pending requests after the writer dies.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
@@ -30,8 +32,8 @@ export interface WriterConnectionOptions {
 const program = fileURLToPath(programBeside(import.meta.url, "log-writer-program"));
 
 /**
- * Restarts the writer after a crash, also while the agent is down. The lock allows one writer per directory, and Node inherits it.
- * SIGPIPE is ignored because stderr leads to an agent that may be gone.
+ * Restarts the writer after a crash, even while the agent is down. The lock allows one writer per directory, and Node inherits
+ * it. SIGPIPE is ignored because stderr is a pipe to an agent that may have exited.
  */
 const restartLoop = `directory=$1 node=$2 program=$3
 shift 3
@@ -47,7 +49,7 @@ done`;
 const connectRetryMs = 20;
 /** A start does nothing while an exiting writer still holds the lock, so it is repeated after this many connection attempts. */
 const attemptsPerStart = 50;
-/** After this many heartbeat intervals of silence, requests fail: a writer that hangs must not hold back status updates for ever. */
+/** Requests fail after this many missed heartbeats, so that a hung writer cannot delay status updates forever. */
 const maxMissedHeartbeats = 30;
 const closeTimeoutMs = 2000;
 
@@ -68,7 +70,7 @@ export class WriterConnection {
     reserveSocketInode(options.directory);
   }
 
-  /** Why requests fail at the moment, or undefined. */
+  /** The reason why requests currently fail, or undefined. */
   get problem(): string | undefined {
     if (this.#isClosing) return "the agent is shutting down";
     if (this.#missedHeartbeats < maxMissedHeartbeats) return undefined;
@@ -124,7 +126,7 @@ export class WriterConnection {
     this.#connecting = undefined;
     if (this.#isClosed) return void socket.destroy();
     this.#socket = socket;
-    socket.on("error", () => undefined); // "close" follows.
+    socket.on("error", () => undefined); // A "close" event follows.
     socket.on("close", () => {
       this.#socket = undefined;
       if (this.#isClosing) return;
@@ -143,7 +145,7 @@ export class WriterConnection {
     this.#pending.delete(message.requestId);
   }
 
-  /** Counts intervals and not time, because an agent that was suspended has missed nothing. */
+  /** Counts intervals instead of elapsed time, so that suspending the agent does not cause a timeout. */
   #onMissedHeartbeat(): void {
     if (!this.#socket && !this.#connecting) return;
     if (++this.#missedHeartbeats !== maxMissedHeartbeats) return;
@@ -177,12 +179,15 @@ export class WriterConnection {
   }
 }
 
-/** Puts an empty file in the socket's place. The writer replaces it, and so can listen even if the disk has run out of inodes by then. */
+/**
+ * Creates an empty file at the socket's path. The writer replaces it, and can therefore listen even if the disk has run out of
+ * inodes by then.
+ */
 function reserveSocketInode(directory: string): void {
   try {
     closeSync(openSync(`${directory}/${socketName}`, "wx", 0o600));
   } catch {
-    // The socket exists, or the disk is full already. In that case the writer listens as soon as there is space.
+    // The socket exists, or the disk is already full. In the latter case, the writer starts listening as soon as there is space.
   }
 }
 

@@ -1,15 +1,15 @@
 /**
- * What the agent and the log writer share: a directory with one job file per container, and lines of JSON on a socket in that directory.
- * A writer outlives an upgrade of its agent, so changes here must be backward compatible.
+ * The protocol between the agent and the log writer: a directory with one job file per container, and JSON lines over a socket in
+ * that directory. A writer keeps running across an agent upgrade, so changes here must be backward compatible.
  */
 import type { LogStream } from "@mesolite/base";
 import type { LogRotation } from "./log-rotation.ts";
 
 /** The content of a job file. The agent writes it once, and only the writer renames and removes it. */
 export interface LogJob extends LogTarget {
-  /** Null: the files are not rotated. */
+  /** Null means that the files are not rotated. */
   readonly rotation: LogRotation | null;
-  /** Absent: the output comes through the container's two FIFOs. */
+  /** Absent for a process container, whose output comes through two FIFOs. */
   readonly docker?: DockerSource;
 }
 
@@ -17,7 +17,7 @@ export interface LogTarget {
   readonly sandboxDir: string;
   /** A task can replace the sandbox of a nested container with a link, so the path alone does not identify it. */
   readonly sandboxInode: number;
-  /** Owner of new files. Absent: the writer's user. */
+  /** The owner of new files. The default is the writer's user. */
   readonly owner?: { readonly uid: number; readonly gid: number } | undefined;
 }
 

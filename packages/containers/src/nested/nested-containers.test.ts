@@ -7,7 +7,7 @@ import { ScriptedHost } from "../scripted/scripted-containers.ts";
 import { scriptedContainerizer } from "../scripted/scripted-containerizer.ts";
 import { NestedContainers } from "./nested-containers.ts";
 
-/** One machine, on which agents follow each other. */
+/** Creates a scripted host on which the test can start successive agents. */
 function machine() {
   const runtimeDir = mkdtempSync(join(tmpdir(), "mesolite-nested-"));
   onTestFinished(() => rmSync(runtimeDir, { recursive: true, force: true }));
@@ -45,7 +45,7 @@ function spec(containerId: string, more: Partial<ContainerSpec> = {}): Container
 test.each([
   ["goes on", true, ["task", "alone", "inner"]],
   ["ends with an agent that cleans up", false, ["task"]],
-])("what stands alone %s", async (_what, keepsAlone, running) => {
+])("a standalone container %s", async (_what, keepsAlone, running) => {
   const { host, agent } = machine();
   const task = spec("task", { frameworkId: "f", taskId: "t" });
   await scriptedContainerizer(host).launch(task, 1);
@@ -59,20 +59,20 @@ test.each([
   }
 });
 
-test("the agent hears only of the exits of what it runs itself", async () => {
+test("reports to the agent only the exits of the agent's own containers", async () => {
   const { host, agent } = machine();
   const nested = agent();
-  const told: string[] = [];
-  nested.onExit(({ containerId }) => void told.push(containerId));
+  const reported: string[] = [];
+  nested.onExit(({ containerId }) => void reported.push(containerId));
   const ids = ["task", "alone"];
   host.launch(spec("task"), () => undefined);
   await nested.launch(spec("alone"));
   for (const id of ids) host.kill(id, "SIGKILL");
   await nested.wait("alone", false, forever);
-  await expect.poll(() => told).toEqual(["task"]);
+  await expect.poll(() => reported).toEqual(["task"]);
 });
 
-test("the id of one that stood alone can be used again at once, that of a nested one never", async () => {
+test("a standalone container's id can be reused immediately, but a nested container's id never can", async () => {
   const { host, agent } = machine();
   const nested = agent();
   const brief = { command: { kind: "shell", value: "exit 3" } } as const;

@@ -46,7 +46,7 @@ export class Rounds {
 
   tellNews({ containerId }: ProcessContainer): void {
     for (const isolator of this.#isolators) {
-      const message = isolator.news?.(containerId);
+      const message = isolator.throttleNotice?.(containerId);
       if (message !== undefined) this.#findings.onHeldBack(containerId, message);
     }
   }

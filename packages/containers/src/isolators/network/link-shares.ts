@@ -22,7 +22,7 @@ import {
   removeAddressText,
   removeClassText,
 } from "./rules.ts";
-import { type LinkPlace, nftRoot, reinstall, type TakenLink } from "./take-link.ts";
+import { type LinkOptions, nftRoot, reinstall, type ManagedLink } from "./take-link.ts";
 import { run } from "./tools.ts";
 
 export interface LinkRules {
@@ -80,7 +80,7 @@ const retryDelayMs = 10_000;
 const deadClassBatchSize = 100;
 
 export class LinkShares {
-  readonly #taken: TakenLink;
+  readonly #managed: ManagedLink;
   readonly #rules: LinkRules;
   readonly #log: (message: string) => void;
   readonly #members = new Map<string, Member>();
@@ -114,20 +114,20 @@ export class LinkShares {
   #lastError: string | undefined;
   readonly #closing = new AbortController();
 
-  constructor(taken: TakenLink, rules: LinkRules, log: (message: string) => void) {
-    this.#taken = taken;
+  constructor(managed: ManagedLink, rules: LinkRules, log: (message: string) => void) {
+    this.#managed = managed;
     this.#rules = rules;
     this.#log = log;
-    this.#numbers = new ClassNumbers(taken.minors);
+    this.#numbers = new ClassNumbers(managed.minors);
   }
 
   /** With cgroup v1, a container's class number is stored in its own cgroup. */
   get cgroupVersion(): 1 | 2 {
-    return this.#taken.cgroupVersion;
+    return this.#managed.cgroupVersion;
   }
 
-  get place(): LinkPlace {
-    return this.#taken.place;
+  get options(): LinkOptions {
+    return this.#managed.options;
   }
 
   /** Whether no container has a class, including containers from before the agent started. */
@@ -145,7 +145,7 @@ export class LinkShares {
    * @param isOld whether the container was running before this agent started
    */
   add(sharer: Sharer, marks: readonly Mark[], isOld = false): void {
-    const isExempt = isOld && !this.#rules.isolateExisting && this.#taken.minors[sharer.id] === undefined;
+    const isExempt = isOld && !this.#rules.isolateExisting && this.#managed.minors[sharer.id] === undefined;
     this.#members.set(sharer.id, { ...sharer, marks, isExempt, minor: this.minorOf(sharer.id) });
     this.#scheduleApply();
   }
@@ -177,11 +177,11 @@ export class LinkShares {
    * Returns a notice if a container has been exceeding its share of a congested link. The first notice comes after several
    * seconds of throttling, and each later one after ten times as long.
    */
-  news(id: string): string | undefined {
+  throttleNotice(id: string): string | undefined {
     const [member, held] = [this.#members.get(id), this.#throttledFor.get(id)];
     if (!member || !held || held.polls < Math.max(minThrottledPolls, 10 * held.reportedPolls)) return undefined;
     this.#throttledFor.set(id, { ...held, reportedPolls: held.polls });
-    const { link } = this.#taken;
+    const { link } = this.#managed;
     const mbits = (bytes: number) => Math.max(1, Math.round(bytes / bytesPerMbit));
     const share = `${mbits(this.#guarantees().get(id) ?? 0)} of ${mbits(link.speed)} Mbit/s`;
     return `throttled: it tries to ${held.direction} more than its share of ${share} on ${link.name} while the link is congested (network/bandwidth)`;
@@ -202,15 +202,15 @@ export class LinkShares {
   }
 
   #guarantees(): ReadonlyMap<string, number> {
-    return guarantees(this.#taken.link.speed, [...this.#members.values()]);
+    return guarantees(this.#managed.link.speed, [...this.#members.values()]);
   }
 
-  #boundsOf(rule: RateRule, { cpus }: Member): RateLimits {
-    return rateLimitsOf(rule, cpus, { speed: this.#taken.link.speed, cpus: this.#rules.cpus });
+  #rateLimitsOf(rule: RateRule, { cpus }: Member): RateLimits {
+    return rateLimitsOf(rule, cpus, { speed: this.#managed.link.speed, cpus: this.#rules.cpus });
   }
 
   #sendingOf(member: Member, guaranteed: ReadonlyMap<string, number>): { readonly promised: number; readonly ceiling: number } {
-    const { limit, ceiling } = this.#boundsOf(this.#rules.egress, member);
+    const { limit, ceiling } = this.#rateLimitsOf(this.#rules.egress, member);
     return { promised: Math.min(limit, guaranteed.get(member.id) ?? 0), ceiling };
   }
 
@@ -247,14 +247,14 @@ export class LinkShares {
       rules === "" ? undefined : run("nft", [], rules),
     ]);
     if (deadMinors) await this.#removeDead(deadMinors);
-    this.#taken.file.update({ minors: this.#numbers.toRecord() });
+    this.#managed.file.update({ minors: this.#numbers.toRecord() });
     const failed = [queued, sorted].find((one) => one?.ok === false);
     return failed?.ok === false ? this.#restore(failed.error) : true;
   }
 
   /** Removes dead classes and frees their numbers. A container that failed early may never have had a class. */
   async #removeDead(dead: readonly number[]): Promise<void> {
-    const text = dead.map((minor) => removeClassText(this.#taken.link, minor)).join("");
+    const text = dead.map((minor) => removeClassText(this.#managed.link, minor)).join("");
     if (text !== "") await run("tc", ["-force", "-batch", "-"], text);
     for (const minor of dead) {
       this.#classes.delete(minor);
@@ -264,7 +264,7 @@ export class LinkShares {
 
   /** Returns `tc` commands only for the classes that changed since the last batch. */
   #classChanges(): string {
-    const { link } = this.#taken;
+    const { link } = this.#managed;
     const guaranteed = this.#guarantees();
     let text = "";
     for (const member of this.#members.values()) {
@@ -281,7 +281,7 @@ export class LinkShares {
    * returned.
    */
   #ruleChanges(deadMinors: readonly number[] | undefined): string {
-    const { tables, link, cgroupVersion } = this.#taken;
+    const { tables, link, cgroupVersion } = this.#managed;
     let text = "";
     if (deadMinors) {
       text = baseText(tables, link, cgroupVersion) + forgetMarksText(tables, cgroupVersion);
@@ -303,10 +303,10 @@ export class LinkShares {
   }
 
   #ingressLimitChanges(): string {
-    const { tables, link } = this.#taken;
+    const { tables, link } = this.#managed;
     const wanted = new Map<number, number>();
     for (const member of this.#members.values()) {
-      const { ceiling } = this.#boundsOf(this.#rules.ingress, member);
+      const { ceiling } = this.#rateLimitsOf(this.#rules.ingress, member);
       const rate = Math.min(ceiling, this.#demands.get(member.id)?.throttledTo ?? Infinity);
       if (rate < link.speed && !member.isExempt) wanted.set(member.minor, rate);
     }
@@ -323,7 +323,7 @@ export class LinkShares {
 
   /** Polls each container's inbound traffic and decides which containers to throttle. */
   async #watch(): Promise<void> {
-    const { link } = this.#taken;
+    const { link } = this.#managed;
     let last: { readonly traffic: Traffic; readonly atMs: number; readonly counters?: Counters | undefined } | undefined;
     let pauseMs = quietPollIntervalMs;
     for (let poll = 1; !this.#closing.signal.aborted; poll++) {
@@ -367,7 +367,7 @@ export class LinkShares {
     const guaranteed = this.#guarantees();
     return [...this.#members.values()].map((member) => {
       const { id, minor } = member;
-      const share = Math.min(this.#boundsOf(this.#rules.ingress, member).limit, guaranteed.get(id) ?? 0);
+      const share = Math.min(this.#rateLimitsOf(this.#rules.ingress, member).limit, guaranteed.get(id) ?? 0);
       const arrived = bytesSince(before.arrivals.get(minor), now.arrivals.get(minor)) / secs;
       const received = bytesSince(before.receipts.get(minor), now.receipts.get(minor)) / secs;
       return { id, share, arrived, dropped: Math.max(0, arrived - received) };
@@ -382,7 +382,7 @@ export class LinkShares {
   }
 
   async #read(): Promise<Counters | undefined> {
-    const read = await readCounters(this.#taken.link, this.#taken.tables);
+    const read = await readCounters(this.#managed.link, this.#managed.tables);
     if (!read.ok) {
       await this.#restore(read.error);
       this.#scheduleApply();
@@ -406,8 +406,8 @@ export class LinkShares {
   }
 
   async #reinstall(reason: string): Promise<boolean> {
-    const { name } = this.#taken.link;
-    const again = await reinstall(this.#taken);
+    const { name } = this.#managed.link;
+    const again = await reinstall(this.#managed);
     const problem = again.ok ? undefined : again.error;
     if (problem === undefined) this.#log(`restored missing bandwidth rules for ${name} (${reason})`);
     else if (problem !== this.#lastError) this.#log(`bandwidth shares on ${name} are no longer enforced: ${problem}`);

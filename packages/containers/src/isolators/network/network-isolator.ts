@@ -18,7 +18,7 @@ import { groupName, joinNetCls } from "./take-link.ts";
 const classDelayMs = 1000;
 
 export function networkIsolator(cgroups: Cgroups, shares: LinkShares): Isolator {
-  const { hierarchy, root } = shares.place;
+  const { hierarchy, root } = shares.options;
   /** Maps a nested container to its outermost ancestor, whose share it uses. */
   const outer = new Map<string, string>();
   const pending = new Map<string, { readonly spec: ContainerSpec; readonly atMs: number }>();
@@ -58,7 +58,7 @@ export function networkIsolator(cgroups: Cgroups, shares: LinkShares): Isolator 
       add(spec, true);
     },
     update: (id, { cpus, networkMbits }) => shares.update(id, cpus, networkMbits),
-    news: (id) => shares.news(id),
+    throttleNotice: (id) => shares.throttleNotice(id),
     release(id) {
       outer.delete(id);
       pending.delete(id);
@@ -73,7 +73,7 @@ export function networkIsolator(cgroups: Cgroups, shares: LinkShares): Isolator 
 
 /** The engine creates the cgroups and the network of a Docker container, so its traffic can be identified only after it has started. */
 export function dockerNetworkIsolator(shares: LinkShares): Isolator {
-  const { hierarchy, root } = shares.place;
+  const { hierarchy, root } = shares.options;
   const members = new Set<string>();
   /** The net_cls cgroup for a container that Docker has not put into one. */
   const ownGroup = (id: string): string => `${hierarchy}/net_cls/${root}/${id}`;
@@ -87,7 +87,7 @@ export function dockerNetworkIsolator(shares: LinkShares): Isolator {
     started: (spec, { pid }) => add(spec, pid, false),
     recover: (spec, { pid }) => add(spec, pid, true),
     update: (id, { cpus, networkMbits }) => shares.update(id, cpus, networkMbits),
-    news: (id) => shares.news(id),
+    throttleNotice: (id) => shares.throttleNotice(id),
     async usage({ containerId }) {
       const usage = await shares.usage(containerId);
       return usage ? usageFrom(usage) : {};

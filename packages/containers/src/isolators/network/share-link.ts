@@ -1,6 +1,6 @@
 import type { Containerizer } from "../../port.ts";
 import type { LinkShares } from "./link-shares.ts";
-import { giveBackLink } from "./take-link.ts";
+import { releaseLink } from "./take-link.ts";
 
 /**
  * Starts bandwidth sharing once all containers have been recovered. On close, restores the link's default qdisc if no container
@@ -18,7 +18,7 @@ export function shareLink(containerizer: Containerizer, shares: LinkShares): Con
     async close() {
       await containerizer.close();
       await shares.close();
-      if (shares.isUnused) await giveBackLink(shares.place);
+      if (shares.isUnused) await releaseLink(shares.options);
     },
   };
 }

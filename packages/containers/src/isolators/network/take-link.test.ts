@@ -1,12 +1,12 @@
 import { tmpdir } from "node:os";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { rulesProblem, takeLink } from "./take-link.ts";
+import { rulesProblem, acquireLink } from "./take-link.ts";
 
 test("fails before changing anything if the agent is not root", async () => {
   const uid = vi.spyOn(process, "getuid").mockReturnValue(1000);
   onTestFinished(() => uid.mockRestore());
-  const place = { runtimeDir: tmpdir(), tag: "t", hierarchy: "/none", root: "mesos" };
-  expect(await takeLink(place, { name: "lo", speed: 1 })).toMatchObject({
+  const options = { runtimeDir: tmpdir(), tag: "t", hierarchy: "/none", root: "mesos" };
+  expect(await acquireLink(options, { name: "lo", speed: 1 })).toMatchObject({
     ok: false,
     error: expect.stringMatching(/^bandwidth isolation requires root/),
   });

@@ -1,4 +1,7 @@
-/** Takes the link's queue and makes the tables beside it, or says in one sentence why that can't be; and gives both back. */
+/**
+ * Installs the qdisc and the nftables tables for bandwidth isolation, or returns an error that explains why it cannot. Also
+ * removes them again.
+ */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from "node:fs";
 import { err, ok, type Result } from "@mesolite/base";
@@ -8,67 +11,67 @@ import { baseText, classText, isOurs, type Link, queueText, removeQueueText, rem
 import { hostFraction } from "./guarantees.ts";
 import { run } from "./tools.ts";
 
-export interface LinkPlace {
+export interface LinkOptions {
   readonly runtimeDir: string;
-  /** Distinguishes agents on one machine. */
+  /** Distinguishes agents on the same host. */
   readonly tag: string;
   /** `--cgroups_hierarchy` and `--cgroups_root` */
   readonly hierarchy: string;
   readonly root: string;
 }
 
-export interface TakenLink {
-  readonly place: LinkPlace;
+export interface ManagedLink {
+  readonly options: LinkOptions;
   readonly link: Link;
   readonly tables: Tables;
   readonly cgroupVersion: 1 | 2;
-  /** By container, from before a restart of the agent. */
+  /** The class numbers from before an agent restart, by container id. */
   readonly minors: Readonly<Record<string, number>>;
   readonly file: LinkFile;
 }
 
-export async function takeLink(place: LinkPlace, flags: LinkFlags): Promise<Result<TakenLink>> {
+export async function acquireLink(options: LinkOptions, flags: LinkFlags): Promise<Result<ManagedLink>> {
   if (process.getuid?.() !== 0) return err("bandwidth isolation requires root: run the agent as root, or remove this isolator");
-  const file = new LinkFile(place.runtimeDir, place.tag);
+  const file = new LinkFile(options.runtimeDir, options.tag);
   const found = findLink(flags);
   if (!found.ok) return found;
   const link = found.value;
   const before = file.read();
-  if (before && before.link !== link.name) await giveBackLink(place);
+  if (before && before.link !== link.name) await releaseLink(options);
   const own = before?.link === link.name ? before : undefined;
   const missing = (await missingTool()) ?? (await queueProblem(link.name, own !== undefined));
   if (missing !== undefined) return err(missing);
-  file.write({ link: link.name, minors: own?.minors ?? {} }); // First: whatever stands from here on has an owner.
-  const cgroupVersion = existsSync(`${place.hierarchy}/cgroup.controllers`) ? 2 : 1;
-  const tables = tablesOf(place.tag);
-  const made = cgroupVersion === 1 ? mountNetCls(place.hierarchy) : hostGroups(place.hierarchy);
+  file.write({ link: link.name, minors: own?.minors ?? {} }); // Write the record first, so that everything installed below can be cleaned up after a crash.
+  const cgroupVersion = existsSync(`${options.hierarchy}/cgroup.controllers`) ? 2 : 1;
+  const tables = tablesOf(options.tag);
+  const made = cgroupVersion === 1 ? mountNetCls(options.hierarchy) : checkHostCgroups(options.hierarchy);
   const taken = made.ok ? await install(link, tables, cgroupVersion) : made;
-  if (taken.ok) return ok({ place, link, tables, cgroupVersion, minors: own?.minors ?? {}, file });
+  if (taken.ok) return ok({ options, link, tables, cgroupVersion, minors: own?.minors ?? {}, file });
   if (own) return taken;
-  await giveBackLink(place);
-  file.remove(); // Whatever can't be removed could not be made either.
+  await releaseLink(options);
+  file.remove(); // Remove the record even if cleanup failed: what cannot be removed could not have been installed either.
   return taken;
 }
 
-/** When parts of it are missing. */
-export async function reinstall({ link, tables, cgroupVersion }: TakenLink): Promise<Result<void>> {
+/** Installs the qdisc and the tables again after parts of them have been removed. */
+export async function reinstall({ link, tables, cgroupVersion }: ManagedLink): Promise<Result<void>> {
   const problem = await queueProblem(link.name, true);
   return problem === undefined ? install(link, tables, cgroupVersion) : err(problem);
 }
 
 /**
- * For an agent that doesn't share out its link: what an earlier start took is as it was before. Removing a queue brings the kernel's
- * default back, the only one that is ever replaced.
+ * Undoes the bandwidth isolation that an earlier run installed. Removing the qdisc restores the kernel's default, which is the
+ * only kind that the agent ever replaces.
  */
-export async function giveBackLink(place: LinkPlace): Promise<Result<string | undefined>> {
-  const file = new LinkFile(place.runtimeDir, place.tag);
+export async function releaseLink(options: LinkOptions): Promise<Result<string | undefined>> {
+  const file = new LinkFile(options.runtimeDir, options.tag);
   const before = file.read();
   if (!before) return ok(undefined);
   const queue = await rootQueue(before.link);
   const removed =
     queue.ok && queue.value && isOurs(queue.value) ? await run("tc", ["-batch", "-"], removeQueueText(before.link)) : ok("");
-  const tables = await run("nft", [], removeTablesText(tablesOf(place.tag)));
-  releaseNetCls(`${place.hierarchy}/net_cls`, place.root, before);
+  const tables = await run("nft", [], removeTablesText(tablesOf(options.tag)));
+  releaseNetCls(`${options.hierarchy}/net_cls`, options.root, before);
   const failed = [removed, tables].find((one) => !one.ok);
   if (failed?.ok === false) return failed;
   file.remove();
@@ -84,15 +87,15 @@ async function missingTool(): Promise<string | undefined> {
     ["tc", "-V"],
     ["nft", "-v"],
   ] as const) {
-    const there = await run(tool, [flag]);
-    if (!there.ok) return there.error;
+    const probed = await run(tool, [flag]);
+    if (!probed.ok) return probed.error;
   }
   return undefined;
 }
 
 interface Queue {
   readonly kind: string;
-  /** "0:" of those that the kernel made by itself. */
+  /** "0:" for the kernel's default qdiscs. */
   readonly handle: string;
   readonly root?: boolean;
   readonly parent?: string;
@@ -108,7 +111,7 @@ async function queuesOf(link: string): Promise<Result<readonly Queue[]>> {
   return shown.ok ? ok(JSON.parse(shown.value || "[]") as readonly Queue[]) : shown;
 }
 
-/** Those for what comes in (ingress, clsact) hang elsewhere and stay. */
+/** Ingress and clsact qdiscs are attached separately from the root qdisc, and are left alone. */
 function isIncoming({ parent = "" }: Queue): boolean {
   return parent.startsWith("ffff:");
 }
@@ -140,7 +143,7 @@ async function install(link: Link, tables: Tables, version: 1 | 2): Promise<Resu
   );
 }
 
-/** The kernel is named only if nft reports one of its error codes. Other errors come from nft's own parser. */
+/** Blames the kernel only if nft reports a kernel error. Other errors come from nft's own parser. */
 export function rulesProblem(nftError: string, version: 1 | 2): string {
   if (/not permitted/i.test(nftError))
     return `the agent may not change nftables rules; it needs CAP_NET_ADMIN (nft: ${nftError})`;
@@ -150,12 +153,12 @@ export function rulesProblem(nftError: string, version: 1 | 2): string {
   return `this kernel cannot classify packets by cgroup; it needs ${needs}, which Debian's kernel includes (nft: ${nftError})`;
 }
 
-/** Cgroups are numbered from the machine's root on, whatever part of the tree somebody sees. */
+/** The inode number of the host's root cgroup. Cgroup inode numbers are the same in every cgroup namespace. */
 const rootInode = 1;
-/** Where nft looks for cgroups. */
+/** The directory in which nft resolves cgroup paths. */
 export const nftRoot = "/sys/fs/cgroup";
 
-function hostGroups(hierarchy: string): Result<undefined> {
+function checkHostCgroups(hierarchy: string): Result<undefined> {
   if (!`${hierarchy}/`.startsWith(`${nftRoot}/`)) return err(`nft supports only cgroups below ${nftRoot}, not in ${hierarchy}`);
   if (statSync(hierarchy).ino === rootInode) return ok(undefined);
   return err(
@@ -163,14 +166,14 @@ function hostGroups(hierarchy: string): Result<undefined> {
   );
 }
 
-/** How nft names a cgroup of version 2. */
+/** Returns a cgroup v2 path in the form that nft expects. */
 export function groupName(hierarchy: string, path: string): string {
   return `${hierarchy}/${path}`.replaceAll(/\/+/g, "/").slice(nftRoot.length + 1);
 }
 
 /**
- * As the original mounts hierarchies that it needs. It stays mounted: Docker puts its containers into groups there, too, and can neither
- * measure nor limit any when the hierarchy lives on and is mounted nowhere.
+ * Mounts net_cls if necessary, as Mesos does for the hierarchies that it needs. It is never unmounted, because Docker also puts
+ * containers into it, and cannot measure or limit any container while the hierarchy exists but is not mounted.
  */
 function mountNetCls(hierarchy: string): Result<void> {
   const directory = `${hierarchy}/net_cls`;
@@ -188,13 +191,16 @@ function mountNetCls(hierarchy: string): Result<void> {
   }
 }
 
-/** Containers may run on: their processes go back to the root of the hierarchy. Best effort: an unused mount harms nobody. */
+/**
+ * Containers may still be running, so their processes are moved back to the root of the hierarchy. Best effort, because leftover
+ * cgroups are harmless.
+ */
 function releaseNetCls(directory: string, root: string, { minors }: LinkRecord): void {
   try {
     for (const id of Object.keys(minors)) emptyGroup(`${directory}/${root}/${id}`, `${directory}/cgroup.procs`);
     if (existsSync(`${directory}/${root}`)) rmdirSync(`${directory}/${root}`);
   } catch {
-    // Somebody else uses it by now.
+    // The cgroup is still in use by something else.
   }
 }
 
@@ -206,15 +212,15 @@ function emptyGroup(group: string, target: string): void {
   rmdirSync(group);
 }
 
-/** What one that is being moved starts meanwhile stays behind: a few rounds find it. */
-const mostRounds = 5;
+/** A child that is forked while its parent is being moved stays behind. A few more rounds pick it up. */
+const maxRounds = 5;
 
-/** Puts processes that run already into a group of net_cls, which is made if need be. Their open connections come along. */
+/** Moves running processes into a net_cls cgroup, creating it if necessary. Their open connections get the new class too. */
 export function joinNetCls(group: string, classid: number, pids: () => readonly (number | string)[]): void {
   mkdirSync(group, { recursive: true });
   writeFileSync(`${group}/net_cls.classid`, String(classid));
   const moved = new Set<number | string>();
-  for (let round = 0; round < mostRounds; round++) {
+  for (let round = 0; round < maxRounds; round++) {
     const left = pids().filter((pid) => !moved.has(pid));
     if (left.length === 0) return;
     for (const pid of left) {
@@ -228,6 +234,6 @@ function moveTo(procs: string, pid: number | string): void {
   try {
     writeFileSync(procs, String(pid));
   } catch {
-    // It has ended.
+    // The process has exited.
   }
 }

@@ -1,4 +1,4 @@
-/** `tc` and `nft`, each told of many containers at once. */
+/** Runs `tc` and `nft` with batches of commands for many containers. */
 import { execFile } from "node:child_process";
 import { err, ok, type Result } from "@mesolite/base";
 
@@ -6,37 +6,39 @@ export type Tool = "tc" | "nft";
 
 const packages: Readonly<Record<Tool, string>> = { tc: "iproute2", nft: "nftables" };
 
-/** Daemons often have no /sbin in their PATH. */
+/** A daemon's PATH often lacks /sbin. */
 const env = { PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`, LC_ALL: "C" };
-/** Both take milliseconds. One that hangs must not keep others from their turn for ever. */
+/** Both tools normally take milliseconds. The timeout keeps a hung one from blocking later batches forever. */
 const options = { env, timeout: 30_000, maxBuffer: 64 * 2 ** 20 };
 
-/** @returns what it printed, or the line of its complaint that says why */
+/** @returns the tool's stdout, or the line of its stderr that explains the failure */
 export function run(tool: Tool, args: readonly string[], input = ""): Promise<Result<string>> {
   return new Promise((resolve) => {
     const child = execFile(tool, withInput(tool, args, input), options, (error, stdout, stderr) =>
-      resolve(error ? err(complaint(tool, stderr, error)) : ok(stdout)),
+      resolve(error ? err(describeFailure(tool, stderr, error)) : ok(stdout)),
     );
-    child.stdin?.on("error", () => undefined); // It ended before it had read all: its status tells.
+    child.stdin?.on("error", () => undefined); // If the tool exits before reading all its input, its exit status reports the failure.
     child.stdin?.end(tool === "tc" ? input : "");
   });
 }
 
 /** The kernel's limit for one argument is 128 KiB. */
-const longestArgument = 100_000;
+const maxArgumentLength = 100_000;
 
-/** nft opens its standard input by name, which can't be done with the sockets that Node gives to its children: it gets arguments. */
+/**
+ * Passes nft's commands as arguments. nft opens stdin by path, which fails for the sockets that Node gives to child processes.
+ */
 function withInput(tool: Tool, args: readonly string[], input: string): readonly string[] {
   if (tool === "tc" || input === "") return args;
   const parts = [""];
   for (const line of input.split(/(?<=\n)/)) {
-    if ((parts.at(-1)?.length ?? 0) + line.length > longestArgument) parts.push("");
+    if ((parts.at(-1)?.length ?? 0) + line.length > maxArgumentLength) parts.push("");
     parts[parts.length - 1] += line;
   }
   return [...args, "--", ...parts];
 }
 
-function complaint(tool: Tool, stderr: string, error: Error): string {
+function describeFailure(tool: Tool, stderr: string, error: Error): string {
   if ((error as NodeJS.ErrnoException).code === "ENOENT")
     return `${tool} was not found on this machine: install ${packages[tool]}, for example with apt-get install ${packages[tool]}`;
   const line = stderr.split("\n").find((one) => /error|can't|cannot|fail|denied|not /i.test(one)) ?? error.message;

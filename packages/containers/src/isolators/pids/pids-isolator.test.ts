@@ -14,23 +14,26 @@ test.each([
   ["v1", cgroupsV1, "/cg/pids/mesos/c1", "pids.events"],
   ["v2, since Linux 6.11", cgroupsV2, "/cg/mesos/c1", "pids.events"],
   ["v2, before", cgroupsV2, "/cg/mesos/c1", "leaf/pids.events"],
-])("%s: a container is limited with all that is nested in it, and told tenfold refusals", async (_, make, directory, events) => {
-  const { tree, files } = fakeTree();
-  const cgroups = make(roots, tree, ["pids"]);
-  const isolator = pidsIsolator(cgroups, 50);
-  for (const container of [prepared("c1"), prepared("n1", "c1")]) {
-    const plan = await planLaunch([isolator], container);
-    if (plan.ok) setLimits(cgroups, container.spec.containerId, plan.value.limits);
-  }
-  expect(Object.fromEntries(files)).toEqual({ [`${directory}/pids.max`]: "50" });
-  const news = [0, 0, 1, 9, 10, 99, 2000].map((refused) => {
-    files.set(`${directory}/${events}`, `max ${refused}\n`);
-    return isolator.news?.("c1")?.match(/(\d+) fork/)?.[1];
-  });
-  expect(news).toEqual([undefined, undefined, "1", undefined, "10", undefined, "2000"]);
-});
+])(
+  "%s: limits a container together with its nested containers, and reports each tenfold increase in rejected forks",
+  async (_, make, directory, events) => {
+    const { tree, files } = fakeTree();
+    const cgroups = make(roots, tree, ["pids"]);
+    const isolator = pidsIsolator(cgroups, 50);
+    for (const container of [prepared("c1"), prepared("n1", "c1")]) {
+      const plan = await planLaunch([isolator], container);
+      if (plan.ok) setLimits(cgroups, container.spec.containerId, plan.value.limits);
+    }
+    expect(Object.fromEntries(files)).toEqual({ [`${directory}/pids.max`]: "50" });
+    const throttleNotice = [0, 0, 1, 9, 10, 99, 2000].map((refused) => {
+      files.set(`${directory}/${events}`, `max ${refused}\n`);
+      return isolator.throttleNotice?.("c1")?.match(/(\d+) fork/)?.[1];
+    });
+    expect(throttleNotice).toEqual([undefined, undefined, "1", undefined, "10", undefined, "2000"]);
+  },
+);
 
-test("after a restart the limit of now counts, but for a container that never had one", async () => {
+test("applies the current limit after a restart, except to a container that never had one", async () => {
   const { tree, files } = fakeTree();
   const cgroups = cgroupsV1(roots, tree, ["pids"]);
   const isolator = pidsIsolator(cgroups, 50);
@@ -40,12 +43,12 @@ test("after a restart the limit of now counts, but for a container that never ha
   expect(Object.fromEntries(files)).toEqual({ "/cg/pids/mesos/c1/pids.max": "50" });
 });
 
-test("the limit is a number, or a share of what the machine can have", () => {
+test("accepts a number or a percentage of the host's limit", () => {
   const limits = ["4096", "15%", "0.5%", " 100% "].map((text) => pidsLimit(text, 32_768));
   expect(limits.map((limit) => limit.ok && limit.value)).toEqual([4096, 4915, 163, 32_768]);
 });
 
-test.each(["", "%", "0", "3", "-1", "1.5", "101%", "0.001%", "many", "1e9", "max"])("%j is no limit", (text) => {
+test.each(["", "%", "0", "3", "-1", "1.5", "101%", "0.001%", "many", "1e9", "max"])("rejects the limit %j", (text) => {
   expect(pidsLimit(text, 32_768)).toMatchObject({ ok: false });
 });
 
@@ -53,9 +56,9 @@ test.each([
   ["v1", "12:cpu,cpuacct:/docker/c\n8:pids:/docker/c\n0::/x\n", "/cg/pids/docker/c/pids.events"],
   ["v2", "0::/system.slice/docker-c.scope\n", "/cg/system.slice/docker-c.scope/pids.events"],
   ["a process that is gone", undefined, undefined],
-])("with cgroup %s a container's refusals are counted where its process is", (_, text, file) => {
-  const asked: string[] = [];
-  const read = (path: string) => (asked.push(path), text);
+])("with cgroup %s, finds the counter of rejected forks through the container's process", (_, text, file) => {
+  const paths: string[] = [];
+  const read = (path: string) => (paths.push(path), text);
   expect(eventFileOf(7, "/cg", read)).toBe(file);
-  expect(asked).toEqual(["/proc/7/cgroup"]);
+  expect(paths).toEqual(["/proc/7/cgroup"]);
 });

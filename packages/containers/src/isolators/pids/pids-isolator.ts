@@ -1,6 +1,6 @@
 /**
- * Limits the processes and threads of a container. At the limit, forks fail and the container keeps running. Without a limit, a task that
- * forks endlessly takes all process ids of the machine, and nothing else can start.
+ * Limits the processes and threads of a container. At the limit, forks fail and the container keeps running. Without a limit, a
+ * fork bomb uses up all process ids on the host, and nothing else can start.
  */
 import { readFileSync } from "node:fs";
 import { type ContainerSpec, ok } from "@mesolite/base";
@@ -42,7 +42,7 @@ export function pidsIsolator(cgroups: Cgroups | undefined, limit: number, hierar
       return limitsOf(spec);
     },
     /** Reports the first rejected fork, and then each tenfold increase. */
-    news(containerId) {
+    throttleNotice(containerId) {
       const rejected = rejectedForks(containerId);
       if (rejected === 0 || rejected < 10 * (reported.get(containerId) ?? 0)) return undefined;
       reported.set(containerId, rejected);

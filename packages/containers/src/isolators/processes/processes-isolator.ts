@@ -1,17 +1,22 @@
-/** Resource use of processes, summed from /proc, for containers without cgroups. */
+/** Measures the resource usage of containers without cgroups by summing values from /proc. */
 import { readFileSync } from "node:fs";
 import type { ContainerUsage } from "@mesolite/base";
 import type { Cgroups } from "../../cgroup/cgroups.ts";
 import type { Isolator } from "../isolator.ts";
 
-/** @param cgroups those whose files tell more, and cheaper; a container may be older than them */
+/**
+ * @param cgroups used to skip containers that have a cgroup, whose statistics are better and cheaper. Containers from an earlier
+ * agent may have none.
+ */
 export function processesIsolator(cgroups: Cgroups | undefined): Isolator {
   return {
     usage: async ({ containerId, pids }) => (!pids || cgroups?.exists(containerId) ? {} : processesUsage(await pids())),
   };
 }
 
-/** Linux's USER_HZ and page size on the architectures that Node runs on (a 64 KiB page kernel would be reported too small). */
+/**
+ * Linux's USER_HZ and page size on the architectures that Node supports. On a kernel with 64 KiB pages, memory is under-reported.
+ */
 const ticksPerSec = 100;
 const pageBytes = 4096;
 
@@ -37,7 +42,7 @@ function processesUsage(pids: readonly number[]): Omit<ContainerUsage, "timestam
   };
 }
 
-/** The fields of /proc/PID/stat after the name; index 0 is the state (field 3 of proc(5)). */
+/** Returns the fields of /proc/PID/stat that follow the command name. Index 0 is the state (field 3 in proc(5)). */
 function readStat(pid: number): readonly string[] | undefined {
   try {
     const text = readFileSync(`/proc/${pid}/stat`, "latin1");
