@@ -13,7 +13,7 @@ test("a job: create it by form, run it, read what it printed, change when it run
   await page.goto(`${cluster.marathonUrl}/ui/#/jobs`);
   await page.getByText("There are no jobs yet").waitFor();
   await page.getByRole("link", { name: "Create a job" }).click();
-  await page.getByLabel("Id", { exact: true }).fill("prod.report");
+  await page.getByLabel("ID", { exact: true }).fill("prod.report");
   await page.getByLabel("Command").fill("echo all is well");
   await page.getByLabel("Runs at").fill("0 0 30 2 *");
   await page.getByText("is never due").waitFor();

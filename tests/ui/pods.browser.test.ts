@@ -23,7 +23,7 @@ test("a pod: create it by a form for each container, in step with its JSON", asy
   const { page, troubles } = browser;
   await page.goto(`${cluster.marathonUrl}/ui/#/create`);
   await page.getByRole("link", { name: "Pod", exact: true }).click();
-  await page.getByLabel("Id", { exact: true }).fill("/shop/clock");
+  await page.getByLabel("ID", { exact: true }).fill("/shop/clock");
   const writer = page.getByRole("region", { name: /^Container (main|writer)/ });
   await writer.getByLabel("Command").fill("echo it begins; while date > data/index.html; do sleep 1; done");
   await writer.getByLabel("Shared volumes").fill("shared=data");

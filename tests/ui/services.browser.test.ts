@@ -22,7 +22,7 @@ test("the tutorial's clicks: create by form, plan, deploy, scale, read what it s
   await page.goto(`${cluster.marathonUrl}/`);
   await page.getByText("There are no applications yet").waitFor();
   await page.keyboard.press("c");
-  await page.getByLabel("Id", { exact: true }).fill("/shop/web");
+  await page.getByLabel("ID", { exact: true }).fill("/shop/web");
   await page.getByLabel("Command").fill(`echo "the shop opens on port $PORT0"; ${server}`);
   await page.getByLabel("Environment").fill("GREETING=hello");
   // Its JSON is in step, in both directions.
@@ -56,7 +56,7 @@ test("the tutorial's clicks: create by form, plan, deploy, scale, read what it s
   await page.getByRole("button", { name: "Scale to 3" }).click();
   await eventually("three instances run", async () => (await running.count()) === 3);
   await page.goto(`${cluster.marathonUrl}/ui/#/create`);
-  expect(await page.getByLabel("Id", { exact: true }).inputValue(), "what was deployed is not kept").toBe("/");
+  expect(await page.getByLabel("ID", { exact: true }).inputValue(), "what was deployed is not kept").toBe("/");
   await page.goBack();
 
   await running
@@ -126,6 +126,8 @@ test("a bad release is rolled back, and an old version brought back", async (con
 
   await page.keyboard.press("g");
   await page.keyboard.press("d");
+  // The app's page has the same button, and stays visible until the next page has loaded.
+  await page.getByRole("heading", { name: "Deployments", level: 1 }).waitFor();
   await page.getByRole("button", { name: "Roll back" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Roll back" }).click();
   await page.getByText("No deployments are in progress").waitFor();

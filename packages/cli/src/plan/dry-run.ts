@@ -17,5 +17,5 @@ export function canForecast(marathon: string): Promise<boolean> {
 /** @throws CommandError for a Marathon that would make the change */
 export async function requireForecasts(marathon: string): Promise<void> {
   if (!(await canForecast(marathon)))
-    throw new CommandError("This Marathon can't show what a change of apps would do: nothing was sent.");
+    throw new CommandError("This Marathon does not support dry runs of apps, so nothing was sent.");
 }

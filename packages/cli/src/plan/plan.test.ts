@@ -58,7 +58,10 @@ test("the status is 0 when everything fits, and 2 when something would wait", as
 
 test("a Marathon that would make the change is not sent it", async () => {
   const { status, asked } = await planned({ steps: [] }, {});
-  expect([status, asked]).toEqual([expect.stringMatching(/can't show .* nothing was sent/), ["PUT /v2/groups?dryRun=true"]]);
+  expect([status, asked]).toEqual([
+    expect.stringMatching(/does not support dry runs .* nothing was sent/),
+    ["PUT /v2/groups?dryRun=true"],
+  ]);
 });
 
 test("that nobody knows where it would run is an error, after what is known", async () => {
