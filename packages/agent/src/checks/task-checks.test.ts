@@ -26,8 +26,8 @@ function answer(world: World, connected: boolean): void {
   world.ackAll("t");
 }
 
-describe("the health check machine", () => {
-  it("has the protocol's defaults", () => {
+describe("the health check state machine", () => {
+  it("uses the protocol's defaults", () => {
     expect(newHealthCheck({}, 0, undefined)).toMatchObject({
       delayMs: 15_000,
       intervalMs: 10_000,
@@ -37,7 +37,7 @@ describe("the health check machine", () => {
     });
   });
 
-  it("reports the first success, every failure after, the first success again", () => {
+  it("reports the first success, every later failure, and each recovery", () => {
     let state = newHealthCheck(health, 0, undefined);
     const reports = [false, true, true, false, true, false, false].map((healthy, i) => {
       const outcome = stepHealth(state, healthy, i * 1_000);
@@ -48,7 +48,7 @@ describe("the health check machine", () => {
       [undefined, false], // In the grace period.
       [true, false],
       [undefined, false],
-      [false, false], // It has been healthy: the grace is over.
+      [false, false], // The grace period ends with the first success.
       [true, false],
       [false, false],
       [false, true],
@@ -57,7 +57,7 @@ describe("the health check machine", () => {
 });
 
 describe("a task with a health check", () => {
-  it("is checked after the delay, and an interval after each result", () => {
+  it("is checked after the initial delay, and one interval after each result", () => {
     const world = checked();
     world.advance(1_999);
     expect(world.of("runCheck")).toEqual([]);
@@ -75,7 +75,7 @@ describe("a task with a health check", () => {
     expect(world.of("runCheck")).toHaveLength(2);
   });
 
-  it("is killed when it stays unhealthy, and says so", () => {
+  it("is killed when it stays unhealthy, and the update reports it as unhealthy", () => {
     const world = checked();
     world.advance(2_000);
     answer(world, true);
@@ -93,7 +93,7 @@ describe("a task with a health check", () => {
     expect(world.states("t")).toContain("TASK_KILLING");
   });
 
-  it("says why it is unhealthy: in its updates, in its sandbox, and when it is killed for it", () => {
+  it("reports the failure reason in its updates, in its sandbox and in the kill message", () => {
     const world = checked();
     const fail = (afterMs: number, message: string): void => {
       world.advance(afterMs);
@@ -124,7 +124,7 @@ describe("a task with a health check", () => {
     });
   });
 
-  it("goes on being checked after a restart of the agent, without a second report of the same", () => {
+  it("resumes checks after an agent restart without repeating the last report", () => {
     const world = checked();
     world.advance(2_000);
     answer(world, true);
@@ -135,7 +135,7 @@ describe("a task with a health check", () => {
     expect(world.updates("t")).toEqual([]);
   });
 
-  it("ignores results of checks of before", () => {
+  it("ignores the results of stale checks", () => {
     const world = checked();
     world.advance(2_000);
     world.feed({
@@ -148,7 +148,7 @@ describe("a task with a health check", () => {
 });
 
 describe("a task with a general check", () => {
-  it("carries its status in every update, and reports changes", () => {
+  it("includes the check status in every update, and reports changes", () => {
     const world = checked({
       health_check: undefined,
       check: { type: "COMMAND", command: { command: { value: "./check" } }, delay_seconds: 1, interval_seconds: 1 },
@@ -172,22 +172,19 @@ describe("a task with a general check", () => {
     expect(world.last("t").reason).toBe("REASON_TASK_CHECK_STATUS_UPDATED");
   });
 
-  it.each(["check", "health_check"] as const)(
-    "that is a command runs in the environment and the sandbox of its container: %s",
-    (kind) => {
-      const command = { value: "./check", environment: { variables: [{ name: "OF_THE_CHECK", value: "1" }] } };
-      const times = { delay_seconds: 1, interval_seconds: 1 };
-      const world = checked({
-        health_check: { type: "COMMAND", command, ...times },
-        ...(kind === "check" && { health_check: undefined, check: { type: "COMMAND", command: { command }, ...times } }),
-      });
-      const { spec } = world.box("t");
-      const environment = { ...spec.environment, OF_THE_CHECK: "1" };
-      for (const life of ["the first", "another"]) {
-        world.advance(1_000);
-        expect(world.of("runCheck").at(-1)?.probe, life).toMatchObject({ environment, sandboxDir: spec.sandboxDir });
-        world.crash().up();
-      }
-    },
-  );
+  it.each(["check", "health_check"] as const)("runs a command check with the container's environment and sandbox: %s", (kind) => {
+    const command = { value: "./check", environment: { variables: [{ name: "OF_THE_CHECK", value: "1" }] } };
+    const times = { delay_seconds: 1, interval_seconds: 1 };
+    const world = checked({
+      health_check: { type: "COMMAND", command, ...times },
+      ...(kind === "check" && { health_check: undefined, check: { type: "COMMAND", command: { command }, ...times } }),
+    });
+    const { spec } = world.box("t");
+    const environment = { ...spec.environment, OF_THE_CHECK: "1" };
+    for (const life of ["the first", "another"]) {
+      world.advance(1_000);
+      expect(world.of("runCheck").at(-1)?.probe, life).toMatchObject({ environment, sandboxDir: spec.sandboxDir });
+      world.crash().up();
+    }
+  });
 });

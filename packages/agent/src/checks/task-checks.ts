@@ -12,7 +12,7 @@ import { killGraceMs } from "../tasks/kill-policy.ts";
 import { report, save } from "../updates/task-report.ts";
 import { replaceRun } from "../updates/task-updates.ts";
 
-/** Begins the checks of a task whose command runs; `resumed` when an earlier process of ours had begun them. */
+/** Starts the checks of a running task. `resumed` means that a previous agent process had already started them. */
 export function startChecks(turn: Turn, run: TaskRun, resumed: boolean): TaskRun {
   const { health_check, check } = run.task.info;
   const startedAtMs = run.startedAtMs ?? turn.nowMs;
@@ -27,7 +27,7 @@ export function startChecks(turn: Turn, run: TaskRun, resumed: boolean): TaskRun
   return started;
 }
 
-/** Checks rest from the moment that the task is being killed. */
+/** Checks stop as soon as the task is being killed. */
 function isChecked(run: TaskRun): boolean {
   return run.phase === "running" && run.kill === undefined;
 }
@@ -52,18 +52,18 @@ export function onCheckDue(turn: Turn, run: TaskRun, kind: CheckKind): void {
 
 export function onCheckFinished(turn: Turn, run: TaskRun, checkId: string, result: CheckResult): void {
   if (!isChecked(run)) return;
-  if (run.health?.runningCheckId === checkId) healthChecked(turn, run, result);
-  else if (run.check?.runningCheckId === checkId) generallyChecked(turn, run, result);
+  if (run.health?.runningCheckId === checkId) onHealthCheckResult(turn, run, result);
+  else if (run.check?.runningCheckId === checkId) onGeneralCheckResult(turn, run, result);
 }
 
-function healthChecked(turn: Turn, run: TaskRun, result: CheckResult): void {
+function onHealthCheckResult(turn: Turn, run: TaskRun, result: CheckResult): void {
   if (!run.health) return;
-  const reason = reasonOf(result);
+  const reason = failureReason(result);
   const isInconclusive = result.kind === "failed" && result.isInconclusive;
   const outcome = isInconclusive ? skipHealth(run.health) : stepHealth(run.health, reason === undefined, turn.nowMs);
   const isIgnored = reason !== undefined && outcome.report === undefined;
-  const told = isIgnored ? `${reason} (${isInconclusive ? "" : "within the grace period: "}not counted as a failure)` : reason;
-  const notes = note(turn, run, outcome.next.notes, "health check", told);
+  const logged = isIgnored ? `${reason} (${isInconclusive ? "" : "within the grace period: "}not counted as a failure)` : reason;
+  const notes = note(turn, run, outcome.next.notes, "health check", logged);
   let next: TaskRun = { ...run, health: { ...outcome.next, notes } };
   if (outcome.report === undefined) replaceRun(turn.state, next);
   else {
@@ -86,9 +86,9 @@ function healthChecked(turn: Turn, run: TaskRun, result: CheckResult): void {
   }
 }
 
-function generallyChecked(turn: Turn, run: TaskRun, result: CheckResult): void {
+function onGeneralCheckResult(turn: Turn, run: TaskRun, result: CheckResult): void {
   if (!run.check) return;
-  const reason = reasonOf(result);
+  const reason = failureReason(result);
   const outcome = stepCheck(run.check, result);
   const notes = note(turn, run, outcome.next.notes, "check", reason);
   let next: TaskRun = { ...run, check: { ...outcome.next, notes } };
@@ -107,8 +107,8 @@ function generallyChecked(turn: Turn, run: TaskRun, result: CheckResult): void {
   armCheck(turn, next, "general", outcome.next.intervalMs);
 }
 
-/** Why a result is not good; undefined: it is. */
-function reasonOf(result: CheckResult): string | undefined {
+/** Returns the reason for a failed result, or undefined for a successful one. */
+function failureReason(result: CheckResult): string | undefined {
   if (isGoodResult(result)) return undefined;
   switch (result.kind) {
     case "command":
@@ -122,7 +122,7 @@ function reasonOf(result: CheckResult): string | undefined {
   }
 }
 
-/** Tells the people who look into the sandbox. */
+/** Logs the check result in the task's sandbox, where users can read it. */
 function note(turn: Turn, run: TaskRun, notes: CheckNotes, name: string, reason: string | undefined): CheckNotes {
   const { next, line } = noteCheck(notes, name, reason, turn.nowMs);
   if (line !== undefined) {

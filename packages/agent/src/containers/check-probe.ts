@@ -12,11 +12,14 @@ import { sandboxOf } from "../state/sandbox-path.ts";
 import type { TaskRun } from "../state/task-run.ts";
 import { commandVariables } from "./environment.ts";
 
-/** The original enters the container's network and asks there. Only the containerizer knows where that is from outside. */
+/**
+ * Apache Mesos enters the container's network namespace and probes the loopback address. Here the containerizer translates that
+ * to an address that is reachable from outside.
+ */
 const loopback = "127.0.0.1";
 const loopbackV6 = "::1";
 
-/** What to run for a task's health check; undefined for a kind that nobody knows. */
+/** Returns the probe for a task's health check, or undefined for an unknown check type. */
 export function healthProbe(run: TaskRun, check: HealthCheck, workDir: string): CheckProbe | undefined {
   switch (check.type) {
     case "COMMAND":
@@ -37,7 +40,7 @@ export function healthProbe(run: TaskRun, check: HealthCheck, workDir: string): 
   }
 }
 
-/** The same for a general check. */
+/** Returns the probe for a general check, or undefined for an unknown check type. */
 export function generalProbe(run: TaskRun, check: CheckInfo, workDir: string): CheckProbe | undefined {
   switch (check.type) {
     case "COMMAND":
@@ -59,7 +62,7 @@ export function generalProbe(run: TaskRun, check: CheckInfo, workDir: string): C
   }
 }
 
-/** Of all that a container was made from, what runs beside its command needs the environment, which other tasks' executors do not keep. */
+/** Returns the container's environment if a check or pre-kill command will need it. Other tasks do not keep it. */
 export function checkEnvironment(task: TaskInfo, spec: Pick<ContainerSpec, "environment">): Environment | undefined {
   return task.health_check?.command || task.check?.command || beforeKillOf(task) ? spec.environment : undefined;
 }
@@ -78,7 +81,7 @@ function commandProbe(run: TaskRun, command: CommandInfo, workDir: string): Chec
   };
 }
 
-/** The command that a task brings for its end, if any. */
+/** Returns the task's pre-kill command, if it has one. */
 export function beforeKillOf({ labels }: Pick<TaskInfo, "labels">): Result<BeforeKill> | undefined {
   const text = labels?.labels?.findLast(({ key }) => key === beforeKillLabel)?.value;
   return text === undefined ? undefined : readBeforeKill(text);

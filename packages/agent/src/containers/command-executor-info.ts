@@ -4,19 +4,22 @@ import type { CommandInfo, ExecutorInfo, Resource, TaskInfo } from "@mesolite/wi
 export const executorOverheadCpus = 0.1;
 export const executorOverheadMemMiB = 32;
 
-/** What the original adds to a command task's container for its executor process; not charged to the framework. */
+/**
+ * The resources that Apache Mesos adds to a command task's container for the executor process. They are not charged to the
+ * framework.
+ */
 const executorOverhead: readonly Resource[] = [
   { name: "cpus", type: "SCALAR", scalar: { value: executorOverheadCpus } },
   { name: "mem", type: "SCALAR", scalar: { value: executorOverheadMemMiB } },
 ];
 
-/** Longer commands are cut to the first 12 characters in the executor's name. */
-const longestCommand = 15;
-const shownCommand = 12;
+/** Longer commands are truncated to 12 characters in the executor's name. */
+const maxCommandLength = 15;
+const truncatedLength = 12;
 
 /**
- * The executor that the original would synthesise for a command task, never run: tools show it. Made whenever somebody asks, because with
- * thousands of tasks it would be a fifth of what an agent holds for each.
+ * Builds the ExecutorInfo that Apache Mesos would generate for a command task. It is only displayed, never run. It is built on
+ * demand, because storing it would take a fifth of the agent's memory per task.
  */
 export function commandExecutorInfo(task: TaskInfo, frameworkId: string, launcherDir: string): ExecutorInfo {
   return {
@@ -32,7 +35,7 @@ export function commandExecutorInfo(task: TaskInfo, frameworkId: string, launche
   };
 }
 
-/** Allocated to the role that the task's resources are allocated to. */
+/** Returns the executor overhead, allocated to the same role as the task's resources. */
 export function executorResources(task: TaskInfo): readonly Resource[] {
   const role = task.resources?.find((resource) => resource.allocation_info)?.allocation_info?.role;
   return role === undefined ? executorOverhead : allocate(executorOverhead, role);
@@ -62,5 +65,5 @@ function describeCommand(command: CommandInfo | undefined): string {
 }
 
 function shorten(text: string): string {
-  return text.length > longestCommand ? `${text.slice(0, shownCommand)}...` : text;
+  return text.length > maxCommandLength ? `${text.slice(0, truncatedLength)}...` : text;
 }

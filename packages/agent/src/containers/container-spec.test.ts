@@ -47,7 +47,7 @@ it("a label turns on no-new-privileges for images of both container types", () =
 });
 
 describe("the container of a command task", () => {
-  it("gets the variables of an executor and of a task; the task's own win", () => {
+  it("gets the executor and task variables, and the task's own take precedence", () => {
     const environment = {
       variables: [
         { name: "MESOS_SANDBOX", value: "mine" },
@@ -78,13 +78,13 @@ describe("the container of a command task", () => {
     });
   });
 
-  it("tells executors, and nobody else, that their agent takes only TLS", () => {
-    const told = (kind: SpecContext["kind"]) =>
+  it("tells only executors that the agent requires TLS", () => {
+    const sslVariable = (kind: SpecContext["kind"]) =>
       specOf(commandTask("t"), { kind, config: { ...config, wantsTls: true } }).environment["LIBPROCESS_SSL_ENABLED"];
-    expect([told("executor"), told("command"), told("grouped")]).toEqual(["true", undefined, undefined]);
+    expect([sslVariable("executor"), sslVariable("command"), sslVariable("grouped")]).toEqual(["true", undefined, undefined]);
   });
 
-  it("runs shell text, or a program with arguments", () => {
+  it("runs a shell command, or a program with arguments", () => {
     expect(specOf(commandTask("t", {}, { value: "echo hi" })).command).toEqual({ kind: "shell", value: "echo hi" });
     expect(specOf(commandTask("t", {}, { shell: false, value: "/bin/echo", arguments: ["echo", "hi"] })).command).toEqual({
       kind: "exec",
@@ -94,7 +94,7 @@ describe("the container of a command task", () => {
     expect(errorOf(commandTask("t", {}, {}))).toContain("no value");
   });
 
-  it("has the task's CPUs, and its memory with the original's allowance for an executor", () => {
+  it("has the task's CPUs, and its memory plus the executor overhead", () => {
     const limits = { cpus: { value: 2 }, mem: { value: Number.POSITIVE_INFINITY } };
     expect(specOf(commandTask("t", { limits }))).toMatchObject({
       cpus: 0.5,
@@ -104,14 +104,14 @@ describe("the container of a command task", () => {
     });
   });
 
-  it("runs as the task's user, else the framework's, if it may", () => {
+  it("runs as the task's user or else the framework's, if user switching is enabled", () => {
     expect(specOf(commandTask("t")).user).toBe("nobody");
     expect(specOf(commandTask("t", {}, { value: "id", user: "www" })).user).toBe("www");
     expect(specOf(commandTask("t", {}, { value: "id", user: "" })).user).toBe("nobody");
     expect(specOf(commandTask("t"), { config: { ...config, switchUser: false } }).user).toBeUndefined();
   });
 
-  it("fetches, relative URIs from --frameworks_home", () => {
+  it("resolves relative URIs against --frameworks_home", () => {
     const uris = [{ value: " http://h/a.tgz\r" }, { value: "b:1", extract: false, executable: true }];
     expect(specOf(commandTask("t", {}, { value: "x", uris }), { config: { ...config, frameworksHome: "/home" } }).uris).toEqual([
       { value: "http://h/a.tgz", executable: false, extract: true, cache: false },
@@ -119,14 +119,14 @@ describe("the container of a command task", () => {
     ]);
   });
 
-  it("says which containerizer is missing", () => {
+  it("reports which containerizer is missing", () => {
     expect(errorOf(docker(), { config: { ...config, containerizers: ["mesos"] } })).toContain("--containerizers is 'mesos'");
     expect(errorOf(commandTask("t"), { config: { ...config, containerizers: ["docker"] } })).toContain("'mesos' is required");
   });
 });
 
 describe("the container of a Docker task", () => {
-  it("has what the image needs, and little of the agent", () => {
+  it("has the image's settings and only a few agent variables", () => {
     const task = docker({
       network: "BRIDGE",
       port_mappings: [{ host_port: 31_000, container_port: 80 }],
@@ -158,13 +158,13 @@ describe("the container of a Docker task", () => {
     [docker({}, { volumes: [{ mode: "RW", container_path: "data", host_path: "here" }] }), "cannot both be relative"],
     [docker({}, { volumes: [{ mode: "RW", container_path: "/data", host_path: "../../etc" }] }), "'..'"],
     [docker({}, { volumes: [{ mode: "RW", container_path: "/data" }] }), "no host path"],
-  ])("is refused with a reason", (task, words) => {
-    expect(errorOf(task)).toContain(words);
+  ])("is rejected with a reason", (task, message) => {
+    expect(errorOf(task)).toContain(message);
   });
 
-  it("is not given away without what it asks for", () => {
+  it("is rejected if a requested setting cannot be applied", () => {
     const capabilities = { capabilities: ["NET_ADMIN"] } as const;
-    const asking: readonly (readonly [Partial<ContainerInfo>, string, string])[] = [
+    const cases: readonly (readonly [Partial<ContainerInfo>, string, string])[] = [
       [{ rlimit_info: { rlimits: [{ type: "RLMT_NOFILE", soft: 9 }] } }, "RLMT_NOFILE", "RLMT_NOFILE"],
       [{ rlimit_info: { rlimits: [{ soft: 9, hard: 9 }] } }, "unknown limit type", "unknown limit type"],
       [
@@ -181,9 +181,9 @@ describe("the container of a Docker task", () => {
       [{ volumes: [{ mode: "RO", container_path: "data", host_path: "/srv" }] }, "read-only", ""],
       [{ tty_info: {} }, "", ""],
     ];
-    for (const [asked, words, dockerWords] of asking) {
+    for (const [asked, message, dockerWords] of cases) {
       const process = errorOf(commandTask("t", { container: { type: "MESOS", ...asked } }));
-      expect([process !== "", process], JSON.stringify(asked)).toEqual([words !== "", expect.stringContaining(words)]);
+      expect([process !== "", process], JSON.stringify(asked)).toEqual([message !== "", expect.stringContaining(message)]);
       const image = errorOf(docker({ network: "BRIDGE" }, asked));
       expect([image !== "", image], JSON.stringify(asked)).toEqual([dockerWords !== "", expect.stringContaining(dockerWords)]);
     }
@@ -192,7 +192,7 @@ describe("the container of a Docker task", () => {
     expect(errorOf(commandTask("t", { resources: [scalar("gpus", 1)] }))).toContain("GPUs");
   });
 
-  it("has what it asks of Linux, a Docker container by options of docker run", () => {
+  it("applies Linux settings, as docker run options for a Docker container", () => {
     const container = {
       linux_info: {
         effective_capabilities: { capabilities: ["NET_ADMIN", "CHOWN"] },
@@ -247,7 +247,7 @@ describe("an image in a container of type MESOS", () => {
     return { ...docker(), command, container: { type: "MESOS", mesos, ...container } };
   };
 
-  it("is run by the Docker Engine, in the network that it names", () => {
+  it("is run by the Docker Engine in the requested network", () => {
     expect(specOf(task({ network_infos: ported }, { shell: false, user: "www" }))).toMatchObject({
       containerizer: "docker",
       command: { kind: "image", args: [] },
@@ -263,12 +263,12 @@ describe("an image in a container of type MESOS", () => {
     expect(specOf(task({ network_infos: [{ name: "blue" }] })).docker).toMatchObject({ network: "USER", userNetwork: "blue" });
   });
 
-  it("has its own command replaced by that of the task, which type DOCKER would take for arguments", () => {
+  it("replaces the image's command with the task's, unlike type DOCKER", () => {
     const command = { shell: false, value: "/bin/ls", arguments: ["ls", "-l"] };
     expect(specOf(task({}, command)).command).toEqual({ kind: "exec", file: "/bin/ls", argv: ["ls", "-l"] });
   });
 
-  it("mounts data of its group from where it is kept: the group's sandbox has nothing of it on the machine", () => {
+  it("mounts the group's persistent volume from its host path instead of through the group's sandbox", () => {
     const data = { hostPath: "/kept", containerPath: "db", readOnly: false, isPersistent: true };
     const source = { type: "SANDBOX_PATH", sandbox_path: { type: "PARENT", path: "db/files" } } as const;
     const spec = specOf(task({ volumes: [{ mode: "RW", container_path: "/data", source }] }), {
@@ -282,13 +282,13 @@ describe("an image in a container of type MESOS", () => {
     ]);
   });
 
-  it("needs an agent with an engine, and is told so", () => {
+  it("is rejected with an explanation on an agent without a Docker Engine", () => {
     const problem = errorOf(task(), { config: { ...config, containerizers: ["mesos"] } });
     expect(problem).toContain("Images require a Docker Engine on the agent and --containerizers=docker,mesos");
   });
 });
 
-describe("the executor that is shown for a command task", () => {
+describe("the name of a command task's executor", () => {
   it.each([
     [{ value: "sleep 1000" }, "sh -c 'sleep 1000'"],
     [{ value: "0123456789abcdef" }, "sh -c '0123456789ab...'"],
@@ -311,14 +311,14 @@ describe("a persistent volume", () => {
   const task = (...volumes: ReturnType<typeof volume>[]) => commandTask("t", { resources: [scalar("cpus", 0.1), ...volumes] });
   const kept = [volume("elsewhere")];
 
-  it("is linked into the sandbox where the task wants it, which may be another place each time", () => {
+  it("is linked into the sandbox at the requested path, which can differ between launches", () => {
     const [one, ...others] = specOf(task(volume("db/files")), { kept }).volumes;
     const hostPath = "/var/lib/agent/volumes/roles/eng web/data";
     expect(one).toEqual({ hostPath, containerPath: "db/files", readOnly: false, isPersistent: true, sizeMiB: 64 });
     expect(others).toEqual([]);
   });
 
-  it("that the agent does not have, or another role has, is no reason to start without it", () => {
+  it("fails the launch if it does not exist or belongs to another role", () => {
     expect(errorOf(task(volume("db")))).toContain("Persistent volume data: the volume does not exist on this agent");
     const others = [{ ...volume("db"), reservations: [{ type: "DYNAMIC" as const, role: "eng" }] }];
     expect(errorOf(task(volume("db")), { kept: others })).toContain(
@@ -326,16 +326,16 @@ describe("a persistent volume", () => {
     );
   });
 
-  it.each(["/etc", "../x", "a/../../x", ""])("does not leave the sandbox for '%s'", (path) => {
+  it.each(["/etc", "../x", "a/../../x", ""])("rejects the container path '%s', which is not inside the sandbox", (path) => {
     expect(errorOf(task(volume(path)), { kept })).toContain("must be inside the sandbox");
   });
 
-  it("is only to be read where the task says so", () => {
+  it("is read-only if the task requests that", () => {
     expect(specOf(task(volume("db", "RO")), { kept }).volumes).toMatchObject([{ containerPath: "db", readOnly: true }]);
   });
 });
 
-describe("a volume of the container around a task", () => {
+describe("a volume from the parent container's sandbox", () => {
   const shared = (path: string) =>
     commandTask("t", {
       container: {
@@ -353,11 +353,11 @@ describe("a volume of the container around a task", () => {
     ]);
   });
 
-  it.each(["", "/etc", "../other", "a/../../b"])("does not lead out of it: '%s'", (path) => {
+  it.each(["", "/etc", "../other", "a/../../b"])("rejects the path '%s', which is not inside that sandbox", (path) => {
     expect(errorOf(shared(path), member)).toContain("must be inside the task group's sandbox");
   });
 
-  it("needs such a container", () => {
+  it("requires a parent container", () => {
     expect(errorOf(shared("d"))).toContain("only the tasks of a task group have a parent container");
   });
 });
@@ -368,7 +368,7 @@ describe("the user of a container of type DOCKER", () => {
   it.each([
     ["www", "www"],
     ["1001:1001", "1001:1001"],
-    [undefined, undefined], // The framework's user does not count.
+    [undefined, undefined], // The framework's user is ignored.
     ["root", undefined],
   ])("is %s in the command, and %s for the engine", (user, expected) => {
     expect(specOf(commandTask("t", { container }, { shell: false, user })).docker).toMatchObject({

@@ -13,7 +13,7 @@ import { outerSandbox } from "../state/sandbox-path.ts";
 import { beforeKillOf } from "./check-probe.ts";
 import { executorOverheadMemMiB } from "./command-executor-info.ts";
 import { containerVolumes, dockerSpec } from "./docker-spec.ts";
-import { onEngine } from "./engine-container.ts";
+import { asDockerContainer } from "./engine-container.ts";
 import { type ContainerContext, containerEnvironment } from "./environment.ts";
 import { linuxSettings } from "./linux-settings.ts";
 import type { Launchable } from "../state/task-run.ts";
@@ -21,32 +21,35 @@ import { secretProblem } from "./secrets.ts";
 import { taskVolumes } from "./task-volumes.ts";
 import { unsupportedSettings } from "./unsupported-settings.ts";
 
-/** For the many tasks that have no volumes and fetch nothing. */
+/** Shared by the many tasks that have no volumes or URIs. */
 const none: readonly never[] = [];
 
-/** What decides about a container besides what it is made for. */
+/** The inputs of a container spec other than the task or executor itself. */
 export interface SpecContext extends ContainerContext {
-  /** The agent's reservations and volumes. */
+  /** The agent's checkpointed reservations and persistent volumes. */
   readonly kept: Resources;
-  /** Of a task in a group: what holds network and volumes for all of them. */
+  /** For a grouped task, the spec of the parent container, which owns the group's network and volumes. */
   readonly around?: ContainerSpec | undefined;
 }
 
-/** What a container is made for, with what a task may say besides. */
-type Asked = Launchable & Pick<TaskInfo, "labels">;
+/** The task or executor to launch, with the labels that a task may have. */
+type LaunchRequest = Launchable & Pick<TaskInfo, "labels">;
 
-/** What to run for it; an error is a sentence for the task's status. Pure: the same input gives the same container. */
-export function containerSpec(given: Asked, context: SpecContext): Result<ContainerSpec> {
+/**
+ * Builds the container spec for a task or executor. An error is a message for the task's status update. The function is pure: the
+ * same input always gives the same spec.
+ */
+export function containerSpec(given: LaunchRequest, context: SpecContext): Result<ContainerSpec> {
   const before = beforeKillOf(given);
   if (before?.ok === false) return before;
-  const lacking = secretProblem(given);
-  if (lacking !== undefined) return err(lacking);
+  const secretError = secretProblem(given);
+  if (secretError !== undefined) return err(secretError);
   const containerizer = chooseContainerizer(given, context.config.containerizers);
   if (!containerizer.ok) return containerizer;
-  const task = onEngine(given);
+  const task = asDockerContainer(given);
   const unsupported = unsupportedSettings(task, containerizer.value);
   if (unsupported !== undefined) return err(unsupported);
-  // Of type MESOS a command takes the place of the image's own, and of type DOCKER it is its arguments.
+  // With type MESOS, the command replaces the image's own command. With type DOCKER, it is passed as arguments.
   const isOwn = task !== given && task.command?.value !== undefined;
   const command = containerCommand(task.command, isOwn ? "mesos" : containerizer.value);
   if (!command.ok) return command;
@@ -85,8 +88,8 @@ export function containerSpec(given: Asked, context: SpecContext): Result<Contai
 }
 
 /**
- * The user of the command, and never that of the framework: most images need their own user to start. For type DOCKER, `root` means the image's
- * user too, because frameworks such as Chronos set it for every task, and Apache Mesos ignores it there.
+ * Returns the command's user, and never the framework's, because most images need their own user to start. For type DOCKER,
+ * `root` also means the image's user, because frameworks such as Chronos set it for every task and Apache Mesos ignores it there.
  */
 function dockerUser({ command, container }: Launchable, switchUser: boolean): string | undefined {
   const user = nonEmpty(command?.user);
@@ -102,13 +105,16 @@ function terminalOf(container: ContainerInfo | undefined): TerminalSize | undefi
   return container?.tty_info && { rows, columns };
 }
 
-/** Docker runs what asks for Docker or names an image, the process containerizer everything else; only those that `--containerizers` names. */
+/**
+ * Chooses Docker for containers of type DOCKER or with an image, and the process containerizer for all others. Fails if
+ * `--containerizers` does not include the choice.
+ */
 function chooseContainerizer(task: Launchable, enabled: readonly ("mesos" | "docker")[]): Result<ContainerSpec["containerizer"]> {
   const wanted = containerizerOf(task);
   if (!enabled.includes(wanted)) {
-    const way = wanted === "docker" ? ". Images require a Docker Engine on the agent and --containerizers=docker,mesos" : "";
+    const hint = wanted === "docker" ? ". Images require a Docker Engine on the agent and --containerizers=docker,mesos" : "";
     const why = `'${wanted}' is required, but --containerizers is '${enabled.join(",")}'`;
-    return err(`No enabled containerizer supports this container: ${why}${way}`);
+    return err(`No enabled containerizer supports this container: ${why}${hint}`);
   }
   if (task.container?.mesos?.image?.appc) return err("Images of type APPC are not supported: use a Docker image");
   return ok(wanted);
@@ -132,8 +138,8 @@ export function containerCommand(command: CommandInfo | undefined, containerizer
 }
 
 /**
- * A command's memory includes the allowance for the original's executor process, so that what fitted there fits here. CPU does not: an
- * equal allowance for all would distort the shares.
+ * A command task's memory includes the overhead for the executor process of Apache Mesos, so that a task that fit there also fits
+ * here. CPU has no overhead, because adding the same amount to every task would distort the shares.
  */
 export function containerResources(
   task: Pick<TaskInfo, "resources" | "limits">,
@@ -151,7 +157,7 @@ export function containerResources(
   };
 }
 
-/** Disk of a volume, or of a disk of its own, is not the sandbox's. */
+/** Returns the sandbox's disk quota, which excludes persistent volumes and disks with their own source. */
 export function sandboxDiskMiB(resources: readonly Resource[]): number | undefined {
   let diskMiB: number | undefined;
   for (const { name, disk, scalar } of resources)
@@ -162,7 +168,7 @@ export function sandboxDiskMiB(resources: readonly Resource[]): number | undefin
 function fetchUris(command: CommandInfo | undefined, frameworksHome: string): readonly FetchUri[] {
   if (!command?.uris) return none;
   return command.uris.map((uri) => ({
-    value: absoluteUri(uri.value.trim(), frameworksHome), // Blanks come from files and forms; no address begins or ends with one.
+    value: absoluteUri(uri.value.trim(), frameworksHome), // Stray whitespace comes from files and forms and is never part of a URI.
     executable: uri.executable ?? false,
     extract: uri.extract ?? true,
     cache: uri.cache ?? false,

@@ -12,20 +12,23 @@ import { rangesTotal } from "@mesolite/resources";
 import type { ContainerInfo, ContainerInfo_DockerInfo, TaskInfo, Volume } from "@mesolite/wire";
 import { linuxParameters } from "./linux-settings.ts";
 import type { Launchable } from "../state/task-run.ts";
-import { closedSecret } from "./secrets.ts";
+import { encryptedSecret } from "./secrets.ts";
 
-/** The container around one that is nested. */
-interface Outer {
-  /** Its sandbox: tasks of a group share directories in it. */
+/** The parent of a nested container. */
+interface ParentContext {
+  /** The parent's sandbox, in which the tasks of a group share directories. */
   readonly sharedDir: string | undefined;
   readonly around: ContainerSpec | undefined;
 }
 
-/** The Docker part of a container; an error is a sentence for the task's status. Rules as in the original's `docker run` builder. */
+/**
+ * Builds the Docker part of a container spec, with the rules that Apache Mesos uses for `docker run`. An error is a message for
+ * the task's status update.
+ */
 export function dockerSpec(
   task: Launchable & Pick<TaskInfo, "labels">,
   container: ContainerInfo,
-  outer: Outer,
+  outer: ParentContext,
 ): Result<DockerSpec> {
   const docker = container.docker;
   if (!docker) return err("The container is of type DOCKER but has no docker section");
@@ -42,7 +45,7 @@ export function dockerSpec(
   if (!volumes.ok) return volumes;
   const linux = linuxParameters(container);
   if (!linux.ok) return linux;
-  const config = container.mesos?.image?.docker?.config; // Nowhere else in the message is room for it.
+  const config = container.mesos?.image?.docker?.config; // The message has no other field for registry credentials.
   return ok({
     image: docker.image,
     network,
@@ -50,11 +53,11 @@ export function dockerSpec(
     portMappings: mappings.value,
     privileged: docker.privileged ?? false,
     forcePullImage: docker.force_pull_image ?? false,
-    // The task's own come last, and count.
+    // The task's own parameters come after those derived from `linux_info`, so they take precedence.
     parameters: [...linux.value, ...(docker.parameters ?? []), ...securityParameters(task)],
     hostname: container.hostname,
     volumes: volumes.value,
-    pullConfig: config && closedSecret(config),
+    pullConfig: config && encryptedSecret(config),
   });
 }
 
@@ -81,12 +84,12 @@ function portMappings(task: Launchable, docker: ContainerInfo_DockerInfo, networ
   return ok(mappings);
 }
 
-interface VolumeContext extends Outer {
-  /** The old place of a Docker volume driver's name: then `host_path` is the volume's name. */
+interface VolumeContext extends ParentContext {
+  /** The deprecated `docker.volume_driver` field. If it is set, a relative `host_path` is the volume's name. */
   readonly driver?: string | undefined;
 }
 
-/** Volumes of either containerizer. */
+/** Converts volumes for either containerizer. */
 export function containerVolumes(volumes: readonly Volume[], context: VolumeContext): Result<readonly ContainerVolume[]> {
   const result: ContainerVolume[] = [];
   for (const volume of volumes) {
@@ -100,7 +103,7 @@ export function containerVolumes(volumes: readonly Volume[], context: VolumeCont
 function containerVolume(volume: Volume, { driver: oldDriver, sharedDir, around }: VolumeContext): Result<ContainerVolume> {
   const base = { containerPath: volume.container_path, readOnly: volume.mode === "RO" };
   const source = volume.source;
-  if (source?.secret) return ok({ containerPath: volume.container_path, readOnly: true, secret: closedSecret(source.secret) });
+  if (source?.secret) return ok({ containerPath: volume.container_path, readOnly: true, secret: encryptedSecret(source.secret) });
   if (source?.type === "DOCKER_VOLUME" && source.docker_volume) {
     const { name, driver = oldDriver, driver_options } = source.docker_volume;
     const options = driver_options?.parameter?.map(({ key, value }) => [key, value] as const);
@@ -108,12 +111,14 @@ function containerVolume(volume: Volume, { driver: oldDriver, sharedDir, around 
   }
   if (source?.type === "SANDBOX_PATH" && source.sandbox_path?.type === "PARENT") {
     const { path } = source.sandbox_path;
-    const who = `Volume ${volume.container_path}`;
+    const subject = `Volume ${volume.container_path}`;
     if (sharedDir === undefined)
-      return err(`${who} refers to the parent container's sandbox, but only the tasks of a task group have a parent container`);
+      return err(
+        `${subject} refers to the parent container's sandbox, but only the tasks of a task group have a parent container`,
+      );
     if (path === "" || path.startsWith("/") || path.split("/").includes(".."))
-      return err(`${who}: '${path}' must be inside the task group's sandbox: use a relative path without '..'`);
-    return ok({ ...base, ...(persistentPlace(path, around) ?? { hostPath: `${sharedDir}/${path}`, isShared: true }) });
+      return err(`${subject}: '${path}' must be inside the task group's sandbox: use a relative path without '..'`);
+    return ok({ ...base, ...(persistentHostPath(path, around) ?? { hostPath: `${sharedDir}/${path}`, isShared: true }) });
   }
   const hostPath = volume.host_path ?? (source?.type === "HOST_PATH" ? source.host_path?.path : undefined);
   if (hostPath === undefined) {
@@ -130,8 +135,8 @@ function containerVolume(volume: Volume, { driver: oldDriver, sharedDir, around 
   return ok({ ...base, hostPath });
 }
 
-/** Where data is that outlives its tasks, and which the outer container has at this path. */
-function persistentPlace(
+/** If `path` is inside a persistent volume of the parent container, returns its location on the host. */
+function persistentHostPath(
   path: string,
   around: ContainerSpec | undefined,
 ): Pick<ContainerVolume, "hostPath" | "persistentRoot" | "otherUsers"> | undefined {

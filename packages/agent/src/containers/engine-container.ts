@@ -1,21 +1,21 @@
 import type { ContainerInfo, Image } from "@mesolite/wire";
 import type { Launchable } from "../state/task-run.ts";
 
-/** What Marathon calls Docker's own bridge, where nobody has given it another name. */
+/** Marathon's default name for Docker's bridge network. */
 const bridgeName = "mesos-bridge";
 
 /**
- * The original unpacks images itself for containers of type MESOS. Here the Docker Engine has them, and runs these containers, too: this is what
- * one asks for, in the words of type DOCKER.
+ * Translates a container of type MESOS with an image into the equivalent of type DOCKER. Apache Mesos unpacks such images itself,
+ * but Mesolite lets the Docker Engine store and run them.
  */
-export function onEngine(what: Launchable): Launchable {
-  const { container } = what;
+export function asDockerContainer(launchable: Launchable): Launchable {
+  const { container } = launchable;
   const image = container?.mesos?.image;
-  if (!container || container.type === "DOCKER" || !image) return what;
-  return { ...what, container: engineContainer(container, image) };
+  if (!container || container.type === "DOCKER" || !image) return launchable;
+  return { ...launchable, container: engineContainer(container, image) };
 }
 
-/** @param image none for a container that only holds others */
+/** @param image omitted for a container that only holds nested containers */
 export function engineContainer(container: ContainerInfo, image?: Image): ContainerInfo {
   const [network, ...others] = container.network_infos ?? [];
   const isBridge = others.length === 0 && (network?.name === undefined || network.name === bridgeName);

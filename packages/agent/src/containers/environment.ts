@@ -2,14 +2,14 @@ import { type ContainerSpec, defaultPath, dockerContainerName, type Environment,
 import type { CommandInfo, FrameworkInfo } from "@mesolite/wire";
 import type { AgentConfig } from "../state/config.ts";
 import type { Launchable } from "../state/task-run.ts";
-import { closedSecret } from "./secrets.ts";
+import { encryptedSecret } from "./secrets.ts";
 
-/** What a container depends on besides what it is made for. */
+/** The inputs of a container's environment other than the task or executor itself. */
 export interface ContainerContext {
-  /** A command, a task of a group in its container, or an executor that a framework brought. */
+  /** Whether the container runs a command task, a task of a group, or a custom executor. */
   readonly kind: "command" | "grouped" | "executor";
   readonly taskId: string;
-  /** The container in which it lives. */
+  /** The ID of the parent container. */
   readonly parentId?: string;
   readonly config: AgentConfig;
   readonly agentId: string;
@@ -22,7 +22,7 @@ export interface ContainerContext {
   readonly sandboxDir: string;
 }
 
-const subscriptionBackoffMax = "2secs"; // The original's constant of the same name.
+const subscriptionBackoffMax = "2secs"; // The same value as in Apache Mesos.
 
 export function containerEnvironment(
   task: Launchable,
@@ -33,14 +33,14 @@ export function containerEnvironment(
   if (containerizer === "mesos")
     return { ...(domainSocket !== undefined && { MESOS_DOMAIN_SOCKET: domainSocket }), ...processEnvironment(task, context) };
   if (context.kind !== "executor") return dockerEnvironment(task, context);
-  // An executor must find its agent, wherever it runs; its sandbox is where the container sees it.
+  // An executor needs the agent's variables even in Docker. Its sandbox path is the one inside the container.
   const inside = context.config.sandboxDirectory;
   return { ...processEnvironment(task, { ...context, sandboxDir: inside }), ...dockerEnvironment(task, context) };
 }
 
 /**
- * The variables of a process container. Later sources win: the agent's own, `--executor_environment_variables`, the task's command.
- * The agent's own environment is not inherited.
+ * Returns the environment of a process container. Later sources take precedence: variables set by the agent,
+ * `--executor_environment_variables`, then the task's command. The environment of the agent process is not inherited.
  */
 function processEnvironment(task: Launchable, context: ContainerContext): Environment {
   return {
@@ -52,7 +52,10 @@ function processEnvironment(task: Launchable, context: ContainerContext): Enviro
   };
 }
 
-/** The variables of a Docker container: only what the original gives one, so that images are not disturbed by the agent's. */
+/**
+ * Returns the environment of a Docker container. It has only the variables that Apache Mesos sets, so that the agent's do not
+ * interfere with the image.
+ */
 function dockerEnvironment(task: Launchable, context: ContainerContext): Environment {
   return {
     ...commandVariables(task.command),
@@ -79,7 +82,7 @@ function agentVariables(task: Launchable, context: ContainerContext): Record<str
     MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD: formatDurationMs(config.executorShutdownGracePeriodMs),
     ...allocationRole(task),
   };
-  // Commands have nothing to say to the agent, and may be frameworks of other clusters.
+  // Only executors talk to the agent. A command task may be a framework of another cluster, which may not use TLS.
   if (context.kind === "executor" && config.wantsTls) variables.LIBPROCESS_SSL_ENABLED = "true";
   if (context.kind === "grouped") variables.MESOS_TASK_ID = context.taskId;
   if (framework.checkpoint) {
@@ -94,10 +97,10 @@ function allocationRole(task: Launchable): Record<string, string> {
   return role === undefined ? {} : { MESOS_ALLOCATION_ROLE: role };
 }
 
-/** Secrets stay closed: see `secretPrefix`. */
+/** Secrets stay encrypted. See `secretPrefix`. */
 export function commandVariables(command: CommandInfo | undefined): Record<string, string> {
   const variables: Record<string, string> = {};
   for (const { name, value = "", type, secret } of command?.environment?.variables ?? [])
-    variables[name] = type === "SECRET" || secret ? closedSecret(secret) : value;
+    variables[name] = type === "SECRET" || secret ? encryptedSecret(secret) : value;
   return variables;
 }

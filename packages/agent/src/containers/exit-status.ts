@@ -4,8 +4,8 @@ import { type FrameworkRecord, hasCapability } from "../state/framework-record.t
 import type { TaskRun } from "../state/task-run.ts";
 import { containerizerOf } from "./container-spec.ts";
 
-/** What a terminal status says. */
-export interface Ending {
+/** The fields of a terminal status update. */
+export interface TerminalStatus {
   readonly state: TaskState;
   readonly message: string;
   readonly reason?: TaskStatus_Reason;
@@ -13,8 +13,11 @@ export interface Ending {
   readonly healthy?: boolean;
 }
 
-/** How a started command ended, in the original's words: `Command exited with status 1`, `Container terminated with signal Killed`. */
-export function endingOf(run: TaskRun, exit: Exit, limitation: Limitation | undefined): Ending {
+/**
+ * Builds the terminal status of a started command. Messages match Apache Mesos, such as `Command exited with status 1` or
+ * `Container terminated with signal Killed`.
+ */
+export function terminalStatusOf(run: TaskRun, exit: Exit, limitation: Limitation | undefined): TerminalStatus {
   if (limitation) {
     return { state: "TASK_FAILED", message: limitation.message, reason: limitation.reason, source: "SOURCE_AGENT" };
   }
@@ -25,8 +28,8 @@ export function endingOf(run: TaskRun, exit: Exit, limitation: Limitation | unde
   }
   if (kill) {
     const healthy = kill.cause === "unhealthy" ? { healthy: false } : {};
-    const told = [message, kill.reason, kill.commandProblem].filter((part) => part !== undefined).join(". ");
-    return { state: "TASK_KILLED", message: told, source: "SOURCE_EXECUTOR", ...healthy };
+    const fullMessage = [message, kill.reason, kill.commandProblem].filter((part) => part !== undefined).join(". ");
+    return { state: "TASK_KILLED", message: fullMessage, source: "SOURCE_EXECUTOR", ...healthy };
   }
   if (exit.kind === "exited" && exit.code === 0) return { state: "TASK_FINISHED", message, source: "SOURCE_EXECUTOR" };
   if (exit.kind === "unknown") {
@@ -35,7 +38,7 @@ export function endingOf(run: TaskRun, exit: Exit, limitation: Limitation | unde
   return { state: "TASK_FAILED", message, source: "SOURCE_EXECUTOR" };
 }
 
-/** `exited with status 1`, `terminated with signal Killed`. */
+/** Returns a phrase such as `exited with status 1` or `terminated with signal Killed`. */
 export function describeExit(exit: Exit): string {
   switch (exit.kind) {
     case "exited":
@@ -47,7 +50,7 @@ export function describeExit(exit: Exit): string {
   }
 }
 
-/** What Linux's strsignal(3) says, by number. */
+/** The strsignal(3) descriptions on Linux, by signal number. */
 const signalNames: Readonly<Record<number, string>> = {
   1: "Hangup",
   2: "Interrupt",
@@ -82,8 +85,8 @@ const signalNames: Readonly<Record<number, string>> = {
   31: "Bad system call",
 };
 
-/** How a container ended that nobody could watch to its end. */
-export function goneByReboot(framework: FrameworkRecord): Ending {
+/** The terminal status of a task that was running when the host rebooted. */
+export function goneByReboot(framework: FrameworkRecord): TerminalStatus {
   return {
     state: hasCapability(framework.info, "PARTITION_AWARE") ? "TASK_GONE" : "TASK_LOST",
     source: "SOURCE_AGENT",

@@ -3,7 +3,10 @@ import type { CapabilityInfo, ContainerInfo, LinuxInfo, RLimitInfo } from "@meso
 
 type Parameter = { readonly key: string; readonly value: string };
 
-/** What a process container is given of `linux_info` and `rlimit_info`; undefined: it asks for nothing. An error is a sentence for the task's status. */
+/**
+ * Converts `linux_info` and `rlimit_info` for a process container. Returns undefined if they request nothing. An error is a
+ * message for the task's status update.
+ */
 export function linuxSettings({ linux_info = {}, rlimit_info }: ContainerInfo): Result<LinuxSettings | undefined> {
   const capabilities = capabilitiesOf(linux_info);
   if (!capabilities.ok) return capabilities;
@@ -22,7 +25,7 @@ export function linuxSettings({ linux_info = {}, rlimit_info }: ContainerInfo): 
 
 const sharedSize = "The container sets shm_size without a private IPC namespace: set ipc_mode to PRIVATE, or remove shm_size";
 
-/** The same for a Docker container, as options of `docker run`. */
+/** Converts `linux_info` and `rlimit_info` to `docker run` options. */
 export function linuxParameters(container: ContainerInfo): Result<readonly Parameter[]> {
   const settings = linuxSettings(container);
   if (!settings.ok) return settings;
@@ -31,7 +34,7 @@ export function linuxParameters(container: ContainerInfo): Result<readonly Param
   const found: Parameter[] = [];
   const add = (key: string, value: string): void => void found.push({ key, value });
   if (capabilities) {
-    // The engine gives a container one set for both.
+    // Docker has a single set for effective and bounding capabilities.
     const { effective = capabilities.bounding, bounding } = capabilities;
     if (effective.length < bounding.length)
       return err("The container has fewer effective than bounding capabilities: Docker requires both sets to be equal");
@@ -51,7 +54,7 @@ function dockerLimit(value: string): string {
   return value === "unlimited" ? "-1" : value;
 }
 
-/** The effective ones alone are the bounding ones as well, as in the original. */
+/** As in Apache Mesos, the bounding set defaults to the effective set. */
 function capabilitiesOf(info: LinuxInfo): Result<LinuxSettings["capabilities"]> {
   const effective = namesOf(info.effective_capabilities ?? info.capability_info);
   const bounding = namesOf(info.bounding_capabilities) ?? effective;

@@ -1,7 +1,10 @@
 import { type ContainerVolume, err, ok, type Result } from "@mesolite/base";
 import { isPersistentVolume, isSameVolume, reservationRole, type Resource, type Resources } from "@mesolite/resources";
 
-/** The persistent volumes among the resources of a task or executor, as its container gets them; an error is a sentence for its status. */
+/**
+ * Converts the persistent volumes among the resources of a task or executor to container volumes. An error is a message for the
+ * status update.
+ */
 export function taskVolumes(resources: Resources, kept: Resources, workDir: string): Result<readonly ContainerVolume[]> {
   const volumes: ContainerVolume[] = [];
   for (const resource of resources) {
@@ -10,7 +13,7 @@ export function taskVolumes(resources: Resources, kept: Resources, workDir: stri
     if (problem !== undefined) return err(`Persistent volume ${resource.disk?.persistence?.id}: ${problem}`);
     const { container_path: containerPath = "", mode } = resource.disk?.volume ?? {};
     const hostPath = volumePath(workDir, resource);
-    // An executor and its first task may share one.
+    // An executor and its first task may list the same volume.
     if (volumes.some((one) => one.hostPath === hostPath && one.containerPath === containerPath)) continue;
     const volume = { hostPath, containerPath, readOnly: mode === "RO", isPersistent: true, sizeMiB: resource.scalar?.value };
     volumes.push(resource.shared ? { ...volume, otherUsers: "write" } : volume);
@@ -25,20 +28,23 @@ function volumeProblem(volume: Resource, kept: Resources): string | undefined {
   return isInside ? undefined : `the container path '${path}' must be inside the sandbox: use a relative path without '..'`;
 }
 
-/** Where a persistent volume lies: `WORK_DIR/volumes/roles/ROLE/ID`, with blanks for the role's slashes; on a disk of its own below that one's root. */
+/**
+ * Returns the host path of a persistent volume: `WORK_DIR/volumes/roles/ROLE/ID`, with slashes in the role replaced by spaces. A
+ * disk with its own source uses its root instead of `WORK_DIR`.
+ */
 export function volumePath(workDir: string, volume: Resource): string {
   if (isMount(volume)) return baseOf(workDir, volume);
   const role = (reservationRole(volume) ?? "*").replaceAll("/", " ");
   return `${baseOf(workDir, volume)}/volumes/roles/${role}/${volume.disk?.persistence?.id ?? ""}`;
 }
 
-/** Where it goes when it is destroyed, on the same file system: to move it there takes no time. */
+/** Returns the path that a destroyed volume is moved to. It is on the same file system, so the move is instant. */
 export function destroyedPath(workDir: string, volume: Resource, id: string): string {
   const base = baseOf(workDir, volume);
   return isMount(volume) ? `${base}/.destroyed-${id}` : `${base}/volumes/destroyed/${id}`;
 }
 
-/** The volume is a whole disk: its mount point itself. */
+/** Whether the volume is a whole disk, in which case its path is the mount point itself. */
 export function isMount({ disk }: Resource): boolean {
   return disk?.source?.type === "MOUNT";
 }

@@ -2,10 +2,13 @@ import { scalarTotal } from "@mesolite/resources";
 import type { ContainerInfo, LinuxInfo } from "@mesolite/wire";
 import type { Launchable } from "../state/task-run.ts";
 
-type Ask = (container: ContainerInfo) => boolean;
+type ContainerPredicate = (container: ContainerInfo) => boolean;
 
-/** What a container may ask for and does not get here, with the way out. A task that runs without what it asked for would be worse. */
-const ofProcesses: readonly (readonly [Ask, string])[] = [
+/**
+ * The settings that process containers do not support, each with its error message. Failing the launch is better than silently
+ * running without a requested setting.
+ */
+const unsupportedForProcesses: readonly (readonly [ContainerPredicate, string])[] = [
   [
     ({ network_infos = [] }) => network_infos.some(({ name }) => name !== undefined),
     "joins a network, but a container without an image can only use the host network",
@@ -20,38 +23,40 @@ const ofProcesses: readonly (readonly [Ask, string])[] = [
     "uses a Docker volume driver, which requires a container of type DOCKER",
   ],
   [
-    linuxAsks(namesProfile),
+    linuxInfoMatches(namesProfile),
     "sets a seccomp profile, which process containers do not support: use a container of type DOCKER with the parameter security-opt",
   ],
   [
-    linuxAsks(({ share_pid_namespace }) => share_pid_namespace === false),
+    linuxInfoMatches(({ share_pid_namespace }) => share_pid_namespace === false),
     "requests its own pid namespace, which requires a container of type DOCKER",
   ],
 ];
 
-/** The parameters mean options of `docker run`. */
-const ofDocker: readonly (readonly [Ask, string])[] = [
+/** The same for Docker containers. "Parameters" in these messages are options of `docker run`. */
+const unsupportedForDocker: readonly (readonly [ContainerPredicate, string])[] = [
   [
     ({ docker, network_infos = [] }) => docker?.network === "USER" && network_infos.length > 1,
     "joins more than one network, but a Docker container can start in only one",
   ],
   [
-    linuxAsks(namesProfile),
+    linuxInfoMatches(namesProfile),
     "sets a seccomp profile in linux_info: use the Docker parameter security-opt with a path on the agent instead",
   ],
 ];
 
-/** @returns a sentence for the task's status that names the first setting which would be ignored, or undefined */
+/** @returns a status message that names the first unsupported setting, or undefined if there is none */
 export function unsupportedSettings(task: Launchable, containerizer: "mesos" | "docker"): string | undefined {
   if ((scalarTotal(task.resources ?? [], "gpus") ?? 0) > 0) return "The task requests GPUs, which this agent does not support";
   const { container } = task;
   if (!container) return undefined;
-  const found = (containerizer === "docker" ? ofDocker : ofProcesses).find(([asks]) => asks(container));
+  const found = (containerizer === "docker" ? unsupportedForDocker : unsupportedForProcesses).find(([matches]) =>
+    matches(container),
+  );
   return found && `The container ${found[1]}`;
 }
 
-function linuxAsks(asks: (info: LinuxInfo) => boolean): Ask {
-  return ({ linux_info }) => linux_info !== undefined && asks(linux_info);
+function linuxInfoMatches(matches: (info: LinuxInfo) => boolean): ContainerPredicate {
+  return ({ linux_info }) => linux_info !== undefined && matches(linux_info);
 }
 
 function namesProfile({ seccomp }: LinuxInfo): boolean {

@@ -1,15 +1,15 @@
 import { type ContainerSpec, type ContainerVolume, volumesOf } from "@mesolite/base";
 
 /**
- * Records in the persistent volumes of a group's container whether containers of other users read or write them.
+ * Marks each persistent volume of a grouped container with whether containers of other users read or write it.
  * @param group all containers of the group
  * @param hasEarlierGroups the executor has run other groups, whose users are unknown here
  */
 export function withOtherUsers(spec: ContainerSpec, group: readonly ContainerSpec[], hasEarlierGroups: boolean): ContainerSpec {
-  const ofOthers = group.filter((other) => identityOf(other) !== identityOf(spec)).flatMap(volumesOf);
+  const otherUsersVolumes = group.filter((other) => identityOf(other) !== identityOf(spec)).flatMap(volumesOf);
   const mark = (volume: ContainerVolume): ContainerVolume => {
     if (volume.persistentRoot === undefined || volume.otherUsers !== undefined) return volume;
-    const uses = ofOthers.filter(({ persistentRoot }) => persistentRoot === volume.persistentRoot);
+    const uses = otherUsersVolumes.filter(({ persistentRoot }) => persistentRoot === volume.persistentRoot);
     if (hasEarlierGroups || uses.some(({ readOnly }) => !readOnly)) return { ...volume, otherUsers: "write" };
     return uses.length === 0 ? volume : { ...volume, otherUsers: "read" };
   };
@@ -17,7 +17,7 @@ export function withOtherUsers(spec: ContainerSpec, group: readonly ContainerSpe
   return { ...spec, volumes: volumes.map(mark), docker: docker && { ...docker, volumes: docker.volumes.map(mark) } };
 }
 
-/** The user of an image is unknown until the image has been pulled, so each image counts as a user of its own. */
+/** The user of an image is unknown until the image has been pulled, so each image counts as a separate user. */
 function identityOf({ user, docker }: ContainerSpec): string | undefined {
   return docker ? (docker.user ?? `image ${docker.image}`) : user;
 }

@@ -1,7 +1,7 @@
 import { type Exit, type Limitation, must } from "@mesolite/base";
 import type { ContainerLaunchFailed, ContainerStarted } from "../state/event.ts";
 import type { TaskRun } from "../state/task-run.ts";
-import { type Ending, endingOf, goneByReboot } from "../containers/exit-status.ts";
+import { type TerminalStatus, terminalStatusOf, goneByReboot } from "../containers/exit-status.ts";
 import { commandBefore, endCommand, runCommand } from "../tasks/before-kill.ts";
 import { armKillTimer } from "../tasks/kill-timer.ts";
 import { completionTimerId, endRun, killedDuringLaunch } from "../tasks/end-run.ts";
@@ -10,7 +10,7 @@ import { startChecks } from "../checks/task-checks.ts";
 import { report, reportKilling, save } from "../updates/task-report.ts";
 import { setTimer, type Turn } from "../state/turn.ts";
 
-/** The container of a task runs. */
+/** Handles the start of a task's container. */
 export function runStarted(turn: Turn, run: TaskRun, event: ContainerStarted): void {
   if (run.phase !== "launching") return;
   const { pid, network } = event;
@@ -20,14 +20,14 @@ export function runStarted(turn: Turn, run: TaskRun, event: ContainerStarted): v
   if (!started.kill) watch(turn, started, false);
 }
 
-/** From launching to running, with the two statuses that a framework expects on the way. */
+/** Moves a task from launching to running, and sends the two status updates that frameworks expect. */
 function markStarted(turn: Turn, run: TaskRun, data: Uint8Array | undefined): TaskRun {
   const started: TaskRun = { ...run, spec: undefined, phase: "running", startedAtMs: turn.nowMs };
   const starting = report(turn, started, { state: "TASK_STARTING", source: "SOURCE_EXECUTOR" });
   return report(turn, starting, { state: "TASK_RUNNING", source: "SOURCE_EXECUTOR", data });
 }
 
-/** Checks and the time limit of a running task that nobody kills. */
+/** Starts the checks and the completion timer of a running task that is not being killed. */
 function watch(turn: Turn, run: TaskRun, resumed: boolean): void {
   startChecks(turn, run, resumed);
   const limitMs = (run.task.info.max_completion_time?.nanoseconds ?? 0) / 1e6;
@@ -52,10 +52,10 @@ export function runLaunchFailed(turn: Turn, run: TaskRun, event: ContainerLaunch
 export function runExited(turn: Turn, run: TaskRun, exit: Exit, limitation: Limitation | undefined): void {
   if (run.phase === "ended") return;
   const started = run.phase === "launching" ? markStarted(turn, run, undefined) : run;
-  endRun(turn, started, endingOf(started, exit, limitation));
+  endRun(turn, started, terminalStatusOf(started, exit, limitation));
 }
 
-/** A container of an earlier process of ours that still runs: goes on as if nothing had happened, a kill included. */
+/** Adopts a running container from a previous agent process and resumes where that left off, including any kill in progress. */
 export function adopt(turn: Turn, run: TaskRun, pid: number | undefined): void {
   const known: TaskRun = { ...run, spec: undefined, pid: pid ?? run.pid };
   const launched = known.phase === "launching";
@@ -70,26 +70,26 @@ export function adopt(turn: Turn, run: TaskRun, pid: number | undefined): void {
   armKillTimer(turn, running);
 }
 
-/** A container that disappeared while no agent watched. */
+/** Terminates a task whose container disappeared while the agent was down. */
 export function endAsGone(turn: Turn, run: TaskRun): void {
-  if (run.kill) return endRun(turn, run, endingOf(run, { kind: "unknown" }, undefined));
+  if (run.kill) return endRun(turn, run, terminalStatusOf(run, { kind: "unknown" }, undefined));
   const framework = must(turn.state.frameworks.get(run.frameworkId), "the framework of an executor");
-  endRun(turn, run, turn.state.rebooted ? goneByReboot(framework) : goneUnseen);
+  endRun(turn, run, turn.state.rebooted ? goneByReboot(framework) : goneWhileAgentDown);
 }
 
-const goneUnseen: Ending = {
+const goneWhileAgentDown: TerminalStatus = {
   state: "TASK_FAILED",
   source: "SOURCE_AGENT",
   reason: "REASON_EXECUTOR_TERMINATED",
   message: "The container disappeared while the agent was not running; its exit status is unknown",
 };
 
-/** A container whose launch was on record but never happened: again, unless it was to be killed. */
+/** Retries a launch that was recorded but never happened, unless the task was being killed. */
 export function relaunch(turn: Turn, run: TaskRun): void {
   if (run.kill) return endRun(turn, run, killedDuringLaunch);
-  const again: TaskRun = { ...run, attempt: run.attempt + 1 };
-  save(turn, again);
-  if (waitsForExecutor(turn, again)) return; // Its turn comes when the container around it stands.
-  const spec = must(again.spec, "the spec of a container that was just recovered");
-  turn.effects.push({ kind: "launchContainer", spec, attempt: again.attempt });
+  const retried: TaskRun = { ...run, attempt: run.attempt + 1 };
+  save(turn, retried);
+  if (waitsForExecutor(turn, retried)) return; // The task is launched once its parent container is running.
+  const spec = must(retried.spec, "the spec of a container that was just recovered");
+  turn.effects.push({ kind: "launchContainer", spec, attempt: retried.attempt });
 }

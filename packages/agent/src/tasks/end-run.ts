@@ -1,7 +1,7 @@
 /** How tasks end. One that is killed may be over at once, and the end of one may kill the rest of its group: so all of it stands here. */
 import { type Exit, must } from "@mesolite/base";
 import type { TaskState } from "@mesolite/wire";
-import type { Ending } from "../containers/exit-status.ts";
+import type { TerminalStatus } from "../containers/exit-status.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import { findExecutor, openMembers, waitsForExecutor } from "../state/executor-table.ts";
 import { type KillIntent, taskIdOf, type TaskRun } from "../state/task-run.ts";
@@ -17,7 +17,7 @@ import { killGraceMs, mergeKill } from "./kill-policy.ts";
 import { armKillTimer, killTimerId } from "./kill-timer.ts";
 import { resizeExecutor } from "./resize-executor.ts";
 
-export const killedDuringLaunch: Ending = {
+export const killedDuringLaunch: TerminalStatus = {
   state: "TASK_KILLED",
   source: "SOURCE_AGENT",
   reason: "REASON_TASK_KILLED_DURING_LAUNCH",
@@ -32,7 +32,7 @@ export function completionTimerId(containerId: string): string {
 const over = { phase: "ended", spec: undefined, checkEnvironment: undefined, health: undefined, check: undefined } as const;
 
 /** The container is over: its terminal status goes out, and the executor waits for the acknowledgement. */
-export function endRun(turn: Turn, run: TaskRun, ending: Ending): void {
+export function endRun(turn: Turn, run: TaskRun, ending: TerminalStatus): void {
   stopChecks(turn, run);
   clearTimer(turn, killTimerId(run.containerId));
   clearTimer(turn, completionTimerId(run.containerId));
@@ -90,7 +90,12 @@ function memberEnded(turn: Turn, ended: TaskRun, state: TaskState): void {
 }
 
 /** Its container is over, or of no more use; members that were still open end with it, as `ending` says. */
-export function endGroupExecutor(turn: Turn, executor: ExecutorRecord, exit: Exit = finished, ending: Ending = unseen): void {
+export function endGroupExecutor(
+  turn: Turn,
+  executor: ExecutorRecord,
+  exit: Exit = finished,
+  ending: TerminalStatus = unseen,
+): void {
   const members = openMembers(turn, executor);
   const ended: ExecutorRecord = { ...executor, phase: "ended", spec: undefined };
   saveExecutor(turn, ended); // First: what ends now takes nothing along.
@@ -104,7 +109,7 @@ export function endGroupExecutor(turn: Turn, executor: ExecutorRecord, exit: Exi
 }
 
 const finished: Exit = { kind: "exited", code: 0 };
-const unseen: Ending = {
+const unseen: TerminalStatus = {
   state: "TASK_FAILED",
   source: "SOURCE_AGENT",
   reason: "REASON_EXECUTOR_TERMINATED",

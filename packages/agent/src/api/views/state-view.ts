@@ -20,7 +20,7 @@ import type { ViewOptions, ShownExecutor } from "../executor-view.ts";
 import { frameworkParts } from "../json/framework-json.ts";
 import { type FrameworkSnapshot, snapshotAgent } from "../snapshot.ts";
 
-/** GET /state: the whole agent. The snapshot is of the call; the parts may be pulled later. */
+/** Serializes GET /state in chunks. The snapshot is taken when this is called, so the chunks can be consumed later. */
 export function stateParts(context: ApiContext): Generator<string, void, undefined> {
   const snapshot = snapshotAgent(context.state, context.viewer);
   const head = stateHead(context);
@@ -34,10 +34,10 @@ export function stateParts(context: ApiContext): Generator<string, void, undefin
   })();
 }
 
-function* listParts(frameworks: readonly FrameworkSnapshot[], looking: ViewOptions): Generator<string, void, undefined> {
+function* listParts(frameworks: readonly FrameworkSnapshot[], viewOptions: ViewOptions): Generator<string, void, undefined> {
   for (const [index, framework] of frameworks.entries()) {
     if (index > 0) yield ",";
-    yield* frameworkParts(framework, looking);
+    yield* frameworkParts(framework, viewOptions);
   }
 }
 
@@ -67,7 +67,7 @@ function hostOf({ masterPid }: AgentState): string | undefined {
   return masterPid?.slice(masterPid.indexOf("@") + 1, masterPid.lastIndexOf(":"));
 }
 
-/** What tasks and the (notional) executors hold. */
+/** Returns the resources allocated to tasks and executors, including the nominal executors of command tasks. */
 export function allocated(state: AgentState): readonly Resource[] {
   return snapshotAgent(state, seesEverything).frameworks.flatMap(({ executors }) => executors.flatMap(heldBy));
 }
@@ -80,7 +80,7 @@ function heldBy(shown: ShownExecutor): readonly Resource[] {
   return isOpen(shown) ? [...executorResources(shown.task.info), ...(shown.task.info.resources ?? [])] : [];
 }
 
-/** Sums are for everybody: who may not see a role does not see what is reserved for it. */
+/** The totals are visible to all callers. Reservations are listed only for roles that the viewer may see. */
 function resourceMembers(total: readonly Resource[], used: readonly Resource[], viewer: Viewer): string {
   const whole = (resources: readonly Resource[]): string => `[${toEndpoint(resources).map(ResourceCodec.toJsonText).join(",")}]`;
   const byRole = (resources: readonly Resource[], write: (held: readonly Resource[]) => string): string =>

@@ -23,10 +23,10 @@ function executorMembers({ executorId, name, frameworkId, source }: ExecutorView
   return `"executor_id":${quote(executorId)},"executor_name":${quote(name)},"framework_id":${quote(frameworkId)},"source":${quote(source)}`;
 }
 
-/** GET /monitor/statistics */
+/** Handles GET /monitor/statistics. */
 export const statisticsView = usageView((executor, statistics) => `{${executorMembers(executor)},"statistics":${statistics}}`);
 
-/** GET /containers, all or `?container_id=` */
+/** Handles GET /containers, optionally filtered by `?container_id=`. */
 export const containersView = usageView(
   (executor, statistics) =>
     `{"container_id":${quote(executor.containerId)},${executorMembers(executor)},"statistics":${statistics},"status":${statusJson(executor)}}`,

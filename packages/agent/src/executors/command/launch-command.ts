@@ -9,7 +9,10 @@ import { taskInfoKey, taskRunKey } from "../../store/store-keys.ts";
 import { encodeTaskInfo, encodeTaskRun } from "../../store/task-checkpoint.ts";
 import { replaceRun } from "../../updates/task-updates.ts";
 
-/** A command, or one task of a group (`group` and `parentId`): the agent runs it, in a container of its own. */
+/**
+ * Records the launch of a task that the agent runs in its own container: a command task or, if `member` is set, a task of a
+ * group.
+ */
 export function launchCommand(
   turn: Turn,
   framework: FrameworkRecord,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { commandTask, framework, scalar, World } from "../../../test/world.ts";
 
-describe("the life of a command task", () => {
+describe("the lifecycle of a command task", () => {
   it("goes from launch to FINISHED, one update at a time", () => {
     const world = new World().up();
     world.run(commandTask("t"));
@@ -23,14 +23,14 @@ describe("the life of a command task", () => {
     expect(world.agent.state.completedFrameworks.get("f-1")?.completedExecutors).toHaveLength(1);
   });
 
-  it("ignores a launch that is meant for another agent: two masters may each have given this one an id", () => {
+  it("ignores a launch for another agent ID, which a different master may have assigned", () => {
     const world = new World().up();
     world.run({ ...commandTask("t"), agent_id: { value: "another-S0" } });
     expect(world.of("launchContainer")).toEqual([]);
     expect(world.updates("t")).toEqual([]);
   });
 
-  it("sets what a master of the original insists on", () => {
+  it("sets the fields that an Apache Mesos master requires", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.containerStarted("t");
@@ -39,7 +39,7 @@ describe("the life of a command task", () => {
     expect(body?.update.uuid).toHaveLength(16);
     expect(body?.update.status.uuid).toEqual(body?.update.uuid);
     world.advance(10_000);
-    // Sent again, the same update tells how far the task has come meanwhile.
+    // A retried update carries the task's latest state.
     expect(world.updates("t").at(-1)).toEqual({ ...body?.update, latest_state: "TASK_RUNNING" });
     expect(body?.update.status.container_status).toEqual({
       container_id: { value: world.box("t").spec.containerId },
@@ -61,7 +61,7 @@ describe("the life of a command task", () => {
     expect(world.last("t")).toMatchObject({ state, message });
   });
 
-  it("speaks of a container where Docker runs it", () => {
+  it("says Container instead of Command in the exit message of a Docker task", () => {
     const world = new World().up();
     world.run(commandTask("t", { container: { type: "DOCKER", docker: { image: "nginx" } } }, { shell: false }));
     expect(world.box("t").spec).toMatchObject({ containerizer: "docker", command: { kind: "image", args: [] } });
@@ -103,7 +103,7 @@ describe("the life of a command task", () => {
     );
   });
 
-  it("ends a task that outlives its max_completion_time", () => {
+  it("kills a task that exceeds its max_completion_time", () => {
     const world = new World().up();
     world.run(commandTask("t", { max_completion_time: { nanoseconds: 5e9 } }));
     world.containerStarted("t");
@@ -117,7 +117,7 @@ describe("the life of a command task", () => {
     expect(world.states("t")).not.toContain("TASK_KILLING");
   });
 
-  it("ignores the same task twice, while it lives", () => {
+  it("ignores a duplicate launch of an active task", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.run(commandTask("t"));
@@ -125,7 +125,7 @@ describe("the life of a command task", () => {
     expect(world.updates("t")).toEqual([]);
   });
 
-  it("refuses what it cannot run, and keeps the refusal until it is acknowledged", () => {
+  it("fails tasks that it cannot run, and keeps the update until it is acknowledged", () => {
     const world = new World().up();
     const executor = { executor_id: { value: "e" } };
     world.run({ ...commandTask("custom"), command: undefined, executor });
@@ -145,7 +145,7 @@ describe("the life of a command task", () => {
   it.each([
     [framework, "TASK_DROPPED"],
     [{ ...framework, capabilities: [] }, "TASK_LOST"],
-  ])("drops a task that was offered from an older state of the agent", (info, state) => {
+  ])("drops a task that was offered with a stale resource version", (info, state) => {
     const world = new World().up();
     const stale = [{ uuid: { value: new Uint8Array(16) } }];
     world.master({
@@ -159,7 +159,7 @@ describe("the life of a command task", () => {
     });
     const [registered] = world.sent("RegisterSlaveMessage");
     const version = registered?.resource_version_uuid ?? { value: new Uint8Array(0) };
-    // The master may have taken a late message for the newest: it is told again.
+    // The master may have mistaken a delayed message for the latest, so the agent resends the version.
     expect(world.sent("UpdateSlaveMessage").at(-1)?.resource_version_uuid).toEqual(version);
     expect(world.sent("UpdateSlaveMessage").length).toBeGreaterThan(1);
     world.master({

@@ -15,7 +15,9 @@ import type { StatusFields } from "../../updates/task-status.ts";
 import { deliverTasks } from "./deliver.ts";
 import { askBack, awaitExecutor, forgetSilence } from "./subscription.ts";
 
-/** An executor waits this long between two attempts to come back (the original's EXECUTOR_REREGISTER… backoff): it gets as much more. */
+/**
+ * The maximum backoff between an executor's reconnection attempts, as in Apache Mesos. It is added to the reregistration timeout.
+ */
 const subscriptionBackoffMaxMs = 2_000;
 
 export function customStarted(turn: Turn, executor: ExecutorRecord, { pid, network }: ContainerStarted): void {
@@ -23,7 +25,7 @@ export function customStarted(turn: Turn, executor: ExecutorRecord, { pid, netwo
   const started: ExecutorRecord = { ...executor, phase: "running", pid, network };
   saveExecutor(turn, started);
   fitExecutor(turn, started);
-  // From here, not from the launch: what it fetches may take its time.
+  // The timeout starts now instead of at the launch, because fetching can take a long time.
   if (!started.connection) awaitExecutor(turn, started, turn.state.config.executorRegistrationTimeoutMs);
 }
 
@@ -36,7 +38,7 @@ export function customLaunchFailed(turn: Turn, executor: ExecutorRecord, event: 
   endExecutor(turn, executor, { kind: "exited", code: 1 }, ending);
 }
 
-/** It was to end before it had started, and never will start. */
+/** Terminates an executor that was killed before it started and will never start. */
 export function endUnstarted(turn: Turn, executor: ExecutorRecord): void {
   const message = `Executor ${executor.executorId} was killed before it started`;
   endExecutor(turn, executor, { kind: "unknown" }, { reason: "REASON_EXECUTOR_TERMINATED", message });
@@ -44,13 +46,13 @@ export function endUnstarted(turn: Turn, executor: ExecutorRecord): void {
 
 export function customExited(turn: Turn, executor: ExecutorRecord, exit: Exit, limitation: Limitation | undefined): void {
   if (executor.phase === "ended") return;
-  endExecutor(turn, executor, exit, limitation ?? whyItEnded(turn, executor, exit));
+  endExecutor(turn, executor, exit, limitation ?? terminationReason(turn, executor, exit));
 }
 
-/** What the statuses of its tasks say. */
-type Why = Pick<StatusFields, "reason" | "message"> & { readonly state?: StatusFields["state"] };
+/** The fields for the terminal status updates of the executor's tasks. */
+type TerminationReason = Pick<StatusFields, "reason" | "message"> & { readonly state?: StatusFields["state"] };
 
-function whyItEnded(turn: Turn, { kill, executorId }: ExecutorRecord, exit: Exit): Why {
+function terminationReason(turn: Turn, { kill, executorId }: ExecutorRecord, exit: Exit): TerminationReason {
   const how = `Executor ${executorId} ${describeExit(exit)}`;
   switch (kill?.cause) {
     case "neverSubscribed":
@@ -68,8 +70,8 @@ function whyItEnded(turn: Turn, { kill, executorId }: ExecutorRecord, exit: Exit
   }
 }
 
-/** Its container is over: so is what it ran. */
-export function endExecutor(turn: Turn, executor: ExecutorRecord, exit: Exit, why: Why): void {
+/** Terminates an executor whose container has exited, together with the tasks that it hosted. */
+export function endExecutor(turn: Turn, executor: ExecutorRecord, exit: Exit, why: TerminationReason): void {
   const framework = turn.state.frameworks.get(executor.frameworkId);
   if (!framework) return;
   clearTimer(turn, killTimerId(executor.containerId));
@@ -87,7 +89,10 @@ export function endExecutor(turn: Turn, executor: ExecutorRecord, exit: Exit, wh
   completeExecutor(turn, ended);
 }
 
-/** It still runs, after an earlier process of ours: a driver waits to be spoken to, others come by themselves. */
+/**
+ * Adopts a running executor from a previous agent process. A driver-based executor must be asked to reconnect, whereas an HTTP
+ * executor reconnects by itself.
+ */
 export function adoptCustom(turn: Turn, executor: ExecutorRecord, pid: number | undefined): void {
   const known: ExecutorRecord = { ...executor, phase: "running", pid: pid ?? executor.pid };
   saveExecutor(turn, known);
@@ -99,11 +104,11 @@ export function adoptCustom(turn: Turn, executor: ExecutorRecord, pid: number | 
   const { executorRegistrationTimeoutMs, executorReregistrationTimeoutMs } = turn.state.config;
   if (!known.hasSubscribed) return awaitExecutor(turn, known, executorRegistrationTimeoutMs);
   awaitExecutor(turn, known, executorReregistrationTimeoutMs + subscriptionBackoffMaxMs);
-  if (known.connection) return deliverTasks(turn, known); // It came back before all containers were found.
+  if (known.connection) return deliverTasks(turn, known); // The executor reconnected before recovery finished.
   if (known.driverPid !== undefined) askBack(turn, known.driverPid);
 }
 
-/** It disappeared while no agent watched. */
+/** Terminates an executor whose container disappeared while the agent was down. */
 export function customGone(turn: Turn, executor: ExecutorRecord): void {
   const framework = turn.state.frameworks.get(executor.frameworkId);
   if (!turn.state.rebooted || !framework) return customExited(turn, executor, { kind: "unknown" }, undefined);
