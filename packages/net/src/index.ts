@@ -5,7 +5,13 @@ export * from "./executor/executor-settings.ts";
 export * from "./files/attached-files.ts";
 export type { ContinuousFile } from "./files/continuous-file.ts";
 export * from "./files/files-routes.ts";
-export { type FolderEntry, type FolderListing, listingLimits, type ListingLimits, type Page } from "./files/folder-listings.ts";
+export {
+  type DirectoryEntry,
+  type DirectoryListing,
+  listingLimits,
+  type ListingLimits,
+  type Page,
+} from "./files/directory-listings.ts";
 export type { OpenedFile } from "./files/open-inside.ts";
 export * from "./http/answer.ts";
 export * from "./http/collect-body.ts";

@@ -163,8 +163,8 @@ async function exitStatus(endpoint: Endpoint, container_id: ContainerID): Promis
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk as Buffer);
     if (response.statusCode !== 200) return undefined;
-    const told = agent.Response.decode(Buffer.concat(chunks)).wait_nested_container?.exit_status;
-    return told === undefined ? undefined : shellStatus(told);
+    const waitStatus = agent.Response.decode(Buffer.concat(chunks)).wait_nested_container?.exit_status;
+    return waitStatus === undefined ? undefined : shellStatus(waitStatus);
   } catch {
     return undefined;
   }

@@ -1,8 +1,8 @@
 import { posix } from "node:path";
 import { bytesOfText } from "./byte-names.ts";
 import { ContinuousFile } from "./continuous-file.ts";
-import { FolderListings, type FolderListing, type ListingLimits, type Page } from "./folder-listings.ts";
-import { openInside, type OpenedFile, truePath } from "./open-inside.ts";
+import { DirectoryListings, type DirectoryListing, type ListingLimits, type Page } from "./directory-listings.ts";
+import { openInside, type OpenedFile, resolvePath } from "./open-inside.ts";
 
 /**
  * The directories and files that a daemon serves over HTTP, such as sandboxes and logs, each under one or more virtual paths. A
@@ -25,7 +25,7 @@ export interface AttachedFiles {
    * @returns undefined in the same cases as `open`, and for a file if `page` is undefined
    * @throws HttpError 503 if too many large listings are in progress
    */
-  list(virtualPath: string, page: Page | undefined, signal: AbortSignal): Promise<FolderListing | undefined>;
+  list(virtualPath: string, page: Page | undefined, signal: AbortSignal): Promise<DirectoryListing | undefined>;
 }
 
 /** The target of a virtual path: `rest` below the real path `root`. */
@@ -48,7 +48,7 @@ export function attachedFiles(
   limits?: ListingLimits,
 ): AttachedFiles {
   const attached = new Map<string, string>();
-  const listings = new FolderListings(limits);
+  const listings = new DirectoryListings(limits);
   const open = async (virtualPath: string): Promise<OpenedFile | undefined> => {
     if (virtualPath.split("/").includes("..") || virtualPath.includes("\0")) return undefined;
     const path = normal(virtualPath);
@@ -59,7 +59,7 @@ export function attachedFiles(
       return undefined;
     }
     if (!opened || !found.linked?.length) return opened;
-    const linked = await Promise.all(found.linked.map((place) => truePath(bytesOfText(place)).catch(() => undefined)));
+    const linked = await Promise.all(found.linked.map((place) => resolvePath(bytesOfText(place)).catch(() => undefined)));
     return { ...opened, linked: linked.filter((place) => place !== undefined) };
   };
   return {

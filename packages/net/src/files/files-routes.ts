@@ -11,7 +11,7 @@ import type { AttachedFiles } from "./attached-files.ts";
 import { withoutEscapes } from "./byte-names.ts";
 import type { ContinuousFile } from "./continuous-file.ts";
 import { modeText } from "./file-mode.ts";
-import type { FolderEntry, Page } from "./folder-listings.ts";
+import type { DirectoryEntry, Page } from "./directory-listings.ts";
 
 /** Returns why the principal may not access a path, or undefined if access is allowed. */
 export type FilesRule = (path: string, principal: string | undefined) => string | undefined;
@@ -87,7 +87,7 @@ function* pageParts(total: number, offset: number, entries: Iterable<string>): G
   yield "}";
 }
 
-function entryJson(directory: string, { name, mode, ...entry }: FolderEntry): string {
+function entryJson(directory: string, { name, mode, ...entry }: DirectoryEntry): string {
   return JSON.stringify({ path: entryPath(directory, name), ...entry, mode: modeText(mode) });
 }
 

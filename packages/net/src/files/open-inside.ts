@@ -3,11 +3,11 @@ import { type FileHandle, open, readlink, realpath, stat } from "node:fs/promise
 import { isAbsolute, join, sep } from "node:path";
 
 export interface OpenedFile {
-  /** Its true place, all links resolved; a character a byte, as names need not be UTF-8. */
+  /** The path with all links resolved. It has one character per byte, because names need not be UTF-8. */
   readonly realPath: string;
-  /** The tree that it must not leave, all links resolved; likewise. */
+  /** The resolved root of the tree that the file must stay inside, in the same encoding. */
   readonly root: string;
-  /** Other trees into which links in it may lead, likewise. */
+  /** The resolved roots of other trees that links may point into, in the same encoding. */
   readonly linked?: readonly string[];
   readonly isDirectory: boolean;
   readonly inode: number;
@@ -17,32 +17,33 @@ export interface OpenedFile {
 }
 
 /**
- * Opens a file or directory below `root`. Both paths have a character a byte.
- * @returns undefined when it does not exist, leads outside, or is something else: opening a pipe or a device can have effects
+ * Opens a file or directory below `root`. Both paths have one character per byte.
+ * @returns undefined if the path does not exist, resolves outside `root`, or is a special file, because opening a pipe or device
+ * can have side effects
  */
 export async function openInside(root: string, rest: string): Promise<OpenedFile | undefined> {
   if (isAbsolute(rest)) return undefined;
   let handle: FileHandle | undefined;
   try {
-    const trueRoot = await truePath(root);
-    const path = await truePath(join(trueRoot, rest));
-    if (!isInside(trueRoot, path)) return undefined;
+    const realRoot = await resolvePath(root);
+    const path = await resolvePath(join(realRoot, rest));
+    if (!isInside(realRoot, path)) return undefined;
     const before = await stat(asBuffer(path));
     if (!before.isFile() && !before.isDirectory()) return undefined;
     handle = await open(asBuffer(path), constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
-    // A task may have swapped a directory for a link since we looked: what counts is what was opened.
+    // A task may have replaced a directory with a link since the check above, so check what was actually opened.
     const opened = await openedPath(handle, path);
     const now = await handle.stat();
-    if (!isInside(trueRoot, opened) || (!now.isFile() && !now.isDirectory())) throw new Error("outside");
+    if (!isInside(realRoot, opened) || (!now.isFile() && !now.isDirectory())) throw new Error("outside");
     const { ino: inode, size, mtimeMs } = now;
-    return { realPath: opened, root: trueRoot, isDirectory: now.isDirectory(), inode, size, mtimeMs, handle };
+    return { realPath: opened, root: realRoot, isDirectory: now.isDirectory(), inode, size, mtimeMs, handle };
   } catch {
     await handle?.close();
     return undefined;
   }
 }
 
-export function truePath(path: string): Promise<string> {
+export function resolvePath(path: string): Promise<string> {
   return realpath(asBuffer(path), "latin1");
 }
 
@@ -50,9 +51,9 @@ export function asBuffer(path: string): Buffer {
   return Buffer.from(path, "latin1");
 }
 
-/** Linux tells what a descriptor points at; elsewhere the path is resolved again, which leaves a tiny race. */
+/** Linux reports the path of a descriptor. Elsewhere the path is resolved again, which leaves a small race window. */
 async function openedPath(handle: FileHandle, path: string): Promise<string> {
-  return readlink(`/proc/self/fd/${handle.fd}`, "latin1").catch(() => truePath(path));
+  return readlink(`/proc/self/fd/${handle.fd}`, "latin1").catch(() => resolvePath(path));
 }
 
 export function isInside(root: string, path: string): boolean {

@@ -6,7 +6,7 @@ interface Begun {
   readonly end: (result: string) => void;
 }
 
-/** Work that the test ends. */
+/** Sets up work that only finishes when the test completes it. */
 function rig(): { join: (stamp: string, reader?: AbortController, key?: string) => Promise<string>; begun: Begun[] } {
   const work = new SharedWork<string>();
   const begun: Begun[] = [];
@@ -15,7 +15,7 @@ function rig(): { join: (stamp: string, reader?: AbortController, key?: string) 
 }
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-test("who asks at the same moment gets the same; who asks later, new work", async () => {
+test("concurrent callers share a result, and a later caller starts new work", async () => {
   const { join, begun } = rig();
   const readers = [join("a"), join("a"), join("a", undefined, "other")];
   await turn();
@@ -29,7 +29,7 @@ test("who asks at the same moment gets the same; who asks later, new work", asyn
   expect(begun).toHaveLength(3);
 });
 
-test("work goes on while one reader is left, and ends with the last", async () => {
+test("work continues while a caller is waiting and is cancelled when the last one leaves", async () => {
   const { join, begun } = rig();
   const leaving = [new AbortController(), new AbortController()];
   const readers = leaving.map((reader) => join("a", reader));
@@ -45,7 +45,7 @@ test("work goes on while one reader is left, and ends with the last", async () =
   expect(begun).toHaveLength(2);
 });
 
-test("what changed meanwhile is looked at once more, and only once for all who ask", async () => {
+test("a changed stamp reruns the work once for all waiting callers", async () => {
   const { join, begun } = rig();
   const old = join("a");
   await turn();
@@ -60,7 +60,7 @@ test("what changed meanwhile is looked at once more, and only once for all who a
   expect(await Promise.all(readers)).toEqual(["new", "new", "new"]);
 });
 
-test("who has left already begins nothing", async () => {
+test("an already cancelled caller starts no work", async () => {
   const { join, begun } = rig();
   const gone = new AbortController();
   gone.abort();

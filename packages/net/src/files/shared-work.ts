@@ -7,16 +7,16 @@ interface Work<Result> {
 }
 
 /**
- * Work that many may ask for at the same moment: it is done once for all, one piece a key at a time, and ends when the last who waits has
- * left.
+ * Deduplicates concurrent work. Callers with the same key share one run, only one run per key is active at a time, and a run is
+ * cancelled when its last caller leaves.
  */
 export class SharedWork<Result> {
-  /** By key the work that was asked for last. */
+  /** The most recently requested work for each key. */
   readonly #newest = new Map<string, Work<Result>>();
 
   /**
-   * @param stamp tells states of what is looked at apart: work that began with another one is not joined, but done again after it
-   * @param signal of who asks; the promise is rejected with its reason
+   * @param stamp the version of the input; if running work started with a different stamp, the work is run again after it
+   * @param signal the caller's signal; when it is aborted, the promise rejects with its reason
    */
   async join(key: string, stamp: string, signal: AbortSignal, act: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
     signal.throwIfAborted();
@@ -38,7 +38,7 @@ export class SharedWork<Result> {
   #add(key: string, stamp: string, act: (signal: AbortSignal) => Promise<Result>, before?: Promise<Result>): Work<Result> {
     const stop = new AbortController();
     const begin = async (): Promise<Result> => {
-      await before?.catch(() => {}); // Its own readers hear of that.
+      await before?.catch(() => {}); // That run's own callers receive its error.
       stop.signal.throwIfAborted();
       work.hasBegun = true;
       return act(stop.signal);

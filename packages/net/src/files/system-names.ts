@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 
-/** Names of users and groups by number, from the system's files (not from LDAP and the like: there the number is shown). */
+/**
+ * Maps user and group IDs to names using /etc/passwd and /etc/group. IDs from other sources, such as LDAP, are shown as numbers.
+ */
 export function systemNames(): (uid: number, gid: number) => { uid: string; gid: string } {
   const users = readNames("/etc/passwd");
   const groups = readNames("/etc/group");
@@ -15,7 +17,7 @@ function readNames(path: string): ReadonlyMap<number, string> {
       if (name && number && !names.has(Number(number))) names.set(Number(number), name);
     }
   } catch {
-    // Numbers will do.
+    // Fall back to numeric IDs.
   }
   return names;
 }

@@ -1,6 +1,6 @@
 import type { StreamedBody } from "./slices.ts";
 
-/** What an HTTP request is answered with. An iterable body is streamed in slices, so that a large one never holds the event loop. */
+/** An HTTP response. An iterable body is streamed in slices, so that a large one never blocks the event loop. */
 export interface Answer {
   readonly status: number;
   readonly contentType?: string;
@@ -10,7 +10,7 @@ export interface Answer {
   readonly isUncompressed?: boolean;
 }
 
-/** The handler has answered by itself, or will: it holds the raw response. */
+/** Returned by a handler that writes the raw response itself, now or later. */
 export const taken = Symbol("taken");
 
 export function textAnswer(status: number, body: string, headers?: Readonly<Record<string, string>>): Answer {

@@ -1,6 +1,6 @@
 /**
- * A Content-Disposition that saves under a name in any language (RFC 6266). Headers hold ASCII for certain, so that other characters of the
- * plain name become `_`; the extended name is there only where it differs.
+ * Builds a Content-Disposition header for any file name (RFC 6266). Only ASCII is safe in headers, so other characters become `_`
+ * in `filename`, and `filename*` is added if that changed the name.
  */
 export function attachment(name: string): string {
   const plain = name.replace(/[^\x20-\x7e]|["\\]/gu, "_");

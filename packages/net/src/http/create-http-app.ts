@@ -11,31 +11,33 @@ const noHeaders = {};
 
 interface Route {
   readonly methods: readonly string[];
-  /** The parts of its path. */
+  /** The segments of the route's path. */
   readonly parts: readonly string[];
   readonly handler: Handler;
 }
 
-/** Routes requests to handlers and sends what they answer. No rule of an API lives here but how it words its errors. */
+/**
+ * Routes requests to handlers and sends their responses. It contains no API-specific logic; the options supply the error format.
+ */
 export function createHttpApp(options: HttpAppOptions): HttpApp {
   const routes: Route[] = [];
   return {
     route: (methods, path, handler) => {
       const wanted = methods === "*" ? methodNames : typeof methods === "string" ? [methods] : methods;
       routes.push({ methods: wanted, parts: path.split("/"), handler });
-      routes.sort((a, b) => exactness(b) - exactness(a));
+      routes.sort((a, b) => specificity(b) - specificity(a));
     },
     listener: (request, response) => {
       handle(options, routes, request, response).catch((error: unknown) => {
-        options.onBug?.(error, request.url ?? "/"); // Not even an error page could be made.
+        options.onBug?.(error, request.url ?? "/"); // Even the error response failed.
         response.destroy();
       });
     },
   };
 }
 
-/** A route that leaves the end of a path open comes after those that say more of it. */
-function exactness({ parts }: Route): number {
+/** Routes that end in a wildcard rank below exact routes and below longer wildcard routes. */
+function specificity({ parts }: Route): number {
   return parts.at(-1) === "*" ? parts.length : Number.MAX_SAFE_INTEGER;
 }
 
@@ -52,7 +54,7 @@ async function handle(
   try {
     answer = options.guard?.(raw) ?? (await dispatch(options, routes, raw, response, path, at === -1 ? "" : url.slice(at + 1)));
   } catch (error) {
-    if (response.destroyed && (error as { name?: unknown }).name === "AbortError") return; // Given up, since nobody waits any more.
+    if (response.destroyed && (error as { name?: unknown }).name === "AbortError") return; // The handler was cancelled because the client disconnected.
     if (!(error instanceof HttpError)) options.onBug?.(error, path);
     const shown = error instanceof HttpError ? error : new HttpError(500, "Internal error; see the server log for details");
     const page = options.errorPage(shown, path);
@@ -91,7 +93,7 @@ async function dispatch(
   return found.handler(request);
 }
 
-/** An encoded slash belongs to its part: ids may have some. */
+/** Splits before decoding, because IDs may contain encoded slashes. */
 function decodedParts(path: string): string[] {
   try {
     return path.split("/").map(decodeURIComponent);
@@ -102,7 +104,7 @@ function decodedParts(path: string): string[] {
 
 type Params = HttpRequest["params"];
 
-/** The most exact route that fits. */
+/** Returns the most specific matching route. */
 function find(
   routes: readonly Route[],
   method: string,
@@ -115,7 +117,7 @@ function find(
   return undefined;
 }
 
-/** What a path has in the places of a route's `:name`s and `*`, or undefined when it does not fit. */
+/** Returns the values of a route's `:name` and `*` segments, or undefined if the path does not match. */
 function paramsOf(route: Route, parts: readonly string[]): Params | undefined {
   const params: Record<string, string> = {};
   for (const [i, expected] of route.parts.entries()) {

@@ -48,7 +48,7 @@ async function bench(options: Partial<EventFeedOptions> = {}): Promise<Bench> {
   return { feed, bugs, open };
 }
 
-/** From now on the client takes what comes. */
+/** Makes the client start reading. */
 function listen({ response, pieces }: Client): void {
   response.on("data", (piece: Buffer) => pieces.push(piece.toString()));
 }
@@ -57,11 +57,11 @@ async function until(condition: () => boolean): Promise<void> {
   await expect.poll(condition, { interval: 2 }).toBe(true);
 }
 
-test("a reader gets what it begins with, a heartbeat, and all that was published since; each frame is a chunk", async () => {
+test("a reader gets its initial data, a heartbeat and everything published since, one chunk per frame", async () => {
   const { feed, open } = await bench();
   const client = await open();
   listen(client);
-  // The connection's own bytes: newer versions of Node hand several chunks to a client as one.
+  // Read the raw socket, because newer versions of Node merge several chunks into one data event.
   let sent = "";
   client.response.socket.on("data", (bytes: Buffer) => (sent += bytes.toString()));
   feed.publish(frame("too early"));
@@ -74,7 +74,7 @@ test("a reader gets what it begins with, a heartbeat, and all that was published
   expect(begun).toBe(1);
 });
 
-test("who is too far behind is left, and the others go on", async () => {
+test("disconnects a reader that falls too far behind and keeps the others", async () => {
   const { feed, open } = await bench({ maxBehindBytes: 2 ** 20 });
   const [slow, fast] = [await open(), await open()];
   listen(fast);
@@ -88,12 +88,12 @@ test("who is too far behind is left, and the others go on", async () => {
     await until(() => fast.text().length >= sent * mib.length);
   }
   expect(slow.ends).toEqual(["slow"]);
-  expect(sent).toBeLessThan(40); // The kernel's buffers take some of it.
+  expect(sent).toBeLessThan(40); // The kernel's socket buffers absorb some of the data.
   expect(fast.ends).toEqual([]);
   expect(feed.readers).toBe(1);
 });
 
-test("a client that leaves is told once; to close an answer ends it whole, and tells nobody", async () => {
+test("reports a disconnect once, and close ends the response cleanly without calling onClose", async () => {
   const { feed, open } = await bench();
   const [left, closed] = [await open(), await open()];
   left.reader.begin(["a"]);
@@ -107,7 +107,7 @@ test("a client that leaves is told once; to close an answer ends it whole, and t
   expect([left.ends, closed.ends, feed.readers]).toEqual([["left"], [], 0]);
 });
 
-test("a beginning that can't be made cuts the answer off", async () => {
+test("aborts the response if the initial data throws", async () => {
   const { bugs, open } = await bench();
   const client = await open();
   listen(client);

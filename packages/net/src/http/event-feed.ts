@@ -6,50 +6,53 @@ import { writeChunks } from "./write-chunks.ts";
 
 export interface EventFeedOptions {
   readonly contentType: string;
-  /** Sent to each reader after what it begins with, and to all every so often. */
+  /** Sent to each reader after its initial data, and periodically to all readers. */
   readonly heartbeat: { readonly frame: Uint8Array; readonly everyMs: number };
-  /** How far readers may be behind, in bytes: one that is further is left. All share what they have yet to read. Default 64 MiB. */
+  /** A reader that falls further behind than this is disconnected. All readers share one backlog. Default 64 MiB. */
   readonly maxBehindBytes?: number;
-  /** What a reader begins with could not be made: its stream is cut off. */
+  /** Called if producing a reader's initial data throws. That reader's stream is aborted. */
   readonly onBug: (error: unknown) => void;
 }
 
-/** One long-lived answer that follows a feed. */
+/** One long-lived response that follows a feed. */
 export interface FeedReader {
   /**
-   * Sends what it begins with. From now on it follows the feed: what is published meanwhile comes after that.
-   * @param begun called once that is sent; not when the answer ends before
+   * Sends the reader's initial data, followed by everything that is published from now on.
+   * @param begun called when the initial data has been sent, unless the response ends first
    */
   begin(first: StreamedBody, begun?: () => void): void;
-  /** Ends the answer. */
+  /** Ends the response. */
   close(): void;
 }
 
-/** A frame, and the place of the one after it. Whoever reads holds its place: what all have read is nobody's any more. */
-interface Place {
+/**
+ * A node in the linked list of frames. Each reader references its current node, so frames that all readers have passed are
+ * garbage collected.
+ */
+interface FrameNode {
   frame?: Uint8Array;
-  next?: Place;
-  /** Bytes published before it. */
+  next?: FrameNode;
+  /** The number of bytes published before this frame. */
   readonly before: number;
 }
 
-/** Given to a connection at a time. */
+/** The approximate size of one write to a connection. */
 const pieceBytes = 256 * 1024;
 
-/** So much is published between two looks at who is too far behind. */
-const lookBytes = 2 ** 20;
+/** The feed checks for slow readers each time this many bytes have been published. */
+const slowCheckBytes = 2 ** 20;
 
 /**
- * Events for any number of readers, each as fast as it can. To publish takes the same time and memory for a thousand readers as for one:
- * frames are kept once, and readers come for them when their connections have taken the ones before.
+ * Broadcasts events to any number of readers, each at its own pace. Publishing costs the same time and memory for a thousand
+ * readers as for one: each frame is stored once, and a reader fetches more when its previous write has completed.
  */
 export class EventFeed {
   readonly #options: EventFeedOptions;
   readonly #readers = new Set<Reader>();
   readonly #idle = new Set<Reader>();
-  #end: Place = { before: 0 };
-  #lookAt = lookBytes;
-  #beat: NodeJS.Timeout | undefined;
+  #end: FrameNode = { before: 0 };
+  #nextSlowCheck = slowCheckBytes;
+  #heartbeatTimer: NodeJS.Timeout | undefined;
 
   constructor(options: EventFeedOptions) {
     this.#options = options;
@@ -60,8 +63,8 @@ export class EventFeed {
   }
 
   /**
-   * Starts an answer: status 200 and headers go out at once.
-   * @param onClose the client left or was too slow; called once, and never for `close`
+   * Starts a response and immediately sends status 200 and the headers.
+   * @param onClose called once if the client disconnects or is too slow, and never for `close`
    */
   open(response: ServerResponse, onClose: (reason: "left" | "slow") => void): FeedReader {
     const { contentType, heartbeat, onBug } = this.#options;
@@ -74,13 +77,13 @@ export class EventFeed {
       },
       onBug,
     });
-    // The client left while its request was read: no "close" will come any more.
+    // The client disconnected while its request was being read, so no "close" event will follow.
     if (response.destroyed || response.closed) {
       setImmediate(() => reader.finish("left"));
       return reader;
     }
     this.#readers.add(reader);
-    this.#beat ??= setInterval(() => this.publish(heartbeat.frame), heartbeat.everyMs);
+    this.#heartbeatTimer ??= setInterval(() => this.publish(heartbeat.frame), heartbeat.everyMs);
     response.writeHead(200, { "Content-Type": contentType });
     response.flushHeaders();
     response.once("close", () => reader.finish("left"));
@@ -89,22 +92,22 @@ export class EventFeed {
 
   publish(frame: Uint8Array): void {
     if (this.#readers.size === 0) return;
-    const next: Place = { before: this.#end.before + frame.length };
+    const next: FrameNode = { before: this.#end.before + frame.length };
     this.#end.frame = frame;
     this.#end.next = next;
     this.#end = next;
-    for (const reader of this.#idle) reader.goOn();
+    for (const reader of this.#idle) reader.schedule();
     this.#idle.clear();
-    if (next.before >= this.#lookAt) this.#leaveSlow();
+    if (next.before >= this.#nextSlowCheck) this.#dropSlowReaders();
   }
 
   closeAll(): void {
     for (const reader of this.#readers) reader.close();
   }
 
-  #leaveSlow(): void {
+  #dropSlowReaders(): void {
     const { maxBehindBytes = 64 * 2 ** 20 } = this.#options;
-    this.#lookAt = this.#end.before + lookBytes;
+    this.#nextSlowCheck = this.#end.before + slowCheckBytes;
     for (const reader of this.#readers) if (reader.isBehind(this.#end.before - maxBehindBytes)) reader.finish("slow");
   }
 
@@ -112,15 +115,15 @@ export class EventFeed {
     this.#readers.delete(reader);
     this.#idle.delete(reader);
     if (this.#readers.size > 0) return;
-    clearInterval(this.#beat);
-    this.#beat = undefined;
+    clearInterval(this.#heartbeatTimer);
+    this.#heartbeatTimer = undefined;
   }
 }
 
-/** What a reader asks of its feed, and tells it. */
-interface ReaderPorts {
-  readonly end: () => Place;
-  /** It has read all: it is to be woken by the next frame. */
+/** The callbacks from a reader to its feed. */
+interface ReaderCallbacks {
+  readonly end: () => FrameNode;
+  /** The reader has caught up and must be woken by the next frame. */
   readonly idle: () => void;
   readonly closed: (reason: "left" | "slow" | "closed") => void;
   readonly onBug: (error: unknown) => void;
@@ -129,34 +132,34 @@ interface ReaderPorts {
 class Reader implements FeedReader {
   readonly #response: ServerResponse;
   readonly #heartbeat: Uint8Array;
-  readonly #ports: ReaderPorts;
+  readonly #feed: ReaderCallbacks;
   #isOpen = true;
   #first: Slices | undefined;
   #begun: (() => void) | undefined;
-  #place: Place | undefined;
+  #position: FrameNode | undefined;
 
-  constructor(response: ServerResponse, heartbeat: Uint8Array, ports: ReaderPorts) {
+  constructor(response: ServerResponse, heartbeat: Uint8Array, ports: ReaderCallbacks) {
     this.#response = response;
     this.#heartbeat = heartbeat;
-    this.#ports = ports;
+    this.#feed = ports;
   }
 
   begin(first: StreamedBody, begun?: () => void): void {
     if (!this.#isOpen) return;
     this.#begun = begun;
     this.#first = new Slices(first);
-    this.#place = this.#ports.end();
-    this.#response.setTimeout(stalledAfterMs, () => this.finish("slow")); // Heartbeats keep a client that takes them from this.
-    this.goOn();
+    this.#position = this.#feed.end();
+    this.#response.setTimeout(stalledAfterMs, () => this.finish("slow")); // Heartbeats keep this timeout from firing as long as the client reads them.
+    this.schedule();
   }
 
-  /** Its turn comes among all streams of the process. */
-  goOn(): void {
+  /** Schedules the reader's next write in the budget that all streams of the process share. */
+  schedule(): void {
     streamBudget.add(() => this.#work());
   }
 
   isBehind(bytes: number): boolean {
-    return this.#place !== undefined && this.#place.before < bytes;
+    return this.#position !== undefined && this.#position.before < bytes;
   }
 
   close(): void {
@@ -168,10 +171,10 @@ class Reader implements FeedReader {
     this.#isOpen = false;
     this.#first?.stop();
     this.#first = undefined;
-    this.#place = undefined;
+    this.#position = undefined;
     if (reason === "closed") this.#response.end();
     else this.#response.destroy();
-    this.#ports.closed(reason);
+    this.#feed.closed(reason);
   }
 
   #work(): SliceOutcome {
@@ -179,10 +182,10 @@ class Reader implements FeedReader {
     try {
       const frames = this.#first ? this.#beginning(this.#first) : this.#published();
       if (frames === "pause") return "more";
-      if (frames.length === 0) this.#ports.idle();
+      if (frames.length === 0) this.#feed.idle();
       else this.#write(frames);
     } catch (error) {
-      this.#ports.onBug(error);
+      this.#feed.onBug(error);
       this.finish("left");
     }
     return "blocked";
@@ -199,18 +202,18 @@ class Reader implements FeedReader {
 
   #published(): readonly Uint8Array[] {
     const frames: Uint8Array[] = [];
-    let place = this.#place;
-    for (let bytes = 0; place?.frame && bytes < pieceBytes; place = place.next) {
-      frames.push(place.frame);
-      bytes += place.frame.length;
+    let node = this.#position;
+    for (let bytes = 0; node?.frame && bytes < pieceBytes; node = node.next) {
+      frames.push(node.frame);
+      bytes += node.frame.length;
     }
-    this.#place = place;
+    this.#position = node;
     return frames;
   }
 
   #write(frames: readonly (Uint8Array | string)[]): void {
     writeChunks(this.#response, frames, (error) => {
-      if (!error) this.goOn(); // Otherwise "close" follows.
+      if (!error) this.schedule(); // After an error, a "close" event follows.
     });
   }
 }

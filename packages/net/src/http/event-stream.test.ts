@@ -4,12 +4,12 @@ import { expect, test } from "vitest";
 import { type EventStream, type EventStreamOptions, openEventStream } from "./event-stream.ts";
 import { streamBudget } from "./turn-budget.ts";
 
-/** A connection of which the test says when it takes what was written. */
+/** A fake response whose writes only complete when the test says so. */
 class SlowResponse extends EventEmitter {
   destroyed = false;
   closed = false;
   heads = 0;
-  /** Bytes of each piece: what was written before one waited for the connection. */
+  /** The size of each batch, meaning the bytes written before the stream waited for the connection. */
   readonly written: number[] = [];
   /** Each write is an HTTP chunk. */
   readonly chunks: string[] = [];
@@ -42,7 +42,7 @@ class SlowResponse extends EventEmitter {
     this.destroyed = true;
   }
 
-  /** @returns whether there was something to take */
+  /** @returns whether a write was pending */
   take(): boolean {
     const taken = this.#takers.shift();
     taken?.();
@@ -77,7 +77,7 @@ function send({ stream }: Rig, frames: number): void {
   for (let i = 0; i < frames; i++) stream.send(kib);
 }
 
-test("what is sent in one turn goes out together, what is sent meanwhile next; each frame is an HTTP chunk of its own", async () => {
+test("batches the frames of one turn, queues later ones, and writes each frame as its own HTTP chunk", async () => {
   const { response, stream } = rig();
   for (const frame of ["a", "b", "c"]) stream.send(frame);
   await nextTurn();
@@ -93,22 +93,22 @@ test("what is sent in one turn goes out together, what is sent meanwhile next; e
   expect(response.chunks).toEqual(["a", "b", "c", "d", "e", "f", "g"]);
 });
 
-test("shares the budget of a turn with everything else that streams", async () => {
+test("shares the per-turn budget with all other streams", async () => {
   const { response, stream } = rig();
-  const told: string[] = [];
+  const seen: string[] = [];
   let slices = 0;
   const spend = (): "more" | "done" => {
-    for (const endMs = performance.now() + 5; performance.now() < endMs;); // All that a turn has.
-    told.push(response.text);
+    for (const endMs = performance.now() + 5; performance.now() < endMs;); // Use up the whole budget of a turn.
+    seen.push(response.text);
     return ++slices < 3 ? "more" : "done";
   };
   streamBudget.add(spend);
   stream.send("a");
   for (let turns = 0; turns < 3; turns++) await nextTurn();
-  expect(told).toEqual(["", "a", "a"]);
+  expect(seen).toEqual(["", "a", "a"]);
 });
 
-test("a burst goes out in pieces, and a client that takes them steadily is never too slow", async () => {
+test("writes a burst in batches and never disconnects a client that reads steadily", async () => {
   const bench = rig();
   send(bench, 50 * 1024);
   await nextTurn();
@@ -124,7 +124,7 @@ test("a burst goes out in pieces, and a client that takes them steadily is never
   expect(bench.response.written.reduce((sum, length) => sum + length, 0)).toBe((50 * 1024 + 300 * 256) * 1024);
 });
 
-test("a client that takes nothing for a while is left when more than the bound waits, not before", async () => {
+test("disconnects a stalled client only once its backlog exceeds the limit", async () => {
   const bench = rig();
   send(bench, 1);
   await nextTurn();
@@ -135,7 +135,7 @@ test("a client that takes nothing for a while is left when more than the bound w
   expect([bench.closed, bench.response.destroyed, bench.stream.isOpen]).toEqual([["slow"], true, false]);
 });
 
-test("a client that waits with nothing to take does not stall", async () => {
+test("does not treat an idle client without a backlog as stalled", async () => {
   const bench = rig();
   send(bench, 1);
   await nextTurn();
@@ -146,7 +146,7 @@ test("a client that waits with nothing to take does not stall", async () => {
   expect(bench.stream.send(kib)).toBe(true);
 });
 
-test("no client may leave more than the last bound waiting", async () => {
+test("disconnects any client whose backlog exceeds the hard limit", async () => {
   const bench = rig({ maxWaitingBytes: 2 * mib });
   send(bench, 2 * 1024);
   expect(bench.stream.isOpen).toBe(true);
@@ -154,7 +154,7 @@ test("no client may leave more than the last bound waiting", async () => {
   expect(bench.closed).toEqual(["slow"]);
 });
 
-test("frames may have a bound of their own", async () => {
+test("supports a separate limit on queued frames", async () => {
   const bench = rig({ maxWaitingFrames: 2 });
   send(bench, 2);
   await nextTurn();
@@ -165,7 +165,7 @@ test("frames may have a bound of their own", async () => {
   expect(bench.closed).toEqual(["slow"]);
 });
 
-test("heartbeats come every so often until the stream ends", async () => {
+test("sends heartbeats periodically until the stream is closed", async () => {
   const { response, stream } = rig({ heartbeat: { frame: "beat", everyMs: 1 } });
   while (response.chunks.length < 2) {
     await new Promise((resolve) => setTimeout(resolve, 2));
@@ -177,7 +177,7 @@ test("heartbeats come every so often until the stream ends", async () => {
   expect([response.text, text.startsWith("beatbeat")]).toEqual([text, true]);
 });
 
-test("on a response whose client has left already the stream is closed, and tells so when the caller holds it", async () => {
+test("if the client has already disconnected, returns a closed stream and calls onClose asynchronously", async () => {
   const response = new SlowResponse();
   response.destroyed = true;
   const { stream, closed } = rig({ heartbeat: { frame: "beat", everyMs: 1 } }, response);

@@ -5,37 +5,42 @@ import { writeChunks } from "./write-chunks.ts";
 export interface EventStreamOptions {
   readonly contentType: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** Bytes that wait for a client, above which it must go on taking some: one that stalls is left. Default 16 MiB. */
+  /** Above this backlog, a client that stalls is disconnected. Default 16 MiB. */
   readonly slowAboveBytes?: number;
-  /** A client above `slowAboveBytes` that takes nothing for this long stalls. Default 10 s. */
+  /** A client above `slowAboveBytes` counts as stalled if it reads nothing for this long. Default 10 s. */
   readonly stalledAfterMs?: number;
-  /** Bytes that may wait for any client; beyond it the stream is closed. Default 128 MiB: 250,000 status updates. */
+  /** The hard limit on the backlog, above which the stream is closed. Default 128 MiB, or about 250,000 status updates. */
   readonly maxWaitingBytes?: number;
-  /** Frames that may wait; beyond it the stream is closed. Default: no limit of its own. */
+  /** The maximum number of queued frames, above which the stream is closed. Unlimited by default. */
   readonly maxWaitingFrames?: number;
-  /** Sent every so often to show that the stream lives. */
+  /** Sent periodically to show that the stream is alive. */
   readonly heartbeat?: { readonly frame: Uint8Array | string; readonly everyMs: number };
-  /** The client left, or was too slow, or `close` was called; called once, never before `openEventStream` has returned. */
+  /**
+   * Called once when the client disconnects or is too slow, or after `close`. Never called before `openEventStream` has returned.
+   */
   readonly onClose: (reason: "left" | "slow" | "closed") => void;
-  /** Monotonic, in milliseconds. */
+  /** A monotonic clock in milliseconds. */
   readonly nowMs?: () => number;
 }
 
-/** A long-lived answer. Frames come ready-made, so that an event for many subscribers is serialised once. */
+/** A long-lived response. The caller passes encoded frames, so that an event for many subscribers is only serialized once. */
 export interface EventStream {
-  /** @returns false when the stream is closed, or closes now because too much waits */
+  /** @returns false if the stream was already closed, or has just been closed because its backlog is too large */
   send(frame: Uint8Array | string): boolean;
-  /** Ends it after what was sent before. */
+  /** Ends the stream after the queued frames. */
   close(): void;
   readonly isOpen: boolean;
 }
 
-/** Given to the connection at a time: enough to keep a fast client busy, and little enough to see that a slow one takes some. */
+/**
+ * The approximate size of one write: large enough to keep a fast client busy, and small enough to observe a slow client's
+ * progress.
+ */
 const pieceBytes = 256 * 1024;
 
-/** Starts the answer: status 200 and headers go out at once. */
+/** Starts the response and immediately sends status 200 and the headers. */
 export function openEventStream(response: ServerResponse, options: EventStreamOptions): EventStream {
-  // The client left while its request was read: no "close" will come any more.
+  // The client disconnected while its request was being read, so no "close" event will follow.
   if (response.destroyed || response.closed) {
     setImmediate(() => options.onClose("left"));
     return { send: () => false, close: () => {}, isOpen: false };
@@ -47,15 +52,15 @@ class OpenStream implements EventStream {
   readonly #response: ServerResponse;
   readonly #options: EventStreamOptions;
   readonly #nowMs: () => number;
-  readonly #beat: NodeJS.Timeout | undefined;
+  readonly #heartbeatTimer: NodeJS.Timeout | undefined;
   #isOpen = true;
-  /** Not yet given to the connection. What is sent in one turn goes out together: a core's batch of events above all. */
+  /** Frames not yet written. Frames sent in one turn, typically a core's batch of events, are written together. */
   #frames: (Uint8Array | string)[] = [];
   #isFlushing = false;
-  /** Of the frames, and of the piece that the connection has not taken yet. */
+  /** The size of the backlog: the queued frames plus the write in progress. */
   #waitingBytes = 0;
   #waitingFrames = 0;
-  /** When the connection was given the piece that it has not taken yet. */
+  /** When the write in progress started. */
   #pieceSinceMs: number | undefined;
 
   constructor(response: ServerResponse, options: EventStreamOptions) {
@@ -66,7 +71,7 @@ class OpenStream implements EventStream {
     response.flushHeaders();
     response.on("close", () => this.#finish("left"));
     const { heartbeat } = options;
-    if (heartbeat) this.#beat = setInterval(() => this.send(heartbeat.frame), heartbeat.everyMs);
+    if (heartbeat) this.#heartbeatTimer = setInterval(() => this.send(heartbeat.frame), heartbeat.everyMs);
   }
 
   get isOpen(): boolean {
@@ -75,7 +80,7 @@ class OpenStream implements EventStream {
 
   send(frame: Uint8Array | string): boolean {
     if (!this.#isOpen) return false;
-    if (this.#isTooMuch(frame.length)) {
+    if (this.#exceedsLimit(frame.length)) {
       this.#finish("slow");
       this.#response.destroy();
       return false;
@@ -96,7 +101,7 @@ class OpenStream implements EventStream {
     this.#response.end();
   }
 
-  #isTooMuch(moreBytes: number): boolean {
+  #exceedsLimit(moreBytes: number): boolean {
     const {
       slowAboveBytes = 16 * 2 ** 20,
       stalledAfterMs = 10_000,
@@ -109,7 +114,10 @@ class OpenStream implements EventStream {
     return this.#nowMs() - this.#pieceSinceMs > stalledAfterMs;
   }
 
-  /** When its turn comes among all streams: an event for a thousand subscribers must not hold up everything else. */
+  /**
+   * Schedules the write in the budget that all streams share, so that an event for a thousand subscribers does not block other
+   * work.
+   */
   #writeSoon(): void {
     streamBudget.add(() => {
       this.#writePiece();
@@ -123,7 +131,7 @@ class OpenStream implements EventStream {
     this.#pieceSinceMs = this.#isFlushing ? this.#nowMs() : undefined;
     if (!this.#isFlushing) return;
     writeChunks(this.#response, piece, (error) => {
-      if (error) return; // "close" follows.
+      if (error) return; // A "close" event follows.
       this.#waitingFrames -= piece.length;
       this.#waitingBytes -= lengthOf(piece);
       this.#pieceSinceMs = undefined;
@@ -142,7 +150,7 @@ class OpenStream implements EventStream {
     if (!this.#isOpen) return;
     this.#isOpen = false;
     this.#frames = [];
-    clearInterval(this.#beat);
+    clearInterval(this.#heartbeatTimer);
     this.#options.onClose(reason);
   }
 }
@@ -151,7 +159,7 @@ function lengthOf(frames: readonly (Uint8Array | string)[]): number {
   return frames.reduce((sum, frame) => sum + frame.length, 0);
 }
 
-/** One server-sent event as Marathon writes it. `json` must be one line, as JSON.stringify gives it. */
+/** Formats a server-sent event as Marathon does. `json` must be a single line, as JSON.stringify produces. */
 export function sseFrame(eventType: string, json: string, id?: string): string {
   return `event: ${eventType}\r\ndata: ${json}\r\n${id === undefined ? "" : `id: ${id}\r\n`}\r\n`;
 }

@@ -33,7 +33,7 @@ async function rig(options: Partial<HttpAppOptions> = {}): Promise<Rig> {
   return { app, port, bugs, url: `http://127.0.0.1:${port}` };
 }
 
-/** Unlike fetch, leaves headers and bodies alone. */
+/** Unlike fetch, this does not modify headers or bodies. */
 function raw(
   port: number,
   path: string,
@@ -55,7 +55,7 @@ function raw(
   });
 }
 
-/** All that comes back for bytes as they are. */
+/** Sends raw bytes and returns everything that the server sends back. */
 function sent(port: number, bytes: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let answer = "";
@@ -65,7 +65,7 @@ function sent(port: number, bytes: string): Promise<string> {
   });
 }
 
-test("every event on a stream is one HTTP chunk: there are clients that take a chunk for an event", async () => {
+test("writes each stream event as one HTTP chunk, because some clients treat a chunk as an event", async () => {
   const { app, port } = await rig();
   app.route("GET", "/events", ({ response }) => {
     const stream = openEventStream(response, { contentType: "text/plain", onClose: () => {} });
@@ -83,7 +83,7 @@ test.each([
   ["http://proxied.example?b=1", "/?b=1 proxied.example"],
   ["http://name:password@proxied.example/v2", "/v2 proxied.example"],
   ["/v2/a?u=http://x/", "/v2/a?u=http://x/ here"],
-])("a request for the whole address %s is one for its path", async (target, seen) => {
+])("routes the absolute-form target %s by its path", async (target, seen) => {
   const { app, port } = await rig();
   app.route("GET", "/*", ({ raw: { url, headers } }) => textAnswer(200, `${url} ${headers.host}`));
   expect(await sent(port, `GET ${target} HTTP/1.1\r\nHost: here\r\nConnection: close\r\n\r\n`)).toMatch(
@@ -91,7 +91,7 @@ test.each([
   );
 });
 
-test("a client of IPv4 has an address of IPv4, also on a socket that takes both", async () => {
+test("reports an IPv4 client's address as IPv4 on a dual-stack socket", async () => {
   const app = createHttpApp({ errorPage: (error) => textAnswer(error.status, error.message) });
   app.route("GET", "/", ({ remoteAddress }) => textAnswer(200, remoteAddress));
   const { port, close } = await listenHttp({ host: "::ffff:127.0.0.1", port: 0, listener: app.listener });
@@ -115,7 +115,7 @@ test("routes by method and path, with encoded ids, 404, 405 with Allow, and HEAD
   expect((await raw(port, "/state")).headers["date"]).toBeDefined();
 });
 
-test("a handler that throws is a 500 that tells nothing, and a line in the log", async () => {
+test("a handler that throws causes a generic 500 and a log entry", async () => {
   const { app, port, bugs } = await rig();
   app.route("GET", "/x", () => {
     throw new Error("secret");
@@ -128,7 +128,7 @@ test.each([
   ["whole", "x"],
   ["packed", "x".repeat(2_000)],
   ["streamed", ["x"]],
-])("an answer (%s) with a header that can't be sent is a 500 and a line in the log", async (_name, body) => {
+])("a response (%s) with an invalid header causes a 500 and a log entry", async (_name, body) => {
   const { app, port, bugs } = await rig();
   app.route("GET", "/x", () => ({ status: 200, headers: { "X-Name": "→" }, body }));
   app.route("GET", "/y", () => textAnswer(200, "alive"));
@@ -137,7 +137,7 @@ test.each([
   expect((await raw(port, "/y")).body.toString()).toBe("alive");
 });
 
-test("a page or headers that can't be made break the connection, not the server", async () => {
+test("an error in the error page or headers closes the connection without crashing the server", async () => {
   let broken = true;
   const fail = (): never => {
     throw new Error("broken");
@@ -150,7 +150,7 @@ test("a page or headers that can't be made break the connection, not the server"
   expect((await raw(port, "/x")).status).toBe(200);
 });
 
-test("bodies have a limit, declared or not, packed or not", async () => {
+test("limits the body size, with or without Content-Length and compression", async () => {
   const { app, url } = await rig({ maxBodyBytes: 1_000 });
   app.route("POST", "/", async (request) => textAnswer(200, String((await request.readBody()).length)));
   const post = (body: string | Uint8Array<ArrayBuffer> | ReadableStream, headers: Record<string, string> = {}) =>
@@ -166,7 +166,7 @@ test("bodies have a limit, declared or not, packed or not", async () => {
   expect((await post("no gzip", { "Content-Encoding": "gzip" })).status).toBe(400);
 });
 
-test("bodies are read however they are packed, or refused for it", async () => {
+test("decodes supported content encodings and rejects others", async () => {
   const { app, url } = await rig();
   app.route("POST", "/", async (request) => textAnswer(200, Buffer.from(await request.readBody()).toString()));
   const post = (body: Uint8Array<ArrayBuffer>, encoding: string) =>
@@ -183,7 +183,7 @@ test("bodies are read however they are packed, or refused for it", async () => {
   expect([unknown.status, await unknown.text()]).toEqual([415, expect.stringContaining("lzma")]);
 });
 
-test("bodies from 1024 bytes are packed for those who accept it, whole and streamed", async () => {
+test("compresses whole and streamed bodies of at least 1024 bytes if the client accepts gzip", async () => {
   const { app, port } = await rig();
   const long = "mesos ".repeat(50_000);
   app.route("GET", "/short", () => textAnswer(200, "x".repeat(1_023)));
@@ -202,7 +202,7 @@ test("bodies from 1024 bytes are packed for those who accept it, whole and strea
   }
 });
 
-test("bodies streamed as bytes arrive as they are, across pauses", async () => {
+test("streams byte bodies unchanged, including across empty slices", async () => {
   const { app, port } = await rig();
   const whole = Uint8Array.from({ length: 200_000 }, (_, i) => (i * 7) % 256);
   function* pieces(): Iterable<Uint8Array> {
@@ -216,7 +216,7 @@ test("bodies streamed as bytes arrive as they are, across pauses", async () => {
   expect(Buffer.compare(body, whole)).toBe(0);
 });
 
-test("streamed answers leave room for others, wait for slow clients and stop when a client leaves", async () => {
+test("streamed responses yield to other requests, wait for slow clients and stop on disconnect", async () => {
   const { app, port } = await rig();
   let produced = 0;
   let stopped = 0;
@@ -241,7 +241,7 @@ test("streamed answers leave room for others, wait for slow clients and stop whe
     () => {
       const before = settled;
       settled = produced;
-      expect(produced).toBe(before); // The client reads nothing: production has come to a halt.
+      expect(produced).toBe(before); // The client is not reading, so the generator has stopped producing.
     },
     { interval: 100 },
   );
@@ -249,7 +249,7 @@ test("streamed answers leave room for others, wait for slow clients and stop whe
   await vi.waitFor(() => expect(stopped).toBe(1));
 });
 
-test("an answer whose body breaks is cut off, never ended as if it were whole", async () => {
+test("aborts a response whose body throws, so that it never looks complete", async () => {
   const { app, port, bugs } = await rig();
   function* broken(): Iterable<string> {
     yield "x".repeat(100_000);
@@ -260,7 +260,7 @@ test("an answer whose body breaks is cut off, never ended as if it were whole", 
   expect(String(bugs[0])).toBe("Error: view broke");
 });
 
-test("event streams: one frame for many, headers at once, closed when the client is too slow", async () => {
+test("event streams share frames, send headers immediately and close for slow clients", async () => {
   const { app, port, url } = await rig();
   const streams: EventStream[] = [];
   const closed: string[] = [];
@@ -294,14 +294,14 @@ test("event streams: one frame for many, headers at once, closed when the client
   slow.destroy();
 });
 
-test("the guard refuses foreign hosts, foreign origins that change something, and foreign scripts", async () => {
+test("the guard rejects unknown hosts, cross-origin writes and cross-site scripts", async () => {
   const guard = originGuard({ hosts: ["localhost", "127.0.0.1"], ports: () => [5050, 8080] });
   const status = (headers: Record<string, string>, method = "GET"): number => guard({ headers, method } as never)?.status ?? 200;
   const host = "localhost:8080";
   expect(status({ host })).toBe(200);
   expect(status({ host }, "POST")).toBe(200);
   expect(status({ host, origin: "http://127.0.0.1:5050" }, "POST")).toBe(200);
-  expect(status({})).toBe(200); // HTTP/1.0, as load balancers ask whether a server lives; a browser always says the Host.
+  expect(status({})).toBe(200); // Load balancer health checks use HTTP/1.0 without a Host header, which browsers always send.
   expect(status({ host, "sec-fetch-site": "cross-site", "sec-fetch-mode": "navigate" })).toBe(200);
   for (const foreign of ["evil.example", "evil.example:8080", ""]) expect(status({ host: foreign })).toBe(403);
   for (const origin of ["http://evil.example", "null", "http://localhost:3000", "https://localhost:8080"])
@@ -309,12 +309,12 @@ test("the guard refuses foreign hosts, foreign origins that change something, an
   expect(status({ host, "sec-fetch-site": "cross-site", "sec-fetch-mode": "no-cors" })).toBe(403);
 });
 
-test("the guard lets through who comes by a tunnel or a proxy of this machine, whose port is another one or unsaid", () => {
+test("the guard allows requests through a local tunnel or proxy with a different or default port", () => {
   const guard = originGuard({ hosts: ["localhost", "127.0.0.1"], ports: () => [8080] });
   const isRefused = (headers: Record<string, string>): boolean => guard({ headers, method: "POST" } as never) !== undefined;
   for (const host of ["localhost", "127.0.0.1", "localhost:9999"]) {
     expect(isRefused({ host })).toBe(false);
-    expect(isRefused({ host, origin: `http://${host}` })).toBe(false); // The page itself came that way.
+    expect(isRefused({ host, origin: `http://${host}` })).toBe(false); // The page itself was loaded through the tunnel.
     expect(isRefused({ host, origin: "http://localhost:3000" })).toBe(true);
   }
   expect(isRefused({ host: "evil.example", origin: "http://evil.example" })).toBe(true);

@@ -3,25 +3,28 @@ import type { Answer, taken } from "./answer.ts";
 
 export interface HttpRequest {
   readonly method: string;
-  /** As it came, still percent-encoded, without the query. */
+  /** The path as received: still percent-encoded, without the query. */
   readonly path: string;
   readonly query: URLSearchParams;
-  /** Decoded parts of a parametric route; the rest of a `*` route is `params["*"]`. */
+  /** The decoded route parameters. The remainder of a `*` route is in `params["*"]`. */
   readonly params: Readonly<Record<string, string | undefined>>;
   readonly headers: IncomingMessage["headers"];
   readonly remoteAddress: string;
-  /** Who was let in, where an app asks for that. */
+  /** The authenticated principal, if the app requires authentication. */
   readonly principal?: string | undefined;
-  /** The whole body. @throws HttpError 413 beyond the limit, 400 when the client went away */
+  /**
+   * Reads the whole body.
+   * @throws HttpError 413 above the limit, 400 if the client disconnected
+   */
   readBody(maxBytes?: number): Promise<Uint8Array>;
-  /** For streams and other answers that no {@link Answer} can give: use these and return {@link taken}. */
+  /** For streams and other responses that an {@link Answer} cannot express, use `raw` and `response` and return {@link taken}. */
   readonly raw: IncomingMessage;
   readonly response: ServerResponse;
 }
 
 export type Handler = (request: HttpRequest) => Answer | typeof taken | Promise<Answer | typeof taken>;
 
-/** Thrown by a handler: answered through the API's error page. */
+/** An error that a handler throws to respond with the API's error page. */
 export class HttpError extends Error {
   override readonly name = "HttpError";
   readonly status: number;
@@ -35,15 +38,15 @@ export class HttpError extends Error {
 }
 
 export interface HttpAppOptions {
-  /** How this API words an error: text for Mesos, `{message}` for Marathon. */
+  /** Formats an error for this API: text for Mesos, `{message}` for Marathon. */
   readonly errorPage: (error: HttpError, path: string) => Answer;
-  /** Default 64 MiB for every body that a route does not limit itself. */
+  /** The body size limit for routes that do not set their own. Default 64 MiB. */
   readonly maxBodyBytes?: number;
-  /** Looks at every request first; an answer refuses it. See `originGuard`. */
+  /** Runs before routing, and rejects a request by returning a response. See `originGuard`. */
   readonly guard?: (request: IncomingMessage) => Answer | undefined;
-  /** Added to every answer (not to those that a handler takes over). */
+  /** Added to every response, except those that a handler writes itself. */
   readonly headers?: (request: IncomingMessage) => Readonly<Record<string, string>>;
-  /** A handler threw something else than HttpError: answered 500, and told here. */
+  /** Called when a handler throws anything other than an HttpError. The client gets a 500. */
   readonly onBug?: (error: unknown, path: string) => void;
   /** Default true. */
   readonly gzip?: boolean;
@@ -51,9 +54,9 @@ export interface HttpAppOptions {
 
 export interface HttpApp {
   /**
-   * The most exact of the routes that fit a request answers it, whatever their order.
-   * @param methods "*" takes all
-   * @param path `/v2/tasks/:id` has any one part in the place of `:id`; `/v2/apps/*` fits all below `/v2/apps/`
+   * Adds a route. The most specific matching route handles a request, regardless of the order in which routes were added.
+   * @param methods "*" matches all methods
+   * @param path in `/v2/tasks/:id`, `:id` matches any one segment; `/v2/apps/*` matches everything below `/v2/apps/`
    */
   route(methods: string | readonly string[], path: string, handler: Handler): void;
   /** For `http.createServer` and LibprocessNode. */

@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 
 /**
- * Gives a request for a whole address (`GET http://HOST:PORT/path`, as proxies and some clients send it) the form of any other: the path
- * in `url`, and as Host the one of the address, which counts more than the header (RFC 9112, section 3.2.2).
+ * Rewrites an absolute-form request (`GET http://HOST:PORT/path`, which proxies and some clients send) to origin form. `url`
+ * becomes the path, and the target's host overrides the Host header (RFC 9112, section 3.2.2).
  */
 export function toOriginForm(request: IncomingMessage): void {
   const { url = "/" } = request;
@@ -33,15 +33,19 @@ export function useLastHeaderLines({ headers, rawHeaders }: IncomingMessage): vo
   }
 }
 
-/** Aborted once the answer is sent, or its reader has left before: whoever works for it can stop. */
+/**
+ * Returns a signal that is aborted when the response has been sent or the client has disconnected, so that work for it can stop.
+ */
 export function untilAnswered(response: ServerResponse): AbortSignal {
-  const over = new AbortController();
-  if (response.destroyed || response.closed) over.abort();
-  else response.once("close", () => over.abort());
-  return over.signal;
+  const controller = new AbortController();
+  if (response.destroyed || response.closed) controller.abort();
+  else response.once("close", () => controller.abort());
+  return controller.signal;
 }
 
-/** Where a request comes from. A socket for both IPv4 and IPv6 writes an address of IPv4 as one of IPv6, `::ffff:127.0.0.1`. */
+/**
+ * Returns the client's IP address. Strips the prefix that a dual-stack socket adds to IPv4 addresses, as in `::ffff:127.0.0.1`.
+ */
 export function clientAddress({ socket }: IncomingMessage): string {
   return (socket.remoteAddress ?? "").replace(/^::ffff:(?=\d+\.)/i, "");
 }

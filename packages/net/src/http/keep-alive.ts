@@ -6,11 +6,11 @@ import { createServer, type IncomingMessage, type RequestListener, type Server, 
 import type { Socket } from "node:net";
 
 interface ServerTimeouts {
-  /** Between a response and the next request. */
+  /** The time allowed between a response and the next request. */
   readonly idleMs: number;
-  /** From the first byte of a request to the end of its headers. */
+  /** The time allowed from the first byte of a request to the end of its headers. */
   readonly headersMs: number;
-  /** From the end of the headers to the end of the body. */
+  /** The time allowed from the end of the headers to the end of the body. */
   readonly bodyMs: number;
 }
 

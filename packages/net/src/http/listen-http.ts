@@ -8,27 +8,30 @@ import { SilentConnections } from "./silent-connections.ts";
 
 export interface HttpListening {
   readonly port: number;
-  /** Stops accepting, lets running answers finish for `graceMs` (default 2 s), then closes every connection. */
+  /** Stops accepting connections, gives responses in progress `graceMs` (default 2 s) to finish, then closes every connection. */
   close(graceMs?: number): Promise<void>;
 }
 
 export interface ListenHttpOptions {
   readonly host?: string;
   readonly port: number;
-  /** Of a unix socket, in place of host and port. */
+  /** Listens on this unix socket instead of the host and port. */
   readonly socketPath?: string;
   readonly listener: RequestListener;
-  /** Whether the process may end while nothing but this listens. */
+  /** Whether the process may exit while this server is still listening. */
   readonly mayEnd?: boolean;
   /** Whether a client may wait indefinitely before its first request. Otherwise Node.js closes the connection after about a minute. */
   readonly allowsSilentConnections?: boolean;
-  /** Absent: plain HTTP, whatever this process does elsewhere. */
+  /** If absent, this server uses plain HTTP, even if the process uses TLS elsewhere. */
   readonly tls?: Tls | undefined;
-  /** What an operator should know of peers, each of which may cause as many lines as it likes. */
+  /** Reports connection problems to the operator. A peer can trigger any number of calls. */
   readonly note?: (line: string, peer: string) => void;
 }
 
-/** An HTTP server (Marathon's; the master and agent share their port with libprocess). @throws the listen error as it is, or TlsProblem */
+/**
+ * Starts a standalone HTTP server, such as Marathon's. (The master and agent share their port with libprocess.)
+ * @throws the unmodified listen error, or TlsProblem
+ */
 export async function listenHttp({ tls, note = () => {}, ...options }: ListenHttpOptions): Promise<HttpListening> {
   const server = createKeepAliveServer((request, response) => {
     toOriginForm(request);
@@ -52,7 +55,7 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
   });
   if (options.mayEnd) port.unref();
   port.on("error", (error) => note(`cannot accept a connection: ${error.message}`, "new connections"));
-  server.emit("listening"); // It never listens itself, but only this event starts its timeouts and its list of connections.
+  server.emit("listening"); // The HTTP server never listens itself, but it needs this event to start its timeouts and connection tracking.
   const address = port.address();
   return {
     port: typeof address === "object" && address ? address.port : options.port,
@@ -65,7 +68,10 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
   };
 }
 
-/** The server's timeout for request headers starts when it gets the connection, so it gets the connection with the first byte. */
+/**
+ * Hands the connection to the server only when the first byte arrives, because the server's header timeout starts at the
+ * handover.
+ */
 function serveFromFirstByte(server: Server, socket: Socket): void {
   const close = (): void => void socket.destroy();
   socket.on("error", close).on("end", close);
@@ -76,12 +82,12 @@ function serveFromFirstByte(server: Server, socket: Socket): void {
   });
 }
 
-/** Connections become idle one after the other; to wait for the port alone would be to wait for their keep-alive. */
+/** Closes connections as they become idle. Otherwise shutdown would wait for their keep-alive timeouts. */
 async function closeConnections(server: Server, graceMs: number, closed: Promise<void>): Promise<void> {
   const timeout = setTimeout(() => server.closeAllConnections(), graceMs);
   const sweep = setInterval(() => server.closeIdleConnections(), 50);
   await closed;
   clearTimeout(timeout);
   clearInterval(sweep);
-  server.close(); // Ends its timers.
+  server.close(); // Stops the server's timers.
 }

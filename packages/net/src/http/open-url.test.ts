@@ -13,7 +13,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-/** A server that does with each connection what a test wants, once it has been asked. */
+/** Starts a server that calls the test's handler for each connection once a request has arrived. */
 async function serve(answer: (socket: Socket) => void): Promise<string> {
   const server = createServer((socket) => {
     sockets.add(socket);
@@ -27,7 +27,7 @@ async function serve(answer: (socket: Socket) => void): Promise<string> {
 
 const head = "HTTP/1.1 200 OK\r\n";
 
-test("an answer comes whole, also after a redirect whose own body never ends", async () => {
+test("returns the whole response, even after a redirect with an endless body", async () => {
   const last = await serve((socket) => socket.end(`${head}Content-Length: 2\r\n\r\n{}`));
   const first = await serve((socket) => socket.write(`HTTP/1.1 307 Moved\r\nLocation: ${last}\r\n\r\nand`));
   expect(await askUrl(first)).toMatchObject({ status: 200, text: "{}" });
@@ -36,7 +36,7 @@ test("an answer comes whole, also after a redirect whose own body never ends", a
 test.each([
   ["ann:s%3At", `Basic ${btoa("ann:s:t")}`],
   [":a.b.c", "Bearer a.b.c"],
-])("who asks stands before the host: %s", async (login, header) => {
+])("sends the credentials in the URL: %s", async (login, header) => {
   const server = createHttpServer((request, response) => response.end(request.headers.authorization)).listen(0, "127.0.0.1");
   servers.push(server);
   await once(server, "listening");
@@ -57,12 +57,12 @@ test.each<[string, (socket: Socket) => void, RegExp]>([
   ["speaks another protocol", (socket) => void socket.end("220 ready\r\n"), /Parse Error/],
   ["sends without end", endlessly, /larger than 1000000 bytes|no complete response/],
   ["leads in circles", (socket) => void socket.end(`HTTP/1.1 302 Found\r\nLocation: /x\r\n\r\n`), /too many redirects/],
-])("a server that %s is told in a sentence", async (_, answer, sentence) => {
+])("reports an error if the server %s", async (_, answer, message) => {
   const url = await serve(answer);
-  await expect(askUrl(url, { deadlineMs: 200, maxBytes: 1_000_000 })).rejects.toThrow(sentence);
+  await expect(askUrl(url, { deadlineMs: 200, maxBytes: 1_000_000 })).rejects.toThrow(message);
 });
 
-test("credentials stay with the host that they are for, unless its redirects are trusted", async () => {
+test("sends credentials only to the original host, unless redirects are trusted", async () => {
   const seen: string[] = [];
   const last = await serve((socket) => socket.end(`${head}Content-Length: 2\r\n\r\n{}`));
   const server = servers.at(-1);

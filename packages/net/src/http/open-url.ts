@@ -1,39 +1,42 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
 
-/** Without a byte for so long nobody answers any more. */
-const usualSilenceMs = 10_000;
-/** From a master that does not lead to the one that does is one. */
-const usualMaxRedirects = 5;
+/** A request times out after this long without data. */
+const defaultSilenceMs = 10_000;
+/** Being redirected from a non-leading master to the leader takes only one. */
+const defaultMaxRedirects = 5;
 
-export interface QuestionOptions {
-  /** What to send; without a `method` it is POSTed, and its absence is a GET. */
+export interface OpenUrlOptions {
+  /** The request body. `method` defaults to POST with a body and to GET without one. */
   readonly json?: string | undefined;
   readonly method?: "GET" | "POST" | "PUT" | "DELETE" | "OPTIONS" | undefined;
   readonly silenceMs?: number | undefined;
   /** Sent to every host, including the targets of redirects. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** The `Authorization` header, in place of a name and password in the URL. */
+  /** The `Authorization` header, which overrides credentials in the URL. */
   readonly authorization?: string | undefined;
-  /** Whether credentials go where redirects lead, too: a master says in this way who leads. */
+  /** Whether to also send credentials to redirect targets, which is needed when a master redirects to the leader. */
   readonly trustsRedirects?: boolean | undefined;
   /** Default 5. */
   readonly maxRedirects?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-interface WholeAnswerOptions extends Omit<QuestionOptions, "signal"> {
-  /** From the question to the last byte of the answer; absent: as long as it takes. */
+interface FetchTextOptions extends Omit<OpenUrlOptions, "signal"> {
+  /** The time limit for the whole request, up to the last byte of the response. Unlimited by default. */
   readonly deadlineMs?: number;
   readonly maxBytes?: number;
 }
 
-/** Larger than the state of the largest clusters; another program may send without end. */
-const usualMaxBytes = 400_000_000;
+/** Larger than the state of the largest clusters. The limit protects against a server that sends endless data. */
+const defaultMaxBytes = 400_000_000;
 
-/** The whole answer as text. @throws a sentence when nobody answers, or not in time, or too much */
+/**
+ * Requests a URL and returns the whole response as text.
+ * @throws if the server is unreachable, times out or sends too much
+ */
 export async function askUrl(
   url: string,
-  { deadlineMs, maxBytes = usualMaxBytes, ...options }: WholeAnswerOptions = {},
+  { deadlineMs, maxBytes = defaultMaxBytes, ...options }: FetchTextOptions = {},
 ): Promise<{ readonly status: number; readonly text: string; readonly headers: IncomingHttpHeaders }> {
   const signal = deadlineMs === undefined ? undefined : AbortSignal.timeout(deadlineMs);
   try {
@@ -50,28 +53,29 @@ async function textOf(answer: IncomingMessage, maxBytes: number): Promise<string
   let bytes = 0;
   for await (const chunk of answer as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > maxBytes) throw new Error(`the response is larger than ${maxBytes} bytes`); // Which closes the connection.
+    if (bytes > maxBytes) throw new Error(`the response is larger than ${maxBytes} bytes`); // Leaving the loop closes the connection.
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();
 }
 
 /**
- * An answer whose body still comes, after redirects. By `node:http`, which Node has loaded much sooner than its `fetch`.
- * @param url a name and password before the host are sent as basic authentication, and `:TOKEN` as a token. Credentials go to that host only, unless its
- * redirects are trusted
+ * Requests a URL, follows redirects, and returns the response with its body unread. Uses `node:http`, which loads much faster
+ * than `fetch`.
+ * @param url credentials before the host are sent as basic authentication, or `:TOKEN` as a bearer token. They are only sent to
+ * that host, unless redirects are trusted
  */
-export async function openUrl(url: string, options: QuestionOptions = {}): Promise<IncomingMessage> {
+export async function openUrl(url: string, options: OpenUrlOptions = {}): Promise<IncomingMessage> {
   let at = new URL(url);
   const { host } = at;
   const authorization = options.authorization === undefined ? loginOf(at) : { Authorization: options.authorization };
-  const { maxRedirects = usualMaxRedirects, trustsRedirects = false } = options;
+  const { maxRedirects = defaultMaxRedirects, trustsRedirects = false } = options;
   for (let i = 0; i <= maxRedirects; i++) {
     const response = await send(at, trustsRedirects || at.host === host ? authorization : {}, options);
     const { statusCode = 0, headers } = response;
     if (statusCode < 300 || statusCode > 399 || headers.location === undefined) return response;
-    if (maxRedirects === 0) return response; // Where it leads to is the answer.
-    response.on("error", () => {}).destroy(); // Its body may have no end.
+    if (maxRedirects === 0) return response; // The caller wants the redirect itself.
+    response.on("error", () => {}).destroy(); // The redirect's body could be endless.
     at = new URL(headers.location, at);
   }
   throw new Error(`too many redirects from ${shownUrl(url)}`);
@@ -80,7 +84,7 @@ export async function openUrl(url: string, options: QuestionOptions = {}): Promi
 async function send(
   url: URL,
   authorization: { readonly Authorization?: string },
-  { json, method = json === undefined ? "GET" : "POST", silenceMs = usualSilenceMs, signal, headers }: QuestionOptions,
+  { json, method = json === undefined ? "GET" : "POST", silenceMs = defaultSilenceMs, signal, headers }: OpenUrlOptions,
 ): Promise<IncomingMessage> {
   const type = json === undefined ? {} : { "Content-Type": "application/json" };
   const options = {
@@ -92,26 +96,26 @@ async function send(
     ...(signal && { signal }),
     ...(url.protocol === "https:"
       ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal)
-      : { agent: false }), // A kept connection may be closed by the server just when the next question is sent.
+      : { agent: false }), // No keep-alive: the server could close a pooled connection just as the next request is sent.
   };
   return new Promise((resolve, reject) => {
-    const asked = request(options, resolve);
-    asked.setTimeout(silenceMs, () => asked.destroy(new Error(`no response within ${silenceMs / 1000} s`)));
-    // A name with several addresses fails with an error for each, and no words of its own.
-    asked.on("error", (error: NodeJS.ErrnoException) => reject(error.message === "" ? new Error(error.code) : error));
-    asked.end(json);
+    const sent = request(options, resolve);
+    sent.setTimeout(silenceMs, () => sent.destroy(new Error(`no response within ${silenceMs / 1000} s`)));
+    // Connecting to a name with several addresses fails with an aggregate error that has an empty message.
+    sent.on("error", (error: NodeJS.ErrnoException) => reject(error.message === "" ? new Error(error.code) : error));
+    sent.end(json);
   });
 }
 
-/** The header for what stands before the host of a URL: `NAME:PASSWORD`, or `:TOKEN`. */
+/** Returns the Authorization header for the credentials in a URL: `NAME:PASSWORD` or `:TOKEN`. */
 export function loginOf({ username, password }: URL): { readonly Authorization?: string } {
   if (username === "" && password === "") return {};
   if (username === "") return { Authorization: `Bearer ${decodeURIComponent(password)}` };
   const pair = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
-  return { Authorization: `Basic ${Buffer.from(pair).toString("base64")}` }; // Commands start sooner without the module that has a word for it.
+  return { Authorization: `Basic ${Buffer.from(pair).toString("base64")}` }; // Not `basicAuthorization`, because importing its module would slow down CLI startup.
 }
 
-/** Without the name and password, for people. */
+/** Removes the credentials from a URL for display. */
 export function shownUrl(url: string): string {
   return url.replace(/^([a-z]+:\/\/)[^/@]*@/, "$1");
 }

@@ -5,7 +5,7 @@ import { rejectForeignPage } from "./origin-guard.ts";
 const isRejected = (method: string, headers: Record<string, string>): boolean =>
   rejectForeignPage({ method, headers: { host: "master:5050", ...headers } } as unknown as IncomingMessage) !== undefined;
 
-test("a page of another site changes nothing, our own and programs do", () => {
+test("rejects cross-origin writes, and allows same-origin pages and non-browser clients", () => {
   expect(isRejected("POST", { origin: "http://elsewhere" })).toBe(true);
   expect(isRejected("DELETE", { origin: "null" })).toBe(true);
   expect(isRejected("GET", { origin: "http://elsewhere" })).toBe(false);
@@ -13,7 +13,7 @@ test("a page of another site changes nothing, our own and programs do", () => {
   expect(isRejected("POST", { origin: "http://master:5050" })).toBe(false);
 });
 
-test("behind a proxy our own page says who it is", () => {
+test("recognizes the web UI behind a proxy", () => {
   const origin = "https://cluster.example";
   expect(isRejected("POST", { origin, "x-forwarded-host": "cluster.example" })).toBe(false);
   expect(isRejected("POST", { origin, "sec-fetch-site": "same-origin" })).toBe(false);

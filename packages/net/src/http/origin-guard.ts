@@ -2,17 +2,17 @@ import type { IncomingMessage } from "node:http";
 import { type Answer, textAnswer } from "./answer.ts";
 
 export interface OriginGuardOptions {
-  /** Names and addresses under which this machine's servers are reached: `127.0.0.1`, `localhost`. */
+  /** The names and addresses of this machine's servers, such as `127.0.0.1` and `localhost`. */
   readonly hosts: readonly string[];
-  /** Ports of the servers that belong together; their pages may call each other. The first is recommended to who is refused. */
+  /** The ports of related servers, whose pages may call each other. The error message suggests the first one. */
   readonly ports: () => readonly number[];
 }
 
 /**
- * Protects a server without passwords on a developer's machine from web pages: a foreign Host (DNS rebinding), and whatever a
- * browser marks as coming from a page that is not ours, is refused with 403. Programs that are not browsers send none of those headers;
- * load balancers that ask in HTTP/1.0 whether a server lives have not even a Host, which a browser always sends. The Host's port does
- * not count: a tunnel or a proxy of this machine has one of its own, and a page can't choose it.
+ * Protects an unauthenticated server on a developer's machine from malicious web pages. It responds with 403 to an unknown Host
+ * (DNS rebinding) and to requests that a browser marks as coming from another site. Non-browser clients send none of those
+ * headers, and HTTP/1.0 health checks from load balancers omit even the Host, which browsers always send. The Host's port is
+ * ignored, because a local tunnel or proxy has its own port and a page cannot choose it.
  */
 export function originGuard({ hosts, ports }: OriginGuardOptions): (request: IncomingMessage) => Answer | undefined {
   const isOurHost = (authority: string): boolean => hosts.includes(split(authority).host);
@@ -31,7 +31,8 @@ export function originGuard({ hosts, ports }: OriginGuardOptions): (request: Inc
     const isRead = request.method === "GET" || request.method === "HEAD";
     if (!isRead && origin !== undefined && !isOurOrigin(origin, host, isSecure) && !isOwnPage(request))
       return textAnswer(403, `Requests from the Origin "${origin}" are not allowed to make changes\n`);
-    // A script tag needs no Origin: browsers say by these two whether a foreign page asks (a followed link is a navigation).
+    // A script tag sends no Origin, so detect cross-site reads by these two headers. Following a link is a navigation and is
+    // allowed.
     const isForeign = request.headers["sec-fetch-site"] === "cross-site" && request.headers["sec-fetch-mode"] !== "navigate";
     if (isForeign) return textAnswer(403, "Cross-site read requests are not allowed\n");
     return undefined;
@@ -42,20 +43,20 @@ function isEncrypted({ socket }: Partial<IncomingMessage>): boolean {
   return socket !== undefined && "encrypted" in socket;
 }
 
-/** An authority's name or address, without the brackets of IPv6, and its port. */
+/** Splits an authority into its host, without IPv6 brackets, and its port. */
 function split(authority: string): { readonly host: string; readonly port: number } {
   const [, host = "", port = ""] = /^(\[[^\]]*\]|[^:]*)(?::(\d+))?$/.exec(authority.toLowerCase()) ?? [];
   return { host: host.replace(/^\[|\]$/g, ""), port: Number(port === "" ? 80 : port) };
 }
 
-/** Our pages say by a header of their own who they are: those of other sites can't send one without being let. */
+/** Checks for the web UI's CSRF header, which cross-origin pages cannot set without CORS permission. */
 function isOwnPage({ headers }: IncomingMessage): boolean {
   return headers["x-mesolite-page"] !== undefined;
 }
 
 /**
- * Refuses changes that a page of another site asks for in a reader's name. Browsers name that page in `Origin`, which differs from `Host` also for our own
- * page where a proxy is in between.
+ * CSRF protection: rejects state-changing requests from pages of other origins. Comparing `Origin` with `Host` is not enough,
+ * because behind a proxy they differ for the web UI too.
  */
 export function rejectForeignPage(request: IncomingMessage): Answer | undefined {
   const { method, headers } = request;

@@ -4,7 +4,10 @@ import { taken } from "./answer.ts";
 import type { HttpRequest } from "./http-app.ts";
 import { giveUpWhenStalled } from "./stalled-client.ts";
 
-/** Streams an opened file as the answer and closes it, whatever happens. Sends the size it had when it was opened, even if it grows. */
+/**
+ * Streams an open file as the response and always closes it. Sends only the size that the file had when it was opened, even if it
+ * grows.
+ */
 export async function sendFile(
   request: HttpRequest,
   handle: FileHandle,
@@ -23,7 +26,7 @@ export async function sendFile(
     response.end();
     return taken;
   }
-  // `end` is the last byte that is sent. A file that shrank meanwhile breaks the connection: its length was promised.
+  // `end` is inclusive. If the file has shrunk, the connection breaks, because its length has already been sent.
   giveUpWhenStalled(response);
   const stream = handle.createReadStream({ start: 0, end: size - 1 });
   pipeline(stream, response, (error) => {

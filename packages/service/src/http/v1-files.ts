@@ -1,5 +1,5 @@
 import { arrayParts, chunked, type ContentFormat, mediaTypes } from "@mesolite/http-api";
-import { type Answer, type AttachedFiles, entryPath, type FolderEntry, HttpError, maxReadBytes } from "@mesolite/net";
+import { type Answer, type AttachedFiles, entryPath, type DirectoryEntry, HttpError, maxReadBytes } from "@mesolite/net";
 import { agent, FileInfo, type master } from "@mesolite/wire";
 
 /** As many entries are encoded between two pauses as take about a millisecond. */
@@ -19,7 +19,7 @@ export async function answerListFiles(
   const listing = await files.list(path, undefined, signal);
   if (!listing) return { status: 404 };
   const { entries, total } = listing;
-  const toInfo = (entry: FolderEntry): FileInfo => toFileInfo(path, entry);
+  const toInfo = (entry: DirectoryEntry): FileInfo => toFileInfo(path, entry);
   const body =
     format === "json"
       ? chunked(listText(entries, toInfo))
@@ -27,13 +27,13 @@ export async function answerListFiles(
   return { status: 200, contentType: mediaTypes[format], headers: { "X-Total-Count": String(total) }, body };
 }
 
-function toFileInfo(folder: string, { name, mtime, ...entry }: FolderEntry): FileInfo {
+function toFileInfo(folder: string, { name, mtime, ...entry }: DirectoryEntry): FileInfo {
   return { path: entryPath(folder, name), ...entry, mtime: { nanoseconds: Math.round(mtime * 1e3) * 1e6 } };
 }
 
-type ToInfo = (entry: FolderEntry) => FileInfo;
+type ToInfo = (entry: DirectoryEntry) => FileInfo;
 
-function* listText(entries: readonly FolderEntry[], toInfo: ToInfo): Generator<string, void, undefined> {
+function* listText(entries: readonly DirectoryEntry[], toInfo: ToInfo): Generator<string, void, undefined> {
   yield '{"type":"LIST_FILES","list_files":{';
   if (entries.length > 0) {
     yield '"file_infos":';
@@ -43,7 +43,11 @@ function* listText(entries: readonly FolderEntry[], toInfo: ToInfo): Generator<s
 }
 
 /** @param empty the answer without entries: it ends with the length of its list, 0 */
-function* listBytes(empty: Uint8Array, entries: readonly FolderEntry[], toInfo: ToInfo): Generator<Uint8Array, void, undefined> {
+function* listBytes(
+  empty: Uint8Array,
+  entries: readonly DirectoryEntry[],
+  toInfo: ToInfo,
+): Generator<Uint8Array, void, undefined> {
   const pause = new Uint8Array(0);
   const batches: Uint8Array[] = [];
   for (let at = 0; at < entries.length; at += entriesPerPause) {

@@ -10,9 +10,9 @@ import { createHttpApp } from "../http/create-http-app.ts";
 import { listenHttp } from "../http/listen-http.ts";
 import { attachedFiles } from "./attached-files.ts";
 import { addFilesRoutes } from "./files-routes.ts";
-import { listingLimits } from "./folder-listings.ts";
+import { listingLimits } from "./directory-listings.ts";
 
-// Files looked at are counted: that is the work which must be shared, and must end.
+// Counts lstat calls, which are the work that must be shared and must be cancelled.
 const realLstat = fsPromises.lstat;
 const lstat = vi.spyOn(fsPromises, "lstat");
 syncBuiltinESMExports();
@@ -21,7 +21,7 @@ afterAll(() => {
   syncBuiltinESMExports();
 });
 
-/** More than a short listing has, and than pages have by default. */
+/** More entries than a short listing or a default page has. */
 const many = 1_500;
 const dir = mkdtempSync(join(tmpdir(), "mesolite-folder-"));
 const names = Array.from({ length: many }, (_, i) => `file-${(i * 7_919) % many}`);
@@ -38,18 +38,18 @@ afterEach(async () => {
   for (const close of closers.splice(0)) await close();
 });
 
-/** A turn of the event loop for each file: there are hundreds in which further requests, and the end of one, can come in. */
-function lookSlowly(): void {
+/** Delays each lstat by one event loop turn, so that other requests can arrive or be cancelled during a listing. */
+function statSlowly(): void {
   lstat.mockImplementation(async (path) => setImmediate().then(() => realLstat(path)));
 }
 
-/** Those of this test that are being read: the folder stays open as long as the work goes on. */
-function openFolders(): string[] {
+/** Returns the test's directories that are open. A directory stays open while its listing is in progress. */
+function openDirectories(): string[] {
   const links = readdirSync("/proc/self/fd").map((fd) => {
     try {
       return readlinkSync(`/proc/self/fd/${fd}`);
     } catch {
-      return ""; // Closed meanwhile.
+      return ""; // The descriptor has been closed since the listing.
     }
   });
   return links.filter((path) => path.startsWith(dir));
@@ -80,7 +80,7 @@ interface Paged {
   readonly entries: readonly { readonly path: string; readonly mode: string }[];
 }
 
-test("a page of a long folder tells how many there are, and looks only at what it shows", async () => {
+test("a page of a large directory has the total count and only stats its own entries", async () => {
   const { url } = await rig();
   const sorted = names.map((name) => `/box/many/${name}`).sort();
   const page = async (query: string): Promise<Paged> => (await fetch(`${url}?path=/box/many&${query}`)).json() as Promise<Paged>;
@@ -93,7 +93,7 @@ test("a page of a long folder tells how many there are, and looks only at what i
   expect(await page("offset=999999")).toEqual({ total: many, offset: 999_999, entries: [] });
 });
 
-test("a page may be of the names that contain a text, and a page of a file is the file itself, as ls has it", async () => {
+test("filters a page by substring, and lists a file as itself like ls", async () => {
   const { url } = await rig();
   const page = async (query: string): Promise<Paged> => (await fetch(`${url}?path=/box/many${query}`)).json() as Promise<Paged>;
   const { total, entries } = await page("&contains=E-99&limit=3");
@@ -109,12 +109,12 @@ test("a page may be of the names that contain a text, and a page of a file is th
   expect((await fetch(`${url}?path=/box/many/nope&limit=9`)).status).toBe(404);
 });
 
-test.each(["limit=-1", "limit=x", "offset=-1", "offset=1.5"])("%s is a 400 that names it", async (query) => {
+test.each(["limit=-1", "limit=x", "offset=-1", "offset=1.5"])("%s returns a 400 that names the parameter", async (query) => {
   const answer = await fetch(`${(await rig()).url}?path=/box/many&${query}`);
   expect([answer.status, (await answer.text()).split(":")[0]]).toEqual([400, query.split("=")[0]]);
 });
 
-test("a page has links that lead nowhere or outside too, as links: nothing but their own size and owner is told", async () => {
+test("a page lists dangling and outside links as links, with only their own size and owner", async () => {
   const { url } = await rig();
   const { entries } = (await (await fetch(`${url}?path=/box/links&limit=9`)).json()) as Paged;
   expect(entries.map(({ path, mode }) => `${path} ${mode[0]}`)).toEqual([
@@ -126,29 +126,29 @@ test("a page has links that lead nowhere or outside too, as links: nothing but t
   expect(await (await fetch(`${url}?path=/box/links`)).json()).toHaveLength(2);
 });
 
-test("readers that ask for the same folder at the same moment share the work", async () => {
+test("concurrent requests for the same directory share the work", async () => {
   const { url } = await rig();
-  lookSlowly();
+  statSlowly();
   const answers = await Promise.all(Array.from({ length: 10 }, () => fetch(`${url}?path=/box/many`)));
   for (const answer of answers) expect(await answer.json()).toHaveLength(many);
   expect(lstat).toHaveBeenCalledTimes(many);
 });
 
-test("the work ends with its reader", async () => {
+test("cancels the listing when the client disconnects", async () => {
   const { url, bugs } = await rig();
-  lookSlowly();
+  statSlowly();
   const leave = new AbortController();
   const answer = fetch(`${url}?path=/box/many`, { signal: leave.signal });
   answer.catch(() => {});
   await vi.waitFor(() => expect(lstat.mock.calls.length).toBeGreaterThan(0), { interval: 1 });
   leave.abort();
   await expect(answer).rejects.toThrow("aborted");
-  await vi.waitFor(() => expect(openFolders()).toEqual([]));
+  await vi.waitFor(() => expect(openDirectories()).toEqual([]));
   expect(lstat.mock.calls.length).toBeLessThan(many);
   expect(bugs).toEqual([]);
 });
 
-test("a whole listing has a bound, and says how many there are; pages go on beyond it", async () => {
+test("a full listing is truncated and reports the total, and pages reach the rest", async () => {
   const { url } = await rig({ whole: 100 });
   const whole = await fetch(`${url}?path=/box/many`);
   expect([whole.headers.get("x-total-count"), (await whole.json()) as unknown[]]).toEqual([`${many}`, expect.any(Array)]);
@@ -156,16 +156,16 @@ test("a whole listing has a bound, and says how many there are; pages go on beyo
   expect(((await (await fetch(`${url}?path=/box/many&offset=100&limit=9`)).json()) as Paged).entries).toHaveLength(9);
 });
 
-test("names beyond the bound of a folder are not counted, and a page has a bound of its own", async () => {
+test("does not count names beyond the directory limit, and limits the page size", async () => {
   const { url } = await rig({ names: 1_400, page: 7 });
   const { total, entries } = (await (await fetch(`${url}?path=/box/many&limit=100`)).json()) as Paged;
   expect([total, entries.length]).toEqual([1_400, 7]);
 });
 
-test("long listings that are still being sent leave no room for more; a page always has room, and so has who comes after", async () => {
+test("rejects a large listing while too many are in progress, but accepts pages and later requests", async () => {
   const { url } = await rig({ sent: many + 100 });
-  let goOn = (): void => {};
-  const asked = new Promise<void>((resolve) => (goOn = resolve));
+  let resume = (): void => {};
+  const asked = new Promise<void>((resolve) => (resume = resolve));
   lstat.mockImplementationOnce(async (path) => asked.then(() => realLstat(path)));
   const leave = new AbortController();
   const first = fetch(`${url}?path=/box/many`, { signal: leave.signal });
@@ -175,6 +175,6 @@ test("long listings that are still being sent leave no room for more; a page alw
   expect([refused.status, await refused.text()]).toEqual([503, expect.stringContaining("request a page with limit=")]);
   expect((await fetch(`${url}?path=/box/many&limit=9`)).status).toBe(200);
   leave.abort();
-  goOn();
+  resume();
   while ((await fetch(`${url}?path=/box/many`)).status !== 200);
 });

@@ -1,38 +1,39 @@
 import type { Dir, Dirent } from "node:fs";
 import { opendir, readdir } from "node:fs/promises";
-import { setImmediate as othersTurn } from "node:timers/promises";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { textOfBytes } from "./byte-names.ts";
 
-/** As many names are read or merged between two pauses as take a few milliseconds. */
+/** The number of names to read or merge before yielding to the event loop, which takes a few milliseconds. */
 const namesPerRead = 4096;
-/** As many are sorted at once: some 5 ms. */
+/** The number of names in one sorted run. Sorting them takes about 5 ms. */
 const namesPerRun = 8 * namesPerRead;
 
 /**
- * The names in a folder, a character a byte, sorted by their bytes.
- * @param most names at most are read: those that the file system gives first
+ * Returns the names in a directory, one character per byte, sorted bytewise.
+ * @param maxNames reading stops after this many names, in the order that the file system returns them
  */
-export async function folderNames(path: string, most: number, signal: AbortSignal): Promise<readonly string[]> {
+export async function directoryNames(path: string, maxNames: number, signal: AbortSignal): Promise<readonly string[]> {
   let runs: string[][];
   try {
-    runs = await readRuns(path, most, signal);
+    runs = await readRuns(path, maxNames, signal);
   } catch {
     signal.throwIfAborted();
-    // File systems that do not tell the kind of an entry: Node then looks at each by its name, which must be UTF-8.
-    runs = [(await readdir(path, "latin1")).slice(0, most).sort()];
+    // On file systems that do not report entry types, opendir makes Node stat each entry by name, which fails unless the name is
+    // UTF-8.
+    runs = [(await readdir(path, "latin1")).slice(0, maxNames).sort()];
   }
   return merged(runs, signal);
 }
 
-async function readRuns(path: string, most: number, signal: AbortSignal): Promise<string[][]> {
-  const folder = await opendir(path, { encoding: "latin1", bufferSize: namesPerRead });
+async function readRuns(path: string, maxNames: number, signal: AbortSignal): Promise<string[][]> {
+  const directory = await opendir(path, { encoding: "latin1", bufferSize: namesPerRead });
   try {
     const runs: string[][] = [];
-    for (let left = most; left > 0;) {
+    for (let left = maxNames; left > 0;) {
       const run: string[] = [];
       const wanted = Math.min(left, namesPerRun);
-      while (run.length < wanted && (await readSome(folder, run, Math.min(wanted, run.length + namesPerRead)))) {
-        await othersTurn();
+      while (run.length < wanted && (await readSome(directory, run, Math.min(wanted, run.length + namesPerRead)))) {
+        await nextTurn();
         signal.throwIfAborted();
       }
       if (run.length > 0) runs.push(run.sort());
@@ -40,24 +41,27 @@ async function readRuns(path: string, most: number, signal: AbortSignal): Promis
     }
     return runs;
   } finally {
-    await folder.close();
+    await directory.close();
   }
 }
 
-/** Reads on until there are `length` names. By callbacks, which take half the time of a promise for each. @returns false at the end */
-function readSome(folder: Dir, names: string[], length: number): Promise<boolean> {
+/**
+ * Reads until `names` has `length` entries. Uses callbacks, which are twice as fast as one promise per entry.
+ * @returns false at the end of the directory
+ */
+function readSome(directory: Dir, names: string[], length: number): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const next = (error: Error | null, entry: Dirent | null): void => {
       if (error) return reject(error);
       if (entry === null) return resolve(false);
-      if (names.push(entry.name) < length) folder.read(next);
+      if (names.push(entry.name) < length) directory.read(next);
       else resolve(true);
     };
-    folder.read(next);
+    directory.read(next);
   });
 }
 
-/** Two by two, since one sort of 100,000 names would hold the event loop for 40 ms. */
+/** Merges the runs pairwise, because sorting 100,000 names in one call would block the event loop for 40 ms. */
 async function merged(runs: readonly string[][], signal: AbortSignal): Promise<readonly string[]> {
   let lists = runs;
   while (lists.length > 1) {
@@ -75,13 +79,13 @@ async function mergeTwo(left: string[], right: string[], signal: AbortSignal): P
     const isLeft = r === right.length || (l < left.length && (left[l] as string) <= (right[r] as string));
     all.push((isLeft ? left[l++] : right[r++]) as string);
     if (all.length % namesPerRead > 0) continue;
-    await othersTurn();
+    await nextTurn();
     signal.throwIfAborted();
   }
   return all;
 }
 
-/** Those of the names that contain a text, whatever the case of its letters. */
+/** Returns the names that contain `text`, ignoring case. */
 export async function namesWith(text: string, names: readonly string[], signal: AbortSignal): Promise<readonly string[]> {
   if (text === "") return names;
   const wanted = text.toLowerCase();
@@ -89,7 +93,7 @@ export async function namesWith(text: string, names: readonly string[], signal: 
   for (const [i, name] of names.entries()) {
     if (textOfBytes(name).toLowerCase().includes(wanted)) found.push(name);
     if (i % namesPerRead > 0) continue;
-    await othersTurn();
+    await nextTurn();
     signal.throwIfAborted();
   }
   return found;
