@@ -2,9 +2,9 @@ import { markNextUnreachable } from "./agents/recovered-agents.ts";
 import { takeDownNext } from "./agents/take-down.ts";
 import { continueRemoval } from "./frameworks/remove.ts";
 import { continueAllocation } from "./offers/allocate.ts";
-import { continueGivingBack } from "./offers/give-back.ts";
-import { askNext } from "./offers/inverse-offers.ts";
-import { tellOperations } from "./operations/reconcile.ts";
+import { continueOfferRecovery } from "./offers/give-back.ts";
+import { continueInverseOffers } from "./offers/inverse-offers.ts";
+import { continueOperationReconciliation } from "./operations/reconcile.ts";
 import { wakeForFirst } from "./outbox/job-queue.ts";
 import { continueAccepting } from "./schedulers/call-queue.ts";
 import { type Job, type JobId, jobKey, type JobOf } from "./state/job.ts";
@@ -15,13 +15,13 @@ import type { Turn } from "./turn.ts";
 const slices: { readonly [Kind in Job["kind"]]: (turn: Turn, job: JobOf<Kind>) => void } = {
   allocate: continueAllocation,
   markUnreachable: markNextUnreachable,
-  giveBack: continueGivingBack,
+  giveBack: continueOfferRecovery,
   accept: continueAccepting,
   reconcile: continueAnswering,
   reconcileAll: tellLatest,
-  askAboutMaintenance: askNext,
+  askAboutMaintenance: continueInverseOffers,
   takeDown: takeDownNext,
-  reconcileOperations: tellOperations,
+  reconcileOperations: continueOperationReconciliation,
   removeFramework: continueRemoval,
 };
 

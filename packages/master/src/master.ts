@@ -43,16 +43,17 @@ import { statusUpdated } from "./tasks/update.ts";
 import { finishTurn, type Turn } from "./turn.ts";
 
 /**
- * The leading master as a state machine. One life: from its election, which is its first event, to the loss of its leadership.
+ * The leading master as a state machine. An instance covers one term, from its election (the first event) to the loss of
+ * leadership.
  *
- * Not taken in yet: resource providers. What schedulers and operators ask of these is refused with a sentence.
+ * Resource providers are not supported yet. Scheduler and operator calls that need them are rejected with an error message.
  */
 export class Master implements Core<MasterEvent, MasterEffect> {
-  /** For readers only: views take references to the records of one moment. */
+  /** Read-only outside the core. Views take a snapshot by holding references to its records. */
   readonly state: MasterState = newMasterState();
   private deciding = { allocator: new Allocator(), random: new Random(0) };
 
-  /** For readers only: shares, filters and totals of the metrics. */
+  /** Read-only outside the core. Provides shares, filters and totals for metrics. */
   get allocator(): Allocator {
     return this.deciding.allocator;
   }
@@ -68,7 +69,7 @@ export class Master implements Core<MasterEvent, MasterEffect> {
     return finishTurn(turn);
   }
 
-  /** Why a framework is not offered (more): the allocator's reasons by role and agent. Undefined for an unknown framework. */
+  /** Explains, by role and agent, why a framework gets no further offers. Returns undefined for an unknown framework. */
   explain(request: ExplainRequest, nowMs: number): readonly RoleExplanation[] | undefined {
     return this.allocator.explain(request, nowMs);
   }
@@ -80,15 +81,15 @@ function handle(turn: Turn, event: MasterEvent): void {
       return start(turn, event);
     case "messageReceived":
       countDriverMessage(turn, event.from, "received");
-      return throttle(turn, event) ? undefined : hear(turn, event);
+      return throttle(turn, event) ? undefined : handlePeerEvent(turn, event);
     case "linkBroken":
-      return throttle(turn, event) ? undefined : hear(turn, event);
+      return throttle(turn, event) ? undefined : handlePeerEvent(turn, event);
     case "throttleDue":
-      return takeThrottled(turn, event.key).forEach((due) => hear(turn, due));
+      return takeThrottled(turn, event.key).forEach((due) => handlePeerEvent(turn, due));
     case "authenticationEnded":
-      return hearWaiting(turn, authenticationEnded(turn, event));
+      return resumeRegistration(turn, authenticationEnded(turn, event));
     case "authenticationTimedOut":
-      return hearWaiting(turn, authenticationTimedOut(turn, event.pid));
+      return resumeRegistration(turn, authenticationTimedOut(turn, event.pid));
     case "schedulerSubscribed":
       return subscribeOverHttp(turn, event);
     case "schedulerCall":
@@ -136,7 +137,7 @@ function subscribeOverHttp(turn: Turn, { streamId, frameworkId, subscribe: wishe
   subscribe(turn, { connection: { kind: "http", streamId }, frameworkId, wishes, force: true });
 }
 
-function hear(turn: Turn, event: MessageReceived | LinkBroken): void {
+function handlePeerEvent(turn: Turn, event: MessageReceived | LinkBroken): void {
   if (event.kind === "messageReceived") {
     countDriverMessage(turn, event.from, "processed");
     return receive(turn, event);
@@ -146,8 +147,8 @@ function hear(turn: Turn, event: MessageReceived | LinkBroken): void {
   driverLinkBroken(turn, event.pid);
 }
 
-/** It is counted already. */
-function hearWaiting(turn: Turn, registration: MessageReceived | undefined): void {
+/** Processes a registration that was waiting for authentication. It has already been counted. */
+function resumeRegistration(turn: Turn, registration: MessageReceived | undefined): void {
   if (registration) receive(turn, registration);
 }
 
@@ -186,5 +187,5 @@ function reregisterTimedOut(turn: Turn, agentId: string): void {
 
 function offerTimedOut(turn: Turn, offerId: string): void {
   const offer = turn.state.offers.get(offerId);
-  if (isOutstanding(turn.state, offer)) rescindOffer(turn, offer, {}); // Refused in effect: without a filter it would be made again at once.
+  if (isOutstanding(turn.state, offer)) rescindOffer(turn, offer, {}); // Treated as a decline, because without a filter the offer would be made again immediately.
 }

@@ -2,7 +2,7 @@ import { err, ok, type Result } from "@mesolite/base";
 import { sumResources } from "@mesolite/resources";
 import type { OfferID, scheduler } from "@mesolite/wire";
 import { isOutstanding, outstandingOffers, takeOffer } from "../accounting/offers.ts";
-import { declineOffers, giveBack } from "../offers/give-back.ts";
+import { declineOffers, recoverOffers } from "../offers/give-back.ts";
 import type { Accept } from "../state/accept.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { OfferRecord } from "../state/offer.ts";
@@ -34,7 +34,7 @@ function begin(turn: Turn, framework: FrameworkRecord, accept: scheduler.Call_Ac
     log(turn, "warn", `ACCEPT of framework ${framework.id} uses invalid offers: ${bundle.error}`);
     // Recover the offers without a filter, but only for the next batch round, so that a framework that keeps making this mistake
     // cannot keep the allocator busy.
-    giveBack(turn, outstandingOffers(turn, framework, ids), { refuseSeconds: 0 });
+    recoverOffers(turn, outstandingOffers(turn, framework, ids), { refuseSeconds: 0 });
     return applyAccept(turn, framework, { ...begun, problem: bundle.error }, []);
   }
   const { offers } = bundle.value;

@@ -1,7 +1,7 @@
 import { patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { withdrawFrom } from "../offers/inverse-offers.ts";
+import { rescindAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { putAgent, putUnreachable } from "../registry/registry.ts";
 import { type AgentOrders, ordersOf } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
@@ -29,7 +29,7 @@ export function setAdminState(turn: Turn, id: string, given: AgentOrders): void 
     patchAgent(turn, id, orders);
     syncAgent(turn, id);
     if (!orders.deactivated) return;
-    withdrawFrom(turn, id);
+    rescindAgentInverseOffers(turn, id);
     for (const offer of offersOnAgent(turn, id)) if (!offer.accepted || orders.drain) rescindOffer(turn, offer);
   } else if (recovered) {
     persist(turn, putAgent({ ...recovered, ...orders }));

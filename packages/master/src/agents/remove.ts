@@ -6,7 +6,7 @@ import { countTerminalTask } from "../accounting/task-counters.ts";
 import { removeTask, tasksOnAgent } from "../accounting/tasks.ts";
 import { forgetAuthentication } from "../authentication/exchanges.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { forgetAsks } from "../offers/inverse-offers.ts";
+import { clearAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { publishAgentRemoved, publishTaskUpdated } from "../outbox/operator-events.ts";
 import { tell, tellStatus } from "../outbox/scheduler-events.ts";
 import { erase, keys } from "../registry/registry.ts";
@@ -29,7 +29,7 @@ export function removeAgent(turn: Turn, agent: AgentRecord, loss: AgentLoss): vo
   state.agents.delete(agent.id);
   turn.allocator.removeAgent(agent.id);
   for (const offer of offersOnAgent(turn, agent.id)) rescindOffer(turn, offer);
-  forgetAsks(turn, agent.id);
+  clearAgentInverseOffers(turn, agent.id);
   for (const task of tasksOnAgent(state, agent.id)) loseTask(turn, task, loss);
   for (const executor of executorsOnAgent(state, agent.id)) removeExecutor(turn, executor);
   loseOperations(turn, agent.id, loss.state);

@@ -1,7 +1,7 @@
 import type { AgentTraits } from "@mesolite/allocator";
 import { offerBan, syncOfferBan } from "../accounting/offer-ban.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
-import { forgetDeclineFilters, takeBack } from "../offers/give-back.ts";
+import { forgetDeclineFilters, rescindOffers } from "../offers/give-back.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import { log, type Turn } from "../turn.ts";
 
@@ -45,7 +45,7 @@ export function applyWhitelist(turn: Turn, hosts: readonly string[] | undefined)
     const agent = state.agents.get(agentId);
     return agent !== undefined && offerBan(state, agent) === "notListed";
   };
-  takeBack(
+  rescindOffers(
     turn,
     [...state.offers.values()].filter(({ agentId }) => isBanned(agentId)),
   );

@@ -2,7 +2,7 @@ import { patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
 import { resumeWhenRecovered } from "../offers/allocator-recovery.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { withdrawFrom } from "../offers/inverse-offers.ts";
+import { rescindAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { erase, keys, putUnreachable } from "../registry/registry.ts";
 import { type AgentOrders, ordersOf } from "../state/agent.ts";
 import { count, log, persist, setTimer, type Turn } from "../turn.ts";
@@ -21,7 +21,7 @@ export function agentDisconnected(turn: Turn, pid: string): void {
   patchAgent(turn, agent.id, { connected: false });
   syncAgent(turn, agent.id);
   for (const offer of offersOnAgent(turn, agent.id)) rescindOffer(turn, offer);
-  withdrawFrom(turn, agent.id);
+  rescindAgentInverseOffers(turn, agent.id);
   loseUncheckpointedTasks(turn, agent);
   setTimer(turn, turn.state.flags.agentReregisterTimeoutMs, { kind: "agentReregisterTimedOut", agentId: agent.id });
 }

@@ -1,6 +1,6 @@
 import { offersOfFramework } from "../accounting/offers.ts";
-import { forgetDeclineFilters, takeBack } from "../offers/give-back.ts";
-import { withdrawFromFramework } from "../offers/inverse-offers.ts";
+import { forgetDeclineFilters, rescindOffers } from "../offers/give-back.ts";
+import { rescindFrameworkInverseOffers } from "../offers/inverse-offers.ts";
 import { failoverTimeoutMs } from "../state/framework-info.ts";
 import { noConnection } from "../state/framework.ts";
 import { count, log, logPeer, setTimer, type Turn } from "../turn.ts";
@@ -28,8 +28,8 @@ export function driverLinkBroken(turn: Turn, pid: string): void {
   if (turn.nowMs - (connection.mendedAtMs ?? -Infinity) < relinkWindowMs) return driverDisconnected(turn, pid);
   frameworks.set(framework.id, { ...framework, connection: { ...connection, mendedAtMs: turn.nowMs } });
   turn.effects.push({ kind: "link", to: pid });
-  takeBack(turn, offersOfFramework(turn, framework.id)); // Some offers may have been lost in transit.
-  withdrawFromFramework(turn, framework.id);
+  rescindOffers(turn, offersOfFramework(turn, framework.id)); // Some offers may have been lost in transit.
+  rescindFrameworkInverseOffers(turn, framework.id);
 }
 
 export function driverDisconnected(turn: Turn, pid: string): void {
@@ -49,9 +49,9 @@ function disconnect(turn: Turn, frameworkId: string | undefined): void {
   forgetConnection(turn, framework.connection);
   putFramework(turn, { ...framework, phase: "disconnected", connection: noConnection(framework) });
   const offers = offersOfFramework(turn, framework.id);
-  takeBack(turn, offers);
+  rescindOffers(turn, offers);
   forgetDeclineFilters(turn, offers);
-  withdrawFromFramework(turn, framework.id);
+  rescindFrameworkInverseOffers(turn, framework.id);
   setTimer(turn, timeoutMs, { kind: "failoverTimedOut", frameworkId: framework.id });
 }
 
@@ -78,7 +78,7 @@ export function deactivateFramework(turn: Turn, pid: string, frameworkId: string
   log(turn, "info", `Framework ${frameworkId} (${framework.info.name}) deactivated: its driver aborted`);
   putFramework(turn, { ...framework, phase: "inactive" });
   const offers = offersOfFramework(turn, frameworkId);
-  takeBack(turn, offers);
+  rescindOffers(turn, offers);
   forgetDeclineFilters(turn, offers);
-  withdrawFromFramework(turn, frameworkId);
+  rescindFrameworkInverseOffers(turn, frameworkId);
 }

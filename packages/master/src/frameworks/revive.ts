@@ -1,6 +1,6 @@
 import { offersOfFramework } from "../accounting/offers.ts";
 import { forgetDeclineFilters } from "../offers/give-back.ts";
-import { forgetQuiet } from "../offers/inverse-offers.ts";
+import { clearInverseOfferFilters } from "../offers/inverse-offers.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import { count, log, type Turn } from "../turn.ts";
 
@@ -27,7 +27,7 @@ export function revive(turn: Turn, framework: FrameworkRecord, roles: readonly s
   const suppressedRoles = new Set([...framework.suppressedRoles].filter((role) => !isAffected.has(role)));
   turn.state.frameworks.set(framework.id, { ...framework, suppressedRoles });
   turn.allocator.revive(framework.id, affected);
-  forgetQuiet(turn, framework.id);
+  clearInverseOfferFilters(turn, framework.id);
   forgetDeclineFilters(
     turn,
     offersOfFramework(turn, framework.id).filter((offer) => isAffected.has(offer.role)),

@@ -1,7 +1,7 @@
 import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 import { offersOfFramework } from "../accounting/offers.ts";
-import { forgetDeclineFilters, giveBack, takeBack } from "../offers/give-back.ts";
-import { withdrawFromFramework } from "../offers/inverse-offers.ts";
+import { forgetDeclineFilters, recoverOffers, rescindOffers } from "../offers/give-back.ts";
+import { rescindFrameworkInverseOffers } from "../offers/inverse-offers.ts";
 import { deliver, heartbeatIntervalMs, tell } from "../outbox/scheduler-events.ts";
 import { registrationRights } from "../permissions/calls.ts";
 import { rightsProblem } from "../permissions/permission.ts";
@@ -99,11 +99,11 @@ function failOver(turn: Turn, known: FrameworkRecord, { connection: requested, w
     requested.kind === "driver" && driverPid(known) === requested.pid ? { ...requested, isBack: true as const } : requested;
   const isSame = addressOf(known.connection) === addressOf(connection);
   const offers = offersOfFramework(turn, known.id);
-  withdrawFromFramework(turn, known.id);
-  if (isSame) takeBack(turn, offers);
+  rescindFrameworkInverseOffers(turn, known.id);
+  if (isSame) rescindOffers(turn, offers);
   else {
     closeConnection(turn, known, "Framework failed over");
-    giveBack(turn, offers);
+    recoverOffers(turn, offers);
   }
   turn.allocator.setFrameworkActive(known.id, false, turn.nowMs); // Clears the filters of the previous subscription.
   forgetDeclineFilters(turn, offers);

@@ -7,7 +7,7 @@ import { describeFramework, failoverTimeoutMs } from "../state/framework-info.ts
 import { type FrameworkRecord, newFrameworkMetrics } from "../state/framework.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 
-/** Keeps a framework's new record, and tells the allocator and whoever listens. */
+/** Stores a framework's record and notifies the allocator and operator API subscribers. */
 export function putFramework(turn: Turn, framework: FrameworkRecord): void {
   const { state, allocator, nowMs } = turn;
   const before = state.frameworks.get(framework.id);
@@ -16,11 +16,11 @@ export function putFramework(turn: Turn, framework: FrameworkRecord): void {
   if (before) publishFrameworkUpdated(turn, framework);
   else publishFrameworkAdded(turn, framework);
   if (!before) return allocator.addFramework(framework.id, specOf(turn, framework), active, nowMs);
-  if (isDescribedAnew(before, framework)) allocator.updateFramework(framework.id, specOf(turn, framework), nowMs);
+  if (hasSpecChanged(before, framework)) allocator.updateFramework(framework.id, specOf(turn, framework), nowMs);
   allocator.setFrameworkActive(framework.id, active, nowMs);
 }
 
-function isDescribedAnew(before: FrameworkRecord, after: FrameworkRecord): boolean {
+function hasSpecChanged(before: FrameworkRecord, after: FrameworkRecord): boolean {
   return (
     before.info !== after.info ||
     before.suppressedRoles !== after.suppressedRoles ||
@@ -57,15 +57,16 @@ function minAllocatableOf(info: FrameworkInfo): ReadonlyMap<string, readonly Qua
   );
 }
 
-function alternativesOf({ min_allocatable_resources: least }: OfferFilters): readonly Quantities[] | undefined {
-  return least?.quantities?.map(({ quantities = {} }) =>
+function alternativesOf({ min_allocatable_resources: minimum }: OfferFilters): readonly Quantities[] | undefined {
+  return minimum?.quantities?.map(({ quantities = {} }) =>
     quantitiesFromNumbers(Object.fromEntries(Object.entries(quantities).map(([name, { value }]) => [name, value]))),
   );
 }
 
 /**
- * A framework that an agent knows and this master does not: it was subscribed to an earlier one. It has its failover timeout to
- * return, but at least the time that agents have: its scheduler may find the new master later than they do.
+ * Recovers a framework that an agent reports and that was subscribed to a previous master. It must resubscribe within its
+ * failover timeout or the agent reregistration timeout, whichever is longer, because its scheduler may find the new master later
+ * than the agents do.
  */
 export function recoverFramework(turn: Turn, id: string, info: FrameworkInfo): FrameworkRecord {
   const framework: FrameworkRecord = {

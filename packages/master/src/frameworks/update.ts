@@ -1,6 +1,6 @@
 import type { scheduler } from "@mesolite/wire";
 import { offersOfFramework } from "../accounting/offers.ts";
-import { forgetDeclineFilters, takeBack } from "../offers/give-back.ts";
+import { forgetDeclineFilters, rescindOffers } from "../offers/give-back.ts";
 import { describeFramework } from "../state/framework-info.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { Turn } from "../turn.ts";
@@ -8,7 +8,10 @@ import { broadcastFrameworkUpdate } from "./agent-messages.ts";
 import { putFramework } from "./sync.ts";
 import { frameworkProblem } from "./validate-framework.ts";
 
-/** UPDATE_FRAMEWORK. @returns why nothing has changed; undefined: the new description is in force */
+/**
+ * Handles UPDATE_FRAMEWORK.
+ * @returns an error message if the update was rejected, in which case nothing has changed
+ */
 export function updateFramework(
   turn: Turn,
   framework: FrameworkRecord,
@@ -22,7 +25,7 @@ export function updateFramework(
   putFramework(turn, updated);
   const offers = offersOfFramework(turn, framework.id);
   const roles = new Set(updated.roles);
-  takeBack(
+  rescindOffers(
     turn,
     offers.filter((offer) => !roles.has(offer.role)),
   );
@@ -36,7 +39,7 @@ export function updateFramework(
 }
 
 function changeProblem({ info }: FrameworkRecord, { framework_info: next }: scheduler.Call_UpdateFramework): string | undefined {
-  // Who authenticates need not name it again.
+  // An authenticated framework may omit its principal.
   if (next.principal !== undefined && info.principal !== next.principal) return "Changing framework's principal is not allowed.";
   if (info.user !== next.user) return `Updating 'FrameworkInfo.user' is not supported: the current value is '${info.user}'`;
   if ((info.checkpoint ?? false) !== (next.checkpoint ?? false)) {

@@ -5,19 +5,19 @@ import { constraintProblem } from "../offers/constraints.ts";
 import { type MasterFlags, mayHaveRole } from "../state/flags.ts";
 import { capabilitiesOf, maxFailoverTimeoutSeconds, rolesOf } from "../state/framework-info.ts";
 
-/** The parts of SUBSCRIBE and UPDATE_FRAMEWORK that are checked alike. */
-export type FrameworkWishes = Pick<scheduler.Call_Subscribe, "framework_info" | "suppressed_roles" | "offer_constraints">;
+/** The fields of SUBSCRIBE and UPDATE_FRAMEWORK that are validated the same way. */
+export type FrameworkSettings = Pick<scheduler.Call_Subscribe, "framework_info" | "suppressed_roles" | "offer_constraints">;
 
-/** Why a framework of this description cannot be had, whoever asks; undefined when it can. */
-export function frameworkProblem(flags: MasterFlags, wishes: FrameworkWishes): string | undefined {
-  const info = wishes.framework_info;
+/** Returns an error if the framework's settings are invalid. Authorization is checked separately. */
+export function frameworkProblem(flags: MasterFlags, settings: FrameworkSettings): string | undefined {
+  const info = settings.framework_info;
   return (
     frameworkIdProblem(info) ??
     rolesProblem(info) ??
     offerFiltersProblem(info) ??
     failoverTimeoutProblem(info) ??
-    wishedRolesProblem(wishes) ??
-    constraintProblem(wishes.offer_constraints, flags.offerConstraintsMaxProgramSize) ??
+    referencedRolesProblem(settings) ??
+    constraintProblem(settings.offer_constraints, flags.offerConstraintsMaxProgramSize) ??
     flagsProblem(flags, info)
   );
 }
@@ -28,7 +28,10 @@ function frameworkIdProblem(info: FrameworkInfo): string | undefined {
   return problem && `'FrameworkInfo.id' is invalid: ${problem}`;
 }
 
-/** Mesolite's own bound: each costs some 4 µs when the framework comes, changes and goes. Those of real frameworks have some hundreds. */
+/**
+ * A limit specific to Mesolite. Each role costs about 4 µs when the framework is added, updated or removed. Real frameworks have
+ * a few hundred roles.
+ */
 const maxRoles = 5_000;
 
 function rolesProblem(info: FrameworkInfo): string | undefined {
@@ -40,26 +43,26 @@ function rolesProblem(info: FrameworkInfo): string | undefined {
   }
   const roles = rolesOf(info);
   if (roles.length > maxRoles) return `'FrameworkInfo.roles' has ${roles.length} roles, more than the limit of ${maxRoles}`;
-  const twice = firstDuplicate(roles);
-  if (twice !== undefined) return `'FrameworkInfo.roles' contains duplicate items: ${twice}`;
+  const duplicate = firstDuplicate(roles);
+  if (duplicate !== undefined) return `'FrameworkInfo.roles' contains duplicate items: ${duplicate}`;
   const field = multiRole ? "roles" : "role";
   const problem = roles.map(validateRole).find((error) => error !== undefined);
   return problem && `'FrameworkInfo.${field}' contains an invalid role: ${problem}`;
 }
 
-/** Only the first: there may be very many. */
+/** Returns only the first duplicate, because there can be many. */
 function firstDuplicate(items: readonly string[]): string | undefined {
   const seen = new Set<string>();
   return items.find((item) => seen.size === seen.add(item).size);
 }
 
-/** Of all roles together. Mesolite's own bound: an offer that needs more different amounts than a few is no use to anyone. */
-const maxLeastAmounts = 1000;
+/** A limit specific to Mesolite on the quantities across all roles. A useful filter needs only a few. */
+const maxFilterQuantities = 1000;
 
 function offerFiltersProblem(info: FrameworkInfo): string | undefined {
   let amounts = 0;
-  for (const [role, { min_allocatable_resources: least }] of Object.entries(info.offer_filters ?? {})) {
-    for (const { quantities = {} } of least?.quantities ?? []) {
+  for (const [role, { min_allocatable_resources: minimum }] of Object.entries(info.offer_filters ?? {})) {
+    for (const { quantities = {} } of minimum?.quantities ?? []) {
       const entries = Object.entries(quantities);
       if (entries.length === 0)
         return `'FrameworkInfo.offer_filters' of role '${role}' contains an empty set of resource quantities`;
@@ -70,8 +73,8 @@ function offerFiltersProblem(info: FrameworkInfo): string | undefined {
       return `'FrameworkInfo.offer_filters' of role '${role}' is invalid: '${name}' is ${value}, expected a non-negative number`;
     }
   }
-  if (amounts <= maxLeastAmounts) return undefined;
-  return `'FrameworkInfo.offer_filters' has ${amounts} quantities, more than the limit of ${maxLeastAmounts}`;
+  if (amounts <= maxFilterQuantities) return undefined;
+  return `'FrameworkInfo.offer_filters' has ${amounts} quantities, more than the limit of ${maxFilterQuantities}`;
 }
 
 function failoverTimeoutProblem(info: FrameworkInfo): string | undefined {
@@ -80,11 +83,11 @@ function failoverTimeoutProblem(info: FrameworkInfo): string | undefined {
   return `'FrameworkInfo.failover_timeout' is ${seconds}: expected seconds from 0 to ${maxFailoverTimeoutSeconds.toExponential(1)}`;
 }
 
-function wishedRolesProblem(wishes: FrameworkWishes): string | undefined {
-  const roles = new Set(rolesOf(wishes.framework_info));
-  const suppressed = wishes.suppressed_roles?.find((role) => !roles.has(role));
+function referencedRolesProblem(settings: FrameworkSettings): string | undefined {
+  const roles = new Set(rolesOf(settings.framework_info));
+  const suppressed = settings.suppressed_roles?.find((role) => !roles.has(role));
   if (suppressed !== undefined) return `Suppressed role '${suppressed}' is not one of the framework's roles`;
-  const constrained = Object.keys(wishes.offer_constraints?.role_constraints ?? {}).find((role) => !roles.has(role));
+  const constrained = Object.keys(settings.offer_constraints?.role_constraints ?? {}).find((role) => !roles.has(role));
   return constrained === undefined
     ? undefined
     : `Offer constraints are given for role '${constrained}', which is not one of the framework's roles`;
@@ -94,6 +97,6 @@ function flagsProblem(flags: MasterFlags, info: FrameworkInfo): string | undefin
   if (!flags.rootSubmissions && info.user === "root") {
     return "User 'root' is not allowed to run frameworks without --root_submissions set";
   }
-  const stranger = rolesOf(info).find((role) => !mayHaveRole(flags.roles, role));
-  return stranger === undefined ? undefined : `Role '${stranger}' is not in the list of --roles that this master accepts`;
+  const unknownRole = rolesOf(info).find((role) => !mayHaveRole(flags.roles, role));
+  return unknownRole === undefined ? undefined : `Role '${unknownRole}' is not in the list of --roles that this master accepts`;
 }

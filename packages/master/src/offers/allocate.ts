@@ -2,34 +2,34 @@ import { goOnLater } from "../outbox/job-queue.ts";
 import { sliceOf } from "../state/flags.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { makeOffers } from "./create-offers.ts";
-import { askAboutMaintenance } from "./inverse-offers.ts";
+import { sendInverseOffers } from "./inverse-offers.ts";
 
 /**
- * How long a run waits for more to happen, in milliseconds. Freed resources have to be offered again within 20 ms; a few
- * milliseconds let the updates of one burst share a run.
+ * How long an urgent run waits for further changes. Freed resources must be offered again within 20 ms, and a few milliseconds
+ * let a burst of updates share one run.
  */
 const coalesceMs = 5;
 
-/** After every step: when it left something that must not wait for the batch, a run comes soon. */
+/** Called after every step. Schedules an allocation run if there is work that should not wait for the batch. */
 export function scheduleAllocation(turn: Turn): void {
   if (turn.state.allocationScheduled || !turn.allocator.hasUrgentWork) return;
   turn.state.allocationScheduled = true;
   setTimer(turn, coalesceMs, { kind: "allocationDue", batch: false });
 }
 
-/** At most 200 agents, which with their offers take some 6 ms: see `maxLooks` of the allocator. */
-const looksPerSlice = 4_000;
+/** Allows at most 200 agents per slice, which take about 6 ms including their offers. See the allocator's `maxLooks`. */
+const evaluationsPerSlice = 4_000;
 
 /**
- * One allocation run: the batch every --allocation_interval, or only what is urgent. A long one is cut into slices, between which
- * other events have their turn; a run that is due meanwhile begins when the one under way is over.
+ * Starts an allocation run: either the batch that runs every --allocation_interval, or an urgent run. A long run is split into
+ * slices so that other events can be processed. A run that becomes due meanwhile starts after the current one finishes.
  */
 export function runAllocation(turn: Turn, batch: boolean): void {
   const { state, allocator } = turn;
   if (batch) {
     setTimer(turn, state.flags.allocationIntervalMs, { kind: "allocationDue", batch: true });
-    askAboutMaintenance(turn);
-  } else state.allocationScheduled = false; // While a run is under way, urgent work arms this again until it is over.
+    sendInverseOffers(turn);
+  } else state.allocationScheduled = false; // While a run is in progress, urgent work keeps rescheduling this timer.
   if (!allocator.isRoundUnderWay) return beginRun(turn, batch);
   state.batchWaits ||= batch;
 }
@@ -39,7 +39,7 @@ function beginRun(turn: Turn, batch: boolean): void {
   runSlice(turn, batch);
 }
 
-/** The next slice of the run under way, or the batch that waited for it. */
+/** Runs the next slice of the current run, or starts the batch that was waiting for it. */
 export function continueAllocation(turn: Turn): void {
   if (turn.allocator.isRoundUnderWay) return runSlice(turn, true);
   if (turn.state.batchWaits) beginRun(turn, true);
@@ -48,7 +48,7 @@ export function continueAllocation(turn: Turn): void {
 function runSlice(turn: Turn, batch: boolean): void {
   const { state, allocator, nowMs, random } = turn;
   if (batch && !allocator.isRoundUnderWay) state.batchWaits = false;
-  const maxLooks = sliceOf(state.flags, looksPerSlice);
+  const maxLooks = sliceOf(state.flags, evaluationsPerSlice);
   makeOffers(turn, allocator.allocate({ nowMs, random, scope: batch ? "all" : "urgent", maxLooks }));
   if (allocator.isRoundUnderWay || state.batchWaits) goOnLater(turn, { kind: "allocate" });
 }

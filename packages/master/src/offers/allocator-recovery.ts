@@ -1,8 +1,8 @@
 import type { MasterState } from "../state/master-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 
-// After a failover the first agents to return could all go to roles beyond their quota, because the guarantees of others look
-// unsatisfiable. So, when there is any quota, nothing is offered until most agents are back.
+// Pauses offers after a failover until most agents have reregistered, if any quota is set. Otherwise the first agents could all
+// be allocated beyond quota, because other roles' guarantees would look unsatisfiable.
 
 export function pauseForRecovery(turn: Turn): void {
   const { state, allocator } = turn;
@@ -14,15 +14,15 @@ export function pauseForRecovery(turn: Turn): void {
   log(turn, "info", `Quotas are set, so offers are paused until ${needed} agents have registered (the registry lists ${all})`);
 }
 
-/** Called when there is an agent more, or when one of the registry will not come back. */
+/** Called when an agent is added, or when an agent in the registry is known not to return. */
 export function resumeWhenRecovered({ state, allocator }: Turn): void {
   if (!allocator.isPaused) return;
   const settled = state.recoveredAgentCount - state.recoveredAgents.size;
-  // Of the agents that are there, new ones count too: they may stand in the place of old ones that never come back.
+  // New agents count too, because they may replace old ones that never come back.
   if (Math.max(settled, state.agents.size) >= neededAgents(state)) allocator.resume();
 }
 
-/** Rounded down, so that one missing agent does not stop a cluster of two. */
+/** Rounded down, so that one missing agent does not block a cluster of two. */
 function neededAgents({ flags, recoveredAgentCount }: MasterState): number {
   return Math.floor(flags.allocatorAgentRecoveryFactor * recoveredAgentCount);
 }

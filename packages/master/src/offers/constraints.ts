@@ -5,14 +5,14 @@ import type { AgentRecord } from "../state/agent.ts";
 
 type RoleConstraints = scheduler.OfferConstraints_RoleConstraints;
 
-/** Whether an agent may be offered under a role's constraints: one of its groups holds as a whole. No groups: every agent may. */
+/** Whether an agent satisfies all constraints of at least one of the role's groups. Without groups, every agent qualifies. */
 function meetsConstraints(info: AgentInfo | undefined, constraints: RoleConstraints | undefined): boolean {
   const groups = constraints?.groups ?? [];
   if (!info || groups.length === 0) return true;
   return groups.some((group) => (group.attribute_constraints ?? []).every((constraint) => holds(info, constraint)));
 }
 
-/** What is wrong with offer constraints, or undefined. */
+/** Returns an error if the offer constraints are invalid. */
 export function constraintProblem(
   constraints: scheduler.OfferConstraints | undefined,
   maxProgramSize: number,
@@ -21,7 +21,7 @@ export function constraintProblem(
     for (const { attribute_constraints = [] } of groups) {
       if (attribute_constraints.length === 0) return "A group of offer constraints is empty";
       const problems = attribute_constraints.map((constraint) => problemOf(constraint, maxProgramSize));
-      const problem = problems.find((sentence) => sentence !== undefined);
+      const problem = problems.find((error) => error !== undefined);
       if (problem !== undefined) return problem;
     }
   }
@@ -42,7 +42,7 @@ function problemOf({ selector, predicate }: scheduler.AttributeConstraint, maxPr
     : undefined;
 }
 
-/** Text predicates hold for attributes that are not text. */
+/** Text predicates are always true for non-text attributes. */
 function holds(info: AgentInfo, { selector, predicate }: scheduler.AttributeConstraint): boolean {
   const values = valuesOf(info, selector);
   if (predicate.exists) return values.length > 0;
@@ -57,7 +57,7 @@ function holds(info: AgentInfo, { selector, predicate }: scheduler.AttributeCons
   return false;
 }
 
-/** The selected values; undefined stands for one that is not text. */
+/** Returns the selected values, with undefined for each non-text value. */
 function valuesOf(info: AgentInfo, selector: scheduler.AttributeConstraint_Selector): readonly (string | undefined)[] {
   if (selector.attribute_name !== undefined) {
     return (info.attributes ?? []).filter(({ name }) => name === selector.attribute_name).map(textOf);
@@ -79,7 +79,7 @@ function textOf(attribute: Attribute): string | undefined {
   return attribute.type === "TEXT" ? attribute.text?.value : undefined;
 }
 
-/** A framework's offer constraints against the agents as they are when it is asked. */
+/** Evaluates a framework's offer constraints against the current agent records. */
 export class ConstraintExclusion implements AgentExclusion {
   private readonly agents: ReadonlyMap<string, AgentRecord>;
   private readonly constraints: scheduler.OfferConstraints;

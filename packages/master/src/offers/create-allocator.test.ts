@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { parseMinAllocatable } from "./create-allocator.ts";
 
-it("reads alternatives", () => {
+it("parses alternatives", () => {
   expect(parseMinAllocatable("cpus:0.01|mem:32;disk:1")).toMatchObject({
     ok: true,
     value: [
@@ -15,6 +15,6 @@ it("reads alternatives", () => {
   expect(parseMinAllocatable("")).toMatchObject({ ok: true, value: [] });
 });
 
-it("says what is wrong with others", () => {
+it("reports invalid input", () => {
   expect(parseMinAllocatable("cpus:0.01|garbage")).toMatchObject({ ok: false, error: expect.stringContaining("garbage") });
 });

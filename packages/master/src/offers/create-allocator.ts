@@ -4,11 +4,11 @@ import { parseResources, type Quantities, quantitiesOf } from "@mesolite/resourc
 import type { MasterInfo } from "@mesolite/wire";
 import type { MasterFlags } from "../state/flags.ts";
 
-/** The allocator as the master's flags want it. */
+/** Creates an allocator from the master's flags. */
 export function makeAllocator(flags: MasterFlags, info: MasterInfo): Allocator {
-  const least = parseMinAllocatable(flags.minAllocatableResources);
+  const minimum = parseMinAllocatable(flags.minAllocatableResources);
   return new Allocator({
-    minAllocatable: must(least.ok ? least.value : undefined, "valid --min_allocatable_resources"), // Whoever reads flags has checked it.
+    minAllocatable: must(minimum.ok ? minimum.value : undefined, "valid --min_allocatable_resources"), // Validated when the flags were parsed.
     fairSharingExcluded: flags.fairSharingExcludedResourceNames,
     filterGpuResources: flags.filterGpuResources,
     allocationIntervalMs: flags.allocationIntervalMs,
@@ -17,7 +17,9 @@ export function makeAllocator(flags: MasterFlags, info: MasterInfo): Allocator {
   });
 }
 
-/** --min_allocatable_resources: alternatives separated by "|", as in "cpus:0.01|mem:32"; none: anything may be offered. */
+/**
+ * Parses --min_allocatable_resources: alternatives separated by "|", as in "cpus:0.01|mem:32". An empty value means no minimum.
+ */
 export function parseMinAllocatable(text: string): Result<readonly Quantities[]> {
   const alternatives: Quantities[] = [];
   for (const alternative of text.split("|")) {

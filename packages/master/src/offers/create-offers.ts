@@ -11,7 +11,7 @@ import type { FrameworkRecord } from "../state/framework.ts";
 import type { OfferRecord } from "../state/offer.ts";
 import { setTimer, type Turn } from "../turn.ts";
 
-/** Makes offers of one run's allocations and tells each framework all of its own in one event. */
+/** Turns a run's allocations into offers and sends each framework its offers in one event. */
 export function makeOffers(turn: Turn, allocations: readonly Allocation[]): void {
   const byFramework = new Map<string, Offer[]>();
   for (const allocation of allocations) {
@@ -21,10 +21,10 @@ export function makeOffers(turn: Turn, allocations: readonly Allocation[]): void
     if (offers) offers.push(offer);
     else byFramework.set(allocation.frameworkId, [offer]);
   }
-  for (const [frameworkId, offers] of byFramework) tellOffers(turn, frameworkId, offers);
+  for (const [frameworkId, offers] of byFramework) sendOffers(turn, frameworkId, offers);
 }
 
-function tellOffers(turn: Turn, frameworkId: string, offers: readonly Offer[]): void {
+function sendOffers(turn: Turn, frameworkId: string, offers: readonly Offer[]): void {
   const framework = turn.state.frameworks.get(frameworkId);
   if (!framework) return;
   framework.metrics.offersSent += offers.length;
@@ -32,7 +32,7 @@ function tellOffers(turn: Turn, frameworkId: string, offers: readonly Offer[]): 
   tell(turn, framework, { type: "OFFERS", offers: { offers: shown } });
 }
 
-/** Undefined when framework or agent cannot take part any more: the resources go back. */
+/** Recovers the resources and returns undefined if the framework is no longer active or the agent is no longer connected. */
 function makeOffer(turn: Turn, allocation: Allocation): Offer | undefined {
   const { state, allocator, nowMs } = turn;
   const framework = state.frameworks.get(allocation.frameworkId);
@@ -65,7 +65,7 @@ function describe(turn: Turn, id: string, framework: FrameworkRecord, agent: Age
   };
 }
 
-/** Where an agent's own API is. */
+/** Returns the URL of the agent's API. */
 export function urlOf({ pid: text, info: { hostname } }: AgentRecord): Offer["url"] {
   const pid = parsePid(text);
   return pid && { scheme: "http", address: { hostname, ip: pid.ip, port: pid.port }, path: `/${pid.id}` };

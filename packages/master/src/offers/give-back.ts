@@ -7,20 +7,20 @@ import { addressOf, type FrameworkRecord } from "../state/framework.ts";
 import type { OfferRecord, ReturningOffer } from "../state/offer.ts";
 import { count, log, type Turn } from "../turn.ts";
 
-/** How many offers one step gives back: a few milliseconds' worth. */
+/** The number of offers that one step recovers, which takes a few milliseconds. */
 const sliceSize = 200;
 
 /**
- * Makes the resources of offers free again, of very many in slices: 10,000 take some 50 ms. Until its turn comes an offer stands in the
- * books, but nobody can use it any more. What waits is bounded by the number of offers.
+ * Returns the offers' resources to the allocator, in slices because 10,000 offers take about 50 ms. A queued offer stays recorded
+ * but can no longer be accepted. The queue is limited by the number of offers.
  */
-export function giveBack(turn: Turn, offers: readonly OfferRecord[], filter?: DeclineFilter): void {
+export function recoverOffers(turn: Turn, offers: readonly OfferRecord[], filter?: DeclineFilter): void {
   const how = { filter };
   enqueue(turn, offers, () => how);
 }
 
-/** `giveBack` for offers of which their frameworks do not know yet that they end: they are told, unless they have another connection by then. */
-export function takeBack(turn: Turn, offers: readonly OfferRecord[]): void {
+/** Like `recoverOffers`, but also sends RESCIND to each framework unless its connection has changed by then. */
+export function rescindOffers(turn: Turn, offers: readonly OfferRecord[]): void {
   enqueue(turn, offers, ({ frameworkId }) => {
     const framework = turn.state.frameworks.get(frameworkId);
     if (framework) framework.metrics.offersRescinded++;
@@ -30,20 +30,20 @@ export function takeBack(turn: Turn, offers: readonly OfferRecord[]): void {
 }
 
 /**
- * Declining does not count any more: since then the framework revived or disconnected, or the agent changed. As the allocator's filters
- * end, so those of these offers whose turn is yet to come go back without one.
+ * Drops the decline filters of offers that are still queued for recovery. Call it whenever the allocator's filters are cleared:
+ * when the framework revives or disconnects, or the agent changes.
  */
 export function forgetDeclineFilters(turn: Turn, offers: readonly OfferRecord[]): void {
   const { returningOffers } = turn.state;
   for (const { id } of offers) {
     const how = returningOffers.get(id);
-    if (how?.filter) returningOffers.set(id, { ...how, filter: undefined }); // Its turn stays.
+    if (how?.filter) returningOffers.set(id, { ...how, filter: undefined }); // Keeps its position in the queue.
   }
 }
 
 /**
- * Takes one offer back from its framework at once, and tells it. One that is on its way back already ends in the way that it has; of an
- * accepted one the framework has nothing any more: the tasks that are yet to be launched on it are dropped.
+ * Rescinds one offer immediately. An offer that is already queued for recovery is completed as it was queued. For the remainder
+ * of an accepted offer no RESCIND is sent, and the tasks still to be launched on it are dropped.
  */
 export function rescindOffer(turn: Turn, offer: OfferRecord, filter?: DeclineFilter): void {
   const how = turn.state.returningOffers.get(offer.id);
@@ -58,12 +58,12 @@ export function rescindOffer(turn: Turn, offer: OfferRecord, filter?: DeclineFil
 
 function enqueue(turn: Turn, offers: readonly OfferRecord[], howOf: (offer: OfferRecord) => ReturningOffer): void {
   const { returningOffers } = turn.state;
-  const isUnderWay = returningOffers.size > 0;
+  const isInProgress = returningOffers.size > 0;
   for (const offer of offers) if (isOutstanding(turn.state, offer)) returningOffers.set(offer.id, howOf(offer));
-  if (!isUnderWay) continueGivingBack(turn);
+  if (!isInProgress) continueOfferRecovery(turn);
 }
 
-export function continueGivingBack(turn: Turn): void {
+export function continueOfferRecovery(turn: Turn): void {
   let left = sliceOf(turn.state.flags, sliceSize);
   for (const [id, how] of turn.state.returningOffers) {
     if (left-- === 0) return goOnLater(turn, { kind: "giveBack" });
@@ -80,8 +80,8 @@ function finish(turn: Turn, offer: OfferRecord, { filter, toldOn }: ReturningOff
 }
 
 /**
- * Gives offers back. What one framework declines others get with the next batch, so that one that declines without a filter cannot
- * keep the allocator busy.
+ * Handles DECLINE. Other frameworks get the resources only in the next batch round, so that a framework that declines without a
+ * filter cannot keep the allocator busy.
  */
 export function declineOffers(
   turn: Turn,
@@ -97,5 +97,5 @@ export function declineOffers(
     else log(turn, "warn", `Framework ${framework.id} declined offer ${id}, which is not one of its outstanding offers`);
   }
   framework.metrics.offersDeclined += declined.size;
-  giveBack(turn, [...declined], declineFilterOf(filters));
+  recoverOffers(turn, [...declined], declineFilterOf(filters));
 }

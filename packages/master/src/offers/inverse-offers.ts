@@ -11,25 +11,28 @@ import { timeInfo } from "../state/task-status.ts";
 import { log, type Turn } from "../turn.ts";
 import { urlOf } from "./create-offers.ts";
 
-// Inverse offers: frameworks that hold something on a machine with scheduled maintenance are asked whether they give it back in time. Whatever
-// they answer, nothing is taken from them: the operator sees the answers.
+// Inverse offers ask frameworks with resources on a machine scheduled for maintenance whether they will release them in time. The
+// responses are only shown to the operator; the master never takes resources away.
 
-/** How many agents one step looks at: a few milliseconds' worth. */
+/** The number of agents that one step processes, which takes a few milliseconds. */
 const sliceSize = 200;
 
-/** With each batch of offers: whoever holds something new there is asked, and who has answered is asked again when its filter is over. */
-export function askAboutMaintenance(turn: Turn): void {
+/**
+ * Runs with each batch round. Sends inverse offers to new resource holders, and again to frameworks that responded and whose
+ * filter has expired.
+ */
+export function sendInverseOffers(turn: Turn): void {
   const { machines, agents, jobs } = turn.state;
   if (machines.size === 0 || jobs.has("askAboutMaintenance")) return;
   const concerned = [...agents.values()].filter((agent) => agent.unavailability && isActive(agent));
-  if (concerned.length > 0) askNext(turn, { kind: "askAboutMaintenance", agentIds: concerned.map(({ id }) => id) });
+  if (concerned.length > 0) continueInverseOffers(turn, { kind: "askAboutMaintenance", agentIds: concerned.map(({ id }) => id) });
 }
 
-/** Asks about the next agents; each framework hears of all of them in one event. */
-export function askNext(turn: Turn, { agentIds }: JobOf<"askAboutMaintenance">): void {
-  const most = sliceOf(turn.state.flags, sliceSize);
+/** Processes the next slice of agents. Each framework gets its inverse offers in one event. */
+export function continueInverseOffers(turn: Turn, { agentIds }: JobOf<"askAboutMaintenance">): void {
+  const maxAgents = sliceOf(turn.state.flags, sliceSize);
   const made = new Map<FrameworkRecord, InverseOffer[]>();
-  for (const id of agentIds.slice(0, most)) {
+  for (const id of agentIds.slice(0, maxAgents)) {
     const agent = turn.state.agents.get(id);
     if (!agent?.unavailability || !isActive(agent)) continue;
     for (const frameworkId of holdersOn(turn, id)) {
@@ -43,17 +46,17 @@ export function askNext(turn: Turn, { agentIds }: JobOf<"askAboutMaintenance">):
   }
   for (const [framework, inverse_offers] of made)
     tell(turn, framework, { type: "INVERSE_OFFERS", inverse_offers: { inverse_offers } });
-  if (agentIds.length > most) goOnLater(turn, { kind: "askAboutMaintenance", agentIds: agentIds.slice(most) });
+  if (agentIds.length > maxAgents) goOnLater(turn, { kind: "askAboutMaintenance", agentIds: agentIds.slice(maxAgents) });
 }
 
-/** Whoever has tasks, executors or offers there. */
+/** Returns the frameworks with tasks, executors or offers on the agent. */
 function holdersOn(turn: Turn, agentId: string): ReadonlySet<string> {
   const { tasksByAgent, executors } = turn.state;
   const offered = offersOnAgent(turn, agentId).map(({ frameworkId }) => frameworkId);
   return new Set([...(tasksByAgent.get(agentId)?.keys() ?? []), ...(executors.get(agentId)?.keys() ?? []), ...offered]);
 }
 
-/** Undefined when the framework need not be asked now. */
+/** Returns undefined if no inverse offer is due for the framework. */
 function inverseOfferTo(turn: Turn, framework: FrameworkRecord, agent: AgentRecord): InverseOffer | undefined {
   const { state, nowMs } = turn;
   const before = state.inverseAsks.get(agent.id)?.get(framework.id);
@@ -71,12 +74,12 @@ function inverseOfferTo(turn: Turn, framework: FrameworkRecord, agent: AgentReco
     unavailability: agent.unavailability ?? { start: timeInfo(nowMs) },
   };
   state.inverseOffers.set(id, offer);
-  setAsk(turn, agent.id, framework.id, { answer: before?.answer, open: { offer, madeAtMs: nowMs } });
+  setInverseOfferState(turn, agent.id, framework.id, { answer: before?.answer, open: { offer, madeAtMs: nowMs } });
   return offer;
 }
 
-/** ACCEPT_INVERSE_OFFERS and DECLINE_INVERSE_OFFERS: an answer for the operator to see. */
-export function answerInverseOffers(
+/** Handles ACCEPT_INVERSE_OFFERS and DECLINE_INVERSE_OFFERS by recording the response for the operator. */
+export function recordInverseOfferResponses(
   turn: Turn,
   framework: FrameworkRecord,
   status: allocator.InverseOfferStatus["status"],
@@ -96,54 +99,57 @@ export function answerInverseOffers(
     }
     turn.state.inverseOffers.delete(id);
     const answer = { status, framework_id: { value: framework.id }, timestamp: timeInfo(turn.nowMs) };
-    setAsk(turn, offer.agent_id?.value ?? "", framework.id, { answer, quietUntilMs });
+    setInverseOfferState(turn, offer.agent_id?.value ?? "", framework.id, { answer, quietUntilMs });
   }
 }
 
-const usualRefuseSeconds = 5;
-const mostRefuseSeconds = 365 * 24 * 3600;
+const defaultRefuseSeconds = 5;
+const maxRefuseSeconds = 365 * 24 * 3600;
 
 function refuseMs(filters: Filters | undefined): number {
-  const seconds = filters?.refuse_seconds ?? usualRefuseSeconds;
-  return 1000 * (seconds >= 0 ? Math.min(seconds, mostRefuseSeconds) : usualRefuseSeconds);
+  const seconds = filters?.refuse_seconds ?? defaultRefuseSeconds;
+  return 1000 * (seconds >= 0 ? Math.min(seconds, maxRefuseSeconds) : defaultRefuseSeconds);
 }
 
-/** An agent is away, or takes no tasks: nobody need answer for it now. What they have answered stays. */
-export function withdrawFrom(turn: Turn, agentId: string): void {
+/** Rescinds the inverse offers for an agent that is disconnected or deactivated. Earlier responses are kept. */
+export function rescindAgentInverseOffers(turn: Turn, agentId: string): void {
   for (const [frameworkId, { open, ...rest }] of turn.state.inverseAsks.get(agentId) ?? []) {
     if (!open) continue;
     rescind(turn, open.offer);
-    setAsk(turn, agentId, frameworkId, rest);
+    setInverseOfferState(turn, agentId, frameworkId, rest);
   }
 }
 
-/** An agent is gone, or its maintenance is planned anew. */
-export function forgetAsks(turn: Turn, agentId: string): void {
-  withdrawFrom(turn, agentId);
+/** Drops the inverse offers and responses for an agent that was removed or whose maintenance was rescheduled. */
+export function clearAgentInverseOffers(turn: Turn, agentId: string): void {
+  rescindAgentInverseOffers(turn, agentId);
   turn.state.inverseAsks.delete(agentId);
 }
 
-/** A framework's scheduler is away, or another one: it is asked anew when it is there. */
-export function withdrawFromFramework(turn: Turn, frameworkId: string): void {
+/**
+ * Rescinds a framework's inverse offers when its scheduler disconnects or fails over. New ones are sent once it is active again.
+ */
+export function rescindFrameworkInverseOffers(turn: Turn, frameworkId: string): void {
   for (const offer of turn.state.inverseOffers.values()) {
     if (offer.framework_id.value !== frameworkId) continue;
     const agentId = offer.agent_id?.value ?? "";
     const { open: _, ...rest } = turn.state.inverseAsks.get(agentId)?.get(frameworkId) ?? {};
     rescind(turn, offer);
-    setAsk(turn, agentId, frameworkId, rest);
+    setInverseOfferState(turn, agentId, frameworkId, rest);
   }
 }
 
-/** REVIVE: whoever wanted not to be asked may be asked. */
-export function forgetQuiet(turn: Turn, frameworkId: string): void {
+/** Clears a framework's inverse offer filters, for REVIVE. */
+export function clearInverseOfferFilters(turn: Turn, frameworkId: string): void {
   for (const [agentId, byFramework] of turn.state.inverseAsks) {
-    const ask = byFramework.get(frameworkId);
-    if (ask?.quietUntilMs !== undefined) setAsk(turn, agentId, frameworkId, { ...ask, quietUntilMs: undefined });
+    const entry = byFramework.get(frameworkId);
+    if (entry?.quietUntilMs !== undefined)
+      setInverseOfferState(turn, agentId, frameworkId, { ...entry, quietUntilMs: undefined });
   }
 }
 
-/** A framework has ended: nobody is interested in its answers. */
-export function forgetAnswers({ state }: Turn, frameworkId: string): void {
+/** Drops the responses of a removed framework. */
+export function clearInverseOfferResponses({ state }: Turn, frameworkId: string): void {
   for (const byFramework of state.inverseAsks.values()) byFramework.delete(frameworkId);
 }
 
@@ -153,8 +159,8 @@ function rescind(turn: Turn, { id, framework_id }: InverseOffer): void {
   if (framework) tell(turn, framework, { type: "RESCIND_INVERSE_OFFER", rescind_inverse_offer: { inverse_offer_id: id } });
 }
 
-function setAsk({ state }: Turn, agentId: string, frameworkId: string, ask: InverseAsk): void {
+function setInverseOfferState({ state }: Turn, agentId: string, frameworkId: string, entry: InverseAsk): void {
   const byFramework = state.inverseAsks.get(agentId);
-  if (byFramework) byFramework.set(frameworkId, ask);
-  else state.inverseAsks.set(agentId, new Map([[frameworkId, ask]]));
+  if (byFramework) byFramework.set(frameworkId, entry);
+  else state.inverseAsks.set(agentId, new Map([[frameworkId, entry]]));
 }

@@ -6,7 +6,7 @@ import type { MasterState } from "../state/master-state.ts";
 import { count, log, type Turn } from "../turn.ts";
 import { acknowledge } from "./update.ts";
 
-/** ACKNOWLEDGE_OPERATION_STATUS: passed on to the agent, which then forgets the operation. */
+/** Handles ACKNOWLEDGE_OPERATION_STATUS by forwarding it to the agent, which then drops the operation. */
 export function acknowledgeOperation(
   turn: Turn,
   framework: FrameworkRecord,
@@ -30,16 +30,16 @@ export function acknowledgeOperation(
   count(turn, "valid_operation_status_update_acknowledgements");
 }
 
-/** Agents repeat an end after some seconds at first: more than this are not acknowledged in that time. */
-const mostRemembered = 10_000;
+/** Agents first retry a terminal status after a few seconds, and fewer operations than this are acknowledged in that time. */
+const maxRemembered = 10_000;
 
 function remember({ acknowledgedOperations }: MasterState, { uuid }: Operation): void {
   acknowledgedOperations.add(hexText(uuid.value));
   const [oldest] = acknowledgedOperations;
-  if (acknowledgedOperations.size > mostRemembered && oldest !== undefined) acknowledgedOperations.delete(oldest);
+  if (acknowledgedOperations.size > maxRemembered && oldest !== undefined) acknowledgedOperations.delete(oldest);
 }
 
-/** By the status's own uuid: a framework may use an id twice. */
+/** Looks up by the status UUID, because a framework may reuse an operation ID. */
 function find(operations: ReadonlyMap<string, Operation>, frameworkId: string, uuid: Uint8Array) {
   for (const operation of operations.values()) {
     if (operation.framework_id?.value !== frameworkId) continue;

@@ -5,20 +5,20 @@ import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { send, type Turn } from "../turn.ts";
 
-/** Operations whose end nobody has acknowledged, on one agent and of one framework: who leaves so many behind reads no updates. */
-const mostOnAgent = 1_000;
-const mostOfFramework = 100_000;
+/** Limits on unacknowledged operations per agent and per framework. A framework that reaches them is not reading its updates. */
+const maxPerAgent = 1_000;
+const maxPerFramework = 100_000;
 
-/** Why an agent cannot be told one more operation; undefined when it can. */
+/** Returns an error if the agent or the framework has too many unacknowledged operations. */
 export function backlogProblem(state: MasterState, { id }: AgentRecord, frameworkId: string | undefined): string | undefined {
-  const there = operationsOn(state, id).size;
+  const onAgent = operationsOn(state, id).size;
   const own = operationsOf(state, frameworkId ?? "").size;
-  if (there < mostOnAgent && own < mostOfFramework) return undefined;
-  const which = there < mostOnAgent ? `${own} operations of framework ${frameworkId}` : `${there} operations on agent ${id}`;
+  if (onAgent < maxPerAgent && own < maxPerFramework) return undefined;
+  const which = onAgent < maxPerAgent ? `${own} operations of framework ${frameworkId}` : `${onAgent} operations on agent ${id}`;
   return `${which} are pending or have an unacknowledged terminal status: acknowledge their status updates first`;
 }
 
-/** Tells an agent an operation that the books already count as done. Its answer is awaited. */
+/** Sends an agent an operation that the master has already applied speculatively, and tracks it as pending. */
 export function beginOperation(turn: Turn, agent: AgentRecord, info: Offer_Operation, frameworkId: string | undefined): void {
   const agent_id = { value: agent.id };
   const operation: Operation = {

@@ -17,70 +17,81 @@ import type { MasterState } from "../state/master-state.ts";
 import { log, send, type Turn } from "../turn.ts";
 import { backlogProblem, beginOperation } from "./begin.ts";
 
-/** Whose operation it is. A framework holds what it converts, marked with its role; of an operator's nobody holds anything. */
-interface Asked {
+/**
+ * An operation and its origin. A framework holds the resources that it converts, with their allocation role. An operator converts
+ * unallocated resources.
+ */
+interface OperationRequest {
   readonly operation: Offer_Operation;
   readonly frameworkId?: string;
 }
 
-/** Why the agent as a whole cannot have it; undefined when it can. */
+/** Returns an error if the conversion does not fit the agent's total resources or exceeds a limit. */
 export function conversionProblem(
   state: MasterState,
   agent: AgentRecord,
   conversion: Conversion,
   frameworkId?: string,
 ): string | undefined {
-  const total = convertResources(agent.total, unmarked(conversion));
+  const total = convertResources(agent.total, unallocated(conversion));
   if (!total.ok) return total.error;
-  // With more it would be refused when it registers again.
+  // Beyond these limits the agent would be rejected when it reregisters.
   const excess = excessProblem([...(agent.info.resources ?? []), ...checkpointedOf(total.value)]);
   return excess === undefined
     ? backlogProblem(state, agent, frameworkId)
     : `the operation would exceed a limit on agent ${agent.id}: ${excess}`;
 }
 
-/** Puts a conversion that `conversionProblem` has seen into the books, and tells the agent. */
-export function convertAgent(turn: Turn, agent: AgentRecord, conversion: Conversion, { operation, frameworkId }: Asked): void {
-  takeBackDestroyed(turn, agent.id, conversion);
-  const converted = convertResources(agent.total, unmarked(conversion));
+/** Applies a conversion that passed `conversionProblem` and sends it to the agent. */
+export function convertAgent(
+  turn: Turn,
+  agent: AgentRecord,
+  conversion: Conversion,
+  { operation, frameworkId }: OperationRequest,
+): void {
+  rescindDestroyedVolumes(turn, agent.id, conversion);
+  const converted = convertResources(agent.total, unallocated(conversion));
   const total = converted.ok ? converted.value : agent.total;
   const checkpointed = checkpointedOf(total);
-  patchAgent(turn, agent.id, { total, checkpointed, possible: [...possibleOf(agent), checkpointed].slice(-mostPossible) });
+  patchAgent(turn, agent.id, { total, checkpointed, possible: [...possibleOf(agent), checkpointed].slice(-maxPossible) });
   if (frameworkId === undefined) turn.allocator.updateAgent(agent.id, { total });
   else turn.allocator.convert(agent.id, { total, frameworkId, ...conversion }, turn.nowMs);
   const who = frameworkId === undefined ? "an operator" : `framework ${frameworkId}`;
   log(turn, "info", `Applied ${operation.type} from ${who} on agent ${agent.id}`);
-  if (hearsOperations(agent)) beginOperation(turn, agent, operation, frameworkId);
-  else tellCheckpointed(turn, agent, agent.checkpointed, checkpointed);
+  if (supportsOperations(agent)) beginOperation(turn, agent, operation, frameworkId);
+  else sendCheckpointedResources(turn, agent, agent.checkpointed, checkpointed);
 }
 
-/** Agents of the original from 1.5 on, and those of today, are told each operation, and answer how it ended. Others are told the result. */
-export function hearsOperations({ capabilities }: Pick<AgentRecord, "capabilities">): boolean {
+/**
+ * Mesos agents since 1.5 and current Mesolite agents receive each operation and report its status. Older agents receive only the
+ * resulting resources.
+ */
+export function supportsOperations({ capabilities }: Pick<AgentRecord, "capabilities">): boolean {
   return capabilities.has("RESOURCE_PROVIDER");
 }
 
-/** What the agent may have: see its record. */
+/** Returns the sets of checkpointed resources that the agent may currently have; see `AgentRecord.possible`. */
 export function possibleOf({ possible, checkpointed }: AgentRecord): readonly (readonly Resource[])[] {
   return possible ?? [checkpointed];
 }
 
-/** An agent that has missed more than that has the last word itself. */
-const mostPossible = 20;
+/** If an agent has missed more updates than this, its own reported resources win. */
+const maxPossible = 20;
 
-/** Others may have been offered a shared volume that is gone now. */
-function takeBackDestroyed(turn: Turn, agentId: string, { consumed, converted }: Conversion): void {
+/** Rescinds offers that contain a shared volume which has just been destroyed. */
+function rescindDestroyedVolumes(turn: Turn, agentId: string, { consumed, converted }: Conversion): void {
   const gone = consumed.filter((one) => isShared(one) && !converted.some((other) => isSameVolume(one, other)));
   if (gone.length === 0) return;
   for (const offer of offersOnAgent(turn, agentId))
     if (offer.resources.some((held) => gone.some((volume) => isSameVolume(volume, held)))) rescindOffer(turn, offer);
 }
 
-function unmarked({ consumed, converted }: Conversion): Conversion {
+function unallocated({ consumed, converted }: Conversion): Conversion {
   return { consumed: unallocate(consumed), converted: unallocate(converted) };
 }
 
-/** All reservations and volumes that the agent is to have. */
-export function tellCheckpointed(
+/** Sends the agent the complete set of reservations and volumes that it should have. */
+export function sendCheckpointedResources(
   turn: Turn,
   agent: AgentRecord,
   before: readonly Resource[],

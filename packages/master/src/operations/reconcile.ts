@@ -8,49 +8,52 @@ import type { FrameworkRecord } from "../state/framework.ts";
 import { jobKey, type JobOf } from "../state/job.ts";
 import { count, log, type Turn } from "../turn.ts";
 
-type Question = scheduler.Call_ReconcileOperations_Operation;
+type OperationQuery = scheduler.Call_ReconcileOperations_Operation;
 
-/** How many operations one step tells of: each is looked for among all of its framework's. */
+/** The number of operations that one step reconciles. Each step has to index all of the framework's operations. */
 const sliceSize = 1_000;
 
-/** As for tasks: beyond it a call goes unanswered, and is repeated. */
-const maxAsked = 1_000_000;
+/** As for tasks, a call beyond this limit is ignored and the framework has to retry. */
+const maxQueued = 1_000_000;
 
-/** RECONCILE_OPERATIONS: of the operations asked for, or of all that the framework waits for when none is named. */
+/** Handles RECONCILE_OPERATIONS for the listed operations, or for all of the framework's operations if none are listed. */
 export function reconcileOperations(turn: Turn, framework: FrameworkRecord, call: scheduler.Call_ReconcileOperations): void {
   count(turn, "messages_reconcile_operations");
   const asked = call.operations ?? [];
   const frameworkId = framework.id;
-  const underWay = turn.state.jobs.get(jobKey({ kind: "reconcileOperations", frameworkId }));
-  const waiting = underWay?.kind === "reconcileOperations" ? underWay.asked : [];
-  if (waiting.length + asked.length > maxAsked) {
+  const inProgress = turn.state.jobs.get(jobKey({ kind: "reconcileOperations", frameworkId }));
+  const waiting = inProgress?.kind === "reconcileOperations" ? inProgress.asked : [];
+  if (waiting.length + asked.length > maxQueued) {
     const line = `Ignoring RECONCILE_OPERATIONS from framework ${frameworkId}: ${waiting.length} reconciliation responses are already queued`;
     return log(turn, "warn", line);
   }
-  const all = asked.length > 0 ? asked : [...statusesOf(turn, frameworkId).values()].map(questionOf);
+  const all = asked.length > 0 ? asked : [...statusesOf(turn, frameworkId).values()].map(queryOf);
   const job = { kind: "reconcileOperations", frameworkId, asked: [...waiting, ...all] } as const;
-  if (underWay) goOnLater(turn, job);
-  else tellOperations(turn, job);
+  if (inProgress) goOnLater(turn, job);
+  else continueOperationReconciliation(turn, job);
 }
 
-function questionOf({ operation_id, agent_id }: OperationStatus): Question {
+function queryOf({ operation_id, agent_id }: OperationStatus): OperationQuery {
   return { operation_id: operation_id ?? { value: "" }, agent_id };
 }
 
-/** The next slice of a framework's questions. */
-export function tellOperations(turn: Turn, { frameworkId, asked, kind }: JobOf<"reconcileOperations">): void {
+/** Responds to the next slice of a framework's reconciliation requests. */
+export function continueOperationReconciliation(turn: Turn, { frameworkId, asked, kind }: JobOf<"reconcileOperations">): void {
   const framework = turn.state.frameworks.get(frameworkId);
   if (!framework) return;
   const statuses = statusesOf(turn, frameworkId);
-  const most = sliceOf(turn.state.flags, sliceSize);
-  for (const question of asked.slice(0, most)) {
-    const status = statuses.get(question.operation_id.value) ?? ofUnknown(turn, frameworkId, question);
+  const maxItems = sliceOf(turn.state.flags, sliceSize);
+  for (const query of asked.slice(0, maxItems)) {
+    const status = statuses.get(query.operation_id.value) ?? unknownOperationStatus(turn, frameworkId, query);
     tell(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
   }
-  if (asked.length > most) goOnLater(turn, { kind, frameworkId, asked: asked.slice(most) });
+  if (asked.length > maxItems) goOnLater(turn, { kind, frameworkId, asked: asked.slice(maxItems) });
 }
 
-/** What a framework was told last of each of its operations, by id. Without a uuid: this answer is not to be acknowledged. */
+/**
+ * Returns the last status sent for each of the framework's operations, by ID. The UUID is removed because a reconciliation
+ * response must not be acknowledged.
+ */
 function statusesOf({ state }: Turn, frameworkId: string): ReadonlyMap<string, OperationStatus> {
   const found = new Map<string, OperationStatus>();
   for (const { info, latest_status, statuses } of operationsOf(state, frameworkId).values()) {
@@ -60,14 +63,14 @@ function statusesOf({ state }: Turn, frameworkId: string): ReadonlyMap<string, O
   return found;
 }
 
-/** Mesos's words for what it does not know. */
-function ofUnknown(
+/** Returns the status for an unknown operation. The wording matches Mesos. */
+function unknownOperationStatus(
   { state }: Turn,
   frameworkId: string,
-  { operation_id, agent_id, resource_provider_id }: Question,
+  { operation_id, agent_id, resource_provider_id }: OperationQuery,
 ): OperationStatus {
   const id = agent_id?.value;
-  const say = (operationState: OperationState, what: string): OperationStatus => ({
+  const statusWith = (operationState: OperationState, what: string): OperationStatus => ({
     operation_id,
     state: operationState,
     message: `Reconciliation: ${what}`,
@@ -75,11 +78,11 @@ function ofUnknown(
     resource_provider_id,
   });
   if (mayBeMigrating(state, frameworkId, id))
-    return say("OPERATION_RECOVERING", "Agents may still re-register with the new master");
-  if (id === undefined) return say("OPERATION_UNKNOWN", "Operation is unknown and no 'agent_id' was provided");
-  if (state.recoveredAgents.has(id)) return say("OPERATION_RECOVERING", "Agent is recovered but has not re-registered");
-  if (state.agents.has(id)) return say("OPERATION_UNKNOWN", "Operation is unknown");
-  if (state.unreachableAgents.has(id)) return say("OPERATION_UNREACHABLE", "Agent is unreachable");
-  if (state.goneAgents.has(id)) return say("OPERATION_GONE_BY_OPERATOR", "Agent marked gone by operator");
-  return say("OPERATION_UNKNOWN", "Both operation and agent are unknown");
+    return statusWith("OPERATION_RECOVERING", "Agents may still re-register with the new master");
+  if (id === undefined) return statusWith("OPERATION_UNKNOWN", "Operation is unknown and no 'agent_id' was provided");
+  if (state.recoveredAgents.has(id)) return statusWith("OPERATION_RECOVERING", "Agent is recovered but has not re-registered");
+  if (state.agents.has(id)) return statusWith("OPERATION_UNKNOWN", "Operation is unknown");
+  if (state.unreachableAgents.has(id)) return statusWith("OPERATION_UNREACHABLE", "Agent is unreachable");
+  if (state.goneAgents.has(id)) return statusWith("OPERATION_GONE_BY_OPERATOR", "Agent marked gone by operator");
+  return statusWith("OPERATION_UNKNOWN", "Both operation and agent are unknown");
 }

@@ -8,38 +8,38 @@ import type { AgentRecord } from "../state/agent.ts";
 import { log, send, type Turn } from "../turn.ts";
 import { sendOperation } from "./begin.ts";
 
-// What an agent says of its operations when it registers, and what is done about those that it does not mention.
+// Handles the operations that an agent reports when it registers, and those that are missing from its report.
 
-/** An agent that lists more than masters leave open is not to fill this one's memory. */
-const mostListed = 2_000;
+/** Protects the master's memory from an agent that lists more operations than any master would leave open. */
+const maxListed = 2_000;
 
 /**
- * Enters what an agent lists and this master has not heard of: a former one asked for it. Whose end was acknowledged the agent repeats, and
- * is answered again: in the books it would stay for ever.
+ * Records listed operations that a previous master requested and this one does not know. Acknowledged operations are skipped,
+ * because they would never be removed; the agent retries their status and is acknowledged again.
  */
-export function takeInOperations(turn: Turn, agentId: string, listed: readonly Operation[] = []): void {
+export function recordListedOperations(turn: Turn, agentId: string, listed: readonly Operation[] = []): void {
   const known = operationsOn(turn.state, agentId);
-  if (listed.length > mostListed)
-    log(turn, "warn", `Agent ${agentId} reported ${listed.length} operations; ignoring all but the first ${mostListed}`);
+  if (listed.length > maxListed)
+    log(turn, "warn", `Agent ${agentId} reported ${listed.length} operations; ignoring all but the first ${maxListed}`);
   const { acknowledgedOperations } = turn.state;
-  for (const operation of listed.slice(0, mostListed)) {
+  for (const operation of listed.slice(0, maxListed)) {
     const key = hexText(operation.uuid.value);
     if (known.has(key) || acknowledgedOperations.has(key)) continue;
     putOperation(turn.state, { ...operation, agent_id: { value: agentId } });
   }
 }
 
-/** What an agent was asked for and has never done, for its connection broke. */
+/** Operations that an agent never received because its connection broke. */
 export interface MissedOperations {
-  /** These still fit its resources, and are asked for again. */
+  /** Operations that still fit the agent's resources and are sent again. */
   readonly again: readonly Operation[];
   readonly lost: readonly Operation[];
 }
 
 /**
- * Compares an agent's list with the books. What it had done and does not list any more was acknowledged.
- * @param listed undefined: agents of the original tell their operations later, and have the last word on their resources
- * @returns the agent as it will be when it has done what it missed
+ * Compares an agent's operations with the master's. A terminal operation that the agent no longer lists has been acknowledged.
+ * @param listed undefined for Mesos agents, which report their operations later and are authoritative for their resources
+ * @returns the missed operations, and the agent's description once it has applied them
  */
 export function withMissedOperations(
   turn: Turn,
@@ -48,11 +48,11 @@ export function withMissedOperations(
   listed: readonly Operation[] | undefined,
 ): MissedOperations & { readonly description: AgentDescription } {
   if (!listed) return { description, again: [], lost: [] };
-  const there = new Set(listed.map(({ uuid }) => hexText(uuid.value)));
+  const listedKeys = new Set(listed.map(({ uuid }) => hexText(uuid.value)));
   const [again, lost]: [Operation[], Operation[]] = [[], []];
   let { total } = description;
   for (const [key, operation] of [...operationsOn(turn.state, id)]) {
-    if (there.has(key)) continue;
+    if (listedKeys.has(key)) continue;
     if (isOperationOver(operation.latest_status.state)) removeOperation(turn.state, operation);
     else {
       const after = convert(total, operation);
@@ -72,7 +72,7 @@ function convert(total: Resources, { info }: Operation): Resources | undefined {
   return after.ok ? after.value : undefined;
 }
 
-/** Once the agent is registered. */
+/** Resends or drops the missed operations. Call after the agent is registered. */
 export function settleMissed(turn: Turn, agent: AgentRecord, { again, lost }: MissedOperations): void {
   for (const operation of again) {
     log(turn, "info", `${operation.info.type} did not reach agent ${agent.id}; sending it again`);
@@ -94,21 +94,22 @@ function dropOperation(turn: Turn, operation: Operation): void {
 }
 
 /**
- * UpdateSlaveMessage: what the agent does not list it has not heard of, or it crossed this list. The agent is asked: only of the former it
- * says that they were dropped.
+ * Handles the operations in an UpdateSlaveMessage. An unlisted operation either never reached the agent or was still in transit,
+ * so the master reconciles it. The agent reports only the former as dropped.
  */
-export function askForMissing(turn: Turn, agent: AgentRecord, { operations }: internal.UpdateSlaveMessage): void {
+export function reconcileMissingOperations(turn: Turn, agent: AgentRecord, { operations }: internal.UpdateSlaveMessage): void {
   const listed = operations?.operations ?? [];
-  if (!agent.listsOperations) takeInOperations(turn, agent.id, listed);
-  const there = new Set(listed.map(({ uuid }) => hexText(uuid.value)));
-  const unlisted = [...operationsOn(turn.state, agent.id)].filter(([key]) => !there.has(key));
+  if (!agent.listsOperations) recordListedOperations(turn, agent.id, listed);
+  const listedKeys = new Set(listed.map(({ uuid }) => hexText(uuid.value)));
+  const unlisted = [...operationsOn(turn.state, agent.id)].filter(([key]) => !listedKeys.has(key));
   const missing = unlisted.filter(([, { latest_status }]) => !isOperationOver(latest_status.state));
-  // Acknowledged while the agent's registration was under way, whose list still had them. A drain would wait for them for ever.
+  // These were acknowledged during the agent's registration, whose list still had them. If kept, they would block a drain
+  // forever.
   if (operations) {
     const forgotten = unlisted.filter(([, { latest_status }]) => isOperationOver(latest_status.state));
     for (const [, operation] of forgotten) removeOperation(turn.state, operation);
   }
   if (missing.length === 0) return;
-  const asked = missing.map(([, { uuid }]) => ({ operation_uuid: uuid }));
-  send(turn, agent.pid, { name: "mesos.internal.ReconcileOperationsMessage", body: { operations: asked } });
+  const queries = missing.map(([, { uuid }]) => ({ operation_uuid: uuid }));
+  send(turn, agent.pid, { name: "mesos.internal.ReconcileOperationsMessage", body: { operations: queries } });
 }

@@ -7,8 +7,8 @@ import { tell } from "../outbox/scheduler-events.ts";
 import { count, log, send, type Turn } from "../turn.ts";
 
 /**
- * An agent tells how an operation ended: told to the framework, if it gave the operation an id. The agent repeats it until the framework
- * acknowledges; for those that nobody waits for this master does.
+ * Handles an operation status update from an agent and forwards it to the framework if the operation has an ID. The agent retries
+ * until the update is acknowledged. If no framework will acknowledge it, the master does.
  */
 export function operationUpdated(turn: Turn, from: string, body: internal.UpdateOperationStatusMessage): void {
   count(turn, "messages_operation_status_update");
@@ -19,9 +19,10 @@ export function operationUpdated(turn: Turn, from: string, body: internal.Update
     count(turn, "valid_operation_status_updates");
     return confirmVolumeSupport(turn, agentId);
   }
-  if (!operation_uuid) return passOn(turn, body.framework_id?.value, status); // What the framework had asked the agent.
+  if (!operation_uuid) return forwardStatus(turn, body.framework_id?.value, status); // The response to a framework's own reconciliation request.
   const key = hexText(operation_uuid.value);
-  // It has crossed its acknowledgement. In the books the operation would stay for ever, as nobody speaks of it again.
+  // This retry crossed its acknowledgement. If it were recorded, the operation would never be removed, because the agent does not
+  // mention it again.
   if (status.uuid && turn.state.acknowledgedOperations.has(key)) {
     count(turn, "valid_operation_status_updates");
     return acknowledge(turn, from, { uuid: operation_uuid }, status.uuid);
@@ -30,24 +31,24 @@ export function operationUpdated(turn: Turn, from: string, body: internal.Update
   if (!known) return count(turn, "invalid_operation_status_updates");
   count(turn, "valid_operation_status_updates");
   const next = withStatus(known, status);
-  const isEnd = isOperationOver(status.state) && !isOperationOver(known.latest_status.state);
-  if (isEnd) countTerminalOperation(turn, next);
-  if (isEnd && status.state !== "OPERATION_FINISHED") distrust(turn, agentId, next);
+  const becameTerminal = isOperationOver(status.state) && !isOperationOver(known.latest_status.state);
+  if (becameTerminal) countTerminalOperation(turn, next);
+  if (becameTerminal && status.state !== "OPERATION_FINISHED") resyncAgent(turn, agentId, next);
   deliver(turn, from, next, next.statuses?.at(-1) ?? status);
 }
 
-/** One that this master has not heard of yet: a former one asked for it, and the agent's list is still on its way. */
+/** Builds a record for an operation that a previous master requested, when its update arrives before the agent's list. */
 function unlisted(agentId: string, body: internal.UpdateOperationStatusMessage): Operation | undefined {
   const { framework_id, status, operation_uuid: uuid } = body;
-  if (!status.uuid || !uuid) return undefined; // It answers a question that is settled.
+  if (!status.uuid || !uuid) return undefined; // A response to a reconciliation that is already resolved.
   const latest_status = { ...status, state: "OPERATION_PENDING" } as const;
   return { framework_id, agent_id: { value: agentId }, info: { type: "UNKNOWN", id: status.operation_id }, latest_status, uuid };
 }
 
-/** More than there are states. */
-const mostStatuses = 16;
+/** More than the number of operation states. */
+const maxStatuses = 16;
 
-/** An operation that is over stays so. Answers to `ReconcileOperationsMessage` leave out what the master knows. */
+/** Appends a status; a terminal state is final. Also fills in the IDs, which responses to `ReconcileOperationsMessage` omit. */
 function withStatus(operation: Operation, given: OperationStatus): Operation {
   const { info, agent_id, latest_status, statuses = [] } = operation;
   const status = { ...given, operation_id: info.id, agent_id };
@@ -56,12 +57,15 @@ function withStatus(operation: Operation, given: OperationStatus): Operation {
   return {
     ...operation,
     latest_status: isOperationOver(latest_status.state) ? latest_status : status,
-    statuses: [...others, status].slice(-mostStatuses),
+    statuses: [...others, status].slice(-maxStatuses),
   };
 }
 
-/** The books count the operation as done: without it the agent has other resources than they say. */
-function distrust(turn: Turn, agentId: string, { info, latest_status: { state, message } }: Operation): void {
+/**
+ * The master applied the failed operation speculatively, so its view of the agent's resources is wrong until the agent
+ * reregisters.
+ */
+function resyncAgent(turn: Turn, agentId: string, { info, latest_status: { state, message } }: Operation): void {
   log(turn, "warn", `${info.type} on agent ${agentId} terminated with ${state}: ${message ?? "the agent gave no reason"}`);
   requestReregistration(turn, agentId);
 }
@@ -72,23 +76,23 @@ function deliver(turn: Turn, agentPid: string, operation: Operation, status: Ope
     if (status.uuid) acknowledge(turn, agentPid, operation, status.uuid);
     return isOver ? removeOperation(turn.state, operation) : putOperation(turn.state, operation);
   }
-  passOn(turn, operation.framework_id?.value, status);
-  if (isOver && !status.uuid) removeOperation(turn.state, operation); // Nobody will acknowledge it.
+  forwardStatus(turn, operation.framework_id?.value, status);
+  if (isOver && !status.uuid) removeOperation(turn.state, operation); // A status without a UUID is never acknowledged.
   else putOperation(turn.state, operation);
 }
 
-/** Whether a framework will acknowledge how it ended, now or when it is back. */
+/** Whether a framework will acknowledge the operation's status, now or after it resubscribes. */
 function isAwaited({ state, nowMs }: Turn, { info, framework_id, agent_id }: Operation): boolean {
   if (!info.id || !framework_id) return false;
   const framework = state.frameworks.get(framework_id.value);
-  if (framework) return framework.connection.kind !== "driver"; // Drivers have no word for it.
+  if (framework) return framework.connection.kind !== "driver"; // The driver API has no operation feedback.
   if (state.completedFrameworks.has(framework_id.value)) return false;
-  // Unknown after a failover: its scheduler may not be back yet.
+  // After a failover, the framework may be unknown only because its scheduler has not resubscribed yet.
   const { registeredAtMs = 0 } = state.agents.get(agent_id?.value ?? "") ?? {};
   return nowMs - registeredAtMs < state.flags.agentReregisterTimeoutMs;
 }
 
-function passOn(turn: Turn, frameworkId: string | undefined, status: OperationStatus): void {
+function forwardStatus(turn: Turn, frameworkId: string | undefined, status: OperationStatus): void {
   const framework = turn.state.frameworks.get(frameworkId ?? "");
   if (framework) tell(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
 }

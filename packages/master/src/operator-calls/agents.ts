@@ -3,13 +3,13 @@ import { sendDrain } from "../agents/drain.ts";
 import { markGone } from "../agents/gone.ts";
 import { setAdminState, adminStateFor } from "../agents/orders.ts";
 import { log, type Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./call.ts";
+import type { OperatorResponse } from "./call.ts";
 
-/** The original's answer to calls about an agent that it doesn't know, or that is gone. */
-export const unknownAgent: OperatorAnswer = { status: 400, sentence: "Unknown agent" };
+/** The response that Mesos gives for an unknown or gone agent. */
+export const unknownAgent: OperatorResponse = { status: 400, sentence: "Unknown agent" };
 
-/** DEACTIVATE_AGENT: an agent's resources are not offered any more. Its tasks go on. */
-export function deactivateAgent(turn: Turn, { agent_id: { value: id } }: master.Call_DeactivateAgent): OperatorAnswer {
+/** DEACTIVATE_AGENT: stops offering the agent's resources. Its tasks keep running. */
+export function deactivateAgent(turn: Turn, { agent_id: { value: id } }: master.Call_DeactivateAgent): OperatorResponse {
   const orders = adminStateFor(turn.state, id);
   if (!orders) return unknownAgent;
   setAdminState(turn, id, { deactivated: true, drain: orders.drain });
@@ -17,8 +17,8 @@ export function deactivateAgent(turn: Turn, { agent_id: { value: id } }: master.
   return { status: 200 };
 }
 
-/** REACTIVATE_AGENT: they are offered again. Also ends what a drain leaves behind. */
-export function reactivateAgent(turn: Turn, { agent_id: { value: id } }: master.Call_ReactivateAgent): OperatorAnswer {
+/** REACTIVATE_AGENT: offers the agent's resources again and clears a completed drain. */
+export function reactivateAgent(turn: Turn, { agent_id: { value: id } }: master.Call_ReactivateAgent): OperatorResponse {
   const orders = adminStateFor(turn.state, id);
   if (!orders?.deactivated) return { status: 400, sentence: "Agent is not deactivated" };
   if (orders.drain?.state === "DRAINING") return { status: 400, sentence: "Agent is still in the DRAINING state" };
@@ -27,17 +27,18 @@ export function reactivateAgent(turn: Turn, { agent_id: { value: id } }: master.
   return { status: 200 };
 }
 
-/** Why a drain can't be had whatever the master's state, or undefined. */
+/** Returns an error if the call is invalid regardless of the master's state. */
 export function drainProblem(call: master.Call_DrainAgent): string | undefined {
   const nanoseconds = graceOf(call)?.nanoseconds ?? 0;
   return nanoseconds < 0 ? "'drain_agent.max_grace_period' must not be negative" : undefined;
 }
 
 /**
- * DRAIN_AGENT: an agent's tasks are killed, each with its own grace period, but at most `max_grace_period`; new ones it does not get until it is
- * reactivated. With `mark_gone` it is gone for good when it is empty. One that is out of reach hears of it when it is back.
+ * DRAIN_AGENT: kills the agent's tasks, each with its own grace period capped at `max_grace_period`. The agent gets no new tasks
+ * until it is reactivated. With `mark_gone`, it is marked gone once it is empty. An unreachable agent is drained when it
+ * reregisters.
  */
-export function drainAgent(turn: Turn, call: master.Call_DrainAgent): OperatorAnswer {
+export function drainAgent(turn: Turn, call: master.Call_DrainAgent): OperatorResponse {
   const id = call.agent_id.value;
   if (!adminStateFor(turn.state, id)) return unknownAgent;
   if (turn.state.agents.get(id)?.capabilities.has("AGENT_DRAINING") === false)
@@ -58,8 +59,8 @@ function graceOf({ max_grace_period: grace }: master.Call_DrainAgent): DrainConf
   return grace && { nanoseconds: (grace.seconds ?? 0) * 1e9 + (grace.nanos ?? 0) + (grace.nanoseconds ?? 0) };
 }
 
-/** MARK_AGENT_GONE: an agent never comes back, and neither do its tasks. */
-export function markAgentGone(turn: Turn, { agent_id: { value: id } }: master.Call_MarkAgentGone): OperatorAnswer {
+/** MARK_AGENT_GONE: marks an agent and its tasks as permanently gone. */
+export function markAgentGone(turn: Turn, { agent_id: { value: id } }: master.Call_MarkAgentGone): OperatorResponse {
   if (turn.state.goneAgents.has(id)) return { status: 200 };
   if (!adminStateFor(turn.state, id)) return { status: 404, sentence: `Agent '${id}' not found` };
   log(turn, "info", `Agent ${id} was marked gone by an operator`);

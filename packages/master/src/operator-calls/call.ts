@@ -2,20 +2,20 @@ import { type ContentFormat, type HttpBody, type HttpReply, mediaTypes } from "@
 import type { master } from "@mesolite/wire";
 import type { ApiContext } from "../views/context.ts";
 
-/** A read of the operator API that is complete, and the moment at which it is asked. */
-export interface Asked<Type extends master.Call_Type = master.Call_Type, Carried = unknown> {
+/** A validated operator API read, with the context in which it is served. */
+export interface ReadRequest<Type extends master.Call_Type = master.Call_Type, Carried = unknown> {
   readonly type: Type;
   readonly carried: Carried;
-  /** In which the answer is wanted. */
+  /** The requested response format. */
   readonly format: ContentFormat;
   readonly context: ApiContext;
 }
 
-export function respond({ format }: Asked, body: HttpBody, headers: Readonly<Record<string, string>> = {}): HttpReply {
+export function respond({ format }: ReadRequest, body: HttpBody, headers: Readonly<Record<string, string>> = {}): HttpReply {
   return { kind: "reply", status: 200, headers: { "Content-Type": mediaTypes[format], ...headers }, body };
 }
 
-/** The core's answer to a write: 200 without a body (202 where an agent has yet to hear of it), or why it was not done. */
-export type OperatorAnswer =
+/** The core's response to a write: 200 without a body, 202 if an agent has yet to apply it, or an error. */
+export type OperatorResponse =
   | { readonly status: 200 | 202 }
   | { readonly status: 400 | 404 | 409 | 501; readonly sentence: string };

@@ -11,9 +11,9 @@ import type { Right } from "../permissions/permission.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./call.ts";
+import type { OperatorResponse } from "./call.ts";
 
-// What frameworks do with their offers operators do with what no task holds. Offers that stand in the way are taken back.
+// Operators can apply the same operations as frameworks to any resources that no task holds. Conflicting offers are rescinded.
 
 export const reserveResources = converting(
   ({ source, resources }: master.Call_ReserveResources) => ({ type: "RESERVE", reserve: { resources, source } }),
@@ -45,10 +45,10 @@ export const shrinkVolume = converting(
   resizeVolume,
 );
 
-/** The parts of a call's row that its operation decides. */
+/** The fields of a call's table entry that are derived from its operation. */
 interface Converting<Call> {
   readonly needs: (call: Call, state: MasterState) => readonly Right[];
-  readonly perform: (turn: Turn, call: Call, principal: string | undefined) => OperatorAnswer;
+  readonly perform: (turn: Turn, call: Call, principal: string | undefined) => OperatorResponse;
 }
 
 function converting<Call extends { readonly agent_id?: AgentID | undefined }>(
@@ -64,10 +64,10 @@ function converting<Call extends { readonly agent_id?: AgentID | undefined }>(
   };
 }
 
-/** {@link Convert} for the operator who asks. */
+/** {@link Convert} bound to the requesting operator. */
 type ConvertAs = (agent: AgentRecord, operation: Offer_Operation) => ReturnType<Convert>;
 
-function convertFree(turn: Turn, agentId: string, operation: Offer_Operation, convert: ConvertAs): OperatorAnswer {
+function convertFree(turn: Turn, agentId: string, operation: Offer_Operation, convert: ConvertAs): OperatorResponse {
   const { type } = operation;
   const agent = turn.state.agents.get(agentId);
   if (!agent) return { status: 400, sentence: "No agent found with specified ID" };
@@ -82,11 +82,14 @@ function convertFree(turn: Turn, agentId: string, operation: Offer_Operation, co
   return { status: 202 };
 }
 
-/** Takes back as many offers as it needs. @returns false when tasks hold what is needed: then all offers stay */
+/**
+ * Rescinds as many offers as needed to free the resources.
+ * @returns false if tasks hold them, in which case no offer is rescinded
+ */
 function makeFree(turn: Turn, { id, total, used }: AgentRecord, needed: readonly Resource[]): boolean {
   const notUsed = subtractResources(total, exclusive(used));
   const offers = offersOnAgent(turn, id);
-  // What is left of an ACCEPT under way may be a task's with the next step.
+  // The remainder of an ACCEPT in progress may be used by a task in the next step.
   const busy = offers.filter(({ accepted }) => accepted).flatMap(({ resources }) => resources);
   if (!containsResources(subtractResources(notUsed, exclusive(busy)), needed)) return false;
   for (const offer of offers) {

@@ -6,25 +6,27 @@ import { frameworkMessage } from "../snapshots/framework-message.ts";
 import { type AgentRecord, type ExecutorRecord, type TaskRecord, toTask } from "../state/index.ts";
 import { listingBody } from "../views/listing/listing-body.ts";
 import { type Listing, records } from "../views/listing/listing.ts";
-import { type Asked, respond } from "./call.ts";
+import { type ReadRequest, respond } from "./call.ts";
 
 const { Response_GetAgents, Response_GetExecutors, Response_GetFrameworks, Response_GetTasks } = master;
 const { Response_GetAgents_Agent, Response_GetExecutors_Executor, Response_GetFrameworks_Framework } = master;
 
 type ClusterCall = "GET_STATE" | "GET_AGENTS" | "GET_FRAMEWORKS" | "GET_EXECUTORS" | "GET_TASKS";
 
-/** GET_STATE and the calls for its parts: what the cluster consists of at this moment. */
-export function getCluster(asked: Asked<ClusterCall>): HttpReply {
-  const cluster = snapshotCluster(asked.context.state, asked.context.viewer);
-  const listing = asked.type === "GET_STATE" ? stateListing(cluster) : parts[asked.type](cluster);
-  return respond(asked, listingBody(asked.type, listing, asked.format), lackedRights(asked));
+/** Serves GET_STATE and the calls for its parts from a snapshot of the cluster. */
+export function getCluster(request: ReadRequest<ClusterCall>): HttpReply {
+  const cluster = snapshotCluster(request.context.state, request.context.viewer);
+  const listing = request.type === "GET_STATE" ? stateListing(cluster) : parts[request.type](cluster);
+  return respond(request, listingBody(request.type, listing, request.format), missingPermissionsHeaders(request));
 }
 
-/** Who may not see all tasks would else take those that he sees for all. */
-function lackedRights({ type, context: { viewer } }: Asked<ClusterCall>): Readonly<Record<string, string>> {
+/**
+ * Returns a header that lists missing permissions, so that a client does not mistake a filtered task list for the complete one.
+ */
+function missingPermissionsHeaders({ type, context: { viewer } }: ReadRequest<ClusterCall>): Readonly<Record<string, string>> {
   if (viewer.seesAll || (type !== "GET_STATE" && type !== "GET_TASKS")) return {};
-  const lacked = (["view_frameworks", "view_tasks"] as const).filter((right) => !viewer.mayAlways(right));
-  return lacked.length === 0 ? {} : { [lackedRightsHeader]: lacked.join(", ") };
+  const missing = (["view_frameworks", "view_tasks"] as const).filter((permission) => !viewer.mayAlways(permission));
+  return missing.length === 0 ? {} : { [lackedRightsHeader]: missing.join(", ") };
 }
 
 const parts: Readonly<Record<Exclude<ClusterCall, "GET_STATE">, (cluster: ClusterSnapshot) => Listing>> = {
@@ -34,7 +36,7 @@ const parts: Readonly<Record<Exclude<ClusterCall, "GET_STATE">, (cluster: Cluste
   GET_AGENTS: agentsListing,
 };
 
-/** What GET_STATE tells, as the member `get_state`. */
+/** Returns the content of GET_STATE as the field `get_state`. */
 export function stateListing(cluster: ClusterSnapshot): Listing {
   const members = [tasksListing(cluster), executorsListing(cluster), frameworksListing(cluster), agentsListing(cluster)];
   return { kind: "message", field: "get_state", members };
@@ -83,7 +85,7 @@ function agentsListing({ viewer, agents, recoveredAgents }: ClusterSnapshot): Li
   const members = [
     records(Response_GetAgents, "agents", agents, Response_GetAgents_Agent, toMessage, {
       toText: agentText,
-      batch: 25, // Each takes some 50 µs.
+      batch: 25, // Each agent takes about 50 µs.
     }),
     records(Response_GetAgents, "recovered_agents", recoveredAgents, AgentInfo, ({ info }) => seenInfo(viewer, info), {
       toText: agentInfoText,
@@ -96,7 +98,7 @@ function allFrameworks(cluster: ClusterSnapshot): readonly FrameworkSnapshot[] {
   return [...cluster.frameworks, ...cluster.completedFrameworks];
 }
 
-/** One list after the other, without a copy of 200,000 references. */
+/** Concatenates lazily, to avoid copying up to 200,000 references. */
 function joined<T>(lists: readonly (readonly T[])[]): Iterable<T> {
   return {
     *[Symbol.iterator]() {

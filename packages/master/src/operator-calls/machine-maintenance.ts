@@ -6,11 +6,14 @@ import type { MachineRecord } from "../state/machine.ts";
 import { machineKey, machineOf } from "../state/maintenance.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { log, persist, type Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./call.ts";
+import type { OperatorResponse } from "./call.ts";
 import { machinesProblem, nameOf } from "./update-maintenance-schedule.ts";
 
-/** START_MAINTENANCE: scheduled machines go down. Their agents are told to shut down, and may not register until the machines are up again. */
-export function startMaintenance(turn: Turn, { machines = [] }: master.Call_StartMaintenance): OperatorAnswer {
+/**
+ * START_MAINTENANCE: takes scheduled machines down. Their agents are shut down and may not register until the machines are up
+ * again.
+ */
+export function startMaintenance(turn: Turn, { machines = [] }: master.Call_StartMaintenance): OperatorResponse {
   const problem = machinesProblem(machines) ?? modeProblem(turn.state, machines, "DRAINING", "brought down");
   if (problem !== undefined) return { status: 400, sentence: problem };
   const down = machines.map((id) => ({ ...record(turn.state, id), mode: "DOWN" as const }));
@@ -22,8 +25,8 @@ export function startMaintenance(turn: Turn, { machines = [] }: master.Call_Star
   return { status: 200 };
 }
 
-/** STOP_MAINTENANCE: they are up, and out of the schedule. */
-export function stopMaintenance(turn: Turn, { machines = [] }: master.Call_StopMaintenance): OperatorAnswer {
+/** STOP_MAINTENANCE: brings machines up and removes them from the schedule. */
+export function stopMaintenance(turn: Turn, { machines = [] }: master.Call_StopMaintenance): OperatorResponse {
   const problem = machinesProblem(machines) ?? modeProblem(turn.state, machines, "DOWN", "brought up");
   if (problem !== undefined) return { status: 400, sentence: problem };
   persist(turn, ...machines.map((id) => erase(keys.machine(record(turn.state, id)))));
@@ -40,12 +43,12 @@ function modeProblem(
   { machines }: MasterState,
   ids: readonly MachineID[],
   mode: MachineRecord["mode"],
-  wish: string,
+  action: string,
 ): string | undefined {
   for (const id of ids) {
     const machine = machines.get(machineKey(id));
     if (!machine) return `${nameOf(id)} is not part of a maintenance schedule`;
-    if (machine.mode !== mode) return `${nameOf(id)} is not in ${mode} mode and cannot be ${wish}`;
+    if (machine.mode !== mode) return `${nameOf(id)} is not in ${mode} mode and cannot be ${action}`;
   }
   return undefined;
 }

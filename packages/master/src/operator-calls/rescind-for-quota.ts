@@ -10,7 +10,7 @@ import {
   withinLimits,
 } from "@mesolite/resources";
 import type { quota, Value_Scalar } from "@mesolite/wire";
-import { takeBack } from "../offers/give-back.ts";
+import { rescindOffers } from "../offers/give-back.ts";
 import type { OfferRecord } from "../state/offer.ts";
 import type { Turn } from "../turn.ts";
 
@@ -27,9 +27,8 @@ function plain(scalars: Readonly<Record<string, Value_Scalar>>): Record<string, 
 }
 
 /**
- * Offers that stand in the way of new quotas are taken back, no more than needed: those of a role that has more than its limits, and
- * those of everybody else until what they free covers what is missing to a guarantee. What is free now does not count: it may be
- * offered by the time.
+ * Rescinds only as many offers as new quotas require: a role's own offers while it exceeds its limits, and other roles' offers
+ * until they cover its unsatisfied guarantee. Free resources do not count, because they may be offered in the meantime.
  */
 export function rescindForQuota(turn: Turn, configs: readonly quota.QuotaConfig[]): void {
   const offers = [...turn.state.offers.values()].filter((offer) => !offer.accepted);
@@ -53,10 +52,10 @@ export function rescindForQuota(turn: Turn, configs: readonly quota.QuotaConfig[
       count(held, offer, 1);
     }
   }
-  takeBack(turn, [...taken]);
+  rescindOffers(turn, [...taken]);
 }
 
-/** What a role consumes: what counts against its quota without what is only offered. */
+/** Returns a role's quota consumption, excluding resources that are only offered. */
 export function consumedBy({ state, allocator }: Turn, role: string): Quantities {
   const consumed = new Map(allocator.chargedTo(role));
   for (const offer of state.offers.values()) {
@@ -65,7 +64,7 @@ export function consumedBy({ state, allocator }: Turn, role: string): Quantities
   return new Map([...consumed].filter(([, millis]) => millis > 0));
 }
 
-/** Only top-level roles have a quota, which holds for all below them as well. */
+/** Groups offers by top-level role. Only those roles have a quota, and it covers their sub-roles. */
 function byTopLevelRole(offers: readonly OfferRecord[]): ReadonlyMap<string, readonly OfferRecord[]> {
   const found = new Map<string, OfferRecord[]>();
   for (const offer of offers) {
@@ -82,7 +81,10 @@ function topLevelOf(role: string): string {
   return end < 0 ? role : role.slice(0, end);
 }
 
-/** Adds what of an offer counts against a quota, or takes it off: reservations do already before they are offered. */
+/**
+ * Adds or subtracts the part of an offer that counts against quota. Reservations are skipped because they count whether offered
+ * or not.
+ */
 function count(into: Map<string, number>, { resources }: OfferRecord, factor: 1 | -1): void {
   for (const resource of resources) {
     if (resource.type !== "SCALAR" || isReserved(resource) || isRevocable(resource)) continue;

@@ -1,13 +1,13 @@
 import { isReserved, isRevocable, toPostRefinement, validateResources } from "@mesolite/resources";
 import type { master, quota, Resource } from "@mesolite/wire";
 import type { Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./call.ts";
+import type { OperatorResponse } from "./call.ts";
 import { applyQuota, configsProblem, overcommitProblem } from "./update-quota.ts";
 
-// The calls for quota from before there were limits: what a role is guaranteed is also all that it gets. UPDATE_QUOTA does more.
+// The legacy quota calls that predate limits: a role's guarantee is also its limit. UPDATE_QUOTA supersedes them.
 
-/** SET_QUOTA, and POST /quota: for a role that has none. */
-export function setQuota(turn: Turn, { quota_request: request }: master.Call_SetQuota): OperatorAnswer {
+/** SET_QUOTA and POST /quota. The role must not have a quota yet. */
+export function setQuota(turn: Turn, { quota_request: request }: master.Call_SetQuota): OperatorResponse {
   const { role = "", guarantee = [], force = false } = request;
   const { quotas, flags } = turn.state;
   const amounts = Object.fromEntries(guarantee.map(({ name, scalar }) => [name, { value: scalar?.value ?? 0 }]));
@@ -24,8 +24,8 @@ export function setQuota(turn: Turn, { quota_request: request }: master.Call_Set
   return { status: 200 };
 }
 
-/** REMOVE_QUOTA, and DELETE /quota/ROLE. */
-export function removeQuota(turn: Turn, { role }: master.Call_RemoveQuota): OperatorAnswer {
+/** REMOVE_QUOTA and DELETE /quota/ROLE. */
+export function removeQuota(turn: Turn, { role }: master.Call_RemoveQuota): OperatorResponse {
   if (!turn.state.quotas.has(role)) return { status: 400, sentence: `Failed to remove quota: Role '${role}' has no quota set` };
   applyQuota(turn, [{ role }]);
   return { status: 200 };

@@ -1,21 +1,21 @@
 import type { master } from "@mesolite/wire";
 import type { ApiAnswer } from "../views/api-response.ts";
-import type { Asked } from "./call.ts";
+import type { ReadRequest } from "./call.ts";
 
-// Calls about the daemon's connections, process and machine: the API says what is wanted, the daemon does it.
+// Calls that concern the daemon's connections, process or machine. The API only describes the action; the daemon performs it.
 
-export function subscribeToEvents({ format }: Asked<"SUBSCRIBE">): ApiAnswer {
+export function subscribeToEvents({ format }: ReadRequest<"SUBSCRIBE">): ApiAnswer {
   return { kind: "subscribeToEvents", format };
 }
 
-export function listFiles({ carried, format }: Asked<"LIST_FILES", master.Call_ListFiles>): ApiAnswer {
+export function listFiles({ carried, format }: ReadRequest<"LIST_FILES", master.Call_ListFiles>): ApiAnswer {
   return { kind: "listFiles", path: carried.path, format };
 }
 
-export function readFile({ carried, format }: Asked<"READ_FILE", master.Call_ReadFile>): ApiAnswer {
+export function readFile({ carried, format }: ReadRequest<"READ_FILE", master.Call_ReadFile>): ApiAnswer {
   return { kind: "readFile", ...carried, format };
 }
 
-export function setLoggingLevel({ carried }: Asked<"SET_LOGGING_LEVEL", master.Call_SetLoggingLevel>): ApiAnswer {
+export function setLoggingLevel({ carried }: ReadRequest<"SET_LOGGING_LEVEL", master.Call_SetLoggingLevel>): ApiAnswer {
   return { kind: "setLoggingLevel", level: carried.level, durationMs: (carried.duration?.nanoseconds ?? 0) / 1e6 };
 }

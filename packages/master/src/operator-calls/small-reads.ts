@@ -9,13 +9,13 @@ import { metricBatches } from "../views/metrics/metric-batches.ts";
 import { paused } from "../views/paused.ts";
 import { type RoleUsage, roleUsages } from "../views/roles.ts";
 import { quotaStatus, seenMaintenance, seenSchedule, seenWeights } from "../views/settings.ts";
-import { type Asked, respond } from "./call.ts";
+import { type ReadRequest, respond } from "./call.ts";
 
 type Response = Omit<master.Response, "type">;
 type ReadType = Extract<master.Call_Type, master.Response_Type>;
 
 /** A read whose answer is small: made whole and encoded at once. */
-function small(make: (context: ApiContext) => Response): (asked: Asked<ReadType>) => HttpReply {
+function small(make: (context: ApiContext) => Response): (asked: ReadRequest<ReadType>) => HttpReply {
   return (asked) => {
     const response = { type: asked.type, ...make(asked.context) };
     return respond(asked, asked.format === "json" ? master.Response.toJsonText(response) : master.Response.encode(response));
@@ -57,7 +57,7 @@ function weightsResponse(infos: readonly WeightInfo[]): Response {
 const { Response_GetOperations } = master;
 
 /** GET_OPERATIONS: what agents have been told, until it is acknowledged how it ended. */
-export function getOperations(asked: Asked<"GET_OPERATIONS">): HttpReply {
+export function getOperations(asked: ReadRequest<"GET_OPERATIONS">): HttpReply {
   const { state, viewer } = asked.context;
   const isSeen = (operation: Operation): boolean =>
     seesFrameworkId(viewer, state, operation.framework_id?.value ?? "") && seesOperation(viewer, operation.info);
@@ -68,7 +68,7 @@ export function getOperations(asked: Asked<"GET_OPERATIONS">): HttpReply {
 }
 
 /** GET_ROLES: a small answer, but every agent has to be looked at for it. */
-export function getRoles(asked: Asked<"GET_ROLES">): HttpReply {
+export function getRoles(asked: ReadRequest<"GET_ROLES">): HttpReply {
   const usages = roleUsages(asked.context.state, asked.context.viewer);
   const body =
     asked.format === "json"
@@ -99,7 +99,7 @@ function roleMessage(usage: RoleUsage): Role {
 }
 
 /** GET_METRICS: all of them, a batch at a time. */
-export function getMetrics(asked: Asked<"GET_METRICS">): HttpReply {
+export function getMetrics(asked: ReadRequest<"GET_METRICS">): HttpReply {
   const batches = metricBatches(asked.context);
   const records: Records = {
     *texts() {

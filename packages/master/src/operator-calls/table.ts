@@ -8,7 +8,7 @@ import type { MasterState } from "../state/master-state.ts";
 import { reply, type Turn } from "../turn.ts";
 import type { ApiAnswer } from "../views/api-response.ts";
 import { deactivateAgent, drainAgent, drainProblem, markAgentGone, reactivateAgent } from "./agents.ts";
-import type { Asked, OperatorAnswer } from "./call.ts";
+import type { ReadRequest, OperatorResponse } from "./call.ts";
 import {
   createVolumes,
   destroyVolumes,
@@ -41,12 +41,12 @@ type OperatorCall<T extends CallType> = (Lowercase<T> extends keyof master.Call
 } & (
     | {
         /** Answers from the state of the moment, outside of the core's steps. */
-        readonly answer?: (asked: Asked<T, Carried<T>>) => ApiAnswer;
+        readonly answer?: (asked: ReadRequest<T, Carried<T>>) => ApiAnswer;
         readonly needs?: Needs<T>;
       }
     | {
         /** Does it within a step of the core. */
-        readonly perform: (turn: Turn, carried: Carried<T>, principal: string | undefined) => OperatorAnswer;
+        readonly perform: (turn: Turn, carried: Carried<T>, principal: string | undefined) => OperatorResponse;
         readonly needs: Needs<T>;
       }
   );
@@ -123,9 +123,9 @@ const operatorCalls: { readonly [T in CallType]: OperatorCall<T> } = {
 interface AnyOperatorCall {
   readonly member?: keyof master.Call;
   readonly check?: (carried: unknown) => string | undefined;
-  readonly answer?: (asked: Asked) => ApiAnswer;
+  readonly answer?: (asked: ReadRequest) => ApiAnswer;
   readonly needs?: (carried: unknown, state: MasterState) => readonly Right[];
-  readonly perform?: (turn: Turn, carried: unknown, principal: string | undefined) => OperatorAnswer;
+  readonly perform?: (turn: Turn, carried: unknown, principal: string | undefined) => OperatorResponse;
 }
 
 /** The row of a call, and what the call carries for it. */

@@ -1,14 +1,14 @@
 import { MachineID, type maintenance, type master, type Unavailability } from "@mesolite/wire";
 import { patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
-import { takeBack } from "../offers/give-back.ts";
-import { forgetAsks } from "../offers/inverse-offers.ts";
+import { rescindOffers } from "../offers/give-back.ts";
+import { clearAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { erase, keys, putMachine } from "../registry/registry.ts";
 import type { MachineRecord } from "../state/machine.ts";
 import { machineKey, machineOf } from "../state/maintenance.ts";
 import type { OfferRecord } from "../state/offer.ts";
 import { log, persist, type Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./call.ts";
+import type { OperatorResponse } from "./call.ts";
 
 /** Mesolite's own bound: as many agents as the largest clusters have. More would hold everybody else up. */
 const mostMachines = 10_000;
@@ -17,7 +17,7 @@ const mostMachines = 10_000;
  * UPDATE_MAINTENANCE_SCHEDULE: takes the place of the schedule before. From now on offers of these machines say when they will be away, and
  * frameworks that hold something there are asked to give it back in time.
  */
-export function updateMaintenanceSchedule(turn: Turn, { schedule }: master.Call_UpdateMaintenanceSchedule): OperatorAnswer {
+export function updateMaintenanceSchedule(turn: Turn, { schedule }: master.Call_UpdateMaintenanceSchedule): OperatorResponse {
   const { machines } = turn.state;
   const problem = scheduleProblem(schedule, machines);
   if (problem !== undefined) return { status: 400, sentence: problem };
@@ -70,10 +70,10 @@ function renewUnavailability(turn: Turn): void {
     const unavailability = machineOf(turn.state, agent)?.unavailability;
     if (isSameTime(agent.unavailability, unavailability)) continue;
     patchAgent(turn, agent.id, { unavailability });
-    forgetAsks(turn, agent.id);
+    clearAgentInverseOffers(turn, agent.id);
     outdated.push(...offersOnAgent(turn, agent.id));
   }
-  takeBack(turn, outdated);
+  rescindOffers(turn, outdated);
 }
 
 /** What is wrong with a schedule, in the original's words; undefined: it can be had. */

@@ -11,11 +11,11 @@ import type { master, quota } from "@mesolite/wire";
 import { erase, keys, putQuota } from "../registry/registry.ts";
 import { mayHaveRole } from "../state/flags.ts";
 import { log, persist, type Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./call.ts";
+import type { OperatorResponse } from "./call.ts";
 import { consumedBy, guaranteesOf, limitsOf, rescindForQuota } from "./rescind-for-quota.ts";
 
 /** UPDATE_QUOTA: all or nothing. A config without guarantees and limits removes the role's quota. */
-export function updateQuota(turn: Turn, call: master.Call_UpdateQuota): OperatorAnswer {
+export function updateQuota(turn: Turn, call: master.Call_UpdateQuota): OperatorResponse {
   const { quota_configs: configs = [], force = false } = call;
   const problem = configsProblem(configs, turn.state.flags.roles);
   if (problem !== undefined) return { status: 400, sentence: problem };

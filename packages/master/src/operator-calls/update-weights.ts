@@ -1,13 +1,13 @@
 import { validateRole } from "@mesolite/resources";
 import type { master } from "@mesolite/wire";
-import { takeBack } from "../offers/give-back.ts";
+import { rescindOffers } from "../offers/give-back.ts";
 import { putWeight } from "../registry/registry.ts";
 import { mayHaveRole } from "../state/flags.ts";
 import { log, persist, type Turn } from "../turn.ts";
-import type { OperatorAnswer } from "./call.ts";
+import type { OperatorResponse } from "./call.ts";
 
 /** UPDATE_WEIGHTS: all or nothing. Offers made under the old weights of a role that has frameworks are taken back. */
-export function updateWeights(turn: Turn, { weight_infos: infos = [] }: master.Call_UpdateWeights): OperatorAnswer {
+export function updateWeights(turn: Turn, { weight_infos: infos = [] }: master.Call_UpdateWeights): OperatorResponse {
   for (const { role = "", weight } of infos) {
     const problem = validateRole(role);
     if (problem !== undefined) return { status: 400, sentence: `Cannot set the weight of an invalid role: ${problem}` };
@@ -26,6 +26,6 @@ export function updateWeights(turn: Turn, { weight_infos: infos = [] }: master.C
   }
   turn.allocator.updateWeights(changed);
   const isActive = [...turn.state.frameworks.values()].some((framework) => framework.roles.some((role) => changed.has(role)));
-  if (isActive) takeBack(turn, [...turn.state.offers.values()]);
+  if (isActive) rescindOffers(turn, [...turn.state.offers.values()]);
   return { status: 200 };
 }

@@ -9,8 +9,8 @@ import { syncAgent } from "../agents/sync.ts";
 import { rejectUnauthenticatedAgent } from "../authentication/admission.ts";
 import { sendFrameworkUpdate, shutDownFramework } from "../frameworks/agent-messages.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { hearsOperations, possibleOf, tellCheckpointed } from "../operations/convert.ts";
-import { settleMissed, takeInOperations, withMissedOperations } from "../operations/report.ts";
+import { supportsOperations, possibleOf, sendCheckpointedResources } from "../operations/convert.ts";
+import { settleMissed, recordListedOperations, withMissedOperations } from "../operations/report.ts";
 import { parsePid } from "../protocol/pid.ts";
 import { putAgent, sameInfo } from "../registry/registry.ts";
 import { advertisedInfo } from "../state/agent-markers.ts";
@@ -45,13 +45,13 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
   const { missing, kills } = known
     ? reconcileKnownAgent(turn, id, message)
     : { missing: [], kills: readmitAgent(turn, from, id, description.value, message) };
-  takeInOperations(turn, id, listed);
+  recordListedOperations(turn, id, listed);
   acknowledge(turn, from, id, missing);
   const agent = turn.state.agents.get(id);
   const reported = description.value.checkpointed;
-  if (agent && missed && hearsOperations(agent)) settleMissed(turn, agent, missed);
+  if (agent && missed && supportsOperations(agent)) settleMissed(turn, agent, missed);
   else if (agent && !resourcesEqual(reported, described.checkpointed))
-    tellCheckpointed(turn, agent, reported, described.checkpointed);
+    sendCheckpointedResources(turn, agent, reported, described.checkpointed);
   for (const body of kills) send(turn, from, { name: "mesos.internal.KillTaskMessage", body });
   if (agent) sendDrain(turn, agent);
   tellFrameworks(turn, from, message);
@@ -74,7 +74,7 @@ function withMissed(known: AgentRecord, description: AgentDescription): AgentDes
   const { checkpointed } = known;
   if (resourcesEqual(checkpointed, description.checkpointed)) return description;
   const isBehind = possibleOf(known).some((resources) => resourcesEqual(resources, description.checkpointed));
-  if (!isBehind || hearsOperations(description)) return description;
+  if (!isBehind || supportsOperations(description)) return description;
   const total = withCheckpointed(description.info.resources ?? [], checkpointed);
   return total.ok ? { ...description, total: total.value, checkpointed, possible: possibleOf(known) } : description;
 }

@@ -6,8 +6,8 @@ import { excessProblem } from "../agents/describe.ts";
 import { syncAgent } from "../agents/sync.ts";
 import { probeVolumeSupport } from "../agents/volume-probe.ts";
 import { rescindOffer } from "../offers/give-back.ts";
-import { hearsOperations } from "../operations/convert.ts";
-import { askForMissing } from "../operations/report.ts";
+import { supportsOperations } from "../operations/convert.ts";
+import { reconcileMissingOperations } from "../operations/report.ts";
 import { count, log, type Turn } from "../turn.ts";
 
 /**
@@ -21,7 +21,7 @@ export function updateAgent(turn: Turn, message: internal.UpdateSlaveMessage): v
   if (!agent) return log(turn, "warn", `Ignoring an update from agent ${id}: the agent is not registered`);
   const resourceVersion = latestVersion(agent, message.resource_version_uuid?.value);
   if (resourceVersion) patchAgent(turn, id, { resourceVersion });
-  if (hearsOperations(agent)) askForMissing(turn, agent, message);
+  if (supportsOperations(agent)) reconcileMissingOperations(turn, agent, message);
   probeVolumeSupport(turn, agent);
   const oversubscribed = revocable(toPostRefinement(message.oversubscribed_resources ?? []));
   const mentions = message.update_oversubscribed_resources ?? message.oversubscribed_resources !== undefined;

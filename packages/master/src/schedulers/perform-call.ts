@@ -6,7 +6,7 @@ import { removeFramework } from "../frameworks/remove.ts";
 import { revive, suppress } from "../frameworks/revive.ts";
 import { updateFramework } from "../frameworks/update.ts";
 import { declineOffers } from "../offers/give-back.ts";
-import { answerInverseOffers } from "../offers/inverse-offers.ts";
+import { recordInverseOfferResponses } from "../offers/inverse-offers.ts";
 import { acknowledgeOperation } from "../operations/acknowledge.ts";
 import { reconcileOperations } from "../operations/reconcile.ts";
 import { tell } from "../outbox/scheduler-events.ts";
@@ -133,11 +133,11 @@ function accepted(turn: Turn, framework: FrameworkRecord, call: scheduler.Call, 
       return reconcileOperations(turn, framework, field(call.reconcile_operations));
     case "ACCEPT_INVERSE_OFFERS": {
       const { inverse_offer_ids, filters } = field(call.accept_inverse_offers);
-      return answerInverseOffers(turn, framework, "ACCEPT", inverse_offer_ids, filters);
+      return recordInverseOfferResponses(turn, framework, "ACCEPT", inverse_offer_ids, filters);
     }
     case "DECLINE_INVERSE_OFFERS": {
       const { inverse_offer_ids, filters } = field(call.decline_inverse_offers);
-      return answerInverseOffers(turn, framework, "DECLINE", inverse_offer_ids, filters);
+      return recordInverseOfferResponses(turn, framework, "DECLINE", inverse_offer_ids, filters);
     }
   }
 }
