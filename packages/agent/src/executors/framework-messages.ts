@@ -7,7 +7,7 @@ import { taskIdOf, type TaskRun } from "../state/task-run.ts";
 import { log, type Turn } from "../state/turn.ts";
 import { completeRun, saveFramework } from "../tasks/completion.ts";
 import { dropStream, resumeStreams, runOfTask } from "../updates/task-updates.ts";
-import { tellExecutor } from "./custom/tell-executor.ts";
+import { sendToExecutor } from "./custom/tell-executor.ts";
 import { shutDownExecutor } from "./table.ts";
 
 /** The scheduler failed over or changed its FrameworkInfo. A new scheduler has not seen the pending updates, so they are resent. */
@@ -20,7 +20,7 @@ export function onUpdateFramework(turn: Turn, body: internal.UpdateFrameworkMess
   saveFramework(turn, framework);
 }
 
-/** The framework is gone: its containers end, its updates interest nobody any more. */
+/** Shuts down a framework by killing its containers and dropping its pending updates, which will never be acknowledged. */
 export function onShutdownFramework(turn: Turn, frameworkId: string, cause: "frameworkRemoved" | "agentShutdown"): void {
   const { state } = turn;
   for (const stream of [...state.streams.values()]) {
@@ -34,20 +34,23 @@ export function onShutdownFramework(turn: Turn, frameworkId: string, cause: "fra
   for (const executor of executorsOf(framework)) shutDownExecutor(turn, executor, cause);
 }
 
-/** SHUTDOWN of a scheduler: the executor ends, with all its tasks. */
+/** Handles a scheduler's SHUTDOWN call, which terminates the executor and all its tasks. */
 export function onShutdownExecutor(turn: Turn, { framework_id, executor_id }: internal.ShutdownExecutorMessage): void {
   const executor = executorOf(turn.state, framework_id?.value ?? "", executor_id?.value ?? "");
   if (executor) shutDownExecutor(turn, executor, "requested");
 }
 
-/** A scheduler's free-form words for an executor. A command has none that could read them; it is valid when there is such a task. */
+/**
+ * Forwards a scheduler's message to an executor. A command task has no executor to receive it, but the message still counts as
+ * valid if the task exists.
+ */
 export function onFrameworkMessage(turn: Turn, body: internal.FrameworkToExecutorMessage): void {
   const { counters } = turn.state;
   const executor = executorOf(turn.state, body.framework_id.value, body.executor_id.value);
   if (!executor || !isOpen(executor)) counters.invalidFrameworkMessages++;
   else {
     counters.validFrameworkMessages++;
-    if (executor.kind === "custom") tellExecutor(turn, executor, { type: "MESSAGE", message: { data: body.data } });
+    if (executor.kind === "custom") sendToExecutor(turn, executor, { type: "MESSAGE", message: { data: body.data } });
   }
 }
 

@@ -15,7 +15,7 @@ function signals(world: World): readonly string[] {
 }
 
 describe("killing a task", () => {
-  it("terminates, reports KILLING, escalates after 3 s, reports KILLED", () => {
+  it("sends SIGTERM, reports KILLING, escalates after 3 s and reports KILLED", () => {
     const world = running();
     world.kill("t");
     expect(signals(world)).toEqual(["SIGTERM"]);
@@ -29,11 +29,11 @@ describe("killing a task", () => {
     expect(world.last("t")).toMatchObject({ state: "TASK_KILLED", message: "Command terminated with signal Killed" });
   });
 
-  it("is left for later by an agent that has no id yet: nobody could tell whose answer it is", () => {
+  it("is ignored while the agent has no ID, because its update could not be attributed", () => {
     const world = running();
     world.master({ name: "mesos.internal.ShutdownMessage", body: {} });
     world.containerExited("t", { kind: "signaled", signal: 9 });
-    // Who was shut down starts as a new agent, which still knows the frameworks of its tasks.
+    // After a shutdown, the agent starts with a new identity but still knows the frameworks of its tasks.
     world.crash().start().recover().feed({ kind: "masterDetected", pid: masterPid });
     world.run(commandTask("late"));
     world.kill("late");
@@ -43,7 +43,7 @@ describe("killing a task", () => {
     expect(world.last("late")).toMatchObject({ state: "TASK_DROPPED", agent_id: { value: agentId } });
   });
 
-  it("is KILLED even where the command exits with 0", () => {
+  it("reports KILLED even if the command exits with 0", () => {
     const world = running();
     world.kill("t");
     world.containerExited("t", { kind: "exited", code: 0 });
@@ -51,7 +51,7 @@ describe("killing a task", () => {
     expect(world.last("t")).toMatchObject({ state: "TASK_KILLED", message: "Command exited with status 0" });
   });
 
-  it("does not speak of KILLING to a framework that does not know it", () => {
+  it("does not report KILLING to a framework without that capability", () => {
     const world = running({}, { ...framework, capabilities: [] });
     world.kill("t");
     expect(world.states("t")).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
@@ -69,7 +69,7 @@ describe("killing a task", () => {
     expect(signals(world)).toEqual(["SIGTERM", "SIGKILL"]);
   });
 
-  it("shortens a running grace, never lengthens it", () => {
+  it("can shorten a running grace period but never extends it", () => {
     const first = mergeKill(undefined, "requested", 20_000, 1_000);
     expect(mergeKill(first, "requested", 30_000, 2_000)).toBeUndefined();
     expect(mergeKill(first, "requested", 20_000, 2_000)).toBeUndefined();
@@ -87,7 +87,7 @@ describe("killing a task", () => {
     expect(world.last("t")).toMatchObject({ state: "TASK_KILLED", reason: "REASON_TASK_KILLED_DURING_LAUNCH" });
   });
 
-  it("kills a container that started all the same", () => {
+  it("kills a container that started despite the kill", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.kill("t");
@@ -106,7 +106,7 @@ describe("killing a task", () => {
     expect(signals(world)).toEqual(["SIGTERM", "SIGKILL", "SIGKILL", "SIGKILL"]);
   });
 
-  it("answers for a task that is not here, and stays silent for one that is over", () => {
+  it("sends an update for an unknown task, but not for a terminated one", () => {
     const world = running();
     world.kill("never");
     expect(world.last("never")).toMatchObject({
@@ -121,7 +121,7 @@ describe("killing a task", () => {
     expect(world.states("t")).toEqual(["TASK_STARTING", "TASK_RUNNING", "TASK_FINISHED"]);
   });
 
-  it("that is not here lets it start no more, should its launch have been overtaken", () => {
+  it("prevents a delayed launch of an unknown task that was already killed", () => {
     const world = running();
     const uuid = world.sent("UpdateSlaveMessage").at(-1)?.resource_version_uuid ?? { value: new Uint8Array() };
     world.kill("late");
@@ -132,13 +132,13 @@ describe("killing a task", () => {
     expect(world.sent("UpdateSlaveMessage").at(-1)?.resource_version_uuid).not.toEqual(uuid);
   });
 
-  it("goes on after a crash, with the deadline of before", () => {
+  it("resumes after a crash with the original deadline", () => {
     const world = running();
     world.kill("t", 10_000);
     world.advance(4_000);
     world.crash().up();
     expect(signals(world)).toEqual(["SIGTERM"]);
-    const spentMs = 1_000; // What registering took in this world.
+    const spentMs = 1_000; // The simulated time that registration takes.
     world.advance(6_000 - spentMs - 1);
     expect(signals(world)).toEqual(["SIGTERM"]);
     world.advance(1);

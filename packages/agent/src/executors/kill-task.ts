@@ -12,21 +12,21 @@ import { agentStatus } from "../updates/task-status.ts";
 import { enqueueUpdate, runOfTask, streamKey } from "../updates/task-updates.ts";
 import { killHosted } from "./custom/shutdown.ts";
 
-/** KillTaskMessage. A task that is not here gets an answer too, or its framework would wait for ever. */
+/** Handles KillTaskMessage. An unknown task also gets a status update, because its framework would otherwise wait forever. */
 export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
   const frameworkId = body.framework_id.value;
   const taskId = body.task_id.value;
   const run = runOfTask(turn.state, frameworkId, taskId);
   if (run) return killRun(turn, run, body.kill_policy);
-  // Its launch was ignored too. No master takes an answer that names no agent, and it would be repeated for ever.
+  // The launch was ignored as well. No master accepts an update without an agent ID, so it would be retried forever.
   if (agentIdOf(turn.state) === undefined)
     return log(turn, "warn", `Ignoring the kill request for task ${taskId}: this agent has not been registered yet`);
   const framework = turn.state.frameworks.get(frameworkId) ?? turn.state.completedFrameworks.get(frameworkId);
   if (!framework || framework.terminating) {
     return log(turn, "warn", `Ignoring the kill request for task ${taskId}: framework ${frameworkId} is unknown`);
   }
-  const finished = framework.completedExecutors.some((completed) => isOf(completed, taskId));
-  // Its terminal update is acknowledged, or on its way: the kill came late, and nothing is to be added.
+  const finished = framework.completedExecutors.some((completed) => ranTask(completed, taskId));
+  // The terminal update is already acknowledged or in flight, so the late kill needs no further update.
   if (finished || turn.state.streams.has(streamKey(frameworkId, taskId))) {
     return log(
       turn,
@@ -34,7 +34,7 @@ export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
       `Ignoring the kill request for task ${taskId} of framework ${frameworkId}: the task has already terminated`,
     );
   }
-  // Its launch may have been overtaken by the kill.
+  // The kill may have arrived before the launch. A new resource version makes that launch fail.
   renewVersion(turn);
   tellVersion(turn);
   enqueueUpdate(
@@ -48,20 +48,26 @@ export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
   );
 }
 
-/** A command's executor has its id; others know what they ran. */
-function isOf(completed: SandboxOwner, taskId: string): boolean {
+/**
+ * Whether a completed executor ran the task. A command executor has the same ID as its task, and other executors list their
+ * tasks.
+ */
+function ranTask(completed: SandboxOwner, taskId: string): boolean {
   if (!("agentId" in completed)) return completed.executorId === taskId;
   return completed.completedTasks.some((task) => task.info.task_id.value === taskId);
 }
 
-/** Has one task killed, by whoever runs it. @param mostMs see `OrderlyKill` */
-export function killRun(turn: Turn, run: TaskRun, policy: KillPolicy | undefined, mostMs?: number): void {
+/**
+ * Kills one task, either directly or through its executor.
+ * @param maxMs see `OrderlyKill`
+ */
+export function killRun(turn: Turn, run: TaskRun, policy: KillPolicy | undefined, maxMs?: number): void {
   if (run.kind === "hosted") return killHosted(turn, run, policy);
   const graceMs = killGraceMs(turn.state.config, run.task.info, policy);
-  killOrderly(turn, run, { cause: "requested", graceMs, mostMs });
+  killOrderly(turn, run, { cause: "requested", graceMs, mostMs: maxMs });
 }
 
-/** max_completion_time is over: the task has had its time, and gets no grace. */
+/** Kills a task without a grace period because it has exceeded its max_completion_time. */
 export function onCompletionTimeReached(turn: Turn, run: TaskRun): void {
   if (run.phase !== "running" || run.kill) return;
   log(turn, "info", `Task ${taskIdOf(run)} has reached its max_completion_time: killing it`);

@@ -8,26 +8,26 @@ import type { FrameworkRecord } from "../state/framework-record.ts";
 import { nestedSandbox, sandboxPath } from "../state/sandbox-path.ts";
 import type { Turn } from "../state/turn.ts";
 
-/** Where a launch happens. */
-export interface LaunchPlace {
+/** The framework that a launch belongs to. */
+export interface LaunchContext {
   readonly info: FrameworkInfo;
   readonly frameworkId: string;
-  /** The framework's record, made or renewed from what came with the launch: to be asked for when nothing speaks against it any more. */
+  /** Creates or revives the framework's record from the launch message. Call it only after the launch has passed all checks. */
   readonly framework: () => FrameworkRecord;
 }
 
-/** Who gets a container. */
-export interface LaunchedOne extends Pick<ContainerContext, "kind" | "taskId" | "executorId"> {
-  /** Itself, or that of its group; a command has none. */
+/** The task or executor that a container is for. */
+export interface ContainerSubject extends Pick<ContainerContext, "kind" | "taskId" | "executorId"> {
+  /** The executor itself, or the executor of the task's group. Absent for a command task. */
   readonly executor?: ExecutorInfo;
 }
 
-/** The container for a task or an executor, with an id and a sandbox of its own. */
+/** Builds the container spec for a task or executor, with a new container ID and sandbox. */
 export function specOf(
   turn: Turn,
-  { info, frameworkId }: Pick<LaunchPlace, "info" | "frameworkId">,
-  what: Parameters<typeof containerSpec>[0],
-  { executor, ...which }: LaunchedOne,
+  { info, frameworkId }: Pick<LaunchContext, "info" | "frameworkId">,
+  launchable: Parameters<typeof containerSpec>[0],
+  { executor, ...which }: ContainerSubject,
   parent?: ContainerSpec,
 ): Result<ContainerSpec> {
   const { config, pid } = turn.state;
@@ -38,7 +38,7 @@ export function specOf(
     ? nestedSandbox(parent.sandboxDir, containerId)
     : sandboxPath(config.workDir, agentId, frameworkId, which.executorId, containerId);
   const parentId = parent?.containerId;
-  return containerSpec(what, {
+  return containerSpec(launchable, {
     ...which,
     parentId,
     config: configOfExecutor(config, executor),

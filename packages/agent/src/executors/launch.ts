@@ -15,23 +15,26 @@ import { enqueueUpdate, streamKey } from "../updates/task-updates.ts";
 import { launchCommand } from "./command/launch-command.ts";
 import { launchHosted } from "./custom/launch-hosted.ts";
 import { launchGroup } from "./default/launch-group.ts";
-import { type LaunchPlace, specOf } from "./launch-place.ts";
+import { type LaunchContext, specOf } from "./launch-place.ts";
 
-/** One task, or the tasks of a group: all of them are launched, or none. */
+/** A request to launch one task or a task group. Either all of its tasks are launched or none. */
 interface Launch {
   readonly framework: FrameworkInfo;
   readonly frameworkId: string;
   readonly schedulerPid: string | undefined;
-  /** Absent: the task brings a command. */
+  /** Undefined for a command task. */
   readonly executor: ExecutorInfo | undefined;
   readonly tasks: readonly TaskInfo[];
   readonly isGroup: boolean;
   readonly versions: readonly internal.ResourceVersionUUID[];
-  /** The master has entered the executor as a new one (true), or counts on one that is here (false); an old one does not say. */
+  /**
+   * True if the master recorded the executor as new, and false if it expects the executor to be running. Old masters do not set
+   * this.
+   */
   readonly isNewExecutor: boolean | undefined;
 }
 
-/** Why tasks are not launched, as their terminal status. */
+/** The terminal status for tasks whose launch is rejected. */
 type Refusal = Omit<StatusFields, "source">;
 
 export function onRunTask(turn: Turn, body: internal.RunTaskMessage): void {
@@ -60,19 +63,19 @@ export function onRunTaskGroup(turn: Turn, body: internal.RunTaskGroupMessage): 
   });
 }
 
-function launch(turn: Turn, asked: Launch): void {
-  const { frameworkId } = asked;
-  const ignored = reasonToIgnore(turn, asked);
-  if (ignored) return log(turn, ignored.level, `Ignoring ${nameOf(asked)}: ${ignored.why}`);
-  const problem = launchProblem(turn, asked);
+function launch(turn: Turn, request: Launch): void {
+  const { frameworkId } = request;
+  const ignored = reasonToIgnore(turn, request);
+  if (ignored) return log(turn, ignored.level, `Ignoring ${nameOf(request)}: ${ignored.why}`);
+  const problem = launchProblem(turn, request);
   if (problem) {
-    refuse(turn, asked, problem);
-    return rememberFramework(turn, asked.framework, frameworkId, asked.schedulerPid);
+    refuse(turn, request, problem);
+    return rememberFramework(turn, request.framework, frameworkId, request.schedulerPid);
   }
-  const started = start(turn, asked);
-  if (started.ok) return log(turn, "info", `Launching ${nameOf(asked)} of framework ${frameworkId}`);
-  refuse(turn, asked, launchFailed(started.error));
-  rememberFramework(turn, asked.framework, frameworkId, asked.schedulerPid);
+  const started = start(turn, request);
+  if (started.ok) return log(turn, "info", `Launching ${nameOf(request)} of framework ${frameworkId}`);
+  refuse(turn, request, launchFailed(started.error));
+  rememberFramework(turn, request.framework, frameworkId, request.schedulerPid);
 }
 
 function nameOf({ tasks, isGroup }: Launch): string {
@@ -80,42 +83,46 @@ function nameOf({ tasks, isGroup }: Launch): string {
   return isGroup ? `the task group of ${ids}` : `task ${ids}`;
 }
 
-/** What is not for this agent, or is here already, gets no answer: a failure would end a task that runs. */
-function reasonToIgnore(turn: Turn, asked: Launch): { readonly level: "warn" | "error"; readonly why: string } | undefined {
+/**
+ * A launch that is addressed to another agent or is a duplicate gets no update, because a failure update would terminate a task
+ * that is running.
+ */
+function reasonToIgnore(turn: Turn, request: Launch): { readonly level: "warn" | "error"; readonly why: string } | undefined {
   const { state } = turn;
-  const { frameworkId, tasks } = asked;
+  const { frameworkId, tasks } = request;
   if (!isUsableId(frameworkId)) return { level: "error", why: `'${frameworkId}' is not a valid framework ID` };
   const agentId = agentIdOf(state);
   if (agentId === undefined) return { level: "error", why: "this agent has not been registered yet" };
-  // Two masters may each have admitted an agent that had no id yet: it goes on as one of them, and what is meant for the other has no room here.
+  // Two masters may each have assigned an ID to a new agent. The agent keeps one, and has no resources for tasks addressed to the
+  // other.
   const foreign = tasks.find((task) => task.agent_id.value !== agentId);
   if (foreign) return { level: "warn", why: `it is addressed to agent ${foreign.agent_id.value}, but this is agent ${agentId}` };
   const existing = state.frameworks.get(frameworkId);
   if (existing?.terminating) return { level: "warn", why: `framework ${frameworkId} is being shut down` };
-  const isHere = ({ task_id }: TaskInfo): boolean =>
+  const isDuplicate = ({ task_id }: TaskInfo): boolean =>
     existing?.runs.has(task_id.value) === true || state.streams.has(streamKey(frameworkId, task_id.value));
-  return tasks.some(isHere)
+  return tasks.some(isDuplicate)
     ? { level: "warn", why: `framework ${frameworkId} already has a task with that ID on this agent` }
     : undefined;
 }
 
-/** Everything that can speak against a launch before anybody looks at what is to run. */
-function launchProblem(turn: Turn, asked: Launch): Refusal | undefined {
-  const { framework, executor, tasks, versions } = asked;
+/** Runs the checks that can reject a launch before its container spec is built. */
+function launchProblem(turn: Turn, request: Launch): Refusal | undefined {
+  const { framework, executor, tasks, versions } = request;
   const isPartitionAware = hasCapability(framework, "PARTITION_AWARE");
   if (turn.state.drain) {
-    const message = "Task was received while agent was already draining"; // Mesos's words.
+    const message = "Task was received while agent was already draining"; // The same wording as Mesos.
     return { state: isPartitionAware ? "TASK_DROPPED" : "TASK_LOST", reason: "REASON_AGENT_DRAINING", message };
   }
   const resources = [...(executor?.resources ?? []), ...tasks.flatMap((task) => task.resources ?? [])];
   if (outdatedResources(turn, resources, versions)) {
-    tellVersion(turn); // The master may hold an older one for ours, which came late: then it would launch in vain from now on.
+    tellVersion(turn); // A delayed message may have left the master with an old version, which would make all its future launches fail.
     const state = isPartitionAware ? "TASK_DROPPED" : "TASK_LOST";
     return { state, reason: "REASON_INVALID_OFFERS", message: "Task assumes outdated resource state" };
   }
   if (usesUnknown(turn.state, resources)) {
     registerAnew(turn);
-    const message = "The checkpointed resources being used by the task or task group are unknown to the agent"; // Mesos's words.
+    const message = "The checkpointed resources being used by the task or task group are unknown to the agent"; // The same wording as Mesos.
     return { state: isPartitionAware ? "TASK_DROPPED" : "TASK_LOST", reason: "REASON_RESOURCES_UNKNOWN", message };
   }
   const ids = [...tasks.map((task) => task.task_id.value), ...(executor ? [executor.executor_id.value] : [])];
@@ -124,7 +131,7 @@ function launchProblem(turn: Turn, asked: Launch): Refusal | undefined {
     const message = `'${unusable}' is not a valid task ID: expected 1 to 255 characters without slashes or control characters, other than '.' and '..'`;
     return { state: "TASK_ERROR", reason: "REASON_TASK_INVALID", message };
   }
-  const problem = executor && executorProblem(turn, asked, executor.executor_id.value);
+  const problem = executor && executorProblem(turn, request, executor.executor_id.value);
   if (problem === undefined) return undefined;
   return { state: isPartitionAware ? "TASK_DROPPED" : "TASK_LOST", reason: "REASON_EXECUTOR_TERMINATED", message: problem };
 }
@@ -132,18 +139,22 @@ function launchProblem(turn: Turn, asked: Launch): Refusal | undefined {
 function executorProblem({ state }: Turn, { frameworkId, isNewExecutor }: Launch, executorId: string): string | undefined {
   const existing = state.frameworks.get(frameworkId)?.executors.get(executorId);
   if (existing) return takesTasks(existing) ? undefined : `Executor ${executorId} is terminating and accepts no more tasks`;
-  // The news of its end is on its way: the master would take it for the end of a new one, and give away what that one holds.
+  // The executor's exit message is in flight. If a new executor were started, the master would apply the exit to it and reoffer
+  // its resources.
   return isNewExecutor === false ? `Executor ${executorId}, which was to run the task, has terminated` : undefined;
 }
 
-/** The master copies the versions that it knew when it offered; another one means that the offer was made of another state of ours. */
+/**
+ * The master sends the resource versions that it knew when it made the offer. A mismatch means that the offer was based on a
+ * different agent state.
+ */
 function outdatedResources(
   turn: Turn,
   resources: NonNullable<TaskInfo["resources"]>,
   versions: readonly internal.ResourceVersionUUID[],
 ): boolean {
   if (versions.length === 0) return false;
-  // No resource provider is known to this agent, so that its resources are always outdated.
+  // This agent has no resource providers, so resources from a provider are always outdated.
   if (resources.some((resource) => resource.provider_id !== undefined)) return true;
   const ours = versions.find((version) => version.resource_provider_id === undefined);
   return ours === undefined || !sameBytes(ours.uuid.value, uuidBytes(turn.state.resourceVersion));
@@ -154,25 +165,25 @@ function launchFailed(message: string): Refusal {
   return { state: "TASK_FAILED", reason, message: `Failed to launch container: ${message}` };
 }
 
-/** An error is a sentence for the status of all its tasks; nothing has changed then. */
-function start(turn: Turn, asked: Launch): Result<undefined> {
-  const { executor, tasks, isGroup } = asked;
+/** An error is a message for the status updates of all the tasks. The state is unchanged in that case. */
+function start(turn: Turn, request: Launch): Result<undefined> {
+  const { executor, tasks, isGroup } = request;
   const { diskShortage } = turn.state;
   // The checkpoint of a launch is large, and the store's reserve is needed to kill tasks.
   if (diskShortage !== undefined) return err(`the agent's disk is full: ${diskShortage}`);
-  const place = placeOf(turn, asked);
-  if (executor?.type === "DEFAULT") return launchGroup(turn, place, executor, tasks);
-  if (executor) return launchHosted(turn, place, executor, tasks, isGroup);
+  const context = launchContextOf(turn, request);
+  if (executor?.type === "DEFAULT") return launchGroup(turn, context, executor, tasks);
+  if (executor) return launchHosted(turn, context, executor, tasks, isGroup);
   const [task] = tasks;
   if (!task) return ok(undefined);
-  const spec = specOf(turn, place, task, { kind: "command", taskId: task.task_id.value, executorId: task.task_id.value });
+  const spec = specOf(turn, context, task, { kind: "command", taskId: task.task_id.value, executorId: task.task_id.value });
   if (!spec.ok) return spec;
-  launchCommand(turn, place.framework(), task, spec.value);
+  launchCommand(turn, context.framework(), task, spec.value);
   turn.effects.push({ kind: "launchContainer", spec: spec.value, attempt: 1 });
   return ok(undefined);
 }
 
-function placeOf(turn: Turn, { framework: info, frameworkId, schedulerPid: pid }: Launch): LaunchPlace {
+function launchContextOf(turn: Turn, { framework: info, frameworkId, schedulerPid: pid }: Launch): LaunchContext {
   return { info, frameworkId, framework: () => frameworkOf(turn, info, frameworkId, pid) };
 }
 
@@ -193,8 +204,8 @@ function refuse(turn: Turn, { frameworkId, executor, tasks, isNewExecutor }: Lau
     log(turn, "warn", `Not launching task ${task_id.value} of framework ${frameworkId}: ${refusal.message}`);
     enqueueUpdate(turn, agentStatus(turn, frameworkId, task_id.value, { ...refusal, source: "SOURCE_AGENT" }));
   }
-  // The master has entered a new executor already; this takes it out again. One that runs here was started by a launch that has overtaken this
-  // one: it stays in the master's books until its own end.
+  // The master has already recorded a new executor, so report an exit to remove it. If the executor is running, a launch that
+  // arrived earlier started it, and the master must keep it until it really exits.
   const runs = executor && isAlive(turn, frameworkId, executor.executor_id.value);
   if (executor && isNewExecutor && !runs)
     tellExecutorExited(turn, frameworkId, executor.executor_id.value, { kind: "exited", code: 1 });

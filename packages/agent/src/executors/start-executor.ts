@@ -7,12 +7,12 @@ import { withSandbox } from "../state/sandbox-path.ts";
 import type { Turn } from "../state/turn.ts";
 import { saveExecutor } from "../store/executor-checkpoint.ts";
 
-/** Asks for an executor's container, for the first time or again. */
+/** Requests the launch or relaunch of an executor's container. */
 export function launchExecutor(turn: Turn, { kind, spec, attempt }: ExecutorRecord): void {
   if (spec) turn.effects.push({ kind: "launchContainer", spec, attempt, ...(kind === "custom" && { isExecutor: true }) });
 }
 
-/** Makes the record of an executor, and asks for its container. */
+/** Creates an executor's record and requests the launch of its container. */
 export function startExecutor(
   turn: Turn,
   framework: FrameworkRecord,

@@ -15,20 +15,20 @@ import { shutDownCustom } from "./custom/shutdown.ts";
 import { adoptGroup, groupExited, groupGone, groupLaunchFailed, groupStarted } from "./default/container.ts";
 import { launchExecutor } from "./start-executor.ts";
 
-/** Whose container an event is of. Each kind answers the same events. */
+/** The owner of a container. Every kind of owner handles the same container events. */
 type Owner = TaskRun | ExecutorRecord;
 
-interface ContainerRules<Kind extends Owner> {
+interface ContainerHandlers<Kind extends Owner> {
   readonly started: (turn: Turn, owner: Kind, event: ContainerStarted) => void;
   readonly launchFailed: (turn: Turn, owner: Kind, event: ContainerLaunchFailed) => void;
   readonly exited: (turn: Turn, owner: Kind, exit: Exit, limitation: Limitation | undefined) => void;
-  /** After a restart of the agent: it runs, it disappeared, it had not been started. */
+  /** These three handle a container that, after an agent restart, is still running, has disappeared, or was never started. */
   readonly found: (turn: Turn, owner: Kind, pid: number | undefined) => void;
   readonly gone: (turn: Turn, owner: Kind) => void;
   readonly neverStarted: (turn: Turn, owner: Kind) => void;
 }
 
-const ofTasks: ContainerRules<TaskRun> = {
+const taskHandlers: ContainerHandlers<TaskRun> = {
   started: runStarted,
   launchFailed: runLaunchFailed,
   exited: runExited,
@@ -37,7 +37,7 @@ const ofTasks: ContainerRules<TaskRun> = {
   neverStarted: relaunch,
 };
 
-const ofCustom: ContainerRules<ExecutorRecord> = {
+const customExecutorHandlers: ContainerHandlers<ExecutorRecord> = {
   started: customStarted,
   launchFailed: customLaunchFailed,
   exited: customExited,
@@ -46,7 +46,7 @@ const ofCustom: ContainerRules<ExecutorRecord> = {
   neverStarted: relaunchExecutor,
 };
 
-const ofGroups: ContainerRules<ExecutorRecord> = {
+const groupHandlers: ContainerHandlers<ExecutorRecord> = {
   started: groupStarted,
   launchFailed: groupLaunchFailed,
   exited: groupExited,
@@ -55,17 +55,17 @@ const ofGroups: ContainerRules<ExecutorRecord> = {
   neverStarted: relaunchExecutor,
 };
 
-/** Calls `act` with the owner and the rules of its kind. */
-function withRules(owner: Owner, act: <Kind extends Owner>(rules: ContainerRules<Kind>, owner: Kind) => void): void {
+/** Calls `act` with the owner and the handlers for its kind. */
+function withHandlers(owner: Owner, act: <Kind extends Owner>(handlers: ContainerHandlers<Kind>, owner: Kind) => void): void {
   switch (owner.kind) {
     case "command":
     case "grouped":
     case "hosted":
-      return act(ofTasks, owner);
+      return act(taskHandlers, owner);
     case "custom":
-      return act(ofCustom, owner);
+      return act(customExecutorHandlers, owner);
     case "default":
-      return act(ofGroups, owner);
+      return act(groupHandlers, owner);
     default:
       return unreachable(owner);
   }
@@ -73,45 +73,45 @@ function withRules(owner: Owner, act: <Kind extends Owner>(rules: ContainerRules
 
 export function onContainerStarted(turn: Turn, event: ContainerStarted): void {
   const owner = turn.state.containers.get(event.containerId);
-  if (owner) return withRules(owner, (rules, known) => rules.started(turn, known, event));
+  if (owner) return withHandlers(owner, (handlers, known) => handlers.started(turn, known, event));
   log(turn, "error", `Container ${event.containerId} started, but belongs to no task of this agent: killing it`);
   turn.effects.push({ kind: "killContainer", containerId: event.containerId, signal: "SIGKILL" });
 }
 
 export function onContainerLaunchFailed(turn: Turn, event: ContainerLaunchFailed): void {
   const owner = turn.state.containers.get(event.containerId);
-  if (owner) withRules(owner, (rules, known) => rules.launchFailed(turn, known, event));
+  if (owner) withHandlers(owner, (handlers, known) => handlers.launchFailed(turn, known, event));
 }
 
 export function onContainerExited(turn: Turn, { containerId, exit, limitation }: Omit<ContainerExited, "kind">): void {
   const owner = turn.state.containers.get(containerId);
-  if (owner) return ended(turn, owner, exit, limitation);
-  // One that we had killed as unknown, or whose framework is gone: nobody else would release it.
+  if (owner) return handleExit(turn, owner, exit, limitation);
+  // The container was killed as unknown, or its framework is gone. Nothing else would clean it up.
   turn.effects.push({ kind: "destroyContainer", containerId });
 }
 
-/** Who looks into the agent's log for a task that vanished finds why. */
-function ended(turn: Turn, owner: Owner, exit: Exit, limitation: Limitation | undefined): void {
+/** Handles a container exit and logs any limitation, so that the agent's log explains why the task was killed. */
+function handleExit(turn: Turn, owner: Owner, exit: Exit, limitation: Limitation | undefined): void {
   const name = "task" in owner ? `Task ${taskIdOf(owner)}` : `Executor ${owner.executorId}`;
   // The lines after the first are statistics.
   const [reason] = limitation?.message.split("\n", 1) ?? [];
   if (reason !== undefined) log(turn, "warn", `${name} of framework ${owner.frameworkId} was killed: ${reason}`);
-  withRules(owner, (rules, known) => rules.exited(turn, known, exit, limitation));
+  withHandlers(owner, (handlers, known) => handlers.exited(turn, known, exit, limitation));
 }
 
-/** What became of a container while no agent watched. */
+/** Handles the recovered state of a container after an agent restart. */
 export function onContainerFound(turn: Turn, containerId: string, state: RecoveredContainer): void {
   const owner = turn.state.containers.get(containerId);
   if (!owner || !isOpen(owner)) return;
-  if (state.kind === "exited") return ended(turn, owner, state.exit, state.limitation);
-  withRules(owner, (rules, known) => {
+  if (state.kind === "exited") return handleExit(turn, owner, state.exit, state.limitation);
+  withHandlers(owner, (handlers, known) => {
     switch (state.kind) {
       case "running":
-        return rules.found(turn, known, state.pid);
+        return handlers.found(turn, known, state.pid);
       case "neverStarted":
-        return rules.neverStarted(turn, known);
+        return handlers.neverStarted(turn, known);
       case "gone":
-        return rules.gone(turn, known);
+        return handlers.gone(turn, known);
       default:
         return unreachable(state);
     }
@@ -121,12 +121,12 @@ export function onContainerFound(turn: Turn, containerId: string, state: Recover
 function relaunchExecutor(turn: Turn, executor: ExecutorRecord): void {
   if (executor.kill) return endUnstarted(turn, executor);
   const spec = executor.spec && { ...executor.spec, ...roomOf(turn, executor) };
-  const again: ExecutorRecord = { ...executor, spec, phase: "launching", attempt: executor.attempt + 1 };
-  saveExecutor(turn, again);
-  launchExecutor(turn, again);
+  const retried: ExecutorRecord = { ...executor, spec, phase: "launching", attempt: executor.attempt + 1 };
+  saveExecutor(turn, retried);
+  launchExecutor(turn, retried);
 }
 
-/** Ends an executor with all that it runs; a command is one too. */
+/** Shuts down an executor with all its tasks. A command task counts as its own executor. */
 export function shutDownExecutor(turn: Turn, owner: Owner, cause: KillIntent["cause"]): void {
   switch (owner.kind) {
     case "command":
@@ -136,7 +136,7 @@ export function shutDownExecutor(turn: Turn, owner: Owner, cause: KillIntent["ca
       return requestKill(turn, owner, cause, shutdownGraceMs(config, owner.task.info));
     }
     case "hosted":
-      return; // Its executor says how it ends.
+      return; // The task's executor decides its terminal state.
     case "custom":
       return shutDownCustom(turn, owner, cause);
     case "default": {

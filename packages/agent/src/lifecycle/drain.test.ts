@@ -17,8 +17,8 @@ function drain(world: World, config: DrainConfig = { mark_gone: false }): void {
 const seconds = (count: number) => ({ nanoseconds: count * 1e9 });
 const signals = (world: World): readonly string[] => world.of("killContainer").map(({ signal }) => signal);
 
-describe("an agent that is to be drained", () => {
-  it("kills its tasks, says why, and takes others when it is empty", () => {
+describe("a draining agent", () => {
+  it("kills its tasks with the drain reason, and accepts new tasks once it is empty", () => {
     const world = running();
     drain(world);
     expect(signals(world)).toEqual(["SIGTERM"]);
@@ -48,7 +48,7 @@ describe("an agent that is to be drained", () => {
     expect(signals(world)).toEqual(["SIGTERM", "SIGKILL"]);
   });
 
-  it("goes on after a restart, and gives no more time", () => {
+  it("resumes after a restart without extending the grace period", () => {
     const world = running();
     drain(world, { max_grace_period: seconds(20) });
     world.advance(15_000);
@@ -64,7 +64,7 @@ describe("an agent that is to be drained", () => {
     expect(world.agent.state.drain).toBeUndefined();
   });
 
-  it("says that tasks are gone where it will be gone itself, to whoever knows the word", () => {
+  it("reports TASK_GONE_BY_OPERATOR with mark_gone, but only to partition-aware frameworks", () => {
     const unaware: FrameworkInfo = { ...framework, capabilities: [] };
     for (const [info, state] of [[framework, "TASK_GONE_BY_OPERATOR"] as const, [unaware, "TASK_KILLED"] as const]) {
       const world = running({}, info);
@@ -76,7 +76,7 @@ describe("an agent that is to be drained", () => {
     }
   });
 
-  it("ends executors that wait for more tasks", () => {
+  it("shuts down idle executors", () => {
     const executor = { executor_id: { value: "e" }, command: { value: "./run" }, resources: [scalar("cpus", 0.1)] };
     const world = new World().up();
     world.run({ ...commandTask("a"), command: undefined, executor });

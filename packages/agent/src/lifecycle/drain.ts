@@ -1,5 +1,5 @@
 import type { internal, KillPolicy } from "@mesolite/wire";
-import { endIdle } from "../executors/custom/shutdown.ts";
+import { shutDownIfIdle } from "../executors/custom/shutdown.ts";
 import { killRun } from "../executors/kill-task.ts";
 import type { Drain } from "../state/agent-state.ts";
 import { log, put, type Turn } from "../state/turn.ts";
@@ -7,7 +7,7 @@ import { encodeDrain } from "../store/agent-checkpoint.ts";
 import { drainKey } from "../store/store-keys.ts";
 import { commandBefore } from "../tasks/before-kill.ts";
 
-/** DrainSlaveMessage. It comes again with every registration until an operator activates the agent. */
+/** Handles DrainSlaveMessage. The master resends it on every registration until an operator reactivates the agent. */
 export function onDrain(turn: Turn, { config }: internal.DrainSlaveMessage): void {
   const { state } = turn;
   if (state.frameworks.size === 0) return log(turn, "info", "Drain requested: no tasks are running");
@@ -15,35 +15,38 @@ export function onDrain(turn: Turn, { config }: internal.DrainSlaveMessage): voi
   if (!state.drain) log(turn, "warn", "Draining at an operator's request: killing all tasks");
   state.drain = drain;
   put(turn, drainKey, encodeDrain(drain));
-  goOnDraining(turn);
+  continueDrain(turn);
 }
 
-/** Also after a restart. Who is being killed already has no more time than before. */
-export function goOnDraining(turn: Turn): void {
+/** Kills all tasks. This also runs after a restart, and never extends the deadline of a kill in progress. */
+export function continueDrain(turn: Turn): void {
   const { drain, frameworks } = turn.state;
   if (!drain) return;
-  const most = drain.config.max_grace_period;
+  const maxGrace = drain.config.max_grace_period;
   for (const { runs, executors, terminating } of [...frameworks.values()]) {
     if (terminating) continue;
     for (const taskId of [...runs.keys()]) {
-      const run = runs.get(taskId); // The end of one may have taken others along.
+      const run = runs.get(taskId); // Killing one task may have terminated others.
       if (!run) continue;
-      // What runs a command first shares the time between that and its usual grace.
+      // A task with a pre-kill command splits the time between that command and its normal grace period.
       const policy = commandBefore(run) ? undefined : policyOf(drain, run.task.info.kill_policy);
-      killRun(turn, run, policy, most && most.nanoseconds / 1e6);
+      killRun(turn, run, policy, maxGrace && maxGrace.nanoseconds / 1e6);
     }
-    for (const executor of [...executors.values()]) endIdle(turn, executor);
+    for (const executor of [...executors.values()]) shutDownIfIdle(turn, executor);
   }
 }
 
-/** No task gets more than the drain's grace period. One that names none gets that, and without either the usual one. */
+/**
+ * Caps a task's grace period at the drain's maximum. A task without a grace period gets that maximum. If neither is set, the
+ * default applies.
+ */
 function policyOf({ config }: Drain, own: KillPolicy | undefined): KillPolicy | undefined {
-  const most = config.max_grace_period;
+  const maxGrace = config.max_grace_period;
   const wanted = own?.grace_period;
-  return most && (!wanted || most.nanoseconds < wanted.nanoseconds) ? { grace_period: most } : undefined;
+  return maxGrace && (!wanted || maxGrace.nanoseconds < wanted.nanoseconds) ? { grace_period: maxGrace } : undefined;
 }
 
-/** When nothing is left here, tasks may come again: whether they do is the master's business. */
+/** Finishes the drain once the agent is empty. The agent then accepts tasks again, and the master decides whether to send any. */
 export function endDrain(turn: Turn): void {
   const { state } = turn;
   if (!state.drain || state.frameworks.size > 0) return;

@@ -1,7 +1,7 @@
 import { Random } from "@mesolite/base";
 import { firstResourceVersion, withCheckpointed } from "@mesolite/resources";
 import { AgentInfo, encodeUtf8 } from "@mesolite/wire";
-import { endCustom } from "../executors/custom/shutdown.ts";
+import { terminateCustom } from "../executors/custom/shutdown.ts";
 import { onContainerFound } from "../executors/table.ts";
 import { forbiddenChange } from "../registration/reconfiguration.ts";
 import { beginRegistration, defaultPingTimeoutMs } from "../registration/registration.ts";
@@ -18,7 +18,7 @@ import { agentInfoKey, bootIdKey, isCompletedKey, keptResourcesKey } from "../st
 import { retireFramework } from "../tasks/completion.ts";
 import { requestKill } from "../tasks/end-run.ts";
 import { hostNetworks } from "../updates/task-status.ts";
-import { goOnDraining } from "./drain.ts";
+import { continueDrain } from "./drain.ts";
 import { openContainers, readStore, type Recovered } from "./read-store.ts";
 
 /** What `started` makes: the state, the generator that goes on with it, and the first effects. */
@@ -173,7 +173,7 @@ export function onContainersRecovered(turn: Turn, event: ContainersRecovered): v
   state.recoveredAtMs = turn.nowMs;
   armDiskWatch(turn);
   if (state.config.recover !== "reconnect") return cleanUp(turn);
-  goOnDraining(turn);
+  continueDrain(turn);
   beginRegistration(turn);
 }
 
@@ -183,6 +183,6 @@ function cleanUp(turn: Turn): void {
   for (const framework of turn.state.frameworks.values()) {
     for (const run of framework.runs.values()) if (run.kind !== "hosted") requestKill(turn, run, "requested", 0);
     for (const executor of framework.executors.values())
-      if (executor.kind === "custom") endCustom(turn, executor, "requested", 0);
+      if (executor.kind === "custom") terminateCustom(turn, executor, "requested", 0);
   }
 }

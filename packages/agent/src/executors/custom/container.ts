@@ -13,7 +13,7 @@ import { tellExecutorExited } from "../../updates/exited-executor.ts";
 import { report, save } from "../../updates/task-report.ts";
 import type { StatusFields } from "../../updates/task-status.ts";
 import { deliverTasks } from "./deliver.ts";
-import { askBack, awaitExecutor, forgetSilence } from "./subscription.ts";
+import { requestReconnect, awaitExecutor, clearConnectTimer } from "./subscription.ts";
 
 /**
  * The maximum backoff between an executor's reconnection attempts, as in Apache Mesos. It is added to the reregistration timeout.
@@ -75,7 +75,7 @@ export function endExecutor(turn: Turn, executor: ExecutorRecord, exit: Exit, wh
   const framework = turn.state.frameworks.get(executor.frameworkId);
   if (!framework) return;
   clearTimer(turn, killTimerId(executor.containerId));
-  forgetSilence(turn, executor);
+  clearConnectTimer(turn, executor);
   const ended: ExecutorRecord = { ...executor, phase: "ended", spec: undefined, connection: undefined };
   saveExecutor(turn, ended);
   turn.effects.push({ kind: "destroyContainer", containerId: executor.containerId });
@@ -105,7 +105,7 @@ export function adoptCustom(turn: Turn, executor: ExecutorRecord, pid: number | 
   if (!known.hasSubscribed) return awaitExecutor(turn, known, executorRegistrationTimeoutMs);
   awaitExecutor(turn, known, executorReregistrationTimeoutMs + subscriptionBackoffMaxMs);
   if (known.connection) return deliverTasks(turn, known); // The executor reconnected before recovery finished.
-  if (known.driverPid !== undefined) askBack(turn, known.driverPid);
+  if (known.driverPid !== undefined) requestReconnect(turn, known.driverPid);
 }
 
 /** Terminates an executor whose container disappeared while the agent was down. */

@@ -17,7 +17,7 @@ function hosted(id: string, fields: Partial<TaskInfo> = {}): TaskInfo {
   return { ...commandTask(id, fields), command: undefined, executor: info };
 }
 
-/** An agent with one executor that has subscribed over HTTP, and its task "a". */
+/** Creates an agent with one executor that has subscribed over HTTP and has the task "a". */
 function withExecutor(): World {
   const world = new World().up();
   world.run(hosted("a"));
@@ -45,13 +45,13 @@ function update(world: World, taskId: string, state: TaskState, n = 1) {
   return world.feed({ kind: "executorUpdated", ...ids, status: status(taskId, state, n) });
 }
 
-/** What the executor was told, by type. */
-function told(world: World): readonly string[] {
+/** Returns the types of the events that were sent to the executor. */
+function sentEventTypes(world: World): readonly string[] {
   return world.of("sendToExecutor").map(({ event }) => event.type ?? "");
 }
 
-describe("an executor that its framework brought", () => {
-  it("is started with its first task, in a container with room for both, and is told of it when it subscribes", () => {
+describe("a custom executor", () => {
+  it("starts with its first task in a container sized for both, and receives the task when it subscribes", () => {
     const world = new World().up();
     world.run(hosted("a"));
     const { spec } = world.box("e");
@@ -60,20 +60,20 @@ describe("an executor that its framework brought", () => {
     world.containerStarted("e");
     expect(world.updates("a")).toEqual([]);
     subscribe(world, "s-1");
-    expect(told(world)).toEqual(["SUBSCRIBED", "LAUNCH"]);
+    expect(sentEventTypes(world)).toEqual(["SUBSCRIBED", "LAUNCH"]);
   });
 
-  it("gets later tasks at once, and its container grows and shrinks with them", () => {
+  it("receives later tasks immediately, and its container is resized to match", () => {
     const world = withExecutor();
     world.run(hosted("b"));
-    expect(told(world)).toEqual(["SUBSCRIBED", "LAUNCH", "LAUNCH"]);
+    expect(sentEventTypes(world)).toEqual(["SUBSCRIBED", "LAUNCH", "LAUNCH"]);
     expect(world.of("launchContainer")).toHaveLength(1);
     expect(world.of("resizeContainer").at(-1)).toMatchObject({ cpus: 1.25, memMiB: 160 });
     update(world, "a", "TASK_FINISHED");
     expect(world.of("resizeContainer").at(-1)).toMatchObject({ cpus: 0.75, memMiB: 96 });
   });
 
-  it("has a share of the network with the tasks that took one", () => {
+  it("has the combined network bandwidth of its tasks", () => {
     const world = withExecutor();
     for (const id of ["b", "c"]) world.run(hosted(id, { resources: [scalar("network_bandwidth", 10)] }));
     expect(world.of("resizeContainer").at(-1)).toMatchObject({ networkMbits: 20 });
@@ -83,11 +83,11 @@ describe("an executor that its framework brought", () => {
     expect(world.of("resizeContainer").at(-1)?.networkMbits).toBeUndefined();
   });
 
-  it("is acknowledged as soon as its update is stored, and the framework gets it until that one acknowledges", () => {
+  it("gets an acknowledgement once its update is stored, while the agent retries the update until the framework acknowledges it", () => {
     const world = withExecutor();
     const effects = update(world, "a", "TASK_RUNNING");
     expect(effects[0]?.kind).toBe("persist");
-    expect(told(world).at(-1)).toBe("ACKNOWLEDGED");
+    expect(sentEventTypes(world).at(-1)).toBe("ACKNOWLEDGED");
     expect(world.last("a")).toMatchObject({
       state: "TASK_RUNNING",
       source: "SOURCE_EXECUTOR",
@@ -99,13 +99,13 @@ describe("an executor that its framework brought", () => {
     expect(world.states("a")).toEqual(["TASK_RUNNING"]);
   });
 
-  it("may repeat an update: it arrives once", () => {
+  it("may repeat an update, which is forwarded only once", () => {
     const world = withExecutor();
     update(world, "a", "TASK_RUNNING");
     world.ackAll("a");
     update(world, "a", "TASK_RUNNING");
     expect(world.states("a")).toEqual(["TASK_RUNNING"]);
-    expect(told(world).filter((type) => type === "ACKNOWLEDGED")).toHaveLength(2);
+    expect(sentEventTypes(world).filter((type) => type === "ACKNOWLEDGED")).toHaveLength(2);
   });
 
   it("may send a UUID that Mesos rejects: the master receives a valid one, and the executor's own is acknowledged", () => {
@@ -137,7 +137,7 @@ describe("an executor that its framework brought", () => {
     expect(world.agent.state.streams.size).toBe(0);
   });
 
-  it("cannot speak of tasks that are not its own, nor after their end", () => {
+  it("cannot update tasks that it does not own or that are terminal", () => {
     const world = withExecutor();
     world.run(commandTask("other"));
     update(world, "other", "TASK_FAILED");
@@ -150,7 +150,7 @@ describe("an executor that its framework brought", () => {
     expect(world.agent.state.counters.invalidStatusUpdates).toBe(3);
   });
 
-  it("cannot fill the agent with updates that nobody takes", () => {
+  it("cannot flood the agent with unacknowledged updates", () => {
     const world = withExecutor();
     for (let n = 0; n < 2_000; n++) {
       const uuid = new Uint8Array(16);
@@ -163,36 +163,36 @@ describe("an executor that its framework brought", () => {
     expect(world.agent.state.streams.get("f-1/a")?.pending.at(-1)?.update.status.state).toBe("TASK_FINISHED");
   });
 
-  it("decides how its tasks end when they are killed", () => {
+  it("decides the terminal state of its killed tasks", () => {
     const world = withExecutor();
     world.kill("a");
-    expect(told(world).at(-1)).toBe("KILL");
+    expect(sentEventTypes(world).at(-1)).toBe("KILL");
     expect(world.of("killContainer")).toEqual([]);
     update(world, "a", "TASK_KILLED");
     expect(world.states("a")).toEqual(["TASK_KILLED"]);
   });
 
-  it("never hears of a task that was killed before it subscribed, and ends when there is no other", () => {
+  it("never receives a task that was killed before it subscribed, and is shut down if it has no other", () => {
     const world = new World().up();
     world.run(hosted("a"));
     world.kill("a");
     expect(world.last("a")).toMatchObject({ state: "TASK_KILLED", reason: "REASON_TASK_KILLED_DURING_LAUNCH" });
     world.containerStarted("e");
     subscribe(world, "s-1");
-    expect(told(world)).toEqual(["SUBSCRIBED", "SHUTDOWN"]);
+    expect(sentEventTypes(world)).toEqual(["SUBSCRIBED", "SHUTDOWN"]);
   });
 
-  it("gives back the room of a task that was killed before it heard of it", () => {
+  it("releases the resources of a task that was killed before delivery", () => {
     const world = new World().up();
     for (const id of ["a", "b", "c"]) world.run(hosted(id));
     world.kill("a");
-    world.containerStarted("e"); // In a container that was made for one task.
+    world.containerStarted("e"); // The container was sized for one task.
     expect(world.of("resizeContainer").at(-1)).toMatchObject({ cpus: 1.25, memMiB: 160 });
     world.kill("b");
     expect(world.of("resizeContainer").at(-1)).toMatchObject({ cpus: 0.75, memMiB: 96 });
   });
 
-  it("takes its tasks along when it exits; the master hears of it, and it is remembered with them", () => {
+  it("fails its tasks when it exits, is reported to the master, and is kept as completed with its tasks", () => {
     const world = withExecutor();
     update(world, "a", "TASK_RUNNING");
     world.containerExited("e", { kind: "exited", code: 3 });
@@ -218,18 +218,18 @@ describe("an executor that its framework brought", () => {
     expect(world.last("a")).toMatchObject({ state: "TASK_FAILED", reason: "REASON_EXECUTOR_REGISTRATION_TIMEOUT" });
   });
 
-  it("is asked to end, and killed when its grace is over", () => {
+  it("is asked to shut down, and is killed after the grace period", () => {
     const world = withExecutor();
     const body = { framework_id: { value: "f-1" }, executor_id: { value: "e" } };
     world.master({ name: "mesos.internal.ShutdownExecutorMessage", body });
-    expect(told(world).at(-1)).toBe("SHUTDOWN");
+    expect(sentEventTypes(world).at(-1)).toBe("SHUTDOWN");
     world.run(hosted("late"));
     expect(world.last("late")).toMatchObject({ state: "TASK_DROPPED", reason: "REASON_EXECUTOR_TERMINATED" });
     world.advance(5_001);
     expect(world.of("killContainer").map(({ signal }) => signal)).toEqual(["SIGKILL"]);
   });
 
-  it("may name a grace period of its own: it is told of it, and nothing kills it before, the agent's own end neither", () => {
+  it("may set its own grace period, which is exported to it and honored even during agent shutdown", () => {
     const world = new World().up();
     world.run({ ...hosted("a"), executor: { ...info, shutdown_grace_period: { nanoseconds: 90e9 } } });
     expect(world.box("e").spec.environment).toMatchObject({ MESOS_EXECUTOR_SHUTDOWN_GRACE_PERIOD: "90secs" });
@@ -243,7 +243,7 @@ describe("an executor that its framework brought", () => {
     expect(world.of("killContainer").map(({ signal }) => signal)).toEqual(["SIGKILL"]);
   });
 
-  it("is not started for a task that was meant for one that has just ended: the master is about to hear of that end", () => {
+  it("is not restarted for a task addressed to an executor that has just exited", () => {
     const world = new World().up();
     const body = { framework, task: hosted("a"), launch_executor: false };
     world.master({ name: "mesos.internal.RunTaskMessage", body });
@@ -252,7 +252,7 @@ describe("an executor that its framework brought", () => {
     expect(world.sent("ExitedExecutorMessage")).toEqual([]);
   });
 
-  it("is not said to have ended when a launch is refused that was overtaken by the one that started it", () => {
+  it("is not reported as exited when a stale launch is rejected after a newer launch started it", () => {
     const world = withExecutor();
     const resource_version_uuids = [{ uuid: { value: new Uint8Array(16) } }];
     const late = (id: string) => ({ framework, task: hosted(id), launch_executor: true, resource_version_uuids });
@@ -265,7 +265,7 @@ describe("an executor that its framework brought", () => {
     expect(world.sent("ExitedExecutorMessage")).toHaveLength(2);
   });
 
-  it("exchanges free-form messages with its scheduler", () => {
+  it("exchanges framework messages with its scheduler", () => {
     const world = withExecutor();
     const data = Uint8Array.of(1, 2, 3);
     const to = { agent_id: { value: "m-S0" }, framework_id: { value: "f-1" }, executor_id: { value: "e" } };
@@ -275,7 +275,7 @@ describe("an executor that its framework brought", () => {
     expect(world.sent("ExecutorToFrameworkMessage")).toEqual([{ ...to, data }]);
   });
 
-  it("hears its scheduler's driver straight, and no other one", () => {
+  it("accepts direct messages only from its own scheduler driver", () => {
     const world = withExecutor();
     const pid = "scheduler-1@10.0.0.9:4000";
     world.master({
@@ -292,45 +292,45 @@ describe("an executor that its framework brought", () => {
     expect([heard(pid), heard("scheduler-2@10.0.0.9:4000")]).toEqual([1, 0]);
   });
 
-  it("gets a group as one", () => {
+  it("receives a task group in a single event", () => {
     const world = new World().up();
     const tasks = ["a", "b"].map((id) => hosted(id));
     world.master({ name: "mesos.internal.RunTaskGroupMessage", body: { framework, executor: info, task_group: { tasks } } });
     world.containerStarted("e");
     subscribe(world, "s-1");
-    expect(told(world)).toEqual(["SUBSCRIBED", "LAUNCH_GROUP"]);
+    expect(sentEventTypes(world)).toEqual(["SUBSCRIBED", "LAUNCH_GROUP"]);
   });
 });
 
-describe("an agent that is started again", () => {
-  it("finds its executors, and what they know of their tasks", () => {
+describe("a restarted agent", () => {
+  it("recovers its executors and reconciles their tasks", () => {
     const world = withExecutor();
     update(world, "a", "TASK_RUNNING");
     world.run(hosted("lost"));
     world.crash().up();
     world.run(hosted("waits"));
-    expect(told(world)).toEqual([]);
+    expect(sentEventTypes(world)).toEqual([]);
     expect(world.sent("ReregisterSlaveMessage").at(-1)).toMatchObject({
       executor_infos: [{ executor_id: { value: "e" }, framework_id: { value: "f-1" } }],
       tasks: [{ executor_id: { value: "e" } }, { executor_id: { value: "e" } }],
     });
     subscribe(world, "s-2");
-    expect(told(world)).toEqual(["SUBSCRIBED", "LAUNCH"]);
+    expect(sentEventTypes(world)).toEqual(["SUBSCRIBED", "LAUNCH"]);
     expect(world.last("lost")).toMatchObject({ state: "TASK_DROPPED", reason: "REASON_AGENT_RESTARTED" });
   });
 
-  it("tells them of waiting tasks when it has recovered: before, it refuses what they say of these", () => {
+  it("delivers queued tasks only after recovery, because it rejects updates until then", () => {
     const world = new World().up();
     world.run(hosted("a"));
     world.containerStarted("e");
     world.crash().start();
     subscribe(world, "s-1");
-    expect(told(world)).toEqual(["SUBSCRIBED"]);
+    expect(sentEventTypes(world)).toEqual(["SUBSCRIBED"]);
     world.recover();
-    expect(told(world)).toEqual(["SUBSCRIBED", "LAUNCH"]);
+    expect(sentEventTypes(world)).toEqual(["SUBSCRIBED", "LAUNCH"]);
   });
 
-  it("starts an executor that had not started with the room that it needs now", () => {
+  it("relaunches an unstarted executor with the resources that it needs now", () => {
     const world = new World().up();
     for (const id of ["a", "b"]) world.run(hosted(id));
     world.kill("a");
@@ -339,7 +339,7 @@ describe("an agent that is started again", () => {
     expect(world.of("launchContainer")).toMatchObject([{ attempt: 2, spec: { cpus: 1.25, memMiB: 160 } }]);
   });
 
-  it("does not start an executor that was to end before it had started", () => {
+  it("does not start an executor that was shut down before it started", () => {
     const world = new World().up();
     world.run(hosted("a"));
     const body = { framework_id: { value: "f-1" }, executor_id: { value: "e" } };
@@ -350,17 +350,17 @@ describe("an agent that is started again", () => {
     expect(world.last("a")).toMatchObject({ state: "TASK_FAILED", reason: "REASON_EXECUTOR_TERMINATED" });
   });
 
-  it("gives their containers the room that they need now: the last change may not have been made", () => {
+  it("resizes executor containers, because the last resize may not have been applied", () => {
     const world = withExecutor();
     world.run(hosted("b"));
     update(world, "a", "TASK_FINISHED");
     world.crash().up();
     expect(world.of("resizeContainer")).toMatchObject([{ cpus: 0.75, memMiB: 96 }]);
-    subscribe(world, "s-2"); // It never heard of "b".
+    subscribe(world, "s-2"); // The executor never received "b".
     expect(world.of("resizeContainer").at(-1)).toMatchObject({ cpus: 0.25, memMiB: 32 });
   });
 
-  it("kills an executor that does not come back", () => {
+  it("kills an executor that does not reconnect", () => {
     const world = withExecutor();
     world.crash().up();
     world.advance(4_001);
@@ -368,19 +368,19 @@ describe("an agent that is started again", () => {
     expect(world.last("a")).toMatchObject({ state: "TASK_FAILED", reason: "REASON_EXECUTOR_REREGISTRATION_TIMEOUT" });
   });
 
-  it("repeats a kill that nobody heard", () => {
+  it("repeats a kill that was requested while the executor was disconnected", () => {
     const world = withExecutor();
     update(world, "a", "TASK_RUNNING");
     world.feed({ kind: "executorDisconnected", streamId: "s-1" });
     world.kill("a");
-    expect(told(world)).not.toContain("KILL");
+    expect(sentEventTypes(world)).not.toContain("KILL");
     world.crash().up();
     subscribe(world, "s-2");
-    expect(told(world)).toEqual(["SUBSCRIBED", "KILL"]);
+    expect(sentEventTypes(world)).toEqual(["SUBSCRIBED", "KILL"]);
   });
 });
 
-describe("an old driver", () => {
+describe("a v0 executor driver", () => {
   const register = { framework_id: { value: "f-1" }, executor_id: { value: "e" } };
 
   function sent(world: World): readonly string[] {
@@ -398,7 +398,7 @@ describe("an old driver", () => {
     return world;
   }
 
-  it("is spoken to in messages of its own", () => {
+  it("communicates through libprocess messages", () => {
     const world = registered();
     const body = {
       update: {
@@ -440,15 +440,15 @@ describe("an old driver", () => {
     expect(sent(world)).toEqual(["ReconnectExecutorMessage", "ExecutorReregisteredMessage", "ShutdownExecutorMessage"]);
   });
 
-  it("is asked to come back when its connection breaks: by itself it would wait for ever", () => {
+  it("is asked to reconnect when its connection breaks, because it never does so by itself", () => {
     const world = registered();
     world.feed({ kind: "linkBroken", pid: driverPid });
     expect(sent(world).at(-1)).toBe("ReconnectExecutorMessage");
-    world.feed({ kind: "linkBroken", pid: driverPid }); // Nobody is there any more: its container's end will tell.
+    world.feed({ kind: "linkBroken", pid: driverPid }); // The process is gone. Its container exit will be reported next.
     expect(sent(world).filter((name) => name === "ReconnectExecutorMessage")).toHaveLength(1);
   });
 
-  it("is not believed when it speaks for another", () => {
+  it("cannot send updates on behalf of another executor", () => {
     const world = registered();
     const body = {
       update: {
@@ -463,7 +463,7 @@ describe("an old driver", () => {
     expect(world.updates("a")).toEqual([]);
   });
 
-  it("is not asked again when it has come back before all containers were found: it would deny what it is being told of", () => {
+  it("is not asked to reconnect if it has already registered during recovery", () => {
     const world = new World().up();
     world.run(hosted("a"));
     world.containerStarted("e");
@@ -473,7 +473,7 @@ describe("an old driver", () => {
     expect(sent(world)).toEqual(["ExecutorRegisteredMessage", "RunTaskMessage"]);
   });
 
-  it("is spoken to first by an agent that was started again", () => {
+  it("is asked to reconnect by a restarted agent", () => {
     const world = registered();
     world.crash().up();
     expect(sent(world)).toEqual(["ReconnectExecutorMessage"]);
@@ -484,7 +484,7 @@ describe("an old driver", () => {
   });
 });
 
-describe("a call of an executor", () => {
+describe("an executor call", () => {
   const call = { executor_id: { value: "e" }, framework_id: { value: "f-1" } };
 
   it.each([
@@ -497,24 +497,24 @@ describe("a call of an executor", () => {
     [{ ...call, type: "UPDATE", update: { status: status("a", "TASK_STAGING") } }, 400],
     [{ ...call, type: "MESSAGE" }, 400],
     [{ ...call, type: "UNKNOWN" }, 501],
-  ] as const)("%j is answered with %s", (body, expected) => {
+  ] as const)("%j returns %s", (body, expected) => {
     expect(executorCallProblem(withExecutor().agent.state, body)?.status).toBe(expected);
   });
 
-  it("needs a subscription before it", () => {
+  it("requires a prior subscription", () => {
     const world = new World().up();
     world.run(hosted("a"));
     const update = { ...call, type: "UPDATE", update: { status: status("a", "TASK_RUNNING") } } as const;
     expect(executorCallProblem(world.agent.state, update)?.status).toBe(403);
   });
 
-  it("speaks with the token of its own container alone", () => {
+  it("requires the token of the executor's own container", () => {
     const world = withExecutor();
     const { containerId } = world.box("e").spec;
-    const asked = (caller: Partial<typeof ids & { containerId: string }>) =>
+    const validate = (caller: Partial<typeof ids & { containerId: string }>) =>
       executorCallProblem(world.agent.state, { ...call, type: "SUBSCRIBE" }, { ...ids, containerId, ...caller });
-    expect(asked({})).toBeUndefined();
+    expect(validate({})).toBeUndefined();
     for (const other of [{ frameworkId: "f-2" }, { executorId: "d" }, { containerId: "of-before" }])
-      expect(asked(other)).toEqual({ status: 403, message: "The token was not issued to executor e of framework f-1" });
+      expect(validate(other)).toEqual({ status: 403, message: "The token was not issued to executor e of framework f-1" });
   });
 });

@@ -5,7 +5,7 @@ import { findExecutor } from "../../state/executor-table.ts";
 import { onExecutorMessage, onExecutorUpdate } from "./status-updates.ts";
 import { onExecutorSubscribed } from "./subscription.ts";
 
-/** An old driver speaks libprocess, and says the same as a subscription of the v1 API. */
+/** Translates the libprocess messages of a v0 executor driver to the equivalent v1 API events. */
 export function onDriverMessage(turn: Turn, from: string, message: DriverInbound): void {
   const connection = { kind: "driver", pid: from } as const;
   switch (message.name) {
@@ -37,7 +37,7 @@ export function onDriverMessage(turn: Turn, from: string, message: DriverInbound
   }
 }
 
-/** Only the driver that has registered speaks for its executor. */
+/** Returns the executor only if `from` is its registered driver. */
 function executorAt(turn: Turn, from: string, frameworkId: string, executorId: string) {
   const executor = findExecutor(turn.state, frameworkId, executorId);
   if (executor?.connection?.kind === "driver" && executor.connection.pid === from) return executor;

@@ -8,20 +8,22 @@ import { put, type Turn } from "../../state/turn.ts";
 import { taskInfoKey, taskRunKey } from "../../store/store-keys.ts";
 import { encodeTaskInfo, encodeTaskRun } from "../../store/task-checkpoint.ts";
 import { replaceRun } from "../../updates/task-updates.ts";
-import { type LaunchPlace, specOf } from "../launch-place.ts";
+import { type LaunchContext, specOf } from "../launch-place.ts";
 import { startExecutor } from "../start-executor.ts";
 import { deliverTasks } from "./deliver.ts";
 
-/** Tasks for an executor that the framework brought: it is started with the first of them, and gets them when it has subscribed. */
+/**
+ * Launches tasks on a custom executor. The executor is started with its first task and receives its tasks after it subscribes.
+ */
 export function launchHosted(
   turn: Turn,
-  place: LaunchPlace,
+  context: LaunchContext,
   info: ExecutorInfo,
   tasks: readonly TaskInfo[],
   isGroup: boolean,
 ): Result<undefined> {
   const executorId = info.executor_id.value;
-  const existing = turn.state.frameworks.get(place.frameworkId)?.executors.get(executorId);
+  const existing = turn.state.frameworks.get(context.frameworkId)?.executors.get(executorId);
   const group = isGroup ? tasks[0]?.task_id.value : undefined;
   if (existing) {
     const problem = lateVolumeProblem(turn, existing, tasks);
@@ -31,15 +33,15 @@ export function launchHosted(
     return ok(undefined);
   }
   const resources = [...(info.resources ?? []), ...tasks.flatMap((task) => task.resources ?? [])];
-  const what = { command: info.command, container: info.container, resources };
-  const spec = specOf(turn, place, what, { kind: "executor", taskId: executorId, executorId, executor: info });
+  const launchable = { command: info.command, container: info.container, resources };
+  const spec = specOf(turn, context, launchable, { kind: "executor", taskId: executorId, executorId, executor: info });
   if (!spec.ok) return spec;
-  const executor = startExecutor(turn, place.framework(), "custom", info, spec.value);
+  const executor = startExecutor(turn, context.framework(), "custom", info, spec.value);
   for (const task of tasks) addTask(turn, executor, task, group);
   return ok(undefined);
 }
 
-/** Only what an executor's container starts with is in its sandbox. */
+/** Volumes are linked into the sandbox only when the executor's container starts, so later tasks cannot add any. */
 function lateVolumeProblem(turn: Turn, { spec }: ExecutorRecord, tasks: readonly TaskInfo[]): string | undefined {
   const { config, kept } = turn.state;
   const wanted = taskVolumes(
@@ -48,9 +50,9 @@ function lateVolumeProblem(turn: Turn, { spec }: ExecutorRecord, tasks: readonly
     config.workDir,
   );
   if (!wanted.ok) return wanted.error;
-  const isThere = ({ hostPath, containerPath }: ContainerVolume): boolean =>
+  const isLinked = ({ hostPath, containerPath }: ContainerVolume): boolean =>
     spec?.volumes.some((one) => one.hostPath === hostPath && one.containerPath === containerPath) === true;
-  const late = wanted.value.find((volume) => !isThere(volume));
+  const late = wanted.value.find((volume) => !isLinked(volume));
   return (
     late &&
     `The executor is already running without the persistent volume at ${late.containerPath}: add the volume to the executor or to its first task`

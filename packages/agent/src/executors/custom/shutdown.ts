@@ -10,51 +10,54 @@ import { mergeKill } from "../../tasks/kill-policy.ts";
 import { armKillTimer } from "../../tasks/kill-timer.ts";
 import { resizeExecutor } from "../../tasks/resize-executor.ts";
 import { report, save } from "../../updates/task-report.ts";
-import { tellExecutor } from "./tell-executor.ts";
+import { sendToExecutor } from "./tell-executor.ts";
 
-/** Asks an executor to end, with all its tasks; its container is killed when the grace is over. */
+/** Asks an executor to shut down with all its tasks. Its container is killed when the grace period expires. */
 export function shutDownCustom(turn: Turn, executor: ExecutorRecord, cause: KillIntent["cause"]): void {
-  endCustom(turn, executor, cause, configOfExecutor(turn.state.config, executor.info).executorShutdownGracePeriodMs);
+  terminateCustom(turn, executor, cause, configOfExecutor(turn.state.config, executor.info).executorShutdownGracePeriodMs);
 }
 
-/** It has not subscribed, or not come back, in its time. */
-export function killForSilence(turn: Turn, executor: ExecutorRecord): void {
+/** Kills an executor that did not subscribe or reconnect in time. */
+export function killUnresponsive(turn: Turn, executor: ExecutorRecord): void {
   log(turn, "warn", `Executor ${executor.executorId} of framework ${executor.frameworkId} is not responding: killing it`);
-  endCustom(turn, executor, executor.hasSubscribed ? "stayedAway" : "neverSubscribed", 0);
+  terminateCustom(turn, executor, executor.hasSubscribed ? "stayedAway" : "neverSubscribed", 0);
 }
 
-export function endCustom(turn: Turn, executor: ExecutorRecord, cause: KillIntent["cause"], graceMs: number): void {
+export function terminateCustom(turn: Turn, executor: ExecutorRecord, cause: KillIntent["cause"], graceMs: number): void {
   if (executor.phase === "ended") return;
   const kill = mergeKill(executor.kill, cause, graceMs, turn.nowMs);
   if (!kill) return;
   const ending: ExecutorRecord = { ...executor, kill };
   saveExecutor(turn, ending);
-  if (!executor.kill && !tellExecutor(turn, ending, { type: "SHUTDOWN" }))
+  if (!executor.kill && !sendToExecutor(turn, ending, { type: "SHUTDOWN" }))
     turn.effects.push({ kind: "killContainer", containerId: executor.containerId, signal: "SIGTERM" });
   armKillTimer(turn, ending);
 }
 
-/** Of an agent that is drained: an executor that waits for more tasks would keep it from being empty. The original's waits for it for ever. */
-export function endIdle(turn: Turn, { frameworkId, executorId }: ExecutorRecord): void {
+/**
+ * During a drain, shuts down an executor that has no tasks left, because it would block the drain. Apache Mesos waits for such an
+ * executor indefinitely.
+ */
+export function shutDownIfIdle(turn: Turn, { frameworkId, executorId }: ExecutorRecord): void {
   const framework = turn.state.frameworks.get(frameworkId);
   const executor = framework?.executors.get(executorId);
   if (!turn.state.drain || !framework || executor?.kind !== "custom" || executor.kill || !isOpen(executor)) return;
   if (!tasksOf(framework, executorId).some(isOpen)) shutDownCustom(turn, executor, "requested");
 }
 
-/** A KILL for one task of an executor: that one decides how, and reports it. */
+/** Sends KILL for one task to its executor, which decides how to kill the task and reports the result. */
 export function killHosted(turn: Turn, run: TaskRun, policy: KillPolicy | undefined): void {
   const executor = executorOfTask(turn.state, run);
   if (run.phase === "ended") return;
-  if (run.phase === "launching") return killWaiting(turn, executor, run);
-  // Remembered, in case that nobody listens now.
+  if (run.phase === "launching") return killQueued(turn, executor, run);
+  // Persist the kill so that it can be resent if the executor is disconnected now.
   const kill: KillIntent = run.kill ?? { cause: "requested", startedAtMs: turn.nowMs, deadlineMs: turn.nowMs };
   save(turn, { ...run, kill });
-  tellExecutor(turn, executor, { type: "KILL", kill: { task_id: run.task.info.task_id, kill_policy: policy } });
+  sendToExecutor(turn, executor, { type: "KILL", kill: { task_id: run.task.info.task_id, kill_policy: policy } });
 }
 
-/** It never got to its executor; neither does the rest of its group. */
-function killWaiting(turn: Turn, executor: ExecutorRecord, killed: TaskRun): void {
+/** Kills a task that has not been delivered to its executor, together with the rest of its group. */
+function killQueued(turn: Turn, executor: ExecutorRecord, killed: TaskRun): void {
   const framework = turn.state.frameworks.get(killed.frameworkId);
   if (!framework) return;
   const together = tasksOf(framework, executor.executorId).filter(
@@ -67,5 +70,5 @@ function killWaiting(turn: Turn, executor: ExecutorRecord, killed: TaskRun): voi
     if (framework.terminating) completeRun(turn, run.frameworkId, taskIdOf(run));
   }
   resizeExecutor(turn, executor);
-  endIdle(turn, executor);
+  shutDownIfIdle(turn, executor);
 }

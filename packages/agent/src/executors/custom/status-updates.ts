@@ -8,15 +8,18 @@ import { resizeExecutor } from "../../tasks/resize-executor.ts";
 import { save } from "../../updates/task-report.ts";
 import { becauseOfDrain, containerStatus } from "../../updates/task-status.ts";
 import { enqueueUpdate, streamKey, withStatus } from "../../updates/task-updates.ts";
-import { endIdle, shutDownCustom } from "./shutdown.ts";
-import { tellExecutor } from "./tell-executor.ts";
-
-/** More of them wait for a framework that is away only when an executor floods: what comes then is not kept. */
-const mostWaiting = 500;
+import { shutDownIfIdle, shutDownCustom } from "./shutdown.ts";
+import { sendToExecutor } from "./tell-executor.ts";
 
 /**
- * What an executor says of a task. It is acknowledged as soon as it is stored, not when the framework has seen it; so is what nobody can use,
- * or the executor would repeat it for ever.
+ * The limit on a task's unacknowledged updates. Only a flooding executor reaches it, and further non-terminal updates are
+ * dropped.
+ */
+const maxPendingUpdates = 500;
+
+/**
+ * Handles a status update from an executor. The update is acknowledged once it is stored, without waiting for the framework.
+ * Updates that cannot be applied are also acknowledged, because the executor would otherwise retry them forever.
  */
 export function onExecutorUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus): void {
   const { uuid } = status;
@@ -26,11 +29,11 @@ export function onExecutorUpdate(turn: Turn, executor: ExecutorRecord, status: T
     reject(turn, executor, status, "executors must not send this state. Shutting down the executor");
     return shutDownCustom(turn, executor, "requested");
   }
-  // Any 16 bytes are accepted from an executor, but a master of Mesos needs a valid UUID.
-  const problem = takeUpdate(turn, executor, status, toValidUuid(uuid));
+  // The agent accepts any 16 bytes from an executor, but an Apache Mesos master requires a valid UUID.
+  const problem = applyUpdate(turn, executor, status, toValidUuid(uuid));
   if (problem !== undefined) reject(turn, executor, status, problem);
-  tellExecutor(turn, executor, { type: "ACKNOWLEDGED", acknowledged: { task_id: status.task_id, uuid } });
-  if (isTerminal(status.state)) endIdle(turn, executor);
+  sendToExecutor(turn, executor, { type: "ACKNOWLEDGED", acknowledged: { task_id: status.task_id, uuid } });
+  if (isTerminal(status.state)) shutDownIfIdle(turn, executor);
 }
 
 function reject(turn: Turn, { executorId }: ExecutorRecord, { task_id, state }: TaskStatus, why: string): void {
@@ -38,8 +41,8 @@ function reject(turn: Turn, { executorId }: ExecutorRecord, { task_id, state }: 
   log(turn, "warn", `Ignoring ${state} of task ${task_id.value} from executor ${executorId}: ${why}`);
 }
 
-/** @returns why it changes nothing */
-function takeUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus, uuid: Uint8Array): string | undefined {
+/** @returns the reason if the update is rejected */
+function applyUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus, uuid: Uint8Array): string | undefined {
   const framework = turn.state.frameworks.get(executor.frameworkId);
   const run = framework?.runs.get(status.task_id.value);
   if (!framework || run?.kind !== "hosted" || run.executorId !== executor.executorId) return "the executor has no such task";
@@ -48,30 +51,36 @@ function takeUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus, uu
   const isKnown =
     run.task.statuses.some((one) => one.uuid && sameBytes(one.uuid, uuid)) ||
     waiting.some(({ update }) => update.uuid && sameBytes(update.uuid, uuid));
-  if (isKnown) return undefined; // Its acknowledgement got lost.
+  if (isKnown) return undefined; // A retry after a lost acknowledgement.
   if (run.phase === "ended") return `the task is already in the terminal state ${run.task.state}`;
-  const ends = isTerminal(status.state);
-  if (!ends && waiting.length >= mostWaiting)
+  const isTerminalUpdate = isTerminal(status.state);
+  if (!isTerminalUpdate && waiting.length >= maxPendingUpdates)
     return `${waiting.length} updates of the task are already waiting for acknowledgement`;
   const update = updateOf(turn, executor, run, status, uuid);
-  const updated: TaskRun = { ...run, task: withStatus(run.task, update), ...(ends && { phase: "ended" }) };
+  const updated: TaskRun = { ...run, task: withStatus(run.task, update), ...(isTerminalUpdate && { phase: "ended" }) };
   save(turn, updated);
   if (!framework.terminating) enqueueUpdate(turn, update);
-  if (ends) resizeExecutor(turn, executor);
-  if (ends && framework.terminating) completeRun(turn, run.frameworkId, taskIdOf(run));
+  if (isTerminalUpdate) resizeExecutor(turn, executor);
+  if (isTerminalUpdate && framework.terminating) completeRun(turn, run.frameworkId, taskIdOf(run));
   return undefined;
 }
 
-/** The executor's words, and what only the agent knows. */
-function updateOf(turn: Turn, executor: ExecutorRecord, run: TaskRun, said: TaskStatus, uuid: Uint8Array): internal.StatusUpdate {
+/** Completes the executor's status with the fields that only the agent knows. */
+function updateOf(
+  turn: Turn,
+  executor: ExecutorRecord,
+  run: TaskRun,
+  reported: TaskStatus,
+  uuid: Uint8Array,
+): internal.StatusUpdate {
   const agent_id = turn.state.info.id ?? { value: "" };
   const executor_id = { value: executor.executorId };
-  const timestamp = said.timestamp ?? turn.nowMs / 1000;
+  const timestamp = reported.timestamp ?? turn.nowMs / 1000;
   const { pid, network } = executor;
   const ours = containerStatus({ ...run, pid, network }, turn.state.hostNetworks);
   const status: TaskStatus = {
-    ...said,
-    ...becauseOfDrain(turn.state, run.frameworkId, said.state),
+    ...reported,
+    ...becauseOfDrain(turn.state, run.frameworkId, reported.state),
     agent_id,
     executor_id,
     timestamp,
@@ -79,14 +88,14 @@ function updateOf(turn: Turn, executor: ExecutorRecord, run: TaskRun, said: Task
     source: "SOURCE_EXECUTOR",
     container_status: {
       ...ours,
-      ...said.container_status,
-      container_id: said.container_status?.container_id ?? ours.container_id,
+      ...reported.container_status,
+      container_id: reported.container_status?.container_id ?? ours.container_id,
     },
   };
   return { framework_id: { value: run.frameworkId }, executor_id, agent_id, status, timestamp, uuid };
 }
 
-/** Free-form words for the scheduler: best effort. */
+/** Forwards an executor's message to its scheduler. Delivery is best effort. */
 export function onExecutorMessage(turn: Turn, { frameworkId, executorId }: ExecutorRecord, data: Uint8Array): void {
   const { masterPid, info } = turn.state;
   if (masterPid === undefined || !info.id) return;

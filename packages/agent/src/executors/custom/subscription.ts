@@ -9,32 +9,32 @@ import { completeRun } from "../../tasks/completion.ts";
 import { resizeExecutor } from "../../tasks/resize-executor.ts";
 import { report, save } from "../../updates/task-report.ts";
 import { deliverTasks } from "./deliver.ts";
-import { killForSilence, shutDownCustom } from "./shutdown.ts";
+import { killUnresponsive, shutDownCustom } from "./shutdown.ts";
 import { onExecutorUpdate } from "./status-updates.ts";
-import { tellExecutor } from "./tell-executor.ts";
+import { sendToExecutor } from "./tell-executor.ts";
 
 export function onExecutorSubscribed(turn: Turn, event: ExecutorSubscribed): void {
   const { frameworkId, executorId, connection } = event;
   const executor = findExecutor(turn.state, frameworkId, executorId);
   if (executor?.kind !== "custom" || executor.phase === "ended") {
     log(turn, "warn", `Unknown executor ${executorId} of framework ${frameworkId} tried to subscribe: shutting it down`);
-    return sendAway(turn, event);
+    return rejectSubscription(turn, event);
   }
   if (executor.connection?.kind === "stream")
     turn.effects.push({ kind: "closeExecutorStream", streamId: executor.connection.streamId });
-  clearTimer(turn, silenceTimerId(executor.containerId));
+  clearTimer(turn, connectTimerId(executor.containerId));
   const driverPid = connection.kind === "driver" ? connection.pid : undefined;
   const subscribed: ExecutorRecord = { ...executor, connection, driverPid, hasSubscribed: true };
   saveExecutor(turn, subscribed);
-  welcome(turn, subscribed, executor.hasSubscribed);
+  confirmSubscription(turn, subscribed, executor.hasSubscribed);
   for (const status of event.unacknowledgedUpdates) onExecutorUpdate(turn, subscribed, status);
   if (executor.hasSubscribed) dropUnknown(turn, subscribed, new Set(event.unacknowledgedTasks));
-  if (subscribed.kill) return void tellExecutor(turn, subscribed, { type: "SHUTDOWN" });
+  if (subscribed.kill) return void sendToExecutor(turn, subscribed, { type: "SHUTDOWN" });
   if (findExecutor(turn.state, frameworkId, executorId)?.kill) return; // One of its updates was TASK_STAGING.
   repeatKills(turn, subscribed);
-  // Until its agent has recovered, what it says of them would be refused.
+  // The agent rejects updates during recovery, so it delivers no tasks until then.
   if (turn.state.phase !== "recovering") deliverTasks(turn, subscribed);
-  // All that it was started for was killed meanwhile.
+  // All the tasks that the executor was started for have been killed in the meantime.
   if (!executor.hasSubscribed && !runsOf(turn, subscribed).some(isOpen)) shutDownCustom(turn, subscribed, "requested");
 }
 
@@ -43,7 +43,7 @@ function runsOf({ state }: Turn, { frameworkId, executorId }: ExecutorRecord): r
   return framework ? tasksOf(framework, executorId) : [];
 }
 
-function sendAway(turn: Turn, { frameworkId, executorId, connection }: ExecutorSubscribed): void {
+function rejectSubscription(turn: Turn, { frameworkId, executorId, connection }: ExecutorSubscribed): void {
   if (connection.kind === "driver") {
     const body = { executor_id: { value: executorId }, framework_id: { value: frameworkId } };
     return send(turn, connection.pid, { name: "mesos.internal.ShutdownExecutorMessage", body });
@@ -52,7 +52,7 @@ function sendAway(turn: Turn, { frameworkId, executorId, connection }: ExecutorS
   turn.effects.push({ kind: "closeExecutorStream", streamId: connection.streamId });
 }
 
-function welcome(turn: Turn, executor: ExecutorRecord, isBack: boolean): void {
+function confirmSubscription(turn: Turn, executor: ExecutorRecord, isResubscription: boolean): void {
   const { info: agent_info } = turn.state;
   const agent_id = agent_info.id ?? { value: "" };
   const framework_info = turn.state.frameworks.get(executor.frameworkId)?.info;
@@ -61,17 +61,17 @@ function welcome(turn: Turn, executor: ExecutorRecord, isBack: boolean): void {
   if (connection.kind === "stream") {
     const subscribed = { executor_info, framework_info, agent_info, container_id: { value: executor.containerId } };
     turn.effects.push({ kind: "sendToExecutor", streamId: connection.streamId, event: { type: "SUBSCRIBED", subscribed } });
-  } else if (isBack) {
+  } else if (isResubscription) {
     send(turn, connection.pid, { name: "mesos.internal.ExecutorReregisteredMessage", body: { agent_id, agent_info } });
   } else {
     const framework_id = { value: executor.frameworkId };
     const body = { executor_info, framework_id, framework_info, agent_id, agent_info };
-    turn.effects.push({ kind: "link", to: connection.pid }); // So that its end is noticed.
+    turn.effects.push({ kind: "link", to: connection.pid }); // Link to the driver to detect when it exits.
     send(turn, connection.pid, { name: "mesos.internal.ExecutorRegisteredMessage", body });
   }
 }
 
-/** Tasks that were on their way when the connection broke, and that the executor has never seen. */
+/** Drops the tasks that were in flight when the connection broke and never reached the executor. */
 function dropUnknown(turn: Turn, executor: ExecutorRecord, known: ReadonlySet<string>): void {
   const framework = turn.state.frameworks.get(executor.frameworkId);
   if (!framework) return;
@@ -88,49 +88,49 @@ function dropUnknown(turn: Turn, executor: ExecutorRecord, known: ReadonlySet<st
   }
 }
 
-/** Kills that were asked for while nobody listened. */
+/** Resends the kills that were requested while the executor was disconnected. */
 function repeatKills(turn: Turn, executor: ExecutorRecord): void {
   for (const run of runsOf(turn, executor)) {
     if (run.phase !== "running" || !run.kill) continue;
-    tellExecutor(turn, executor, { type: "KILL", kill: { task_id: run.task.info.task_id } });
+    sendToExecutor(turn, executor, { type: "KILL", kill: { task_id: run.task.info.task_id } });
   }
 }
 
-/** The connection is gone; the executor may still run, and come back. */
+/** Handles a lost connection. The executor may still be running and may reconnect. */
 export function onExecutorDisconnected(turn: Turn, isLost: (connection: ExecutorConnection) => boolean): void {
   for (const { executors } of turn.state.frameworks.values()) {
     for (const executor of executors.values()) {
       if (!executor.connection || !isLost(executor.connection)) continue;
-      const alone: ExecutorRecord = { ...executor, connection: undefined };
-      replaceExecutor(turn.state, alone);
-      // It gives itself that long too.
-      awaitExecutor(turn, alone, turn.state.config.recoveryTimeoutMs);
-      if (executor.connection.kind === "driver") askBack(turn, executor.connection.pid);
+      const disconnected: ExecutorRecord = { ...executor, connection: undefined };
+      replaceExecutor(turn.state, disconnected);
+      // The executor itself waits for the same timeout before it exits.
+      awaitExecutor(turn, disconnected, turn.state.config.recoveryTimeoutMs);
+      if (executor.connection.kind === "driver") requestReconnect(turn, executor.connection.pid);
     }
   }
 }
 
-/** A driver does not come back by itself. One whose process has ended is not there to hear it. */
-export function askBack(turn: Turn, driverPid: string): void {
+/** Asks a driver to reconnect, which it never does by itself. If its process has exited, the message is lost. */
+export function requestReconnect(turn: Turn, driverPid: string): void {
   turn.effects.push({ kind: "link", to: driverPid });
   const agent_id = turn.state.info.id ?? { value: "" };
   send(turn, driverPid, { name: "mesos.internal.ReconnectExecutorMessage", body: { agent_id } });
 }
 
-function silenceTimerId(containerId: string): string {
+function connectTimerId(containerId: string): string {
   return `silence:${containerId}`;
 }
 
-/** An executor that says nothing for that long is ended. */
+/** Starts a timer that kills the executor unless it connects within `forMs`. */
 export function awaitExecutor(turn: Turn, { containerId }: ExecutorRecord, forMs: number): void {
-  setTimer(turn, silenceTimerId(containerId), turn.nowMs + forMs, { kind: "executorSilent", containerId });
+  setTimer(turn, connectTimerId(containerId), turn.nowMs + forMs, { kind: "executorSilent", containerId });
 }
 
-export function forgetSilence(turn: Turn, { containerId }: ExecutorRecord): void {
-  clearTimer(turn, silenceTimerId(containerId));
+export function clearConnectTimer(turn: Turn, { containerId }: ExecutorRecord): void {
+  clearTimer(turn, connectTimerId(containerId));
 }
 
 export function onExecutorSilent(turn: Turn, executor: ExecutorRecord): void {
   if (executor.connection || executor.phase !== "running") return;
-  killForSilence(turn, executor);
+  killUnresponsive(turn, executor);
 }

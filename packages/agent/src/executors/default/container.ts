@@ -8,7 +8,7 @@ import { saveExecutor } from "../../store/executor-checkpoint.ts";
 import { endGroupExecutor } from "../../tasks/end-run.ts";
 import { fitExecutor, resizeExecutor } from "../../tasks/resize-executor.ts";
 
-// What happens to the container around the tasks of a group.
+// Handles the events of a task group's parent container.
 
 export function groupStarted(turn: Turn, executor: ExecutorRecord, { pid, network }: ContainerStarted): void {
   if (executor.phase !== "launching") return;
@@ -38,7 +38,7 @@ export function groupExited(turn: Turn, executor: ExecutorRecord, exit: Exit, li
   endGroupExecutor(turn, executor, exit, { state: "TASK_FAILED", source: "SOURCE_AGENT", reason, message });
 }
 
-/** Its members are found one by one. */
+/** Adopts a running parent container. The containers of its tasks are recovered individually. */
 export function adoptGroup(turn: Turn, executor: ExecutorRecord, pid: number | undefined): void {
   const known: ExecutorRecord = { ...executor, phase: "running", pid: pid ?? executor.pid };
   saveExecutor(turn, known);
@@ -51,7 +51,7 @@ export function groupGone(turn: Turn, executor: ExecutorRecord): void {
   endGroupExecutor(turn, executor, { kind: "unknown" }, goneByReboot(framework));
 }
 
-/** The container around them stands: now theirs are asked for, once each. */
+/** Launches the containers of the group's tasks, each once, when the parent container is running. */
 export function launchMembers(turn: Turn, executor: ExecutorRecord): void {
   if (executor.phase !== "running") return;
   for (const { phase, spec, attempt } of openMembers(turn, executor)) {

@@ -7,31 +7,36 @@ import { withOtherUsers } from "../../containers/volume-users.ts";
 import type { Turn } from "../../state/turn.ts";
 import { resizeExecutor } from "../../tasks/resize-executor.ts";
 import { launchCommand } from "../command/launch-command.ts";
-import { type LaunchPlace, specOf } from "../launch-place.ts";
+import { type LaunchContext, specOf } from "../launch-place.ts";
 import { startExecutor } from "../start-executor.ts";
 import { launchMembers } from "./container.ts";
 
 /**
- * The tasks of a group, in containers inside that of their executor. The original runs a process for each executor, `mesos-default-executor`;
- * here the agent plays it, so that a group costs no more than its commands.
+ * Launches the tasks of a group in containers nested in their executor's container. Apache Mesos runs a `mesos-default-executor`
+ * process for each executor. Here the agent takes that role, so a group costs no more than its commands.
  */
-export function launchGroup(turn: Turn, place: LaunchPlace, info: ExecutorInfo, tasks: readonly TaskInfo[]): Result<undefined> {
+export function launchGroup(
+  turn: Turn,
+  context: LaunchContext,
+  info: ExecutorInfo,
+  tasks: readonly TaskInfo[],
+): Result<undefined> {
   const executorId = info.executor_id.value;
-  const existing = turn.state.frameworks.get(place.frameworkId)?.executors.get(executorId);
+  const existing = turn.state.frameworks.get(context.frameworkId)?.executors.get(executorId);
   const parent = existing
     ? ok(must(existing.spec, "the spec of an executor that takes tasks"))
-    : parentSpec(turn, place, info, tasks);
+    : parentSpec(turn, context, info, tasks);
   if (!parent.ok) return parent;
-  const stranger = tasks.find((task) => containerizerOf(task) !== parent.value.containerizer);
-  if (stranger) return err(mixed(stranger));
+  const mismatched = tasks.find((task) => containerizerOf(task) !== parent.value.containerizer);
+  if (mismatched) return err(mixedContainerizersError(mismatched));
   const specs: ContainerSpec[] = [];
   for (const task of tasks) {
     const which = { kind: "grouped", taskId: task.task_id.value, executorId, executor: info } as const;
-    const spec = specOf(turn, place, task, which, parent.value);
+    const spec = specOf(turn, context, task, which, parent.value);
     if (!spec.ok) return spec;
     specs.push(spec.value);
   }
-  const framework = place.framework();
+  const framework = context.framework();
   const executor = existing ?? startExecutor(turn, framework, "default", info, parent.value);
   const group = tasks[0]?.task_id.value;
   for (const [i, task] of tasks.entries()) {
@@ -44,21 +49,21 @@ export function launchGroup(turn: Turn, place: LaunchPlace, info: ExecutorInfo, 
   return ok(undefined);
 }
 
-function mixed(stranger: TaskInfo): string {
-  const what = containerizerOf(stranger) === "docker" ? "has an image" : "has no image";
-  return `Task ${stranger.task_id.value} ${what}, unlike other tasks of its group: either all tasks of a group run in Docker, or none`;
+function mixedContainerizersError(mismatched: TaskInfo): string {
+  const what = containerizerOf(mismatched) === "docker" ? "has an image" : "has no image";
+  return `Task ${mismatched.task_id.value} ${what}, unlike other tasks of its group: either all tasks of a group run in Docker, or none`;
 }
 
-/** It runs nothing itself: it holds the members' limits, and their sandboxes. */
-function parentSpec(turn: Turn, place: LaunchPlace, info: ExecutorInfo, tasks: readonly TaskInfo[]): Result<ContainerSpec> {
+/** Builds the spec of the parent container. It runs no command, and only holds the limits and sandboxes of the group's tasks. */
+function parentSpec(turn: Turn, context: LaunchContext, info: ExecutorInfo, tasks: readonly TaskInfo[]): Result<ContainerSpec> {
   const executorId = info.executor_id.value;
-  // A task's volume is linked into its own sandbox: two may have the same path there.
-  const ofTasks = tasks.flatMap((task) => task.resources ?? []).filter((resource) => !isPersistentVolume(resource));
-  const resources = [...(info.resources ?? []), ...ofTasks];
+  // Persistent volumes are excluded because each is linked into its task's own sandbox, and two tasks may use the same path.
+  const taskResources = tasks.flatMap((task) => task.resources ?? []).filter((resource) => !isPersistentVolume(resource));
+  const resources = [...(info.resources ?? []), ...taskResources];
   const hasImages = tasks.some((task) => containerizerOf(task) === "docker");
   const container = hasImages ? engineContainer(info.container ?? { type: "MESOS" }) : info.container;
   const what = { command: { value: "true" }, container, resources };
-  const spec = specOf(turn, place, what, { kind: "executor", taskId: executorId, executorId, executor: info });
+  const spec = specOf(turn, context, what, { kind: "executor", taskId: executorId, executorId, executor: info });
   if (!spec.ok) return spec;
   if (spec.value.linux)
     return err("Linux settings are not supported on the executor of a task group: set them on the container of each task");

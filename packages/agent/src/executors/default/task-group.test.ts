@@ -14,7 +14,7 @@ function runGroup(world: World, tasks: readonly TaskInfo[], more: Partial<Execut
   world.master({ name: "mesos.internal.RunTaskGroupMessage", body });
 }
 
-/** A group of a, b and c whose containers run. */
+/** Creates a running group of the tasks a, b and c. */
 function withGroup(): World {
   const world = new World().up();
   runGroup(
@@ -30,7 +30,7 @@ function withGroup(): World {
 const ok = { kind: "exited", code: 0 } as const;
 
 describe("a task group", () => {
-  it("runs each task in a container inside one that holds the room of all, and starts that one first", () => {
+  it("starts a parent container with the resources of all tasks, then a nested container for each task", () => {
     const world = new World().up();
     runGroup(world, [commandTask("a"), commandTask("b")]);
     expect([...world.boxes.values()].map(({ spec }) => spec.taskId)).toEqual(["default"]);
@@ -49,7 +49,7 @@ describe("a task group", () => {
     });
   });
 
-  it("goes on when one of its tasks finishes, and its executor ends with the last", () => {
+  it("keeps running when one task finishes, and its executor exits with the last task", () => {
     const world = withGroup();
     world.containerExited("a", ok);
     expect(world.of("killContainer")).toEqual([]);
@@ -62,7 +62,7 @@ describe("a task group", () => {
     expect([...world.store.keys()].filter((key) => /^(hosts|tasks|updates)/.test(key))).toEqual([]);
   });
 
-  it("is reported anew, running or ended, when the master answers an old report once more, which may say otherwise", () => {
+  it("is reported again, running or terminated, when the master responds twice to an old reregistration", () => {
     const world = withGroup();
     const answerTwice = () => {
       for (let i = 0; i < 2; i++) {
@@ -79,7 +79,7 @@ describe("a task group", () => {
     expect(world.agent.state.phase).toBe("running");
   });
 
-  it("ends when one of its tasks fails", () => {
+  it("is killed when one of its tasks fails", () => {
     const world = withGroup();
     world.containerExited("b", { kind: "exited", code: 1 });
     expect(world.of("killContainer")).toHaveLength(2);
@@ -94,7 +94,7 @@ describe("a task group", () => {
     expect(world.last("a").message).toContain("task b of its group ended with TASK_FAILED");
   });
 
-  it("is killed whole, before anything of it was started", () => {
+  it("is killed entirely if one task is killed before the group starts", () => {
     const world = new World().up();
     runGroup(world, [commandTask("a"), commandTask("b")]);
     world.kill("b");
@@ -104,7 +104,7 @@ describe("a task group", () => {
     expect(world.of("destroyContainer").length).toBeGreaterThan(0);
   });
 
-  it.each(["a kill of one", "the end of its framework"])("ends each of its tasks once, however many wait, by %s", (why) => {
+  it.each(["a kill of one", "the end of its framework"])("terminates each queued task exactly once after %s", (why) => {
     const world = new World().up();
     runGroup(
       world,
@@ -117,7 +117,7 @@ describe("a task group", () => {
     expect([...world.store.keys()].filter((key) => /^(hosts|tasks|updates)/.test(key))).toEqual([]);
   });
 
-  it("is refused whole when one of its tasks cannot run", () => {
+  it("is rejected entirely when one of its tasks cannot run", () => {
     const world = new World().up();
     const secret = { value: "true", environment: { variables: [{ name: "S", type: "SECRET" }] } } as const;
     runGroup(world, [commandTask("a"), commandTask("b", {}, secret)]);
@@ -126,7 +126,7 @@ describe("a task group", () => {
     expect(world.sent("ExitedExecutorMessage")).toHaveLength(1);
   });
 
-  it("has the grace period of its executor, less what the original's leaves itself to report", () => {
+  it("has its executor's grace period, minus the time that Apache Mesos reserves for reporting", () => {
     const world = new World().up();
     runGroup(world, [commandTask("a")], { shutdown_grace_period: { nanoseconds: 60e9 } });
     world.containerStarted("default");
@@ -140,7 +140,7 @@ describe("a task group", () => {
     expect(world.of("killContainer").map(({ signal }) => signal)).toEqual(["SIGTERM", "SIGKILL"]);
   });
 
-  it("joins another group in the same executor, and ends without it", () => {
+  it("can share an executor with another group and terminate independently", () => {
     const world = withGroup();
     runGroup(world, [commandTask("d")]);
     expect(world.of("launchContainer").at(-1)?.spec).toMatchObject({
@@ -153,7 +153,7 @@ describe("a task group", () => {
     expect(killed).not.toContain(world.box("d").spec.containerId);
   });
 
-  it.each(["default", "a"])("goes on after a restart of the agent, when container %s was not started yet", (last) => {
+  it.each(["default", "a"])("resumes after an agent restart when container %s had not started yet", (last) => {
     const world = new World().up();
     runGroup(world, [commandTask("a"), commandTask("b")]);
     if (last === "a") world.containerStarted("default");
@@ -164,7 +164,7 @@ describe("a task group", () => {
     expect([world.last("a").state, world.last("b").state]).toEqual(["TASK_RUNNING", "TASK_RUNNING"]);
   });
 
-  it("is run by the Docker Engine when its tasks name images: they share a network, and volumes", () => {
+  it("is run by the Docker Engine, with a shared network and volumes, when its tasks have images", () => {
     const world = new World().up();
     const volumes = [
       { mode: "RO", container_path: "/d", source: { type: "SANDBOX_PATH", sandbox_path: { type: "PARENT", path: "shared" } } },
@@ -190,7 +190,7 @@ describe("a task group", () => {
     expect(world.last("d").message).toContain("Task d has no image, unlike other tasks of its group");
   });
 
-  it("fails whole when the container around it is over its limit", () => {
+  it("fails entirely when the parent container exceeds its limit", () => {
     const world = withGroup();
     const limitation = { reason: "REASON_CONTAINER_LIMITATION_MEMORY", message: "Memory limit exceeded" } as const;
     const { containerId } = world.box("default").spec;
@@ -200,13 +200,13 @@ describe("a task group", () => {
   });
 });
 
-describe("a task group whose tasks name users", () => {
+describe("a task group whose tasks specify users", () => {
   const asUser = (id: string, user?: string): TaskInfo => commandTask(id, {}, { value: "true", user });
 
   it.each([
     [[undefined, "nobody"], "nobody"],
     [[undefined, "daemon"], undefined],
-  ])("with the users %j has a sandbox of the user %s", (users, owner) => {
+  ])("with the users %j has a sandbox owned by %s", (users, owner) => {
     const world = new World().up();
     runGroup(
       world,
