@@ -40,9 +40,6 @@ export interface EventOptions<Type extends api.EventType> extends StreamOptions 
   readonly types?: readonly Type[] | undefined;
 }
 
-export type AppExplanation = api.Explanation;
-export type Plan = api.Plan;
-
 type JobEmbed = "activeRuns" | "history" | "historySummary";
 
 /** A job with the parts that were requested with `embed`. */
@@ -95,7 +92,7 @@ export class MarathonClient {
     version: (id: string, version: string, options?: CallOptions): Promise<api.AppDefinition> =>
       this.#get(`${appPath(id)}/versions/${encodeVersion(version)}`, options),
     /** Explains why an app or pod is not running as defined. */
-    explain: (id: string, options?: CallOptions): Promise<AppExplanation> => this.#get(`${appPath(id)}/explain`, options),
+    explain: (id: string, options?: CallOptions): Promise<api.Explanation> => this.#get(`${appPath(id)}/explain`, options),
     ...this.#lifecycle(appPath),
   };
 
@@ -182,7 +179,7 @@ export class MarathonClient {
       this.write("PUT", `${jobPath(id)}/schedules/${encodeSegment(schedule.id)}`, { ...options, body: schedule }),
     removeSchedule: (id: string, scheduleId: string, options?: CallOptions): Promise<WriteResult> =>
       this.write("DELETE", `${jobPath(id)}/schedules/${encodeSegment(scheduleId)}`, options),
-    explain: (id: string, options?: CallOptions): Promise<AppExplanation> => this.#get(`${jobPath(id)}/explain`, options),
+    explain: (id: string, options?: CallOptions): Promise<api.Explanation> => this.#get(`${jobPath(id)}/explain`, options),
   };
 
   readonly secrets = {
@@ -212,7 +209,7 @@ export class MarathonClient {
      */
     isSupported: async (options?: CallOptions): Promise<boolean> => {
       try {
-        return Array.isArray((await this.#dryRun("PUT", "/v2/groups", { ...options, body: {} }))["apps"]);
+        return Array.isArray((await this.#dryRun("PUT", "/v2/groups", { ...options, body: {} })).apps);
       } catch (error) {
         if (!(error instanceof ClientError && error.code === "forbidden")) throw error;
         // Every release of Mesolite that has ACLs also has dry runs, and serves this document to every caller.
@@ -223,10 +220,10 @@ export class MarathonClient {
       }
     },
     /** Plans `apply`. This is safe with any Marathon, because one without dry runs does not have the route either. */
-    apply: (definitions: api.Definitions, options?: ChangeOptions): Promise<Plan> =>
+    apply: (definitions: api.Definitions, options?: ChangeOptions): Promise<api.Plan> =>
       this.#dryRun("POST", "/v2/apply", { ...options, body: definitions }),
     /** Plans the rollback of an app or pod. This is safe for the same reason. */
-    rollBack: (kind: "apps" | "pods", id: string, { version, ...options }: RollbackOptions = {}): Promise<Plan> =>
+    rollBack: (kind: "apps" | "pods", id: string, { version, ...options }: RollbackOptions = {}): Promise<api.Plan> =>
       this.#dryRun("POST", `/v2/${kind}${encodeId(id)}/rollback`, { ...options, query: { version }, body: {} }),
   };
 
@@ -285,9 +282,9 @@ export class MarathonClient {
     return this.connection.get(path, { signal, query: { embed } });
   }
 
-  async #dryRun(method: "POST" | "PUT", path: string, options: RequestOptions & ChangeOptions): Promise<Plan> {
+  async #dryRun(method: "POST" | "PUT", path: string, options: RequestOptions & ChangeOptions): Promise<api.Plan> {
     const query = { ...options.query, dryRun: true };
-    return (await this.write<Plan>(method, path, { ...options, query, isReadOnly: true })).body;
+    return (await this.write<api.Plan>(method, path, { ...options, query, isReadOnly: true })).body;
   }
 
   #lifecycle(pathOf: (id: string) => string): Lifecycle {
