@@ -55,12 +55,12 @@ describe.each([
     const id = `/${name}/web`;
     expect(await client.plans.isSupported()).toBe(true);
     expect(await client.plans.apply([{ id, ...idle }])).toMatchObject({ apps: [{ id, change: "create" }] });
-    await expect(client.apps.get(id)).rejects.toMatchObject({ name: "ClientError", status: 404 });
+    await expect(client.apps.get(id)).rejects.toMatchObject({ name: "ClientError", code: "appNotFound", status: 404 });
 
     const created = await client.apps.put(id, { ...idle, memory: 1 } as never);
     expect(created).toMatchObject({ status: 201, deploymentId: expect.any(String), warnings: [expect.stringContaining("mem")] });
     await settled(client);
-    await expect(client.apps.create({ id, ...idle })).rejects.toMatchObject({ status: 409 });
+    await expect(client.apps.create({ id, ...idle })).rejects.toMatchObject({ code: "alreadyExists" });
     await client.apps.update(id, { mem: 64 });
     await settled(client);
     expect(await client.apps.get(id)).toMatchObject({ cmd: idle.cmd, mem: 64 });
@@ -86,7 +86,7 @@ describe.each([
     await client.queue.resetDelay(id);
     await client.deployments.rollBack(deploymentId);
     await settled(client);
-    await expect(client.deployments.promote(deploymentId)).rejects.toMatchObject({ status: 404 });
+    await expect(client.deployments.promote(deploymentId)).rejects.toMatchObject({ code: "deploymentNotFound" });
   });
 
   test("a rejected definition lists its invalid fields", async () => {
@@ -125,10 +125,10 @@ describe.each([
       activeRuns: [{ id: run.id }],
       schedules: [{ enabled: false }],
     });
-    await expect(secrets.remove(`${name}/key`)).rejects.toMatchObject({ status: 409 });
+    await expect(secrets.remove(`${name}/key`)).rejects.toMatchObject({ code: "inUse" });
     await jobs.stopRun(name, run.id);
     await jobs.remove(name, { stopRuns: true });
-    await expect(jobs.runs(name)).rejects.toMatchObject({ status: 404 });
+    await expect(jobs.runs(name)).rejects.toMatchObject({ code: "jobNotFound" });
     await secrets.remove(`${name}/key`, { force: true });
     expect(await secrets.list()).toEqual([]);
   });
