@@ -28,7 +28,8 @@ export async function* reconnecting<Event>(
   { signal, minBackoffMs = 250, maxBackoffMs = 10_000, idleTimeoutMs = 45_000 }: StreamOptions,
 ): AsyncGenerator<StreamItem<Event>, void> {
   let backoffMs = minBackoffMs;
-  while (!signal?.aborted) {
+  for (;;) {
+    if (signal?.aborted) return;
     // A controller for each connection closes it even if the caller leaves before the body is read.
     const controller = new AbortController();
     const close = (): void => controller.abort();

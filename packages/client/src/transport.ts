@@ -27,6 +27,7 @@ export interface TransportResponse {
  * program should use `nodeTransport`.
  */
 export const fetchTransport: Transport = async ({ method, url, headers, body, signal }) => {
+  // oxlint-disable-next-line unicorn/no-invalid-fetch-options -- the method is a parameter, and a GET has no body.
   const response = await fetch(url, { method, headers, body: body ?? null, signal });
   const received: Record<string, string> = {};
   response.headers.forEach((value, name) => (received[name] = value));

@@ -76,12 +76,12 @@ async function follow(
 }
 
 /** A job is saved immediately, without a deployment. */
-function savedText({ id, schedules, dependencies = [] }: Job): string {
+function savedText({ id, schedules, dependencies }: Job): string {
   const [next] = schedules
     .flatMap(({ nextRunAt }) => (nextRunAt === undefined ? [] : [Date.parse(nextRunAt)]))
     .toSorted((a, b) => a - b);
   if (next !== undefined) return `Job ${id} saved. Next run in ${spanText(next - Date.now())}`;
-  const others = dependencies.map((one) => one.id).join(" and ");
+  const others = dependencies?.map((one) => one.id).join(" and ") ?? "";
   return `Job ${id} saved. ${others === "" ? `Start it with "mesolite job run ${id}"` : `It runs after ${others}`}`;
 }
 

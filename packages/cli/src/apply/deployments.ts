@@ -6,6 +6,7 @@ export async function listDeployments(marathon: string): Promise<readonly Deploy
   return (await optional(marathonAt(marathon).deployments.list({ embed: ["waitsFor"] }))) ?? [];
 }
 
+// oxlint-disable-next-line typescript/no-useless-default-assignment -- Apache Marathon may omit the field.
 export function affectedBy({ affectedApps, affectedPods = [] }: Deployment): readonly string[] {
   return [...affectedApps, ...affectedPods];
 }

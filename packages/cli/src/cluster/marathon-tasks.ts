@@ -22,7 +22,7 @@ export async function marathonTasks(
   const apps = info && (await bestEffort(client.apps.list({ embed: ["apps.tasks", "apps.lastTaskFailure"] })));
   if (apps === undefined) return undefined;
   const of = { framework: info?.name ?? "marathon", frameworkId: info?.frameworkId ?? "" };
-  const tasks = apps.flatMap(({ id: app, instances = 0, healthChecks = [], tasks = [], lastTaskFailure }) => {
+  const tasks = apps.flatMap(({ id: app, instances, healthChecks = [], tasks = [], lastTaskFailure }) => {
     const idle = idleTasks(tasks, instances);
     const failed = lastTaskFailure ? [{ ...failedTask(lastTaskFailure), idle: idle.get(lastTaskFailure.taskId) }] : [];
     const others = tasks.filter(({ id }) => id !== lastTaskFailure?.taskId);
@@ -36,6 +36,7 @@ export async function marathonTasks(
 function idleTasks(tasks: readonly WireTask[], wanted: number): ReadonlyMap<string, Task["idle"]> {
   const ended = tasks.filter(({ state }) => hasEnded(plainState(state)));
   const lacking = wanted - (tasks.length - ended.length);
+  // oxlint-disable-next-line typescript/no-useless-default-assignment -- Apache Marathon may omit the field.
   const idle = ended.filter(({ localVolumes = [] }) => localVolumes.length > 0);
   return new Map(idle.map(({ id }, i) => [id, i < lacking ? "waiting" : "suspended"]));
 }
@@ -71,6 +72,7 @@ export function ofPresentApps(tasks: readonly Task[], { frameworkId, apps }: Mar
 
 type OfTask = Omit<Task, "app" | "framework" | "frameworkId">;
 
+// oxlint-disable-next-line typescript/no-useless-default-assignment -- Apache Marathon may omit these fields.
 function presentTask({ id, slaveId = "", host = "", ports = [], ...task }: WireTask, isChecked: boolean): OfTask {
   const state = plainState(task.state);
   const { heldBack } = task;

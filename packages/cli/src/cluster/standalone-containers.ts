@@ -14,7 +14,7 @@ export interface AloneContainers {
 /** What operators run beside all tasks. Only agents know it: each is asked. @throws CommandError when the master does not tell which there are */
 export async function aloneContainers({ master }: Pick<Addresses, "master">): Promise<AloneContainers> {
   const registered = await optional(masterAt(master).call({ type: "GET_AGENTS" }));
-  const agents = (registered?.response.get_agents?.agents ?? []).filter(({ active }) => active !== false);
+  const agents = (registered?.response.get_agents?.agents ?? []).filter(({ active }) => active);
   const found = await askAgents(agents, async ({ agent_info: { id, hostname: host }, pid = "" }) => {
     const agentAddress = pid.replace(/^.*@/, "");
     const agent = agentAt(agentUrl(master, agentAddress), agentSilenceMs);
