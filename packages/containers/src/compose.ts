@@ -11,7 +11,7 @@ import {
 import type {
   Containerizer,
   ContainerExited,
-  ContainerHeldBack,
+  ContainerThrottled,
   ContainerSignal,
   LaunchOutcome,
   LaunchProgress,
@@ -48,8 +48,8 @@ export function composeContainerizers(backends: Backends): Containerizer {
         for (const stop of stops) stop();
       };
     },
-    onHeldBack(listener: (held: ContainerHeldBack) => void): () => void {
-      const stops = all.map((backend) => backend.onHeldBack(listener));
+    onThrottled(listener: (throttled: ContainerThrottled) => void): () => void {
+      const stops = all.map((backend) => backend.onThrottled(listener));
       return () => {
         for (const stop of stops) stop();
       };

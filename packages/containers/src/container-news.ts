@@ -1,9 +1,9 @@
-import type { ContainerExited, ContainerHeldBack } from "./port.ts";
+import type { ContainerExited, ContainerThrottled } from "./port.ts";
 
 /** Notifies listeners when a containerizer's containers exit or are throttled. */
 export class ContainerEvents {
   readonly #onExit = new Set<(exited: ContainerExited) => void>();
-  readonly #onHeldBack = new Set<(held: ContainerHeldBack) => void>();
+  readonly #onThrottled = new Set<(throttled: ContainerThrottled) => void>();
 
   /** @returns a function that removes the listener */
   onExit(listener: (exited: ContainerExited) => void): () => void {
@@ -12,21 +12,21 @@ export class ContainerEvents {
   }
 
   /** @returns a function that removes the listener */
-  onHeldBack(listener: (held: ContainerHeldBack) => void): () => void {
-    this.#onHeldBack.add(listener);
-    return () => this.#onHeldBack.delete(listener);
+  onThrottled(listener: (throttled: ContainerThrottled) => void): () => void {
+    this.#onThrottled.add(listener);
+    return () => this.#onThrottled.delete(listener);
   }
 
   emitExit(exited: ContainerExited): void {
     for (const listener of this.#onExit) listener(exited);
   }
 
-  emitThrottled(held: ContainerHeldBack): void {
-    for (const listener of this.#onHeldBack) listener(held);
+  emitThrottled(throttled: ContainerThrottled): void {
+    for (const listener of this.#onThrottled) listener(throttled);
   }
 
   close(): void {
     this.#onExit.clear();
-    this.#onHeldBack.clear();
+    this.#onThrottled.clear();
   }
 }

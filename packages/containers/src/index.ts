@@ -24,7 +24,7 @@ export { chooseIsolators, unsupportedIsolators, measuresDisk, sharesLink, requir
 export { defaultLoggerSettings, type LoggerSettings, loggerSettingsOf } from "./logs/log-rotation.ts";
 export { httpGet } from "./probe/http-get.ts";
 export { getErrorText, probeTcp } from "./probe/network-probes.ts";
-export { NestedContainers, type NestingRefusal, type Typing } from "./nested/nested-containers.ts";
+export { NestedContainers, type NestingError, type AttachedInput } from "./nested/nested-containers.ts";
 export { type Launching, type LaunchingOptions, startLaunching } from "./process/launching.ts";
 export { ownerTag } from "./process/script-runner.ts";
 export { ProcessContainerizer, type ProcessContainerizerOptions } from "./process/process-containerizer.ts";

@@ -1,9 +1,9 @@
 /**
- * The port between an agent and whatever runs its containers. Makers: processes (`process/`), the Docker Engine (`docker/`), the
- * scripted one for simulations (`scripted/`). Every maker passes the cases of `contract/`.
+ * The interface between the agent and its container runtime. The implementations are host processes (`process/`), the Docker
+ * Engine (`docker/`) and a scripted one for simulations (`scripted/`). All of them pass the tests in `contract/`.
  *
- * A container outlives the maker object and the agent's process: `close` lets go of it, `recover` finds it again.
- * Methods never throw for what the world does (a missing image, a full disk, a container that is gone): that is a value.
+ * A container outlives the containerizer object and the agent process: `close` detaches from it and `recover` finds it again.
+ * Methods report external failures (a missing image, a full disk, a container that is gone) as return values, not as exceptions.
  */
 import type {
   CheckProbe,
@@ -20,39 +20,42 @@ import type {
 } from "@mesolite/base";
 import type { Session, TerminalInput } from "./sessions/session.ts";
 
-/** What a launch ends in. Exactly one per `launch` call. */
+/** The result of a launch. Each `launch` call has exactly one. */
 export type LaunchOutcome =
   | {
       readonly kind: "started";
-      /** Host pid of the main process, or of its supervisor. */
+      /** The host pid of the main process, or of its supervisor. */
       readonly pid?: number;
       readonly networkInfo?: ContainerNetwork;
-      /** For TASK_RUNNING's `data`: Docker's inspect answer, a JSON array in UTF-8. */
+      /** The `data` of TASK_RUNNING: Docker's inspect response, as a JSON array in UTF-8. */
       readonly data?: Uint8Array;
     }
-  /** The command did not start and will not; a sentence for the task's status. No exit is reported afterwards. */
+  /** The command did not start and never will. `message` goes into the task's status. No exit is reported afterwards. */
   | { readonly kind: "failed"; readonly message: string; readonly reason: LaunchFailureReason };
 
-/** A Mesos TaskStatus reason; the only one so far. */
+/** A Mesos TaskStatus reason. Only one is used. */
 export type LaunchFailureReason = "REASON_CONTAINER_LAUNCH_FAILED";
 
-/** Steps on the way to `started`, for logs and for people who wait. Not every maker reports all of them. */
+/** The steps before `started`, for logs and progress displays. Not every containerizer reports all of them. */
 export type LaunchProgress =
   | { readonly kind: "fetching"; readonly uri: string }
   | { readonly kind: "pulling"; readonly image: string }
   | { readonly kind: "starting" };
 
-/** The main process ended. Comes exactly once per started container and maker object, never before its `launch` resolved. */
+/**
+ * The main process exited. Reported exactly once per started container and containerizer object, and never before its `launch`
+ * has resolved.
+ */
 export interface ContainerExited {
   readonly containerId: string;
   readonly exit: Exit;
   readonly limitation?: Limitation;
 }
 
-/** A container met a limit that does not end it. */
-export interface ContainerHeldBack {
+/** A container reached a limit that throttles it instead of killing it. */
+export interface ContainerThrottled {
   readonly containerId: string;
-  /** By what, and how much: a sentence about the container. */
+  /** A user-facing message that says which limit was reached, and by how much. */
   readonly message: string;
 }
 
@@ -60,48 +63,56 @@ export type ContainerSignal = "SIGTERM" | "SIGKILL";
 
 export interface Containerizer {
   /**
-   * Creates the sandbox, fetches, and starts the command, if there is one. `attempt` counts from 1 and must grow when a container id is launched
-   * again after `neverStarted`. Resolves when the command runs or provably never will.
+   * Creates the sandbox, fetches the URIs, and starts the command, if there is one. `attempt` counts from 1, and must increase
+   * when a container id is launched again after `neverStarted`. Resolves when the command is running or is certain never to run.
    */
   launch(spec: ContainerSpec, attempt: number, progress?: (step: LaunchProgress) => void): Promise<LaunchOutcome>;
   /**
-   * Signals every process of the container and of those nested in it. One without a command ends when all of these have. Unknown and ended containers are fine. During a launch it cancels the launch, whose
-   * outcome is then `failed`, unless the command has started meanwhile: then it is signalled. Resolves when the signal is sent,
-   * not when the container has ended: that is told by `onExit`.
+   * Signals every process of the container and of its nested containers. A container without a command exits after all its nested
+   * containers have. Does nothing for unknown or exited containers. A launch in progress is cancelled with the outcome `failed`,
+   * unless the command has already started, in which case it is signalled. Resolves when the signal is sent. `onExit` reports the
+   * exit.
    */
   kill(containerId: string, signal: ContainerSignal): Promise<void>;
   /**
-   * Sends any signal, by its number, to the own process of a running container: the others there hear of it from that one, or not at all.
-   * @returns why nobody heard it, as a sentence
+   * Sends a signal, by number, to the main process of a running container. Its other processes receive the signal only if the
+   * main process forwards it.
+   * @returns an error message if the signal could not be delivered
    */
   signal(containerId: string, signal: number): Promise<Result<undefined>>;
   /**
-   * Changes what a running container may use. A memory limit below what it uses now would end it: then the old limit stays until the next
-   * call. Others are fine, and nothing happens.
+   * Updates the resource limits of a running container. A memory limit below the current usage would kill the container, so in
+   * that case the old limit stays until the next call. Does nothing for containers that are not running.
    */
   updateResources(containerId: string, resources: ContainerResources): Promise<void>;
-  /** Calls `listener` when a running container is refused more of something, until the returned function is called. */
-  onHeldBack(listener: (held: ContainerHeldBack) => void): () => void;
-  /** Calls `listener` at every exit, until the returned function is called. Nested containers end before the one around them. */
+  /** Calls `listener` when a running container is throttled. Returns a function that removes the listener. */
+  onThrottled(listener: (held: ContainerThrottled) => void): () => void;
+  /**
+   * Calls `listener` for every exit. Nested containers exit before their parent. Returns a function that removes the listener.
+   */
   onExit(listener: (exited: ContainerExited) => void): () => void;
   /**
-   * Called once, first of all, after an agent's start: `specs` are the containers that the agent remembers. Those still running
-   * are adopted (their exit is reported by `onExit`), containers of this agent that it does not remember are killed and cleaned.
+   * Must be called once, before any other operation, when the agent starts. `specs` are the containers that the agent has
+   * checkpointed. Those still running are adopted, and `onExit` reports their exit. Any other containers of this agent are killed
+   * and cleaned up.
    * @returns one entry per spec
    */
   recover(specs: readonly ContainerSpec[]): Promise<ReadonlyMap<string, RecoveredContainer>>;
-  /** Kills what is left of a container, does the same with those nested in it, releases its cgroup and records; the sandbox stays. Unknown ids are fine. */
+  /**
+   * Kills what is left of a container and its nested containers, and removes their cgroups and records. The sandbox is kept.
+   * Unknown ids are ignored.
+   */
   destroy(containerId: string): Promise<void>;
-  /** Undefined when the container is not running. */
+  /** Returns undefined if the container is not running. */
   usage(containerId: string): Promise<ContainerUsage | undefined>;
-  /** Runs one check. Resolves within `timeoutMs` (0 = no limit) plus the time to kill what it started. */
+  /** Runs one check. Resolves within `timeoutMs` (0 means no timeout) plus the time needed to kill the check's processes. */
   runProbe(containerId: string, probe: CheckProbe, timeoutMs: number): Promise<CheckResult>;
-  /** Runs a command in the place of a running container, for somebody who talks to it. It ends with the container, and with the agent. */
+  /** Runs an interactive command inside a running container. The session ends when the container or the agent exits. */
   openSession(containerId: string, spec: SessionSpec): Promise<Result<Session>>;
-  /** The terminal of a running container whose spec asks for one. */
+  /** Opens the terminal of a running container whose spec requests one. */
   openTerminal(containerId: string): Promise<Result<TerminalInput>>;
-  /** Adds a line to the stderr in the container's sandbox, beside what the task writes there. Best effort. */
+  /** Appends a line to the sandbox's stderr, alongside the task's own output. Best effort. */
   note(containerId: string, sandboxDir: string, line: string): void;
-  /** Stops watching and ends helper processes. Containers go on. */
+  /** Stops monitoring and stops helper processes. Containers keep running. */
   close(): Promise<void>;
 }

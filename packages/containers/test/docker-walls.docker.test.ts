@@ -23,7 +23,7 @@ test("one that outgrows its disk is ended, in its sandbox or outside; one that f
     const exits = new Map<string, ContainerExited>();
     maker.onExit((exited) => exits.set(exited.containerId, exited));
     const held = new Map<string, string>();
-    maker.onHeldBack(({ containerId, message }) => held.set(containerId, message));
+    maker.onThrottled(({ containerId, message }) => held.set(containerId, message));
     const fill = (file: string) => world.command(`head -c 6000000 /dev/zero > ${file}; sleep 1000`, { diskMiB: 4 });
     const fillers = [fill("/mnt/mesos/sandbox/data"), fill("/tmp/data")];
     const forks = "while :; do sleep 1000 & done";

@@ -6,7 +6,7 @@ import { onMachineWith } from "../../../tests/support/needs.ts";
 import type { Cgroups } from "../src/cgroup/cgroups.ts";
 import { selectCgroups } from "../src/cgroup/select-cgroups.ts";
 import { DiskWatch } from "../src/isolators/disk/disk-watch.ts";
-import type { ContainerExited, ContainerHeldBack, Containerizer } from "../src/port.ts";
+import type { ContainerExited, ContainerThrottled, Containerizer } from "../src/port.ts";
 import { processWorld, type ProcessWorld, removeCgroupRoot } from "./process-world.ts";
 
 const root = "mesolite-test-walls";
@@ -15,7 +15,7 @@ let disk: DiskWatch;
 let world: ProcessWorld;
 let maker: Containerizer;
 const exits = new Map<string, ContainerExited>();
-const held: ContainerHeldBack[] = [];
+const held: ContainerThrottled[] = [];
 
 const { beforeAll, afterAll } = onMachineWith("root", "cgroupV1");
 beforeAll(async () => {
@@ -30,7 +30,7 @@ beforeAll(async () => {
 async function restart(known: readonly ContainerSpec[]): Promise<void> {
   maker = await world.make();
   maker.onExit((exited) => exits.set(exited.containerId, exited));
-  maker.onHeldBack((one) => held.push(one));
+  maker.onThrottled((one) => held.push(one));
   await maker.recover(known);
 }
 

@@ -31,7 +31,7 @@ export function containerEffects(
   runtimeShortage: () => string | undefined,
   tokens?: Pick<ExecutorTokens, "tokenOf">,
 ): { readonly [K in ContainerEffectKind]: (effect: Effect<K>) => void } {
-  containerizer.onHeldBack((held) => feed({ kind: "containerHeldBack", ...held }));
+  containerizer.onThrottled((held) => feed({ kind: "containerHeldBack", ...held }));
   containerizer.onExit((exited) => feed({ kind: "containerExited", ...exited }));
 
   async function launch(spec: ContainerSpec, attempt: number): Promise<void> {

@@ -161,7 +161,7 @@ function sandboxFiles({ options, core, nested }: AgentHttpParts): AttachedFiles 
     const isHidden = containerId === undefined ? undefined : (real: string) => isOfOtherContainer(real, containerId);
     return { root, rest: relative, linked: volumes, isHidden };
   };
-  const files = attachedFiles(lookUp, () => attachedPaths(core.state, nested.aloneDirs()));
+  const files = attachedFiles(lookUp, () => attachedPaths(core.state, nested.standaloneDirs()));
   if (externalLogFile !== undefined) files.attach("/slave/log", externalLogFile);
   return files;
 }

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { ContainerInput, type InputStep, type StreamFormat } from "@mesolite/agent";
-import type { NestedContainers, SessionOutput, Typing } from "@mesolite/containers";
+import type { NestedContainers, SessionOutput, AttachedInput } from "@mesolite/containers";
 import type { ContentFormat, HttpReply } from "@mesolite/http-api";
 import { allowEndlessBody, type Answer, type HttpRequest, textAnswer, writeChunks } from "@mesolite/net";
 import { toAnswer } from "@mesolite/service";
@@ -71,7 +71,7 @@ export async function receiveInput(
 ): Promise<Answer> {
   const input = new ContainerInput(format);
   const reader = new BodyReader(request.raw);
-  let typing: Typing | undefined;
+  let typing: AttachedInput | undefined;
   try {
     for (let piece = await reader.next(); piece !== "end"; piece = await reader.next()) {
       if (piece === "over") return withConnectionClose({ status: 200 });
@@ -133,7 +133,7 @@ class BodyReader {
   }
 }
 
-async function perform(step: Exclude<InputStep, { kind: "attach" }>, typing: Typing): Promise<void> {
+async function perform(step: Exclude<InputStep, { kind: "attach" }>, typing: AttachedInput): Promise<void> {
   switch (step.kind) {
     case "typed":
       return typing.write(step.bytes);

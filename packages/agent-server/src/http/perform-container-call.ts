@@ -1,5 +1,5 @@
 import type { ContainerAnswer } from "@mesolite/agent";
-import type { NestedContainers, NestingRefusal, SessionOutput } from "@mesolite/containers";
+import type { NestedContainers, NestingError, SessionOutput } from "@mesolite/containers";
 import { type Answer, type HttpRequest, taken, textAnswer } from "@mesolite/net";
 import { toAnswer } from "@mesolite/service";
 import { sendOutput } from "./container-streams.ts";
@@ -63,7 +63,7 @@ export async function performContainerCall(
   }
 }
 
-function errorResponse(refusal: NestingRefusal): Answer {
+function errorResponse(refusal: NestingError): Answer {
   if (refusal === "exists") return { status: 202 };
   if (refusal === "tooMany") return textAnswer(503, "This agent has reached its limit of open sessions: close one first");
   return textAnswer(400, refusal.message);

@@ -19,7 +19,7 @@ import {
 } from "@mesolite/base";
 import type {
   ContainerExited,
-  ContainerHeldBack,
+  ContainerThrottled,
   Containerizer,
   ContainerSignal,
   LaunchOutcome,
@@ -103,7 +103,7 @@ export class DockerContainerizer implements Containerizer {
       engine: this.#engine,
       isolators: options.isolators,
       log: options.log,
-      onHeldBack: (held) => this.#events.emitThrottled(held),
+      onThrottled: (throttled) => this.#events.emitThrottled(throttled),
       onLimit: (containerId) => void this.kill(containerId, "SIGKILL"),
     });
     this.#dependencies = {
@@ -139,8 +139,8 @@ export class DockerContainerizer implements Containerizer {
     return this.#events.onExit(listener);
   }
 
-  onHeldBack(listener: (held: ContainerHeldBack) => void): () => void {
-    return this.#events.onHeldBack(listener);
+  onThrottled(listener: (throttled: ContainerThrottled) => void): () => void {
+    return this.#events.onThrottled(listener);
   }
 
   async launch(

@@ -1,14 +1,14 @@
 /** Calls the isolators for running Docker containers, and polls them for exceeded limits and throttling. */
 import type { ContainerSpec, Limitation } from "@mesolite/base";
 import { type Isolator, notifyStarted, recoverLimits, type RunningContainer } from "../isolators/isolator.ts";
-import type { ContainerHeldBack } from "../port.ts";
+import type { ContainerThrottled } from "../port.ts";
 import type { DockerContainer } from "./docker-container.ts";
 import type { Engine } from "./engine.ts";
 
 export interface DockerIsolationOptions {
   readonly engine: Engine;
   readonly isolators: readonly Isolator[];
-  readonly onHeldBack: (held: ContainerHeldBack) => void;
+  readonly onThrottled: (throttled: ContainerThrottled) => void;
   /** Kills a container that has exceeded a limit. */
   readonly onLimit: (containerId: string) => void;
   readonly log: (message: string) => void;
@@ -64,14 +64,14 @@ export class DockerIsolation {
   }
 
   #poll(): void {
-    const { isolators, onHeldBack, log } = this.#options;
+    const { isolators, onThrottled, log } = this.#options;
     for (const containerId of this.#running.keys()) {
       try {
         for (const isolator of isolators) {
           const limitation = isolator.limitation?.(containerId);
           if (limitation) this.#kill(containerId, limitation);
           const message = isolator.throttleNotice?.(containerId);
-          if (message !== undefined) onHeldBack({ containerId, message });
+          if (message !== undefined) onThrottled({ containerId, message });
         }
       } catch (error) {
         log(`cannot check the limits of container ${containerId}: ${(error as Error).message}`);

@@ -1,7 +1,7 @@
 /** Runs command checks inside Docker containers, like `docker exec`. */
 import { type CheckProbe, type CheckResult, isRunnable, oneLine } from "@mesolite/base";
 import { unlessAborted, within } from "../deadline.ts";
-import { commandResult, lateCommand } from "../probe/command-result.ts";
+import { commandResult, commandTimedOut } from "../probe/command-result.ts";
 import { killSession } from "../process/script-runner.ts";
 import type { SessionOutput } from "../sessions/session.ts";
 import type { Engine } from "./engine.ts";
@@ -39,7 +39,7 @@ export async function probeByExec(
       ended.abort();
     }
   }).catch((error: Error) =>
-    error.name === "TimeoutError" ? lateCommand(timeoutMs) : { kind: "failed", message: oneLine(error.message) },
+    error.name === "TimeoutError" ? commandTimedOut(timeoutMs) : { kind: "failed", message: oneLine(error.message) },
   );
 }
 

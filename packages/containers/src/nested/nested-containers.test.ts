@@ -45,7 +45,7 @@ function spec(containerId: string, more: Partial<ContainerSpec> = {}): Container
 test.each([
   ["goes on", true, ["task", "alone", "inner"]],
   ["ends with an agent that cleans up", false, ["task"]],
-])("a standalone container %s", async (_what, keepsAlone, running) => {
+])("a standalone container %s", async (_what, keepStandalone, running) => {
   const { host, agent } = machine();
   const task = spec("task", { frameworkId: "f", taskId: "t" });
   await scriptedContainerizer(host).launch(task, 1);
@@ -53,7 +53,7 @@ test.each([
   for (const one of [spec("alone"), spec("inner", { parent: "alone" })]) expect(await first.launch(one)).toEqual(ok(undefined));
   for (let life = 0; life < 2; life++) {
     const next = agent();
-    expect([...(await next.recover([task], keepsAlone)).keys()]).toEqual(["task"]);
+    expect([...(await next.recover([task], keepStandalone)).keys()]).toEqual(["task"]);
     expect(host.running()).toEqual(running);
     expect(next.running().map(({ containerId }) => containerId)).toEqual(running.slice(1));
   }

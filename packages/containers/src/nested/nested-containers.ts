@@ -1,6 +1,7 @@
 /**
- * What operators and executors run by calls to their agent: containers in those of tasks, containers that stand alone, and sessions.
- * Nobody else asks for these, so that they are known only here. They end with the container around them, and sessions with the agent, too.
+ * Manages what operators and executors launch through the agent API: containers nested in task containers, standalone containers,
+ * and sessions. Only this class tracks them. They are stopped when their parent container exits. Sessions also end when the agent
+ * exits.
  */
 import { rm } from "node:fs/promises";
 import { constants } from "node:os";
@@ -18,47 +19,53 @@ import type { Containerizer, ContainerExited } from "../port.ts";
 import type { LaunchingOptions } from "../process/launching.ts";
 import { ownerTag } from "../process/script-runner.ts";
 import type { Session, SessionOutput } from "../sessions/session.ts";
-import { type End, NestedFiles, type NestedRecord } from "./nested-files.ts";
+import { type Termination, NestedFiles, type NestedRecord } from "./nested-files.ts";
 
 interface Entry {
-  /** Of a container; a session has none. */
+  /** Set for containers, but not for sessions. */
   readonly spec?: ContainerSpec;
   readonly parent: string | undefined;
-  /** Of a session that names one. */
+  /** The user of a session, if it specifies one. */
   readonly user?: string | undefined;
   pid?: number | undefined;
-  /** Nothing is left of it but its sandbox, and its id can be used again. */
+  /** Resolves when only the container's sandbox is left and its id can be reused. */
   released?: Promise<void>;
   session?: Session;
-  /** Further readers of its output. */
+  /** Additional readers of a session's output. */
   readonly watchers: Set<Readable>;
-  end?: End;
+  end?: Termination;
 }
 
-/** What a client types into. */
-export interface Typing extends Pick<Session, "write" | "endInput" | "resize"> {
-  /** Resolves when nobody reads any more. */
+/** A client's handle on the input of a session or terminal. */
+export interface AttachedInput extends Pick<Session, "write" | "endInput" | "resize"> {
+  /** Resolves when nothing reads the input any more. */
   readonly ended: Promise<unknown>;
   readonly release: () => void;
 }
 
-/** At a time. Each costs the agent three descriptors, up to half a MiB of waiting output, and some processes. */
-export const mostSessions = 100;
-/** Whose end is remembered for who asks later; the oldest are forgotten. */
-const mostEnded = 1000;
+/**
+ * The maximum number of concurrent sessions. Each costs the agent three file descriptors, up to 0.5 MiB of buffered output, and a
+ * few processes.
+ */
+export const maxSessions = 100;
+/** The number of exits that are remembered for later queries. The oldest are dropped first. */
+const maxExited = 1000;
 
-/** Pieces that may wait for one of these, of 64 KiB at most: it must not hold up the session. */
-const waitingPieces = 64;
+/**
+ * The number of chunks (up to 64 KiB each) buffered for a watcher. A slower watcher is disconnected, so that it cannot block the
+ * session.
+ */
+const maxWatcherChunks = 64;
 
-export type NestingRefusal = "exists" | "tooMany" | { readonly message: string };
+export type NestingError = "exists" | "tooMany" | { readonly message: string };
 
 export class NestedContainers {
   readonly #containerizer: Containerizer;
   readonly #files: NestedFiles;
   readonly #entries = new Map<string, Entry>();
-  /** Where somebody types. */
-  readonly #typed = new Set<string>();
-  readonly #waiting = new Map<string, Set<(end: End) => void>>();
+  /** The containers and sessions whose input a client is attached to. */
+  readonly #attached = new Set<string>();
+  readonly #waiting = new Map<string, Set<(end: Termination) => void>>();
 
   constructor(containerizer: Containerizer, { runtimeDir, owner }: Pick<LaunchingOptions, "runtimeDir" | "owner">) {
     this.#containerizer = containerizer;
@@ -66,7 +73,7 @@ export class NestedContainers {
     containerizer.onExit(({ containerId, exit, limitation }) => this.#ended(containerId, { exit, limitation }));
   }
 
-  /** In place of the containerizer's, for what is not known here. */
+  /** Use instead of the containerizer's `onExit`. Reports only the containers that this class does not manage. */
   onExit(listener: (exited: ContainerExited) => void): () => void {
     return this.#containerizer.onExit((exited) => {
       if (!this.#entries.has(exited.containerId)) listener(exited);
@@ -74,13 +81,13 @@ export class NestedContainers {
   }
 
   /**
-   * In place of the containerizer's: what was nested in `specs` goes on as well, and is not told of.
-   * @param keepsAlone whether containers that stand alone go on, too; else they are ended and forgotten
+   * Use instead of the containerizer's `recover`. Also recovers the containers nested in `specs`, but omits them from the result.
+   * @param keepStandalone whether standalone containers are recovered too. Otherwise they are killed and forgotten.
    */
-  async recover(specs: readonly ContainerSpec[], keepsAlone: boolean): Promise<ReadonlyMap<string, RecoveredContainer>> {
+  async recover(specs: readonly ContainerSpec[], keepStandalone: boolean): Promise<ReadonlyMap<string, RecoveredContainer>> {
     const own = this.#files.readAll().filter(({ spec }) => {
-      const isKept = keepsAlone || spec.frameworkId !== "";
-      if (!isKept) this.#files.remove(spec.containerId); // The containerizer ends what nobody knows.
+      const isKept = keepStandalone || spec.frameworkId !== "";
+      if (!isKept) this.#files.remove(spec.containerId); // The containerizer kills containers that are not passed to `recover`.
       return isKept;
     });
     const open = own.filter(({ end }) => !end).map(({ spec }) => spec);
@@ -96,13 +103,13 @@ export class NestedContainers {
     return found;
   }
 
-  /** What runs under this id. */
+  /** Returns the running container or session with this id. */
   find(containerId: string): CalledContainer | undefined {
     const entry = this.#entries.get(containerId);
     return entry && !entry.end ? { containerId, parent: entry.parent, pid: entry.pid, spec: entry.spec } : undefined;
   }
 
-  /** Also of one that has ended lately. */
+  /** Returns the parent and the user of a container, even if it has recently exited. */
   placeOf(containerId: string): Pick<CalledContainer, "parent" | "user"> | undefined {
     const entry = this.#entries.get(containerId);
     return entry && { parent: entry.parent, user: entry.user ?? entry.spec?.user };
@@ -112,13 +119,13 @@ export class NestedContainers {
     return [...this.#entries.keys()].flatMap((containerId) => this.find(containerId) ?? []);
   }
 
-  /** The sandboxes of those that stand alone. */
-  aloneDirs(): readonly string[] {
+  /** Returns the sandboxes of the running standalone containers. */
+  standaloneDirs(): readonly string[] {
     return this.running().flatMap(({ parent, spec }) => (parent === undefined && spec ? [spec.sandboxDir] : []));
   }
 
-  /** One that stands alone may have the id of one that has ended, and its sandbox: operators give ids that mean something to them. */
-  async launch(spec: ContainerSpec): Promise<Result<undefined, NestingRefusal>> {
+  /** A standalone container may reuse the id and the sandbox of one that has exited, because operators choose meaningful ids. */
+  async launch(spec: ContainerSpec): Promise<Result<undefined, NestingError>> {
     const { containerId } = spec;
     const former = this.#entries.get(containerId);
     if (former && (spec.parent !== undefined || !former.end || !former.spec)) return err("exists");
@@ -140,14 +147,17 @@ export class NestedContainers {
     }
   }
 
-  /** @param place the container in which it runs. @returns the session; its output must be read from here */
-  async open(containerId: string, place: string, spec: SessionSpec): Promise<Result<Session, NestingRefusal>> {
+  /**
+   * @param parentId the container in which the session runs
+   * @returns the session. The caller must read the output from this object.
+   */
+  async open(containerId: string, parentId: string, spec: SessionSpec): Promise<Result<Session, NestingError>> {
     if (this.#entries.has(containerId)) return err("exists");
     const open = [...this.#entries.values()].filter((entry) => !entry.spec && !entry.end);
-    if (open.length >= mostSessions) return err("tooMany");
-    const entry: Entry = { parent: place, user: spec.user, watchers: new Set() };
+    if (open.length >= maxSessions) return err("tooMany");
+    const entry: Entry = { parent: parentId, user: spec.user, watchers: new Set() };
     this.#entries.set(containerId, entry);
-    const opened = await this.#containerizer.openSession(place, spec);
+    const opened = await this.#containerizer.openSession(parentId, spec);
     if (!opened.ok) {
       this.#entries.delete(containerId);
       return err({ message: opened.error });
@@ -156,7 +166,7 @@ export class NestedContainers {
     entry.session = session;
     void session.ended.then((code) => this.#ended(containerId, { exit: { kind: "exited", code } }));
     return ok({
-      output: shown(session, entry.watchers),
+      output: teeOutput(session, entry.watchers),
       ended: session.ended,
       write: (bytes) => session.write(bytes),
       endInput: () => session.endInput(),
@@ -166,24 +176,27 @@ export class NestedContainers {
     });
   }
 
-  /** To type into a session, or on the terminal of a container: for one at a time. Undefined: there is none, or it has no terminal. */
-  async type(containerId: string): Promise<Typing | "taken" | undefined> {
-    if (this.#typed.has(containerId)) return "taken";
-    this.#typed.add(containerId);
+  /**
+   * Attaches to the input of a session or of a container's terminal. Only one client can be attached at a time. Returns undefined
+   * if the container does not exist or has no terminal.
+   */
+  async type(containerId: string): Promise<AttachedInput | "taken" | undefined> {
+    if (this.#attached.has(containerId)) return "taken";
+    this.#attached.add(containerId);
     const input = await this.#inputOf(containerId);
-    if (!input) this.#typed.delete(containerId);
+    if (!input) this.#attached.delete(containerId);
     return (
       input && {
         ...input,
         release: () => {
           input.release();
-          this.#typed.delete(containerId);
+          this.#attached.delete(containerId);
         },
       }
     );
   }
 
-  async #inputOf(containerId: string): Promise<Typing | undefined> {
+  async #inputOf(containerId: string): Promise<AttachedInput | undefined> {
     const entry = this.#entries.get(containerId);
     if (entry?.end) return undefined;
     const { session } = entry ?? {};
@@ -195,54 +208,54 @@ export class NestedContainers {
     const opened = await this.#containerizer.openTerminal(containerId);
     if (!opened.ok) return undefined;
     const terminal = opened.value;
-    const leaving = new AbortController();
+    const released = new AbortController();
     const release = (): void => {
-      leaving.abort();
+      released.abort();
       terminal.close();
     };
-    // On a terminal the end of the input is a key, Ctrl-D.
-    return { ...terminal, endInput: () => {}, ended: this.wait(containerId, true, leaving.signal), release };
+    // On a terminal, end of input is a keystroke (Ctrl-D), so `endInput` does nothing.
+    return { ...terminal, endInput: () => {}, ended: this.wait(containerId, true, released.signal), release };
   }
 
-  /** A session's output from now on, for who reads it fast enough. Undefined: there is no such session. */
+  /** Streams a session's output from now on, as long as the reader keeps up. Returns undefined if there is no such session. */
   watch(containerId: string): Readable | undefined {
     const entry = this.#entries.get(containerId);
     if (!entry?.session || entry.end) return undefined;
     const { watchers } = entry;
-    const watcher = new Readable({ objectMode: true, highWaterMark: waitingPieces, read: () => {} });
-    watcher.on("error", () => undefined); // Its reader is told.
+    const watcher = new Readable({ objectMode: true, highWaterMark: maxWatcherChunks, read: () => {} });
+    watcher.on("error", () => undefined); // The reader still receives the error.
     watcher.once("close", () => watchers.delete(watcher));
     watchers.add(watcher);
     return watcher;
   }
 
   /**
-   * How a container ended, any of the agent's, when it has.
-   * @param isKnown whether the agent runs it for a task
-   * @returns undefined when nobody knows it, or when `signal` was aborted before
+   * Waits for any of the agent's containers to exit.
+   * @param isKnown whether the agent runs the container for a task
+   * @returns undefined if the container is unknown, or if `signal` aborts first
    */
-  async wait(containerId: string, isKnown: boolean, signal: AbortSignal): Promise<End | undefined> {
+  async wait(containerId: string, isKnown: boolean, signal: AbortSignal): Promise<Termination | undefined> {
     const entry = this.#entries.get(containerId);
     if (entry?.end) return entry.end;
     if ((!entry && !isKnown) || signal.aborted) return undefined;
     const waiting = this.#waiting.get(containerId) ?? new Set();
     this.#waiting.set(containerId, waiting);
     return new Promise((resolve) => {
-      const done = (end: End | undefined): void => {
+      const done = (end: Termination | undefined): void => {
         waiting.delete(done);
         if (waiting.size === 0) this.#waiting.delete(containerId);
-        signal.removeEventListener("abort", leave);
+        signal.removeEventListener("abort", onAbort);
         resolve(end);
       };
-      const leave = (): void => done(undefined);
-      signal.addEventListener("abort", leave);
+      const onAbort = (): void => done(undefined);
+      signal.addEventListener("abort", onAbort);
       waiting.add(done);
     });
   }
 
   /**
-   * SIGKILL ends a container with all in it; its command alone hears any other signal.
-   * @returns undefined when no such container runs, or why the signal reached nobody
+   * SIGKILL kills everything in the container. Any other signal is sent only to its main command.
+   * @returns undefined if no such container is running, or an error if the signal could not be delivered
    */
   async kill(containerId: string, isKnown: boolean, signal: number): Promise<Result<undefined> | undefined> {
     const entry = this.#entries.get(containerId);
@@ -259,44 +272,48 @@ export class NestedContainers {
   }
 
   /**
-   * Its sandbox, and what is remembered of it. False: it has not ended.
-   * @param aloneDir its sandbox if it stood alone: that is kept until somebody removes it, however long ago it was
+   * Removes a container's sandbox and record. Returns false if the container is still running.
+   * @param standaloneDir the sandbox of a standalone container. It is kept until it is explicitly removed, even after the exit
+   * has been forgotten.
    */
-  async remove(containerId: string, aloneDir: string | undefined): Promise<boolean> {
+  async remove(containerId: string, standaloneDir: string | undefined): Promise<boolean> {
     const entry = this.#entries.get(containerId);
     if (entry && !entry.end) return false;
     this.#forget(containerId);
     await entry?.released;
-    const sandboxDir = entry ? entry.spec?.sandboxDir : aloneDir;
+    const sandboxDir = entry ? entry.spec?.sandboxDir : standaloneDir;
     if (sandboxDir !== undefined) await rm(sandboxDir, { recursive: true, force: true });
     return true;
   }
 
-  #ended(containerId: string, end: End): void {
+  #ended(containerId: string, end: Termination): void {
     const entry = this.#entries.get(containerId);
     if (entry) {
       const ended: Entry = { ...entry, end };
       this.#entries.delete(containerId);
-      this.#entries.set(containerId, ended); // Behind those that ended before.
+      this.#entries.set(containerId, ended); // Reinsert the entry, so that the map stays in order of exit.
       if (entry.spec) this.#writeEnd({ spec: entry.spec, end });
-      if (entry.spec) ended.released = this.#containerizer.destroy(containerId).catch(() => undefined); // The next start tries again.
+      if (entry.spec) ended.released = this.#containerizer.destroy(containerId).catch(() => undefined); // If this fails, the next agent start retries.
       this.#forgetOldest();
     }
-    for (const tell of this.#waiting.get(containerId) ?? []) tell(end);
+    for (const notify of this.#waiting.get(containerId) ?? []) notify(end);
   }
 
-  /** On a full disk this process still knows it. The next one would find the container gone, and say that nobody knows how it ended. */
+  /**
+   * If the disk is full, the exit is kept only in memory. After a restart, the agent would find the container gone and report an
+   * unknown exit status.
+   */
   #writeEnd(record: NestedRecord): void {
     try {
       this.#files.write(record);
     } catch {
-      // Whoever else hears of this exit must not miss it for that.
+      // A failed write must not keep other listeners from receiving this exit.
     }
   }
 
   #forgetOldest(): void {
     const ended = [...this.#entries].filter(([, { end }]) => end);
-    for (const [id] of ended.slice(0, Math.max(0, ended.length - mostEnded))) this.#forget(id);
+    for (const [id] of ended.slice(0, Math.max(0, ended.length - maxExited))) this.#forget(id);
   }
 
   #forget(containerId: string): void {
@@ -309,8 +326,8 @@ function entryOf(spec: ContainerSpec): Entry {
   return { spec, parent: spec.parent, watchers: new Set() };
 }
 
-/** The output, which its watchers get as well. */
-async function* shown({ output }: Session, watchers: ReadonlySet<Readable>): AsyncGenerator<SessionOutput> {
+/** Yields the session's output, and copies it to the watchers. */
+async function* teeOutput({ output }: Session, watchers: ReadonlySet<Readable>): AsyncGenerator<SessionOutput> {
   try {
     for await (const piece of output) {
       for (const watcher of watchers)

@@ -1,28 +1,32 @@
 /**
- * What is on disk about containers that were nested by calls, so that the agent's next process finds them and who waits for them: a JSON file
- * for each, with its spec and, once it has ended, how. Lost when the machine restarts, like the containers.
+ * Checkpoints the containers launched through the agent API, so that a restarted agent can recover them and answer clients that
+ * wait for them. Each has a JSON file with its spec and, after it has exited, its exit status. Like the containers, the files do
+ * not survive a reboot.
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import type { ContainerSpec, Exit, Limitation } from "@mesolite/base";
 
-/** How a container ended. */
-export interface End {
+/** How a container exited. */
+export interface Termination {
   readonly exit: Exit;
   readonly limitation?: Limitation | undefined;
 }
 
 export interface NestedRecord {
   readonly spec: ContainerSpec;
-  readonly end?: End | undefined;
+  readonly end?: Termination | undefined;
 }
 
-/** JSON has no Infinity, which limits use. No text of a spec can be this one, for it holds a NUL. */
+/**
+ * Limits can be Infinity, which JSON cannot represent. This placeholder contains a NUL, so it cannot collide with a string in a
+ * spec.
+ */
 const infinityText = "\u0000Infinity";
 
 export class NestedFiles {
   readonly #directory: string;
 
-  /** @param directory made when it is missing */
+  /** @param directory created if it does not exist */
   constructor(directory: string) {
     this.#directory = directory;
     mkdirSync(directory, { recursive: true, mode: 0o700 });
@@ -39,7 +43,9 @@ export class NestedFiles {
     rmSync(this.#file(containerId), { force: true });
   }
 
-  /** In no order. What can't be read is removed: its container is killed as one that nobody knows. */
+  /**
+   * Returns the records in no particular order. An unreadable record is deleted, and its container is then killed as an orphan.
+   */
   readAll(): readonly NestedRecord[] {
     return readdirSync(this.#directory).flatMap((name) => {
       const file = `${this.#directory}/${name}`;

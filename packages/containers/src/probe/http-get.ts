@@ -1,31 +1,31 @@
 /**
- * One GET of an address that a stranger's task answers. Taken is what curl takes: other 1xx answers first, lines that end with a bare LF,
- * long headers.
+ * Sends one GET request to an untrusted task. Accepts what curl accepts: preceding 1xx responses, lines that end with a bare LF,
+ * and long headers.
  */
 import { type IncomingHttpHeaders, type IncomingMessage, request as requestHttp, type RequestOptions } from "node:http";
 import { request as requestHttps } from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 import { endWithBareLineFeeds } from "../bare-line-feeds.ts";
 
-export interface GetAnswer {
+export interface GetResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
-  /** Its beginning, at most `keepBytes` of it. */
+  /** At most the first `keepBytes` of the body. */
   readonly body: Buffer;
 }
 
-export interface BodyWish {
+export interface BodyOptions {
   readonly keepBytes: number;
-  /** An answer that never ends is none: the rest is read, too, and thrown away. */
-  readonly toItsEnd: boolean;
+  /** Whether to read and discard the rest of the body, so that an endless response counts as a failure. */
+  readonly readToEnd: boolean;
 }
 
-/** As curl's. */
+/** The same limit as curl. */
 const maxHeaderSize = 300 * 1024;
-/** From here on a body is read at some 60 MB/s at most, so that one without end does not take the whole process's time. */
-const unhurriedBytes = 1024 * 1024;
+/** Beyond this size, a body is read at no more than about 60 MB/s, so that an endless one cannot monopolize the event loop. */
+const fullSpeedBytes = 1024 * 1024;
 
-/** Failed after the status was known: the body broke off, or did not end before the signal. */
+/** The request failed after the status was received: the body was truncated, or did not finish before the signal aborted. */
 export class BodyError extends Error {
   override readonly name = "BodyError";
   readonly status: number;
@@ -37,26 +37,27 @@ export class BodyError extends Error {
 }
 
 /**
- * One connection a request: a kept one would hide that a server stopped accepting. Certificates are not verified: a check is about life.
- * @throws BodyError, or the connection's error when no status came
+ * Opens a new connection for each request, because a reused one would hide that the server has stopped accepting connections.
+ * Certificates are not verified, because a check only tests liveness.
+ * @throws BodyError, or the connection error if no status was received
  */
-export async function httpGet(url: URL, signal: AbortSignal, { keepBytes, toItsEnd }: BodyWish): Promise<GetAnswer> {
-  const answer = await ask(url, signal);
-  const { statusCode: status = 0, headers } = answer;
+export async function httpGet(url: URL, signal: AbortSignal, { keepBytes, readToEnd }: BodyOptions): Promise<GetResponse> {
+  const response = await sendRequest(url, signal);
+  const { statusCode: status = 0, headers } = response;
   const kept: Buffer[] = [];
   let bytes = 0;
-  if (keepBytes === 0 && !toItsEnd) {
-    answer.on("error", () => undefined).destroy();
+  if (keepBytes === 0 && !readToEnd) {
+    response.on("error", () => undefined).destroy();
     return { status, headers, body: Buffer.alloc(0) };
   }
   try {
-    for await (const chunk of answer as AsyncIterable<Buffer>) {
+    for await (const chunk of response as AsyncIterable<Buffer>) {
       if (bytes < keepBytes) kept.push(chunk.subarray(0, keepBytes - bytes));
       bytes += chunk.length;
-      if (bytes >= keepBytes && !toItsEnd) break; // Which closes the connection.
-      if (bytes > unhurriedBytes) await sleep(1);
+      if (bytes >= keepBytes && !readToEnd) break; // Leaving the loop closes the connection.
+      if (bytes > fullSpeedBytes) await sleep(1);
     }
-    // A body without a length ends with its connection, also when that was cut here.
+    // A body without a length ends when its connection closes, so an abort could otherwise look like a normal end.
     signal.throwIfAborted();
   } catch (error) {
     throw new BodyError(status, error);
@@ -64,7 +65,7 @@ export async function httpGet(url: URL, signal: AbortSignal, { keepBytes, toItsE
   return { status, headers, body: Buffer.concat(kept) };
 }
 
-function ask(url: URL, signal: AbortSignal): Promise<IncomingMessage> {
+function sendRequest(url: URL, signal: AbortSignal): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const options: RequestOptions = {
       agent: false,
@@ -75,14 +76,14 @@ function ask(url: URL, signal: AbortSignal): Promise<IncomingMessage> {
     };
     const sent =
       url.protocol === "https:" ? requestHttps(url, { ...options, rejectUnauthorized: false }) : requestHttp(url, options);
-    sent.on("response", (answer) => {
-      endWithBareLineFeeds(answer);
-      resolve(answer);
+    sent.on("response", (response) => {
+      endWithBareLineFeeds(response);
+      resolve(response);
     });
-    // 101 is a last answer, too, though it was not asked for.
-    sent.on("upgrade", (answer, socket) => {
+    // Treat 101 as a final response, although no upgrade was requested.
+    sent.on("upgrade", (response, socket) => {
       socket.destroy();
-      resolve(answer);
+      resolve(response);
     });
     sent.on("error", reject);
     sent.on("close", () => reject(new Error("the connection was closed without a response")));

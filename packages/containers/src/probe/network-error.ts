@@ -1,17 +1,17 @@
 import { oneLine } from "@mesolite/base";
 
-/** What happened to a connection, for people who read of a failed check. */
+/** Describes a connection error for the message of a failed check. */
 export function networkErrorText(error: unknown): string {
   const { code = "", message = "", errors } = error as { code?: string; message?: string; errors?: readonly unknown[] };
-  const known = sentences[code];
+  const known = messages[code];
   if (known !== undefined) return known;
   if (code.startsWith("HPE_")) return `the response is not valid HTTP (${oneLine(message.replace(/^Parse Error: /, ""), 100)})`;
-  // Node gathers the failures of several addresses in an error whose own message is empty.
+  // Node collects the failures of several addresses in an AggregateError with an empty message.
   if (message === "" && errors?.[0] !== undefined) return networkErrorText(errors[0]);
   return oneLine(message) || code || "unknown error";
 }
 
-const sentences: Readonly<Record<string, string>> = {
+const messages: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connection refused",
   ECONNRESET: "the connection was closed before the response was complete",
   EPIPE: "the connection was closed before the response was complete",

@@ -35,7 +35,7 @@ afterAll(() => {
 
 const http = (path: string, at = port) => ({ kind: "http", scheme: "http", host: "127.0.0.1", port: at, path }) as const;
 
-test.each([200, 304, 404, 500])("status %s is reported as it is, with a sentence where it is bad", async (status) => {
+test.each([200, 304, 404, 500])("reports status %s unchanged, with a message if it is unhealthy", async (status) => {
   const message = `GET http://127.0.0.1:${port}/${status}: status ${status}`;
   expect(await probeHttp(http(`/${status}`), 5000)).toEqual({
     kind: "http",
@@ -47,11 +47,11 @@ test.each([200, 304, 404, 500])("status %s is reported as it is, with a sentence
 test.each([
   ["/302", 200],
   ["/login", 401],
-])("redirects are followed: %s ends in %d", async (path, statusCode) => {
+])("follows redirects: %s ends in %d", async (path, statusCode) => {
   expect(await probeHttp(http(path), 5000)).toMatchObject({ kind: "http", statusCode });
 });
 
-test("redirects to hosts of the container's own are asked where they are seen from here", async () => {
+test("translates a redirect to a container-local host into an address that the agent can reach", async () => {
   const seen = (host: string): string => (host === "inside.test" ? "127.0.0.1" : host);
   expect(await probeHttp(http("/inside"), 5000, seen)).toEqual({ kind: "http", statusCode: 204 });
 });
@@ -60,15 +60,15 @@ test.each([
   ["/loop", 5000, "more than 50 times"],
   ["/odd", 5000, "file:"],
   ["/late", 100, "no response within 100 ms"],
-])("%s does not go on for ever", async (path, timeoutMs, part) => {
+])("%s fails instead of running forever", async (path, timeoutMs, part) => {
   expect(await probeHttp(http(path), timeoutMs)).toEqual({ kind: "failed", message: expect.stringContaining(part) as string });
 });
 
-test("a path without a slash gets one", async () => {
+test("adds a missing leading slash to the path", async () => {
   expect(await probeHttp(http("201"), 5000)).toEqual({ kind: "http", statusCode: 201 });
 });
 
-test("no answer in time, no server, no http: failed, with the URL", async () => {
+test("fails with the URL in the message on a timeout, a refused connection or a non-HTTP response", async () => {
   const late = await probeHttp(http("/never"), 50);
   expect(late).toEqual({ kind: "failed", message: `GET http://127.0.0.1:${port}/never: no response within 50 ms` });
   expect(await probeHttp(http("/", closedPort), 5000)).toMatchObject({
@@ -79,13 +79,13 @@ test("no answer in time, no server, no http: failed, with the URL", async () => 
   expect(plain).toEqual({ kind: "failed", message: `GET https://127.0.0.1:${port}/200: the server does not use TLS` });
 });
 
-test.each([0, 5000.5, 30 * 24 * 3_600_000, 1e12])("a timeout of %d ms is kept", async (timeoutMs) => {
+test.each([0, 5000.5, 30 * 24 * 3_600_000, 1e12])("accepts a timeout of %d ms", async (timeoutMs) => {
   expect(await probeHttp(http("/200"), timeoutMs)).toEqual({ kind: "http", statusCode: 200 });
   const tcp = { kind: "tcp", host: "127.0.0.1", port } as const;
   expect(await probeTcp(tcp, timeoutMs)).toEqual({ kind: "tcp", connected: true });
 });
 
-test("tcp: connected or not", async () => {
+test("tcp: reports whether the connection succeeded", async () => {
   const tcp = (at: number) => probeTcp({ kind: "tcp", host: "127.0.0.1", port: at }, 5000);
   expect(await tcp(port)).toEqual({ kind: "tcp", connected: true });
   const message = `TCP connection to 127.0.0.1:${closedPort}: connection refused`;

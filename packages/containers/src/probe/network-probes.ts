@@ -1,58 +1,59 @@
-/** HTTP and TCP checks, from the network that this process sees. */
+/** HTTP and TCP checks, run from this process's network namespace. */
 import { connect } from "node:net";
 import { type CheckProbe, type CheckResult, err, isGoodResult, ok, oneLine, type Result } from "@mesolite/base";
 import { timedOutAfterMs, within } from "../deadline.ts";
-import { BodyError, type GetAnswer, httpGet } from "./http-get.ts";
+import { BodyError, type GetResponse, httpGet } from "./http-get.ts";
 import { networkErrorText } from "./network-error.ts";
 
 type HttpProbe = Extract<CheckProbe, { kind: "http" }>;
 type TcpProbe = Extract<CheckProbe, { kind: "tcp" }>;
 
-/** As many as curl follows. */
-const mostRedirects = 50;
+/** The same limit as curl. */
+const maxRedirects = 50;
 
 /**
- * Redirects are followed, as with Mesos's `curl -k -L`: what counts is the last answer. It counts when it has ended.
- * @param hostSeen where a host that the server redirects to is found from here; undefined: nowhere
+ * Follows redirects, like the `curl -k -L` that Mesos runs. The result is the status of the final response, which must be
+ * received completely.
+ * @param resolveHost maps a redirect's host to an address that is reachable from here, or to undefined if there is none
  */
 export async function probeHttp(
   probe: HttpProbe,
   timeoutMs: number,
-  hostSeen: (host: string) => string | undefined = (host) => host,
+  resolveHost: (host: string) => string | undefined = (host) => host,
 ): Promise<CheckResult> {
   let url = urlOf(probe);
   const failed = (message: string): CheckResult => ({ kind: "failed", message: `GET ${oneLine(url)}: ${message}` });
   return within(timeoutMs, async (signal) => {
     try {
-      for (let hop = 0; hop <= mostRedirects; hop++) {
-        const answer = await httpGet(new URL(url), signal, { keepBytes: 0, toItsEnd: true });
-        const next = redirection(url, answer);
-        if (next === undefined) return statusResult(url, answer.status);
+      for (let hop = 0; hop <= maxRedirects; hop++) {
+        const response = await httpGet(new URL(url), signal, { keepBytes: 0, readToEnd: true });
+        const next = redirection(url, response);
+        if (next === undefined) return statusResult(url, response.status);
         if (!next.ok) return failed(next.error);
-        const seen = hostSeen(next.value.hostname.replace(/^\[(.*)\]$/, "$1"));
+        const seen = resolveHost(next.value.hostname.replace(/^\[(.*)\]$/, "$1"));
         if (seen === undefined) return failed("the server redirected to an address that the agent cannot reach");
         next.value.hostname = bracketed(seen);
         url = next.value.href;
       }
-      return failed(`the server redirected more than ${mostRedirects} times`);
+      return failed(`the server redirected more than ${maxRedirects} times`);
     } catch (error) {
       return failed(getErrorText(error, signal, timeoutMs));
     }
   });
 }
 
-/** Why a GET gave no answer, or not all of one. */
+/** Describes why a GET received no response, or an incomplete one. */
 export function getErrorText(error: unknown, signal: AbortSignal, timeoutMs: number): string {
   const status = error instanceof BodyError ? error.status : undefined;
   if (timedOutAfterMs(signal) !== undefined)
     return status === undefined
       ? `no response within ${timeoutMs} ms`
       : `status ${status}, but the response was not complete within ${timeoutMs} ms`;
-  const why = networkErrorText(error instanceof BodyError ? error.cause : error);
-  return status === undefined ? why : `status ${status}, but then ${why}`;
+  const reason = networkErrorText(error instanceof BodyError ? error.cause : error);
+  return status === undefined ? reason : `status ${status}, but then ${reason}`;
 }
 
-/** What a check asks, for the beginning of a message. */
+/** Describes a check's target, as a prefix for messages. */
 export function probeText(probe: HttpProbe | TcpProbe): string {
   if (probe.kind === "http") return `GET ${oneLine(urlOf(probe))}`;
   return `TCP connection to ${bracketed(probe.host)}:${probe.port}`;
@@ -71,8 +72,8 @@ function bracketed(host: string): string {
   return host.includes(":") ? `[${host}]` : host;
 }
 
-/** Where the answer sends a client; undefined: nowhere, it is the last one. */
-function redirection(from: string, { status, headers }: GetAnswer): Result<URL> | undefined {
+/** Returns the redirect target, or undefined if the response is final. */
+function redirection(from: string, { status, headers }: GetResponse): Result<URL> | undefined {
   const { location } = headers;
   if (status < 300 || status > 399 || location === undefined) return undefined;
   if (!URL.canParse(location, from)) return err(`the server redirected to "${oneLine(location, 200)}", which is not a valid URL`);
@@ -81,7 +82,7 @@ function redirection(from: string, { status, headers }: GetAnswer): Result<URL> 
   return followed ? ok(url) : err(`the server redirected to the unsupported scheme ${oneLine(url.protocol, 50)}`);
 }
 
-/** @param other ends it, too */
+/** @param other also aborts the probe */
 export function probeTcp(probe: TcpProbe, timeoutMs: number, other?: AbortSignal): Promise<CheckResult> {
   const { host, port } = probe;
   const where = probeText(probe);
@@ -90,7 +91,7 @@ export function probeTcp(probe: TcpProbe, timeoutMs: number, other?: AbortSignal
     connected: false,
     message: `${where}: ${networkErrorText(error)}`,
   });
-  const late: CheckResult = { kind: "failed", message: `${where}: timed out after ${timeoutMs} ms` };
+  const timedOut: CheckResult = { kind: "failed", message: `${where}: timed out after ${timeoutMs} ms` };
   return within(
     timeoutMs,
     (signal) =>
@@ -100,10 +101,10 @@ export function probeTcp(probe: TcpProbe, timeoutMs: number, other?: AbortSignal
           socket.destroy();
           resolve(result);
         };
-        signal.addEventListener("abort", () => finish(late), { once: true });
+        signal.addEventListener("abort", () => finish(timedOut), { once: true });
         socket.on("connect", () => finish({ kind: "tcp", connected: true }));
         socket.on("error", (error) => finish(refused(error)));
       }),
     other,
-  ).catch(refused); // Of a port that can't be one.
+  ).catch(refused); // `connect` throws for an invalid port number.
 }

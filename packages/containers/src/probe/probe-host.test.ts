@@ -13,6 +13,6 @@ test.each([
   expect(hostSeenFromOutside({ network: "own", addresses }, host)).toBe(seen);
 });
 
-test("on the host's network loopback is the host's", () => {
+test("with host networking, loopback is the host's loopback", () => {
   expect(hostSeenFromOutside({ network: "host", addresses: [] }, "127.0.0.1")).toBe("127.0.0.1");
 });

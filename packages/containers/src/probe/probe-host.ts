@@ -1,12 +1,13 @@
 export interface ProbedNetwork {
-  /** "own": the container has a network namespace that is separate from the host's. */
+  /** "own" means that the container's network namespace is separate from the host's. */
   readonly network: "unknown" | "host" | "own";
   readonly addresses: readonly string[];
 }
 
 /**
- * Returns the address at which the agent reaches the host of a check. In a container with its own network, loopback means that container.
- * @returns undefined if such a container has no address: the agent's loopback would lead to another service
+ * Returns the address at which the agent can reach a check's host. For a container with its own network, loopback refers to that
+ * container.
+ * @returns undefined if such a container has no address. The agent's own loopback would reach a different service.
  */
 export function hostSeenFromOutside({ network, addresses }: ProbedNetwork, host: string): string | undefined {
   const isV6 = host === "::1";

@@ -1,4 +1,4 @@
-/** Probes before servers that misbehave: each ends in a value with a sentence, within its time. */
+/** Tests probes against misbehaving servers. Each probe must return a result with a clear message within its timeout. */
 import { expect, test } from "vitest";
 import { badAnswers, floods, says, stallsAfter, uglyServer } from "../../../../tests/support/ugly-server.ts";
 import { probeHttp, probeTcp } from "./network-probes.ts";
@@ -24,11 +24,11 @@ test.each([
   ["headers of 100 KB", `HTTP/1.1 200 OK\r\nSet-Cookie: ${"x".repeat(100_000)}\r\n\r\n`],
   ["3,000 headers", `HTTP/1.1 200 OK\r\n${"X-A: 1\r\n".repeat(3_000)}\r\n`],
   ["a status without a reason", "HTTP/1.1 200\r\n\r\n"],
-])("%s: taken", async (_name, text) => {
+])("accepts a response with %s", async (_name, text) => {
   expect(await get(() => says(text))).toEqual({ kind: "http", statusCode: 200 });
 });
 
-test("a body that never ends, and one that breaks off, fail with their status", async () => {
+test("an endless or truncated body fails the check and reports the status", async () => {
   const endless = await get(() => floods("HTTP/1.1 200 OK\r\n\r\n", "x".repeat(65_536)), 200);
   expect(endless).toEqual({
     kind: "failed",
@@ -42,17 +42,17 @@ test("a body that never ends, and one that breaks off, fail with their status", 
   });
 });
 
-test("a big body is read and thrown away", async () => {
+test("discards a large body instead of buffering it", async () => {
   const size = 192 * 1024 * 1024;
   const piece = Buffer.alloc(1024 * 1024);
   const before = process.memoryUsage().arrayBuffers;
-  let most = 0;
+  let peak = 0;
   const result = await get(
     () => (socket) => {
       socket.write(`HTTP/1.1 200 OK\r\nContent-Length: ${size}\r\n\r\n`);
       let left = size / piece.length;
       const send = (): void => {
-        most = Math.max(most, process.memoryUsage().arrayBuffers - before);
+        peak = Math.max(peak, process.memoryUsage().arrayBuffers - before);
         while (left > 0 && (left--, socket.write(piece)));
       };
       socket.on("drain", send);
@@ -61,10 +61,10 @@ test("a big body is read and thrown away", async () => {
     60_000,
   );
   expect(result).toEqual({ kind: "http", statusCode: 200 });
-  expect(most).toBeLessThan(size / 2);
+  expect(peak).toBeLessThan(size / 2);
 });
 
-test("what a stranger sends becomes one line of a message", async () => {
+test("reduces untrusted text to one short line in the message", async () => {
   const far = `file:///${"x".repeat(5_000)}`;
   const result = await get(() => says(`HTTP/1.1 302 Found\r\nLocation: ${far}\r\n\r\n`));
   expect(result).toMatchObject({ kind: "failed", message: expect.stringContaining("unsupported scheme") as string });
@@ -72,7 +72,7 @@ test("what a stranger sends becomes one line of a message", async () => {
   expect(odd).toMatchObject({ kind: "failed", message: expect.stringMatching(/^[^\n]{0,400}$/) as string });
 });
 
-test("tcp: a server that closes at once accepts connections; a port that can't be one does not", async () => {
+test("tcp: a server that closes immediately counts as connected, and an invalid port does not", async () => {
   const port = await uglyServer(() => says(""));
   expect(await probeTcp({ kind: "tcp", host: "127.0.0.1", port }, 5_000)).toEqual({ kind: "tcp", connected: true });
   expect(await probeTcp({ kind: "tcp", host: "127.0.0.1", port: 70_000 }, 5_000)).toMatchObject({

@@ -1,11 +1,14 @@
-/** Applies a launch plan to a process container. The limits go to its cgroup; the rest applies to each command that runs in it. */
+/**
+ * Applies a launch plan to a process container. The limits are written to its cgroup, and the rest applies to each command that
+ * runs in it.
+ */
 import { existsSync } from "node:fs";
 import { type ContainerSpec, err, ok, type Result } from "@mesolite/base";
 import { setLimits } from "../cgroup/cgroup-limits.ts";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import type { LaunchPlan } from "../launch-plan.ts";
 
-/** The part of a plan that checks and sessions need as well. Devices have become mounts. */
+/** The part of a plan that checks and sessions also need. Devices have been converted to mounts. */
 export type ProcessPlan = Pick<LaunchPlan, "env" | "mounts" | "namespaces" | "addresses">;
 
 /** Writes the limits. Returns the rest of the plan, or undefined if the rest is empty. */

@@ -1,10 +1,10 @@
-/** Commands that run in a container beside its own: checks, and sessions of people. */
+/** Runs additional commands inside a container: checks and interactive sessions. */
 import { join } from "node:path";
 import { type CheckProbe, type CheckResult, isRunnable } from "@mesolite/base";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import { within } from "../deadline.ts";
 import type { LogPipes } from "../logs/writer-protocol.ts";
-import { commandResult, lateCommand } from "../probe/command-result.ts";
+import { commandResult, commandTimedOut } from "../probe/command-result.ts";
 import { probeHttp, probeTcp } from "../probe/network-probes.ts";
 import { hostSeenFromOutside } from "../probe/probe-host.ts";
 import type { ProcessPlace } from "../sessions/process-session.ts";
@@ -13,8 +13,11 @@ import { unrunnable } from "./launch-script.ts";
 import type { ProcessContainer } from "./process-container.ts";
 import type { ScriptRunner } from "./script-runner.ts";
 
-/** They have its rights, see what it sees, count against its limits, and end with it. */
-export function placeIn(container: ProcessContainer, runner: ScriptRunner, cgroups: Cgroups | undefined): ProcessPlace {
+/**
+ * Returns the context for such a command. The command has the container's privileges and namespaces, counts against its limits,
+ * and is killed with it.
+ */
+export function contextIn(container: ProcessContainer, runner: ScriptRunner, cgroups: Cgroups | undefined): ProcessPlace {
   const { containerId, user, readOnly, linux, plan, pid } = container;
   const joins = cgroups?.pids(containerId) ? cgroups.joins(containerId) : [];
   return { runner, user, joins, readOnly, linux, plan, beside: pid };
@@ -22,21 +25,21 @@ export function placeIn(container: ProcessContainer, runner: ScriptRunner, cgrou
 
 /** @param pipes the FIFOs of a container whose output goes through the log writer */
 export async function probeByCommand(
-  { runner, ...place }: ProcessPlace,
+  { runner, ...context }: ProcessPlace,
   probe: Extract<CheckProbe, { kind: "command" }>,
   timeoutMs: number,
   pipes?: LogPipes,
 ): Promise<CheckResult> {
   const { command, secretVariables, sandboxDir, keepsOutput } = probe;
-  const environment = { ...place.plan?.env, ...probe.environment };
+  const environment = { ...context.plan?.env, ...probe.environment };
   if (!isRunnable(command)) return { kind: "failed", message: "a command check must specify a command" };
-  const refused = unrunnable({ command, environment, secretVariables, user: place.user });
-  if (refused) return { kind: "failed", message: refused };
+  const problem = unrunnable({ command, environment, secretVariables, user: context.user });
+  if (problem) return { kind: "failed", message: problem };
   const files = { stdout: join(sandboxDir, "stdout"), stderr: join(sandboxDir, "stderr") };
   const logs = keepsOutput && (pipes ? { streams: { stdin: "/dev/null", ...pipes } } : files);
-  const tool = { command, environment, secretVariables, cwd: sandboxDir, ...place, ...logs };
+  const tool = { command, environment, secretVariables, cwd: sandboxDir, ...context, ...logs };
   const outcome = await within(timeoutMs, (signal) => runner.runTool(tool, signal));
-  if (outcome.kind === "aborted") return lateCommand(timeoutMs);
+  if (outcome.kind === "aborted") return commandTimedOut(timeoutMs);
   return commandResult(outcome.status, outcome.said);
 }
 

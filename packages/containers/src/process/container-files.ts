@@ -1,7 +1,7 @@
 /**
- * The runtime directory of process containers: `<runtime dir>/containers/<container id>/` with `owner`, `launch.<n>`, the script of
- * launch n, and `record.<n>`, what became of it (record.ts). A launch without its script can't start; a record that exists can't be
- * claimed again. So creating the missing records of all scripts proves that nothing will start any more.
+ * The runtime directory of process containers. `<runtime dir>/containers/<container id>/` contains `owner`, `launch.<n>` (the
+ * script of launch n) and `record.<n>` (its outcome, see record.ts). A launch cannot start without its script, and an existing
+ * record cannot be claimed again. Creating the missing record for every script therefore guarantees that nothing else will start.
  */
 import { appendFileSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, unlinkSync, writeFileSync } from "node:fs";
 import { rm, rmdir } from "node:fs/promises";
@@ -17,7 +17,7 @@ export class ContainerFiles {
   readonly #owner: string;
   readonly #bootId: string;
 
-  /** @param owner names the agent: several may share a runtime directory */
+  /** @param owner identifies the agent, because several agents may share a runtime directory */
   constructor(runtimeDir: string, owner: string, bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim()) {
     this.#owner = owner;
     this.#bootId = bootId;
@@ -25,15 +25,15 @@ export class ContainerFiles {
     mkdirSync(this.#root, { recursive: true });
   }
 
-  /** Containers of this owner. */
+  /** Returns the ids of this owner's containers. */
   list(): readonly string[] {
     return readdirSync(this.#root).filter((id) => this.#originOf(id).owner === this.#owner);
   }
 
-  /** The lines of `owner`: who made it, at which start of the machine, and the container in which it is nested. */
+  /** Parses the three lines of the `owner` file: the agent that created the container, the boot id, and the parent container. */
   #originOf(containerId: string): Readonly<Record<"owner" | "boot" | "parent", string | undefined>> {
     const [owner, boot, parent] = readText(`${this.directory(containerId)}/owner`)?.split("\n") ?? [];
-    // The first release had a file for the second line.
+    // The first release stored the boot id in a separate file.
     return { owner, boot: boot ?? readText(`${this.directory(containerId)}/boot`), parent };
   }
 
@@ -51,7 +51,10 @@ export class ContainerFiles {
     return this.#originOf(containerId).parent;
   }
 
-  /** False: the machine was restarted since. The pids in its records mean other processes, and the shutdown may have ended the task. */
+  /**
+   * False if the host has rebooted since the container was created. The pids in its records then refer to other processes, and
+   * the shutdown may have killed the task.
+   */
   isOfThisBoot(containerId: string): boolean {
     return (this.#originOf(containerId).boot ?? this.#bootId) === this.#bootId;
   }
@@ -68,19 +71,19 @@ export class ContainerFiles {
     return `${this.directory(containerId)}/record.${launch}`;
   }
 
-  /** Where a container with a terminal hears what is typed. */
-  typedFile(containerId: string): string {
+  /** The FIFO that carries the input of a container with a terminal. */
+  inputFile(containerId: string): string {
     return `${this.directory(containerId)}/typed`;
   }
 
-  /** @throws EEXIST when this launch was asked for before. */
+  /** @throws EEXIST if this launch was already requested */
   writeScript(containerId: string, launch: string, text: string): string {
     const file = this.scriptFile(containerId, launch);
     writeFileSync(file, text, { flag: "wx", mode: 0o600 });
     return file;
   }
 
-  /** Variables that may not stay on disk: the launch removes the file when it reads it. */
+  /** Writes variables that must not stay on disk. The launch script deletes the file when it reads it. */
   writeEnvironment(containerId: string, launch: string, text: string): string {
     const file = `${this.directory(containerId)}/environment.${launch}`;
     writeFileSync(file, text, { flag: "wx", mode: 0o600 });
@@ -92,28 +95,28 @@ export class ContainerFiles {
     writeFileSync(`${this.directory(containerId)}/plan.${launch}`, JSON.stringify(plan), { mode: 0o600 });
   }
 
-  /** Only for a container that has started: the file of another one may be incomplete. */
+  /** Call only for a container that has started. Otherwise the file may be incomplete. */
   readPlan(containerId: string, launch: string): ProcessPlan | undefined {
     const text = readText(`${this.directory(containerId)}/plan.${launch}`);
     return text === undefined ? undefined : (JSON.parse(text) as ProcessPlan);
   }
 
-  /** True: the launch had not started and now never will. */
+  /** Tries to cancel a launch. Returns true if it had not started and now never will. */
   claimVoid(containerId: string, launch: string): boolean {
     const record = this.recordFile(containerId, launch);
     try {
       return claim(record, voidRecord);
     } catch (error) {
       if (!isOutOfSpace(error)) throw error;
-      // The record exists but is empty, which blocks the launch as well.
+      // The record exists but is empty, which also blocks the launch.
       if (existsSync(record)) return this.readRecord(containerId, launch)?.kind === "claimed";
-      // No inode was free. The script's is not needed any more.
+      // No inode was free, so free the script's, which is no longer needed.
       rmSync(this.scriptFile(containerId, launch), { force: true });
       return claim(record, "");
     }
   }
 
-  /** The launch of a container without a command: its record is all that there is. */
+  /** Launches a container without a command. It has no process, only a record. */
   hold(containerId: string, launch: string): void {
     this.writeScript(containerId, launch, "");
     claim(this.recordFile(containerId, launch), heldRecord);
@@ -128,7 +131,7 @@ export class ContainerFiles {
     return text === undefined ? undefined : parseRecord(text);
   }
 
-  /** The record once its writer has written the first line: it needs microseconds, and is given a second. */
+  /** Waits up to a second for the record's first line, which its writer normally needs microseconds to write. */
   async settledRecord(containerId: string, launch: string): Promise<LaunchRecord | undefined> {
     for (let waitedMs = 0; ; waitedMs += 20) {
       const record = this.readRecord(containerId, launch);
@@ -137,25 +140,25 @@ export class ContainerFiles {
     }
   }
 
-  /** Launches whose script exists, in no order. */
+  /** Returns the launches that have a script, in no particular order. */
   launches(containerId: string): readonly string[] {
     const names = existsSync(this.directory(containerId)) ? readdirSync(this.directory(containerId)) : [];
     return names.filter((name) => name.startsWith("launch.")).map((name) => name.slice("launch.".length));
   }
 
   /**
-   * Removes the files at once, and the directory by another thread: ext4 keeps an rmdir waiting while it commits, and an agent whose
-   * tasks are short would stand still for a third of its time.
+   * Removes the files synchronously, and the directory on another thread. ext4 blocks rmdir during a journal commit, which would
+   * stall an agent with short tasks for a third of its time.
    */
   async remove(containerId: string): Promise<void> {
     const directory = this.directory(containerId);
     try {
-      // The owner last: without it, nobody would find the rest again.
+      // Remove `owner` last, because the other files could not be found without it.
       const names = readdirSync(directory).sort((a, b) => Number(a === "owner") - Number(b === "owner"));
       for (const name of names) unlinkSync(`${directory}/${name}`);
       await rmdir(directory);
     } catch {
-      await rm(directory, { recursive: true, force: true }); // Gone already, or something was written meanwhile.
+      await rm(directory, { recursive: true, force: true }); // The directory is already gone, or a file was added in the meantime.
     }
   }
 }

@@ -7,7 +7,7 @@ import { readProcess } from "./process-table.ts";
 let session = 0;
 afterEach(() => killMembers({ containerId: "none", pid: session }, undefined));
 
-test("a session without a process as old as its container's end is somebody else's", async () => {
+test("a session is unrelated if none of its processes predates the container's exit", async () => {
   const leader = spawn("/bin/sh", ["-c", "sleep 1000 & echo $!"], { detached: true, stdio: ["ignore", "pipe", "ignore"] });
   session = leader.pid ?? 0;
   const [line] = (await once(leader.stdout, "data")) as [Buffer];

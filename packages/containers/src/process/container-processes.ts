@@ -1,4 +1,4 @@
-/** Finding and signalling the processes of one container: by its cgroup when it has one, else by its supervisor's session. */
+/** Finds and signals a container's processes: by its cgroup if it has one, and otherwise by its supervisor's session. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { err, ok, type Result } from "@mesolite/base";
 import type { Cgroups } from "../cgroup/cgroups.ts";
@@ -8,13 +8,13 @@ import { signalProcess } from "./script-runner.ts";
 
 export interface ContainerIdentity {
   readonly containerId: string;
-  /** The supervisor: session leader, alive or not. */
+  /** The pid of the supervisor, which is the session leader. It may have exited. */
   readonly pid: number;
-  /** Its command runs on one that `script` holds. */
+  /** Whether the command runs on a terminal that `script` provides. */
   readonly hasTerminal?: boolean;
 }
 
-/** Scans of /proc in one turn share one table: a burst of exits must not read it hundreds of times. */
+/** Concurrent callers share one scan of /proc, so that a burst of exits does not cause hundreds of scans. */
 let pendingTable: Promise<readonly ProcessEntry[]> | undefined;
 
 function sharedTable(): Promise<readonly ProcessEntry[]> {
@@ -26,8 +26,9 @@ function sharedTable(): Promise<readonly ProcessEntry[]> {
 }
 
 /**
- * Sends a signal to what a shell of ours runs and waits for, a container's supervisor for one. Behind `script`, where that is on a terminal.
- * @returns why nobody heard it
+ * Signals the command that one of our shells, such as a container's supervisor, is waiting for. On a terminal, the command is a
+ * descendant of `script`.
+ * @returns an error message if the signal could not be delivered
  */
 export async function signalCommand(
   { pid, hasTerminal = false }: Pick<ContainerIdentity, "pid" | "hasTerminal">,
@@ -47,12 +48,12 @@ export async function signalCommand(
   }
 }
 
-/** Everything but the supervisor. */
+/** Returns the container's pids, except the supervisor's. */
 export async function membersOf(container: ContainerIdentity, cgroups: Cgroups | undefined): Promise<readonly number[]> {
   const inCgroup = cgroups?.pids(container.containerId);
   if (inCgroup) return inCgroup.filter((pid) => pid !== container.pid);
-  if (container.pid <= 0) return []; // Session 0 is the kernel's threads.
-  // A pid is not given out again while a session of that number has members: a stranger under it means that all are gone.
+  if (container.pid <= 0) return []; // Session 0 contains the kernel threads.
+  // A pid is not reused while a session with that id has members. If an unrelated process has the pid, all members have exited.
   const leader = readProcess(container.pid);
   if (leader && leader.state !== "Z" && !isSupervisor(container)) return [];
   const table = await sharedTable();
@@ -60,14 +61,17 @@ export async function membersOf(container: ContainerIdentity, cgroups: Cgroups |
 }
 
 /**
- * Whether the session of a supervisor that ended at `endedSec` while nobody looked may still have processes of its container: one of
- * them must be older than that end. Else all are gone, and the number has come to be somebody else's session.
+ * Whether the session of a supervisor that exited unobserved at `endedSec` may still contain processes of its container. That
+ * requires a member that started before the exit. Otherwise, the session id has been reused.
  */
 export async function mayHaveSession(pid: number, endedSec: number): Promise<boolean> {
   return (await sharedTable()).some((entry) => entry.session === pid && entry.startSec <= endedSec);
 }
 
-/** Whether the supervisor lives: a supervisor's arguments name its container, a reused pid's do not. */
+/**
+ * Whether the supervisor is alive. Its arguments contain the container id, which tells it apart from a process that reused its
+ * pid.
+ */
 export function isSupervisor(container: ContainerIdentity): boolean {
   return runsWith(container.pid, container.containerId);
 }
@@ -79,13 +83,14 @@ export async function signalMembers(
 ): Promise<void> {
   if (signal === "SIGKILL") return killMembers(container, cgroups);
   for (const pid of await membersOf(container, cgroups))
-    // `script` would kill the command two seconds later, whatever its grace.
+    // Skip `script`, which would kill the command two seconds later regardless of its grace period.
     if (!container.hasTerminal || !holdsTerminal(pid)) signalProcess(pid, signal);
 }
 
 /**
- * SIGKILL until nothing is left. The first rounds do for ordinary trees; then the cgroup is frozen, so that a process which forks
- * faster than we kill stands still. Gives up after some seconds: a process in uninterruptible sleep dies when the kernel lets it.
+ * Sends SIGKILL until no process is left. The first rounds are enough for ordinary process trees. Later rounds freeze the cgroup,
+ * to stop a process that forks faster than it can be killed. Returns after a few seconds regardless, because a process in
+ * uninterruptible sleep dies only when the kernel allows it.
  */
 export async function killMembers(container: ContainerIdentity, cgroups: Cgroups | undefined): Promise<void> {
   for (let round = 0; round < 12; round++) {

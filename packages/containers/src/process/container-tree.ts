@@ -1,4 +1,4 @@
-/** The process containers that an agent knows, ended ones included until they are destroyed, and which are nested in which. */
+/** The process containers known to the agent, and their nesting. An exited container stays in the tree until it is destroyed. */
 import type { ContainerSpec } from "@mesolite/base";
 import type { ProcessContainer } from "./process-container.ts";
 
@@ -33,7 +33,7 @@ export class ContainerTree {
     this.#containers.delete(containerId);
   }
 
-  /** Why a container can't be nested as its spec asks. */
+  /** Returns the reason why a container cannot be nested as its spec requests, if any. */
   nestingProblem({ parent, command }: ContainerSpec): string | undefined {
     if (parent === undefined) return undefined;
     if (command.kind === "none") return "a nested container requires a command";
@@ -44,7 +44,7 @@ export class ContainerTree {
   }
 }
 
-/** Ids in an order in which containers come before those nested in them. */
+/** Sorts container ids so that parents come before their nested containers. */
 export function outerFirst(parents: ReadonlyMap<string, string | undefined>): readonly string[] {
   const depthOf = (id: string | undefined, limit = parents.size): number =>
     id === undefined || limit === 0 ? 0 : 1 + depthOf(parents.get(id), limit - 1);

@@ -1,6 +1,6 @@
 /**
- * The FIFO through which supervisors and tools tell what happened. It is opened read-write by both sides: nobody blocks on opening,
- * and what is written while no agent runs is dropped, which is fine because the record on disk comes first.
+ * The FIFO through which supervisors and tools report events. Both sides open it read-write, so opening never blocks. Events
+ * written while no agent is running are lost, which is safe because the record on disk is written first.
  */
 import { execFileSync } from "node:child_process";
 import { constants, lstatSync, openSync, rmSync } from "node:fs";
@@ -11,7 +11,7 @@ export interface EventPipe {
   close(): void;
 }
 
-/** Opens the FIFO at `path`, creating it when needed; `onLine` gets each line, split at spaces. */
+/** Opens the FIFO at `path`, creating it if necessary. `onLine` receives each line, split at spaces. */
 export function openEventPipe(path: string, onLine: (words: readonly string[]) => void): EventPipe {
   if (!lstatSync(path, { throwIfNoEntry: false })?.isFIFO()) {
     rmSync(path, { recursive: true, force: true });

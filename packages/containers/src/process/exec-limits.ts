@@ -1,4 +1,4 @@
-/** Linux's limits on what a program can be given. Beyond them `execve` fails, and the shell reports only status 126. */
+/** Linux's limits on a program's arguments and environment. Beyond them, `execve` fails and the shell reports only status 126. */
 import { readFileSync } from "node:fs";
 import type { Environment } from "@mesolite/base";
 
@@ -11,7 +11,7 @@ const reservedBytes = 4096;
 
 /**
  * Returns an error message if the command and its variables do not fit.
- * @param carrierBytes length of the second name that each variable has while the user is switched, or 0
+ * @param carrierBytes the length of the temporary name that each variable has during the user switch, or 0
  */
 export function execLimitProblem(
   words: readonly string[],

@@ -6,7 +6,7 @@ import { closeVolumes, ownVolumes, persistentDirectory, shareVolumes } from "../
 import { makeSharedVolumes, parentSandbox } from "../sandbox/shared-volumes.ts";
 import type { SystemUser } from "./system-user.ts";
 
-/** Returns the user with the supplementary groups that it needs. Undefined stands for the agent's own user. */
+/** Returns the user with the supplementary groups that it needs. Undefined means the agent's own user. */
 export async function grantAccess(
   spec: ContainerSpec,
   user: SystemUser | undefined,
@@ -16,7 +16,7 @@ export async function grantAccess(
   const groups = user && needsParentGroup(spec, user) ? [shareDirectory(parentSandbox(sandboxDir), 0o050)] : [];
   const made = await makeSharedVolumes(sandboxDir, volumes, user);
   if (!made.ok) return made;
-  // The container around a pod runs nothing. Its volumes go to the pod's containers.
+  // A pod's parent container runs no command. Its volumes are handed to the pod's containers instead.
   const isOwner = command.kind !== "none" && process.getuid?.() === 0;
   const owned = await (isOwner ? ownVolumes(volumes, user ?? { uid: 0, gid: 0 }, signal) : closeVolumes(volumes));
   if (!owned.ok) return owned;
@@ -25,7 +25,7 @@ export async function grantAccess(
   return shared.ok ? ok(withGroups(user, [...groups, ...shared.value])) : shared;
 }
 
-/** After a restart of the agent: the user with the groups that `grantAccess` gave it, for checks and sessions. */
+/** Reconstructs the groups that `grantAccess` gave the user, for checks and sessions after an agent restart. */
 export function withGrantedGroups(spec: ContainerSpec, user: SystemUser): SystemUser {
   try {
     const parents = needsParentGroup(spec, user) ? [parentSandbox(spec.sandboxDir)] : [];

@@ -1,31 +1,36 @@
 /**
- * Starts supervisors. `spawn()` blocks Node in proportion to its heap (131 ms at 1.6 GB), so the daemon spawns one small shell
- * before its heap grows, and hands it the path of a script for every launch. A shell rather than a second Node: it forks in a
- * fraction of a millisecond and costs 1 MB instead of 40.
+ * Starts supervisors. `spawn()` blocks Node in proportion to its heap size (131 ms at 1.6 GB), so the daemon spawns one small
+ * shell while its heap is small, and sends it a script path for every launch. A shell is used instead of a second Node process
+ * because it forks in a fraction of a millisecond and needs 1 MB instead of 40.
  *
- * The helper ends when its standard input does, that is with its agent. When it dies it is started again, and `onLost` tells that
- * launches handed over and not yet heard of may never have been read.
+ * The helper exits when its stdin closes, which happens when the agent exits. If the helper dies, it is restarted, and `onLost`
+ * signals that any unconfirmed launches may never have been read.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { originalOpenFiles } from "./open-files.ts";
 import { systemPath } from "./system-program.ts";
 
-/** `setsid --fork` and not `&`: a shell starts background commands with SIGINT and SIGQUIT ignored, which tasks would inherit. */
+/**
+ * Uses `setsid --fork` instead of `&`, because a shell starts background commands with SIGINT and SIGQUIT ignored, and tasks
+ * would inherit that.
+ */
 const program = `setsid -f true 2> /dev/null || exit 72
 while IFS= read -r file; do setsid -f /bin/sh "$file" < /dev/null > /dev/null 2>&1; done`;
 
-/** The helper's own statuses. */
+/** Messages for the helper's own exit statuses. */
 const reasons: Readonly<Record<number, string>> = {
   72: "setsid with the option -f was not found on this machine: install util-linux",
 };
 
-/** Restarts wait this long, doubling, while helpers die young; the numbers bound the cost of a machine that can't fork. */
+/**
+ * The restart backoff doubles while helpers keep dying soon after they start. This limits the cost on a host that cannot fork.
+ */
 const firstRestartMs = 50;
 const maxRestartMs = 5000;
-const youngMs = 10_000;
+const stableAfterMs = 10_000;
 
 export interface LaunchHelperOptions {
-  /** A helper died and another one runs. */
+  /** Called after a dead helper has been replaced. */
   readonly onLost: () => void;
   readonly log: (message: string) => void;
 }
@@ -46,7 +51,7 @@ export class LaunchHelper {
     return this.#child.pid;
   }
 
-  /** Runs the script in a session of its own. Paths contain no newline. */
+  /** Runs the script in a new session. The path must not contain a newline. */
   run(scriptFile: string): void {
     this.#child.stdin?.write(`${scriptFile}\n`);
   }
@@ -58,7 +63,7 @@ export class LaunchHelper {
 
   #start(): ChildProcess {
     const startedMs = performance.now();
-    // Its own session: Ctrl-C on the daemon's terminal must not reach what it starts.
+    // The helper runs in its own session, so that Ctrl-C on the daemon's terminal does not reach its children.
     const openFiles = originalOpenFiles();
     const limited = openFiles === undefined ? program : `ulimit -Sn ${openFiles}\n${program}`;
     const child = spawn("/bin/sh", ["-c", limited], {
@@ -68,15 +73,15 @@ export class LaunchHelper {
       detached: true,
     });
     let gone = false;
-    const onGone = (why: string) => {
+    const onGone = (reason: string) => {
       if (gone || this.#closed) return;
       gone = true;
-      if (performance.now() - startedMs > youngMs) this.#restartMs = firstRestartMs;
-      this.#options.log(`the launch helper exited (${why}); starting a new one`);
+      if (performance.now() - startedMs > stableAfterMs) this.#restartMs = firstRestartMs;
+      this.#options.log(`the launch helper exited (${reason}); starting a new one`);
       setTimeout(() => this.#restart(), this.#restartMs);
       this.#restartMs = Math.min(this.#restartMs * 2, maxRestartMs);
     };
-    child.stdin?.on("error", () => undefined); // A write to a dead helper: `exit` tells.
+    child.stdin?.on("error", () => undefined); // A write to a dead helper fails, but the `exit` event reports that.
     child.on("error", (error) => onGone(error.message));
     child.on("exit", (code, signal) => onGone(signal ?? reasons[code ?? 0] ?? `status ${code}`));
     return child;

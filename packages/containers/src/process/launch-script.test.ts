@@ -9,24 +9,24 @@ const place = { cwd: "/s", stdout: "/s/stdout", stderr: "/s/stderr" };
 const user = { name: "u", uid: 7, gid: 8, groups: [8, 9] };
 
 describe("commandText", () => {
-  test("switches to numeric ids before the command, from an absolute path", () => {
+  test("switches to numeric ids before the command, running setpriv by absolute path", () => {
     const text = commandText({ command: shell, environment: {}, ...place, user });
     expect(text).toContain("exec /usr/bin/setpriv --reuid=7 --regid=8 --groups=8,9 -- /bin/sh -c '");
     expect(text.endsWith(`exec "$@"' /bin/sh PATH /bin/sh -c 'echo hi'`)).toBe(true);
   });
 
-  test("before the switch nothing of the task's is opened or obeyed", () => {
+  test("opens no task file and exports no task variable before switching users", () => {
     const environment = { LD_PRELOAD: "/s/x.so", "x.y": "2", mesolite_env_0: "3" };
     const text = commandText({ command: shell, environment, ...place, user });
     const asAgent = text.slice(0, text.indexOf("setpriv"));
     expect(asAgent).not.toMatch(/LD_PRELOAD|x\.y|stdout|stderr/);
     expect(asAgent).toContain("mesolite_env_1='/s/x.so'");
     const asUser = text.slice(text.indexOf("setpriv"));
-    expect(asUser).not.toContain("x.so"); // Arguments are everybody's to read.
+    expect(asUser).not.toContain("x.so"); // Any user can read process arguments.
     expect(asUser).toContain("./stdout");
   });
 
-  test.each([undefined, user])("secrets are in no text that stays, and in no arguments", (as) => {
+  test.each([undefined, user])("keeps secrets out of the stored script and out of arguments", (as) => {
     const text = { command: shell, environment: { A: "hunter2" }, secretVariables: ["A"], ...place, user: as };
     expect(environmentText(text)).toContain("='hunter2'");
     const script = commandText({ ...text, environmentFile: "/run/e" });
@@ -36,7 +36,7 @@ describe("commandText", () => {
     expect(unrunnable({ ...text, secretVariables: ["x.y"] })).toMatch(/x\.y cannot hold a secret/);
   });
 
-  test("names that the shell itself uses go through env", () => {
+  test("passes variables that are special to the shell through env", () => {
     const text = commandText({
       command: shell,
       environment: { A: "1", IFS: ",", "x.y": "2", BASH_ENV: "/x" },
@@ -47,7 +47,7 @@ describe("commandText", () => {
     expect(text).toContain("exec /usr/bin/env 'IFS=,' 'x.y=2' 'BASH_ENV=/x' /bin/sh");
   });
 
-  test("what must come last comes after the directory was entered", () => {
+  test("runs the `last` line after changing directory", () => {
     const lines = commandText({ command: shell, environment: {}, ...place, user: undefined }, "echo last").split("\n");
     expect(lines.slice(1, 3)).toEqual(["cd '/s' || exit 126", "echo last"]);
   });
@@ -59,15 +59,15 @@ test.each([
   [{ command: shell, environment: { "a=b": "" } }, '"a=b"'],
   [{ command: shell, environment: { "": "" } }, '""'],
   [{ command: shell, environment: { A: "\0" } }, "A"],
-] as const)("refuses %j", (text, part) => {
+] as const)("rejects %j", (text, part) => {
   expect(unrunnable(text)).toContain(part);
 });
 
-test("everything else is runnable", () => {
+test("accepts any other command and environment", () => {
   expect(unrunnable({ command: shell, environment: { "odd.name-1": "\n'\"" } })).toBeUndefined();
 });
 
-test("a command and variables that exceed the machine's total are refused with both numbers", () => {
+test("rejects a command and variables that exceed the host's total limit, and reports both sizes", () => {
   const environment = Object.fromEntries(Array.from({ length: 70 }, (_, i) => [`V${i}`, "x".repeat(100_000)]));
   expect(unrunnable({ command: shell, environment })).toMatch(
     /70 environment variables need 70\d{5} bytes, and this machine allows \d+/,
@@ -77,7 +77,7 @@ test("a command and variables that exceed the machine's total are refused with b
   );
 });
 
-describe("where /bin/sh is bash, a command gets the variables that bash computes", () => {
+describe("if /bin/sh is bash, a command still gets its own values for variables that bash computes", () => {
   const names = ["RANDOM", "SRANDOM", "SECONDS", "EPOCHSECONDS", "HISTCMD", "FUNCNAME", "DIRSTACK", "OPTERR", "LINENO"];
   const environment = Object.fromEntries(names.map((name) => [name, "given"]));
   const command = { kind: "exec", file: "printenv", argv: ["printenv", ...names] } as const;
@@ -89,7 +89,7 @@ describe("where /bin/sh is bash, a command gets the variables that bash computes
     expect(inBash(commandText({ command, environment, cwd: "/" }))).toBe(expected);
   });
 
-  test("after a switch of the user", () => {
+  test("after switching users", () => {
     // Only root can run setpriv, and the second shell must be bash too.
     const text = commandText({ command, environment, cwd: "/", user }).replace(/\S*setpriv .* -- \/bin\/sh/, "bash --posix");
     expect(inBash(text)).toBe(expected);

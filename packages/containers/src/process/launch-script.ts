@@ -1,16 +1,17 @@
 /**
- * The text that a container's supervising shell runs. A supervisor is one small `/bin/sh` in a session of its own: it claims the
- * launch, joins the cgroups, starts the command and records how it ended, with no help from the agent, which may be dead by then.
+ * Generates the script that a container's supervisor runs. A supervisor is a small `/bin/sh` in its own session. It claims the
+ * launch, joins the cgroups, starts the command and records its exit status, all without the agent, which may have died by then.
  *
- * All that it writes goes to one record file (see record.ts) whose block exists from the claim on, so that a full disk can't lose
- * an exit status. After the record it tells the agent through a FIFO opened read-write, which never blocks or fails without a reader.
+ * Everything that it writes goes to one record file (see record.ts). The file's disk block is allocated by the claim, so a full
+ * disk cannot lose an exit status. After writing the record, the supervisor notifies the agent through a FIFO opened read-write,
+ * which never blocks or fails when there is no reader.
  */
 import { defaultPath, type Environment, type LinuxSettings, type RunnableCommand, type WithSecrets } from "@mesolite/base";
 import type { LogPipes } from "../logs/writer-protocol.ts";
 import type { SystemUser } from "./system-user.ts";
 import type { ProcessPlan } from "./apply-plan.ts";
 import { execLimitProblem } from "./exec-limits.ts";
-import { linuxWords } from "./linux-words.ts";
+import { linuxArgs } from "./linux-words.ts";
 import { inOwnPlace } from "./own-place.ts";
 import { shellQuote, shellWord } from "./shell-quote.ts";
 import { systemProgram } from "./system-program.ts";
@@ -19,32 +20,35 @@ export interface CommandText extends WithSecrets {
   readonly command: RunnableCommand;
   readonly environment: Environment;
   readonly cwd: string;
-  /** Absolute, like `stderr`; appended to. Both absent: the output of the shell that runs the text. */
+  /** An absolute path to append to, like `stderr`. If both are absent, the command inherits the shell's output. */
   readonly stdout?: string;
   readonly stderr?: string;
-  /** It reads what the shell that runs the text reads, instead of nothing. */
+  /** Whether the command inherits the shell's stdin instead of reading /dev/null. */
   readonly keepsInput?: boolean;
-  /** Undefined: as the agent's own user. */
+  /** Undefined means the agent's own user. */
   readonly user?: SystemUser;
   readonly linux?: LinuxSettings | undefined;
-  /** Where `environmentText` lies, which the shell removes before it reads it. Absent: the environment stands in the text. */
+  /**
+   * The file that contains `environmentText`. The shell opens and unlinks it before reading it. If absent, the environment is
+   * inlined in the script.
+   */
   readonly environmentFile?: string | undefined;
 }
 
 export interface LaunchScript extends CommandText {
   readonly containerId: string;
-  /** Which launch of this container: names the record. */
+  /** Identifies this launch of the container, and names its record. */
   readonly launch: string;
   readonly recordFile: string;
   readonly eventPipe: string;
   /** `cgroup.procs` files to join. */
   readonly joins: readonly string[];
-  /** See `OwnPlace`. */
+  /** See `CommandView`. */
   readonly readOnly: readonly string[];
   readonly plan?: ProcessPlan | undefined;
-  /** A FIFO to make, from which the command reads what is typed, whoever types: it never ends. */
-  readonly typedFile?: string | undefined;
-  /** `cgroup.procs` files of what only keeps it from ending with the agent's unit: see `executorsSlice`. */
+  /** A FIFO to create as the command's stdin. It never reaches EOF, so clients can attach and detach. */
+  readonly inputFile?: string | undefined;
+  /** `cgroup.procs` files that are joined only to outlive the agent's systemd unit. See `executorsSlice`. */
   readonly outlivingCgroups: readonly string[];
   /** FIFOs through which the command's output goes to the log writer. Replaces `stdout` and `stderr`. */
   readonly logPipes?: LogPipes | undefined;
@@ -54,12 +58,13 @@ export function launchScript(script: LaunchScript): string {
   const record = shellQuote(script.recordFile);
   const pipe = shellQuote(script.eventPipe);
   const id = `${script.containerId} ${script.launch}`;
-  const typed = script.typedFile === undefined ? undefined : shellQuote(script.typedFile);
+  const typed = script.inputFile === undefined ? undefined : shellQuote(script.inputFile);
   const joins = script.joins.map((file) => `echo $$ > ${shellQuote(file)}`);
   const fail = (what: string): string => `echo failed ${what} >> ${record}; echo "failed ${id}" 1<> ${pipe}; exit 1`;
   const pipes = script.logPipes && pipeLines(script.logPipes);
   const claim = [
-    // With noclobber the redirection is O_EXCL: whoever creates the record owns the launch, this shell or a recovering agent.
+    // With noclobber, the redirection uses O_EXCL. The launch belongs to the first to create the record: this shell or a
+    // recovering agent.
     "set -C",
     `echo "pid $$" > ${record} || exit 0`,
     "set +C",
@@ -67,17 +72,21 @@ export function launchScript(script: LaunchScript): string {
   ];
   return [
     ...inOwnPlace({ readOnly: script.readOnly, ipc: script.linux?.ipc, plan: script.plan }, claim, fail("mount")),
-    // Caught, not ignored: an ignored signal would stay ignored in the task. The supervisor must outlive a SIGTERM to its session.
+    // The supervisor must survive a SIGTERM to its session. Signals are trapped instead of ignored, because the task would
+    // inherit an ignored signal.
     "trap : HUP INT QUIT TERM USR1 USR2 ALRM PIPE",
     ...(pipes?.open ?? []),
     ...(joins.length === 0 ? [] : [`${joins.join(" && ")} || { ${fail("cgroup")}; }`]),
     ...script.outlivingCgroups.map((file) => `(echo $$ > ${shellQuote(file)}) 2> /dev/null`),
-    // Once for nothing, so that what the machine does not permit can be told.
-    ...(hasWords(script.linux) ? [`${linuxWords(script.linux, script.user).join(" ")} true || { ${fail("settings")}; }`] : []),
+    // Do a dry run first, so that settings which the host does not permit are reported as a launch failure.
+    ...(hasLinuxSettings(script.linux)
+      ? [`${linuxArgs(script.linux, script.user).join(" ")} true || { ${fail("settings")}; }`]
+      : []),
     ...(typed === undefined ? [] : [`[ -p ${typed} ] || mkfifo -m 600 ${typed}`, `exec 0<> ${typed}`]),
     "(",
     ...(pipes?.redirect ?? []),
-    // Told by the child: from here on a signal to it counts. Before, it might still have had the supervisor's handlers.
+    // The child reports "started" itself, because signals are only safe from this point. Earlier, it may still have the
+    // supervisor's handlers.
     commandText({ ...script, keepsInput: typed !== undefined }, `echo "started ${id} $$" 1<> ${pipe}`),
     ")",
     "status=$?",
@@ -100,11 +109,11 @@ function pipeLines(pipes: LogPipes): Readonly<Record<"open" | "redirect" | "awai
   };
 }
 
-function hasWords(linux: LinuxSettings | undefined): linux is LinuxSettings {
+function hasLinuxSettings(linux: LinuxSettings | undefined): linux is LinuxSettings {
   return linux?.capabilities !== undefined || linux?.limits !== undefined;
 }
 
-/** Shell text that replaces the shell by the command, in `cwd`, with exactly `environment`; `last` runs just before. */
+/** Returns shell code that execs the command in `cwd` with exactly `environment`. `last` runs just before the exec. */
 export function commandText(text: CommandText, last?: string): string {
   return text.user ? textAsUser(text, text.user, last) : textAsAgent(text, last);
 }
@@ -114,16 +123,17 @@ function textAsAgent(text: CommandText, last: string | undefined): string {
     `exec${inputOf(text)}${outputTo(text.stdout, text.stderr)}`,
     `cd ${shellQuote(text.cwd)} || exit 126`,
     ...(last === undefined ? [] : [last]),
-    unsetShellsOwn,
+    unsetShellVariables,
     ...exportLines(text),
-    ["exec", ...(text.linux ? linuxWords(text.linux, undefined) : []), ...wordsWithEnv(text)].join(" "),
+    ["exec", ...(text.linux ? linuxArgs(text.linux, undefined) : []), ...argsWithEnv(text)].join(" "),
   ].join("\n");
 }
 
 /**
- * Until setpriv has switched, the shell has the agent's rights: it opens nothing in the sandbox, where the user may have put a link,
- * and carries the environment under names of its own, for LD_PRELOAD and its like would be obeyed by setpriv itself. Not as
- * arguments: these are everybody's to read. Each name is an argument of its own, because one argument holds only 128 KiB.
+ * Until setpriv has switched users, the shell has the agent's privileges. It therefore opens nothing in the sandbox, where the
+ * user may have placed a symlink. It also carries the environment under temporary names, because setpriv itself would honor
+ * variables such as LD_PRELOAD. Values are not passed as arguments, which any user can read. Each name is a separate argument,
+ * because one argument is limited to 128 KiB.
  */
 function textAsUser(text: CommandText, user: SystemUser, last: string | undefined): string {
   const names = exportedNames(text);
@@ -131,7 +141,7 @@ function textAsUser(text: CommandText, user: SystemUser, last: string | undefine
   const carrier = `${carrierPrefix}$${index}`;
   const inner = [
     ...(text.stdout === undefined ? [] : [`exec${outputTo(text.stdout, text.stderr, text.cwd)}`]),
-    unsetShellsOwn,
+    unsetShellVariables,
     `${index}=0`,
     `while [ $${index} -lt ${names.length} ]; do`,
     `  eval "export $1=\\"\\$${carrier}\\"; unset ${carrier}"`,
@@ -145,11 +155,11 @@ function textAsUser(text: CommandText, user: SystemUser, last: string | undefine
     `cd ${shellQuote(text.cwd)} || exit 126`,
     ...(last === undefined ? [] : [last]),
     ...exportLines(text),
-    ["exec", ...linuxWords(text.linux ?? {}, user), ...shell, ...wordsWithEnv(text)].join(" "),
+    ["exec", ...linuxArgs(text.linux ?? {}, user), ...shell, ...argsWithEnv(text)].join(" "),
   ].join("\n");
 }
 
-/** The variables that a shell exports. The others are handed to `env`. */
+/** Returns the variables that the shell exports. The others are passed to `env`. */
 function exportedNames(text: CommandText): readonly string[] {
   return Object.keys(withPath(text.environment)).filter((name) => isExported(name, text));
 }
@@ -159,27 +169,29 @@ function isExported(name: string, { secretVariables }: WithSecrets): boolean {
   return isPlainName(name) && (!bashNames.has(name) || secretVariables?.includes(name) === true);
 }
 
-/** The quoted command, after `env` with the variables that a shell cannot export. */
-function wordsWithEnv(text: CommandText): readonly string[] {
+/** Returns the quoted command, prefixed with `env` for the variables that a shell cannot export. */
+function argsWithEnv(text: CommandText): readonly string[] {
   const names = Object.keys(text.environment).filter((name) => !isExported(name, text));
-  return [...envWords(names, text.environment).map(quoteAfterFirst), ...commandWords(text.command)];
+  return [...envArgs(names, text.environment).map(quoteAfterFirst), ...commandArgs(text.command)];
 }
 
 function quoteAfterFirst(word: string, index: number): string {
   return index === 0 ? shellWord(word) : shellQuote(word);
 }
 
-function envWords(names: readonly string[], environment: Environment): readonly string[] {
+function envArgs(names: readonly string[], environment: Environment): readonly string[] {
   return names.length === 0 ? [] : [systemProgram("env"), ...names.map((name) => `${name}=${environment[name] ?? ""}`)];
 }
 
-/** For a command that runs through one more shell: unquoted words before it that restore the variables which a shell changes. */
-export function restoringWords(text: Pick<CommandText, "environment" | "secretVariables">): readonly string[] {
+/**
+ * For a command that runs through another shell, returns an unquoted prefix that restores the variables which that shell changes.
+ */
+export function restoreEnvArgs(text: Pick<CommandText, "environment" | "secretVariables">): readonly string[] {
   const names = Object.keys(text.environment).filter((name) => isShellName(name) && !isExported(name, text));
-  return envWords(names, text.environment);
+  return envArgs(names, text.environment);
 }
 
-/** Shell text that gives a command its variables, as far as a shell can. */
+/** Returns shell code that exports all of a command's variables that a shell can export. */
 export function environmentText(text: CommandText): string {
   const environment = withPath(text.environment);
   const assignments = exportedNames(text).map(
@@ -188,18 +200,18 @@ export function environmentText(text: CommandText): string {
   return `export ${assignments.join(" ")}`;
 }
 
-/** The file is gone before anything of it is known: `rm` is not to have the task's variables either. */
+/** The file is unlinked before it is sourced, so that `rm` does not run with the task's variables. */
 function exportLines(text: CommandText): readonly string[] {
   if (text.environmentFile === undefined) return [environmentText(text)];
   const file = shellQuote(text.environmentFile);
   return [`exec 9< ${file} && ${shellWord(systemProgram("rm"))} -f ${file} && . /dev/fd/9 && exec 9<&- || exit 126`];
 }
 
-/** What the task's variables are called while the agent's rights last. */
+/** The prefix of the temporary names that the task's variables have while the shell still has the agent's privileges. */
 const carrierPrefix = "mesolite_env_";
 
-/** The shell sets and exports these itself; a command must find what it was given and nothing else. */
-const unsetShellsOwn = "unset PWD OLDPWD";
+/** The shell exports these itself, but a command must see only the variables that it was given. */
+const unsetShellVariables = "unset PWD OLDPWD";
 
 function withPath(environment: Environment): Environment {
   return { PATH: defaultPath, ...environment };
@@ -211,22 +223,22 @@ function inputOf({ keepsInput = false }: CommandText): string {
 
 function outputTo(stdout: string | undefined, stderr = stdout, cwd = ""): string {
   if (stdout === undefined || stderr === undefined) return "";
-  const [out, err] = [stdout, stderr].map((path) => shellQuote(cwd === "" ? path : seenFrom(cwd, path)));
+  const [out, err] = [stdout, stderr].map((path) => shellQuote(cwd === "" ? path : relativeTo(cwd, path)));
   return ` >> ${out} 2>> ${err}`;
 }
 
-/** Relative where it can be: the user may be kept from the directories above its sandbox. */
-function seenFrom(directory: string, path: string): string {
+/** Returns a relative path if possible, because the user may not have access to the directories above its sandbox. */
+function relativeTo(directory: string, path: string): string {
   return path.startsWith(`${directory}/`) ? `.${path.slice(directory.length)}` : path;
 }
 
-/** `sh` can't choose argv[0]: a command whose argv[0] differs from its file sees the file there. */
-export function commandWords(command: CommandText["command"]): readonly string[] {
+/** `sh` cannot set argv[0], so the command always sees its file name there. */
+export function commandArgs(command: CommandText["command"]): readonly string[] {
   if (command.kind === "shell") return ["/bin/sh", "-c", shellQuote(command.value)];
   return [command.file, ...command.argv.slice(1)].map(shellQuote);
 }
 
-/** Names that a shell can export without a meaning of its own; the others are handed to `env`. */
+/** Whether a shell can export this name without giving it a special meaning. Other names are passed to `env`. */
 function isPlainName(name: string): boolean {
   return (
     /^[A-Za-z][A-Za-z0-9_]*$/.test(name) && !shellNames.has(name) && !name.startsWith("BASH") && !name.startsWith(carrierPrefix)
@@ -237,7 +249,7 @@ function isShellName(name: string): boolean {
   return shellNames.has(name) || bashNames.has(name) || name.startsWith("BASH");
 }
 
-/** Bash computes or resets these, also when it runs as /bin/sh. */
+/** Bash computes or resets these, even when it runs as /bin/sh. */
 const bashNames = new Set([
   "COMP_WORDBREAKS",
   "DIRSTACK",
@@ -278,12 +290,12 @@ const shellNames = new Set([
   "UID",
 ]);
 
-/** Why the system could not run this, or undefined. */
+/** Returns the reason why the system could not run this command, or undefined. */
 export function unrunnable(text: Pick<CommandText, "command" | "environment" | "secretVariables" | "user">): string | undefined {
   const words = text.command.kind === "shell" ? [text.command.value] : [text.command.file, ...text.command.argv];
   if (words.some((word) => word.includes("\0")))
     return "the command contains a NUL character, which cannot be passed to a program";
-  // Others travel as arguments, which everybody can read.
+  // Variables with other names are passed as arguments, which any user can read.
   const visible = text.secretVariables?.find((name) => !isPlainName(name) || name === "SHELL");
   if (visible !== undefined)
     return `the environment variable ${visible} cannot hold a secret: use a name that begins with a letter and contains only letters, digits and _`;

@@ -1,12 +1,12 @@
-/** What both makers need to prepare a launch: one helper process, one fetcher and one log writer for the whole agent. */
+/** The services that both containerizers need for launches. An agent has one helper process, one fetcher and one log writer. */
 import { Fetcher, type FetcherOptions } from "../fetcher/fetcher.ts";
 import { TaskLogs, type TaskLogsOptions } from "../logs/task-logs.ts";
 import { ScriptRunner } from "./script-runner.ts";
 
 export interface LaunchingOptions extends Pick<TaskLogsOptions, "logger" | "writerCgroups"> {
-  /** `--runtime_dir`; several agents may share one. */
+  /** `--runtime_dir`. Several agents may share one. */
   readonly runtimeDir: string;
-  /** Distinguishes this agent from others on the machine, and is the same after a restart: its work_dir. */
+  /** The agent's work_dir, which distinguishes it from other agents on the host and stays the same across restarts. */
   readonly owner: string;
   readonly fetcher: Omit<FetcherOptions, "runtimeDir" | "owner" | "log">;
   readonly log: (message: string) => void;
@@ -19,7 +19,10 @@ export interface Launching {
   close(): Promise<void>;
 }
 
-/** Starts the launch helper: do it before the heap grows. @throws when a directory can't be written */
+/**
+ * Starts the launch helper, so call it early, while the heap is small.
+ * @throws if a directory is not writable
+ */
 export function startLaunching(options: LaunchingOptions): Launching {
   const { runtimeDir, owner, log } = options;
   const runner = new ScriptRunner(options);
@@ -31,6 +34,6 @@ export function startLaunching(options: LaunchingOptions): Launching {
     await logs.close();
     runner.close();
   };
-  // Once: a second time the numbers of its descriptors may be somebody else's.
+  // Close only once, because the file descriptor numbers may have been reused by the second call.
   return { runner, fetcher, logs, close: () => (closed ??= close()) };
 }

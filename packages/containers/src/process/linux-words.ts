@@ -4,25 +4,25 @@ import { systemProgram } from "./system-program.ts";
 import type { SystemUser } from "./system-user.ts";
 
 /**
- * The words before a command that give it its user, capabilities and limits, as far as it has any: programs that end in running it.
- * All of util-linux, as on every machine.
+ * Returns the command prefix that sets the user, capabilities and resource limits, if there are any. It uses prlimit and setpriv
+ * from util-linux, which every host has.
  */
-export function linuxWords({ capabilities, limits = [] }: LinuxSettings, user: SystemUser | undefined): readonly string[] {
+export function linuxArgs({ capabilities, limits = [] }: LinuxSettings, user: SystemUser | undefined): readonly string[] {
   const limited =
     limits.length === 0
       ? []
       : [shellWord(systemProgram("prlimit")), ...limits.map(({ name, soft, hard }) => `--${name}=${soft}:${hard}`)];
-  const identity = [...(user ? userWords(user) : []), ...(capabilities ? capabilityWords(capabilities, user?.uid ?? 0) : [])];
+  const identity = [...(user ? userArgs(user) : []), ...(capabilities ? capabilityArgs(capabilities, user?.uid ?? 0) : [])];
   return [...limited, ...(identity.length === 0 ? [] : [shellWord(systemProgram("setpriv")), ...identity, "--"])];
 }
 
-function userWords({ uid, gid, groups }: SystemUser): readonly string[] {
+function userArgs({ uid, gid, groups }: SystemUser): readonly string[] {
   const others = groups.length === 0 ? ["--clear-groups"] : [`--groups=${groups.join(",")}`];
   return [`--reuid=${uid}`, `--regid=${gid}`, ...others];
 }
 
-/** Root gets all of the bounding set with every program that it runs, unless that is switched off for it. */
-function capabilityWords({ effective, bounding }: NonNullable<LinuxSettings["capabilities"]>, uid: number): readonly string[] {
+/** Root regains the whole bounding set on every exec, unless the noroot securebit is set. */
+function capabilityArgs({ effective, bounding }: NonNullable<LinuxSettings["capabilities"]>, uid: number): readonly string[] {
   const only = (names: readonly string[]): string => ["-all", ...names.map((name) => `+${name}`)].join(",");
   if (!effective) return [`--bounding-set=${only(bounding)}`];
   const isLess = effective.length < bounding.length;

@@ -24,7 +24,7 @@ import { ContainerEvents } from "../container-news.ts";
 import { type Isolator, measureUsage, notifyStarted, recoverLimits, updateLimits } from "../isolators/isolator.ts";
 import type {
   ContainerExited,
-  ContainerHeldBack,
+  ContainerThrottled,
   Containerizer,
   ContainerSignal,
   LaunchOutcome,
@@ -35,7 +35,7 @@ import { OpenSessions } from "../sessions/open-sessions.ts";
 import { openProcessSession } from "../sessions/process-session.ts";
 import { openProcessTerminal } from "../sessions/process-terminal.ts";
 import type { Session, TerminalInput } from "../sessions/session.ts";
-import { placeIn, probeByCommand, probeByNetwork } from "./command-inside.ts";
+import { contextIn, probeByCommand, probeByNetwork } from "./command-inside.ts";
 import { ContainerFiles } from "./container-files.ts";
 import { ContainerTree, outerFirst } from "./container-tree.ts";
 import { isSupervisor, killMembers, mayHaveSession, membersOf, signalCommand, signalMembers } from "./container-processes.ts";
@@ -103,7 +103,7 @@ export class ProcessContainerizer implements Containerizer {
     this.#rounds = new Rounds(this.#containers, isolators, {
       onGone: (container) => this.#settle(container),
       onLimit: (container) => this.#killForLimit(container),
-      onHeldBack: (containerId, message) => this.#news.emitThrottled({ containerId, message }),
+      onThrottled: (containerId, message) => this.#news.emitThrottled({ containerId, message }),
       log: options.log,
     });
   }
@@ -112,8 +112,8 @@ export class ProcessContainerizer implements Containerizer {
     return this.#news.onExit(listener);
   }
 
-  onHeldBack(listener: (held: ContainerHeldBack) => void): () => void {
-    return this.#news.onHeldBack(listener);
+  onThrottled(listener: (held: ContainerThrottled) => void): () => void {
+    return this.#news.onThrottled(listener);
   }
 
   async launch(
@@ -232,7 +232,7 @@ export class ProcessContainerizer implements Containerizer {
     if (container?.phase !== "running") return { kind: "failed", message: "the container is not running" };
     const { logs } = this.#parts;
     const pipes = probe.keepsOutput ? logs.pipesOf(containerId) : undefined;
-    const result = await probeByCommand(placeIn(container, this.#runner, this.#options.cgroups), probe, timeoutMs, pipes);
+    const result = await probeByCommand(contextIn(container, this.#runner, this.#options.cgroups), probe, timeoutMs, pipes);
     if (pipes) await logs.flush(containerId);
     return result;
   }
@@ -242,7 +242,7 @@ export class ProcessContainerizer implements Containerizer {
     if (container?.phase !== "running") return err("the container is not running");
     const user = spec.user === undefined ? undefined : await taskUser(spec.user, this.#parts.switchUser);
     if (user?.ok === false) return user;
-    const place = { ...placeIn(container, this.#runner, this.#options.cgroups), ...(user && { user: user.value }) };
+    const place = { ...contextIn(container, this.#runner, this.#options.cgroups), ...(user && { user: user.value }) };
     const session = { ...spec, environment: { ...container.plan?.env, ...spec.environment } };
     const refused = unrunnable({ ...session, user: place.user });
     if (refused !== undefined) return err(refused);
@@ -253,7 +253,7 @@ export class ProcessContainerizer implements Containerizer {
   async openTerminal(containerId: string): Promise<Result<TerminalInput>> {
     const container = this.#containers.get(containerId);
     if (container?.phase !== "running") return err("the container is not running");
-    return openProcessTerminal(this.#files.typedFile(containerId), container.pid, this.#runner);
+    return openProcessTerminal(this.#files.inputFile(containerId), container.pid, this.#runner);
   }
 
   note(_containerId: string, sandboxDir: string, line: string): void {

@@ -162,7 +162,7 @@ async function start(
     linux: container.linux,
     plan: container.plan,
     outlivingCgroups: parts.outlivingCgroups,
-    typedFile: terminal && files.typedFile(containerId),
+    inputFile: terminal && files.inputFile(containerId),
     ...(terminal ? onTerminal({ command, environment, secretVariables }, terminal) : { command, environment }),
     secretVariables,
     cwd: spec.sandboxDir,

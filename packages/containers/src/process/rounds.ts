@@ -13,7 +13,7 @@ interface Findings {
   readonly onGone: (container: ProcessContainer) => void;
   /** It has met a limit that it may not live with: `limitation` says which. */
   readonly onLimit: (container: ProcessContainer) => void;
-  readonly onHeldBack: (containerId: string, message: string) => void;
+  readonly onThrottled: (containerId: string, message: string) => void;
   readonly log: (message: string) => void;
 }
 
@@ -47,7 +47,7 @@ export class Rounds {
   tellNews({ containerId }: ProcessContainer): void {
     for (const isolator of this.#isolators) {
       const message = isolator.throttleNotice?.(containerId);
-      if (message !== undefined) this.#findings.onHeldBack(containerId, message);
+      if (message !== undefined) this.#findings.onThrottled(containerId, message);
     }
   }
 

@@ -23,7 +23,7 @@ export function scriptedContainerizer(host: ScriptedHost): Containerizer {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    onHeldBack: () => () => undefined, // Nothing limits it.
+    onThrottled: () => () => undefined, // Nothing limits it.
     recover: async (specs: readonly ContainerSpec[]) => host.recover(specs),
     destroy: async (containerId: string) => host.destroy(containerId),
     usage: async (containerId: string) => host.usage(containerId),

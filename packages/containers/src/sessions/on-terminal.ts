@@ -3,7 +3,7 @@
  * every launch needs, has `script`, which does.
  */
 import type { Environment, RunnableCommand, TerminalSize, WithSecrets } from "@mesolite/base";
-import { commandWords, restoringWords } from "../process/launch-script.ts";
+import { commandArgs, restoreEnvArgs } from "../process/launch-script.ts";
 import { runsWith } from "../process/process-table.ts";
 import { shellQuote } from "../process/shell-quote.ts";
 import { systemProgram } from "../process/system-program.ts";
@@ -30,7 +30,7 @@ export function onTerminal(text: Text, { rows, columns }: TerminalSize): Text {
     // It runs the text in the shell that this variable names.
     SHELL === undefined ? "unset SHELL" : `SHELL=${shellQuote(SHELL)}`,
     ...(rows > 0 && columns > 0 ? [`stty rows ${rows} columns ${columns} 2> /dev/null`] : []),
-    ["exec", ...restoringWords(text).map(shellQuote), ...commandWords(command)].join(" "),
+    ["exec", ...restoreEnvArgs(text).map(shellQuote), ...commandArgs(command)].join(" "),
   ].join("\n");
   return {
     command: { kind: "exec", file: holderWords()[0], argv: [...holderWords(), inner, "/dev/null"] },

@@ -15,7 +15,7 @@ import {
 } from "@mesolite/base";
 import type { ProcessPlan } from "../process/apply-plan.ts";
 import { signalCommand } from "../process/container-processes.ts";
-import { restoringWords } from "../process/launch-script.ts";
+import { restoreEnvArgs } from "../process/launch-script.ts";
 import { killSession, type ScriptRunner, type Tool } from "../process/script-runner.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import { mergedOutput } from "./merged-output.ts";
@@ -66,7 +66,7 @@ export async function openProcessSession(spec: SessionSpec, place: ProcessPlace)
 function withPlainErrors(spec: SessionSpec): RunnableCommand {
   const { command } = spec;
   if (command.kind === "shell") return command;
-  const words = [...restoringWords(spec), command.file, ...command.argv.slice(1)];
+  const words = [...restoreEnvArgs(spec), command.file, ...command.argv.slice(1)];
   return { kind: "exec", file: "/bin/sh", argv: ["/bin/sh", "-c", 'exec "$@"', "sh", ...words] };
 }
 

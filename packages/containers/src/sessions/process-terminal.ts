@@ -7,11 +7,11 @@ import type { TerminalInput } from "./session.ts";
 import { terminalWindow } from "./terminal-window.ts";
 import { writeTo } from "./write-to.ts";
 
-/** @param typedFile the FIFO. @param pid the container's supervisor */
-export function openProcessTerminal(typedFile: string, pid: number, runner: ScriptRunner): Result<TerminalInput> {
+/** @param inputFile the FIFO. @param pid the container's supervisor */
+export function openProcessTerminal(inputFile: string, pid: number, runner: ScriptRunner): Result<TerminalInput> {
   let fd: number;
   try {
-    fd = openSync(typedFile, constants.O_WRONLY | constants.O_NONBLOCK);
+    fd = openSync(inputFile, constants.O_WRONLY | constants.O_NONBLOCK);
   } catch {
     return err("the container has no terminal: launch it with tty_info");
   }

@@ -36,7 +36,7 @@ async function get(
   const ask = async (signal: AbortSignal): Promise<ProbeResult> => {
     try {
       const keepBytes = wantBody ? bodyBytes : 0;
-      const { status, headers, body } = await httpGet(new URL(url), signal, { keepBytes, toItsEnd: false });
+      const { status, headers, body } = await httpGet(new URL(url), signal, { keepBytes, readToEnd: false });
       const contentType = headers["content-type"];
       return {
         kind: "http",
