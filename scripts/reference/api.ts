@@ -10,7 +10,8 @@ import { blocks, code, table } from "./markdown.ts";
 
 const conventions =
   "A field that is `null` counts as absent. Unknown fields are ignored and listed in the `Warning` header of the response. " +
-  "In the headings, `[]` stands for each element of a list, and `.*` for each value of a map.";
+  "In the headings, `[]` stands for each element of a list, and `.*` for each value of a map. " +
+  "Fields marked Mesolite only do not exist in Apache Marathon.";
 
 export function appFieldsPage(): string {
   return blocks(
@@ -47,10 +48,10 @@ export function jobFieldsPage(): string {
   );
 }
 
-export function restApiPage(): string {
+export function apiRoutesPage(): string {
   return blocks(
-    "# REST API",
-    "Marathon serves these routes. `GET /v2/openapi.json` returns an OpenAPI 3.1 document with their parameters, statuses and schemas, " +
+    "# API routes and error codes",
+    "Marathon's [REST API](rest-api.md) has these routes. `GET /v2/openapi.json` returns an OpenAPI 3.1 document with their parameters, statuses and schemas, " +
       "from which you can generate a client. The request bodies are described in [App fields](app-fields.md), [Pod fields](pod-fields.md) and [Job fields](job-fields.md).",
     "## Routes",
     table(
@@ -126,7 +127,7 @@ function typeOf({ shape, annotations: { min, max } }: AnySchema): string {
 function defaultOf(field: AnySchema): string {
   const { default: value, defaultText } = field.annotations;
   if (isRequired(field, "request")) return "required";
-  return defaultText ?? (value === undefined ? "none" : code(JSON.stringify(value)));
+  return defaultText ?? (value === undefined ? "not set" : code(JSON.stringify(value)));
 }
 
 function constraintSection(operators: readonly string[], format: (example: readonly string[]) => unknown): string {

@@ -1,8 +1,8 @@
+import { apiRoutesPage, appFieldsPage, jobFieldsPage, podFieldsPage } from "./api.ts";
 import { cliPage } from "./cli.ts";
 import { flagPages } from "./flags.ts";
 import { metricsPage } from "./metrics.ts";
 import { taskEnvironmentPage } from "./task-environment.ts";
-import { appFieldsPage, jobFieldsPage, podFieldsPage, restApiPage } from "./api.ts";
 
 /**
  * The generated pages of docs/reference/, by file name. Each function returns Markdown. A page may link only to files under docs/ that
@@ -13,7 +13,7 @@ export const pages: Readonly<Record<string, () => string | Promise<string>>> = {
   ...flagPages,
   "task-environment.md": taskEnvironmentPage,
   "metrics.md": metricsPage,
-  "rest-api.md": restApiPage,
+  "api-routes.md": apiRoutesPage,
   "app-fields.md": appFieldsPage,
   "pod-fields.md": podFieldsPage,
   "job-fields.md": jobFieldsPage,

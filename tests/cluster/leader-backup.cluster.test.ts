@@ -56,5 +56,5 @@ test("a copy brings back an app that was deleted since, and changes nothing for 
 
   const elsewhere = await fetch(`${url}/leader?backup=file:///etc/copy`, { method: "DELETE" });
   expect(elsewhere.status).toBe(422);
-  expect(await elsewhere.text()).toContain(`expected a file in ${cluster.folder}`);
+  expect(await elsewhere.text()).toContain(`must be in ${cluster.folder}`);
 });

@@ -39,7 +39,7 @@ test("an app waits for a password: set it from its page, see what uses it, repla
   await dialog.getByRole("textbox", { name: "Name" }).fill("no good name");
   await value.fill("x");
   await dialog.getByRole("button", { name: "Set", exact: true }).click();
-  await dialog.getByRole("alert").getByText("made of letters").waitFor();
+  await dialog.getByRole("alert").getByText("consist of letters").waitFor();
   expect(barriers).toEqual([]);
   expect(troubles.filter((trouble) => !trouble.includes("422"))).toEqual([]);
 });

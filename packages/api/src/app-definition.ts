@@ -48,7 +48,10 @@ import {
 } from "./schema.ts";
 
 const protocol = enumOf(["tcp", "udp", "udp,tcp"], "The transport protocol.", { ...anyCase, aliases: { "tcp,udp": "udp,tcp" } });
-const portName = string("The name of the port, for readiness checks, service discovery and the variable `PORT_NAME`.", dnsLabel);
+const portName = string(
+  "The name of the port, for readiness checks, service discovery and the variable `PORT_<NAME>`.",
+  dnsLabel,
+);
 const portLabels = labels("Labels for service discovery and load balancers.");
 
 const portDefinition = object(

@@ -259,7 +259,7 @@ export const roleDefault =
   "the top-level group's name if that group sets `enforceRole`, otherwise `--mesos_role`; with a persistent volume, the first segment of the ID instead of `*`";
 
 export const acceptedRolesDescription =
-  "Which resources to accept: `*` for unreserved resources, and the own `role` for resources that are reserved for it.";
+  "Which resources to accept: `*` for unreserved resources, and the value of `role` for resources that are reserved for that role.";
 
 export type EnvValue = Infer<typeof envValue>;
 export type ResourceAmounts = Infer<typeof executorResources>;

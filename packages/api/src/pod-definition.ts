@@ -54,7 +54,7 @@ const variableName = /^[a-zA-Z_][a-zA-Z0-9_]{0,253}$/;
 
 const endpoint = object(
   {
-    name: name("The name of the endpoint, unique in the pod. The task reads the host port from `ENDPOINT_NAME`."),
+    name: name("The name of the endpoint, unique in the pod. Tasks read the port from `ENDPOINT_<NAME>`."),
     containerPort: port("The port inside the container. Required on a container network, and not allowed on the host network.")
       .min(1)
       .optional(),

@@ -14,11 +14,11 @@ test("addresses for events are kept over restarts until they are taken back", ()
   expect(c.http("GET", "/v2/eventSubscriptions").json).toEqual({ callbackUrls: [] });
 });
 
-test("what is no address is refused, and so is everything where nobody asked for callbacks", () => {
+test("what must start with http:// is refused, and so is everything where nobody asked for callbacks", () => {
   const c = cluster(1, { takesCallbacks: true });
   for (const strange of ["", "ftp://x/", "http://", "listener:9000", "http://a b/"]) {
     const refused = c.http("POST", `/v2/eventSubscriptions?callbackUrl=${strange}`);
-    expect([refused.status, refused.json.message]).toEqual([400, expect.stringContaining("is no address")]);
+    expect([refused.status, refused.json.message]).toEqual([400, expect.stringContaining("must start with http://")]);
   }
   const without = cluster(1);
   for (const method of ["GET", "POST", "DELETE"])

@@ -23,7 +23,7 @@ test("a volume has one holder in the cluster, unless all of them share it", () =
     [
       {
         path: "/container/volumes(0)/external/name",
-        errors: ["the volume ledger is that of /a: set shared in both, or use another name"],
+        errors: ["the volume ledger is already used by /a: set shared in both apps, or use another name"],
       },
     ],
   ]);

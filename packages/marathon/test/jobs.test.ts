@@ -405,7 +405,7 @@ describe("a definition", () => {
     const { status, headers } = cluster().http("POST", "/v1/jobs", { ...job("j"), cmd: "x", historySummary: {}, nextRunAt: "" });
     expect([status, headers["Warning"]]).toEqual([
       201,
-      '299 - "unknown field /cmd is ignored: it belongs into run", 299 - "unknown field /nextRunAt is ignored"',
+      '299 - "unknown field /cmd is ignored: it belongs in run", 299 - "unknown field /nextRunAt is ignored"',
     ]);
   });
 

@@ -24,7 +24,7 @@ describe("a body", () => {
     ["Latin-1 that says nothing", Buffer.from(text, "latin1"), /^line 1, column \d+: .*save it as UTF-8/],
     ["a comma too many", '{\n  "id": "/a",\n}', /^line 3, column 1: extra comma/],
     ["the name of a file", "nginx.json", /use -d @nginx\.json$/],
-    ["nothing", "", /curl sends none/],
+    ["nothing", "", /the request has no body/],
   ])("that is %s is refused with a sentence that helps", (_name, body, sentence) => {
     const refused = cluster().http("POST", "/v2/apps", body);
     expect([refused.status, refused.json.details]).toEqual([400, expect.stringMatching(sentence)]);
@@ -38,7 +38,7 @@ describe("a field that nobody knows", () => {
   it.each([
     [{ instance: 3 }, "unknown field /instance is ignored: did you mean instances?"],
     [{ memory: 64 }, "unknown field /memory is ignored: did you mean mem?"],
-    [{ image: "nginx" }, "unknown field /image is ignored: it belongs into container.docker"],
+    [{ image: "nginx" }, "unknown field /image is ignored: it belongs in container.docker"],
     [{ command: "x" }, "unknown field /command is ignored: did you mean cmd?"],
     [{ environment: {} }, "unknown field /environment is ignored: did you mean env?"],
     [{ replicas: 2 }, "unknown field /replicas is ignored: did you mean instances?"],

@@ -221,7 +221,7 @@ it("of agents, files and use of tasks are shown to who may see their apps", () =
   expect(look(dir("ops_db.instance-1._app.1"))).toBe(message("view_apps of '/ops/db'").message);
   expect(look(`${dir("ops_db.instance-1._app.1")}${mine}`)).toBe(message("view_apps of '/ops/db'").message);
   for (const paths of [[], [mine, mine], ["/slave/log"], [dir("eng_web.instance-1._app.1", "other")], [`${mine}/../../../x`]])
-    expect(look(...paths)).toMatch(/^By way of a Marathon with --acls only/);
+    expect(look(...paths)).toMatch(/^With --acls, Marathon gives access only/);
   const sees = seesStatistics(state, { principal: "ann" });
   expect([
     sees(id, "eng_web.instance-1._app.1"),

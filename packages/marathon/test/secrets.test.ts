@@ -93,9 +93,9 @@ it.each([
   ["a name with blanks", "a b", { value }, /letters, digits/],
   ["a name that climbs", "a/../b", { value }, /letters, digits/],
   ["a name of 10 KB", "a".repeat(10_000), { value }, /at most 200 characters/],
-  ["a value of 1 MB", "a", { value: "x".repeat(2 ** 20) }, /at most 65536 bytes, and this one 1048576/],
+  ["a value of 1 MB", "a", { value: "x".repeat(2 ** 20) }, /exceed 65536 bytes; this one has 1048576/],
   ["no value", "a", {}, /either value or base64/],
-  ["an empty value", "a", { value: "" }, /at least one byte/],
+  ["an empty value", "a", { value: "" }, /must not be empty/],
   ["a number", "a", { value: 12_345 }, /TEXT/],
   ["no base64", "a", { base64: "#correct" }, /not base64/],
 ])("with %s are refused, without a word of the value", (_, name, body, message) => {

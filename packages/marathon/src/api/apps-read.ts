@@ -25,7 +25,7 @@ export const listApps: Read = (state, _params, request, nowMs) => {
   if (predicate && !predicate.ok) return refusalAnswer({ kind: "unprocessable", message: predicate.error });
   const fields = namedFields(query["fields"]);
   if (fields && fields.length > mostFields)
-    return refusalAnswer({ kind: "unprocessable", message: `fields may have ${mostFields} names at most` });
+    return refusalAnswer({ kind: "unprocessable", message: `The fields parameter must not list more than ${mostFields} names` });
   const [cmd = "", id = ""] = [query["cmd"], query["id"]].map((values) => values?.[0]?.toLowerCase());
   const matches = (app: App): boolean =>
     contains(app.cmd ?? "", cmd) && contains(app.id, id) && (predicate?.value(app.labels) ?? true);

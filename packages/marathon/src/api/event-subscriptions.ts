@@ -20,9 +20,8 @@ export const listCallbacks: Read = ({ config, callbackUrls }) =>
 
 export const addCallback: Write = (turn, _params, request) =>
   changeCallbacks(turn, request, (urls, url) => {
-    if (!/^https?:\/\/[^\s/]+(\/\S*)?$/i.test(url)) return `'${url}' is no address that begins with http:// or https://`;
-    if (urls.size >= mostUrls && !urls.has(url))
-      return `events are posted to ${mostUrls} addresses already, and no more are taken`;
+    if (!/^https?:\/\/[^\s/]+(\/\S*)?$/i.test(url)) return `The callback URL '${url}' must start with http:// or https://`;
+    if (urls.size >= mostUrls && !urls.has(url)) return `The limit of ${mostUrls} callback URLs is reached; remove one first`;
     urls.add(url);
     return undefined;
   });

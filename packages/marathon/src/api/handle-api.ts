@@ -56,7 +56,7 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
   const body = parseBody(request);
   if (!body.ok) return answer(state, errorAnswer(400, "invalidJson", "Invalid JSON", body.error));
   if (body.value === undefined && needsBody(method, path)) {
-    const details = "the request has no body: curl sends none when -d @FILE names no file that it can read";
+    const details = "the request has no body; if you use curl -d @FILE, check that the file exists and is readable";
     return answer(state, errorAnswer(400, "invalidJson", "Please specify data in JSON format", details));
   }
   const sealed = "write" in route ? route.sealBody?.(params, body.value, request.seal) : undefined;

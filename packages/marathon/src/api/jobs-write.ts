@@ -143,11 +143,11 @@ function putJob(turn: Turn, { before, after }: JobChange): Answer {
 
 function checkDependencies(jobs: ReadonlyMap<string, Job>, job: Job): Result<Job, Refusal> {
   const unknown = job.dependencies.find(({ id }) => !jobs.has(id));
-  if (unknown) return err(invalid([violation("/dependencies", `there is no job '${unknown.id}'`)]));
+  if (unknown) return err(invalid([violation("/dependencies", `job '${unknown.id}' does not exist`)]));
   const seen = new Set<string>();
   const open = job.dependencies.map(({ id }) => id);
   for (let id = open.pop(); id !== undefined; id = open.pop()) {
-    if (id === job.id) return err(invalid([violation("/dependencies", "lead back to this job: it would wait for itself")]));
+    if (id === job.id) return err(invalid([violation("/dependencies", "must not form a cycle: the job would wait for itself")]));
     if (seen.has(id)) continue;
     seen.add(id);
     for (const next of jobs.get(id)?.dependencies ?? []) open.push(next.id);
@@ -170,12 +170,12 @@ export const deleteJob: Write = (turn, [id = ""], request) =>
       const names = children.slice(0, 10).map((child) => child.id);
       return conflict(
         "inUse",
-        `Jobs depend on '${id}': ${names.join(", ")}${children.length > names.length ? ", and more" : ""}`,
+        `Job '${id}' cannot be deleted because other jobs depend on it: ${names.join(", ")}${children.length > names.length ? ", and more" : ""}`,
       );
     }
     const active = runs.ofJob(id);
     if (active.length > 0 && !flag(request.query, "stopCurrentJobRuns"))
-      return conflict("inUse", `${active.length} of its runs are active. Stop them with '?stopCurrentJobRuns=true'`);
+      return conflict("inUse", `Job '${id}' has active runs (${active.length}). Stop them with '?stopCurrentJobRuns=true'`);
     const answer = json(jobJson(turn.state, job, new Set(), turn.nowMs));
     for (const run of active) forgetRun(turn, run);
     forgetJob(turn, id);
@@ -217,7 +217,7 @@ function putSchedules(turn: Turn, job: Job, schedules: readonly Schedule[], show
 export const createRun: Write = (turn, [id = ""]) =>
   withJob(turn, id, (job) => {
     if (turn.state.jobs.runs.countOf(id) >= mostRunsAtOnce)
-      return conflict("conflict", `Job '${id}' has ${mostRunsAtOnce} active runs, and no job may have more`);
+      return conflict("conflict", `Job '${id}' has reached the limit of ${mostRunsAtOnce} active runs`);
     return json(runJson(turn.state, startRun(turn, job)), 201);
   });
 

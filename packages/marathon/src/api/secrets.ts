@@ -38,21 +38,20 @@ export function sealBody([name = ""]: Params, body: unknown, seal: SecretSeal | 
 }
 
 const noKey =
-  "this Marathon has no key to encrypt secrets with: start all that share its ZooKeeper with --secret_key_file=FILE, " +
-  "a copy of the same 32 bytes (head -c 32 /dev/urandom > FILE)";
+  "Marathon has no key to encrypt secrets with. Start every Marathon of this cluster with --secret_key_file=FILE, " +
+  "where FILE contains the same 32 bytes on each (head -c 32 /dev/urandom > FILE)";
 
 /** Sentences that say nothing of the value. */
 function readValue(body: unknown): Result<Uint8Array, Refusal> {
   const read = readJson(secretValueSchema, body);
-  if (!read.ok)
-    return err(invalid([violation("/", 'must be {"value": "TEXT"}, or {"base64": "..."} for bytes that are no text')]));
+  if (!read.ok) return err(invalid([violation("/", 'must be {"value": "TEXT"}, or {"base64": "..."} for binary data')]));
   const { value, base64 } = read.value;
   if ((value === undefined) === (base64 === undefined)) return err(invalid([violation("/", "must have either value or base64")]));
   const bytes = base64 === undefined ? encodeUtf8(value ?? "") : decodeBase64(base64);
-  if (!bytes) return err(invalid([violation("/base64", "is not base64")]));
-  if (bytes.length === 0) return err(invalid([violation("/", "a secret has at least one byte")]));
+  if (!bytes) return err(invalid([violation("/base64", "is not valid Base64")]));
+  if (bytes.length === 0) return err(invalid([violation("/", "a secret must not be empty")]));
   if (bytes.length > mostBytes)
-    return err(invalid([violation("/", `a secret has at most ${mostBytes} bytes, and this one ${bytes.length}`)]));
+    return err(invalid([violation("/", `a secret must not exceed ${mostBytes} bytes; this one has ${bytes.length}`)]));
   return ok(bytes);
 }
 
@@ -85,7 +84,7 @@ export const deleteSecret: Write = (turn, [name = ""], request) => {
   if (users && !flag(request.query, "force")) {
     const shown = [...users.apps, ...users.jobs];
     const names = `${shown.slice(0, 10).join(", ")}${shown.length > 10 ? `, and ${shown.length - 10} more` : ""}`;
-    const message = `Secret '${name}' is used by ${names}: their next tasks would wait for it. Remove it with '?force=true'`;
+    const message = `Secret '${name}' is used by ${names}, whose new tasks cannot start without it. To delete it anyway, use '?force=true'`;
     return refusalAnswer({ kind: "conflict", code: "inUse", message });
   }
   state.secrets.delete(name);

@@ -133,7 +133,7 @@ function advice(fields: ReadonlyMap<string, Known>, name: string, whole: Known):
   const same = otherNames.get(name);
   if (same !== undefined && fields.has(same)) return `: did you mean ${same}?`;
   const place = placeOf(name, whole);
-  if (place !== undefined) return `: it belongs into ${place}`;
+  if (place !== undefined) return `: it belongs in ${place}`;
   const [near] = nearestNames(name, [...fields.keys()]);
   return near === undefined ? "" : `: did you mean ${near}?`;
 }

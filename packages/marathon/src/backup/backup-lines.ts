@@ -45,15 +45,15 @@ export class BackupReader {
     this.#lines++;
     if (this.#problem !== undefined || (line === "" && this.#isWhole)) return;
     if (this.#lines === 1) {
-      if (line !== first) this.#problem = "it is no backup of a Mesolite Marathon";
+      if (line !== first) this.#problem = "the file is not a Mesolite Marathon backup";
       return;
     }
-    if (this.#isWhole || !this.#takeEntry(line)) this.#problem = `line ${this.#lines} can't be read`;
+    if (this.#isWhole || !this.#takeEntry(line)) this.#problem = `line ${this.#lines} is invalid`;
   }
 
   end(): Result<ReadonlyMap<string, Uint8Array>> {
     if (this.#problem !== undefined) return err(this.#problem);
-    return this.#isWhole ? ok(this.#contents) : err("it was cut off: its last line is missing");
+    return this.#isWhole ? ok(this.#contents) : err("the file is truncated: its last line is missing");
   }
 
   #takeEntry(line: string): boolean {

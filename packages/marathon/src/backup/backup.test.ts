@@ -30,8 +30,8 @@ describe("a backup", () => {
     ["another file", ["{}"], /no backup/],
     ["nothing", [], /cut off/],
     ["a half", [...backupLines(contents)].slice(0, 3), /cut off/],
-    ["one that lacks a line", [...backupLines(contents)].filter((_, i) => i !== 2), /can't be read/],
-    ["one that goes on behind its end", [...backupLines(contents), "{}"], /can't be read/],
+    ["one that lacks a line", [...backupLines(contents)].filter((_, i) => i !== 2), /^line \d+ is invalid/],
+    ["one that goes on behind its end", [...backupLines(contents), "{}"], /^line \d+ is invalid/],
   ])("is refused when it is %s", (_, lines, sentence) => {
     const found = read(lines);
     expect(found.ok ? "read" : found.error).toMatch(sentence);
@@ -42,8 +42,8 @@ test.each([
   ["file:///b/x", { backup: "/b/x" }],
   ["file:/b/x", { backup: "/b/x" }],
   ["file:///b/../etc/passwd", /expected file:\/\/\/FOLDER\/FILE/],
-  ["file:///b/c/x", /expected a file in \/b/],
-  ["file:///etc/x", /expected a file in \/b/],
+  ["file:///b/c/x", /must be in \/b/],
+  ["file:///etc/x", /must be in \/b/],
   ["s3://b/x", /expected file:\/\/\/FOLDER\/FILE/],
   ["/b/x", /expected file:\/\/\/FOLDER\/FILE/],
   ["file:///b/", /expected file:\/\/\/FOLDER\/FILE/],

@@ -24,9 +24,9 @@ export function readErrand(query: Query, location: string | undefined): Result<E
     if (uri === undefined) continue;
     const path = pathOfUri(uri);
     if (!path.ok) return err(`${name}: ${path.error}`);
-    if (location === undefined) return err(`${name}: Marathon has no --backup_location, beside which such files must be`);
+    if (location === undefined) return err(`${name}: requires --backup_location, because the file must be in the same directory`);
     if (folderOf(path.value) !== folderOf(location))
-      return err(`${name}: expected a file in ${folderOf(location)}, where --backup_location is`);
+      return err(`${name}: the file must be in ${folderOf(location)}, the directory of --backup_location`);
     errand[name] = path.value;
   }
   return ok(Object.keys(errand).length === 0 ? undefined : errand);
@@ -37,7 +37,7 @@ export function pathOfUri(uri: string): Result<string> {
   const path = /^file:(?:\/\/)?(\/[^?#]*)$/.exec(uri)?.[1];
   const steps = path?.split("/").slice(1) ?? [""];
   const isFile = steps.every((step) => step !== "" && step !== "." && step !== "..");
-  return isFile && path !== undefined ? ok(path) : err(`expected file:///FOLDER/FILE, got ${JSON.stringify(uri)}`);
+  return isFile && path !== undefined ? ok(path) : err(`expected file:///DIRECTORY/FILE, got ${JSON.stringify(uri)}`);
 }
 
 function folderOf(path: string): string {

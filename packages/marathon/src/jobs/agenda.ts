@@ -117,7 +117,7 @@ function startDue(turn: Turn, job: Job, schedule: Schedule): void {
       dueAt: new Date(dueAtMs).toISOString(),
       reason: why,
     });
-    log(turn, "warn", `Job ${job.id}, due at ${new Date(dueAtMs).toISOString()}, is not started: ${why}`);
+    log(turn, "warn", `Skipped the run of job ${job.id} that was due at ${new Date(dueAtMs).toISOString()}: ${why}`);
   }
 }
 

@@ -72,7 +72,7 @@ function endRun(turn: Turn, active: ActiveRun, instance: Instance | undefined, i
   forgetRun(turn, active);
   if (instance) expungeInstance(turn, instance);
   publishRun(turn, isSuccess ? "job_run_finished" : "job_run_failed", run);
-  const why = isSuccess ? "is finished" : `failed: ${run.ends ?? run.tasks.at(-1)?.message ?? "no message"}`;
+  const why = isSuccess ? "succeeded" : `failed: ${run.ends ?? run.tasks.at(-1)?.message ?? "no message"}`;
   log(turn, isSuccess ? "info" : "warn", `Run ${run.id} of job ${job.id} ${why}`);
   if (!turn.state.jobs.jobs.has(job.id)) return;
   saveHistory(turn, withFinished(historyOf(turn.state.jobs, job.id), run, isSuccess, turn.nowMs));

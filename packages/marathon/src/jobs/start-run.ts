@@ -16,7 +16,7 @@ export function startRun(turn: Turn, job: Job, due?: JobRun["due"]): ActiveRun {
   saveMarks(turn, { ...marksOf(turn.state.jobs, job.id), lastStartAtMs: turn.nowMs });
   watchStart(turn, active);
   publishRun(turn, "job_run_started", run);
-  log(turn, "info", `Run ${run.id} of job ${job.id} begins`);
+  log(turn, "info", `Run ${run.id} of job ${job.id} started`);
   return active;
 }
 

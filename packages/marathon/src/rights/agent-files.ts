@@ -14,7 +14,7 @@ export function forbiddenFile(state: Ruled, visitor: Visitor, paths: readonly st
   const isOwn = others.length === 0 && frameworkId === state.frameworkId && !path.split("/").includes("..");
   return isOwn
     ? forbidden(state, visitor, "view_apps", ruledId(appIdOfExecutor(state, executorId)))
-    : { kind: "forbidden", message: "By way of a Marathon with --acls only sandboxes of its tasks are seen" };
+    : { kind: "forbidden", message: "With --acls, Marathon gives access only to the sandboxes of its own tasks" };
 }
 
 function appIdOfExecutor({ instances }: Ruled, executorId: string): string {

@@ -5,9 +5,11 @@ import { violation, type Violation } from "./failure.ts";
 export function validateLinuxInfo({ seccomp, ipcInfo }: LinuxInfo, path: string): Violation[] {
   const found: Violation[] = [];
   if (seccomp && seccomp.unconfined === (seccomp.profileName !== undefined))
-    found.push(violation(`${path}/seccomp`, "must have either a profileName, or unconfined as true"));
+    found.push(violation(`${path}/seccomp`, "must either have a profileName or set unconfined to true"));
   if (ipcInfo?.mode === "SHARE_PARENT" && ipcInfo.shmSize !== undefined)
-    found.push(violation(`${path}/ipcInfo`, "must not have a shmSize with the mode SHARE_PARENT: the memory is that of others"));
+    found.push(
+      violation(`${path}/ipcInfo`, "must not have a shmSize with the mode SHARE_PARENT, which uses the parent's shared memory"),
+    );
   return found;
 }
 

@@ -18,7 +18,7 @@ export function readDefinition<S extends AnySchema>(schema: S, value: unknown): 
   return err({ kind: "json", violations: [violation("/", tooLarge)] });
 }
 
-const tooLarge = `is too large: a definition has at most ${mostValues} values, and each ${charsOfValue} characters of a text count as one`;
+const tooLarge = `is too large: a definition can have at most ${mostValues} values, and every ${charsOfValue} characters of a string count as one value`;
 
 /** How many values there are in a value, itself included; beyond `most` nobody counts on. */
 function countUpTo(most: number, value: unknown): number {

@@ -30,9 +30,9 @@ const longestName = 200;
 
 /** Why nothing can be set by this name, or undefined. */
 export function secretNameProblem(name: string): string | undefined {
-  if (name.length > longestName) return `a secret's name has at most ${longestName} characters, and this one ${name.length}`;
+  if (name.length > longestName) return `a secret name must not exceed ${longestName} characters; this one has ${name.length}`;
   if (/^[\w-][\w.-]*(?:\/[\w-][\w.-]*)*$/.test(name)) return undefined;
-  return "a secret's name is made of letters, digits and _ . - with single slashes between them, such as shop/db-password";
+  return "a secret name must consist of letters, digits, _ . and -, optionally separated by single slashes, such as shop/db-password";
 }
 
 export function validateAppSecrets(app: App): readonly Violation[] {
@@ -47,7 +47,9 @@ function validateUses(uses: readonly SecretUse[], secrets: Secrets): Violation[]
   return uses.flatMap(({ path, key }) => {
     const name = secretName(secrets, key);
     if (name === undefined)
-      return [violation(path, `names the secret "${key}", which is not in secrets: add "${key}": {"source": "NAME"} there`)];
+      return [
+        violation(path, `refers to the secret "${key}", which is not defined: add "${key}": {"source": "NAME"} to secrets`),
+      ];
     const problem = secretNameProblem(name);
     return problem === undefined ? [] : [violation(`/secrets/${key}/source`, problem)];
   });

@@ -35,7 +35,7 @@ function problemOf([field, operator, value]: readonly string[]): string | undefi
 
 function likeProblem(operator: string, value: string | undefined): string | undefined {
   if (!value) return `${operator} needs a regular expression`;
-  if (setWithinSet.test(value)) return `'${value}' has a set of characters within another one, which is not supported`;
+  if (setWithinSet.test(value)) return `'${value}' has a nested character class, which is not supported`;
   const pattern = compilePattern(value);
   return pattern.ok ? undefined : `'${value}' ${pattern.error}`;
 }

@@ -157,6 +157,6 @@ export const commands: readonly Definition[] = [
   {
     about: "a secret that its secrets don't have",
     json: { id: "/a", cmd: "a", env: { KEY: { secret: "none" } } },
-    refused: ["/env/KEY", /not in secrets/],
+    refused: ["/env/KEY", /which is not defined/],
   },
 ];

@@ -182,7 +182,7 @@ export const containers: readonly Definition[] = [
       networks: [{ name: "one" }, { name: "two" }],
       container: { type: "MESOS", portMappings: [{ containerPort: 443, hostPort: 0 }] },
     },
-    refused: ["/container/portMappings(0)/networkNames", /names the one that it is for/],
+    refused: ["/container/portMappings(0)/networkNames", /must name exactly one network/],
   },
   {
     about: "a Docker container without an image",

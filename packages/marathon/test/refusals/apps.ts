@@ -139,7 +139,7 @@ export const refusedApps: readonly Refusal[] = [
     "set within a set",
     { ...ok, constraints: [["a", "LIKE", "[a-z&&[^b]]"]] },
     "/constraints(0)",
-    "'[a-z&&[^b]]' has a set of characters within another one, which is not supported",
+    "'[a-z&&[^b]]' has a nested character class, which is not supported",
   ],
   ["MAX_PER without number", { ...ok, constraints: [["a", "MAX_PER", "x"]] }, "/constraints(0)", "MAX_PER needs a whole number"],
   ["UNIQUE with value", { ...ok, constraints: [["a", "UNIQUE", "x"]] }, "/constraints(0)", "UNIQUE takes no value"],
@@ -178,14 +178,14 @@ export const refusedApps: readonly Refusal[] = [
     "secret that is not among its secrets",
     { ...ok, env: { A: { secret: "s" } }, secrets: { other: { source: "x" } } },
     "/env/A",
-    /"s", which is not in secrets/,
+    /"s", which is not defined/,
   ],
-  ["neither a profile of seccomp nor none", linux({ seccomp: {} }), "/container/linuxInfo/seccomp", /either a profileName/],
+  ["neither a profile of seccomp nor none", linux({ seccomp: {} }), "/container/linuxInfo/seccomp", /either have a profileName/],
   [
     "a profile of seccomp and none",
     linux({ seccomp: { profileName: "p", unconfined: true } }),
     "/container/linuxInfo/seccomp",
-    /either a profileName/,
+    /either have a profileName/,
   ],
   ["shared memory without a mode", linux({ ipcInfo: {} }), "/container/linuxInfo/ipcInfo/mode", "error.path.missing"],
   [
@@ -204,7 +204,7 @@ export const refusedApps: readonly Refusal[] = [
     "secret for a registry",
     { ...ok, container: { type: "MESOS", docker: { image: "i", pullConfig: { secret: "s" } } } },
     "/container/docker/pullConfig/secret",
-    /"s", which is not in secrets/,
+    /"s", which is not defined/,
   ],
   [
     "credential for a registry",
@@ -212,7 +212,7 @@ export const refusedApps: readonly Refusal[] = [
     "/container/docker/credential",
     /not supported.*--docker_config/,
   ],
-  ["size of an external volume", external({ size: 5 }), "/container/volumes(0)/external/size", /must be absent/],
+  ["size of an external volume", external({ size: 5 }), "/container/volumes(0)/external/size", /must not be set for a DOCKER/],
   [
     "options of an external volume",
     external({ options: { "dvdi/driver": "rexray", "dvdi/iops": "5" } }),
@@ -273,7 +273,7 @@ export const refusedApps: readonly Refusal[] = [
       },
     },
     "/container/volumes",
-    "the external volume ledger is there more than once",
+    "the external volume ledger is listed more than once",
   ],
   ["bad dependency", { ...ok, dependencies: ["/X"] }, "/dependencies(0)", /^must fully match/],
   ["limit below what is reserved", { ...ok, resourceLimits: { cpus: 0.5 } }, "/resourceLimits/cpus", /greater than or equal/],
@@ -281,7 +281,7 @@ export const refusedApps: readonly Refusal[] = [
     "TCP check with a command",
     { ...ok, healthChecks: [{ protocol: "TCP", command: { value: "x" } }] },
     "/healthChecks(0)/command",
-    /^only a COMMAND/,
+    /only in a COMMAND/,
   ],
   [
     "two readiness checks",
@@ -330,7 +330,7 @@ export const refusedApps: readonly Refusal[] = [
     "host port that two networks would want",
     { ...ok, networks: [{ name: "n" }, { name: "m" }], container: { type: "MESOS", portMappings: [{ hostPort: 0 }] } },
     "/container/portMappings(0)/networkNames",
-    /names the one that it is for/,
+    /must name exactly one network/,
   ],
   [
     "bridge beside a network",
@@ -342,7 +342,7 @@ export const refusedApps: readonly Refusal[] = [
     "host's network with a name",
     { ...ok, networks: [{ mode: "host", name: "n" }] },
     "/networks(0)/name",
-    "only a container network has a name",
+    "only a container network can have a name",
   ],
   [
     "networks and ipAddress",
@@ -371,6 +371,6 @@ export const refusedApps: readonly Refusal[] = [
     "name of a secret",
     { ...ok, env: { A: { secret: "s" } }, secrets: { s: { source: "a b" } } },
     "/secrets/s/source",
-    /^a secret's name is made of/,
+    /^a secret name must consist of/,
   ],
 ];

@@ -27,11 +27,12 @@ export function validateExternal(
   if (external.provider !== "dvdi") add("external/provider", "must be dvdi");
   const { [driverOption]: driver, ...others } = external.options ?? {};
   if (!driver) add("external/options", `must name the volume's driver as ${driverOption}`);
-  if (containerPath === "." || containerPath === "..") add("containerPath", "must be the path of a folder");
+  if (containerPath === "." || containerPath === "..") add("containerPath", "must be the path of a directory");
   if (type === "DOCKER") {
     // Docker is told a driver and a name when it makes a container, nothing else: the volume must be there as it should be.
     if (Object.keys(others).length > 0) add("external/options", `may only contain ${driverOption}`);
-    if (external.size !== undefined) add("external/size", "must be absent: Docker containers take volumes as they are");
+    if (external.size !== undefined)
+      add("external/size", "must not be set for a DOCKER container; create the volume with this size in advance");
     return found;
   }
   if (!features.includes(feature))
@@ -55,7 +56,7 @@ export function validateSoleHolder({ id, instances, upgradeStrategy, container }
   }
   const names = (container?.volumes ?? []).flatMap(({ external }) => external?.name ?? []);
   const twice = names.find((name, i) => names.indexOf(name) < i);
-  if (twice !== undefined) found.push(violation("/container/volumes", `the external volume ${twice} is there more than once`));
+  if (twice !== undefined) found.push(violation("/container/volumes", `the external volume ${twice} is listed more than once`));
   return found;
 }
 
@@ -98,7 +99,7 @@ export function heldByOthers(
     return [
       violation(
         `/container/volumes(${i})/external/name`,
-        `the volume ${name} is that of ${who}: set shared in both, or use another name`,
+        `the volume ${name} is already used by ${who}: set shared in both apps, or use another name`,
       ),
     ];
   });

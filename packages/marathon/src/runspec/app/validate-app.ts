@@ -74,7 +74,7 @@ function validateBeforeKill({ beforeKill, executor }: App): Violation[] {
   const found: Violation[] = [];
   if (beforeKill?.cmd.includes("\0")) found.push(violation("/beforeKill/cmd", "must not contain a NUL character"));
   if (beforeKill && executor !== "" && executor !== "//cmd")
-    found.push(violation("/beforeKill", "needs an app without an executor of its own, which decides itself how its tasks end"));
+    found.push(violation("/beforeKill", "cannot be combined with a custom executor, which stops its tasks itself"));
   return found;
 }
 
@@ -126,7 +126,7 @@ function validateSingleInstance({ instances, upgradeStrategy }: App): Violation[
     found.push(violation("/instances", "an app labelled MARATHON_SINGLE_INSTANCE_APP may have at most one instance"));
   for (const name of ["minimumHealthCapacity", "maximumOverCapacity"] as const) {
     if (upgradeStrategy[name] === 0) continue;
-    const sentence = `got ${upgradeStrategy[name]}, expected 0: an app labelled MARATHON_SINGLE_INSTANCE_APP needs both capacities as 0`;
+    const sentence = `got ${upgradeStrategy[name]}, expected 0: both capacities must be 0 for an app labelled MARATHON_SINGLE_INSTANCE_APP`;
     found.push(violation(`/upgradeStrategy/${name}`, sentence));
   }
   return found;

@@ -18,7 +18,7 @@ function healthCheck(app: App, check: HealthCheck, path: string): Violation[] {
   const found: Violation[] = [];
   const isCommand = check.protocol === "COMMAND";
   if (isCommand && !check.command) found.push(violation(`${path}/command`, "a COMMAND health check needs a command"));
-  if (!isCommand && check.command) found.push(violation(`${path}/command`, "only a COMMAND health check has a command"));
+  if (!isCommand && check.command) found.push(violation(`${path}/command`, "is allowed only in a COMMAND health check"));
   // With a port of its own the check needs none of the app's; an index beside it has to be right nevertheless.
   const isElsewhere = check.port !== undefined && check.portIndex === undefined;
   if (!isCommand && !isElsewhere && (check.portIndex ?? 0) >= portsOf(app).length) {

@@ -9,16 +9,16 @@ export function validateEveryAgent(app: App): Violation[] {
     looksAtOthers(constraint) ? [violation(`/constraints(${i})`, onlyAgents(constraint))] : [],
   );
   if (app.instances !== 1) found.push(notScalable);
-  if (app.spread) found.push(violation("/spread", "says nothing where onEveryAgent is true: leave it out"));
-  if (app.instanceNumbers) found.push(violation("/instanceNumbers", "is not possible where onEveryAgent is true"));
+  if (app.spread) found.push(violation("/spread", "cannot be combined with onEveryAgent"));
+  if (app.instanceNumbers) found.push(violation("/instanceNumbers", "cannot be combined with onEveryAgent"));
   if (isResident(app))
-    found.push(violation("/container/volumes", "may not be persistent where onEveryAgent is true: use hostPath"));
+    found.push(violation("/container/volumes", "persistent volumes cannot be combined with onEveryAgent; use hostPath instead"));
   return found;
 }
 
 export const notScalable = violation(
   "/instances",
-  "follows from the agents that match, because onEveryAgent is true: leave it out, and say by constraints which agents match",
+  "cannot be combined with onEveryAgent, which runs one instance per matching agent; omit it and select the agents with constraints",
 );
 
 /** Whether an agent matches may not depend on where other instances are. That each has its host goes without saying. */
@@ -28,5 +28,5 @@ function looksAtOthers([field = "", operator = "", value]: readonly string[]): b
 }
 
 function onlyAgents([, operator = ""]: readonly string[]): string {
-  return `${operator} looks at other instances: where onEveryAgent is true, LIKE, UNLIKE, IS and CLUSTER with a value say which agents match`;
+  return `${operator} depends on other instances and cannot be combined with onEveryAgent; use LIKE, UNLIKE, IS, or CLUSTER with a value`;
 }

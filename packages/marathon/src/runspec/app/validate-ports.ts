@@ -30,7 +30,7 @@ function portMappings(app: App): Violation[] {
   const known = new Set(app.networks.flatMap((network) => network.name ?? []));
   mappings.forEach((mapping, i) => {
     if (known.size > 1 && mapping.hostPort !== undefined && mapping.networkNames?.length !== 1) {
-      const sentence = "with several networks a mapping that has a hostPort names the one that it is for";
+      const sentence = "must name exactly one network if the mapping has a hostPort and the app has several networks";
       found.push(violation(`${path}(${i})/networkNames`, sentence));
     }
     if (mapping.networkNames?.some((name) => !known.has(name))) {
@@ -59,7 +59,7 @@ export function validateNetworks(app: Pick<App, "networks" | "container">): Viol
       found.push(violation(`/networks(${i})/name`, "a container network needs a name, here or in --default_network_name"));
     }
     if (network.mode !== "container" && network.name !== undefined) {
-      found.push(violation(`/networks(${i})/name`, "only a container network has a name"));
+      found.push(violation(`/networks(${i})/name`, "only a container network can have a name"));
     }
   });
   return found;

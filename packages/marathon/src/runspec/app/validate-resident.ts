@@ -13,15 +13,15 @@ export function validateResident(app: App): readonly Violation[] {
   if (!isResident(app)) return [];
   const found: Violation[] = [];
   if (app.role === "*") {
-    const advice = 'leave "role" out, or name another one that is allowed here';
-    found.push(violation("/role", `Resident apps cannot have the role *: nothing can be reserved for it. ${advice}`));
+    const advice = 'Omit "role", or set another allowed role';
+    found.push(violation("/role", `Resident apps cannot have the role *: resources cannot be reserved for it. ${advice}`));
   }
   if (app.acceptedResourceRoles?.join() !== undefined && app.acceptedResourceRoles.join() !== "*")
     found.push(violation("/acceptedResourceRoles", 'A resident app must have `acceptedResourceRoles = ["*"]`.'));
   if (app.unreachableStrategy !== "disabled")
     found.push(violation("/unreachableStrategy", "unreachableStrategy must be disabled for resident tasks"));
   if (app.upgradeStrategy.maximumOverCapacity !== 0) {
-    const sentence = `got ${app.upgradeStrategy.maximumOverCapacity}, expected 0: an old instance has to end before a new one can have its data`;
+    const sentence = `got ${app.upgradeStrategy.maximumOverCapacity}, expected 0: the old instance must stop before a new one can use its volumes`;
     found.push(violation("/upgradeStrategy/maximumOverCapacity", sentence));
   }
   if (hasRepeats(localVolumesOf(app).map(({ containerPath }) => containerPath)))
@@ -38,12 +38,12 @@ export function validateResident(app: App): readonly Violation[] {
 export function validateLocalVolume({ containerPath, mode, persistent }: LocalVolume, path: string): readonly Violation[] {
   const found: Violation[] = [];
   if (containerPath.includes("/")) {
-    const sentence = `value must not contain "/": the volume appears in the sandbox. To have it at ${containerPath}, add a volume with that containerPath and the name of this one as its hostPath`;
+    const sentence = `value must not contain "/": the volume appears in the sandbox. To mount it at ${containerPath}, add a second volume with that containerPath, and with this volume's name as its hostPath`;
     found.push(violation(`${path}/containerPath`, sentence));
   }
   if (containerPath === "." || containerPath === "..")
-    found.push(violation(`${path}/containerPath`, "must be the name of a folder"));
-  if (mode === "RO") found.push(violation(`${path}/mode`, "must be RW: a persistent volume is there to be written to"));
+    found.push(violation(`${path}/containerPath`, "must be the name of a directory"));
+  if (mode === "RO") found.push(violation(`${path}/mode`, "must be RW for a persistent volume"));
   return [...found, ...validatePersistent(persistent, `${path}/persistent`)];
 }
 
@@ -80,7 +80,9 @@ export function validateResidentUpdate(before: App, after: App): readonly Violat
     found.push(violation("/", sentence));
   }
   if (before.role !== after.role)
-    found.push(violation("/role", `the reservations of its instances are for role ${before.role}, which can not be changed`));
+    found.push(
+      violation("/role", `cannot be changed, because the app's persistent volumes are reserved for role ${before.role}`),
+    );
   return found;
 }
 

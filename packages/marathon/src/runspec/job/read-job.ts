@@ -45,24 +45,25 @@ function timetableViolations(schedule: Schedule, nowMs: number, prefix = ""): Vi
 
 function scheduleViolations({ schedules, dependencies }: Job, nowMs: number): Violation[] {
   const found = schedules.flatMap((schedule, i) => timetableViolations(schedule, nowMs, `/schedules(${i})`));
-  if (new Set(schedules.map(({ id }) => id)).size < schedules.length) found.push(violation("/schedules", "two have the same id"));
+  if (new Set(schedules.map(({ id }) => id)).size < schedules.length)
+    found.push(violation("/schedules", "schedule IDs must be unique"));
   if (schedules.length > 0 && dependencies.length > 0)
-    found.push(violation("/", "a job runs by schedules or after its dependencies: it cannot have both"));
+    found.push(violation("/", "a job cannot have both schedules and dependencies"));
   return found;
 }
 
 function dependencyViolations({ id, dependencies }: Job): Violation[] {
   const ids = dependencies.map((dependency) => dependency.id);
-  const found = new Set(ids).size < ids.length ? [violation("/dependencies", "one is named twice")] : [];
-  return ids.includes(id) ? [...found, violation("/dependencies", "a job cannot wait for itself")] : found;
+  const found = new Set(ids).size < ids.length ? [violation("/dependencies", "must not list a job more than once")] : [];
+  return ids.includes(id) ? [...found, violation("/dependencies", "a job cannot depend on itself")] : found;
 }
 
 function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violation[] {
   const { cmd, args = [], docker, ucr } = job.run;
-  if (docker && ucr) return [violation("/run", "has docker and ucr: an image is run by one of them")];
+  if (docker && ucr) return [violation("/run", "must not have both docker and ucr")];
   if (ucr && ucr.image.kind !== "docker") return [violation("/run/ucr/image/kind", "only docker images can be run")];
   if (cmd === undefined && args.length === 0 && !docker && !ucr)
-    return [violation("/run", "has nothing to run: give it a cmd, or an image in docker or ucr")];
+    return [violation("/run", "must have cmd, args, or an image in docker or ucr")];
   // The rules of apps: what a task could not be given is refused here as well.
   const app = runSpecOf(job, "/job", config, timestampOf(nowMs));
   const rules = { enableFeatures: config.enableFeatures, defaultRole: config.mesosRole };

@@ -25,14 +25,16 @@ const nicknames = /^@(?:hourly|daily|midnight|weekly|monthly|yearly|annually)$/i
 export function timetableProblem(timetable: Timetable, nowMs: number): { readonly cron?: string; readonly timezone?: string } {
   const { cron, timezone } = timetable;
   if (!isTimezone(timezone))
-    return { timezone: `"${timezone.slice(0, 60)}" is no time zone: expected a name such as Europe/Berlin or UTC` };
+    return { timezone: `"${timezone.slice(0, 60)}" is not a valid time zone: expected a name such as Europe/Berlin or UTC` };
   if (cron.length > longestCron || !(fields.test(cron.trim()) || nicknames.test(cron.trim())))
-    return { cron: "expected five fields: minute, hour, day of the month, month, weekday; 0 3 * * 1-5 is 3:00 on working days" };
+    return {
+      cron: "expected five fields: minute, hour, day of month, month and day of week; for example, 0 3 * * 1-5 is 03:00 from Monday to Friday",
+    };
   const year = cron.trim().split(/\s+/)[5];
   if (year !== undefined && !/\d{4}|^[*/]/.test(year))
-    return { cron: "has six fields, and the sixth is a year: there are no seconds. 0 2 * * * is 2:00 each day" };
+    return { cron: "the sixth field is the year, and seconds are not supported; for example, 0 2 * * * is 02:00 every day" };
   try {
-    return nextAfter(timetable, nowMs) === undefined ? { cron: "is never due: no day fits, or all that do are over" } : {};
+    return nextAfter(timetable, nowMs) === undefined ? { cron: "is never due: it matches no date in the future" } : {};
   } catch (error) {
     return { cron: error instanceof Error ? error.message.replace(/^CronPattern: /, "") : String(error) };
   }

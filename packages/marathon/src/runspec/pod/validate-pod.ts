@@ -30,7 +30,7 @@ export function validatePod(app: App, pod: Pod, rules: ValidationRules): readonl
     ...validatePodSecrets(pod),
     ...validatePodLinuxInfo(pod),
     ...(pod.legacySharedCgroups
-      ? [violation("/legacySharedCgroups", "is not supported: each container has limits of its own")]
+      ? [violation("/legacySharedCgroups", "is not supported: each container has its own limits")]
       : []),
     ...(rules.enableFeatures.includes(isolation) ? [] : validateForOurAgents(pod)),
   ];
@@ -71,13 +71,13 @@ function validateNames(pod: Pod): Violation[] {
 function validateContainer(pod: Pod, container: PodContainer): Violation[] {
   const { exec, image, resources, resourceLimits = {}, volumeMounts, endpoints, healthCheck, check, linuxInfo } = container;
   const found: Violation[] = [];
-  if (!exec && !image) found.push(violation("/exec", "is needed: without an image the container has nothing to run"));
+  if (!exec && !image) found.push(violation("/exec", "is required if the container has no image"));
   if (exec) found.push(...validateCommand(exec.command, "/exec/command"));
   if (linuxInfo) found.push(...validateLinuxInfo(linuxInfo, "/linuxInfo"));
   for (const name of ["cpus", "mem"] as const) {
     const limit = resourceLimits[name];
     if (typeof limit === "number" && limit < resources[name])
-      found.push(violation(`/resourceLimits/${name}`, `must not be less than the ${resources[name]} of resources`));
+      found.push(violation(`/resourceLimits/${name}`, `must not be less than resources.${name} (${resources[name]})`));
   }
   volumeMounts.forEach(({ name }, i) => {
     if (pod.volumes.every((volume) => volume.name !== name))
@@ -98,10 +98,10 @@ function validateEndpoint(pod: Pod, endpoint: Endpoint, isOnHost: boolean): Viol
   const { containerPort, hostPort, protocol, networkNames = [] } = endpoint;
   const found: Violation[] = [];
   if (isOnHost && containerPort !== undefined)
-    found.push(violation("/containerPort", "must be absent: with the host's network hostPort is the only port (0: any)"));
-  if (isOnHost && hostPort === undefined) found.push(violation("/hostPort", "is needed with the host's network (0: any port)"));
-  if (!isOnHost && containerPort === undefined) found.push(violation("/containerPort", "is needed with a network of its own"));
-  if (hasRepeats(protocol)) found.push(violation("/protocol", "names a protocol twice"));
+    found.push(violation("/containerPort", "must not be set on the host network; use hostPort (0 for any port)"));
+  if (isOnHost && hostPort === undefined) found.push(violation("/hostPort", "is required on the host network (0 for any port)"));
+  if (!isOnHost && containerPort === undefined) found.push(violation("/containerPort", "is required on a container network"));
+  if (hasRepeats(protocol)) found.push(violation("/protocol", "must not list a protocol more than once"));
   if (networkNames.some((name) => pod.networks.every((network) => network.name !== name)))
     found.push(violation("/networkNames", "each name must be the name of a network in 'networks'"));
   return found;
@@ -136,7 +136,8 @@ function validateHostPath({ host }: PodVolume, path: string): Violation[] {
 
 function validatePodLinuxInfo({ linuxInfo }: Pod): Violation[] {
   if (!linuxInfo) return [];
-  if (linuxInfo.seccomp) return [violation("/linuxInfo/seccomp", "must be in the linuxInfo of containers, each its own")];
+  if (linuxInfo.seccomp)
+    return [violation("/linuxInfo/seccomp", "must be set in the linuxInfo of each container, not for the whole pod")];
   return validateLinuxInfo(linuxInfo, "/linuxInfo");
 }
 
@@ -152,22 +153,24 @@ function validateForOurAgents(pod: Pod): Violation[] {
   const hasImages = containers.some(({ image }) => image);
   const found = hasImages ? [] : validateForProcesses(pod);
   if (linuxInfo?.ipcInfo?.mode === "PRIVATE")
-    found.push(violation("/linuxInfo/ipcInfo/mode", "PRIVATE is not supported for all containers together, only for each"));
+    found.push(
+      violation("/linuxInfo/ipcInfo/mode", "PRIVATE is supported only for individual containers, not for the whole pod"),
+    );
   if (!hasImages) return found;
   containers.forEach(({ image }, i) => {
     if (!image)
       found.push(
-        violation(`/containers(${i})/image`, "is needed: the pod's other containers have one, and Docker runs all or none"),
+        violation(`/containers(${i})/image`, "is required, because either all containers of a pod or none must have an image"),
       );
   });
-  if (networks.length > 1) found.push(violation("/networks", "must be one: Docker containers start in one network"));
+  if (networks.length > 1) found.push(violation("/networks", "must list only one network if the containers have images"));
   return found;
 }
 
 function validateForProcesses({ networks, containers }: Pod): Violation[] {
   const found: Violation[] = [];
   const needs = (what: string): string =>
-    `${what}: without images the containers of a pod are processes of the machine. Give each an image; or, if the agents are Apache Mesos's, start Marathon with --enable_features ${isolation}`;
+    `${what}: containers without images run as plain processes on the agent. Give each container an image or, for Apache Mesos agents, start Marathon with --enable_features ${isolation}`;
   networks.forEach(({ mode }, i) => {
     if (mode !== "host") found.push(violation(`/networks(${i})/mode`, needs(`${mode} is not supported, only host`)));
   });
