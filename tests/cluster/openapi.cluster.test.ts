@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { serverOperations } from "../../packages/api/src/index.ts";
 import * as start from "../../packages/cluster/test/start.ts";
 import { checkEvent, checkResponse } from "../../packages/marathon/test/openapi-contract.ts";
@@ -23,12 +23,15 @@ beforeAll(async () => {
   const marathon = await start.marathon(join(scratch.path, "marathon"), master, ...flags);
   daemons.push(marathon);
   url = marathon.url;
-  await expect.poll(async () => (await fetch(`${url}/ping`, { headers: { authorization } })).status).toBe(200);
+  await vi.waitUntil(async () => (await fetch(`${url}/ping`, { headers: { authorization } })).ok, 60_000);
 });
 
 afterAll(async () => {
   await fetch(`${url}/v2/groups?force=true`, { method: "DELETE", headers: { authorization } });
-  await expect.poll(async () => (await fetch(`${url}/v2/deployments`, { headers: { authorization } })).json()).toEqual([]);
+  await vi.waitUntil(
+    async () => (await (await fetch(`${url}/v2/deployments`, { headers: { authorization } })).text()) === "[]",
+    60_000,
+  );
   for (const daemon of daemons.toReversed()) await daemon.stop();
   scratch.remove();
 });
@@ -135,7 +138,7 @@ test("every route of the server returns documented responses", async () => {
   await send(200, "GET", `/agents/${task.slaveId}/monitor/statistics`);
 
   for (const target of ["/", "/ui", "/help"]) await send(302, "GET", target);
-  await send(200, "GET", "/ui/index.html");
+  await send(200, "GET", "/ui/marathon.html");
   await send(404, "GET", "/v2/none");
   await send(401, "GET", "/v2/apps", undefined, { authorization: "" });
   await send(403, "DELETE", "/v2/apps/a", undefined, { origin: "http://other.example" });

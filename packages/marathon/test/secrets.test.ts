@@ -92,12 +92,12 @@ it("that are used are removed only with force", () => {
 it.each([
   ["a name with blanks", "a b", { value }, /letters, digits/],
   ["a name that climbs", "a/../b", { value }, /letters, digits/],
-  ["a name of 10 KB", "a".repeat(10_000), { value }, /at most 200 characters/],
+  ["a name of 10 KB", "a".repeat(10_000), { value }, /must not exceed 200 characters/],
   ["a value of 1 MB", "a", { value: "x".repeat(2 ** 20) }, /exceed 65536 bytes; this one has 1048576/],
   ["no value", "a", {}, /either value or base64/],
   ["an empty value", "a", { value: "" }, /must not be empty/],
   ["a number", "a", { value: 12_345 }, /TEXT/],
-  ["no base64", "a", { base64: "#correct" }, /not base64/],
+  ["no base64", "a", { base64: "#correct" }, /not valid Base64/],
 ])("with %s are refused, without a word of the value", (_, name, body, message) => {
   const { status, json } = cluster().http("PUT", `/v2/secrets/${name}`, body);
   expect(status).toBe(422);

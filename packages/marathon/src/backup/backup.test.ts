@@ -27,9 +27,9 @@ describe("a backup", () => {
   });
 
   test.each([
-    ["another file", ["{}"], /no backup/],
-    ["nothing", [], /cut off/],
-    ["a half", [...backupLines(contents)].slice(0, 3), /cut off/],
+    ["another file", ["{}"], /not a Mesolite Marathon backup/],
+    ["nothing", [], /truncated/],
+    ["a half", [...backupLines(contents)].slice(0, 3), /truncated/],
     ["one that lacks a line", [...backupLines(contents)].filter((_, i) => i !== 2), /^line \d+ is invalid/],
     ["one that goes on behind its end", [...backupLines(contents), "{}"], /^line \d+ is invalid/],
   ])("is refused when it is %s", (_, lines, sentence) => {
@@ -41,12 +41,12 @@ describe("a backup", () => {
 test.each([
   ["file:///b/x", { backup: "/b/x" }],
   ["file:/b/x", { backup: "/b/x" }],
-  ["file:///b/../etc/passwd", /expected file:\/\/\/FOLDER\/FILE/],
+  ["file:///b/../etc/passwd", /expected file:\/\/\/DIRECTORY\/FILE/],
   ["file:///b/c/x", /must be in \/b/],
   ["file:///etc/x", /must be in \/b/],
-  ["s3://b/x", /expected file:\/\/\/FOLDER\/FILE/],
-  ["/b/x", /expected file:\/\/\/FOLDER\/FILE/],
-  ["file:///b/", /expected file:\/\/\/FOLDER\/FILE/],
+  ["s3://b/x", /expected file:\/\/\/DIRECTORY\/FILE/],
+  ["/b/x", /expected file:\/\/\/DIRECTORY\/FILE/],
+  ["file:///b/", /expected file:\/\/\/DIRECTORY\/FILE/],
 ])("DELETE /v2/leader?backup=%s writes beside --backup_location only", (uri, expected) => {
   const errand = readErrand({ backup: [uri] }, "/b/location");
   if (expected instanceof RegExp) expect(errand.ok ? "taken" : errand.error).toMatch(expected);
