@@ -5,7 +5,7 @@ import { continueAllocation } from "./offers/allocate.ts";
 import { continueOfferRecovery } from "./offers/give-back.ts";
 import { continueInverseOffers } from "./offers/inverse-offers.ts";
 import { continueOperationReconciliation } from "./operations/reconcile.ts";
-import { wakeForFirst } from "./outbox/job-queue.ts";
+import { scheduleFirstJob } from "./outbox/job-queue.ts";
 import { continueAccepting } from "./schedulers/call-queue.ts";
 import { type Job, type JobId, jobKey, type JobOf } from "./state/job.ts";
 import { continueAnswering, tellLatest } from "./tasks/reconcile.ts";
@@ -32,5 +32,5 @@ export function continueJob(turn: Turn, id: JobId): void {
   jobs.delete(jobKey(id));
   const othersWait = jobs.size > 0;
   if (job) (slices[job.kind] as (turn: Turn, job: Job) => void)(turn, job);
-  if (othersWait) wakeForFirst(turn); // Otherwise `goOnLater` has already set the timer if any work remains.
+  if (othersWait) scheduleFirstJob(turn); // Otherwise `goOnLater` has already set the timer if any work remains.
 }

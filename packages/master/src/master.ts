@@ -26,7 +26,7 @@ import { rescindOffer } from "./offers/give-back.ts";
 import { operationUpdated } from "./operations/update.ts";
 import { handleOperatorCall } from "./operator-calls/table.ts";
 import { addSubscriber } from "./outbox/operator-events.ts";
-import { beat } from "./outbox/scheduler-events.ts";
+import { sendHeartbeat } from "./outbox/scheduler-events.ts";
 import type { LinkBroken, MessageReceived } from "./protocol/inbound.ts";
 import { registerAgent } from "./registration/register.ts";
 import { reregisterAgent } from "./registration/reregister.ts";
@@ -121,7 +121,7 @@ function handle(turn: Turn, event: MasterEvent): void {
     case "registryGcDue":
       return collectRegistryGarbage(turn);
     case "heartbeatDue":
-      return beat(turn, event.streamId);
+      return sendHeartbeat(turn, event.streamId);
     case "failoverTimedOut":
       return failoverTimedOut(turn, event.frameworkId);
     case "jobDue":

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { recordedMaster } from "./recorded-master.ts";
 
-// What is in a # field can't be read from outside: a snapshot would lose it without a word.
+// Private # fields cannot be read from outside, so a snapshot would silently lose them.
 test.each(recordedMaster.classes.map((one) => [one.name, String(one)] as const))("%s has no # fields", (_, source) => {
   expect(source).toMatch(/^(abstract )?class /);
   expect(source).not.toMatch(/\bthis\.#|^\s*(static )?#/m);
 });
 
-test("the classes have names of their own", () => {
+test("the class names are unique", () => {
   const names = recordedMaster.classes.map(({ name }) => name);
   expect(new Set(names).size).toBe(names.length);
 });

@@ -17,8 +17,8 @@ export const recordedMaster: Recordable<Master> = {
   upgrade: { state: upgradeState, event: upgradeEvent },
 };
 
-/** Jobs whose next slices the first release knew as events of their own, each with what was left to do. */
-const formerEvents: Readonly<Record<string, Job["kind"]>> = {
+/** The first release had a separate continuation event for each of these jobs, which carried the remaining work. */
+const legacyEvents: Readonly<Record<string, Job["kind"]>> = {
   allocationContinued: "allocate",
   recoveryTimeoutContinued: "markUnreachable",
   givingBackContinued: "giveBack",
@@ -30,15 +30,15 @@ const formerEvents: Readonly<Record<string, Job["kind"]>> = {
 
 function upgradeEvent({ state }: Master, recorded: unknown): MasterEvent {
   const event = recorded as MasterEvent;
-  const kind = formerEvents[event.kind];
+  const kind = legacyEvents[event.kind];
   if (kind === undefined) return event;
   const job = { ...event, kind } as unknown as Job;
   const key = jobKey(job);
-  if (!state.jobs.has(key)) state.jobs.set(key, job); // After a snapshot of that release, which has no queue.
+  if (!state.jobs.has(key)) state.jobs.set(key, job); // Needed after a snapshot from that release, which has no job queue.
   return { kind: "jobDue", job };
 }
 
-/** Parts of the state that the first release did not have. */
+/** State fields that the first release did not have. */
 type LaterField =
   | "jobs"
   | "perhapsDrained"
@@ -59,7 +59,7 @@ type LaterField =
   | "removals"
   | "nextRemovalAtMs";
 
-/** The first release also had another name for a declined offer's filter. */
+/** Adds the missing fields and migrates a declined offer's filter, which the first release called `refusal`. */
 function upgradeState({ state }: Master): void {
   const former = state as { -readonly [Field in LaterField]?: MasterState[Field] };
   former.jobs ??= new Map();

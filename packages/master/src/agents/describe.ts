@@ -8,8 +8,8 @@ import {
   withCheckpointed,
 } from "@mesolite/resources";
 import type { AgentInfo, AgentInfo_Capability, internal, Resource, UUID } from "@mesolite/wire";
-import { reserveRight } from "../permissions/operations.ts";
-import { type Right, rightsProblem } from "../permissions/permission.ts";
+import { reservePermission } from "../permissions/operations.ts";
+import { type Permission, permissionProblem } from "../permissions/permission.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { mayBeFirstRelease } from "../state/volume-support.ts";
@@ -51,7 +51,7 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
   const resources = normalize(toPostRefinement(given));
   const allocated = resources.find((resource) => resource.allocation_info !== undefined);
   if (allocated) return err(`the agent's resource '${formatResource(allocated)}' is already allocated to a role`);
-  const denied = rightsProblem(state.flags.acls, state.authenticated.get(from), registrationPermissions(resources));
+  const denied = permissionProblem(state.flags.acls, state.authenticated.get(from), registrationPermissions(resources));
   if (denied !== undefined) return err(denied);
   const checkpointed = normalize(toPostRefinement(claim.checkpointed_resources ?? []));
   const total = withCheckpointed(resources, checkpointed);
@@ -70,9 +70,9 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
 }
 
 /** An agent with static reservations also needs permission to reserve for those roles. */
-function registrationPermissions(resources: readonly Resource[]): readonly Right[] {
+function registrationPermissions(resources: readonly Resource[]): readonly Permission[] {
   const roles = new Set(resources.flatMap((resource) => reservationRole(resource) ?? []));
-  return [{ action: "register_agents" }, ...[...roles].map(reserveRight)];
+  return [{ action: "register_agents" }, ...[...roles].map(reservePermission)];
 }
 
 /** The master needs a domain of its own to determine whether an agent is local or remote. */

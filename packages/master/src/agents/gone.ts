@@ -2,7 +2,7 @@ import { isTerminal } from "@mesolite/wire";
 import { countTerminalTask } from "../accounting/task-counters.ts";
 import { resumeWhenRecovered } from "../offers/allocator-recovery.ts";
 import { publishTaskUpdated } from "../outbox/operator-events.ts";
-import { tellStatus } from "../outbox/scheduler-events.ts";
+import { sendStatus } from "../outbox/scheduler-events.ts";
 import { erase, keys, putGone } from "../registry/registry.ts";
 import type { AgentLoss } from "../state/agent.ts";
 import { stepTask } from "../state/task-machine.ts";
@@ -52,7 +52,7 @@ function markUnreachableTasksGone(turn: Turn, agentId: string): void {
       publishTaskUpdated(turn, task, status, ended.state);
       countTerminalTask(turn, task.frameworkId, status.state, status);
       const framework = turn.state.frameworks.get(task.frameworkId);
-      if (framework) tellStatus(turn, framework, status);
+      if (framework) sendStatus(turn, framework, status);
     }
   }
 }

@@ -1,4 +1,4 @@
-import { goOnLater } from "../outbox/job-queue.ts";
+import { enqueueJob } from "../outbox/job-queue.ts";
 import { sliceOf } from "../state/flags.ts";
 import { log, type Turn } from "../turn.ts";
 import { declareUnreachable } from "./removal-rate.ts";
@@ -40,7 +40,7 @@ export function markNextUnreachable(turn: Turn): void {
   const { recoveredAgents } = turn.state;
   let left = sliceOf(turn.state.flags, sliceSize);
   for (const id of recoveredAgents.keys()) {
-    if (left-- === 0) return goOnLater(turn, { kind: "markUnreachable" });
+    if (left-- === 0) return enqueueJob(turn, { kind: "markUnreachable" });
     markRecoveredUnreachable(turn, id);
   }
 }

@@ -8,7 +8,7 @@ import { forgetAuthentication } from "../authentication/exchanges.ts";
 import { rescindOffer } from "../offers/give-back.ts";
 import { clearAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { publishAgentRemoved, publishTaskUpdated } from "../outbox/operator-events.ts";
-import { tell, tellStatus } from "../outbox/scheduler-events.ts";
+import { sendEvent, sendStatus } from "../outbox/scheduler-events.ts";
 import { erase, keys } from "../registry/registry.ts";
 import type { AgentLoss, AgentRecord } from "../state/agent.ts";
 import { stepTask } from "../state/task-machine.ts";
@@ -51,7 +51,7 @@ export function removeAgent(turn: Turn, agent: AgentRecord, loss: AgentLoss): vo
 export function notifyAgentLost(turn: Turn, agentId: string): void {
   publishAgentRemoved(turn, agentId);
   for (const framework of turn.state.frameworks.values()) {
-    tell(turn, framework, { type: "FAILURE", failure: { agent_id: { value: agentId } } });
+    sendEvent(turn, framework, { type: "FAILURE", failure: { agent_id: { value: agentId } } });
   }
 }
 
@@ -71,7 +71,7 @@ function loseTask(turn: Turn, task: TaskRecord, loss: AgentLoss): void {
   removeTask(turn, task, isUnreachable ? "unreachable" : "completed", lost);
   publishTaskUpdated(turn, task, status, lost.state);
   if (isTerminal(lost.state)) countTerminalTask(turn, task.frameworkId, lost.state, status);
-  if (framework) tellStatus(turn, framework, status);
+  if (framework) sendStatus(turn, framework, status);
 }
 
 /** Handles an agent that leaves permanently. Its tasks are reported gone. */
@@ -106,6 +106,6 @@ export function loseOperations(turn: Turn, agentId: string, loss: AgentLoss["sta
     const framework = turn.state.frameworks.get(framework_id?.value ?? "");
     if (!framework || !info.id) continue;
     const status = { operation_id: info.id, state, message, agent_id };
-    tell(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
+    sendEvent(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
   }
 }

@@ -1,4 +1,4 @@
-import { goOnLater } from "../outbox/job-queue.ts";
+import { enqueueJob } from "../outbox/job-queue.ts";
 import { erase, keys } from "../registry/registry.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { JobOf } from "../state/job.ts";
@@ -26,5 +26,5 @@ export function takeDownNext(turn: Turn, { agentIds }: JobOf<"takeDown">): void 
       because: "the agent's machine is down for maintenance",
     });
   }
-  if (agentIds.length > maxAgents) goOnLater(turn, { kind: "takeDown", agentIds: agentIds.slice(maxAgents) });
+  if (agentIds.length > maxAgents) enqueueJob(turn, { kind: "takeDown", agentIds: agentIds.slice(maxAgents) });
 }

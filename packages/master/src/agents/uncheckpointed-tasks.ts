@@ -7,7 +7,7 @@ import { countTerminalTask } from "../accounting/task-counters.ts";
 import { frameworkTasks, tasksOnAgent } from "../accounting/tasks.ts";
 import { clearFrameworkOnAgent } from "../frameworks/remove.ts";
 import { publishTaskUpdated } from "../outbox/operator-events.ts";
-import { tellStatus } from "../outbox/scheduler-events.ts";
+import { sendStatus } from "../outbox/scheduler-events.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import { completedKey } from "../state/framework-tasks.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
@@ -39,7 +39,7 @@ export function loseUncheckpointedTasks(turn: Turn, agent: AgentRecord): void {
 function loseTask(turn: Turn, framework: FrameworkRecord, task: TaskRecord, message: string): TaskRecord {
   const status = statusOf(turn, task, "TASK_LOST", "REASON_AGENT_DISCONNECTED", message);
   const hasSentTerminalUpdate = task.forwardedState !== undefined && isTerminal(task.forwardedState);
-  if (!hasSentTerminalUpdate) tellStatus(turn, framework, status);
+  if (!hasSentTerminalUpdate) sendStatus(turn, framework, status);
   if (isTerminal(task.state)) return task;
   publishTaskUpdated(turn, task, status, "TASK_LOST");
   countTerminalTask(turn, framework.id, "TASK_LOST", status);

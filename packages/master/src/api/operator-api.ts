@@ -1,7 +1,7 @@
 import { acceptedFormat, type ApiRequest, badRequest, decodeBody, methodNotAllowed, textReply } from "@mesolite/http-api";
 import { master } from "@mesolite/wire";
 import { operatorCallOf, operatorCallProblem } from "../operator-calls/table.ts";
-import { rightsProblem } from "../permissions/permission.ts";
+import { permissionProblem } from "../permissions/permission.ts";
 import type { ApiAnswer } from "../views/api-response.ts";
 import type { ApiContext } from "../views/context.ts";
 import { rejectUnlessLeading } from "./leader-redirect.ts";
@@ -22,7 +22,7 @@ export function operatorApi(request: ApiRequest, context: ApiContext): ApiAnswer
   if (!format.ok) return format.error;
   const { type, answer, needs, carried } = operatorCallOf(call.value);
   const { state } = context;
-  const forbidden = answer && needs && rightsProblem(state.flags.acls, request.principal, needs(carried, state));
+  const forbidden = answer && needs && permissionProblem(state.flags.acls, request.principal, needs(carried, state));
   if (forbidden !== undefined) return textReply(403, forbidden);
   return answer ? answer({ type, carried, format: format.value, context }) : operatorEvent(call.value, request);
 }

@@ -1,5 +1,5 @@
 import { forgetAuthentication } from "../authentication/exchanges.ts";
-import { beat, tell } from "../outbox/scheduler-events.ts";
+import { sendHeartbeat, sendEvent } from "../outbox/scheduler-events.ts";
 import type { FrameworkConnection, FrameworkRecord, OpenConnection } from "../state/framework.ts";
 import { clearTimer, type Turn } from "../turn.ts";
 
@@ -18,7 +18,7 @@ export function openConnection(turn: Turn, frameworkId: string, connection: Open
 
 /** Closes a framework's connection, after sending `error` if one is given. The framework's record keeps the old connection. */
 export function closeConnection(turn: Turn, framework: FrameworkRecord, error?: string): void {
-  if (error !== undefined) tell(turn, framework, { type: "ERROR", error: { message: error } });
+  if (error !== undefined) sendEvent(turn, framework, { type: "ERROR", error: { message: error } });
   const { connection } = framework;
   forgetConnection(turn, connection);
   if (connection.kind === "http") turn.effects.push({ kind: "closeStream", streamId: connection.streamId });
@@ -37,5 +37,5 @@ export function forgetConnection(turn: Turn, connection: FrameworkConnection): v
 
 /** The first heartbeat immediately follows SUBSCRIBED. Drivers get no heartbeats, because their link detects disconnects. */
 export function startHeartbeat(turn: Turn, connection: OpenConnection): void {
-  if (connection.kind === "http") beat(turn, connection.streamId);
+  if (connection.kind === "http") sendHeartbeat(turn, connection.streamId);
 }

@@ -7,7 +7,7 @@ import { discardOffer } from "../accounting/offers.ts";
 import { countTerminalTask } from "../accounting/task-counters.ts";
 import { agentsOfFramework, frameworkTasks, tasksOnAgent } from "../accounting/tasks.ts";
 import { clearInverseOfferResponses, rescindFrameworkInverseOffers } from "../offers/inverse-offers.ts";
-import { goOnLater } from "../outbox/job-queue.ts";
+import { enqueueJob } from "../outbox/job-queue.ts";
 import { publishFrameworkRemoved, publishTaskUpdated } from "../outbox/operator-events.ts";
 import { sliceOf } from "../state/flags.ts";
 import { type FrameworkRecord, noConnection } from "../state/framework.ts";
@@ -66,7 +66,7 @@ export function continueRemoval(turn: Turn, rest: JobOf<"removeFramework">): voi
     tasks += killed;
   }
   const next = { ...rest, offerIds: offerIds.slice(maxItems), agentIds: agentIds.slice(agents), unkept };
-  if (next.offerIds.length + next.agentIds.length > 0) return goOnLater(turn, next);
+  if (next.offerIds.length + next.agentIds.length > 0) return enqueueJob(turn, next);
   markUnreachableTasksKilled(turn, frameworkId, unkept);
   allocator.removeFramework(frameworkId);
   state.leavingFrameworks.delete(frameworkId);

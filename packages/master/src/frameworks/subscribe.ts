@@ -2,9 +2,9 @@ import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 import { offersOfFramework } from "../accounting/offers.ts";
 import { forgetDeclineFilters, recoverOffers, rescindOffers } from "../offers/give-back.ts";
 import { rescindFrameworkInverseOffers } from "../offers/inverse-offers.ts";
-import { deliver, heartbeatIntervalMs, tell } from "../outbox/scheduler-events.ts";
-import { registrationRights } from "../permissions/calls.ts";
-import { rightsProblem } from "../permissions/permission.ts";
+import { deliver, heartbeatIntervalMs, sendEvent } from "../outbox/scheduler-events.ts";
+import { frameworkPermissions } from "../permissions/calls.ts";
+import { permissionProblem } from "../permissions/permission.ts";
 import { describeFramework } from "../state/framework-info.ts";
 import { addressOf, driverPid, type FrameworkRecord, newFrameworkMetrics, type OpenConnection } from "../state/framework.ts";
 import { clearTimer, count, log, logPeer, type Turn } from "../turn.ts";
@@ -45,8 +45,8 @@ function subscriptionProblem(
   const { wishes, connection } = subscription;
   if (id !== undefined && completedFrameworks.has(id)) return "Framework has been removed";
   const { principal } = wishes.framework_info;
-  const permissions = registrationRights(wishes.framework_info);
-  const problem = frameworkProblem(flags, wishes) ?? rightsProblem(flags.acls, principal, permissions);
+  const permissions = frameworkPermissions(wishes.framework_info);
+  const problem = frameworkProblem(flags, wishes) ?? permissionProblem(flags.acls, principal, permissions);
   if (problem !== undefined) return problem;
   // A framework may gain a principal, and over HTTP it keeps its principal when it subscribes without one. Otherwise enabling or
   // disabling authentication would lock out running frameworks.
@@ -134,7 +134,7 @@ function start(turn: Turn, framework: FrameworkRecord, connection: OpenConnectio
 
 /** Sends SUBSCRIBED. */
 export function sendSubscribed(turn: Turn, framework: FrameworkRecord): void {
-  tell(turn, framework, {
+  sendEvent(turn, framework, {
     type: "SUBSCRIBED",
     subscribed: {
       framework_id: { value: framework.id },

@@ -1,4 +1,4 @@
-import { goOnLater } from "../outbox/job-queue.ts";
+import { enqueueJob } from "../outbox/job-queue.ts";
 import { sliceOf } from "../state/flags.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { makeOffers } from "./create-offers.ts";
@@ -50,5 +50,5 @@ function runSlice(turn: Turn, batch: boolean): void {
   if (batch && !allocator.isRoundUnderWay) state.batchWaits = false;
   const maxLooks = sliceOf(state.flags, evaluationsPerSlice);
   makeOffers(turn, allocator.allocate({ nowMs, random, scope: batch ? "all" : "urgent", maxLooks }));
-  if (allocator.isRoundUnderWay || state.batchWaits) goOnLater(turn, { kind: "allocate" });
+  if (allocator.isRoundUnderWay || state.batchWaits) enqueueJob(turn, { kind: "allocate" });
 }

@@ -3,7 +3,7 @@ import type { Offer } from "@mesolite/wire";
 import { executorsOnAgent } from "../accounting/executors.ts";
 import { addOffer } from "../accounting/offers.ts";
 import { offerFor } from "../outbox/downgrade.ts";
-import { tell } from "../outbox/scheduler-events.ts";
+import { sendEvent } from "../outbox/scheduler-events.ts";
 import { parsePid } from "../protocol/pid.ts";
 import { advertisedInfo } from "../state/agent-markers.ts";
 import type { AgentRecord } from "../state/agent.ts";
@@ -29,7 +29,7 @@ function sendOffers(turn: Turn, frameworkId: string, offers: readonly Offer[]): 
   if (!framework) return;
   framework.metrics.offersSent += offers.length;
   const shown = offers.map((offer) => offerFor(framework.capabilities, offer));
-  tell(turn, framework, { type: "OFFERS", offers: { offers: shown } });
+  sendEvent(turn, framework, { type: "OFFERS", offers: { offers: shown } });
 }
 
 /** Recovers the resources and returns undefined if the framework is no longer active or the agent is no longer connected. */

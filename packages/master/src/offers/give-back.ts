@@ -1,7 +1,7 @@
 import type { Filters, OfferID } from "@mesolite/wire";
 import { type DeclineFilter, declineFilterOf, discardOffer, isOutstanding, outstandingOffer } from "../accounting/offers.ts";
-import { goOnLater } from "../outbox/job-queue.ts";
-import { tell } from "../outbox/scheduler-events.ts";
+import { enqueueJob } from "../outbox/job-queue.ts";
+import { sendEvent } from "../outbox/scheduler-events.ts";
 import { sliceOf } from "../state/flags.ts";
 import { addressOf, type FrameworkRecord } from "../state/framework.ts";
 import type { OfferRecord, ReturningOffer } from "../state/offer.ts";
@@ -53,7 +53,7 @@ export function rescindOffer(turn: Turn, offer: OfferRecord, filter?: DeclineFil
   const framework = turn.state.frameworks.get(offer.frameworkId);
   if (!framework) return;
   framework.metrics.offersRescinded++;
-  tell(turn, framework, { type: "RESCIND", rescind: { offer_id: { value: offer.id } } });
+  sendEvent(turn, framework, { type: "RESCIND", rescind: { offer_id: { value: offer.id } } });
 }
 
 function enqueue(turn: Turn, offers: readonly OfferRecord[], howOf: (offer: OfferRecord) => ReturningOffer): void {
@@ -66,7 +66,7 @@ function enqueue(turn: Turn, offers: readonly OfferRecord[], howOf: (offer: Offe
 export function continueOfferRecovery(turn: Turn): void {
   let left = sliceOf(turn.state.flags, sliceSize);
   for (const [id, how] of turn.state.returningOffers) {
-    if (left-- === 0) return goOnLater(turn, { kind: "giveBack" });
+    if (left-- === 0) return enqueueJob(turn, { kind: "giveBack" });
     const offer = turn.state.offers.get(id);
     if (offer) finish(turn, offer, how);
   }
@@ -76,7 +76,7 @@ function finish(turn: Turn, offer: OfferRecord, { filter, toldOn }: ReturningOff
   discardOffer(turn, offer, filter);
   const framework = turn.state.frameworks.get(offer.frameworkId);
   if (!framework || toldOn === undefined || addressOf(framework.connection) !== toldOn) return;
-  tell(turn, framework, { type: "RESCIND", rescind: { offer_id: { value: offer.id } } });
+  sendEvent(turn, framework, { type: "RESCIND", rescind: { offer_id: { value: offer.id } } });
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { allocator, Filters, InverseOffer, OfferID } from "@mesolite/wire";
 import { offersOnAgent } from "../accounting/offers.ts";
-import { goOnLater } from "../outbox/job-queue.ts";
-import { tell } from "../outbox/scheduler-events.ts";
+import { enqueueJob } from "../outbox/job-queue.ts";
+import { sendEvent } from "../outbox/scheduler-events.ts";
 import { type AgentRecord, isActive } from "../state/agent.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
@@ -45,8 +45,8 @@ export function continueInverseOffers(turn: Turn, { agentIds }: JobOf<"askAboutM
     }
   }
   for (const [framework, inverse_offers] of made)
-    tell(turn, framework, { type: "INVERSE_OFFERS", inverse_offers: { inverse_offers } });
-  if (agentIds.length > maxAgents) goOnLater(turn, { kind: "askAboutMaintenance", agentIds: agentIds.slice(maxAgents) });
+    sendEvent(turn, framework, { type: "INVERSE_OFFERS", inverse_offers: { inverse_offers } });
+  if (agentIds.length > maxAgents) enqueueJob(turn, { kind: "askAboutMaintenance", agentIds: agentIds.slice(maxAgents) });
 }
 
 /** Returns the frameworks with tasks, executors or offers on the agent. */
@@ -156,7 +156,7 @@ export function clearInverseOfferResponses({ state }: Turn, frameworkId: string)
 function rescind(turn: Turn, { id, framework_id }: InverseOffer): void {
   turn.state.inverseOffers.delete(id.value);
   const framework = turn.state.frameworks.get(framework_id.value);
-  if (framework) tell(turn, framework, { type: "RESCIND_INVERSE_OFFER", rescind_inverse_offer: { inverse_offer_id: id } });
+  if (framework) sendEvent(turn, framework, { type: "RESCIND_INVERSE_OFFER", rescind_inverse_offer: { inverse_offer_id: id } });
 }
 
 function setInverseOfferState({ state }: Turn, agentId: string, frameworkId: string, entry: InverseAsk): void {

@@ -1,7 +1,7 @@
 import type { OperationState, OperationStatus, scheduler } from "@mesolite/wire";
 import { operationsOf } from "../accounting/operations.ts";
-import { goOnLater } from "../outbox/job-queue.ts";
-import { tell } from "../outbox/scheduler-events.ts";
+import { enqueueJob } from "../outbox/job-queue.ts";
+import { sendEvent } from "../outbox/scheduler-events.ts";
 import { mayBeMigrating } from "../registry/migration-window.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
@@ -29,7 +29,7 @@ export function reconcileOperations(turn: Turn, framework: FrameworkRecord, call
   }
   const all = asked.length > 0 ? asked : [...statusesOf(turn, frameworkId).values()].map(queryOf);
   const job = { kind: "reconcileOperations", frameworkId, asked: [...waiting, ...all] } as const;
-  if (inProgress) goOnLater(turn, job);
+  if (inProgress) enqueueJob(turn, job);
   else continueOperationReconciliation(turn, job);
 }
 
@@ -45,9 +45,9 @@ export function continueOperationReconciliation(turn: Turn, { frameworkId, asked
   const maxItems = sliceOf(turn.state.flags, sliceSize);
   for (const query of asked.slice(0, maxItems)) {
     const status = statuses.get(query.operation_id.value) ?? unknownOperationStatus(turn, frameworkId, query);
-    tell(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
+    sendEvent(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
   }
-  if (asked.length > maxItems) goOnLater(turn, { kind, frameworkId, asked: asked.slice(maxItems) });
+  if (asked.length > maxItems) enqueueJob(turn, { kind, frameworkId, asked: asked.slice(maxItems) });
 }
 
 /**

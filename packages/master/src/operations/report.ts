@@ -3,7 +3,7 @@ import { checkpointedOf, convertResources, operationConversion, type Resources, 
 import { type internal, isOperationOver, type Operation } from "@mesolite/wire";
 import { countTerminalOperation, operationsOn, putOperation, removeOperation } from "../accounting/operations.ts";
 import type { AgentDescription } from "../agents/describe.ts";
-import { tell } from "../outbox/scheduler-events.ts";
+import { sendEvent } from "../outbox/scheduler-events.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import { log, send, type Turn } from "../turn.ts";
 import { sendOperation } from "./begin.ts";
@@ -90,7 +90,7 @@ function dropOperation(turn: Turn, operation: Operation): void {
   const framework = turn.state.frameworks.get(framework_id?.value ?? "");
   if (!framework || !info.id) return;
   const status = { operation_id: info.id, state: "OPERATION_DROPPED", message, agent_id } as const;
-  tell(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
+  sendEvent(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
 }
 
 /**

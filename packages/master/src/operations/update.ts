@@ -3,7 +3,7 @@ import { type internal, isOperationOver, type Operation, type OperationStatus } 
 import { countTerminalOperation, operationsOn, putOperation, removeOperation } from "../accounting/operations.ts";
 import { requestReregistration } from "../agents/ping.ts";
 import { confirmVolumeSupport, isProbeResponse } from "../agents/volume-probe.ts";
-import { tell } from "../outbox/scheduler-events.ts";
+import { sendEvent } from "../outbox/scheduler-events.ts";
 import { count, log, send, type Turn } from "../turn.ts";
 
 /**
@@ -94,7 +94,7 @@ function isAwaited({ state, nowMs }: Turn, { info, framework_id, agent_id }: Ope
 
 function forwardStatus(turn: Turn, frameworkId: string | undefined, status: OperationStatus): void {
   const framework = turn.state.frameworks.get(frameworkId ?? "");
-  if (framework) tell(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
+  if (framework) sendEvent(turn, framework, { type: "UPDATE_OPERATION_STATUS", update_operation_status: { status } });
 }
 
 export function acknowledge(

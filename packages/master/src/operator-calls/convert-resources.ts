@@ -6,8 +6,8 @@ import { create, destroy, resizeVolume } from "../accept/operations/volumes.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
 import { rescindOffer } from "../offers/give-back.ts";
 import { convertAgent, conversionProblem } from "../operations/convert.ts";
-import { operationRights } from "../permissions/operations.ts";
-import type { Right } from "../permissions/permission.ts";
+import { operationPermissions } from "../permissions/operations.ts";
+import type { Permission } from "../permissions/permission.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { Turn } from "../turn.ts";
@@ -47,7 +47,7 @@ export const shrinkVolume = converting(
 
 /** The fields of a call's table entry that are derived from its operation. */
 interface Converting<Call> {
-  readonly needs: (call: Call, state: MasterState) => readonly Right[];
+  readonly needs: (call: Call, state: MasterState) => readonly Permission[];
   readonly perform: (turn: Turn, call: Call, principal: string | undefined) => OperatorResponse;
 }
 
@@ -56,7 +56,8 @@ function converting<Call extends { readonly agent_id?: AgentID | undefined }>(
   convert: Convert,
 ): Converting<Call> {
   return {
-    needs: (call, { agents }) => operationRights(completeOperation(operationOf(call)), agents.get(call.agent_id?.value ?? "")),
+    needs: (call, { agents }) =>
+      operationPermissions(completeOperation(operationOf(call)), agents.get(call.agent_id?.value ?? "")),
     perform: (turn, call, principal) => {
       const convertAs: ConvertAs = (agent, operation) => convert(agent, operation, { principal, mayShare: true });
       return convertFree(turn, call.agent_id?.value ?? "", completeOperation(operationOf(call)), convertAs);

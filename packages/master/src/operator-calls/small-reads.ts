@@ -14,11 +14,11 @@ import { type ReadRequest, respond } from "./call.ts";
 type Response = Omit<master.Response, "type">;
 type ReadType = Extract<master.Call_Type, master.Response_Type>;
 
-/** A read whose answer is small: made whole and encoded at once. */
-function small(make: (context: ApiContext) => Response): (asked: ReadRequest<ReadType>) => HttpReply {
-  return (asked) => {
-    const response = { type: asked.type, ...make(asked.context) };
-    return respond(asked, asked.format === "json" ? master.Response.toJsonText(response) : master.Response.encode(response));
+/** Defines a read with a small response, which is built and encoded in one piece. */
+function small(make: (context: ApiContext) => Response): (request: ReadRequest<ReadType>) => HttpReply {
+  return (request) => {
+    const response = { type: request.type, ...make(request.context) };
+    return respond(request, request.format === "json" ? master.Response.toJsonText(response) : master.Response.encode(response));
   };
 }
 
@@ -49,32 +49,32 @@ function versionInfo(build: BuildInfo): master.Response_GetVersion["version_info
   };
 }
 
-/** Without any weight the original leaves the member out, unlike in its other answers. */
+/** Mesos omits this field when there are no weights, unlike in its other responses. */
 function weightsResponse(infos: readonly WeightInfo[]): Response {
   return infos.length === 0 ? {} : { get_weights: { weight_infos: infos } };
 }
 
 const { Response_GetOperations } = master;
 
-/** GET_OPERATIONS: what agents have been told, until it is acknowledged how it ended. */
-export function getOperations(asked: ReadRequest<"GET_OPERATIONS">): HttpReply {
-  const { state, viewer } = asked.context;
-  const isSeen = (operation: Operation): boolean =>
+/** GET_OPERATIONS: lists the operations sent to agents whose terminal status has not been acknowledged yet. */
+export function getOperations(request: ReadRequest<"GET_OPERATIONS">): HttpReply {
+  const { state, viewer } = request.context;
+  const isVisible = (operation: Operation): boolean =>
     seesFrameworkId(viewer, state, operation.framework_id?.value ?? "") && seesOperation(viewer, operation.info);
-  const operations = [...state.operations.values()].flatMap((ofAgent) => [...ofAgent.values()]).filter(isSeen);
-  if (operations.length === 0) return smallReads.getNoOperations(asked); // The original leaves an empty list out here.
+  const operations = [...state.operations.values()].flatMap((ofAgent) => [...ofAgent.values()]).filter(isVisible);
+  if (operations.length === 0) return smallReads.getNoOperations(request); // Mesos omits the empty list here.
   const members = [records(Response_GetOperations, "operations", operations, Operation, (operation) => operation)];
-  return respond(asked, listingBody(asked.type, { kind: "message", field: "get_operations", members }, asked.format));
+  return respond(request, listingBody(request.type, { kind: "message", field: "get_operations", members }, request.format));
 }
 
-/** GET_ROLES: a small answer, but every agent has to be looked at for it. */
-export function getRoles(asked: ReadRequest<"GET_ROLES">): HttpReply {
-  const usages = roleUsages(asked.context.state, asked.context.viewer);
+/** GET_ROLES: the response is small, but computing it scans every agent. */
+export function getRoles(request: ReadRequest<"GET_ROLES">): HttpReply {
+  const usages = roleUsages(request.context.state, request.context.viewer);
   const body =
-    asked.format === "json"
+    request.format === "json"
       ? encoded(usages, "", master.Response.toJsonText)
       : encoded(usages, new Uint8Array(0), master.Response.encode);
-  return respond(asked, body);
+  return respond(request, body);
 }
 
 function* encoded<B>(
@@ -98,14 +98,14 @@ function roleMessage(usage: RoleUsage): Role {
   };
 }
 
-/** GET_METRICS: all of them, a batch at a time. */
-export function getMetrics(asked: ReadRequest<"GET_METRICS">): HttpReply {
-  const batches = metricBatches(asked.context);
+/** GET_METRICS: streams all metrics in batches. */
+export function getMetrics(request: ReadRequest<"GET_METRICS">): HttpReply {
+  const batches = metricBatches(request.context);
   const records: Records = {
     *texts() {
       let separator = "[";
       for (const batch of batches) {
-        if (batch.length === 0) yield ""; // Hands the pause on.
+        if (batch.length === 0) yield ""; // An empty chunk lets other work run.
         for (const [name, value] of batch) {
           yield separator + Metric.toJsonText({ name, value });
           separator = ",";
@@ -119,5 +119,5 @@ export function getMetrics(asked: ReadRequest<"GET_METRICS">): HttpReply {
     },
   };
   const members = [{ kind: "records", field: "metrics", records }] as const;
-  return respond(asked, listingBody(asked.type, { kind: "message", field: "get_metrics", members }, asked.format));
+  return respond(request, listingBody(request.type, { kind: "message", field: "get_metrics", members }, request.format));
 }

@@ -2,8 +2,8 @@ import { notImplemented } from "@mesolite/http-api";
 import { validateResources } from "@mesolite/resources";
 import type { master } from "@mesolite/wire";
 import type { OperatorCalled } from "../events.ts";
-import { drainRights, quotaRights, teardownRights, weightRights, whole } from "../permissions/calls.ts";
-import { type Right, rightsProblem } from "../permissions/permission.ts";
+import { drainPermissions, quotaPermissions, teardownPermissions, weightPermissions, requires } from "../permissions/calls.ts";
+import { type Permission, permissionProblem } from "../permissions/permission.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { reply, type Turn } from "../turn.ts";
 import type { ApiAnswer } from "../views/api-response.ts";
@@ -29,38 +29,38 @@ import { updateWeights } from "./update-weights.ts";
 
 export type CallType = NonNullable<master.Call["type"]>;
 
-/** What a call of type T carries: the member of its name. Undefined for one that is only a type. */
-type Carried<T extends CallType> = Lowercase<T> extends keyof master.Call ? NonNullable<master.Call[Lowercase<T>]> : undefined;
+/** The payload of a call of type T, which is the field named after the type. Undefined for a call without a payload. */
+type Payload<T extends CallType> = Lowercase<T> extends keyof master.Call ? NonNullable<master.Call[Lowercase<T>]> : undefined;
 
-/** One call of the operator API: a read has `answer`, a write `perform`; one with neither is answered 501 until it has. */
+/** One call of the operator API. A read has `answer` and a write has `perform`. A call with neither returns 501. */
 type OperatorCall<T extends CallType> = (Lowercase<T> extends keyof master.Call
-  ? { /** The field that must be there. */ readonly member: Lowercase<T> }
+  ? { /** The required payload field. */ readonly member: Lowercase<T> }
   : { readonly member?: undefined }) & {
-  /** What is wrong with the call whatever the master's state, or undefined. Required fields are the codec's concern. */
-  readonly check?: (carried: Carried<T>) => string | undefined;
+  /** Returns an error if the call is invalid regardless of the master's state. The codec checks required fields. */
+  readonly check?: (carried: Payload<T>) => string | undefined;
 } & (
     | {
-        /** Answers from the state of the moment, outside of the core's steps. */
-        readonly answer?: (asked: ReadRequest<T, Carried<T>>) => ApiAnswer;
-        readonly needs?: Needs<T>;
+        /** Serves a read from the current state, outside the core's steps. */
+        readonly answer?: (request: ReadRequest<T, Payload<T>>) => ApiAnswer;
+        readonly needs?: RequiredPermissions<T>;
       }
     | {
-        /** Does it within a step of the core. */
-        readonly perform: (turn: Turn, carried: Carried<T>, principal: string | undefined) => OperatorResponse;
-        readonly needs: Needs<T>;
+        /** Performs a write within a step of the core. */
+        readonly perform: (turn: Turn, carried: Payload<T>, principal: string | undefined) => OperatorResponse;
+        readonly needs: RequiredPermissions<T>;
       }
   );
 
-/** What whoever calls must be allowed. */
-type Needs<T extends CallType> = (carried: Carried<T>, state: MasterState) => readonly Right[];
+/** Returns the permissions that the caller needs. */
+type RequiredPermissions<T extends CallType> = (carried: Payload<T>, state: MasterState) => readonly Permission[];
 
-/** Every call of the operator API. The API and the core both read it: a new call is a file and a row. */
+/** The table of all operator API calls, shared by the API and the core. To add a call, add a file and an entry here. */
 const operatorCalls: { readonly [T in CallType]: OperatorCall<T> } = {
   UNKNOWN: { answer: notImplemented },
   SUBSCRIBE: { answer: subscribeToEvents },
 
   GET_HEALTH: { answer: smallReads.getHealth },
-  GET_FLAGS: { needs: whole("view_flags"), answer: smallReads.getFlags },
+  GET_FLAGS: { needs: requires("view_flags"), answer: smallReads.getFlags },
   GET_VERSION: { answer: smallReads.getVersion },
   GET_LOGGING_LEVEL: { answer: smallReads.getLoggingLevel },
   GET_OPERATIONS: { answer: getOperations },
@@ -77,32 +77,32 @@ const operatorCalls: { readonly [T in CallType]: OperatorCall<T> } = {
   GET_ROLES: { answer: getRoles },
   GET_METRICS: { member: "get_metrics", answer: getMetrics },
 
-  SET_LOGGING_LEVEL: { member: "set_logging_level", needs: whole("set_log_level"), answer: setLoggingLevel },
-  // There is one file, the log.
-  LIST_FILES: { member: "list_files", needs: whole("access_mesos_logs"), answer: listFiles },
-  READ_FILE: { member: "read_file", needs: whole("access_mesos_logs"), answer: readFile },
+  SET_LOGGING_LEVEL: { member: "set_logging_level", needs: requires("set_log_level"), answer: setLoggingLevel },
+  // The log is the only file.
+  LIST_FILES: { member: "list_files", needs: requires("access_mesos_logs"), answer: listFiles },
+  READ_FILE: { member: "read_file", needs: requires("access_mesos_logs"), answer: readFile },
 
-  UPDATE_WEIGHTS: { member: "update_weights", needs: weightRights, perform: updateWeights },
+  UPDATE_WEIGHTS: { member: "update_weights", needs: weightPermissions, perform: updateWeights },
   UPDATE_QUOTA: {
     member: "update_quota",
-    needs: ({ quota_configs = [] }) => quotaRights(quota_configs.map(({ role }) => role)),
+    needs: ({ quota_configs = [] }) => quotaPermissions(quota_configs.map(({ role }) => role)),
     perform: updateQuota,
   },
-  DEACTIVATE_AGENT: { member: "deactivate_agent", needs: whole("deactivate_agents"), perform: deactivateAgent },
-  REACTIVATE_AGENT: { member: "reactivate_agent", needs: whole("reactivate_agents"), perform: reactivateAgent },
-  DRAIN_AGENT: { member: "drain_agent", check: drainProblem, needs: drainRights, perform: drainAgent },
-  MARK_AGENT_GONE: { member: "mark_agent_gone", needs: whole("mark_agents_gone"), perform: markAgentGone },
+  DEACTIVATE_AGENT: { member: "deactivate_agent", needs: requires("deactivate_agents"), perform: deactivateAgent },
+  REACTIVATE_AGENT: { member: "reactivate_agent", needs: requires("reactivate_agents"), perform: reactivateAgent },
+  DRAIN_AGENT: { member: "drain_agent", check: drainProblem, needs: drainPermissions, perform: drainAgent },
+  MARK_AGENT_GONE: { member: "mark_agent_gone", needs: requires("mark_agents_gone"), perform: markAgentGone },
   UPDATE_MAINTENANCE_SCHEDULE: {
     member: "update_maintenance_schedule",
-    needs: whole("update_maintenance_schedules"),
+    needs: requires("update_maintenance_schedules"),
     perform: updateMaintenanceSchedule,
   },
-  START_MAINTENANCE: { member: "start_maintenance", needs: whole("start_maintenances"), perform: startMaintenance },
-  STOP_MAINTENANCE: { member: "stop_maintenance", needs: whole("stop_maintenances"), perform: stopMaintenance },
-  TEARDOWN: { member: "teardown", needs: teardownRights, perform: tearDown },
+  START_MAINTENANCE: { member: "start_maintenance", needs: requires("start_maintenances"), perform: startMaintenance },
+  STOP_MAINTENANCE: { member: "stop_maintenance", needs: requires("stop_maintenances"), perform: stopMaintenance },
+  TEARDOWN: { member: "teardown", needs: teardownPermissions, perform: tearDown },
 
-  SET_QUOTA: { member: "set_quota", needs: ({ quota_request: { role } }) => quotaRights([role]), perform: setQuota },
-  REMOVE_QUOTA: { member: "remove_quota", needs: ({ role }) => quotaRights([role]), perform: removeQuota },
+  SET_QUOTA: { member: "set_quota", needs: ({ quota_request: { role } }) => quotaPermissions([role]), perform: setQuota },
+  REMOVE_QUOTA: { member: "remove_quota", needs: ({ role }) => quotaPermissions([role]), perform: removeQuota },
   RESERVE_RESOURCES: {
     member: "reserve_resources",
     check: ({ resources, source }) => validateResources([...(resources ?? []), ...(source ?? [])]),
@@ -119,23 +119,23 @@ const operatorCalls: { readonly [T in CallType]: OperatorCall<T> } = {
   SHRINK_VOLUME: { member: "shrink_volume", check: agentProblem, ...shrinkVolume },
 };
 
-/** A row for whoever has any call: `carried` is what `member` names. */
+/** A table entry with its payload type erased. `carried` is the value of the field that `member` names. */
 interface AnyOperatorCall {
   readonly member?: keyof master.Call;
   readonly check?: (carried: unknown) => string | undefined;
-  readonly answer?: (asked: ReadRequest) => ApiAnswer;
-  readonly needs?: (carried: unknown, state: MasterState) => readonly Right[];
+  readonly answer?: (request: ReadRequest) => ApiAnswer;
+  readonly needs?: (carried: unknown, state: MasterState) => readonly Permission[];
   readonly perform?: (turn: Turn, carried: unknown, principal: string | undefined) => OperatorResponse;
 }
 
-/** The row of a call, and what the call carries for it. */
+/** Returns a call's table entry together with its payload. */
 export function operatorCallOf(call: master.Call): AnyOperatorCall & { readonly type: CallType; readonly carried: unknown } {
   const type = call.type ?? "UNKNOWN";
   const row = operatorCalls[type] as AnyOperatorCall;
   return { ...row, type, carried: row.member && call[row.member] };
 }
 
-/** What is wrong with a call whatever the master's state, or undefined. */
+/** Returns an error if the call is invalid regardless of the master's state. */
 export function operatorCallProblem(call: master.Call): string | undefined {
   if (call.type === undefined) return "Expecting 'type' to be present";
   const { member, check, carried } = operatorCallOf(call);
@@ -149,14 +149,14 @@ function agentProblem({ agent_id }: { readonly agent_id?: unknown }): string | u
     : undefined;
 }
 
-/** The core's door of the operator API: does a write, and answers it. */
+/** The core's entry point for the operator API: performs a write and replies. */
 export function handleOperatorCall(turn: Turn, { requestId, call, principal }: OperatorCalled): void {
   const problem = operatorCallProblem(call);
   if (problem !== undefined) return reply(turn, requestId, 400, `Failed to validate master::Call: ${problem}`);
   const { type, needs, perform, carried } = operatorCallOf(call);
   if (!perform) return reply(turn, requestId, 501, `${type} is not supported by this version of Mesolite`);
   const { state } = turn;
-  const forbidden = rightsProblem(state.flags.acls, principal, needs?.(carried, state) ?? []);
+  const forbidden = permissionProblem(state.flags.acls, principal, needs?.(carried, state) ?? []);
   if (forbidden !== undefined) return reply(turn, requestId, 403, `${type}: ${forbidden}`);
   const answer = perform(turn, carried, principal);
   reply(turn, requestId, answer.status, "sentence" in answer ? answer.sentence : undefined);

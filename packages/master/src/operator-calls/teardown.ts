@@ -1,16 +1,16 @@
 import type { master } from "@mesolite/wire";
 import { removeFramework } from "../frameworks/remove.ts";
-import { tell } from "../outbox/scheduler-events.ts";
+import { sendEvent } from "../outbox/scheduler-events.ts";
 import type { Turn } from "../turn.ts";
 import type { OperatorResponse } from "./call.ts";
 
-/** TEARDOWN: ends a framework with all its tasks. */
+/** TEARDOWN: removes a framework and kills all its tasks. */
 export function tearDown(turn: Turn, { framework_id }: master.Call_Teardown): OperatorResponse {
   const framework = turn.state.frameworks.get(framework_id.value);
   if (!framework) return { status: 400, sentence: "No framework found with specified ID" };
-  // A stream ends with its framework; a driver would wait for offers for ever.
+  // An HTTP stream is closed with its framework, but a driver would wait for offers forever without this error.
   const error = { message: "Framework has been removed" };
-  if (framework.connection.kind === "driver") tell(turn, framework, { type: "ERROR", error });
+  if (framework.connection.kind === "driver") sendEvent(turn, framework, { type: "ERROR", error });
   removeFramework(turn, framework, "an operator requested its teardown");
   return { status: 200 };
 }

@@ -10,12 +10,12 @@ import type { OfferRecord } from "../state/offer.ts";
 import { log, persist, type Turn } from "../turn.ts";
 import type { OperatorResponse } from "./call.ts";
 
-/** Mesolite's own bound: as many agents as the largest clusters have. More would hold everybody else up. */
-const mostMachines = 10_000;
+/** A limit specific to Mesolite: the number of agents in the largest clusters. A larger schedule would block the master. */
+const maxMachines = 10_000;
 
 /**
- * UPDATE_MAINTENANCE_SCHEDULE: takes the place of the schedule before. From now on offers of these machines say when they will be away, and
- * frameworks that hold something there are asked to give it back in time.
+ * UPDATE_MAINTENANCE_SCHEDULE: replaces the schedule. Offers for these machines then carry their unavailability, and frameworks
+ * with resources on them get inverse offers.
  */
 export function updateMaintenanceSchedule(turn: Turn, { schedule }: master.Call_UpdateMaintenanceSchedule): OperatorResponse {
   const { machines } = turn.state;
@@ -39,7 +39,7 @@ function recordsOf({ windows = [] }: maintenance.Schedule, known: ReadonlyMap<st
   );
 }
 
-/** What is the same is not written again. */
+/** Returns the registry writes for the new schedule, skipping unchanged machines. */
 function changes(before: readonly MachineRecord[], after: readonly MachineRecord[]): ReturnType<typeof putMachine>[] {
   const old = new Map(before.map((machine) => [keys.machine(machine), machine]));
   const puts = after.flatMap((machine) => {
@@ -63,7 +63,7 @@ function isSameTime(left: Unavailability | undefined, right: Unavailability | un
   return left?.start.nanoseconds === right?.start.nanoseconds && left?.duration?.nanoseconds === right?.duration?.nanoseconds;
 }
 
-/** Offers that say something else now are taken back, and frameworks asked anew. */
+/** Updates each agent's unavailability. Outdated offers and inverse offers are rescinded so that they are made again. */
 function renewUnavailability(turn: Turn): void {
   const outdated: OfferRecord[] = [];
   for (const agent of [...turn.state.agents.values()]) {
@@ -76,7 +76,7 @@ function renewUnavailability(turn: Turn): void {
   rescindOffers(turn, outdated);
 }
 
-/** What is wrong with a schedule, in the original's words; undefined: it can be had. */
+/** Returns an error if the schedule is invalid. The wording matches Mesos. */
 function scheduleProblem(
   { windows = [] }: maintenance.Schedule,
   machines: ReadonlyMap<string, MachineRecord>,
@@ -86,7 +86,7 @@ function scheduleProblem(
     if ((unavailability.duration?.nanoseconds ?? 0) < 0) return "Unavailability 'duration' is negative";
   }
   const ids = windows.flatMap(({ machine_ids = [] }) => machine_ids);
-  if (ids.length > mostMachines) return `The schedule has ${ids.length} machines, more than the limit of ${mostMachines}`;
+  if (ids.length > maxMachines) return `The schedule has ${ids.length} machines, more than the limit of ${maxMachines}`;
   const problem = ids.length === 0 ? undefined : machinesProblem(ids);
   if (problem !== undefined) return problem;
   const scheduled = new Set(ids.map(machineKey));
@@ -94,7 +94,7 @@ function scheduleProblem(
   return missing && `${nameOf(missing[1].id)} is deactivated and cannot be removed from the schedule`;
 }
 
-/** What is wrong with a list of machines whatever the schedule, or undefined. */
+/** Returns an error if the list of machines is invalid regardless of the schedule. */
 export function machinesProblem(ids: readonly MachineID[]): string | undefined {
   if (ids.length === 0) return "List of machines is empty";
   const seen = new Set<string>();

@@ -14,7 +14,7 @@ import { log, persist, type Turn } from "../turn.ts";
 import type { OperatorResponse } from "./call.ts";
 import { consumedBy, guaranteesOf, limitsOf, rescindForQuota } from "./rescind-for-quota.ts";
 
-/** UPDATE_QUOTA: all or nothing. A config without guarantees and limits removes the role's quota. */
+/** UPDATE_QUOTA: applies all configs atomically. A config without guarantees and limits removes the role's quota. */
 export function updateQuota(turn: Turn, call: master.Call_UpdateQuota): OperatorResponse {
   const { quota_configs: configs = [], force = false } = call;
   const problem = configsProblem(configs, turn.state.flags.roles);
@@ -30,7 +30,7 @@ export function updateQuota(turn: Turn, call: master.Call_UpdateQuota): Operator
   return { status: 200 };
 }
 
-/** Stores configs that are known to be right, and lets them count. */
+/** Stores and applies configs that have already been validated. */
 export function applyQuota(turn: Turn, configs: readonly quota.QuotaConfig[]): void {
   persist(turn, ...configs.map((config) => (isDefault(config) ? erase(keys.quota(config.role)) : putQuota(config))));
   for (const config of configs) apply(turn, config);
@@ -45,17 +45,17 @@ function apply(turn: Turn, config: quota.QuotaConfig): void {
   log(turn, "info", `Quota of role '${config.role}' ${kept ? "updated" : "removed"} by an operator`);
 }
 
-/** A config in the allocator's form. */
+/** Converts a config to the allocator's format. */
 export function allocatorQuota(config: quota.QuotaConfig): Quota {
   return { guarantees: guaranteesOf(config), limits: limitsOf(config) };
 }
 
-/** A guarantee of 0 is none; a limit of 0 is one. */
+/** A guarantee of 0 is the same as no guarantee, but a limit of 0 is a real limit. */
 function isDefault(config: quota.QuotaConfig): boolean {
   return guaranteesOf(config).size === 0 && limitsOf(config).size === 0;
 }
 
-/** What is wrong with the configs of one UPDATE_QUOTA whatever the cluster has, or undefined. */
+/** Returns an error if the configs of an UPDATE_QUOTA are invalid regardless of the cluster's resources. */
 export function configsProblem(
   configs: readonly quota.QuotaConfig[],
   accepted: readonly string[] | undefined,
@@ -73,29 +73,29 @@ export function configsProblem(
 function quotaRoleProblem(role: string, accepted: readonly string[] | undefined): string | undefined {
   const problem = validateRole(role);
   if (problem !== undefined) return `Invalid quota: ${problem}`;
-  // The headroom would count its guarantee beside its parent's. Mesos refuses it too.
+  // Headroom would count a nested guarantee in addition to its parent's. Mesos rejects it too.
   if (role.includes("/")) return `Invalid quota: role '${role}' is nested, and only top-level roles can have a quota`;
   if (mayHaveRole(accepted, role)) return undefined;
   return `Invalid quota: role '${role}' is not in the list of --roles that this master accepts`;
 }
 
-/** Mesos's bounds: an exabyte, counted in MiB, and of everything else a trillion. */
-const mostMiB = 1024 ** 4;
-const mostOfOthers = 1e12;
+/** The limits in Mesos: one exabyte (in MiB) for memory and disk, and one trillion for other resources. */
+const maxMiB = 1024 ** 4;
+const maxOtherAmount = 1e12;
 
 function amountsProblem(config: quota.QuotaConfig): string | undefined {
   const { role, guarantees = {}, limits = {} } = config;
   for (const [name, { value }] of [...Object.entries(guarantees), ...Object.entries(limits)]) {
-    const most = name === "mem" || name === "disk" ? mostMiB : mostOfOthers;
-    if (!(value >= 0 && value <= most)) {
-      return `Invalid quota for role '${role}': ${name} is ${value}, expected a number from 0 to ${most}`;
+    const max = name === "mem" || name === "disk" ? maxMiB : maxOtherAmount;
+    if (!(value >= 0 && value <= max)) {
+      return `Invalid quota for role '${role}': ${name} is ${value}, expected a number from 0 to ${max}`;
     }
   }
   if (withinLimits(guaranteesOf(config), limitsOf(config))) return undefined;
   return `Invalid quota for role '${role}': its guarantees exceed its limits`;
 }
 
-/** A limit below what the role consumes cannot be kept. Clients of Mesos look for the two amounts in this sentence. */
+/** Rejects a limit below the role's current consumption. Mesos clients match on the two amounts in this message. */
 function lowLimitsProblem(turn: Turn, configs: readonly quota.QuotaConfig[]): string | undefined {
   for (const config of configs) {
     const limits = limitsOf(config);
@@ -110,13 +110,13 @@ function lowLimitsProblem(turn: Turn, configs: readonly quota.QuotaConfig[]): st
   return undefined;
 }
 
-/** Guarantees beyond what all agents together have cannot be kept. What may be revoked guarantees nothing. */
+/** Rejects guarantees that exceed the cluster's total non-revocable resources. */
 export function overcommitProblem(capacity: Quantities, quotas: ReadonlyMap<string, quota.QuotaConfig>): string | undefined {
-  let promised: Quantities = new Map();
-  for (const config of quotas.values()) promised = addQuantities(promised, guaranteesOf(config));
-  if (quantitiesContain(capacity, promised)) return undefined;
+  let guaranteed: Quantities = new Map();
+  for (const config of quotas.values()) guaranteed = addQuantities(guaranteed, guaranteesOf(config));
+  if (quantitiesContain(capacity, guaranteed)) return undefined;
   return (
-    `Invalid quota: the total guarantees of all roles, '${textOf(promised)}', exceed the cluster's capacity, ` +
+    `Invalid quota: the total guarantees of all roles, '${textOf(guaranteed)}', exceed the cluster's capacity, ` +
     `'${textOf(capacity)}' (use 'force' to override this check)`
   );
 }

@@ -6,7 +6,7 @@ import { mayHaveRole } from "../state/flags.ts";
 import { log, persist, type Turn } from "../turn.ts";
 import type { OperatorResponse } from "./call.ts";
 
-/** UPDATE_WEIGHTS: all or nothing. Offers made under the old weights of a role that has frameworks are taken back. */
+/** UPDATE_WEIGHTS: applies all weights atomically. If one of the roles has frameworks, all outstanding offers are rescinded. */
 export function updateWeights(turn: Turn, { weight_infos: infos = [] }: master.Call_UpdateWeights): OperatorResponse {
   for (const { role = "", weight } of infos) {
     const problem = validateRole(role);

@@ -2,7 +2,9 @@ import { toPreRefinement } from "@mesolite/resources";
 import type { Offer, Resource, TaskInfo } from "@mesolite/wire";
 import type { AgentRecord } from "../state/agent.ts";
 
-/** A task in the form that the agent understands: old agents know neither allocation roles nor refined reservations. */
+/**
+ * Converts a task to the format that the agent supports. Old agents support neither allocation roles nor refined reservations.
+ */
 export function taskForAgent(agent: Pick<AgentRecord, "capabilities">, task: TaskInfo): TaskInfo {
   if (agent.capabilities.has("MULTI_ROLE") && agent.capabilities.has("RESERVATION_REFINEMENT")) return task;
   const resources = resourcesFor(agent.capabilities, task.resources ?? []);
@@ -11,14 +13,17 @@ export function taskForAgent(agent: Pick<AgentRecord, "capabilities">, task: Tas
   return { ...task, resources, executor: { ...executor, resources: resourcesFor(agent.capabilities, executor.resources ?? []) } };
 }
 
-/** Resources as a peer without MULTI_ROLE or RESERVATION_REFINEMENT knows them. Refined reservations never reach the latter. */
+/**
+ * Converts resources for a peer without MULTI_ROLE or RESERVATION_REFINEMENT. Refined reservations are never sent to a peer
+ * without the latter.
+ */
 function resourcesFor(capabilities: ReadonlySet<string>, resources: readonly Resource[]): readonly Resource[] {
   const withRoles = capabilities.has("MULTI_ROLE") ? resources : withoutAllocation(resources);
   if (capabilities.has("RESERVATION_REFINEMENT")) return withRoles;
   return toPreRefinement(withRoles) ?? withRoles;
 }
 
-/** The offer as its framework is shown it. */
+/** Converts an offer to the format that its framework supports. */
 export function offerFor(capabilities: ReadonlySet<string>, offer: Offer): Offer {
   const shown = { ...offer, resources: resourcesFor(capabilities, offer.resources ?? []) };
   if (capabilities.has("MULTI_ROLE")) return shown;

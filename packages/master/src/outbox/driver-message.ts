@@ -5,12 +5,12 @@ import type { MasterState } from "../state/master-state.ts";
 
 type DriverConnection = Extract<OpenConnection, { kind: "driver" }>;
 
-/** The pid of nobody: an update that comes with it is not acknowledged. */
-const nobody = "@0.0.0.0:0";
+/** The empty pid. Drivers do not acknowledge an update that carries it. */
+const emptyPid = "@0.0.0.0:0";
 
 /**
- * An event in the words of a scheduler driver. Undefined for what drivers have no word for: heartbeats, operations' feedback. The original's own
- * driver drops inverse offers, others may answer them.
+ * Converts an event to a scheduler driver message. Returns undefined for heartbeats and operation feedback, which have no
+ * equivalent. The Mesos driver drops inverse offers, but other drivers may respond to them.
  */
 export function messageFor(
   state: MasterState,
@@ -20,7 +20,7 @@ export function messageFor(
 ): DriverBoundMessage | undefined {
   const framework_id = { value: frameworkId };
   const { subscribed, offers, inverse_offers: inverse, rescind, rescind_inverse_offer, update, failure, message, error } = event;
-  const pidOf = (agentId = ""): string => state.agents.get(agentId)?.pid ?? nobody;
+  const pidOf = (agentId = ""): string => state.agents.get(agentId)?.pid ?? emptyPid;
   if (subscribed) {
     const master_info = subscribed.master_info ?? state.masterInfo;
     const name = isBack ? "mesos.internal.FrameworkReregisteredMessage" : "mesos.internal.FrameworkRegisteredMessage";
@@ -47,7 +47,7 @@ export function messageFor(
   return undefined;
 }
 
-/** A driver acknowledges what has both a uuid and the pid of an agent. */
+/** A driver acknowledges only updates that have both a UUID and an agent's pid. */
 function statusUpdate(state: MasterState, frameworkId: string, status: TaskStatus): DriverBoundMessage {
   const { agent_id, executor_id, uuid, timestamp = 0 } = status;
   const agent = uuid && state.agents.get(agent_id?.value ?? "");
@@ -55,7 +55,7 @@ function statusUpdate(state: MasterState, frameworkId: string, status: TaskStatu
     name: "mesos.internal.StatusUpdateMessage",
     body: {
       update: { framework_id: { value: frameworkId }, executor_id, agent_id, status, timestamp, uuid },
-      pid: agent?.pid ?? nobody,
+      pid: agent?.pid ?? emptyPid,
     },
   };
 }

@@ -10,8 +10,8 @@ import type { FrameworkRecord } from "../state/framework.ts";
 import { type TaskRecord, toTask } from "../state/task.ts";
 import { log, type Turn } from "../turn.ts";
 
-// What subscribers of the operator API are told. Together with the state that each began with, it is what GET_STATE says of agents,
-// frameworks and tasks. Events are made only when somebody listens.
+// Publishes an event to operator API subscribers. Applied to a subscriber's initial state, the events reproduce the agents,
+// frameworks and tasks of GET_STATE. An event is built only if there are subscribers.
 
 function publish({ state, effects }: Turn, make: () => master.Event, usersOf?: () => TaskUsers): void {
   if (state.subscribers.size === 0) return;
@@ -19,20 +19,23 @@ function publish({ state, effects }: Turn, make: () => master.Event, usersOf?: (
   effects.push({ kind: "publish", event: make(), ...(users && { users }) });
 }
 
-/** Of whom rules about a task speak. */
+/** The users that task ACLs are checked against. */
 function usersOf({ state }: Turn, task: TaskRecord): TaskUsers {
   const id = task.frameworkId;
   const { info } = state.frameworks.get(id) ?? state.completedFrameworks.get(id)?.framework ?? { info: { user: "" } };
   return { framework: userOf(info.user), task: userOfTask(task, info) };
 }
 
-/** An agent is part of the cluster: new, or back. What it runs has been told before. */
+/** Publishes that an agent joined or rejoined the cluster. Its tasks must have been published first. */
 export function publishAgentAdded(turn: Turn, agentId: string): void {
   const agent = turn.state.agents.get(agentId);
   if (agent) publish(turn, () => ({ type: "AGENT_ADDED", agent_added: { agent: agentMessage(agent) } }));
 }
 
-/** An agent is no part of it any more. The original keeps quiet about those that are unreachable or gone: subscribers have them for ever. */
+/**
+ * Publishes that an agent left the cluster. Mesos sends no event for unreachable or gone agents, so its subscribers keep them
+ * forever.
+ */
 export function publishAgentRemoved(turn: Turn, agentId: string): void {
   publish(turn, () => ({ type: "AGENT_REMOVED", agent_removed: { agent_id: { value: agentId } } }));
 }
@@ -41,17 +44,17 @@ export function publishFrameworkAdded(turn: Turn, framework: FrameworkRecord): v
   publish(turn, () => ({ type: "FRAMEWORK_ADDED", framework_added: { framework: frameworkEventMessage(framework) } }));
 }
 
-/** A framework has another description, or its scheduler came or went. */
+/** Publishes that a framework's info changed, or that its scheduler connected or disconnected. */
 export function publishFrameworkUpdated(turn: Turn, framework: FrameworkRecord): void {
   publish(turn, () => ({ type: "FRAMEWORK_UPDATED", framework_updated: { framework: frameworkEventMessage(framework) } }));
 }
 
-/** The last word of a framework: its tasks have ended before. */
+/** The last event for a framework. The terminal updates of its tasks have already been published. */
 export function publishFrameworkRemoved(turn: Turn, { info }: FrameworkRecord): void {
   publish(turn, () => ({ type: "FRAMEWORK_REMOVED", framework_removed: { framework_info: info } }));
 }
 
-/** A task is there: launched just now, or known again with its agent. */
+/** Publishes a task that was just launched, or that a reregistering agent reported. */
 export function publishTaskAdded(turn: Turn, task: TaskRecord): void {
   publish(
     turn,
@@ -60,7 +63,7 @@ export function publishTaskAdded(turn: Turn, task: TaskRecord): void {
   );
 }
 
-/** @param state the task's latest, of which the status may not tell yet */
+/** @param state the task's latest state, which can be ahead of `status` */
 export function publishTaskUpdated(turn: Turn, task: TaskRecord, status: TaskStatus, state: TaskState): void {
   publish(
     turn,
@@ -69,8 +72,8 @@ export function publishTaskUpdated(turn: Turn, task: TaskRecord, status: TaskSta
   );
 }
 
-/** Whether a status tells anything new of a task: agents repeat updates until they are acknowledged. Of checks all results are told. */
-export function isNews(before: TaskRecord, after: TaskRecord, { state, reason }: TaskStatus): boolean {
+/** Whether a status is new rather than a retry of an unacknowledged update. Every check result counts as new. */
+export function isNewStatus(before: TaskRecord, after: TaskRecord, { state, reason }: TaskStatus): boolean {
   return (
     before.state !== after.state ||
     before.statuses.at(-1)?.state !== state ||
@@ -80,21 +83,24 @@ export function isNews(before: TaskRecord, after: TaskRecord, { state, reason }:
 }
 
 /** Mesos's default of --max_operator_event_stream_subscribers. */
-const usualMost = 1_000;
+const defaultMaxSubscribers = 1_000;
 
-/** A subscriber is given what he may see of the cluster now, and every change from now on. Beyond the flag's number the oldest has to go, as in the original. */
+/**
+ * Sends a new subscriber the cluster state that it may see, followed by all later changes. As in Mesos, the oldest subscriber is
+ * disconnected when the limit is exceeded.
+ */
 export function addSubscriber(turn: Turn, { streamId, principal }: OperatorSubscribed): void {
   const { subscribers, flags } = turn.state;
-  const most = flags.maxOperatorEventStreamSubscribers ?? usualMost;
+  const maxSubscribers = flags.maxOperatorEventStreamSubscribers ?? defaultMaxSubscribers;
   subscribers.add(streamId);
   for (const oldest of subscribers) {
-    if (subscribers.size <= most) break;
+    if (subscribers.size <= maxSubscribers) break;
     subscribers.delete(oldest);
     turn.effects.push({ kind: "closeStream", streamId: oldest });
     log(
       turn,
       "warn",
-      `Closed the oldest event stream ${oldest}: the limit of ${most} subscribers is reached (--max_operator_event_stream_subscribers)`,
+      `Closed the oldest event stream ${oldest}: the limit of ${maxSubscribers} subscribers is reached (--max_operator_event_stream_subscribers)`,
     );
   }
   if (!subscribers.has(streamId)) return;

@@ -5,16 +5,19 @@ import { send, setTimer, type Turn } from "../turn.ts";
 import { messageFor } from "./driver-message.ts";
 
 /**
- * Sends an event to a framework's scheduler, through the door by which it came. One that is not connected misses it: whatever must arrive is
- * repeated by its source.
+ * Sends an event to a framework's scheduler over its current connection. The event is dropped if the framework is not connected;
+ * events that must arrive are retried by their source.
  */
-export function tell(turn: Turn, framework: FrameworkRecord, event: scheduler.Event): void {
+export function sendEvent(turn: Turn, framework: FrameworkRecord, event: scheduler.Event): void {
   const { connection } = framework;
   if (connection.kind === "none") return;
   if (deliver(turn, connection, framework.id, event)) countEvent(framework, event);
 }
 
-/** The one way to a scheduler, whichever door it came by. @returns false for what its kind has no word for */
+/**
+ * Sends an event over either kind of connection.
+ * @returns false if the connection is a driver and the event has no driver message
+ */
 export function deliver(turn: Turn, connection: OpenConnection, frameworkId: string, event: scheduler.Event): boolean {
   if (connection.kind === "http") {
     turn.effects.push({ kind: "sendEvent", streamId: connection.streamId, event });
@@ -32,19 +35,19 @@ function countEvent(framework: FrameworkRecord, event: scheduler.Event): void {
   metrics.eventsByType.set(type, (metrics.eventsByType.get(type) ?? 0) + 1);
 }
 
-/** Tells a status in the states that the framework knows. */
-export function tellStatus(turn: Turn, framework: FrameworkRecord, status: TaskStatus): void {
+/** Sends a status update, converted to a task state that the framework supports. */
+export function sendStatus(turn: Turn, framework: FrameworkRecord, status: TaskStatus): void {
   const state = stateFor(framework, status.state);
-  tell(turn, framework, { type: "UPDATE", update: { status: state === status.state ? status : { ...status, state } } });
+  sendEvent(turn, framework, { type: "UPDATE", update: { status: state === status.state ? status : { ...status, state } } });
 }
 
 /** Mesos's DEFAULT_HEARTBEAT_INTERVAL. */
 export const heartbeatIntervalMs = 15_000;
 
-/** Sends a heartbeat and sets the time of the next, as long as the stream is a framework's. */
-export function beat(turn: Turn, streamId: string): void {
+/** Sends a heartbeat and schedules the next one, unless the stream no longer belongs to a framework. */
+export function sendHeartbeat(turn: Turn, streamId: string): void {
   const framework = turn.state.frameworks.get(turn.state.frameworksByStream.get(streamId) ?? "");
   if (!framework) return;
-  tell(turn, framework, { type: "HEARTBEAT" });
+  sendEvent(turn, framework, { type: "HEARTBEAT" });
   setTimer(turn, heartbeatIntervalMs, { kind: "heartbeatDue", streamId });
 }

@@ -3,15 +3,16 @@ import type { MasterState } from "../state/master-state.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { userOfTask } from "./visibility.ts";
 
-// What the web pages ask of agents by way of the master. An agent obeys its own rules, but it may have none, where nobody reaches it but the master.
+// Authorizes web UI requests that the master proxies to agents. An agent enforces its own ACLs, but it may have none if only the
+// master can reach it.
 
-interface Asking {
+interface ProxyContext {
   readonly state: MasterState;
   readonly viewer: Viewer;
 }
 
-/** Which right somebody lacks for a terminal in a task's container; undefined also when there is no such task. */
-export function terminalRefusal({ state, viewer }: Asking, frameworkId: string, taskId: string): string | undefined {
+/** Returns an error if the caller may not open a terminal in a task's container. Returns undefined for an unknown task. */
+export function terminalRefusal({ state, viewer }: ProxyContext, frameworkId: string, taskId: string): string | undefined {
   const task = state.tasks.get(frameworkId)?.active.get(taskId);
   const framework = state.frameworks.get(frameworkId);
   if (viewer.seesAll || !task || !framework) return undefined;
@@ -22,17 +23,17 @@ export function terminalRefusal({ state, viewer }: Asking, frameworkId: string, 
   );
 }
 
-/** Which right somebody lacks to see what an agent's containers use, all of them together. */
-export function statisticsRefusal({ viewer }: Pick<Asking, "viewer">): string | undefined {
+/** Returns an error if the caller may not view the resource usage of all containers on an agent. */
+export function statisticsRefusal({ viewer }: Pick<ProxyContext, "viewer">): string | undefined {
   return viewer.refusal("get_endpoints", "/monitor/statistics") ?? viewer.refusalOfAll("view_containers");
 }
 
-/** Which right somebody lacks to see what is at a path of an agent's `/files` endpoints. */
-export function agentFilesRefusal({ state, viewer }: Asking, agentId: string, path: string): string | undefined {
+/** Returns an error if the caller may not access a path of an agent's `/files` endpoints. */
+export function agentFilesRefusal({ state, viewer }: ProxyContext, agentId: string, path: string): string | undefined {
   if (viewer.mayAlways("access_sandboxes") && viewer.mayAlways("access_mesos_logs")) return undefined;
   const segments = path.split("/").filter((segment) => segment !== "" && segment !== ".");
   if (segments[0] === "slave" && segments[1] === "log") return viewer.refusal("access_mesos_logs");
-  // Below the agent's own folder, or without it.
+  // The path may or may not be prefixed with the agent's work directory.
   const at = segments.findIndex((_, i) => segments[i] === "frameworks" && segments[i + 2] === "executors");
   const [, frameworkId = "", , executorId = "", , , ...rest] = segments.slice(at);
   const users = at < 0 ? [] : usersOfSandbox(state, { agentId, frameworkId, executorId }, rest);
@@ -41,9 +42,10 @@ export function agentFilesRefusal({ state, viewer }: Asking, agentId: string, pa
 }
 
 /**
- * The users whose files are at a place in an executor's sandbox. The sandbox of a task group holds the files of all its tasks.
- * @param rest the path below the sandbox
- * @returns no user if this master does not know them, any more or yet
+ * Returns the users who own the files at a path in an executor's sandbox. A task group's sandbox holds the files of all its
+ * tasks.
+ * @param rest the path within the sandbox
+ * @returns an empty list if this master does not know the users
  */
 function usersOfSandbox(
   state: MasterState,
@@ -58,7 +60,7 @@ function usersOfSandbox(
   const tasks: TaskRecord[] = [];
   for (const known of [active?.values(), unreachable?.values(), completed])
     for (const task of known ?? [])
-      // A command's executor has its task's id.
+      // A command executor has the same ID as its task.
       if (task.agentId === agentId && (task.executorId || task.id) === executorId) tasks.push(task);
   const own = tasks.filter((task) =>
     directory === "tasks" ? task.id === id : directory === "containers" && id !== undefined && containerOf(task) === id,

@@ -2,18 +2,18 @@ import { canonicalText } from "@mesolite/base";
 import { isSameVolume, reservationRole, type Resource } from "@mesolite/resources";
 import type { Offer_Operation, Offer_Operation_Reserve } from "@mesolite/wire";
 import type { AgentRecord } from "../state/agent.ts";
-import type { Right } from "./permission.ts";
+import type { Permission } from "./permission.ts";
 
 /**
- * What an operation on an agent's resources takes, launches aside.
- * @param operation with its resources in today's form
+ * Returns the permissions that an operation other than a launch requires.
+ * @param operation with its resources in post-refinement format
  */
-export function operationRights(operation: Offer_Operation, agent: AgentRecord | undefined): readonly Right[] {
+export function operationPermissions(operation: Offer_Operation, agent: AgentRecord | undefined): readonly Permission[] {
   const { reserve, unreserve, create, destroy, grow_volume: grow, shrink_volume: shrink } = operation;
   const resized = [grow?.volume, shrink?.volume].filter((volume) => volume !== undefined);
   return [
-    ...(reserve ? reserveRights(reserve) : []),
-    ...(unreserve?.resources ?? []).map(({ reservations }) => unreserveRight(reservations?.at(-1))),
+    ...(reserve ? reservePermissions(reserve) : []),
+    ...(unreserve?.resources ?? []).map(({ reservations }) => unreservePermission(reservations?.at(-1))),
     ...(create?.volumes ?? []).map((volume) => ({ action: "create_volumes" as const, object: roleOf(volume) })),
     ...(destroy?.volumes ?? []).map((volume) => ({ action: "destroy_volumes" as const, object: creatorOf(volume, agent) })),
     ...resized.map((volume) => ({ action: "resize_volumes" as const, object: roleOf(volume) })),
@@ -22,28 +22,30 @@ export function operationRights(operation: Offer_Operation, agent: AgentRecord |
 
 type Reservation = NonNullable<Resource["reservations"]>[number];
 
-/** With a source, all of its reservations that the result does not have are given up, and those that it has besides are made. */
-function reserveRights({ resources = [], source = [] }: Offer_Operation_Reserve): readonly Right[] {
-  if (source.length === 0) return resources.map((resource) => reserveRight(roleOf(resource)));
-  const kept = commonStart([...source, ...resources].map(({ reservations }) => reservations ?? []));
+/**
+ * With a source, the operation unreserves the source's reservations that the result lacks and makes the result's additional ones.
+ */
+function reservePermissions({ resources = [], source = [] }: Offer_Operation_Reserve): readonly Permission[] {
+  if (source.length === 0) return resources.map((resource) => reservePermission(roleOf(resource)));
+  const kept = commonPrefixLength([...source, ...resources].map(({ reservations }) => reservations ?? []));
   const beyond = (all: readonly Resource[]): readonly Reservation[] =>
     all.flatMap(({ reservations }) => (reservations ?? []).slice(kept));
-  return [...beyond(source).map(unreserveRight), ...beyond(resources).map(({ role }) => reserveRight(role))];
+  return [...beyond(source).map(unreservePermission), ...beyond(resources).map(({ role }) => reservePermission(role))];
 }
 
-/** How many reservations all of them begin with. */
-function commonStart([first = [], ...others]: readonly (readonly Reservation[])[]): number {
+/** Returns the length of the common prefix of the reservation stacks. */
+function commonPrefixLength([first = [], ...others]: readonly (readonly Reservation[])[]): number {
   const isCommon = (reservation: Reservation, i: number): boolean =>
     others.every((other) => canonicalText(other[i]) === canonicalText(reservation));
   const end = first.findIndex((reservation, i) => !isCommon(reservation, i));
   return end === -1 ? first.length : end;
 }
 
-export function reserveRight(role: string | undefined): Right {
+export function reservePermission(role: string | undefined): Permission {
   return { action: "reserve_resources", object: role };
 }
 
-function unreserveRight(reservation: Reservation | undefined): Right {
+function unreservePermission(reservation: Reservation | undefined): Permission {
   return { action: "unreserve_resources", object: reservation?.principal };
 }
 
@@ -51,7 +53,7 @@ function roleOf(resource: Resource): string {
   return reservationRole(resource) ?? "*";
 }
 
-/** As the agent has it: what the operation says of it is not compared with that. */
+/** Uses the principal from the agent's record of the volume, because the one in the operation is not verified. */
 function creatorOf(volume: Resource, agent: AgentRecord | undefined): string | undefined {
   return agent?.total.find((held) => isSameVolume(held, volume))?.disk?.persistence?.principal;
 }

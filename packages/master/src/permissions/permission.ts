@@ -1,24 +1,24 @@
 import { type AclAction, type Acls, refusalText } from "@mesolite/http-api";
 
-/** Something that `--acls` may forbid: an action, and what it is done to. */
-export interface Right {
+/** An action on an object that `--acls` may deny. */
+export interface Permission {
   readonly action: AclAction;
   readonly object?: string | undefined;
 }
 
 /**
- * Why somebody must not do what takes these rights; undefined when it is allowed.
- * @param acls absent: everything is
- * @param principal who was authenticated; of a framework that need not be, who it says it is
+ * Returns an error if the principal lacks one of the permissions.
+ * @param acls if absent, everything is allowed
+ * @param principal the authenticated principal, or the one that an unauthenticated framework declares
  */
-export function rightsProblem(
+export function permissionProblem(
   acls: Acls | undefined,
   principal: string | undefined,
-  rights: readonly Right[],
+  permissions: readonly Permission[],
 ): string | undefined {
   if (acls === undefined) return undefined;
-  for (const right of rights) {
-    const refusal = refusalText(acls, { ...right, principal });
+  for (const permission of permissions) {
+    const refusal = refusalText(acls, { ...permission, principal });
     if (refusal !== undefined) return refusal;
   }
   return undefined;

@@ -4,28 +4,31 @@ import type { ExecutorRecord } from "../state/executor.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { TaskRecord } from "../state/task.ts";
 
-// What of the cluster somebody may see. A framework that is hidden takes all that belongs to it along.
+// Whether the viewer may see a framework. Hiding a framework also hides everything that belongs to it.
 
 export function seesFramework(viewer: Viewer, { user }: Pick<FrameworkInfo, "user">): boolean {
   return viewer.may("view_frameworks", userOf(user));
 }
 
-/** Of a framework by its id; one that nobody remembers has nothing to hide. */
+/** Like `seesFramework`, by ID. An unknown framework counts as visible. */
 export function seesFrameworkId(viewer: Viewer, { frameworks, completedFrameworks }: MasterState, id: string): boolean {
   const record = frameworks.get(id) ?? completedFrameworks.get(id)?.framework;
   return record === undefined || seesFramework(viewer, record.info);
 }
 
-/** The user of whom rules about a task speak. */
+/** The user that task ACLs are checked against. */
 export function userOfTask({ definition }: TaskRecord, framework: Pick<FrameworkInfo, "user">): string {
   return userOf(definition.user, framework.user);
 }
 
-/** Those of a framework's tasks that are seen. There may be 100,000, with a few users between them: each is asked about once. */
-export function seenTasks(viewer: Viewer, tasks: Iterable<TaskRecord>, framework: Pick<FrameworkInfo, "user">): TaskRecord[] {
+/**
+ * Returns the framework's tasks that the viewer may see. Caches the decision per user, because 100,000 tasks may share a few
+ * users.
+ */
+export function visibleTasks(viewer: Viewer, tasks: Iterable<TaskRecord>, framework: Pick<FrameworkInfo, "user">): TaskRecord[] {
   if (viewer.seesAll) return [...tasks];
   const known = new Map<string | undefined, boolean>();
-  const isSeen = (task: TaskRecord): boolean => {
+  const isVisible = (task: TaskRecord): boolean => {
     const { user } = task.definition;
     const before = known.get(user);
     if (before !== undefined) return before;
@@ -33,7 +36,7 @@ export function seenTasks(viewer: Viewer, tasks: Iterable<TaskRecord>, framework
     known.set(user, may);
     return may;
   };
-  return [...tasks].filter(isSeen);
+  return [...tasks].filter(isVisible);
 }
 
 export function seesExecutor(viewer: Viewer, { info }: ExecutorRecord, framework: Pick<FrameworkInfo, "user">): boolean {

@@ -1,6 +1,8 @@
 import type { authentication, internal, v0, NamedMessage } from "@mesolite/wire";
 
-/** What a scheduler driver says to the master: since 0.24 nearly everything as a Call, before that each call as a message of its own. */
+/**
+ * Messages from a scheduler driver to the master. Since Mesos 0.24 nearly all are a Call; older drivers have a message per call.
+ */
 export type DriverMessage =
   | { readonly name: "mesos.scheduler.Call"; readonly body: v0.SchedulerCall }
   | NamedMessage<"RegisterFrameworkMessage", internal.RegisterFrameworkMessage>
@@ -9,7 +11,7 @@ export type DriverMessage =
   | NamedMessage<"AuthenticateMessage", authentication.AuthenticateMessage>
   | CallMessage;
 
-/** The messages of old drivers that are one call each of a subscribed framework. */
+/** Legacy driver messages that each correspond to one call of a subscribed framework. */
 export type CallMessage =
   | NamedMessage<"UnregisterFrameworkMessage", internal.UnregisterFrameworkMessage>
   | NamedMessage<"LaunchTasksMessage", internal.LaunchTasksMessage>
@@ -37,7 +39,7 @@ export const driverMessageNames = [
   "mesos.internal.ResourceRequestMessage",
 ] as const satisfies readonly DriverMessage["name"][];
 
-/** What the master says to a scheduler driver. */
+/** Messages from the master to a scheduler driver. */
 export type DriverBoundMessage =
   | NamedMessage<"FrameworkRegisteredMessage", internal.FrameworkRegisteredMessage>
   | NamedMessage<"FrameworkReregisteredMessage", internal.FrameworkReregisteredMessage>

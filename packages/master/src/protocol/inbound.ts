@@ -2,7 +2,7 @@
 import type { internal, scheduler } from "@mesolite/wire";
 import { type DriverMessage, driverMessageNames } from "./driver-messages.ts";
 
-/** The libprocess messages that the master understands, told apart by `name`. Others are dropped, and logged, by the driver. */
+/** The libprocess messages that the master handles, discriminated by `name`. The driver logs and drops all others. */
 export type MasterMessage =
   | { readonly name: "mesos.internal.RegisterSlaveMessage"; readonly body: internal.RegisterSlaveMessage }
   | { readonly name: "mesos.internal.ReregisterSlaveMessage"; readonly body: internal.ReregisterSlaveMessage }
@@ -15,7 +15,7 @@ export type MasterMessage =
   | { readonly name: "mesos.internal.PongSlaveMessage"; readonly body: internal.PongSlaveMessage }
   | DriverMessage;
 
-/** Names of {@link MasterMessage}, for whoever decodes messages for the master. */
+/** The names of {@link MasterMessage}, for the code that decodes the master's messages. */
 export const masterMessageNames: readonly MasterMessage["name"][] = [
   "mesos.internal.RegisterSlaveMessage",
   "mesos.internal.ReregisterSlaveMessage",
@@ -41,7 +41,7 @@ export interface LinkBroken {
   readonly pid: string;
 }
 
-/** A scheduler call other than SUBSCRIBE that passed `schedulerCallProblem`. Answered by exactly one reply effect. */
+/** A scheduler call other than SUBSCRIBE that passed `schedulerCallProblem`. It gets exactly one reply effect. */
 export interface SchedulerCalled {
   readonly kind: "schedulerCall";
   readonly requestId: string;
@@ -51,7 +51,7 @@ export interface SchedulerCalled {
   readonly principal?: string | undefined;
 }
 
-/** The same call, but SUBSCRIBE, from a scheduler's libprocess driver. Nothing answers it: what is wrong is logged. */
+/** A call other than SUBSCRIBE from a scheduler's libprocess driver. It gets no reply, so errors are only logged. */
 export interface DriverCalled {
   readonly kind: "driverCall";
   readonly pid: string;

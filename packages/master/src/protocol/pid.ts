@@ -5,7 +5,7 @@ export interface Pid {
   readonly port: number;
 }
 
-/** Undefined for anything that is not a pid's text. */
+/** Returns undefined if the text is not a valid pid. */
 export function parsePid(text: string): Pid | undefined {
   const match = /^([^@]+)@(\[[0-9a-fA-F:.]+\]|[^:@]+):(\d{1,5})$/.exec(text);
   if (!match) return undefined;

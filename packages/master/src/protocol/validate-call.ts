@@ -2,7 +2,7 @@ import type { scheduler } from "@mesolite/wire";
 
 type CallType = NonNullable<scheduler.Call["type"]>;
 
-/** The member that a call of each type must carry; types that carry nothing, or may do without, are absent. */
+/** The required payload field for each call type. Types without a payload, or with an optional one, are not listed. */
 const members: { readonly [T in CallType]?: keyof scheduler.Call } = {
   SUBSCRIBE: "subscribe",
   ACCEPT: "accept",
@@ -20,7 +20,7 @@ const members: { readonly [T in CallType]?: keyof scheduler.Call } = {
   UPDATE_FRAMEWORK: "update_framework",
 };
 
-/** What is wrong with a scheduler's call whatever the master's state, or undefined. Required fields inside are the codec's concern. */
+/** Returns an error if a scheduler call is invalid regardless of the master's state. The codec checks nested required fields. */
 export function schedulerCallProblem(call: scheduler.Call): string | undefined {
   if (call.type === undefined) return "Expecting 'type' to be present";
   if (call.type !== "SUBSCRIBE" && call.framework_id === undefined) return "Expecting 'framework_id' to be present";
@@ -41,7 +41,7 @@ export function schedulerCallProblem(call: scheduler.Call): string | undefined {
   }
 }
 
-/** An absent id equals an empty one: so does the original compare. */
+/** As in Mesos, an absent ID equals an empty one. */
 function sameFramework(call: scheduler.Call, inner: string | undefined, member: string): string | undefined {
   if ((call.framework_id?.value ?? "") === (inner ?? "")) return undefined;
   return `'framework_id' differs from '${member}.framework_info.id'`;

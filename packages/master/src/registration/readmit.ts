@@ -5,7 +5,7 @@ import { addTasks } from "../accounting/tasks.ts";
 import type { AgentDescription } from "../agents/describe.ts";
 import { cancelRemoval } from "../agents/removal-rate.ts";
 import { publishAgentAdded, publishTaskUpdated } from "../outbox/operator-events.ts";
-import { tellStatus } from "../outbox/scheduler-events.ts";
+import { sendStatus } from "../outbox/scheduler-events.ts";
 import { erase, keys } from "../registry/registry.ts";
 import { ordersOf } from "../state/agent.ts";
 import { completedKey } from "../state/framework-tasks.ts";
@@ -14,12 +14,12 @@ import type { TaskRecord } from "../state/task.ts";
 import { killAgain } from "../tasks/kill.ts";
 import { count, log, persist, type Turn } from "../turn.ts";
 import { admitAgent, replaceAgentAt } from "./register.ts";
-import { reportedExecutors, reportedFrameworks, reportedTasks, takeInHistory, usedBy } from "./report.ts";
+import { reportedExecutors, reportedFrameworks, reportedTasks, importCompletedTasks, usedBy } from "./report.ts";
 
 /**
- * An agent returns that is not registered with this master: recovered from the registry, unreachable until now, or unknown (its
- * entry was collected). Its tasks go on; frameworks that had been told of their loss hear that they are back.
- * @returns what the agent is to kill, once it is acknowledged
+ * Readmits an agent that is not registered with this master: it was recovered from the registry, was unreachable, or is unknown
+ * because its entry was garbage collected. Its tasks keep running, and frameworks that were notified of their loss get an update.
+ * @returns the kills to send after the reregistration is acknowledged
  */
 export function readmitAgent(
   turn: Turn,
@@ -39,30 +39,33 @@ export function readmitAgent(
   if (unreachable) persist(turn, erase(keys.unreachable(id)));
   reportedFrameworks(turn, message);
   const { tasks, kills } = reportedTasks(turn, id, message);
-  // Those that were asked for before the agent was given up.
-  const again = tasks.flatMap((task) => killAgain(turn, task, state.tasks.get(task.frameworkId)?.unreachable.get(task.id)) ?? []);
+  // Resend the kills that were requested before the agent was marked unreachable.
+  const resentKills = tasks.flatMap(
+    (task) => killAgain(turn, task, state.tasks.get(task.frameworkId)?.unreachable.get(task.id)) ?? [],
+  );
   const executors = reportedExecutors(turn, id, message);
   const since = { registeredAtMs: turn.nowMs, reregisteredAtMs: turn.nowMs, ...orders };
   admitAgent(turn, pid, id, description, since, usedBy(tasks, executors), recovered);
   for (const executor of executors) addExecutor(turn, executor);
   addTasks(turn, id, tasks);
   publishAgentAdded(turn, id);
-  if (!recovered) tellReturn(turn, id, tasks, unreachable ? "Unreachable agent reregistered" : "Unknown agent reregistered");
-  takeInHistory(turn, message);
+  if (!recovered)
+    reportReturnedTasks(turn, id, tasks, unreachable ? "Unreachable agent reregistered" : "Unknown agent reregistered");
+  importCompletedTasks(turn, message);
   count(turn, "slave_reregistrations");
   log(turn, "info", `Agent ${id} at ${pid} (${description.info.hostname}) reregistered with ${tasks.length} tasks`);
-  return [...kills, ...again];
+  return [...kills, ...resentKills];
 }
 
-function tellReturn(turn: Turn, agentId: string, tasks: readonly TaskRecord[], message: string): void {
+function reportReturnedTasks(turn: Turn, agentId: string, tasks: readonly TaskRecord[], message: string): void {
   const back = new Set(tasks.map((task) => `${task.frameworkId}/${task.id}`));
   for (const task of tasks) {
     const framework = turn.state.frameworks.get(task.frameworkId);
     const status = { ...statusOf(turn, task, task.state, "REASON_AGENT_REREGISTERED", message), ...lastKnown(task) };
-    if (framework) tellStatus(turn, framework, status);
+    if (framework) sendStatus(turn, framework, status);
     const others = turn.state.tasks.get(task.frameworkId);
     others?.unreachable.delete(task.id);
-    // Asked first: the completed tasks of a large framework are too many to look through for each task that is back.
+    // Check the index first, because scanning a large framework's completed tasks for each returning task is too slow.
     if (others?.completed.has(completedKey(agentId, task.id))) {
       others.completed.remove((old) => old.id === task.id && old.agentId === agentId);
     }
@@ -71,17 +74,17 @@ function tellReturn(turn: Turn, agentId: string, tasks: readonly TaskRecord[], m
     for (const task of [...tasksOf.unreachable.values()]) {
       if (task.agentId !== agentId || back.has(`${task.frameworkId}/${task.id}`)) continue;
       tasksOf.unreachable.delete(task.id);
-      tasksOf.completed.push(endMissing(turn, task));
+      tasksOf.completed.push(markMissingTaskGone(turn, task));
     }
   }
 }
 
-/** The agent came back without the task. The original forgets such a task silently; here its framework is told. */
-function endMissing(turn: Turn, task: TaskRecord): TaskRecord {
-  if (isTerminal(task.state)) return task; // Lost already, to a framework that is not partition-aware.
+/** Reports a task as gone because its agent came back without it. Mesos drops such a task silently. */
+function markMissingTaskGone(turn: Turn, task: TaskRecord): TaskRecord {
+  if (isTerminal(task.state)) return task; // Already reported lost to a framework that is not partition-aware.
   const status = statusOf(turn, task, "TASK_GONE", "REASON_AGENT_REREGISTERED", "The agent reregistered without this task");
   const framework = turn.state.frameworks.get(task.frameworkId);
-  if (framework) tellStatus(turn, framework, status);
+  if (framework) sendStatus(turn, framework, status);
   countTerminalTask(turn, task.frameworkId, "TASK_GONE", status);
   publishTaskUpdated(turn, task, status, "TASK_GONE");
   return { ...task, state: "TASK_GONE", statuses: [...task.statuses, status] };

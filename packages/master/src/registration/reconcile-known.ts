@@ -15,26 +15,26 @@ import { killAgain } from "../tasks/kill.ts";
 import type { Turn } from "../turn.ts";
 import { reportedExecutors, reportedFrameworks, reportedTasks, usedBy } from "./report.ts";
 
-/** What the agent is to do about its report. */
+/** The messages to send to an agent in response to its report. */
 export interface Reconciliation {
   /**
-   * What it has to answer with status updates: tasks that it did not mention. The launch may have been lost, or may have arrived after it
-   * reported; only the agent can tell.
+   * Tasks missing from the report, for which the agent must send status updates. Only the agent knows whether the launch was lost
+   * or arrived after the report.
    */
   readonly missing: readonly internal.ReconcileTasksMessage[];
-  /** What it is to kill, once it is acknowledged. */
+  /** The kills to send after the reregistration is acknowledged. */
   readonly kills: readonly internal.KillTaskMessage[];
 }
 
-/** Makes the master's and a known agent's ideas of its tasks and executors meet again. */
+/** Reconciles the master's view of a known agent's tasks and executors with the agent's report. */
 export function reconcileKnownAgent(turn: Turn, agentId: string, message: internal.ReregisterSlaveMessage): Reconciliation {
   reportedFrameworks(turn, message);
   const { tasks, kills } = reportedTasks(turn, agentId, message);
   const missing = missingTasks(turn, agentId, tasks);
   dropMissingExecutors(turn, agentId, message, missing);
-  takeInUnknown(turn, agentId, tasks, reportedExecutors(turn, agentId, message));
-  const again = tasks.flatMap((task) => killAgain(turn, task, findTask(turn.state, task.frameworkId, task.id)) ?? []);
-  return { missing, kills: [...kills, ...again] };
+  addUnknownWork(turn, agentId, tasks, reportedExecutors(turn, agentId, message));
+  const resentKills = tasks.flatMap((task) => killAgain(turn, task, findTask(turn.state, task.frameworkId, task.id)) ?? []);
+  return { missing, kills: [...kills, ...resentKills] };
 }
 
 function missingTasks(turn: Turn, agentId: string, reported: readonly TaskRecord[]): internal.ReconcileTasksMessage[] {
@@ -42,7 +42,7 @@ function missingTasks(turn: Turn, agentId: string, reported: readonly TaskRecord
   const byFramework = new Map<string, TaskRecord[]>();
   for (const task of tasksOnAgent(turn.state, agentId)) {
     if (mentioned.has(`${task.frameworkId}/${task.id}`)) continue;
-    // It ended and the agent has forgotten it: the acknowledgement had arrived.
+    // The agent dropped this terminal task, so it must have received the acknowledgement.
     if (isTerminal(task.state)) removeTask(turn, task, "completed");
     else {
       const others = byFramework.get(task.frameworkId);
@@ -60,15 +60,16 @@ function missingTasks(turn: Turn, agentId: string, reported: readonly TaskRecord
 }
 
 /**
- * Work that this master does not know: of a framework that was forgotten while the agent was away, or reported lost. The states of known tasks come
- * with the updates that the agent now sends again. The allocator learns of held resources only with a new agent: it gets one.
+ * Adds reported tasks and executors that this master does not know, because their framework was forgotten while the agent was
+ * away or they were reported lost. Known tasks are updated by the status updates that the agent now resends. The allocator
+ * accepts used resources only with a new agent, so the agent is removed and added again.
  */
-function takeInUnknown(turn: Turn, agentId: string, tasks: readonly TaskRecord[], executors: readonly ExecutorRecord[]): void {
+function addUnknownWork(turn: Turn, agentId: string, tasks: readonly TaskRecord[], executors: readonly ExecutorRecord[]): void {
   const { state, allocator, nowMs } = turn;
-  // A terminal one that is unknown here has been acknowledged while the report was under way; so has one that ended here, if later messages
-  // overtook the report on a new connection. What it holds may be another's by now.
+  // Skip unknown terminal tasks, which were acknowledged while the report was in transit. Also skip tasks that are completed
+  // here, because later messages on a new connection overtook the report. Their resources may have been reallocated.
   const unknown = tasks.filter((task) => !isTerminal(task.state) && !findTask(state, task.frameworkId, task.id));
-  const newTasks = reclaimLostTasks(turn, unknown).filter((task) => !hasEnded(turn, task));
+  const newTasks = reclaimLostTasks(turn, unknown).filter((task) => !isCompleted(turn, task));
   const newExecutors = executors.filter((executor) => !findExecutor(state, agentId, executor.frameworkId, executor.id));
   if (newTasks.length === 0 && newExecutors.length === 0) return;
   for (const offer of offersOnAgent(turn, agentId)) rescindOffer(turn, offer);
@@ -81,11 +82,14 @@ function takeInUnknown(turn: Turn, agentId: string, tasks: readonly TaskRecord[]
   allocator.addAgent({ id: agentId, traits: traitsOf(agent), total: agent.total, used, active }, nowMs);
 }
 
-function hasEnded({ state }: Turn, { frameworkId, agentId, id }: TaskRecord): boolean {
+function isCompleted({ state }: Turn, { frameworkId, agentId, id }: TaskRecord): boolean {
   return state.tasks.get(frameworkId)?.completed.has(completedKey(agentId, id)) ?? false;
 }
 
-/** The launch of an executor may be on its way with that of its task: it stays until the agent has answered for the task. */
+/**
+ * Removes executors missing from the report. The executor of a missing task is kept until the agent reports on that task, because
+ * both launches may still be in transit.
+ */
 function dropMissingExecutors(
   turn: Turn,
   agentId: string,

@@ -14,7 +14,7 @@ import { type AgentOrders, type AgentRecord, ordersOf, type RecoveredAgent } fro
 import { isDown, machineOf } from "../state/maintenance.ts";
 import { clearTimer, count, log, persist, send, type Turn } from "../turn.ts";
 
-/** A new agent asks to join. Refusals are only logged, as agents expect: they ask again. */
+/** Handles the registration of a new agent. Rejections are only logged, because agents expect no response and retry. */
 export function registerAgent(turn: Turn, from: string, message: internal.RegisterSlaveMessage): void {
   count(turn, "messages_register_slave");
   if (rejectUnauthenticatedAgent(turn, from, "registration")) return;
@@ -26,7 +26,7 @@ export function registerAgent(turn: Turn, from: string, message: internal.Regist
   if (isDown(state, { pid: from, info: message.agent })) return shutDownAgent(turn, from, "without an ID", machineDown);
   const known = state.agents.get(state.agentsByPid.get(from) ?? "");
   if (known?.connected) return acknowledgeAgain(turn, from, known.id);
-  if (known) return nameSuccessor(turn, known);
+  if (known) return assignSuccessorId(turn, known);
   const id = newAgentId(turn);
   admitAgent(turn, from, id, description.value, { registeredAtMs: turn.nowMs, deactivated: false });
   publishAgentAdded(turn, id);
@@ -40,11 +40,12 @@ function newAgentId({ state }: Turn): string {
 }
 
 /**
- * Someone without an id registers from the address of a disconnected agent. That is a new agent, or an attempt of the old one from before it
- * had its id, which was held up on its way: then the old one comes back, with its tasks. Only a new one will go by the id that it is given
- * here: it is told to register again, and is admitted when it does. The original removes the old agent at once.
+ * Handles a registration without an ID from the address of a disconnected agent. The sender is either a new agent, or the message
+ * is a delayed attempt from before the old agent got its ID, and the old agent will come back with its tasks. Only a new agent
+ * adopts the provisional ID assigned here. It is asked to reregister and is admitted when it does. Mesos removes the old agent
+ * immediately instead.
  */
-function nameSuccessor(turn: Turn, known: AgentRecord): void {
+function assignSuccessorId(turn: Turn, known: AgentRecord): void {
   const id = known.successorId ?? newAgentId(turn);
   if (known.successorId === undefined) {
     patchAgent(turn, known.id, { successorId: id });
@@ -58,7 +59,7 @@ function nameSuccessor(turn: Turn, known: AgentRecord): void {
   requestReregistration(turn, known.id);
 }
 
-/** An agent registers again at its address. Where it was given its id as the successor of another one, that one will not come back. */
+/** Removes the agent at `pid` if the reregistering agent was given its ID as that agent's successor. */
 export function replaceAgentAt(turn: Turn, pid: string, successorId: string): void {
   const agent = turn.state.agents.get(turn.state.agentsByPid.get(pid) ?? "");
   if (agent?.successorId !== successorId) return;
@@ -68,13 +69,13 @@ export function replaceAgentAt(turn: Turn, pid: string, successorId: string): vo
   const because = "a new agent registered at its address";
   const principal = turn.state.authenticated.get(pid);
   removeAgent(turn, agent, { state: "TASK_GONE", reason: "REASON_AGENT_REMOVED", because });
-  if (principal !== undefined) turn.state.authenticated.set(pid, principal); // Of the new one.
+  if (principal !== undefined) turn.state.authenticated.set(pid, principal); // Keep the new agent's authentication.
 }
 
 /**
- * It repeats itself: the first answer was lost, or met it while it held nobody for the leader. An agent that has not been registered takes
- * no task and can't say so: where something was launched on it meanwhile, it has to register again and tell what it has. The original
- * only answers, and such a task stays TASK_STAGING.
+ * Handles a repeated registration: the first response was lost, or arrived while the agent knew no leader. An unregistered agent
+ * silently drops launches, so if tasks were launched on it meanwhile it must reregister and report what it has. Mesos only
+ * resends the response, which leaves such a task in TASK_STAGING.
  */
 function acknowledgeAgain(turn: Turn, to: string, id: string): void {
   acknowledge(turn, to, id);
@@ -89,9 +90,9 @@ function acknowledge(turn: Turn, to: string, id: string): void {
 }
 
 /**
- * Makes an agent part of the cluster: in the registry first, then in the state, the allocator and the ping round.
- * @param held what its tasks and executors hold, by framework; whoever calls adds these after
- * @param stored what the registry has of it, if anything: the same is not written again, or an election would make thousands of writes
+ * Adds an agent to the registry, then to the state and the allocator, and starts pinging it.
+ * @param held the resources of its tasks and executors, by framework. The caller adds the tasks and executors afterwards.
+ * @param stored its registry entry, if any. An unchanged entry is not rewritten, or an election would cause thousands of writes.
  */
 export function admitAgent(
   turn: Turn,
@@ -117,7 +118,7 @@ export function admitAgent(
   if (state.recoveredAgents.size === 0) clearTimer(turn, { kind: "recoveredAgentsTimedOut" });
 }
 
-/** Why an agent has to end whose machine is down for maintenance, in Mesos's words. */
+/** The shutdown reason for an agent whose machine is down for maintenance. The wording matches Mesos. */
 export const machineDown = "Machine is `DOWN`";
 
 export function shutDownAgent(turn: Turn, to: string, id: string, message: string): void {
@@ -125,7 +126,7 @@ export function shutDownAgent(turn: Turn, to: string, id: string, message: strin
   send(turn, to, { name: "mesos.internal.ShutdownMessage", body: { message } });
 }
 
-/** Sent with both acknowledgements: how long an agent goes without pings before it looks for another master. */
+/** Sent with both registration responses: how long an agent waits without pings before it looks for another master. */
 export function connectionOf(turn: Turn): { readonly total_ping_timeout_seconds: number } {
   const { agentPingTimeoutMs, maxAgentPingTimeouts } = turn.state.flags;
   return { total_ping_timeout_seconds: (agentPingTimeoutMs * maxAgentPingTimeouts) / 1_000 };

@@ -9,7 +9,7 @@ import type { MasterState } from "../state/master-state.ts";
 import type { TaskDefinition, TaskRecord } from "../state/task.ts";
 import { log, type Turn } from "../turn.ts";
 
-/** Frameworks that the agent reports and that are alive here, by id; those the master does not know are recovered from the report. */
+/** Returns the reported frameworks that have not been removed, by ID. Unknown ones are recovered from the report. */
 export function reportedFrameworks(turn: Turn, message: internal.ReregisterSlaveMessage): Map<string, FrameworkRecord> {
   const result = new Map<string, FrameworkRecord>();
   for (const info of message.frameworks ?? []) {
@@ -20,7 +20,7 @@ export function reportedFrameworks(turn: Turn, message: internal.ReregisterSlave
   return result;
 }
 
-/** The reported executors of frameworks that are alive here. */
+/** Returns the reported executors whose frameworks have not been removed. */
 export function reportedExecutors(turn: Turn, agentId: string, message: internal.ReregisterSlaveMessage): ExecutorRecord[] {
   return (message.executor_infos ?? []).flatMap((info) => {
     const framework = turn.state.frameworks.get(info.framework_id?.value ?? "");
@@ -28,7 +28,7 @@ export function reportedExecutors(turn: Turn, agentId: string, message: internal
   });
 }
 
-/** What tasks and executors hold, by framework: ended tasks hold nothing. */
+/** Returns the resources held by executors and non-terminal tasks, by framework. */
 export function usedBy(tasks: readonly TaskRecord[], executors: readonly ExecutorRecord[]): Map<string, readonly Resource[]> {
   const lists = new Map<string, (readonly Resource[])[]>();
   for (const { frameworkId, resources } of [...tasks.filter((task) => !isTerminal(task.state)), ...executors]) {
@@ -41,13 +41,16 @@ export function usedBy(tasks: readonly TaskRecord[], executors: readonly Executo
 
 /** The tasks of an agent's report. */
 export interface ReportedTasks {
-  /** Those that are taken in. */
+  /** The tasks that the master accepts. */
   readonly tasks: readonly TaskRecord[];
-  /** Of the others those that the agent has to kill, once it is acknowledged. */
+  /** Kills for duplicate tasks, to send after the reregistration is acknowledged. */
   readonly kills: readonly internal.KillTaskMessage[];
 }
 
-/** The agent's tasks of frameworks that are alive here. Those of others end with their framework on the agent. */
+/**
+ * Returns the agent's tasks whose frameworks have not been removed. The others are killed when their framework is shut down on
+ * the agent.
+ */
 export function reportedTasks(turn: Turn, agentId: string, message: internal.ReregisterSlaveMessage): ReportedTasks {
   const [tasks, kills]: [TaskRecord[], internal.KillTaskMessage[]] = [[], []];
   for (const task of message.tasks ?? []) {
@@ -57,7 +60,7 @@ export function reportedTasks(turn: Turn, agentId: string, message: internal.Rer
       log(turn, "warn", `Ignoring task ${task.task_id.value} of framework ${task.framework_id.value}, which ${problem}`);
     if (framework === undefined || problem !== undefined) continue;
     const record = reportedTask(task, framework);
-    if (!isDouble(turn, record)) tasks.push(record);
+    if (!isDuplicate(turn, record)) tasks.push(record);
     else if (!isTerminal(record.state)) {
       kills.push({ framework_id: { value: framework.id }, task_id: { value: record.id } });
     }
@@ -71,17 +74,17 @@ function reportProblem(
   task: Task,
   framework: FrameworkRecord | undefined,
 ): string | undefined {
-  // Its resources would be charged to one agent and given back to another.
+  // Its resources would be charged to one agent and released from another.
   if (task.agent_id.value !== agentId) return `was reported by agent ${agentId} as a task of agent ${task.agent_id.value}`;
   const isUnknown = framework === undefined && !state.completedFrameworks.has(task.framework_id.value);
   return isUnknown ? "was reported without its framework" : undefined;
 }
 
 /**
- * After a failover a framework may run a task again on another agent, before the one comes back that still has it. Among the active
- * tasks of a framework there is one of each id: the one that was here first stays.
+ * After a failover, a framework may relaunch a task on another agent before the agent that still runs it reregisters. Active task
+ * IDs are unique per framework, so the task that this master learned of first is kept.
  */
-function isDouble(turn: Turn, { id, frameworkId, agentId }: TaskRecord): boolean {
+function isDuplicate(turn: Turn, { id, frameworkId, agentId }: TaskRecord): boolean {
   const known = findTask(turn.state, frameworkId, id);
   if (known === undefined || known.agentId === agentId) return false;
   const task = `Task ${id} of framework ${frameworkId}`;
@@ -93,11 +96,11 @@ function isDouble(turn: Turn, { id, frameworkId, agentId }: TaskRecord): boolean
   return true;
 }
 
-/** Ended tasks that the agent still remembers: what a newly elected master can show of the past. */
-export function takeInHistory(turn: Turn, message: internal.ReregisterSlaveMessage): void {
+/** Imports the completed tasks that the agent still has, which give a newly elected master its task history. */
+export function importCompletedTasks(turn: Turn, message: internal.ReregisterSlaveMessage): void {
   for (const archived of message.completed_frameworks ?? []) {
     const framework = turn.state.frameworks.get(archived.framework_info.id?.value ?? "");
-    if (!framework) continue; // To an agent a framework is completed once it has nothing there: it may be alive all the same.
+    if (!framework) continue; // An agent considers a framework completed once it runs nothing there, even if the framework is still active.
     const { completed } = frameworkTasks(turn.state, framework.id);
     for (const task of archived.tasks ?? []) {
       if (!completed.has(completedKey(task.agent_id.value, task.task_id.value))) completed.push(reportedTask(task, framework));
@@ -105,9 +108,9 @@ export function takeInHistory(turn: Turn, message: internal.ReregisterSlaveMessa
   }
 }
 
-// Tasks and executors as a returning agent reports them.
-
-/** The record of a reported task. Agents before MULTI_ROLE do not say to which role it is allocated: it can be only one. */
+/**
+ * Builds the record of a reported task. Agents without MULTI_ROLE omit the allocation role, but then the framework has only one.
+ */
 function reportedTask(task: Task, framework: FrameworkRecord): TaskRecord {
   const { state, statuses = [], status_update_state, status_update_uuid, ...rest } = task;
   const resources = sumResources([ofRole(framework, task.resources)]);

@@ -7,7 +7,7 @@
  */
 import { idProblem } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
-import { tell } from "../outbox/scheduler-events.ts";
+import { sendEvent } from "../outbox/scheduler-events.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { persist, setTimer, type Turn } from "../turn.ts";
 import { erase, keys } from "./registry.ts";
@@ -51,7 +51,7 @@ export function closeMigrationWindow(turn: Turn): void {
   for (const { frameworkId, agentId } of state.migration?.awaited.values() ?? []) {
     const framework = state.frameworks.get(frameworkId);
     if (framework && !isKnown(state, agentId))
-      tell(turn, framework, { type: "FAILURE", failure: { agent_id: { value: agentId } } });
+      sendEvent(turn, framework, { type: "FAILURE", failure: { agent_id: { value: agentId } } });
   }
   state.migration = undefined;
   persist(turn, erase(keys.migration));

@@ -1,5 +1,5 @@
 import { continueAccept } from "../accept/apply-accept.ts";
-import { goOnLater } from "../outbox/job-queue.ts";
+import { enqueueJob } from "../outbox/job-queue.ts";
 import type { DriverCalled, SchedulerCalled } from "../protocol/inbound.ts";
 import { schedulerCallProblem } from "../protocol/validate-call.ts";
 import type { AcceptQueue } from "../state/accept.ts";
@@ -48,6 +48,6 @@ function goOn(turn: Turn, frameworkId: string): void {
   const { accepting } = turn.state;
   const found = accepting.get(frameworkId);
   if (!found) return;
-  if (found.underWay || found.waiting.length > 0) goOnLater(turn, { kind: "accept", frameworkId });
+  if (found.underWay || found.waiting.length > 0) enqueueJob(turn, { kind: "accept", frameworkId });
   else accepting.delete(frameworkId);
 }

@@ -9,9 +9,9 @@ import { declineOffers } from "../offers/give-back.ts";
 import { recordInverseOfferResponses } from "../offers/inverse-offers.ts";
 import { acknowledgeOperation } from "../operations/acknowledge.ts";
 import { reconcileOperations } from "../operations/reconcile.ts";
-import { tell } from "../outbox/scheduler-events.ts";
-import { registrationRights } from "../permissions/calls.ts";
-import { rightsProblem } from "../permissions/permission.ts";
+import { sendEvent } from "../outbox/scheduler-events.ts";
+import { frameworkPermissions } from "../permissions/calls.ts";
+import { permissionProblem } from "../permissions/permission.ts";
 import type { DriverCalled, SchedulerCalled } from "../protocol/inbound.ts";
 import { driverPid, type FrameworkRecord, isConnected } from "../state/framework.ts";
 import { messageToExecutor, shutDownExecutor } from "../tasks/executors.ts";
@@ -92,11 +92,11 @@ function update(turn: Turn, framework: FrameworkRecord, event: Called): void {
   const pid = event.kind === "driverCall" ? event.pid : "";
   const wishes = { ...asked, framework_info: withPrincipal(turn, pid, asked.framework_info) };
   const { acls } = turn.state.flags;
-  const forbidden = rightsProblem(acls, framework.info.principal, registrationRights(wishes.framework_info));
+  const forbidden = permissionProblem(acls, framework.info.principal, frameworkPermissions(wishes.framework_info));
   const problem = forbidden ?? updateFramework(turn, framework, wishes);
   if (problem === undefined) return answerCall(turn, event, 200);
   answerCall(turn, event, forbidden === undefined ? 400 : 403, problem);
-  if (event.kind === "driverCall") tell(turn, framework, { type: "ERROR", error: { message: problem } }); // It has no other answer.
+  if (event.kind === "driverCall") sendEvent(turn, framework, { type: "ERROR", error: { message: problem } }); // It has no other answer.
 }
 
 type Accepted = Exclude<scheduler.Call_Type, "UPDATE_FRAMEWORK" | "UNKNOWN" | "SUBSCRIBE">;

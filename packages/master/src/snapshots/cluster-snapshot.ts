@@ -1,6 +1,6 @@
 import type { Viewer } from "@mesolite/http-api";
 import type { InverseOffer } from "@mesolite/wire";
-import { seenTasks, seesExecutor, seesFramework } from "../permissions/visibility.ts";
+import { visibleTasks, seesExecutor, seesFramework } from "../permissions/visibility.ts";
 import type {
   AgentRecord,
   ExecutorRecord,
@@ -80,9 +80,9 @@ function snapshotFramework(
   return {
     framework,
     unregisteredAtMs,
-    active: seenTasks(viewer, tasks?.active.values() ?? [], framework.info),
-    unreachable: seenTasks(viewer, tasks?.unreachable.values() ?? [], framework.info),
-    completed: seenTasks(viewer, tasks?.completed ?? [], framework.info),
+    active: visibleTasks(viewer, tasks?.active.values() ?? [], framework.info),
+    unreachable: visibleTasks(viewer, tasks?.unreachable.values() ?? [], framework.info),
+    completed: visibleTasks(viewer, tasks?.completed ?? [], framework.info),
     offers,
     inverseOffers: inverseOffers.get(framework.id) ?? [],
     executors: (executors.get(framework.id) ?? []).filter((executor) => seesExecutor(viewer, executor, framework.info)),

@@ -1,7 +1,7 @@
 import type { internal, scheduler } from "@mesolite/wire";
 import { isStaleMessage, noteVersion } from "../accounting/agents.ts";
 import { findExecutor, removeExecutor } from "../accounting/executors.ts";
-import { tell } from "../outbox/scheduler-events.ts";
+import { sendEvent } from "../outbox/scheduler-events.ts";
 import { isConnected, type FrameworkRecord } from "../state/framework.ts";
 import { count, log, send, type Turn } from "../turn.ts";
 
@@ -40,7 +40,7 @@ export function messageFromExecutor(turn: Turn, message: internal.ExecutorToFram
     );
   }
   count(turn, "valid_executor_to_framework_messages");
-  tell(turn, framework, { type: "MESSAGE", message: { agent_id, executor_id, data } });
+  sendEvent(turn, framework, { type: "MESSAGE", message: { agent_id, executor_id, data } });
 }
 
 /** SHUTDOWN of a scheduler: ends an executor with all its tasks. */
@@ -71,5 +71,5 @@ export function executorExited(turn: Turn, message: internal.ExitedExecutorMessa
     return log(turn, "warn", `Ignoring the exit of unknown executor ${executor_id.value} of framework ${framework_id.value}`);
   removeExecutor(turn, executor);
   const framework = turn.state.frameworks.get(framework_id.value);
-  if (framework) tell(turn, framework, { type: "FAILURE", failure: { agent_id, executor_id, status } });
+  if (framework) sendEvent(turn, framework, { type: "FAILURE", failure: { agent_id, executor_id, status } });
 }

@@ -1,8 +1,8 @@
 import type { scheduler, TaskState, TaskStatus } from "@mesolite/wire";
 import { findTask } from "../accounting/tasks.ts";
 import { isUncheckpointed } from "../agents/uncheckpointed-tasks.ts";
-import { goOnLater } from "../outbox/job-queue.ts";
-import { tellStatus } from "../outbox/scheduler-events.ts";
+import { enqueueJob } from "../outbox/job-queue.ts";
+import { sendStatus } from "../outbox/scheduler-events.ts";
 import { awaitMigratingAgent, mayBeMigrating } from "../registry/migration-window.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
@@ -55,7 +55,7 @@ export function continueAnswering(turn: Turn, { frameworkId }: JobOf<"reconcile"
   for (const { task_id, agent_id } of tasks.slice(next, end)) reconcileTask(turn, framework, task_id.value, agent_id?.value);
   if (end >= tasks.length) return;
   reconciling.set(frameworkId, { tasks, next: end });
-  goOnLater(turn, { kind: "reconcile", frameworkId });
+  enqueueJob(turn, { kind: "reconcile", frameworkId });
 }
 
 /** The active ones among these tasks, a slice a step. A new implicit reconciliation takes the place of one that is under way. */
@@ -65,22 +65,22 @@ export function tellLatest(turn: Turn, { frameworkId, taskIds }: JobOf<"reconcil
   const most = sliceOf(turn.state.flags, sliceSize);
   for (const id of taskIds.slice(0, most)) {
     const task = findTask(turn.state, frameworkId, id);
-    if (task) tellStatus(turn, framework, latest(turn, task));
+    if (task) sendStatus(turn, framework, latest(turn, task));
   }
   const rest = taskIds.slice(most);
-  if (rest.length > 0) goOnLater(turn, { kind: "reconcileAll", frameworkId, taskIds: rest });
+  if (rest.length > 0) enqueueJob(turn, { kind: "reconcileAll", frameworkId, taskIds: rest });
 }
 
 /** Tells the state of one task, known or not. There is no answer while an agent that may have it is still awaited. */
 export function reconcileTask(turn: Turn, framework: FrameworkRecord, taskId: string, agentId: string | undefined): void {
   const task = findTask(turn.state, framework.id, taskId);
-  if (task) return tellStatus(turn, framework, latest(turn, task));
+  if (task) return sendStatus(turn, framework, latest(turn, task));
   const status = ofUnknown(turn, framework, taskId, agentId);
   const isMigrating = status.state === "TASK_UNKNOWN" && mayBeMigrating(turn.state, framework.id, agentId);
   if (isMigrating && agentId !== undefined) awaitMigratingAgent(turn.state, framework.id, agentId);
   if (isMigrating || isAwaited(turn, agentId))
     return log(turn, "info", `Deferring reconciliation of task ${taskId} until the remaining agents have reregistered`);
-  tellStatus(turn, framework, status);
+  sendStatus(turn, framework, status);
 }
 
 function isAwaited(turn: Turn, agentId: string | undefined): boolean {

@@ -3,8 +3,8 @@ import { type internal, isTerminal, type scheduler, type TaskStatus } from "@mes
 import { countTerminalTask } from "../accounting/task-counters.ts";
 import { findTask, removeTask, replaceTask } from "../accounting/tasks.ts";
 import { shutDownFramework } from "../frameworks/agent-messages.ts";
-import { isNews, publishTaskUpdated } from "../outbox/operator-events.ts";
-import { tellStatus } from "../outbox/scheduler-events.ts";
+import { isNewStatus, publishTaskUpdated } from "../outbox/operator-events.ts";
+import { sendStatus } from "../outbox/scheduler-events.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import { stepTask } from "../state/task-machine.ts";
 import { count, log, send, type Turn } from "../turn.ts";
@@ -24,14 +24,14 @@ export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessa
   if (!framework) forgetRemoved(turn, agentId, update.framework_id.value);
   if (!framework || ignored) return ignore(turn, update, `${ignored}`);
   const status = completeStatus(update, agentId);
-  tellStatus(turn, framework, status);
+  sendStatus(turn, framework, status);
   const task = findTask(state, framework.id, update.status.task_id.value);
   if (!task || task.agentId !== agentId) return ignore(turn, update, "the task is unknown");
   count(turn, "valid_status_updates");
   const uuid = uuidOf(update);
   const next = stepTask(task, { kind: "statusUpdated", status, uuid, latestState: update.latest_state });
   replaceTask(turn, task, next);
-  if (isNews(task, next, status)) publishTaskUpdated(turn, task, status, next.state);
+  if (isNewStatus(task, next, status)) publishTaskUpdated(turn, task, status, next.state);
   if (!isTerminal(task.state) && isTerminal(next.state)) countTerminalTask(turn, framework.id, next.state, status);
   if (isTerminal(next.state) && uuid === undefined) removeTask(turn, next, "completed"); // Nobody will acknowledge it.
 }

@@ -1,9 +1,9 @@
 import { convertResources } from "@mesolite/resources";
 import type { Offer_Operation } from "@mesolite/wire";
 import { convertAgent, conversionProblem } from "../../operations/convert.ts";
-import { tell } from "../../outbox/scheduler-events.ts";
-import { operationRights } from "../../permissions/operations.ts";
-import { rightsProblem } from "../../permissions/permission.ts";
+import { sendEvent } from "../../outbox/scheduler-events.ts";
+import { operationPermissions } from "../../permissions/operations.ts";
+import { permissionProblem } from "../../permissions/permission.ts";
 import type { AcceptedOffers, OperationPortion } from "../../state/accept.ts";
 import type { AgentRecord } from "../../state/agent.ts";
 import { driverPid } from "../../state/framework.ts";
@@ -36,7 +36,7 @@ function perform(turn: Turn, accepted: AcceptedOffers, given: Offer_Operation, c
   const requester = { principal: framework.info.principal, role, mayShare: framework.capabilities.has("SHARED_RESOURCES") };
   const conversion = convert(agent, operation, requester);
   if (!conversion.ok) return conversion.error;
-  const forbidden = rightsProblem(turn.state.flags.acls, framework.info.principal, operationRights(operation, agent));
+  const forbidden = permissionProblem(turn.state.flags.acls, framework.info.principal, operationPermissions(operation, agent));
   if (forbidden !== undefined) return forbidden;
   const remaining = convertResources(accepted.remaining, conversion.value);
   if (!remaining.ok) return remaining.error;
@@ -53,7 +53,7 @@ function feedbackProblem(turn: Turn, { framework }: AcceptedOffers, { id, capabi
   if (driverPid(framework) !== undefined) {
     const message =
       "The 'id' field was set in an offer operation, but operation feedback is not supported for the SchedulerDriver API"; // The wording matches Mesos.
-    tell(turn, framework, {
+    sendEvent(turn, framework, {
       type: "ERROR",
       error: { message: `${message}; please use the HTTP scheduler API for this feature` },
     });

@@ -1,6 +1,6 @@
 import type { Offer_Operation, TaskInfo, TaskState, TaskStatus_Reason } from "@mesolite/wire";
 import { countTerminalTask } from "../../accounting/task-counters.ts";
-import { tell, tellStatus } from "../../outbox/scheduler-events.ts";
+import { sendEvent, sendStatus } from "../../outbox/scheduler-events.ts";
 import type { OperationPortion } from "../../state/accept.ts";
 import type { FrameworkRecord } from "../../state/framework.ts";
 import { masterStatus, stateFor } from "../../state/task-status.ts";
@@ -18,7 +18,7 @@ export function rejectTask(
   const about = { taskId: task.task_id.value, agentId: task.agent_id.value, executorId: task.executor?.executor_id.value };
   const status = masterStatus(turn, about, stateFor(framework, state), reason, message);
   countTerminalTask(turn, framework.id, status.state, status);
-  tellStatus(turn, framework, status);
+  sendStatus(turn, framework, status);
 }
 
 /**
@@ -36,7 +36,7 @@ export function rejectOperation(
   log(turn, "warn", `Operation ${operation.type ?? "UNKNOWN"} of framework ${framework.id}${where} rejected: ${message}`);
   if (!operation.id) return;
   const status = { operation_id: operation.id, state: "OPERATION_ERROR" as const, message };
-  tell(turn, framework, {
+  sendEvent(turn, framework, {
     type: "UPDATE_OPERATION_STATUS",
     update_operation_status: { status: agentId === undefined ? status : { ...status, agent_id: { value: agentId } } },
   });
