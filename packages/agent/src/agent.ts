@@ -40,7 +40,7 @@ import { onCheckpointResources, onVolumeRemoved, onVolumesArranged, retryVolumeS
 import { onAgentDirectoriesFound } from "./sandboxes/former-agents.ts";
 import { onDiskUsage, onDiskWatchDue, onPathRemoved } from "./sandboxes/sandbox-gc.ts";
 import { exitWhenDone, onShutdown, onShutdownGraceExpired, onUnregisterRequested } from "./lifecycle/shutdown.ts";
-import { begin, onContainersRecovered } from "./lifecycle/start.ts";
+import { initialize, onContainersRecovered } from "./lifecycle/start.ts";
 import type { AgentState } from "./state/agent-state.ts";
 import { onCheckDue, onCheckFinished } from "./checks/task-checks.ts";
 import { acknowledge, runOfTask, onUpdateRetryDue, streamKey } from "./updates/task-updates.ts";
@@ -75,7 +75,7 @@ export class Agent implements Core<AgentEvent, AgentEffect> {
 
   #start(event: AgentStarted, nowMs: number): readonly AgentEffect[] {
     assert(this.#state === undefined, "an agent is started once");
-    const { state, random, effects } = begin(event, nowMs);
+    const { state, random, effects } = initialize(event, nowMs);
     this.#state = state;
     this.#random = random;
     state.exiting = effects.some((effect) => effect.kind === "exit");

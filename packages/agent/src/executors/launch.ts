@@ -1,7 +1,7 @@
 import { err, ok, type Result, sameBytes } from "@mesolite/base";
 import type { ExecutorInfo, FrameworkInfo, internal, TaskInfo } from "@mesolite/wire";
-import { registerAnew } from "../registration/registration.ts";
-import { usesUnknown } from "../resources/checkpoint.ts";
+import { reregister } from "../registration/registration.ts";
+import { usesUnknownResources } from "../resources/checkpoint.ts";
 import { agentIdOf } from "../state/agent-state.ts";
 import { takesTasks } from "../state/executor-record.ts";
 import { type FrameworkRecord, hasCapability, newFramework, schedulerPid } from "../state/framework-record.ts";
@@ -120,8 +120,8 @@ function launchProblem(turn: Turn, request: Launch): Refusal | undefined {
     const state = isPartitionAware ? "TASK_DROPPED" : "TASK_LOST";
     return { state, reason: "REASON_INVALID_OFFERS", message: "Task assumes outdated resource state" };
   }
-  if (usesUnknown(turn.state, resources)) {
-    registerAnew(turn);
+  if (usesUnknownResources(turn.state, resources)) {
+    reregister(turn);
     const message = "The checkpointed resources being used by the task or task group are unknown to the agent"; // The same wording as Mesos.
     return { state: isPartitionAware ? "TASK_DROPPED" : "TASK_LOST", reason: "REASON_RESOURCES_UNKNOWN", message };
   }

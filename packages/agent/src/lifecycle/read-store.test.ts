@@ -11,8 +11,8 @@ function running(fields = {}): World {
   return world;
 }
 
-describe("an agent that comes back after a crash", () => {
-  it("asks after its containers before it registers", () => {
+describe("an agent that restarts after a crash", () => {
+  it("recovers its containers before it registers", () => {
     const world = running().crash().start();
     expect(world.of("recoverContainers").map((effect) => effect.containers.map((spec) => spec.taskId))).toEqual([["t"]]);
     world.feed({ kind: "masterDetected", pid: "master@10.0.0.1:5050" });
@@ -27,7 +27,7 @@ describe("an agent that comes back after a crash", () => {
     });
   });
 
-  it("goes on with a running container, silently", () => {
+  it("adopts a running container without sending updates", () => {
     const world = running().crash().up();
     expect(world.of("launchContainer")).toEqual([]);
     expect(world.updates("t")).toEqual([]);
@@ -35,7 +35,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.last("t").state).toBe("TASK_FINISHED");
   });
 
-  it("tells the truth about one that ended meanwhile", () => {
+  it("reports the real exit status of a container that exited while it was down", () => {
     const world = running();
     Object.assign(world.box("t"), { phase: "exited", exit: { kind: "exited", code: 5 } });
     world.crash().up();
@@ -43,7 +43,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.box("t").destroyed).toBe(true);
   });
 
-  it("launches again what never started, under the same id", () => {
+  it("relaunches a container that never started, with the same ID", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.crash().up();
@@ -53,7 +53,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.updates("t")).toEqual([]);
   });
 
-  it("reports a launch that succeeded while it was away", () => {
+  it("reports a launch that succeeded while it was down", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.box("t").phase = "running";
@@ -62,7 +62,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.states("t")).toEqual(["TASK_STARTING", "TASK_RUNNING"]);
   });
 
-  it("does not launch again what was to be killed", () => {
+  it("does not relaunch a task that was being killed", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.kill("t");
@@ -71,7 +71,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.last("t")).toMatchObject({ state: "TASK_KILLED", reason: "REASON_TASK_KILLED_DURING_LAUNCH" });
   });
 
-  it("resends updates in order, from where it was", () => {
+  it("resends pending updates in order", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.containerStarted("t");
@@ -93,7 +93,7 @@ describe("an agent that comes back after a crash", () => {
   it.each([
     [framework, "TASK_GONE"],
     [{ ...framework, capabilities: [] }, "TASK_LOST"],
-  ])("keeps its id after a reboot, and gives up its containers", (info, state) => {
+  ])("keeps its ID after a reboot and reports its tasks as gone", (info, state) => {
     const world = new World().up();
     world.run(commandTask("t"), info);
     world.containerStarted("t");
@@ -106,7 +106,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.last("t")).toMatchObject({ state, reason: "REASON_AGENT_RESTARTED" });
   });
 
-  it("refuses to go on as something else, and names the way out", () => {
+  it("exits if its configuration has changed, and suggests a remedy", () => {
     const world = running().crash();
     const agentInfo = { hostname: "other", port: 5051 };
     world.overrides = { agentInfo };
@@ -119,14 +119,14 @@ describe("an agent that comes back after a crash", () => {
     expect(world.feed({ kind: "masterDetected", pid: "master@10.0.0.1:5050" })).toEqual([]);
   });
 
-  it("may change anything under --reconfiguration_policy=any", () => {
+  it("accepts any change with --reconfiguration_policy=any", () => {
     const world = running().crash();
     world.overrides = { agentInfo: { hostname: "other", port: 5051 }, config: { ...config, reconfigurationPolicy: "any" } };
     world.up();
     expect(world.sent("ReregisterSlaveMessage")[0]?.agent).toMatchObject({ hostname: "other", id: { value: agentId } });
   });
 
-  it("begins as a new agent when the machine rebooted and changed; the old one's sandboxes are removed in time", () => {
+  it("starts as a new agent after a reboot with a changed configuration, and garbage-collects the old sandboxes", () => {
     const world = running();
     world.run(commandTask("done"));
     world.containerStarted("done");
@@ -148,7 +148,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.of("removePath").map(({ path }) => path)).toEqual(sandboxes);
   });
 
-  it("becomes a new agent when its operator has taken its identity back: what ran is not adopted, its sandbox is kept", () => {
+  it("starts as a new agent if its identity was removed, keeping old sandboxes but not old containers", () => {
     const world = running().crash();
     world.overrides = { isForgotten: true, agentInfo: { hostname: "other", port: 5051 } };
     world.up();
@@ -158,13 +158,13 @@ describe("an agent that comes back after a crash", () => {
     expect([...world.agent.state.gc.keys()]).toEqual([world.box("t").spec.sandboxDir]);
   });
 
-  it("says how to make a new agent of one that has changed", () => {
+  it("explains how to start as a new agent after a configuration change", () => {
     const world = running().crash();
     world.overrides = { agentInfo: { hostname: "other", port: 5051 } };
     expect(world.start().of("exit")[0]?.message).toContain("/meta/slaves/latest");
   });
 
-  it("exits on a record that it cannot read, and names it", () => {
+  it("exits on an unreadable task record and names its key", () => {
     const world = running().crash();
     world.store.set("tasks/f-1/t/run", new Uint8Array([255, 255, 255, 255]));
     world.start();
@@ -183,7 +183,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.sent("ReregisterSlaveMessage")[0]?.completed_frameworks?.[0]?.tasks?.[0]?.state).toBe("TASK_FINISHED");
   });
 
-  it("finds sandboxes where they were made, also when the work directory has another name by now", () => {
+  it("finds existing sandboxes after the work directory has changed", () => {
     const world = running();
     const { sandboxDir } = world.box("t").spec;
     world.overrides = { config: { ...config, workDir: "/elsewhere" } };
@@ -199,7 +199,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.box("new").spec.sandboxDir).toMatch(/^\/elsewhere\//);
   });
 
-  it("shows those of an earlier version, which wrote the whole spec again when an executor had completed", () => {
+  it("reads completed executors from an earlier release, which stored the whole spec", () => {
     const world = running();
     const info = world.store.get("tasks/f-1/t/info") ?? new Uint8Array();
     world.containerExited("t", { kind: "exited", code: 0 });
@@ -216,8 +216,8 @@ describe("an agent that comes back after a crash", () => {
     expect(before).toHaveLength(1);
   });
 
-  it.each([0, 1, 2])("shows at most %d completed executors of a framework, before and after a restart", (bound) => {
-    const world = new World({ config: { ...config, maxCompletedExecutorsPerFramework: bound } }).up();
+  it.each([0, 1, 2])("shows at most %d completed executors per framework, before and after a restart", (limit) => {
+    const world = new World({ config: { ...config, maxCompletedExecutorsPerFramework: limit } }).up();
     for (const id of ["a", "b", "c"]) {
       world.nowMs += 1_000;
       world.run(commandTask(id));
@@ -227,10 +227,10 @@ describe("an agent that comes back after a crash", () => {
     }
     const shown = () =>
       world.agent.state.completedFrameworks.get("f-1")?.completedExecutors.map((executor) => executor.executorId);
-    const newest = ["a", "b", "c"].slice(3 - bound);
+    const newest = ["a", "b", "c"].slice(3 - limit);
     expect(shown()).toEqual(newest);
     expect(world.crash().up() && shown()).toEqual(newest);
-    world.overrides = { config: { ...config, maxCompletedExecutorsPerFramework: Math.min(bound, 1) } };
+    world.overrides = { config: { ...config, maxCompletedExecutorsPerFramework: Math.min(limit, 1) } };
     expect(world.crash().up() && shown()).toEqual(newest.slice(-1));
     expect(world.agent.state.gc.size).toBe(3);
   });
@@ -242,13 +242,13 @@ describe("an agent that comes back after a crash", () => {
     expect(world.of("recoverContainers")[0]?.containers[0]?.cpuLimit).toBe(Number.POSITIVE_INFINITY);
   });
 
-  it("names the record of its own that it can't read", () => {
+  it("names an unreadable agent record", () => {
     const world = running().crash();
     world.store.set("agent/info", new Uint8Array([255, 255]));
     expect(world.start().of("exit")[0]?.message).toContain("cannot read the agent's checkpoint record 'agent/info': ");
   });
 
-  it("becomes a new agent by --recover=cleanup, whatever has changed of it", () => {
+  it("becomes a new agent with --recover=cleanup, whatever has changed", () => {
     const world = running().crash();
     const agentInfo = { hostname: "renamed", port: 6000, resources: [] };
     world.overrides = { agentInfo };
@@ -270,7 +270,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.agent.state.streams.size).toBe(0);
   });
 
-  it("keeps its description when a cleanup does not come to its end", () => {
+  it("keeps its stored agent info if a cleanup is interrupted", () => {
     const world = running();
     const before = world.store.get("agent/info");
     world.crash();
@@ -279,7 +279,7 @@ describe("an agent that comes back after a crash", () => {
     expect(world.store.get("agent/info")).toEqual(before);
   });
 
-  it("ends everything and exits where only the tasks are to end", () => {
+  it("kills all tasks and exits in endTasks mode", () => {
     const world = running().crash();
     world.overrides = { config: { ...config, recover: "endTasks" } };
     world.start().recover();

@@ -18,7 +18,7 @@ import { newestShown } from "../tasks/completion.ts";
 import { endsUnseen } from "../tasks/kill-policy.ts";
 import { firstRetryMs, streamKey } from "../updates/task-updates.ts";
 
-/** The contents of the store as records. */
+/** The decoded contents of the store. */
 export interface Recovered {
   readonly info: AgentInfo | undefined;
   readonly bootId: string | undefined;
@@ -31,7 +31,10 @@ export interface Recovered {
   readonly gc: readonly GcEntry[];
 }
 
-/** Reads the store. An error names the key that cannot be read: going on without it could forget a running container. */
+/**
+ * Decodes the store. An unreadable key is an error that names the key, because skipping it could lose track of a running
+ * container.
+ */
 export function readStore(store: ReadonlyMap<string, Uint8Array>, config: AgentConfig): Result<Recovered> {
   const identity: Identity = { info: undefined, bootId: undefined, kept: nothingKept, drain: undefined };
   const reader: Reader = {
@@ -43,7 +46,7 @@ export function readStore(store: ReadonlyMap<string, Uint8Array>, config: AgentC
     pending: new Map(),
     completed: [],
   };
-  // Frameworks sort before tasks, "info" before "run": by name, every record finds what it refers to.
+  // In sorted order, frameworks come before tasks and "info" before "run", so each record is read after those that it refers to.
   for (const key of [...store.keys()].sort()) {
     try {
       readKey(reader, key, store.get(key) as Uint8Array);
@@ -176,7 +179,9 @@ function streamsOf(reader: Reader): ReadonlyMap<string, UpdateStream> {
   return streams;
 }
 
-/** The containers that were not over when the store was written. To be asked before any of them is adopted. */
+/**
+ * Returns the specs of the containers that had not terminated when the store was written. Call this before adopting any of them.
+ */
 export function openContainers(frameworks: Iterable<FrameworkRecord>): readonly ContainerSpec[] {
   return [...frameworks].flatMap(({ executors, runs }) => [
     ...[...executors.values()].filter(isOpen).map(specToFind), // Parents first.

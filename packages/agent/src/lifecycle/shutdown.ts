@@ -7,16 +7,19 @@ import { completeRun } from "../tasks/completion.ts";
 import { forgetOperations } from "../updates/operation-updates.ts";
 import { dropStream } from "../updates/task-updates.ts";
 
-/** How long after the last SIGKILL the process waits for containers that do not end, before it exits without them. */
-const shutdownPatienceMs = 30_000;
+/** How long the agent waits after the last SIGKILL before it exits with containers still running. */
+const shutdownTimeoutMs = 30_000;
 
-/** The master wants this agent gone. */
+/** Handles the master's request to shut this agent down. */
 export function onShutdown(turn: Turn, message: string | undefined): void {
   log(turn, "warn", `Master ${turn.state.masterPid} asked this agent to shut down: ${message ?? "no reason given"}`);
   shutDown(turn);
 }
 
-/** An operator takes this agent out of the cluster. The master, where one is known, is told first: it offers nothing of us any more. */
+/**
+ * Handles an operator's request to remove this agent from the cluster. The master, if known, is notified first so that it stops
+ * offering the agent's resources.
+ */
 export function onUnregisterRequested(turn: Turn): void {
   const { phase, masterPid } = turn.state;
   if (phase === "terminating" || phase === "cleaning") return;
@@ -29,7 +32,7 @@ export function onUnregisterRequested(turn: Turn): void {
   shutDown(turn);
 }
 
-/** Everything ends, and the agent's id is forgotten, so that the next start is a new agent. */
+/** Kills everything and deletes the agent ID, so that the next start registers as a new agent. */
 function shutDown(turn: Turn): void {
   const { state } = turn;
   state.phase = "terminating";
@@ -37,10 +40,13 @@ function shutDown(turn: Turn): void {
   forgetOperations(turn);
   for (const frameworkId of [...state.frameworks.keys()]) onShutdownFramework(turn, frameworkId, "agentShutdown");
   for (const stream of state.streams.values()) onShutdownFramework(turn, stream.frameworkId, "agentShutdown");
-  setTimer(turn, "shutdown", lastDeadlineMs(turn) + shutdownPatienceMs, { kind: "shutdownGraceExpired" });
+  setTimer(turn, "shutdown", lastDeadlineMs(turn) + shutdownTimeoutMs, { kind: "shutdownGraceExpired" });
 }
 
-/** When the last container gets its SIGKILL: a task's kill policy, or an executor's own grace, may give it longer than the agent's flag does. */
+/**
+ * Returns the time of the last container's SIGKILL. A task's kill policy or an executor's own grace period can exceed the agent's
+ * flag.
+ */
 function lastDeadlineMs({ state, nowMs }: Turn): number {
   let lastMs = nowMs + state.config.executorShutdownGracePeriodMs;
   for (const { runs, executors } of state.frameworks.values()) {
@@ -49,7 +55,7 @@ function lastDeadlineMs({ state, nowMs }: Turn): number {
   return lastMs;
 }
 
-/** The process ends when the last container has. */
+/** Exits the process once the last container has terminated during a shutdown or cleanup. */
 export function exitWhenDone(turn: Turn): void {
   const { state } = turn;
   if (state.phase === "terminating" && !turn.effects.some((effect) => effect.kind === "exit") && state.frameworks.size === 0) {
@@ -69,7 +75,10 @@ export function exitWhenDone(turn: Turn): void {
   }
 }
 
-/** After a cleanup the next start is another agent: nobody would take the updates of this one. The sandboxes stay until their time. */
+/**
+ * After a cleanup the agent restarts with a new ID, so no master would accept its pending updates. Sandboxes are kept until
+ * normal GC.
+ */
 function forgetIdentity(turn: Turn): void {
   put(turn, agentInfoKey, undefined);
   forgetOperations(turn);

@@ -21,28 +21,28 @@ import { hostNetworks } from "../updates/task-status.ts";
 import { continueDrain } from "./drain.ts";
 import { openContainers, readStore, type Recovered } from "./read-store.ts";
 
-/** What `started` makes: the state, the generator that goes on with it, and the first effects. */
-export interface Beginning {
+/** The result of the `started` event: the initial state, its random generator and the first effects. */
+export interface StartResult {
   readonly state: AgentState;
   readonly random: Random;
   readonly effects: readonly AgentEffect[];
 }
 
-export function begin(event: AgentStarted, nowMs: number): Beginning {
+export function initialize(event: AgentStarted, nowMs: number): StartResult {
   const random = new Random(event.seed);
   const store = readStore(event.recovered, event.config);
   if (!store.ok) {
     return {
       random,
-      state: newState(event, nowMs, random, nothing),
+      state: newState(event, nowMs, random, emptyStore),
       effects: [exit(`${store.error}. Restore the work directory from a backup, or start the agent with an empty --work_dir`)],
     };
   }
   const rebooted = store.value.bootId !== undefined && store.value.bootId !== event.bootId;
-  // What only cleans up does not go on as anything: the new description is what the cleanup is for.
-  const goesOn = event.config.recover === "reconnect";
+  // Only a reconnecting agent is checked for configuration changes. A cleanup is the way to make such a change.
+  const isReconnecting = event.config.recover === "reconnect";
   const change =
-    goesOn && store.value.info
+    isReconnecting && store.value.info
       ? event.isForgotten
         ? "its previous agent ID was removed"
         : forbiddenChange(event.config.reconfigurationPolicy, store.value.info, event.agentInfo)
@@ -53,16 +53,21 @@ export function begin(event: AgentStarted, nowMs: number): Beginning {
     );
     return {
       random,
-      state: newState(event, nowMs, random, nothing),
+      state: newState(event, nowMs, random, emptyStore),
       effects: [exit(reconfigurationMessage(change, wider, event))],
     };
   }
   const { kept } = store.value;
   const fits = withCheckpointed(event.agentInfo.resources ?? [], kept.resources);
-  if (!fits.ok) return { random, state: newState(event, nowMs, random, nothing), effects: [exit(noRoomMessage(fits.error))] };
-  const recovered = change === undefined ? store.value : { ...nothing, kept, gc: store.value.gc };
+  if (!fits.ok)
+    return {
+      random,
+      state: newState(event, nowMs, random, emptyStore),
+      effects: [exit(insufficientResourcesMessage(fits.error))],
+    };
+  const recovered = change === undefined ? store.value : { ...emptyStore, kept, gc: store.value.gc };
   const turn: Turn = { state: newState(event, nowMs, random, recovered), nowMs, random, effects: [], puts: [] };
-  if (change !== undefined) startAfresh(turn, event, `${rebooted ? "the machine rebooted and " : ""}${change}`, store.value);
+  if (change !== undefined) startAsNewAgent(turn, event, `${rebooted ? "the machine rebooted and " : ""}${change}`, store.value);
   else if (recovered.info?.id) turn.effects.push({ kind: "showIdentity", agentId: recovered.info.id.value });
   saveIdentity(turn, event, recovered);
   resumeVolumes(turn);
@@ -71,7 +76,7 @@ export function begin(event: AgentStarted, nowMs: number): Beginning {
   return { state: turn.state, random, effects: finishTurn(turn) };
 }
 
-const nothing: Recovered = {
+const emptyStore: Recovered = {
   info: undefined,
   bootId: undefined,
   kept: nothingKept,
@@ -82,7 +87,7 @@ const nothing: Recovered = {
   gc: [],
 };
 
-function noRoomMessage(problem: string): string {
+function insufficientResourcesMessage(problem: string): string {
   return `The agent's resources do not cover its reservations and volumes: ${problem}. Start it with at least its previous --resources, or unreserve these resources first`;
 }
 
@@ -90,7 +95,7 @@ function exit(message: string): AgentEffect {
   return { kind: "exit", code: 1, message };
 }
 
-/** @param wider policies that permit the change */
+/** @param wider the policies that would permit the change */
 function reconfigurationMessage(change: string, wider: readonly string[], { config }: AgentStarted): string {
   return (
     `The agent's configuration has changed since it registered: ${change}. --reconfiguration_policy=${config.reconfigurationPolicy} does not allow this change: ` +
@@ -137,10 +142,10 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
 }
 
 /**
- * Becomes a new agent: its operator wants that, or the machine rebooted and is now described in a way that the old one may not become.
- * What still runs of the old one is ended with all that this agent does not know; its sandboxes are kept as long as others.
+ * Starts as a new agent, because the operator removed the identity or the host rebooted with an incompatible configuration.
+ * Containers of the old agent are killed as orphans. Its sandboxes are garbage-collected like any others.
  */
-function startAfresh(turn: Turn, event: AgentStarted, why: string, old: Recovered): void {
+function startAsNewAgent(turn: Turn, event: AgentStarted, why: string, old: Recovered): void {
   log(turn, "warn", `Registering as a new agent because ${why}`);
   for (const key of event.recovered.keys()) if (!isCompletedKey(key) && key !== keptResourcesKey) put(turn, key, undefined);
   for (const framework of old.frameworks.values()) {
@@ -162,12 +167,12 @@ function retireIdleFrameworks(turn: Turn): void {
   }
 }
 
-/** What became of the containers is known: each goes its way, and only then does the agent look for a master. */
+/** Handles the recovered state of each container, and only then starts to register with a master. */
 export function onContainersRecovered(turn: Turn, event: ContainersRecovered): void {
   const { state } = turn;
   if (state.phase !== "recovering") return;
   const found = new Map(event.containers.map(({ containerId, state: one }) => [containerId, one]));
-  // An executor before its tasks: they are inside its container.
+  // Handle executors before tasks, because tasks are nested in their executor's container.
   const owners = [...state.containers.values()].sort((a, b) => Number("task" in a) - Number("task" in b));
   for (const { containerId } of owners) onContainerFound(turn, containerId, found.get(containerId) ?? { kind: "gone" });
   state.recoveredAtMs = turn.nowMs;
@@ -177,7 +182,9 @@ export function onContainersRecovered(turn: Turn, event: ContainersRecovered): v
   beginRegistration(turn);
 }
 
-/** `--recover=cleanup`, and its milder form: ends what runs; the process exits when the last container has. */
+/**
+ * Kills everything that is running, for the `cleanup` and `endTasks` recovery modes. The process exits after the last container.
+ */
 function cleanUp(turn: Turn): void {
   turn.state.phase = "cleaning";
   for (const framework of turn.state.frameworks.values()) {

@@ -1,61 +1,61 @@
 import { hexText, sameBytes } from "@mesolite/base";
 import { checkpointedOf, type Conversion, convertResources, operationConversion, unallocate } from "@mesolite/resources";
 import type { internal, Offer_Operation, Operation, OperationStatus } from "@mesolite/wire";
-import { registerAnew } from "../registration/registration.ts";
-import { keepResources, totalOf } from "../resources/checkpoint.ts";
+import { reregister } from "../registration/registration.ts";
+import { checkpointResources, totalOf } from "../resources/checkpoint.ts";
 import { agentIdOf } from "../state/agent-state.ts";
 import { log, type Turn } from "../state/turn.ts";
 import { enterOperation, sendOnce } from "../updates/operation-updates.ts";
 import { uuidBytes } from "../updates/task-status.ts";
 
 /**
- * The master tells one operation on what this agent has. It is done, stored and answered in one step; the answer is repeated until it is
- * acknowledged.
+ * Applies an operation from the master to this agent's resources. The operation is applied, persisted and reported in one step,
+ * and its status update is retried until it is acknowledged.
  */
 export function onApplyOperation(turn: Turn, body: internal.ApplyOperationMessage): void {
   const { state } = turn;
   const { operation_info: info, operation_uuid: uuid, framework_id } = body;
   const key = hexText(uuid.value);
-  if (state.operations.has(key) || state.acknowledgedOperations.has(key)) return; // Told twice.
+  if (state.operations.has(key) || state.acknowledgedOperations.has(key)) return; // A duplicate.
   const name = `${info.type} of ${framework_id ? `framework ${framework_id.value}` : "an operator"}`;
   const agentId = agentIdOf(state);
-  // The master has been told since what is here, or will be, and does without it or tells it again.
+  // The master has received or will receive the current state, and then either drops or resends the operation.
   if (agentId === undefined || !sameBytes(body.resource_version_uuid.uuid.value, uuidBytes(state.resourceVersion)))
     return log(turn, "warn", `Ignoring ${name}: it assumes outdated resource state`);
   const agent_id = { value: agentId };
-  if (state.operations.size >= mostOpen) {
-    log(turn, "error", `${name} dropped: the status updates of ${mostOpen} operations are still unacknowledged`);
-    const message = `Agent ${agentId} is waiting for the acknowledgement of ${mostOpen} operations`;
+  if (state.operations.size >= maxUnacknowledged) {
+    log(turn, "error", `${name} dropped: the status updates of ${maxUnacknowledged} operations are still unacknowledged`);
+    const message = `Agent ${agentId} is waiting for the acknowledgement of ${maxUnacknowledged} operations`;
     const status = { operation_id: info.id, state: "OPERATION_DROPPED", message, agent_id } as const;
     sendOnce(turn, { framework_id, agent_id, status, operation_uuid: uuid });
-    return registerAnew(turn);
+    return reregister(turn);
   }
-  const end = apply(turn, info);
+  const outcome = apply(turn, info);
   const status_uuid = { value: uuidBytes(turn.random.uuid()) };
-  const status: OperationStatus = { operation_id: info.id, ...end, uuid: status_uuid, agent_id };
+  const status: OperationStatus = { operation_id: info.id, ...outcome, uuid: status_uuid, agent_id };
   const operation: Operation = { framework_id, agent_id, info, latest_status: status, statuses: [status], uuid };
   enterOperation(turn, key, operation);
-  if (end.state === "OPERATION_FINISHED") return log(turn, "info", `${name} applied`);
-  log(turn, "error", `${name} not applied: ${end.message}`);
-  registerAnew(turn); // The master counts on it.
+  if (outcome.state === "OPERATION_FINISHED") return log(turn, "info", `${name} applied`);
+  log(turn, "error", `${name} not applied: ${outcome.message}`);
+  reregister(turn); // The master assumes that the operation was applied.
 }
 
-/** Twice as many as our master lets an agent have; those of Mesos set no bound. */
-const mostOpen = 2_000;
+/** Twice the Mesolite master's limit of unacknowledged operations per agent. Apache Mesos masters have no limit. */
+const maxUnacknowledged = 2_000;
 
-/** The text of resources with very many ranges would have megabytes. */
-const longestMessage = 2_000;
+/** An error that prints resources with many ranges could otherwise be megabytes long. */
+const maxMessageLength = 2_000;
 
 function apply(turn: Turn, info: Offer_Operation): Pick<OperationStatus, "state" | "message"> {
   const conversion = operationConversion(info);
   if (!conversion.ok) return { state: "OPERATION_ERROR", message: conversion.error };
-  const total = convertResources(totalOf(turn.state), unmarked(conversion.value));
-  if (!total.ok) return { state: "OPERATION_DROPPED", message: total.error.slice(0, longestMessage) };
-  const problem = keepResources(turn, checkpointedOf(total.value));
+  const total = convertResources(totalOf(turn.state), withoutAllocation(conversion.value));
+  if (!total.ok) return { state: "OPERATION_DROPPED", message: total.error.slice(0, maxMessageLength) };
+  const problem = checkpointResources(turn, checkpointedOf(total.value));
   return problem === undefined ? { state: "OPERATION_FINISHED" } : { state: "OPERATION_ERROR", message: problem };
 }
 
-/** The agent's own resources are not marked with the role that they are offered to. */
-function unmarked({ consumed, converted }: Conversion): Conversion {
+/** Removes the allocation info, which the agent's own resources do not have. */
+function withoutAllocation({ consumed, converted }: Conversion): Conversion {
   return { consumed: unallocate(consumed), converted: unallocate(converted) };
 }

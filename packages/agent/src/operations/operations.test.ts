@@ -9,7 +9,7 @@ const agentInfo = { hostname: "host", port: 5051, resources: [free("cpus", 4), f
 const up = (): World => new World({ agentInfo }).up();
 
 function reserved(name: string, value: number): Resource {
-  // As a framework names it: marked with the role that it was offered to.
+  // As a framework sends it, with the allocation info of the offer.
   return { ...free(name, value), reservations: [{ type: "DYNAMIC", role: "web" }], allocation_info: { role: "web" } };
 }
 
@@ -44,8 +44,8 @@ function acknowledge(world: World, number: number, status = statuses(world).at(-
 const kept = ({ agent }: World): readonly string[] =>
   agent.state.kept.resources.map(({ name, disk, scalar }) => `${disk?.persistence?.id ?? name}:${scalar?.value}`);
 
-describe("an operation that the master tells", () => {
-  it("is stored, done, and answered in this order", () => {
+describe("an operation from the master", () => {
+  it("is persisted, applied and reported, in that order", () => {
     const world = up();
     apply(world, 1, reserve(reserved("disk", 100)));
     const effects = apply(world, 2, create(volume("data")));
@@ -65,7 +65,7 @@ describe("an operation that the master tells", () => {
     });
   });
 
-  it("is answered until somebody acknowledges, also by the agent's next life", () => {
+  it("is reported until it is acknowledged, even across a restart", () => {
     const world = up();
     apply(world, 1, reserve(reserved("cpus", 1)));
     world.advance(10_000);
@@ -85,7 +85,7 @@ describe("an operation that the master tells", () => {
     expect([statuses(world), kept(world)]).toEqual([[], ["cpus:1"]]);
   });
 
-  it("is done once, however often it is told", () => {
+  it("is applied once, however often it is sent", () => {
     const world = up();
     apply(world, 1, reserve(reserved("cpus", 1)));
     apply(world, 1, reserve(reserved("cpus", 1)));
@@ -94,7 +94,7 @@ describe("an operation that the master tells", () => {
     expect([statuses(world).length, kept(world)]).toEqual([1, ["cpus:1"]]);
   });
 
-  it("is dropped when two thousand others wait for their acknowledgement: a store has room for so many", () => {
+  it("is dropped when 2,000 other operations are unacknowledged", () => {
     const world = up();
     const ask = (i: number): void => {
       const operation_uuid = { value: Uint8Array.from({ length: 16 }, (_, at) => (at < 2 ? (i >> (8 * at)) & 255 : 0)) };
@@ -110,7 +110,7 @@ describe("an operation that the master tells", () => {
     expect(statuses(world).at(-1)?.status.uuid).toBeUndefined();
   });
 
-  it("is left alone when the master did not know yet what is here", () => {
+  it("is ignored if it has a stale resource version", () => {
     const world = up();
     const outdated = world.agent.state.resourceVersion;
     world.register();
@@ -128,7 +128,7 @@ describe("an operation that the master tells", () => {
     ["takes more than there is", reserve(reserved("cpus", 40)), "OPERATION_DROPPED", "is not contained in"],
     ["makes a volume with an id that leads elsewhere", create(volume("../v", 50)), "OPERATION_ERROR", "not a valid volume ID"],
     ["is none that converts resources", { type: "CREATE_DISK" }, "OPERATION_ERROR", "is not a reservation or volume operation"],
-  ])("changes nothing when it %s: the master hears why, and what is here", (_, operation, state, message) => {
+  ])("changes nothing when it %s, and the agent reports the reason and reregisters", (_, operation, state, message) => {
     const world = up();
     apply(world, 1, reserve(reserved("disk", 50)));
     apply(world, 2, operation);
@@ -138,7 +138,7 @@ describe("an operation that the master tells", () => {
     expect(kept(world)).toEqual(["disk:50"]);
   });
 
-  it("resizes a volume where it is: its data stays", () => {
+  it("resizes a volume in place and keeps its data", () => {
     const world = up();
     apply(world, 1, reserve(reserved("disk", 200)));
     apply(world, 2, create(volume("data")));
@@ -151,7 +151,7 @@ describe("an operation that the master tells", () => {
   });
 });
 
-it("GET_OPERATIONS lists what is not acknowledged yet", () => {
+it("GET_OPERATIONS lists unacknowledged operations", () => {
   const world = up();
   const asked = requestOf("POST /api/v1", { "Content-Type": "application/json" }, '{"type":"GET_OPERATIONS"}');
   const read = () => JSON.parse(textOf(replyOf(asked, contextOf(world)).body)) as unknown;
@@ -161,14 +161,14 @@ it("GET_OPERATIONS lists what is not acknowledged yet", () => {
   expect(read()).toMatchObject({ get_operations: { operations: [operation] } });
 });
 
-it("an agent that leaves forgets its operations: the next one has another id", () => {
+it("an agent that is shut down deletes its operations, because it restarts with a new ID", () => {
   const world = up();
   apply(world, 1, reserve(reserved("cpus", 1)));
   world.master({ name: "mesos.internal.ShutdownMessage", body: {} });
   expect([...world.store.keys()].filter((key) => key.startsWith("operations/"))).toEqual([]);
 });
 
-it("a framework's question about a resource provider is answered: there is none", () => {
+it("reconciliation of a resource provider's operation returns OPERATION_UNKNOWN", () => {
   const world = up();
   const operation_id = { value: "x" };
   const body = { framework_id: { value: "f-1" }, operations: [{ operation_id, resource_provider_id: { value: "p" } }] };

@@ -5,8 +5,8 @@ import type { AgentEvent } from "../state/event.ts";
 const authentication = { backoffFactorMs: 1_000, timeoutMinMs: 5_000, timeoutMaxMs: 60_000 };
 const minuteMs = 60_000;
 
-/** An agent with a credential that has found its master, after the random wait. */
-function asking(): World {
+/** Creates an agent with a credential that has detected its master and waited out the initial backoff. */
+function authenticating(): World {
   const world = new World({ config: { ...config, authentication } }).start().recover();
   world.feed({ kind: "masterDetected", pid: masterPid });
   world.advance(1_000);
@@ -20,12 +20,12 @@ function end(world: World, outcome: Outcome, number = world.of("authenticate").a
   world.feed({ kind: "authenticationEnded", number, outcome, ...problem });
 }
 
-const complaints = (world: World): readonly string[] =>
+const loggedErrors = (world: World): readonly string[] =>
   world.of("log").flatMap(({ level, message }) => (level === "info" ? [] : [message]));
 
 describe("an agent with a credential", () => {
-  it("authenticates before it registers, and registers at once after that", () => {
-    const world = asking();
+  it("authenticates first and then registers immediately", () => {
+    const world = authenticating();
     expect(world.of("authenticate")).toEqual([{ kind: "authenticate", master: masterPid, number: expect.any(Number) }]);
     expect(world.sent("RegisterSlaveMessage")).toEqual([]);
     end(world, "completed");
@@ -35,8 +35,8 @@ describe("an agent with a credential", () => {
     expect(world.of("authenticate")).toHaveLength(1);
   });
 
-  it("does so again at each new master, where what the one before said does not count", () => {
-    const world = asking();
+  it("authenticates with each new master and ignores results from the previous one", () => {
+    const world = authenticating();
     const [first] = world.of("authenticate");
     const next = "master@10.0.0.9:5050";
     world.feed({ kind: "masterDetected", pid: next });
@@ -49,8 +49,8 @@ describe("an agent with a credential", () => {
     expect(world.sent("RegisterSlaveMessage")).toHaveLength(1);
   });
 
-  it("does so again when its master has lost it", () => {
-    const world = asking();
+  it("authenticates again after the master has lost the connection", () => {
+    const world = authenticating();
     end(world, "completed");
     world.master({ name: "mesos.internal.SlaveRegisteredMessage", body: { agent_id: { value: agentId } } });
     world.master({ name: "mesos.internal.PingSlaveMessage", body: { connected: false } });
@@ -65,8 +65,8 @@ describe("an agent with a credential", () => {
     ["refused", /refused authentication.*--credential.*still trying/],
     ["failed", /No authenticator loaded; still trying/],
     ["silence", /has not confirmed this agent after \d+ attempts/],
-  ])("tries again with growing pauses after: %s", (outcome, expected) => {
-    const world = asking();
+  ])("retries with exponential backoff after: %s", (outcome, expected) => {
+    const world = authenticating();
     const at: number[] = [];
     for (let i = 0; i < 12; i++) {
       at.push(world.nowMs);
@@ -74,27 +74,27 @@ describe("an agent with a credential", () => {
       world.advance(world.timers.get("registration")!.atMs - world.nowMs);
     }
     expect(world.of("authenticate")).toHaveLength(13);
-    const pauses = at.slice(1).map((ms, i) => ms - (at[i] ?? 0));
-    expect(Math.min(...pauses.slice(1))).toBeGreaterThanOrEqual(5_000); // It has asked for a moment already when this begins.
-    expect(Math.max(...pauses)).toBeLessThanOrEqual(60_000);
-    expect(pauses[0]).toBeLessThanOrEqual(7_000);
-    expect(Math.max(...pauses.slice(6))).toBeGreaterThan(20_000);
+    const delays = at.slice(1).map((ms, i) => ms - (at[i] ?? 0));
+    expect(Math.min(...delays.slice(1))).toBeGreaterThanOrEqual(5_000); // The first attempt was already in progress when the measurement began.
+    expect(Math.max(...delays)).toBeLessThanOrEqual(60_000);
+    expect(delays[0]).toBeLessThanOrEqual(7_000);
+    expect(Math.max(...delays.slice(6))).toBeGreaterThan(20_000);
     expect(world.sent("RegisterSlaveMessage")).toEqual([]);
-    expect(complaints(world)[0]).toMatch(expected);
-    if (outcome !== "silence") expect(complaints(world)).toHaveLength(1);
+    expect(loggedErrors(world)[0]).toMatch(expected);
+    if (outcome !== "silence") expect(loggedErrors(world)).toHaveLength(1);
   });
 
-  it("authenticates anew when the master refuses its registration", () => {
-    const world = asking();
+  it("authenticates again when the master rejects its registration", () => {
+    const world = authenticating();
     end(world, "completed");
     world.master({ name: "mesos.internal.AuthenticationErrorMessage", body: { error: "not authenticated" } });
     world.advance(2_000);
     expect(world.of("authenticate")).toHaveLength(2);
-    expect(complaints(world)).toEqual([]);
+    expect(loggedErrors(world)).toEqual([]);
   });
 
-  it.each(["completed", "refused", "failed"] as const)("does not care once it is registered: %s", (outcome) => {
-    const world = asking();
+  it.each(["completed", "refused", "failed"] as const)("ignores authentication results once it is registered: %s", (outcome) => {
+    const world = authenticating();
     end(world, "completed");
     world.master({ name: "mesos.internal.SlaveRegisteredMessage", body: { agent_id: { value: agentId } } });
     const before = world.effects.length;
@@ -104,7 +104,7 @@ describe("an agent with a credential", () => {
   });
 });
 
-it("an agent without a credential says once why its master refuses it, and goes on asking", () => {
+it("an agent without a credential logs the master's rejection once and keeps retrying", () => {
   const world = new World().start().recover();
   world.feed({ kind: "masterDetected", pid: masterPid });
   for (let i = 0; i < 10; i++) {
@@ -112,7 +112,7 @@ it("an agent without a credential says once why its master refuses it, and goes 
     const error = "Agent at slave(1)@10.0.0.2:5051 is not authenticated";
     world.master({ name: "mesos.internal.AuthenticationErrorMessage", body: { error } });
   }
-  expect(complaints(world)).toEqual([
+  expect(loggedErrors(world)).toEqual([
     `Master ${masterPid} rejected this agent: Agent at slave(1)@10.0.0.2:5051 is not authenticated. Start the agent with --credential=FILE; still trying`,
   ]);
   expect(world.sent("RegisterSlaveMessage")).toHaveLength(10);

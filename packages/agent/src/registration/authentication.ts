@@ -2,8 +2,8 @@ import { type AgentState, type Authentication, notAuthenticated } from "../state
 import type { AuthenticationEnded } from "../state/event.ts";
 import { log, type Turn } from "../state/turn.ts";
 
-/** For a new master, or one that may have forgotten this agent. */
-export function forgetAuthentication({ authentication: { number } }: AgentState): Authentication {
+/** Resets authentication for a new master, or for one that may have forgotten this agent. */
+export function resetAuthentication({ authentication: { number } }: AgentState): Authentication {
   return { ...notAuthenticated, number: number + 1 };
 }
 
@@ -12,8 +12,8 @@ export function mustAuthenticate({ config, authentication }: AgentState): boolea
 }
 
 /**
- * Asks the master to authenticate this agent.
- * @returns after how long the next attempt is due: as in the original, the range from which that is drawn doubles with every one
+ * Starts an authentication attempt with the master.
+ * @returns the delay until the next attempt. As in Apache Mesos, it is random, from a range that doubles with each attempt
  */
 export function authenticate(turn: Turn, master: string): number {
   const { state } = turn;
@@ -21,11 +21,11 @@ export function authenticate(turn: Turn, master: string): number {
   const { number, attempts } = state.authentication;
   state.authentication = { ...state.authentication, number: number + 1, attempts: attempts + 1 };
   turn.effects.push({ kind: "authenticate", master, number: number + 1 });
-  const longestMs = Math.min(timeoutMinMs + backoffFactorMs * 2 ** (attempts + 1), timeoutMaxMs);
-  return timeoutMinMs + turn.random.unit() * (longestMs - timeoutMinMs);
+  const maxMs = Math.min(timeoutMinMs + backoffFactorMs * 2 ** (attempts + 1), timeoutMaxMs);
+  return timeoutMinMs + turn.random.unit() * (maxMs - timeoutMinMs);
 }
 
-/** @returns true when this agent may register now; else the next attempt comes when this one's time is over */
+/** @returns true if the agent may register now. Otherwise the next attempt starts when the current one times out */
 export function onAuthenticationEnded(turn: Turn, { number, outcome, problem }: AuthenticationEnded): boolean {
   const { state } = turn;
   if (state.phase !== "registering" || number !== state.authentication.number || state.authentication.isDone) return false;
@@ -35,23 +35,26 @@ export function onAuthenticationEnded(turn: Turn, { number, outcome, problem }: 
       log(turn, "info", `Successfully authenticated with master ${state.masterPid}`);
       return true;
     case "refused":
-      tellOnce(turn, `Master ${state.masterPid} refused authentication: wrong principal or secret (--credential)`);
+      logOnce(turn, `Master ${state.masterPid} refused authentication: wrong principal or secret (--credential)`);
       return false;
     case "failed":
-      tellOnce(turn, `Failed to authenticate with master ${state.masterPid}: ${problem}`);
+      logOnce(turn, `Failed to authenticate with master ${state.masterPid}: ${problem}`);
       return false;
   }
 }
 
-/** The master does not let this agent register as it is. One with a credential was authenticated, and the master has forgotten that. */
+/**
+ * Handles a registration that the master rejected as unauthenticated. If the agent has a credential, the master has forgotten an
+ * earlier authentication, so the agent authenticates again.
+ */
 export function onRegistrationRefused(turn: Turn, why: string): void {
   const { state } = turn;
   if (state.phase !== "registering") return;
   if (state.config.authentication) state.authentication = { ...state.authentication, isDone: false };
-  else tellOnce(turn, `Master ${state.masterPid} rejected this agent: ${why}. Start the agent with --credential=FILE`);
+  else logOnce(turn, `Master ${state.masterPid} rejected this agent: ${why}. Start the agent with --credential=FILE`);
 }
 
-function tellOnce(turn: Turn, why: string): void {
+function logOnce(turn: Turn, why: string): void {
   const { authentication } = turn.state;
   if (authentication.told !== why) log(turn, "error", `${why}; still trying`);
   turn.state.authentication = { ...authentication, told: why };

@@ -3,8 +3,8 @@ import { AgentInfo, type Attribute } from "@mesolite/wire";
 import type { AgentConfig } from "../state/config.ts";
 
 /**
- * Whether an agent that was `previous` may go on as `current`.
- * @returns what changed and must not under this policy, in words; undefined when all is well
+ * Checks whether an agent that registered as `previous` may continue as `current`.
+ * @returns a description of a change that the policy forbids, or undefined if there is none
  */
 export function forbiddenChange(
   policy: AgentConfig["reconfigurationPolicy"],
@@ -28,7 +28,7 @@ function identityChange(previous: AgentInfo, current: AgentInfo): string | undef
   return undefined;
 }
 
-/** Resources may grow and attributes may be added, nothing may go. */
+/** Resources may grow and attributes may be added, but nothing may be removed. */
 function shrunk(previous: AgentInfo, current: AgentInfo): string | undefined {
   if (!containsResources(current.resources ?? [], previous.resources ?? [])) return resourcesChange(previous, current);
   const missing = (previous.attributes ?? []).find(

@@ -4,7 +4,7 @@ import { agentId, commandTask, framework, free, masterPid, World } from "../../t
 import { agentInboundNames } from "../state/message.ts";
 import { agentCapabilities } from "./registration.ts";
 
-/** What a master sends to agents with a capability. */
+/** The messages that a master sends to agents with each capability. */
 const messagesOf: Readonly<Record<AgentInfo_Capability_Type, readonly string[]>> = {
   UNKNOWN: [],
   MULTI_ROLE: [],
@@ -17,7 +17,7 @@ const messagesOf: Readonly<Record<AgentInfo_Capability_Type, readonly string[]>>
   TASK_RESOURCE_LIMITS: [],
 };
 
-it("announces a capability only when it takes the messages that come with it", () => {
+it("advertises a capability only if it handles the corresponding messages", () => {
   const dropped = agentCapabilities.filter(({ type }) =>
     messagesOf[type].some((name) => !agentInboundNames.some((known) => known === `mesos.internal.${name}`)),
   );
@@ -26,7 +26,7 @@ it("announces a capability only when it takes the messages that come with it", (
 });
 
 describe("registration", () => {
-  it("waits a random while, links, registers as what it is", () => {
+  it("waits a random delay, links to the master and registers with its agent info", () => {
     const world = new World().start().recover();
     world.feed({ kind: "masterDetected", pid: masterPid });
     const wait = world.timers.get("registration")?.atMs ?? 0;
@@ -50,7 +50,7 @@ describe("registration", () => {
     expect(world.sent("RegisterSlaveMessage")[0]?.resource_version_uuid?.value).toHaveLength(16);
   });
 
-  it("watches the connection to a master that confirms it, though the one of its attempt broke", () => {
+  it("links to the master again on confirmation if the previous link broke", () => {
     const world = new World().start().recover();
     world.feed({ kind: "masterDetected", pid: masterPid });
     world.advance(1_000);
@@ -60,7 +60,7 @@ describe("registration", () => {
     expect(world.of("link").slice(before)).toEqual([{ kind: "link", to: masterPid }]);
   });
 
-  it("names another version of its resources with every attempt: a launch made on an earlier one is outdated", () => {
+  it("uses a new resource version for every attempt, which invalidates earlier launches", () => {
     const world = new World().start().recover();
     world.feed({ kind: "masterDetected", pid: masterPid });
     for (let i = 0; i < 3; i++) world.advance(world.timers.get("registration")!.atMs - world.nowMs);
@@ -69,7 +69,7 @@ describe("registration", () => {
     expect(new Set(versions).size).toBe(3);
   });
 
-  it("repeats with growing pauses of at most a minute, and says so once a minute", () => {
+  it("retries with a backoff of up to a minute and logs once a minute", () => {
     const world = new World().start().recover();
     world.feed({ kind: "masterDetected", pid: masterPid });
     const at: number[] = [];
@@ -86,7 +86,7 @@ describe("registration", () => {
     expect(complaints.length).toBeLessThanOrEqual((world.nowMs - (at[0] ?? 0)) / 60_000 + 1);
   });
 
-  it("looks for the master again once a minute while it is silent, and starts anew only on news", () => {
+  it("repeats detection once a minute while the master is unresponsive, and resets the backoff only on a change", () => {
     const world = new World().start().recover();
     world.feed({ kind: "masterDetected", pid: masterPid });
     for (let i = 0; i < 40; i++) {
@@ -100,7 +100,7 @@ describe("registration", () => {
     const looks = world.of("detectMaster").length;
     expect(looks).toBeGreaterThan(1);
     expect(looks).toBe(world.of("log").filter((effect) => effect.message.includes("has not confirmed")).length);
-    // The same master elected once more is news, for it may have forgotten us.
+    // A re-election of the same master counts as a change, because it may have forgotten this agent.
     world.feed({ kind: "masterDetected", pid: masterPid });
     expect(world.agent.state.registrationAttempt).toBe(0);
     world.feed({ kind: "masterDetected", pid: "master@10.0.0.9:5050" });
@@ -108,7 +108,7 @@ describe("registration", () => {
     expect(world.of("send").at(-1)?.to).toBe("master@10.0.0.9:5050");
   });
 
-  it("is back within a second when a master that was silent for long answers again", () => {
+  it("reregisters within a second when the master returns after a long outage", () => {
     const world = new World().up();
     world.feed({ kind: "linkBroken", pid: masterPid });
     world.feed({ kind: "masterDetected", pid: masterPid });
@@ -121,19 +121,19 @@ describe("registration", () => {
     expect(world.sent("ReregisterSlaveMessage")).toHaveLength(before + 1);
   });
 
-  it("does not register again with a master that has confirmed it before it was asked", () => {
+  it("does not reregister with a returning master that has already confirmed it", () => {
     const world = new World().up();
     world.feed({ kind: "masterDetected", pid: masterPid, isBack: true });
     expect(world.agent.state.phase).toBe("running");
   });
 
-  it("tells of a new master in the words of Mesos, which scripts look for", () => {
+  it("logs a new master with the Mesos wording that scripts match on", () => {
     const world = new World().start().recover();
     world.feed({ kind: "masterDetected", pid: masterPid });
     expect(world.of("log").map(({ message }) => message)).toContain(`New master detected at ${masterPid}`);
   });
 
-  it("says nothing of a master that is being looked for, and tells when one is gone", () => {
+  it("does not warn during the initial detection, but logs the loss of a master", () => {
     const world = new World().start().recover();
     world.feed({ kind: "masterDetected" });
     expect(world.of("log").filter(({ level }) => level !== "info")).toEqual([]);
@@ -142,7 +142,7 @@ describe("registration", () => {
     expect(world.of("log").at(-1)?.message).toContain("No leading master");
   });
 
-  it("keeps the id that it gets, and tells its resources' version", () => {
+  it("persists its assigned ID and sends its resource version", () => {
     const world = new World().up();
     expect(world.store.has("agent/info")).toBe(true);
     expect(world.sent("UpdateSlaveMessage")).toHaveLength(1);
@@ -151,7 +151,7 @@ describe("registration", () => {
     expect(world.sent("ReregisterSlaveMessage")[0]?.agent.id?.value).toBe(agentId);
   });
 
-  it("tells its resources' version again when it is confirmed once more: the master may have taken in an older report last", () => {
+  it("resends its resource version on a duplicate confirmation, because the master may have processed an older registration last", () => {
     const world = new World().up();
     const versions = (): readonly string[] =>
       world.sent("UpdateSlaveMessage").map((message) => String(message.resource_version_uuid?.value));
@@ -163,7 +163,7 @@ describe("registration", () => {
     expect(world.sent("ReregisterSlaveMessage")).toEqual([]);
   });
 
-  it("ignores confirmations of others than the leading master", () => {
+  it("ignores confirmations that are not from the leading master", () => {
     const world = new World().start().recover();
     world.feed({ kind: "masterDetected", pid: masterPid });
     world.advance(1_000);
@@ -171,7 +171,7 @@ describe("registration", () => {
     expect(world.agent.state.phase).toBe("registering");
   });
 
-  it("exits when the master takes it for another agent", () => {
+  it("exits when the master confirms a different agent ID", () => {
     const world = new World().up().crash();
     world.start().recover();
     world.feed({ kind: "masterDetected", pid: masterPid });
@@ -180,7 +180,7 @@ describe("registration", () => {
     expect(world.of("exit")[0]).toMatchObject({ code: 1 });
   });
 
-  it("keeps its id when an attempt of before it had one is answered late", () => {
+  it("keeps its ID after a late response to an attempt from before it had one", () => {
     const world = new World().up().crash();
     world.start().recover();
     world.feed({ kind: "masterDetected", pid: masterPid });
@@ -190,7 +190,7 @@ describe("registration", () => {
     expect(world.agent.state.phase).toBe("registering");
     world.master({ name: "mesos.internal.SlaveReregisteredMessage", body: { agent_id: { value: agentId } } });
     expect(world.agent.state.phase).toBe("running");
-    // Where it runs, the master may have forgotten it and ping another agent at its address: it says who it is.
+    // Even while the agent is registered, the master may now associate its address with another ID, so the agent reregisters.
     world.master({ name: "mesos.internal.SlaveRegisteredMessage", body: { agent_id: { value: "other" } } });
     world.effects = [];
     world.advance(1_000);
@@ -223,7 +223,7 @@ describe("registration", () => {
     });
   });
 
-  it("reports unacknowledged terminated tasks with the rest", () => {
+  it("includes terminated tasks with unacknowledged updates when it reregisters", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.containerStarted("t");
@@ -237,7 +237,7 @@ describe("registration", () => {
     ]);
   });
 
-  it("names frameworks that only an update waits for, so that the master can tell which of them are gone", () => {
+  it("lists frameworks that have only pending updates, so that the master can report which are gone", () => {
     const world = new World().up();
     const refused = { ...commandTask("t"), executor: { executor_id: { value: "x" } } };
     world.run(refused);
@@ -256,7 +256,7 @@ describe("registration", () => {
     expect([...world.store.keys()].filter((key) => key.startsWith("updates/"))).toEqual([]);
   });
 
-  it("tells a new master how everything ends that it has reported, also what a former one had ended", () => {
+  it("sends a new master the terminal status of everything it reported, even if a previous master shut it down", () => {
     const world = new World().up();
     const executor = { executor_id: { value: "e" }, command: { value: "./run" } };
     world.run(commandTask("t"));
@@ -274,7 +274,7 @@ describe("registration", () => {
     expect(world.sent("ExitedExecutorMessage")).toHaveLength(1);
   });
 
-  it("reports anew when its connection broke after the report: the end of an executor may have been lost with it", () => {
+  it("reregisters again if the connection broke after reregistration, because an executor exit may have been lost", () => {
     const world = new World().up();
     const executor = { executor_id: { value: "e" }, command: { value: "./run" } };
     world.run({ ...commandTask("hosted"), command: undefined, executor });
@@ -293,7 +293,7 @@ describe("registration", () => {
     expect(world.agent.state.phase).toBe("running");
   });
 
-  it("tells after a restart which status the framework knows: the one that waits, or else the newest", () => {
+  it("after a restart, reports the pending status of each task, or else its latest", () => {
     const world = new World().up();
     for (const id of ["acknowledged", "waiting"]) {
       world.run(commandTask(id));
@@ -307,7 +307,7 @@ describe("registration", () => {
     ]);
   });
 
-  it("answers for tasks that the master believes to be here", () => {
+  it("sends updates for unknown tasks that the master expects on this agent", () => {
     const world = new World().up().crash();
     world.start().recover();
     world.feed({ kind: "masterDetected", pid: masterPid });
@@ -318,7 +318,7 @@ describe("registration", () => {
     expect(world.last("lost")).toMatchObject({ state: "TASK_DROPPED", reason: "REASON_RECONCILIATION", source: "SOURCE_AGENT" });
     expect(world.sent("ExitedExecutorMessage")).toMatchObject([{ framework_id: { value: "f-1" }, executor_id: { value: "e" } }]);
     world.ackAll("lost");
-    // Its launch was overtaken, and comes now: what was said to be lost may not start any more.
+    // The delayed launch arrives now. A task that was reported as lost must not start.
     const uuid = world.sent("ReregisterSlaveMessage")[0]?.resource_version_uuid ?? { value: new Uint8Array() };
     const body = { framework, task: commandTask("lost"), resource_version_uuids: [{ uuid }] };
     world.master({ name: "mesos.internal.RunTaskMessage", body });
@@ -332,7 +332,7 @@ describe("a framework's scheduler", () => {
     ["", undefined],
     ["@0.0.0.0:0", undefined],
     ["scheduler-1@10.0.0.3:4", "scheduler-1@10.0.0.3:4"],
-  ])("at %j", (pid, known) => {
+  ])("with the PID %j", (pid, known) => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.master({ name: "mesos.internal.UpdateFrameworkMessage", body: { framework_id: { value: "f-1" }, pid } });
@@ -345,7 +345,7 @@ describe("a framework's scheduler", () => {
 describe("pings", () => {
   const ping = (connected: boolean) => ({ name: "mesos.internal.PingSlaveMessage", body: { connected } }) as const;
 
-  it("are answered to the process that sent them", () => {
+  it("are answered with a pong to their sender", () => {
     const world = new World().up();
     world.master(ping(true), "slave-observer(3)@10.0.0.1:5050");
     expect(world.of("send").at(-1)).toEqual({
@@ -357,18 +357,18 @@ describe("pings", () => {
     expect(world.sent("PongSlaveMessage")).toHaveLength(1);
   });
 
-  it("tell of a lost connection", () => {
+  it("trigger reregistration if they report a lost connection", () => {
     const world = new World().up();
     world.master(ping(false), "slave-observer(3)@10.0.0.1:5050");
     world.advance(1_000);
     expect(world.sent("ReregisterSlaveMessage")).toHaveLength(1);
   });
 
-  it("make an agent report anew, whatever an earlier report is answered", () => {
+  it("force a new reregistration, even if the response to an earlier one arrives", () => {
     const world = new World().up();
     const answer = { name: "mesos.internal.SlaveReregisteredMessage", body: { agent_id: { value: "m-S0" } } } as const;
     world.master(ping(false), "slave-observer(3)@10.0.0.1:5050");
-    world.master(answer); // What the master has launched since that report was not heard here.
+    world.master(answer); // The agent has missed any launches that the master sent since that reregistration.
     expect(world.agent.state.phase).toBe("registering");
     world.advance(1_000);
     expect(world.sent("ReregisterSlaveMessage")).toHaveLength(1);
@@ -376,7 +376,7 @@ describe("pings", () => {
     expect(world.agent.state.phase).toBe("running");
   });
 
-  it("are missed after 75 s", () => {
+  it("time out after 75 s", () => {
     const world = new World().up();
     world.advance(74_000);
     world.master(ping(true), "slave-observer(3)@10.0.0.1:5050");
@@ -389,7 +389,7 @@ describe("pings", () => {
 });
 
 describe("a shutdown by the master", () => {
-  it("ends everything, forgets the id, exits", () => {
+  it("kills all tasks, deletes the agent ID and exits", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.containerStarted("t");
@@ -403,7 +403,7 @@ describe("a shutdown by the master", () => {
     expect(world.of("exit")).toMatchObject([{ code: 0 }]);
   });
 
-  it("is not forgotten by a crash: the next agent does not speak of a task that had been killed before", () => {
+  it("survives a crash, so that the next agent does not report a task that was being killed", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.containerStarted("t");
@@ -415,7 +415,7 @@ describe("a shutdown by the master", () => {
     expect(world.agent.state.streams.size).toBe(0);
   });
 
-  it("exits without containers that do not end", () => {
+  it("exits even if containers do not terminate", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.containerStarted("t");
@@ -424,7 +424,7 @@ describe("a shutdown by the master", () => {
     expect(world.of("exit")).toMatchObject([{ code: 1 }]);
   });
 
-  it("waits for a container that has a long grace of its own", () => {
+  it("waits for a container with a long grace period", () => {
     const world = new World().up();
     world.run(commandTask("t", { kill_policy: { grace_period: { nanoseconds: 600e9 } } }));
     world.containerStarted("t");
@@ -438,7 +438,7 @@ describe("a shutdown by the master", () => {
 });
 
 describe("an agent that is asked to unregister", () => {
-  it("tells the master, ends everything, forgets the id, exits", () => {
+  it("notifies the master, kills all tasks, deletes the agent ID and exits", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.containerStarted("t");
@@ -452,7 +452,7 @@ describe("an agent that is asked to unregister", () => {
     expect(world.store.has("agent/info")).toBe(false);
   });
 
-  it("needs no master for that", () => {
+  it("exits even without a master", () => {
     const world = new World().start().recover();
     world.feed({ kind: "unregisterRequested" });
     expect(world.sent("UnregisterSlaveMessage")).toEqual([]);

@@ -13,19 +13,20 @@ import { resumeOperations } from "../updates/operation-updates.ts";
 import { listOperations, renewVersion, tellVersion, versionMessage } from "../updates/resource-version.ts";
 import { agentStatus } from "../updates/task-status.ts";
 import { enqueueUpdate, resumeStreams, streamKey } from "../updates/task-updates.ts";
-import { authenticate, forgetAuthentication, mustAuthenticate } from "./authentication.ts";
+import { authenticate, resetAuthentication, mustAuthenticate } from "./authentication.ts";
 
-/** What we tell a master that we are. */
+/** The Mesos version that the agent reports to the master. */
 export const agentVersion = "1.12.0";
 /**
- * What is done here, and nothing more. A master sends the messages of a capability that it is told of, and believes that they were
- * heeded: it would show a reservation that nobody has stored. Where one is missing it refuses such calls itself.
+ * Lists only the capabilities that are implemented. A master sends the messages for each advertised capability and assumes that
+ * they took effect, so it could show a reservation that was never stored. For a missing capability, the master rejects such calls
+ * itself.
  */
 const capabilityNames: readonly AgentInfo_Capability_Type[] = [
   "MULTI_ROLE",
   "HIERARCHICAL_ROLE",
   "RESERVATION_REFINEMENT",
-  "RESOURCE_PROVIDER", // There is none here. Masters send single operations only to agents that could have some.
+  "RESOURCE_PROVIDER", // This agent has no resource providers, but masters send individual operations only to agents with this capability.
   "RESIZE_VOLUME",
   "AGENT_OPERATION_FEEDBACK",
   "AGENT_DRAINING",
@@ -35,33 +36,33 @@ export const agentCapabilities: readonly { readonly type: AgentInfo_Capability_T
   type,
 }));
 
-/** Between two attempts at most (the original's REGISTER_RETRY_INTERVAL_MAX). */
-const longestBackoffMs = 60_000;
-/** A master that does not answer is named in the log, and looked for again, this often. */
-const silenceLogMs = 60_000;
-/** When a master does not say: five pings, fifteen seconds apart. */
+/** The maximum delay between registration attempts (REGISTER_RETRY_INTERVAL_MAX in Apache Mesos). */
+const maxBackoffMs = 60_000;
+/** The interval at which an unresponsive master is logged and detection is repeated. */
+const unresponsiveLogIntervalMs = 60_000;
+/** Used if the master specifies no timeout: five pings, 15 seconds apart. */
 export const defaultPingTimeoutMs = 75_000;
 
 /**
- * A (new) leading master, or none. Everything about the old one is forgotten.
- * @param isBack it answers again after a silence, in which the pauses between attempts have grown to a minute
+ * Handles a new leading master, or the absence of one, and discards all state about the previous master.
+ * @param isBack the master is responding again after an outage, during which the backoff may have grown to a minute
  */
 export function onMasterDetected(turn: Turn, pid: string | undefined, isBack = false): void {
   const { state } = turn;
   const before = state.masterPid;
-  const isAnswer = state.lookingAgain;
+  const isRedetection = state.lookingAgain;
   state.lookingAgain = false;
-  if (isAnswer && !isBack && state.phase === "registering" && before === pid) return; // No news: the pauses go on growing.
-  if (isBack && state.phase === "running" && before === pid) return; // It has confirmed us already.
+  if (isRedetection && !isBack && state.phase === "registering" && before === pid) return; // Nothing has changed, so the backoff continues.
+  if (isBack && state.phase === "running" && before === pid) return; // The master has already confirmed this agent.
   if (before !== undefined && before !== pid) turn.effects.push({ kind: "unlink", to: before });
   state.masterPid = pid;
-  if (pid !== undefined && pid !== before) log(turn, "info", `New master detected at ${pid}`); // Mesos's words: scripts look for them.
+  if (pid !== undefined && pid !== before) log(turn, "info", `New master detected at ${pid}`); // Scripts match on this Mesos wording.
   if (state.phase === "recovering" || state.phase === "cleaning" || state.phase === "terminating") return;
   if (before !== undefined && pid === undefined) log(turn, "warn", "No leading master: waiting for a new one to be elected");
   beginRegistration(turn);
 }
 
-/** From any registered or unregistered state: nothing is sent to a master until it has confirmed us (again). */
+/** Starts registration from any phase. No updates are sent to the master until it confirms the registration. */
 export function beginRegistration(turn: Turn): void {
   const { state } = turn;
   clearTimer(turn, "ping");
@@ -72,14 +73,14 @@ export function beginRegistration(turn: Turn): void {
   }
   state.phase = "registering";
   state.registrationAttempt = 0;
-  state.authentication = forgetAuthentication(state);
+  state.authentication = resetAuthentication(state);
   state.silenceLoggedAtMs = turn.nowMs;
-  // The random wait spreads the agents of a cluster over time when a new master takes over.
+  // The random delay spreads out the agents' registrations when a new master takes over.
   scheduleRegistration(turn, turn.random.unit() * state.config.registrationBackoffFactorMs);
 }
 
-/** What the master has been told of this agent is not true any more. A report that is on its way already tells it. */
-export function registerAnew(turn: Turn): void {
+/** Reregisters because the master's view of this agent is out of date. A registration in progress will update it anyway. */
+export function reregister(turn: Turn): void {
   if (turn.state.phase === "running") beginRegistration(turn);
 }
 
@@ -90,12 +91,12 @@ function scheduleRegistration(turn: Turn, inMs: number): void {
 export function onRegistrationDue(turn: Turn, attempt: number): void {
   const { state } = turn;
   if (state.phase !== "registering" || attempt !== state.registrationAttempt || state.masterPid === undefined) return;
-  if (turn.nowMs - state.silenceLoggedAtMs >= silenceLogMs) {
+  if (turn.nowMs - state.silenceLoggedAtMs >= unresponsiveLogIntervalMs) {
     state.silenceLoggedAtMs = turn.nowMs;
     const attempts = attempt + state.authentication.attempts;
     if (state.authentication.told === undefined)
       log(turn, "warn", `Master ${state.masterPid} has not confirmed this agent after ${attempts} attempts: still trying`);
-    // It may have come back under another pid, and what that one answers is dropped.
+    // The master may have come back with a different PID, whose messages would be dropped.
     state.lookingAgain = true;
     turn.effects.push({ kind: "detectMaster" });
   }
@@ -103,25 +104,26 @@ export function onRegistrationDue(turn: Turn, attempt: number): void {
     turn.effects.push({ kind: "link", to: state.masterPid });
     return scheduleRegistration(turn, authenticate(turn, state.masterPid));
   }
-  // A new master may not know that an earlier one has removed a framework: it hears how everything ends that is reported to it.
+  // A new master may not know that a previous one removed a framework, so it must get terminal updates for every task that is
+  // reported to it.
   if (agentIdOf(state) !== undefined) for (const framework of state.frameworks.values()) framework.terminating = false;
-  // Each attempt has its own: a launch that a master of before made on an earlier one may still be on its way.
+  // Each attempt has a new version, because a launch that a previous master based on an earlier one may still be in flight.
   renewVersion(turn);
   turn.effects.push({ kind: "link", to: state.masterPid });
   send(turn, state.masterPid, agentIdOf(state) === undefined ? registerMessage(state) : reregisterMessage(state));
-  const ceilingMs = Math.min(state.config.registrationBackoffFactorMs * 2 ** (attempt + 1), longestBackoffMs);
+  const ceilingMs = Math.min(state.config.registrationBackoffFactorMs * 2 ** (attempt + 1), maxBackoffMs);
   state.isReportCut = false;
   state.registrationAttempt = attempt + 1;
   scheduleRegistration(turn, ceilingMs * (0.5 + turn.random.unit() / 2));
 }
 
-/** On the wire resources have the old form of reservations wherever that can say the same, as the original sends them. */
+/** As in Apache Mesos, resources are sent in the pre-refinement reservation format whenever that can express them. */
 function wireInfo({ info }: AgentState): AgentInfo {
   const resources = info.resources ?? [];
   return { ...info, resources: toPreRefinement(resources) ?? resources };
 }
 
-/** Likewise: dynamic reservations and volumes, which the agent's info has as what they were made of. */
+/** Returns the dynamic reservations and volumes in the same format. The agent info lists only the underlying resources. */
 function checkpointed({ kept: { resources } }: AgentState): readonly Resource[] {
   return toPreRefinement(resources) ?? resources;
 }
@@ -138,17 +140,18 @@ function registerMessage(state: AgentState) {
   return { name: "mesos.internal.RegisterSlaveMessage", body } as const;
 }
 
-/** Complete: what is missing here, a master takes for lost. */
+/** The message must be complete, because the master treats anything missing from it as lost. */
 function reregisterMessage(state: AgentState) {
   const active = [...state.frameworks.values()];
-  // Those that are over here and have not seen everything count as active: the master tells which of them it has removed.
+  // Completed frameworks with unacknowledged updates are listed as active, so that the master reports which of them it has
+  // removed.
   const awaited = new Set([...state.streams.values()].map((stream) => stream.frameworkId));
   const waiting = [...state.completedFrameworks.values()].filter(({ id }) => awaited.has(id));
   const body: internal.ReregisterSlaveMessage = {
     agent: wireInfo(state),
     checkpointed_resources: checkpointed(state),
     tasks: active.flatMap((framework) => [...framework.runs.values()].map((run) => taskMessage(run.task))),
-    // Executors of command tasks exist only here: the master knows none, so that none are listed.
+    // The executors of command tasks are not listed, because they exist only on the agent.
     executor_infos: active.flatMap(({ id, executors }) =>
       [...executors.values()].filter(isOpen).map((one) => executorInfo(one, id)),
     ),
@@ -162,7 +165,7 @@ function reregisterMessage(state: AgentState) {
   return { name: "mesos.internal.ReregisterSlaveMessage", body } as const;
 }
 
-/** A master finds its framework by it. */
+/** Adds the framework ID, which the master needs to find the executor's framework. */
 function executorInfo({ info }: ExecutorRecord, frameworkId: string): ExecutorInfo {
   return { ...info, framework_id: { value: frameworkId } };
 }
@@ -175,8 +178,9 @@ function archive(framework: FrameworkRecord): internal.Archive_Framework {
 export function onRegistered(turn: Turn, body: internal.SlaveRegisteredMessage): void {
   const { state } = turn;
   const known = agentIdOf(state);
-  // An agent with an id asks to register again, and is answered otherwise: this answers an attempt of before it had one.
-  if (known !== undefined && known !== body.agent_id.value) return refuseId(turn, known, body.agent_id.value);
+  // An agent with an ID reregisters and gets a different response, so this is a late response to an attempt from before it had an
+  // ID.
+  if (known !== undefined && known !== body.agent_id.value) return rejectId(turn, known, body.agent_id.value);
   if (state.phase === "running") return tellVersion(turn);
   if (state.phase !== "registering") return;
   if (known === undefined) {
@@ -189,9 +193,9 @@ export function onRegistered(turn: Turn, body: internal.SlaveRegisteredMessage):
 }
 
 /**
- * A further answer is to a report that was overtaken. From that the master has now counted executors that have ended since, and
- * forgotten those that began, or reservations and volumes: it gets a new one. Tasks it compares one by one, and of those that have no
- * executor it is told enough by the version.
+ * Handles SlaveReregisteredMessage. A duplicate means that the master has processed a stale reregistration, so it may now list
+ * executors that have exited and lack newer executors, reservations or volumes. In that case the agent reregisters. The master
+ * reconciles tasks individually, so resending the resource version is enough if there are only command tasks.
  */
 export function onReregistered(turn: Turn, body: internal.SlaveReregisteredMessage): void {
   const { state } = turn;
@@ -205,9 +209,10 @@ export function onReregistered(turn: Turn, body: internal.SlaveReregisteredMessa
   if (state.phase !== "registering") return;
   const known = agentIdOf(state);
   if (known !== body.agent_id.value) return wrongId(turn, known, body.agent_id.value);
-  // The answer to a report of before the connection broke. The master may have launched since what was not heard here: it needs a new one.
+  // This responds to a reregistration from before the connection broke. The agent may have missed launches since, so it must send
+  // a new one.
   if (state.registrationAttempt === 0) return;
-  // It may count executors whose end it has not heard of.
+  // The connection broke after the reregistration, so the master may have missed executor exits.
   if (state.isReportCut) return beginRegistration(turn);
   log(turn, "info", `Registered again with master ${state.masterPid} as agent ${known}`);
   for (const reconciliation of body.reconciliations ?? []) reconcile(turn, reconciliation);
@@ -220,8 +225,8 @@ function hasHadExecutors({ frameworks, completedFrameworks }: AgentState): boole
   );
 }
 
-/** The master may hold this agent for another one now, which it pings: it has to hear who is here. */
-function refuseId(turn: Turn, ours: string, theirs: string): void {
+/** The master may now associate this address with the other ID and ping it, so the agent reregisters under its own ID. */
+function rejectId(turn: Turn, ours: string, theirs: string): void {
   log(turn, "warn", `Master ${turn.state.masterPid} assigned the ID ${theirs} to this agent: keeping the ID ${ours}`);
   if (turn.state.phase === "running") beginRegistration(turn);
 }
@@ -236,7 +241,8 @@ function confirmed(turn: Turn, connection: internal.MasterSlaveConnection | unde
   const { state } = turn;
   state.phase = "running";
   clearTimer(turn, "registration");
-  // The connection of the attempt may have broken after the master had it. Nobody would hear of the end of the next one, and of what it loses.
+  // The link may have broken after the master received the registration. Without a new link, the agent would not notice the next
+  // disconnect or the messages lost in it.
   if (state.masterPid !== undefined) turn.effects.push({ kind: "link", to: state.masterPid });
   const seconds = connection?.total_ping_timeout_seconds;
   state.pingTimeoutMs = seconds === undefined || seconds <= 0 ? defaultPingTimeoutMs : seconds * 1000;
@@ -247,8 +253,8 @@ function confirmed(turn: Turn, connection: internal.MasterSlaveConnection | unde
 }
 
 /**
- * To be answered before the version is told. The master believes that these tasks are here. One that is not gets a terminal status; one
- * that is has been reported with the rest.
+ * Handles the tasks that the master expects on this agent. Unknown tasks get a terminal status, and known ones were already in
+ * the reregistration. Call this before sending the resource version.
  */
 function reconcile(turn: Turn, reconciliation: internal.ReconcileTasksMessage): void {
   const frameworkId = reconciliation.framework_id.value;
@@ -263,7 +269,7 @@ function reconcile(turn: Turn, reconciliation: internal.ReconcileTasksMessage): 
   for (const status of statuses) {
     const taskId = status.task_id.value;
     if (framework?.runs.has(taskId) || turn.state.streams.has(streamKey(frameworkId, taskId))) continue;
-    renewVersion(turn); // Its launch may have been overtaken by this question.
+    renewVersion(turn); // The task's launch may still be in flight, and the new version makes it fail.
     const state = info && hasCapability(info, "PARTITION_AWARE") ? "TASK_DROPPED" : "TASK_LOST";
     const message = "Reconciliation: the task is not known to the agent";
     enqueueUpdate(
@@ -273,7 +279,7 @@ function reconcile(turn: Turn, reconciliation: internal.ReconcileTasksMessage): 
   }
 }
 
-/** Comes from a process of the master's that watches this agent; the answer goes to that one. */
+/** Handles a ping from the master's observer process for this agent, and replies to that process. */
 export function onPing(turn: Turn, from: string, connected: boolean): void {
   const { state } = turn;
   if (state.phase !== "running" && state.phase !== "registering") return;
@@ -292,7 +298,7 @@ export function sendPong(turn: Turn, to: string): void {
   send(turn, to, { name: "mesos.internal.PongSlaveMessage", body });
 }
 
-/** Whether a pid has the address of the leading master. */
+/** Whether a PID has the address of the leading master. */
 export function isAtMaster({ masterPid }: AgentState, pid: string): boolean {
   return masterPid !== undefined && hostOf(pid) === hostOf(masterPid);
 }
@@ -310,7 +316,7 @@ export function onPingTimedOut(turn: Turn): void {
   loseMaster(turn, `No ping from master ${turn.state.masterPid} for ${turn.state.pingTimeoutMs / 1000} s`);
 }
 
-/** The connection broke. Where the master is the same, registering again is harmless. */
+/** Handles a broken connection. Reregistering is harmless if the master has not changed. */
 export function onLinkBroken(turn: Turn, pid: string): void {
   if (pid !== turn.state.masterPid) return;
   if (turn.state.phase === "registering") turn.state.isReportCut = true;

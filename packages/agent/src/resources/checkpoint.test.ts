@@ -6,7 +6,7 @@ import { volumesOnDisk } from "./volumes-on-disk.ts";
 
 const agentInfo = { hostname: "host", port: 5051, resources: [free("cpus", 4), free("mem", 4096), free("disk", 1000)] };
 
-/** As a master sends them to agents: in the form that is older than refined reservations. */
+/** Uses the pre-refinement reservation format, as masters do when they send resources to agents. */
 function reserved(name: string, value: number, role = "web"): Resource {
   return { ...free(name, value), role, reservation: { principal: "ops" } };
 }
@@ -21,7 +21,7 @@ function checkpoint(world: World, ...resources: readonly Resource[]) {
 
 const up = (): World => new World({ agentInfo }).up();
 
-/** Does what the agent has asked for since the last call, and answers. */
+/** Performs the volume steps that the agent has requested since the last call, and reports them as done. */
 function arrange(world: World): readonly string[] {
   const steps = world.of("arrangeVolumes").flatMap((effect) => effect.steps);
   world.effects = world.effects.filter((effect) => effect.kind !== "arrangeVolumes");
@@ -32,7 +32,7 @@ function arrange(world: World): readonly string[] {
 const data = "/var/lib/agent/volumes/roles/web/data";
 
 describe("reservations and volumes of an agent", () => {
-  it("are stored before their directories are made, and told with every registration", () => {
+  it("are persisted before their directories are created, and sent with every registration", () => {
     const world = up();
     const effects = checkpoint(world, reserved("cpus", 2), volume("data"));
     expect(effects.map(({ kind }) => kind)).toEqual(["persist", "arrangeVolumes"]);
@@ -42,7 +42,7 @@ describe("reservations and volumes of an agent", () => {
     expect(world.of("arrangeVolumes")).toEqual([]);
   });
 
-  it("are made again when a crash came between", () => {
+  it("have their directories created or removed again after a crash", () => {
     const world = up();
     checkpoint(world, volume("data"));
     world.crash().up();
@@ -59,7 +59,7 @@ describe("reservations and volumes of an agent", () => {
     expect(world.of("removePath")).toEqual([]);
   });
 
-  it("keep their data when they are told again, or in another size", () => {
+  it("keep their data when they are resent or resized", () => {
     const world = up();
     checkpoint(world, volume("data", 100));
     arrange(world);
@@ -68,7 +68,7 @@ describe("reservations and volumes of an agent", () => {
     expect(arrange(world)).toEqual(["make /var/lib/agent/volumes/roles/web/more"]);
   });
 
-  it("stay when the agent becomes a new one: they are the machine's", () => {
+  it("are kept when the agent gets a new ID, because they belong to the host", () => {
     const world = up();
     checkpoint(world, volume("data"));
     arrange(world);
@@ -80,7 +80,7 @@ describe("reservations and volumes of an agent", () => {
     expect(world.of("arrangeVolumes")).toEqual([]);
   });
 
-  it("are nothing that an agent does without: it does not start with too little for them", () => {
+  it("prevent the agent from starting with too few resources for them", () => {
     const world = up();
     checkpoint(world, volume("data", 900));
     world.overrides = { agentInfo: { ...agentInfo, resources: [free("cpus", 4), free("disk", 500)] } };
@@ -89,7 +89,7 @@ describe("reservations and volumes of an agent", () => {
     expect(world.of("exit")[0]?.message).toContain("do not cover its reservations and volumes");
   });
 
-  it("are not changed by a master that does not know them: it is told them first", () => {
+  it("are not changed by a master with a stale view, and the agent reregisters instead", () => {
     const world = up();
     checkpoint(world, volume("data"));
     arrange(world);
@@ -108,7 +108,7 @@ describe("reservations and volumes of an agent", () => {
     ["larger than the disk", volume("data", 5_000)],
     ["with an id that leads elsewhere", volume("../../../etc")],
     ["of no role", { ...free("disk", 5), disk: { persistence: { id: "data" } }, role: "/etc" }],
-  ])("are left as they are by a volume %s", (_, bad) => {
+  ])("are not changed by a volume %s", (_, bad) => {
     const world = up();
     checkpoint(world, volume("mine"));
     arrange(world);
@@ -123,7 +123,7 @@ describe("a task with a persistent volume", () => {
   const task = (id: string) =>
     commandTask("t", { agent_id: { value: agentId }, resources: [scalar("cpus", 1), { ...held, disk: volume(id).disk }] });
 
-  it("gets it", () => {
+  it("has the volume in its container spec", () => {
     const world = up();
     checkpoint(world, volume("data"));
     world.run(task("data"));
@@ -146,7 +146,7 @@ describe("a task with a persistent volume", () => {
     ]);
   });
 
-  it("shows it among the files of its sandbox", () => {
+  it("lists the volume among the files of its sandbox", () => {
     const world = up();
     checkpoint(world, volume("data"));
     world.run(task("data"));
@@ -158,11 +158,11 @@ describe("a task with a persistent volume", () => {
     expect(files("/db/base/1")).toEqual({ kind: "sandbox", root: data, relative: "base/1" });
     expect(files("/dbx")).toMatchObject({ root });
     expect(files("/db/../..")).toBeUndefined();
-    checkpoint(world); // A master that has forgotten the task takes it away.
+    checkpoint(world); // A master that has forgotten the task destroys the volume.
     expect(files("/db")).toEqual({ kind: "sandbox", root, relative: "db" });
   });
 
-  it("is dropped where it is not, and the master told what is there", () => {
+  it("is dropped if the volume does not exist, and the agent reregisters", () => {
     const world = up();
     checkpoint(world, volume("data"));
     world.run(task("other"));

@@ -13,49 +13,52 @@ import {
 } from "@mesolite/resources";
 import type { internal } from "@mesolite/wire";
 import { destroyedPath, isMount, volumePath } from "../containers/task-volumes.ts";
-import { registerAnew } from "../registration/registration.ts";
+import { reregister } from "../registration/registration.ts";
 import type { AgentState } from "../state/agent-state.ts";
 import type { KeptResources, VolumeStep } from "../state/kept-resources.ts";
 import { log, put, type Turn } from "../state/turn.ts";
 import { encodeKept } from "../store/agent-checkpoint.ts";
 import { isUsableId, keptResourcesKey } from "../store/store-keys.ts";
 
-/** All that this agent has, with reservations and volumes in the place of what they were made of. */
+/** Returns the agent's total resources, with reservations and volumes applied. */
 export function totalOf({ info, kept }: Pick<AgentState, "info" | "kept">): Resources {
   const given = info.resources ?? [];
   const total = withCheckpointed(given, kept.resources);
-  return total.ok ? total.value : given; // It was seen to fit when it was taken in, and when the agent started.
+  return total.ok ? total.value : given; // The resources were validated when they were checkpointed and when the agent started.
 }
 
 /**
- * A master of before this agent took operations tells all reservations and volumes that it is to have. Stored before anything is done about
- * it; a volume that is new gets its directory, one that is missing loses it with all that is in it.
+ * Handles the legacy message with which a master sends the full set of reservations and volumes instead of individual operations.
+ * The set is persisted first. Then new volumes get a directory, and omitted volumes are deleted with their data.
  */
 export function onCheckpointResources(turn: Turn, body: internal.CheckpointResourcesMessage): void {
   const { state } = turn;
   const resources = normalize(unallocate(toPostRefinement(body.resources ?? [])));
-  if (resourcesEqual(resources, state.kept.resources)) return; // Told twice.
+  if (resourcesEqual(resources, state.kept.resources)) return; // A duplicate.
   if (body.before && !resourcesEqual(normalize(toPostRefinement(body.before.resources ?? [])), state.kept.resources)) {
     log(turn, "warn", "The master does not know the reservations and volumes of this agent: registering again");
-    return registerAnew(turn);
+    return reregister(turn);
   }
-  const problem = keepResources(turn, resources);
+  const problem = checkpointResources(turn, resources);
   if (problem !== undefined) log(turn, "error", `Ignoring CheckpointResourcesMessage: ${problem}`);
 }
 
-/** @returns why these can't be this agent's reservations and volumes; nothing has changed then */
-export function keepResources(turn: Turn, resources: Resources): string | undefined {
+/**
+ * Checkpoints the reservations and volumes.
+ * @returns an error message if they are invalid for this agent, in which case nothing changes
+ */
+export function checkpointResources(turn: Turn, resources: Resources): string | undefined {
   const { kept } = turn.state;
   const problem = checkpointProblem(turn.state, resources);
   if (problem !== undefined) return problem;
   const steps = volumeSteps(turn, kept.resources, resources);
-  keep(turn, { ...kept, resources, steps: [...kept.steps, ...steps] });
+  saveCheckpointed(turn, { ...kept, resources, steps: [...kept.steps, ...steps] });
   if (steps.length > 0) turn.effects.push({ kind: "arrangeVolumes", steps });
   return undefined;
 }
 
-/** Whether a task uses reservations or volumes that this agent has not heard of. The master believes that it has. */
-export function usesUnknown({ kept }: AgentState, resources: Resources): boolean {
+/** Whether a task uses reservations or volumes that the master assumes this agent has, but that it never received. */
+export function usesUnknownResources({ kept }: AgentState, resources: Resources): boolean {
   return unallocate(checkpointedOf(toPostRefinement(resources))).some((used) => !containsResources(kept.resources, [used]));
 }
 
@@ -90,12 +93,12 @@ function volumeSteps({ random, state }: Turn, before: Resources, after: Resource
   return [...removed, ...made];
 }
 
-function keep(turn: Turn, kept: KeptResources): void {
+function saveCheckpointed(turn: Turn, kept: KeptResources): void {
   turn.state.kept = kept;
   put(turn, keptResourcesKey, encodeKept(kept));
 }
 
-/** After a start: what was stored and perhaps not done any more. */
+/** After a restart, repeats the volume steps that were persisted but may not have been performed. */
 export function resumeVolumes(turn: Turn): void {
   const { steps, removing } = turn.state.kept;
   if (steps.length > 0) turn.effects.push({ kind: "arrangeVolumes", steps });
@@ -110,22 +113,26 @@ export function retryVolumeSteps(turn: Turn): void {
   if (steps.length > 0) turn.effects.push({ kind: "arrangeVolumes", steps });
 }
 
-/** @param done ids of steps; those that failed are tried again at the next start, and no task gets such a volume */
+/** @param done the IDs of the completed steps. Failed steps are retried at the next start, and no task gets such a volume */
 export function onVolumesArranged(turn: Turn, done: readonly string[], problems: readonly string[]): void {
   const { kept } = turn.state;
   for (const problem of problems) log(turn, "error", `Failed to create or remove a persistent volume: ${problem}`);
   const finished = kept.steps.filter(({ id }) => done.includes(id));
   if (finished.length === 0) return;
   const moved = finished.flatMap((step) => (step.kind === "remove" ? [step.to] : []));
-  keep(turn, { ...kept, steps: kept.steps.filter(({ id }) => !done.includes(id)), removing: [...kept.removing, ...moved] });
+  saveCheckpointed(turn, {
+    ...kept,
+    steps: kept.steps.filter(({ id }) => !done.includes(id)),
+    removing: [...kept.removing, ...moved],
+  });
   for (const path of moved) turn.effects.push({ kind: "removePath", path });
 }
 
-/** @returns whether it was a destroyed volume's; one that could not be deleted is tried again at the next start */
+/** @returns whether the path belonged to a destroyed volume. A failed deletion is retried at the next start */
 export function onVolumeRemoved(turn: Turn, path: string, error: string | undefined): boolean {
   const { kept } = turn.state;
   if (!kept.removing.includes(path)) return false;
-  if (error === undefined) keep(turn, { ...kept, removing: kept.removing.filter((other) => other !== path) });
+  if (error === undefined) saveCheckpointed(turn, { ...kept, removing: kept.removing.filter((other) => other !== path) });
   else log(turn, "warn", `Could not delete the destroyed volume ${path} yet: ${error}`);
   return true;
 }

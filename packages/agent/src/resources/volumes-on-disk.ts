@@ -5,7 +5,7 @@ import type { AgentState } from "../state/agent-state.ts";
 
 export interface VolumeOnDisk {
   readonly path: string;
-  /** A running container uses it, and may have processes of other users than the directory's owner. */
+  /** Whether a running container uses the volume and may have processes of users other than the directory's owner. */
   readonly hasOtherUsers: boolean;
 }
 
