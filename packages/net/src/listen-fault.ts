@@ -1,6 +1,6 @@
 /**
- * The sentence for a failed listen, naming what to change; other errors keep their own message.
- * @param holder who has the port, in parentheses after a blank; "" when nobody knows
+ * Builds the error message for a failed listen, naming the flag to change. Unknown errors keep their own message.
+ * @param holder the process that holds the port, as " (…)", or "" if it is unknown
  */
 export function listenFault(
   error: unknown,

@@ -6,7 +6,7 @@ import { attachment } from "../http/attachment.ts";
 import { HttpError, type HttpApp, type HttpRequest } from "../http/http-app.ts";
 import { untilAnswered } from "../http/incoming-request.ts";
 import { sendFile } from "../http/send-file.ts";
-import { giveUpWhenStalled } from "../http/stalled-client.ts";
+import { closeWhenStalled } from "../http/stalled-client.ts";
 import type { AttachedFiles } from "./attached-files.ts";
 import { withoutEscapes } from "./byte-names.ts";
 import type { ContinuousFile } from "./continuous-file.ts";
@@ -118,7 +118,7 @@ async function sendFrom(
     const first = await chunks.next();
     const start = first.done ? file.size : first.value.offset;
     response.writeHead(200, { ...headers, "Content-Length": String(file.size - start), "X-Start-Offset": String(start) });
-    giveUpWhenStalled(response);
+    closeWhenStalled(response);
     const body = async function* (): AsyncGenerator<Buffer> {
       if (method === "HEAD") return;
       let at = start;

@@ -2,7 +2,7 @@ import type { FileHandle } from "node:fs/promises";
 import { pipeline } from "node:stream";
 import { taken } from "./answer.ts";
 import type { HttpRequest } from "./http-app.ts";
-import { giveUpWhenStalled } from "./stalled-client.ts";
+import { closeWhenStalled } from "./stalled-client.ts";
 
 /**
  * Streams an open file as the response and always closes it. Sends only the size that the file had when it was opened, even if it
@@ -27,7 +27,7 @@ export async function sendFile(
     return taken;
   }
   // `end` is inclusive. If the file has shrunk, the connection breaks, because its length has already been sent.
-  giveUpWhenStalled(response);
+  closeWhenStalled(response);
   const stream = handle.createReadStream({ start: 0, end: size - 1 });
   pipeline(stream, response, (error) => {
     if (error) response.destroy();

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 
-/** Twice the links of a cluster of 10,000 agents, which all connect to a new master before they register. */
+/** Twice the number of links in a cluster of 10,000 agents, which all connect to a new master before they register. */
 const defaultLimit = 20_000;
 
 /**

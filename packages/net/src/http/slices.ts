@@ -1,15 +1,17 @@
-/** A body that is made while it is sent: text or bytes in pieces. An empty piece is a pause: whoever pulls may let others run. */
+/** A body that is generated while it is sent, as pieces of text or bytes. An empty piece lets the writer yield to other work. */
 export type StreamedBody = Iterable<string> | Iterable<Uint8Array>;
 
-/** What to write next; "pause" when the body wants to let others run; undefined at its end. */
+/** The next data to write, "pause" if the writer should yield, or undefined at the end of the body. */
 export type Slice = string | Uint8Array | "pause" | undefined;
 
-/** One write of text: joining it costs nothing. The last one of a body may be smaller. */
+/** The size of one text write. Concatenating strings is cheap. The last write of a body may be smaller. */
 const sliceChars = 64 * 1024;
-/** One write of bytes: less, because joining them means copying, and larger pieces need none. */
+/**
+ * The size of one binary write. It is smaller because joining buffers copies them, and larger pieces are written without a copy.
+ */
 const sliceBytes = 16 * 1024;
 
-/** Joins the pieces of a streamed body to writes of a useful size. Throws what the body throws. */
+/** Joins the pieces of a streamed body into writes of an efficient size. Errors from the body propagate. */
 export class Slices {
   readonly #pieces: Iterator<string | Uint8Array>;
   #text = "";
@@ -31,7 +33,7 @@ export class Slices {
     return this.#size === 0 ? undefined : this.#take();
   }
 
-  /** Nobody wants the rest: lets the body go. */
+  /** Releases the body's iterator when the rest is no longer needed. */
   stop(): "done" {
     this.#pieces.return?.();
     return "done";

@@ -1,7 +1,7 @@
 import { createServer, type ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { giveUpWhenStalled, stalledAfterMs } from "./stalled-client.ts";
+import { closeWhenStalled, stalledAfterMs } from "./stalled-client.ts";
 import { writeAnswer } from "./write-answer.ts";
 
 const closers: (() => void)[] = [];
@@ -9,8 +9,11 @@ afterEach(() => {
   for (const close of closers.splice(0)) close();
 });
 
-/** A client that asks and then reads nothing; the response that it is to get. */
-async function asked(): Promise<{ readonly request: Parameters<typeof writeAnswer>[0]; readonly response: ServerResponse }> {
+/** Connects a client that sends a request and then stops reading. Returns the server's request and response. */
+async function stalledRequest(): Promise<{
+  readonly request: Parameters<typeof writeAnswer>[0];
+  readonly response: ServerResponse;
+}> {
   return new Promise((resolve) => {
     const server = createServer((request, response) => resolve({ request, response }));
     server.listen(0, "127.0.0.1", () => {
@@ -22,16 +25,16 @@ async function asked(): Promise<{ readonly request: Parameters<typeof writeAnswe
   });
 }
 
-test("a client that takes nothing of its answer loses its connection", async () => {
-  const { response } = await asked();
-  giveUpWhenStalled(response, 30);
+test("disconnects a client that does not read its response", async () => {
+  const { response } = await stalledRequest();
+  closeWhenStalled(response, 30);
   response.write(Buffer.alloc(32 * 2 ** 20));
   await new Promise((resolve) => response.on("close", resolve));
   expect(response.writableFinished).toBe(false);
 });
 
-test("so does one that a streamed answer waits for", async () => {
-  const { request, response } = await asked();
+test("disconnects a client that stalls a streamed response", async () => {
+  const { request, response } = await stalledRequest();
   const endless = (function* () {
     for (;;) yield "x".repeat(32 * 1024);
   })();

@@ -9,9 +9,9 @@ export interface StaticFilesOptions {
   readonly root: string;
   /** Served for the directory itself. Default index.html. */
   readonly index?: string;
-  /** Also served for paths that are no files (pages with client-side routes). */
+  /** Served for paths that match no file, to support client-side routing. */
   readonly fallback?: string;
-  /** Paths below this never change content under the same name (hashed names): browsers may keep them. Default `assets/`. */
+  /** Files below this prefix have content-hashed names, so browsers may cache them indefinitely. Default `assets/`. */
   readonly immutablePrefix?: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
@@ -26,7 +26,7 @@ export function staticFiles(options: StaticFilesOptions): Handler {
     const wanted = path === "" || path.endsWith("/") ? path + index : path;
     const served = await serve(request, wanted, wanted.startsWith(immutablePrefix));
     if (served) return served;
-    // A missing script must be a 404, not a page that fails to parse as one.
+    // A missing script must return 404, not the fallback page, which would fail to parse as a script.
     const page = fallback !== undefined && extname(path) === "" ? await serve(request, fallback, false) : undefined;
     if (page) return page;
     throw new HttpError(404, "Not found");

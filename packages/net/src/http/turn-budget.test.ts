@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { type SliceOutcome, TurnBudget } from "./turn-budget.ts";
 
-/** A budget whose time passes only in slices, and whose turns the test takes. */
+/** A budget with a fake clock that only advances inside slices, and with turns that the test runs. */
 class Rig {
   nowMs = 0;
   readonly turns: (() => void)[] = [];
   readonly budget = new TurnBudget({ nowMs: () => this.nowMs, next: (turn) => void this.turns.push(turn) });
   readonly told: string[] = [];
 
-  /** Work of so many slices, each of a millisecond. */
+  /** Adds work with the given number of slices, each taking one millisecond. */
   add(name: string, slices: number, end: SliceOutcome = "done"): void {
     let left = slices;
     this.budget.add(() => {
@@ -18,7 +18,7 @@ class Rig {
     });
   }
 
-  /** @returns what had its turn, or undefined when none was asked for */
+  /** @returns the names of the slices that ran, or undefined if no turn was scheduled */
   turn(): string | undefined {
     const turn = this.turns.shift();
     if (!turn) return undefined;
@@ -29,7 +29,7 @@ class Rig {
   }
 }
 
-test("all streams together have 4 ms of a turn, each in its turn", () => {
+test("all streams share 4 ms per turn, round robin", () => {
   const rig = new Rig();
   rig.add("a", 5);
   rig.add("b", 2);
@@ -37,7 +37,7 @@ test("all streams together have 4 ms of a turn, each in its turn", () => {
   expect([rig.turn(), rig.turn(), rig.turn(), rig.turn()]).toEqual(["abca", "bcac", "aa", undefined]);
 });
 
-test("a slice that is too long ends the turn, and does not starve the others", () => {
+test("an overlong slice ends the turn without starving other work", () => {
   const rig = new Rig();
   rig.budget.add(() => {
     rig.nowMs += 50;
@@ -48,7 +48,7 @@ test("a slice that is too long ends the turn, and does not starve the others", (
   expect([rig.turn(), rig.turn(), rig.turn()]).toEqual(["long", "blong", "bbbb"]);
 });
 
-test("blocked work takes no part until it is added again", () => {
+test("skips blocked work until it is added again", () => {
   const rig = new Rig();
   rig.add("a", 1, "blocked");
   rig.add("b", 4);
@@ -57,7 +57,7 @@ test("blocked work takes no part until it is added again", () => {
   expect([rig.turn(), rig.turn()]).toEqual(["ba", undefined]);
 });
 
-test("work that is added during a turn asks for no second one", () => {
+test("work added during a turn does not schedule a duplicate turn", () => {
   const rig = new Rig();
   rig.budget.add(() => {
     rig.told.push("a");

@@ -1,10 +1,16 @@
-/** What a piece of streaming work says after one slice. "blocked" leaves the round; whoever unblocks it adds it again. */
+/**
+ * The result of running one slice of streaming work. "blocked" removes the work from the queue, and the code that unblocks it
+ * must add it again.
+ */
 export type SliceOutcome = "more" | "done" | "blocked";
 
-/** All streams of the process share this much of each turn of the event loop: measured, /health stays below 8 ms beside five 100k-task answers. */
+/**
+ * The time per event loop turn that all streams of the process share. Measured: /health stays below 8 ms during five responses of
+ * 100,000 tasks.
+ */
 const budgetMs = 4;
 
-/** Where turns and time come from; tests have their own. */
+/** The clock and the scheduler, which tests replace. */
 interface Turns {
   readonly nowMs: () => number;
   readonly next: (turn: () => void) => void;
@@ -12,7 +18,10 @@ interface Turns {
 
 const realTurns: Turns = { nowMs: () => performance.now(), next: (turn) => void setImmediate(turn) };
 
-/** Round robin over streaming work, slice by slice, within one shared budget a turn. A slice is never cut: it should take far less. */
+/**
+ * Runs streaming work round robin, one slice at a time, within a shared time budget per turn. Slices are never interrupted, so
+ * each should take much less than the budget.
+ */
 export class TurnBudget {
   #round: (() => SliceOutcome)[] = [];
   #scheduled = false;
@@ -45,5 +54,5 @@ export class TurnBudget {
   }
 }
 
-/** The one that everything in this process shares: long answers and event streams. */
+/** The process-wide budget for large responses and event streams. */
 export const streamBudget = new TurnBudget();

@@ -3,29 +3,38 @@ import { createGzip, gzip } from "node:zlib";
 import type { Writable } from "node:stream";
 import type { Answer } from "./answer.ts";
 import { type Slice, Slices, type StreamedBody } from "./slices.ts";
-import { giveUpWhenStalled } from "./stalled-client.ts";
+import { closeWhenStalled } from "./stalled-client.ts";
 import { type SliceOutcome, streamBudget } from "./turn-budget.ts";
 
-/** Mesos packs from this size on. */
+/** The size from which Mesos compresses responses. */
 const gzipFromBytes = 1024;
-/** What may wait for a slow client, above which the stream pauses: enough to keep a fast one busy through a turn of the loop. */
-const waitingBytes = 256 * 1024;
+/**
+ * The stream pauses when this many bytes are buffered for a client. It is enough to keep a fast client busy for one event loop
+ * turn.
+ */
+const maxBufferedBytes = 256 * 1024;
 
 export interface WriteOptions {
   readonly gzip: boolean;
   readonly headers: Readonly<Record<string, string>>;
-  /** The body's iterator threw: the answer is cut off, so that the client sees that it is not whole. Or a header can't be sent: 500. */
+  /**
+   * Called if the body's iterator throws, which aborts the response so that the client can tell it is incomplete, or if a header
+   * is invalid, which causes a 500.
+   */
   readonly onBug: (error: unknown) => void;
 }
 
-/** Sends an answer: whole with its length, or, when its body is an iterable, in slices as the client and the turn budget allow. */
+/**
+ * Sends a response. A complete body is sent with its length, and an iterable is streamed as fast as the client and the turn
+ * budget allow.
+ */
 export function writeAnswer(request: IncomingMessage, response: ServerResponse, answer: Answer, options: WriteOptions): void {
   if (response.headersSent || response.destroyed) return;
-  orRefuse(response, options, () => write(request, response, answer, options));
+  catchHeaderErrors(response, options, () => write(request, response, answer, options));
 }
 
-/** Node throws for a header that holds what no header may hold. */
-function orRefuse(response: ServerResponse, { onBug }: WriteOptions, act: () => void): void {
+/** Node throws if a header contains invalid characters. */
+function catchHeaderErrors(response: ServerResponse, { onBug }: WriteOptions, act: () => void): void {
   try {
     act();
   } catch (error) {
@@ -39,16 +48,16 @@ function write(request: IncomingMessage, response: ServerResponse, answer: Answe
   const headers: Record<string, string> = { ...options.headers, ...answer.headers };
   if (answer.contentType !== undefined) headers["Content-Type"] = answer.contentType;
   const body = answer.body ?? "";
-  const packs = (): boolean => options.gzip && !answer.isUncompressed && acceptsGzip(request);
+  const compresses = (): boolean => options.gzip && !answer.isUncompressed && acceptsGzip(request);
   if (typeof body !== "string" && !(body instanceof Uint8Array))
-    return writeStream(request, response, answer.status, headers, body, packs(), options);
+    return writeStream(request, response, answer.status, headers, body, compresses(), options);
   const bytes = typeof body === "string" ? Buffer.from(body) : body;
-  if (bytes.length < gzipFromBytes || !packs()) return writeWhole(request, response, answer.status, headers, bytes);
-  // Off the event loop, and fast rather than small: Mesos's answers are mostly repetition.
-  gzip(bytes, { level: 1 }, (error, packed) => {
-    orRefuse(response, options, () => {
+  if (bytes.length < gzipFromBytes || !compresses()) return writeWhole(request, response, answer.status, headers, bytes);
+  // Compress off the event loop, at the fastest level, which is enough because Mesos responses are highly repetitive.
+  gzip(bytes, { level: 1 }, (error, compressed) => {
+    catchHeaderErrors(response, options, () => {
       if (error) return writeWhole(request, response, answer.status, headers, bytes);
-      writeWhole(request, response, answer.status, { ...headers, "Content-Encoding": "gzip" }, packed);
+      writeWhole(request, response, answer.status, { ...headers, "Content-Encoding": "gzip" }, compressed);
     });
   });
 }
@@ -69,7 +78,8 @@ function writeWhole(
   const hasNoBody = status === 204 || status === 304;
   if (!hasNoBody) headers["Content-Length"] = String(bytes.length);
   response.writeHead(status, headers);
-  // Without an empty piece the head goes out by a plain write, which takes half the time of one that gathers.
+  // Passing no body instead of an empty one lets Node send the headers with a plain write, which is twice as fast as a vectored
+  // one.
   response.end(request.method === "HEAD" || hasNoBody || bytes.length === 0 ? undefined : bytes);
 }
 
@@ -79,17 +89,17 @@ function writeStream(
   status: number,
   headers: Record<string, string>,
   body: StreamedBody,
-  packs: boolean,
+  compresses: boolean,
   options: WriteOptions,
 ): void {
-  response.writeHead(status, packs ? { ...headers, "Content-Encoding": "gzip" } : headers);
+  response.writeHead(status, compresses ? { ...headers, "Content-Encoding": "gzip" } : headers);
   if (request.method === "HEAD") return void response.end();
-  giveUpWhenStalled(response);
+  closeWhenStalled(response);
   let sink: Writable = response;
-  if (packs) {
-    const packer = createGzip({ level: 1 });
-    packer.pipe(response);
-    sink = packer;
+  if (compresses) {
+    const compressor = createGzip({ level: 1 });
+    compressor.pipe(response);
+    sink = compressor;
   }
   streamSlices(body, sink, response, options.onBug);
 }
@@ -111,11 +121,11 @@ function streamSlices(body: StreamedBody, sink: Writable, response: ServerRespon
       sink.end();
       return "done";
     }
-    if (sink.write(next) || sink.writableLength < waitingBytes) return "more";
+    if (sink.write(next) || sink.writableLength < maxBufferedBytes) return "more";
     sink.once("drain", () => streamBudget.add(slice));
     return "blocked";
   };
-  // A client that leaves while the stream waits for "drain" would otherwise keep the iterator's snapshot alive.
+  // If the client disconnects while the stream waits for "drain", the iterator would otherwise keep its snapshot alive.
   response.once("close", () => {
     if (!response.writableFinished) slices.stop();
     if (sink !== response) sink.destroy();

@@ -1,11 +1,11 @@
 import type { ServerResponse } from "node:http";
 
 /**
- * Writes pieces of a streamed answer, each as an HTTP chunk, since there are clients that take a chunk for an event. Newer versions of Node
- * make one chunk of all that is written in a turn; so chunks are made here, and the connection gets them in one write.
- * The headers must have gone out before (`flushHeaders`).
- * @param taken called when the connection has taken them all, or broke
- * @returns false when it has enough to do: more should wait until they are taken
+ * Writes each piece of a streamed response as its own HTTP chunk, because some clients treat a chunk as an event. Newer versions
+ * of Node merge all writes of a turn into one chunk, so this function encodes the chunks itself and sends them in one socket
+ * write. The headers must already have been sent (`flushHeaders`).
+ * @param taken called when all pieces have been written or the connection has failed
+ * @returns false if the socket buffer is full, in which case the caller should wait for `taken`
  */
 export function writeChunks(
   response: ServerResponse,
@@ -16,7 +16,7 @@ export function writeChunks(
   const callback = (i: number) => (i === pieces.length - 1 ? taken : undefined);
   let isFree = true;
   if (!socket || !response.chunkedEncoding) {
-    // A client of HTTP/1.0, or one that sent a request before it had the answer to the last one.
+    // The client uses HTTP/1.0, or has pipelined this request behind an unfinished one.
     for (const [i, piece] of pieces.entries()) isFree = response.write(piece, callback(i));
     return isFree;
   }

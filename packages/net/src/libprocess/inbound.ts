@@ -10,10 +10,13 @@ import { type Door, openDoor } from "../tls/open-door.ts";
 import { clusterTls } from "../tls/tls.ts";
 import type { LibprocessNodeOptions } from "./node-options.ts";
 
-/** A connection that began to speak must show its head within this time; one that never speaks is a link and may stay. */
+/**
+ * Once a connection has sent its first byte, it must complete its headers within this time. A connection that sends nothing is a
+ * link and may stay open.
+ */
 const headTimeoutMs = 30_000;
 
-/** The listening side of a node: tells libprocess peers from HTTP clients by a connection's first bytes. */
+/** The listening side of a node. It distinguishes libprocess peers from HTTP clients by the first bytes of each connection. */
 export class Inbound {
   received = 0;
   readonly #options: LibprocessNodeOptions;
@@ -22,11 +25,12 @@ export class Inbound {
   readonly #sockets = new Set<Socket>();
   readonly #httpSockets = new Set<Socket>();
   readonly #silent = new SilentConnections((line) => this.#options.onNote?.(line, "idle connections"));
-  #door: Door | undefined;
+  #acceptor: Door | undefined;
 
   constructor(options: LibprocessNodeOptions) {
     this.#options = options;
-    // A third party's HTTP library may mix messages with requests on one connection, so messages are looked for here too.
+    // Third-party HTTP libraries may mix libprocess messages and ordinary requests on one connection, so check for messages here
+    // too.
     this.#http = createKeepAliveServer((request, response) => {
       toOriginForm(request);
       if (isMessage(request)) void this.#answerMessage(request, response);
@@ -34,7 +38,7 @@ export class Inbound {
     });
     this.#server = createServer(
       { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 },
-      (socket) => this.#door?.accept(socket),
+      (socket) => this.#acceptor?.accept(socket),
     );
   }
 
@@ -45,7 +49,7 @@ export class Inbound {
 
   async listen(): Promise<void> {
     const { host, port, tls = clusterTls(), onNote } = this.#options;
-    this.#door = await openDoor({
+    this.#acceptor = await openDoor({
       tls,
       enter: (socket) => this.#accept(socket),
       note: (line, peer) => onNote?.(line, peer),
@@ -60,13 +64,13 @@ export class Inbound {
     this.#server.on("error", (error) =>
       this.#options.onNote?.(`cannot accept a connection: ${error.message}`, "new connections"),
     );
-    // It never listens itself, but only this event starts its timeouts and its list of connections.
+    // The HTTP server never listens itself, but it needs this event to start its timeouts and connection tracking.
     this.#http.emit("listening");
   }
 
-  /** What peers have sent and we have not read is lost with their connections. */
+  /** Closes the connections from peers. Any unread data on them is lost. */
   disconnect(): void {
-    this.#door?.close();
+    this.#acceptor?.close();
     for (const socket of this.#sockets) if (!this.#httpSockets.has(socket)) socket.destroy();
   }
 
@@ -78,7 +82,7 @@ export class Inbound {
       this.#http.closeIdleConnections();
       await new Promise((resolve) => setTimeout(resolve, 20));
     }
-    this.#http.close(); // Ends its timers; it has no socket of its own.
+    this.#http.close(); // Stops the server's timers. It has no listening socket.
     for (const socket of this.#sockets) socket.destroy();
     await closed;
   }
@@ -133,7 +137,7 @@ export class Inbound {
 
   #deliver({ from, to, name, body, wantsReply }: IncomingMessage, socket: Socket): void {
     const known = this.#options.knows?.(to) ?? true;
-    // libprocess peers read and drop replies, so they are spared them.
+    // libprocess peers discard replies, so none are sent to them.
     if (wantsReply) socket.write(`HTTP/1.1 ${known ? "202 Accepted" : "404 Not Found"}\r\nContent-Length: 0\r\n\r\n`);
     this.received++;
     if (known) this.#options.onMessage({ from: formatUpid(from), to, name, body });
@@ -165,13 +169,13 @@ function isMessage(request: HttpMessage): boolean {
   return request.method === "POST" && request.headers["libprocess-from"] !== undefined;
 }
 
-/** Only libprocess itself never speaks anything else on its connection. */
+/** Only real libprocess is guaranteed to send nothing but messages on a connection. */
 function isLibprocessPeer(head: Buffer): boolean {
   return /\r?\nuser-agent:[ \t]*libprocess\//i.test(head.toString("latin1", 0, 8192));
 }
 
 function onQuietError(): void {
-  // "close" follows.
+  // A "close" event follows.
 }
 
 function onQuietEnd(this: Socket): void {

@@ -39,7 +39,7 @@ async function rig(
 
 const body = new Uint8Array([1, 2, 3]);
 
-test("messages arrive in order, with sender, receiver, name and bytes; empty and large bodies too", async () => {
+test("delivers messages in order with sender, receiver, name and body, including empty and large bodies", async () => {
   const [a, b] = [await rig(), await rig()];
   const large = new Uint8Array(1_000_000).fill(7);
   for (let i = 0; i < 500; i++)
@@ -53,7 +53,7 @@ test("messages arrive in order, with sender, receiver, name and bytes; empty and
   expect(a.node.stats.peers).toBe(1);
 });
 
-test("a message to an own pid is delivered in a later turn, without a socket", async () => {
+test("delivers a message to a local pid in a later turn, without a socket", async () => {
   const { node, messages } = await rig();
   node.send("master", node.pid("slave-observer(1)"), "mesos.internal.X", body);
   expect(messages).toHaveLength(0);
@@ -79,7 +79,7 @@ test("HTTP requests on the same port reach the listener, and a third party's mes
   ]);
 });
 
-test("a request for a whole address is one for its path, as proxies and some clients send it", async () => {
+test("routes an absolute-form request by its path", async () => {
   const { node } = await rig();
   const ask = (method: string): Promise<string> =>
     new Promise((resolve) => {
@@ -93,9 +93,9 @@ test("a request for a whole address is one for its path, as proxies and some cli
   for (const method of ["GET", "POST"]) expect(await ask(method)).toMatch(/http \/api\/v1\?a$/);
 });
 
-test("a message that a web page sends is refused, whatever it says it is", async () => {
+test("rejects a message from a web page, whatever it claims to be", async () => {
   const { node, messages } = await rig({ guard: originGuard({ hosts: ["127.0.0.1"], ports: () => [nodes[0]!.port] }) });
-  // Of a name that was bound to this address anew: its own page, for the browser.
+  // DNS rebinding: the browser treats this name as the page's own origin.
   const evil = `evil.example:${node.port}`;
   const post = (headers: string): Promise<string> =>
     new Promise((resolve) => {
@@ -112,7 +112,7 @@ test("a message that a web page sends is refused, whatever it says it is", async
   expect(messages).toHaveLength(1);
 });
 
-test("a head that comes byte by byte is still recognised, for messages and for HTTP", async () => {
+test("recognizes messages and HTTP requests whose headers arrive byte by byte", async () => {
   const { node, messages } = await rig();
   const message =
     "POST /master/mesos.internal.X HTTP/1.1\r\nUser-Agent: libprocess/a@127.0.0.1:1\r\nLibprocess-From: a@127.0.0.1:1\r\n\r\n";
@@ -143,7 +143,7 @@ test("garbage after a message closes that connection only", async () => {
   expect((await fetch(`http://${node.address}/alive`)).status).toBe(200);
 });
 
-test("a link breaks when the peer closes, is refused or is not there; unlinked pids hear nothing", async () => {
+test("a link breaks when the peer closes, refuses or is absent, and unlinked pids are not reported", async () => {
   const [a, b] = [await rig(), await rig()];
   const pids = [b.node.pid("slave(1)"), b.node.pid("executor(1)"), b.node.pid("quiet")];
   for (const pid of pids) a.node.link(pid);
@@ -158,7 +158,7 @@ test("a link breaks when the peer closes, is refused or is not there; unlinked p
   expect(a.node.stats.peers).toBe(0);
 });
 
-test("disconnected, it has no connection either way, tells its peers but not itself, and goes on with HTTP and new connections", async () => {
+test("disconnect closes peer connections in both directions, breaks only the peers' links, and allows HTTP and new connections", async () => {
   const [a, b] = [await rig(), await rig()];
   a.node.link(b.node.pid("x"));
   b.node.link(a.node.pid("y"));
@@ -186,7 +186,7 @@ test("after a broken link the next message opens a new connection", async () => 
   await vi.waitFor(() => expect(again.messages).toHaveLength(1));
 });
 
-test("a full queue drops and counts instead of growing", async () => {
+test("a full queue drops and counts messages instead of growing", async () => {
   const [a, b] = [await rig({ queueBytesPerPeer: 10_000 }), await rig()];
   for (let i = 0; i < 1_000; i++) a.node.send("master", b.node.pid("x"), "m", new Uint8Array(1_000));
   const { dropped } = a.node.stats;
@@ -194,7 +194,7 @@ test("a full queue drops and counts instead of growing", async () => {
   await vi.waitFor(() => expect(b.messages).toHaveLength(1_000 - dropped));
 });
 
-test("a pid that is none is dropped and counted", async () => {
+test("drops and counts a message to an invalid pid", async () => {
   const { node } = await rig();
   node.send("master", "nonsense", "m", body);
   node.link("nonsense");

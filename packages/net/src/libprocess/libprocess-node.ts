@@ -11,34 +11,43 @@ export interface LibprocessStats {
   readonly peers: number;
 }
 
-/** A node's end of the libprocess wire: one port in, one socket a peer out. */
+/** A libprocess transport endpoint: one listening port, and one outgoing socket per peer. */
 export interface LibprocessNode {
-  /** `ip:port` as peers know it. */
+  /** The `ip:port` that is advertised to peers. */
   readonly address: string;
   readonly port: number;
   readonly stats: LibprocessStats;
-  /** The pid text of a local process. */
+  /** Returns the pid of a local process. */
   pid(id: string): string;
-  /** Fire and forget; kept in order per peer. `fromId` is a local id. A pid of this node is delivered without a socket. */
+  /**
+   * Sends a message without acknowledgement, in order per peer. `fromId` is a local ID. Messages to this node's own pids bypass
+   * the network.
+   */
   send(fromId: string, to: string, name: string, body: Uint8Array): void;
   /** Keeps a connection to the pid's node open until `unlink`. */
   link(pid: string): void;
   unlink(pid: string): void;
-  /** Ends every connection to and from peers, as the end of this process would; HTTP requests go on. Links are forgotten, not broken. */
+  /**
+   * Closes all connections to and from peers, as a process exit would. HTTP requests are unaffected. Links are removed without
+   * calling `onLinkBroken`.
+   */
   disconnect(): void;
-  /** Stops listening, lets running HTTP answers finish for `graceMs` (default 2 s), then closes every connection. */
+  /** Stops listening, gives HTTP responses in progress `graceMs` (default 2 s) to finish, then closes every connection. */
   close(graceMs?: number): Promise<void>;
 }
 
-/** Listens, and resolves when connections are accepted. @throws the listen error (EADDRINUSE, EACCES, EADDRNOTAVAIL) as it is */
+/**
+ * Resolves once the node accepts connections.
+ * @throws the unmodified listen error (EADDRINUSE, EACCES, EADDRNOTAVAIL)
+ */
 export async function openLibprocessNode(options: LibprocessNodeOptions): Promise<LibprocessNode> {
   const inbound = new Inbound(options);
   await inbound.listen();
   return new Node(options, inbound);
 }
 
-/** Agents, frameworks and observers of the largest cluster that we think of. */
-const rememberedPids = 50_000;
+/** Enough for the agents, frameworks and observers of the largest supported cluster. */
+const maxCachedPids = 50_000;
 
 class Node implements LibprocessNode {
   readonly address: string;
@@ -75,7 +84,7 @@ class Node implements LibprocessNode {
     }
     this.#sent++;
     if (`${to.host}:${to.port}` === this.address) {
-      // In a later turn, as from a socket: a core must never be re-entered.
+      // Deliver in a later turn, as a socket would, because a core must never be re-entered.
       setImmediate(() => this.#options.onMessage({ from: this.pid(fromId), to: to.id, name, body }));
     } else if (!this.#peer(to).send(encodeMessage({ from, to, name, body }))) {
       this.#dropped++;
@@ -105,12 +114,12 @@ class Node implements LibprocessNode {
     await this.#inbound.close(graceMs);
   }
 
-  /** A cluster's pids repeat with every message; parsing costs as much as sending. */
+  /** Caches parsed pids, because they repeat in every message and parsing costs as much as sending. */
   #parse(pid: string): Upid | undefined {
     const known = this.#upids.get(pid);
     if (known) return known;
     const parsed = parseUpid(pid);
-    if (this.#upids.size >= rememberedPids) this.#upids.clear();
+    if (this.#upids.size >= maxCachedPids) this.#upids.clear();
     if (parsed) this.#upids.set(pid, parsed);
     return parsed;
   }
@@ -126,7 +135,7 @@ class Node implements LibprocessNode {
       queueBytes: this.#options.queueBytesPerPeer ?? 64 * 2 ** 20,
       onNote: (message) => this.#options.onNote?.(message, host),
       onGone: (brokenLinks, lostMessages) => {
-        // The next send or link starts afresh.
+        // The next send or link opens a new connection.
         if (this.#peers.get(key) === peer) this.#peers.delete(key);
         this.#dropped += lostMessages;
         for (const pid of brokenLinks) this.#options.onLinkBroken(pid);

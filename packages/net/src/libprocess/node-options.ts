@@ -2,11 +2,11 @@ import type { IncomingMessage, RequestListener } from "node:http";
 import type { Answer } from "../http/answer.ts";
 import type { Tls } from "../tls/tls.ts";
 
-/** One message between processes; `body` is the protobuf. */
+/** A message between processes. `body` is the encoded protobuf. */
 export interface LibprocessMessage {
-  /** The sender's pid text, `id@ip:port`. */
+  /** The sender's pid, `id@ip:port`. */
   readonly from: string;
-  /** The receiver's id, `master` or `slave(1)`. */
+  /** The receiver's ID, such as `master` or `slave(1)`. */
   readonly to: string;
   /** Full protobuf name, as in `mesos.internal.RegisterSlaveMessage`. */
   readonly name: string;
@@ -14,25 +14,28 @@ export interface LibprocessMessage {
 }
 
 export interface LibprocessNodeOptions {
-  /** Where to listen. Port 0 takes a free one. */
+  /** The address to listen on. Port 0 picks a free port. */
   readonly host: string;
   readonly port: number;
-  /** What peers are told to connect to; default: what is listened on. Never an any-address: see `advertisedIp`. */
+  /** The address advertised to peers. Defaults to the listen address. Must not be a wildcard address: see `advertisedIp`. */
   readonly advertiseIp?: string;
   readonly advertisePort?: number;
-  /** How it listens and connects; default: as this process is told. */
+  /** TLS for incoming and outgoing connections. Defaults to the process-wide settings. */
   readonly tls?: Tls | undefined;
-  /** Answers every request that is not a libprocess message, on the same port. */
+  /** Handles all requests on the port that are not libprocess messages. */
   readonly listener: RequestListener;
-  /** Looks at every message that comes as an ordinary HTTP request; an answer refuses it. See `originGuard`. */
+  /** Checks each message that arrives as an ordinary HTTP request, and rejects it by returning a response. See `originGuard`. */
   readonly guard?: ((request: IncomingMessage) => Answer | undefined) | undefined;
   readonly onMessage: (message: LibprocessMessage) => void;
-  /** The peer of a linked pid closed or reset the connection, or could not be reached. Linking again is up to the caller. */
+  /**
+   * Called when the peer of a linked pid closes or resets the connection, or is unreachable. The caller decides whether to link
+   * again.
+   */
   readonly onLinkBroken: (pid: string) => void;
-  /** Whether a process of that id lives here: 202 if so, 404 otherwise. Default: every id does. */
+  /** Whether a process with this ID exists here. The sender gets 202 if so, otherwise 404. By default, all IDs exist. */
   readonly knows?: (id: string) => boolean;
-  /** What an operator should know. A peer, which is named by its host, may cause as many as it likes. */
+  /** Reports connection problems to the operator. `peer` is the peer's host. A peer can trigger any number of calls. */
   readonly onNote?: (message: string, peer: string) => void;
-  /** Bytes waiting for one peer at most; beyond it messages are dropped and counted. Default 64 MiB. */
+  /** The send queue limit per peer. Further messages are dropped and counted. Default 64 MiB. */
   readonly queueBytesPerPeer?: number;
 }

@@ -6,37 +6,40 @@ import { isTlsProblem } from "../tls/tls-problem.ts";
 export interface PeerOptions {
   readonly host: string;
   readonly port: number;
-  /** Default: as this process is told. */
+  /** Defaults to the process-wide settings. */
   readonly tls?: Tls | undefined;
   readonly queueBytes: number;
   /** A connection without links and traffic is closed after this long. Default 60 s. */
   readonly idleMs?: number;
   readonly onNote: (message: string) => void;
-  /** The connection ended, for whatever reason; called once. Nothing more is sent here. */
+  /** Called once when the connection has closed for any reason. This Peer sends nothing afterwards. */
   readonly onGone: (brokenLinks: readonly string[], lostMessages: number) => void;
 }
 
-/** A SYN that nobody answers would otherwise hold the queue for two minutes. */
+/** An unanswered SYN would otherwise block the queue for two minutes. */
 const connectTimeoutMs = 10_000;
-/** A master to which thousands of agents come back at once may take its time for their handshakes. */
+/** A master can be slow to complete handshakes when thousands of agents reconnect at the same time. */
 const handshakeTimeoutMs = 30_000;
-/** Long enough for the next message of a peer that is in use, short enough that former peers hold no descriptor. */
+/** Long enough to reuse the connection to an active peer, and short enough that former peers do not hold descriptors. */
 const defaultIdleMs = 60_000;
-/** Small messages are joined up to about this much a write. */
+/** Small messages are batched into writes of about this size. */
 const writeBytes = 256 * 1024;
 const noteEveryMs = 60_000;
 
-/** The outgoing connection to one node: opened at once, everything said to it goes through here in order, answers are dropped. */
+/**
+ * The outgoing connection to one node. It connects immediately, sends all messages for that node in order, and discards
+ * responses.
+ */
 export class Peer {
   readonly #options: PeerOptions;
-  readonly #giveUp: () => void;
-  /** Undefined until it is connected. */
+  readonly #cancelConnect: () => void;
+  /** Undefined until the connection is established. */
   #socket: Socket | undefined;
   readonly #links = new Set<string>();
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
   #flushScheduled = false;
-  #gone = false;
+  #isClosed = false;
   #notedMs = -Infinity;
 
   constructor(options: PeerOptions) {
@@ -44,12 +47,12 @@ export class Peer {
     const { host, port, tls = clusterTls() } = options;
     const isSecure = tls.settings.isEnabled;
     const timeoutMs = isSecure ? handshakeTimeoutMs : connectTimeoutMs;
-    this.#giveUp = connectTo({ host, port, isSecure, timeoutMs }, (error, socket) => this.#opened(error, socket), tls);
+    this.#cancelConnect = connectTo({ host, port, isSecure, timeoutMs }, (error, socket) => this.#opened(error, socket), tls);
   }
 
   /** @returns false when the message was dropped because the queue is full */
   send(message: Uint8Array): boolean {
-    if (this.#gone) return false;
+    if (this.#isClosed) return false;
     const unsent = this.#queuedBytes + (this.#socket?.writableLength ?? 0);
     if (unsent + message.length > this.#options.queueBytes) {
       this.#noteFull();
@@ -72,7 +75,7 @@ export class Peer {
     this.#links.delete(pid);
   }
 
-  /** Ends the connection on our own account: links are forgotten, not broken. */
+  /** Closes the connection deliberately. Links are removed rather than reported as broken. */
   close(): void {
     this.#links.clear();
     this.#flush();
@@ -81,30 +84,30 @@ export class Peer {
       socket.end();
       socket.unref();
     } else {
-      this.#giveUp();
+      this.#cancelConnect();
       this.#end();
     }
   }
 
   #opened(error: Error | null, socket: Socket | null): void {
     if (!socket) {
-      this.#tell(error);
+      this.#reportTlsError(error);
       return this.#end();
     }
     this.#socket = socket;
-    // `setTimeout` would take a callback too, but calls it once only.
+    // `setTimeout` also takes a callback, but would only call it once.
     socket.setTimeout(this.#idleMs);
     socket.on("timeout", () => this.#timedOut(socket));
     socket.on("drain", () => this.#flush());
-    socket.on("data", () => {}); // Answers: read, so that the peer's buffer never fills, and dropped.
+    socket.on("data", () => {}); // Read and discard responses, so that the peer's send buffer never fills.
     socket.on("end", () => socket.destroy());
-    socket.on("error", (error) => this.#tell(error)); // "close" follows.
+    socket.on("error", (error) => this.#reportTlsError(error)); // A "close" event follows.
     socket.on("close", () => this.#end());
     this.#flush();
   }
 
-  /** For whoever linked, no reason differs from another; certificates that are no good are for people to mend. */
-  #tell(error: Error | null): void {
+  /** Only reports TLS errors, which an operator has to fix. For links, the reason for a failure does not matter. */
+  #reportTlsError(error: Error | null): void {
     const { host, port, onNote } = this.#options;
     if (isTlsProblem(error)) onNote(`cannot connect to ${host}:${port}: ${error.message}`);
   }
@@ -117,7 +120,7 @@ export class Peer {
     this.#flushScheduled = false;
     const socket = this.#socket;
     if (!socket) return;
-    // What waits for "drain" stays in our queue, where it can still be joined.
+    // While waiting for "drain", messages stay in our queue, where they can still be batched.
     while (this.#queue.length > 0 && !socket.writableNeedDrain) {
       let bytes = 0;
       let count = 0;
@@ -131,12 +134,12 @@ export class Peer {
 
   #timedOut(socket: Socket): void {
     if (this.#links.size === 0 && this.#queue.length === 0) socket.destroy();
-    else socket.setTimeout(this.#idleMs); // Looked at again: a link may be given up without any traffic.
+    else socket.setTimeout(this.#idleMs); // Check again later, because a link can be removed without any traffic.
   }
 
   #end(): void {
-    if (this.#gone) return;
-    this.#gone = true;
+    if (this.#isClosed) return;
+    this.#isClosed = true;
     const lost = this.#queue.length;
     this.#queue = [];
     this.#options.onGone([...this.#links], lost);

@@ -2,49 +2,51 @@ import { mediaTypes, recordType } from "@mesolite/http-api";
 import { encodeRecord, encodeUtf8, type MessageCodec } from "@mesolite/wire";
 import { type Dispatcher, Pool } from "undici";
 import { undiciConnection } from "../tls/client-connections.ts";
-import { GatheredCalls } from "./gathered-calls.ts";
+import { CallBatcher } from "./call-batcher.ts";
 import { joinWrites } from "./join-writes.ts";
 
 export type ContentKind = "json" | "protobuf";
 
 const connectTimeoutMs = 5_000;
-const usualAnswerTimeoutMs = 15_000;
-/** Of the text of a refusal. */
-const keptBytes = 4_096;
-/** What calls that were sent just before the end have left to arrive. */
-const lastCallsMs = 2_000;
-/** Calls on their way at most: what fills some packets, and is sent again when the connection breaks. */
-const callsAtOnce = 64;
+const defaultResponseTimeoutMs = 15_000;
+/** Error response bodies are truncated to about this size. */
+const maxErrorBytes = 4_096;
+/** How long calls in flight get to complete after the connection is closed. */
+const closeGraceMs = 2_000;
+/** The pipelining depth: enough to fill a few packets, and the most that is resent when the connection breaks. */
+const maxPipelinedCalls = 64;
 
 export type CallOutcome =
   | { readonly kind: "accepted" }
-  /** The master said no; `message` is its sentence. */
+  /** The master rejected the call. `message` is its error text. */
   | { readonly kind: "refused"; readonly status: number; readonly message: string }
-  /** It was not sent, or nobody knows whether it arrived. */
+  /** The call was not sent, or its outcome is unknown. */
   | { readonly kind: "failed"; readonly message: string };
 
 export type SubscribeOutcome =
   | { readonly kind: "subscribed"; readonly streamId: string | undefined; readonly body: Dispatcher.ResponseData["body"] }
   | Exclude<CallOutcome, { kind: "accepted" }>;
 
-/** One of Mesos's v1 APIs with a stream of events: its path, and what is sent there. */
+/** Describes a Mesos v1 API that has an event stream: its path and its calls. */
 export interface StreamApi<Call> {
   readonly path: string;
   readonly calls: MessageCodec<Call>;
-  /** Followed one after the other; what is sent, credentials too, goes where they lead. */
+  /** The maximum number of redirects to follow. The request, including credentials, is sent to each target. */
   readonly maxRedirects: number;
   /**
-   * Whether a call may arrive twice without harm. It then doesn't wait for the answers to those before it, as a thousand acknowledgements
-   * would, and is sent again if their connection breaks. Several go in one request where the other side takes them so.
+   * Whether a call is idempotent. Such calls are pipelined, so that a thousand acknowledgements do not wait for each other's
+   * responses, and are resent if the connection breaks. They are batched into one request if the server supports it.
    */
   readonly isRepeatable?: (call: Call) => boolean;
-  /** Sent with every call; made anew for each, where they change. */
+  /** Headers for every call. Use a function if they can change. */
   readonly headers?: Readonly<Record<string, string>> | (() => Readonly<Record<string, string>>) | undefined;
-  /** A unix socket to connect to, in place of the URL's host. */
+  /** A unix socket to connect to instead of the URL's host. */
   readonly socketPath?: string | undefined;
 }
 
-/** HTTP to one leader, or one agent: one connection for the stream, one for calls, so that calls arrive in order. */
+/**
+ * The HTTP connections to one leader or agent: one for the event stream, and a single one for calls so that they arrive in order.
+ */
 export class ApiConnection<Call> {
   readonly #api: StreamApi<Call>;
   readonly #kind: ContentKind;
@@ -52,11 +54,11 @@ export class ApiConnection<Call> {
   #url: string;
   #stream: Pool;
   #calls: Pool;
-  /** Whether a request may have several repeatable calls. */
-  #takesSeveral = false;
-  #gathered: GatheredCalls<Call, CallOutcome> | undefined;
+  /** Whether the server accepts several repeatable calls in one request. */
+  #supportsBatches = false;
+  #batcher: CallBatcher<Call, CallOutcome> | undefined;
 
-  constructor(api: StreamApi<Call>, url: string, kind: ContentKind, answerTimeoutMs = usualAnswerTimeoutMs) {
+  constructor(api: StreamApi<Call>, url: string, kind: ContentKind, answerTimeoutMs = defaultResponseTimeoutMs) {
     this.#api = api;
     this.#kind = kind;
     this.#answerTimeoutMs = answerTimeoutMs;
@@ -69,38 +71,38 @@ export class ApiConnection<Call> {
     return this.#url;
   }
 
-  /** Follows redirects to the leader; later calls go there too. Never rejects. */
+  /** Follows redirects to the leader, which then also receives later calls. Never rejects. */
   async subscribe(call: Call): Promise<SubscribeOutcome> {
     for (let redirects = 0; ; redirects++) {
-      let answer: Dispatcher.ResponseData;
+      let response: Dispatcher.ResponseData;
       try {
-        answer = await this.#stream.request(this.#request([call], { Accept: mediaTypes[this.#kind] }));
+        response = await this.#stream.request(this.#request([call], { Accept: mediaTypes[this.#kind] }));
       } catch (error) {
         return failed(error);
       }
-      if (answer.statusCode === 200) {
-        this.#takesSeveral = headerOf(answer, "accept-post") === recordType;
-        return { kind: "subscribed", streamId: headerOf(answer, "mesos-stream-id"), body: answer.body };
+      if (response.statusCode === 200) {
+        this.#supportsBatches = headerOf(response, "accept-post") === recordType;
+        return { kind: "subscribed", streamId: headerOf(response, "mesos-stream-id"), body: response.body };
       }
-      const location = answer.statusCode === 307 ? leaderUrl(this.#url, headerOf(answer, "location")) : undefined;
-      if (location === undefined || redirects === this.#api.maxRedirects) return readRefusal(answer, this.#answerTimeoutMs);
-      letGo(answer);
+      const location = response.statusCode === 307 ? leaderUrl(this.#url, headerOf(response, "location")) : undefined;
+      if (location === undefined || redirects === this.#api.maxRedirects) return readRefusal(response, this.#answerTimeoutMs);
+      discard(response);
       this.#moveTo(location);
     }
   }
 
-  /** Never rejects. `streamId` is that of the subscription. */
+  /** Sends a call for the subscription `streamId`. Never rejects. */
   call(call: Call, streamId: string | undefined): Promise<CallOutcome> {
     const isRepeatable = this.#api.isRepeatable?.(call) === true;
-    if (isRepeatable && this.#takesSeveral) {
-      this.#gathered ??= new GatheredCalls((calls) => this.#send(calls, streamId, true));
-      return this.#gathered.add(call).then((outcome) => {
-        // The other side refuses all of a request for one that is wrong: each is told by itself then.
+    if (isRepeatable && this.#supportsBatches) {
+      this.#batcher ??= new CallBatcher((calls) => this.#send(calls, streamId, true));
+      return this.#batcher.add(call).then((outcome) => {
+        // One invalid call makes the server reject the whole batch, so resend each call separately.
         const isBadRequest = outcome.kind === "refused" && outcome.status === 400;
         return isBadRequest ? this.#send([call], streamId, true) : outcome;
       });
     }
-    this.#gathered?.flush();
+    this.#batcher?.flush();
     return this.#send([call], streamId, isRepeatable);
   }
 
@@ -108,7 +110,7 @@ export class ApiConnection<Call> {
     return new Promise((resolve) => {
       try {
         const request = this.#request(calls, streamId === undefined ? {} : { "Mesos-Stream-Id": streamId });
-        this.#calls.dispatch({ ...request, idempotent, blocking: !idempotent }, answerHandler(this.#answerTimeoutMs, resolve));
+        this.#calls.dispatch({ ...request, idempotent, blocking: !idempotent }, responseHandler(this.#answerTimeoutMs, resolve));
       } catch (error) {
         resolve(failed(error));
       }
@@ -116,12 +118,12 @@ export class ApiConnection<Call> {
   }
 
   close(): void {
-    this.#gathered?.flush();
+    this.#batcher?.flush();
     void this.#stream.destroy().catch(() => {});
-    // Calls that were just sent may still arrive: a decline or an acknowledgement is worth it.
-    const calls = this.#calls; // After a redirect the field holds the next leader's.
+    // Let calls in flight complete, because a decline or an acknowledgement is worth delivering.
+    const calls = this.#calls; // Capture the pool, because a redirect replaces the field.
     void calls.close().catch(() => {});
-    setTimeout(() => void calls.destroy().catch(() => {}), lastCallsMs).unref();
+    setTimeout(() => void calls.destroy().catch(() => {}), closeGraceMs).unref();
   }
 
   #moveTo(url: string): void {
@@ -147,13 +149,13 @@ export class ApiConnection<Call> {
     return this.#kind === "json" ? encodeUtf8(calls.toJsonText(call)) : calls.encode(call);
   }
 
-  /** @param bodyTimeout longest silence in an answer; 0: none is too long */
+  /** @param bodyTimeout the maximum idle time within a response body, or 0 for no limit */
   #pool(bodyTimeout: number): Pool {
     const { socketPath } = this.#api;
     const connect = undiciConnection(connectTimeoutMs, { socketPath });
     return new Pool(this.#url, {
       connections: 1,
-      pipelining: callsAtOnce,
+      pipelining: maxPipelinedCalls,
       headersTimeout: this.#answerTimeoutMs,
       bodyTimeout,
       connect: (to, done) => connect(to, (...[error, socket]) => (socket ? done(null, joinWrites(socket)) : done(error, null))),
@@ -161,46 +163,49 @@ export class ApiConnection<Call> {
   }
 }
 
-/** Masters redirect with `//host:port/path`, older ones with the scheme before it. */
+/** Masters redirect to `//host:port/path`. Older ones include the scheme. */
 function leaderUrl(from: string, location: string | undefined): string | undefined {
   if (location === undefined || !URL.canParse(location, from)) return undefined;
   return new URL(location, from).origin;
 }
 
-function headerOf(answer: Dispatcher.ResponseData, name: string): string | undefined {
-  const value = answer.headers[name];
+function headerOf(response: Dispatcher.ResponseData, name: string): string | undefined {
+  const value = response.headers[name];
   return typeof value === "string" ? value : value?.[0];
 }
 
-/** Hears the answer to a call. There may be thousands a second, and a response with a stream for its body costs more than all the rest of one. */
-function answerHandler(timeoutMs: number, tell: (outcome: CallOutcome) => void): Dispatcher.DispatchHandler {
+/**
+ * Handles the response to a call with undici's low-level API. There can be thousands of calls per second, and a body stream would
+ * cost more than the rest of the call.
+ */
+function responseHandler(timeoutMs: number, settle: (outcome: CallOutcome) => void): Dispatcher.DispatchHandler {
   let status = 0;
   let text = "";
-  let late: NodeJS.Timeout | undefined;
+  let timer: NodeJS.Timeout | undefined;
   const end = (): void => {
-    clearTimeout(late);
-    tell(outcomeOf(status, text));
+    clearTimeout(timer);
+    settle(outcomeOf(status, text));
   };
   return {
-    onRequestStart() {}, // By this the client knows which kind of handler it has.
+    onRequestStart() {}, // undici detects the handler type by the presence of this method.
     onResponseStart(controller, statusCode) {
       status = statusCode;
       if (status >= 300)
-        late = setTimeout(() => controller.abort(new Error("timed out while reading the error response")), timeoutMs);
+        timer = setTimeout(() => controller.abort(new Error("timed out while reading the error response")), timeoutMs);
     },
     onResponseData(controller, chunk) {
-      text += chunk.toString("utf8", 0, keptBytes);
-      if (text.length >= keptBytes) controller.abort(new Error("the error response is too large"));
+      text += chunk.toString("utf8", 0, maxErrorBytes);
+      if (text.length >= maxErrorBytes) controller.abort(new Error("the error response is too large"));
     },
     onResponseEnd: end,
-    onResponseError: (_controller, error) => (status === 0 ? tell(failed(error)) : end()), // What came before it broke off counts.
+    onResponseError: (_controller, error) => (status === 0 ? settle(failed(error)) : end()), // If a status arrived before the error, use it.
   };
 }
 
 function outcomeOf(status: number, text: string): CallOutcome {
   if (status < 300) return { kind: "accepted" };
   const refusal = refusalOf(status, text);
-  // A master that ends, or whose disk is full, may have carried it out all the same.
+  // A master that is shutting down, or whose disk is full, may still have applied the call.
   return status >= 500 ? { kind: "failed", message: refusal.message } : refusal;
 }
 
@@ -208,32 +213,32 @@ function refusalOf(status: number, text: string): Extract<CallOutcome, { kind: "
   return { kind: "refused", status, message: text.trim().slice(0, 1_000) || `HTTP ${status}` };
 }
 
-/** The beginning of what it says, as far as it comes in time. */
+/** Reads the start of an error response, as much as arrives before the timeout. */
 async function readRefusal(
-  answer: Dispatcher.ResponseData,
+  response: Dispatcher.ResponseData,
   timeoutMs: number,
 ): Promise<Exclude<CallOutcome, { kind: "accepted" }>> {
-  const late = setTimeout(() => answer.body.destroy(), timeoutMs);
+  const timer = setTimeout(() => response.body.destroy(), timeoutMs);
   let text = "";
   try {
-    for await (const chunk of answer.body as AsyncIterable<Buffer>) {
-      text += chunk.toString("utf8", 0, keptBytes);
-      if (text.length >= keptBytes) break;
+    for await (const chunk of response.body as AsyncIterable<Buffer>) {
+      text += chunk.toString("utf8", 0, maxErrorBytes);
+      if (text.length >= maxErrorBytes) break;
     }
   } catch {
-    // What came before it broke off counts.
+    // Use the text that arrived before the error.
   }
-  clearTimeout(late);
-  return refusalOf(answer.statusCode, text);
+  clearTimeout(timer);
+  return refusalOf(response.statusCode, text);
 }
 
-/** Its connection is not used again. */
-function letGo(answer: Dispatcher.ResponseData): void {
-  answer.body.on("error", () => undefined).destroy();
+/** Discards a response. Its connection is not reused. */
+function discard(response: Dispatcher.ResponseData): void {
+  response.body.on("error", () => undefined).destroy();
 }
 
 function failed(error: unknown): { readonly kind: "failed"; readonly message: string } {
-  // Node gathers the failures of several addresses in an error whose own message is empty.
+  // Node reports failures on several addresses as an aggregate error with an empty message.
   const { message = "", code } = error as { message?: string; code?: string };
   return { kind: "failed", message: message || code || String(error) };
 }

@@ -1,8 +1,8 @@
 import type { Socket } from "node:net";
 
 /**
- * Has whatever is written to a socket in one go, by however many calls, sent as one piece when that is over. Each piece costs a system call
- * here and wakes the other side, which takes longer than to write a hundred bytes.
+ * Coalesces all writes to a socket within one tick into a single write. Each write costs a system call and wakes the peer, which
+ * takes longer than transferring a hundred bytes.
  */
 export function joinWrites(socket: Socket): Socket {
   const write = socket.write;

@@ -5,29 +5,32 @@ import { readMasterInfo } from "./read-master-info.ts";
 
 /** Finds the master to talk to. */
 export interface MasterLocator {
-  /** `http://host:port` of the leader, or of a master that redirects there; undefined while nobody leads. */
+  /** Returns `http://host:port` of the leader or of a master that redirects to it, or undefined if there is no leader. */
   current(): string | undefined;
-  /** Calls back at every change, until `stop`. A fixed address never changes. */
+  /** Calls `onChange` after every change until `stop`. A fixed address never changes. */
   start(onChange: () => void): Promise<void>;
   stop(): void;
 }
 
-/** Follows a group's leader; a Membership of coordination fits. */
+/** Watches a group's leader. The coordination package's Membership implements this. */
 export interface LeaderWatch {
   watchLeader(onChange: (data: Uint8Array | undefined) => void): Promise<{ stop(): void }>;
 }
 
 export interface LocatorOptions {
   readonly readFile: (path: string) => string;
-  /** Makes the watch for a `zk://` address; without it such addresses are refused. */
+  /** Creates the watch for a `zk://` address. Without it, such addresses are rejected. */
   readonly watchOf?: (url: string) => LeaderWatch;
 }
 
 const defaultPort = 5050;
 
-/** Reads `host:port`, `master@host:port` (the master's pid), `http(s)://host:port`, `zk://…`, or `file://path` that holds one of these. The error says what was expected. */
+/**
+ * Parses `host:port`, `master@host:port` (the master's pid), `http(s)://host:port`, `zk://…`, or a `file://path` that contains
+ * one of these. The error lists the accepted forms.
+ */
 export function masterLocator(text: string, options: LocatorOptions): Result<MasterLocator> {
-  const tls = tlsSettings(process.env); // An address without a scheme depends on them, also one that ZooKeeper tells later.
+  const tls = tlsSettings(process.env); // The TLS settings determine the scheme of an address that has none, including one that ZooKeeper provides later.
   if (!tls.ok) return tls;
   if (text.startsWith("file://")) {
     const path = text.slice("file://".length);

@@ -1,8 +1,9 @@
 import { userInfo } from "node:os";
 
 /**
- * Whom a framework's tasks run as unless somebody says otherwise: the user of this process.
- * @returns its number where it has no name, as in containers with made-up ids: agents of the same user run such tasks, others refuse them
+ * Returns the user of this process, which is the default user for a framework's tasks.
+ * @returns the numeric ID if the user has no name, as in containers with arbitrary IDs; only agents that run as the same user
+ * accept such tasks
  */
 export function ownUser(): string {
   try {

@@ -24,7 +24,7 @@ interface Seen {
 
 type Behaviour = (seen: Seen, response: ServerResponse, master: FakeMaster) => void;
 
-/** A master as far as the client sees it: it keeps what was asked, and answers as `behaviour` says. */
+/** A mock master that records requests and responds according to `behaviour`. */
 interface FakeMaster {
   readonly url: string;
   readonly seen: Seen[];
@@ -65,7 +65,7 @@ const subscribed: scheduler.Event = {
   subscribed: { framework_id: { value: "F-0000" }, heartbeat_interval_seconds: 15 },
 };
 
-/** Accepts every subscription with stream id `s<n>`, every call with 202. */
+/** Accepts every subscription with stream ID `s<n>`, and every call with 202. */
 function accepting(kind: ContentKind, first: scheduler.Event = subscribed): Behaviour {
   return ({ call }, response, master) => {
     if (call.type !== "SUBSCRIBE") return void response.writeHead(202).end();
@@ -102,7 +102,7 @@ function rig(address: string, options: Partial<SchedulerClientOptions> = {}): Ri
 }
 
 describe.each(["json", "protobuf"] as const)("over %s", (contentKind) => {
-  test("subscribes, hears events in any pieces, calls in order with stream and framework id", async () => {
+  test("subscribes, decodes events split at any point, and sends calls in order with the stream and framework IDs", async () => {
     const master = await fakeMaster(contentKind, accepting(contentKind));
     const { client, events } = rig(master.url, { contentKind });
     await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -120,7 +120,7 @@ describe.each(["json", "protobuf"] as const)("over %s", (contentKind) => {
   });
 });
 
-test("a stream that ends is taken up again with the framework's id", async () => {
+test("resubscribes with the framework ID when the stream ends", async () => {
   const master = await fakeMaster("protobuf", accepting("protobuf"));
   const { client, events, lost } = rig(master.url);
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -135,7 +135,7 @@ test("a stream that ends is taken up again with the framework's id", async () =>
   expect(master.seen[2]?.headers["mesos-stream-id"]).toBe("s2");
 });
 
-test("a master that does not lead redirects, and calls follow", async () => {
+test("follows a non-leading master's redirect and sends calls to the leader", async () => {
   const leader = await fakeMaster("protobuf", accepting("protobuf"));
   const standby = await fakeMaster(
     "protobuf",
@@ -148,7 +148,7 @@ test("a master that does not lead redirects, and calls follow", async () => {
   expect(client.masterUrl).toBe(`http://${leader.url}`);
 });
 
-test("calls still arrive when the master that redirected has long been left", async () => {
+test("calls still arrive after the connection to the redirecting master is destroyed", async () => {
   const leader = await fakeMaster("protobuf", accepting("protobuf"));
   const standby = await fakeMaster(
     "protobuf",
@@ -163,7 +163,7 @@ test("calls still arrive when the master that redirected has long been left", as
   expect(await client.call({ type: "SUPPRESS" })).toEqual({ kind: "accepted" });
 });
 
-test("silence beyond the heartbeats is a broken stream", async () => {
+test("treats missed heartbeats as a broken stream", async () => {
   const quick: scheduler.Event = {
     type: "SUBSCRIBED",
     subscribed: { framework_id: { value: "F" }, heartbeat_interval_seconds: 0.02 },
@@ -174,7 +174,7 @@ test("silence beyond the heartbeats is a broken stream", async () => {
   expect(lost[0]).toBe("true no heartbeat for 0 s");
 });
 
-test("refusals and unreachable masters are told and retried; calls meanwhile fail at once", async () => {
+test("reports and retries rejections and unreachable masters, and fails calls immediately in the meantime", async () => {
   let refusals = 2;
   const accept = accepting("protobuf");
   const master = await fakeMaster("protobuf", (seen, response, self) => {
@@ -192,7 +192,7 @@ test("refusals and unreachable masters are told and retried; calls meanwhile fai
   expect(nowhere.lost[0]).toMatch(/^false http:\/\/127\.0\.0\.1:1: .*ECONNREFUSED/);
 });
 
-test("a refused call gives the master's sentence", async () => {
+test("a rejected call returns the master's error message", async () => {
   const accept = accepting("protobuf");
   const master = await fakeMaster("protobuf", (seen, response, self) => {
     if (seen.call.type === "SUBSCRIBE") accept(seen, response, self);
@@ -203,7 +203,9 @@ test("a refused call gives the master's sentence", async () => {
   expect(await client.call({ type: "REVIVE" })).toEqual({ kind: "refused", status: 403, message: "Framework is not subscribed" });
 });
 
-/** A master that answers nothing but subscriptions before it has heard `count` other calls; `onAll` is given their answers. */
+/**
+ * A master that withholds its responses until it has received `count` calls other than SUBSCRIBE, then passes them to `onAll`.
+ */
 async function waitingMaster(count: number, onAll: (answers: readonly ServerResponse[]) => void): Promise<FakeMaster> {
   const accept = accepting("protobuf");
   const answers: ServerResponse[] = [];
@@ -219,7 +221,7 @@ function acknowledgement(taskId: string): scheduler.Call {
   return { type: "ACKNOWLEDGE", acknowledge };
 }
 
-test("acknowledgements do not wait for each other's answers, other calls do", async () => {
+test("pipelines acknowledgements but not other calls", async () => {
   const master = await waitingMaster(3, (answers) => answers.forEach((answer) => answer.writeHead(202).end()));
   const { client, events } = rig(master.url);
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -234,7 +236,7 @@ test("acknowledgements do not wait for each other's answers, other calls do", as
   ]);
 });
 
-test("when the connection breaks, acknowledgements behind the first are sent again", async () => {
+test("resends pipelined acknowledgements after the first when the connection breaks", async () => {
   const master = await waitingMaster(3, ([first]) => first?.destroy());
   const { client, events } = rig(master.url);
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -243,7 +245,7 @@ test("when the connection breaks, acknowledgements behind the first are sent aga
   expect(master.seen.slice(1).map(({ call }) => call.acknowledge?.task_id.value)).toEqual(["1", "2", "3", "2", "3"]);
 });
 
-test("thousands of updates at once are all acknowledged, and hold up no launch", async () => {
+test("sends thousands of concurrent acknowledgements without blocking other calls", async () => {
   const master = await fakeMaster("protobuf", accepting("protobuf"));
   const { client, events } = rig(master.url);
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -252,46 +254,42 @@ test("thousands of updates at once are all acknowledged, and hold up no launch",
   expect(new Set(outcomes.map((outcome) => JSON.stringify(outcome)))).toEqual(new Set(['{"kind":"accepted"}']));
 });
 
-test.each(["json", "protobuf"] as const)(
-  "a master that takes several acknowledgements gets them together, over %s",
-  async (contentKind) => {
-    /** Of each request, the calls in it. */
-    const heard: string[][] = [];
-    const answers: ServerResponse[] = [];
-    const hear = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-      const chunks: Buffer[] = [];
-      for await (const chunk of request) chunks.push(chunk as Buffer);
-      const body = Buffer.concat(chunks);
-      const isSeveral = request.headers["content-type"] === "application/recordio";
-      const records = isSeveral ? new RecordDecoder().push(body).records : [body];
-      const calls = records.map((bytes) =>
-        contentKind === "json"
-          ? scheduler.Call.fromJson(JSON.parse(Buffer.from(bytes).toString()))
-          : scheduler.Call.decode(bytes),
-      );
-      heard.push(calls.map(({ type = "", acknowledge }) => acknowledge?.task_id.value ?? type));
-      if (calls[0]?.type !== "SUBSCRIBE") return void answers.push(response);
-      response.writeHead(200, { "Mesos-Stream-Id": "s", "Accept-Post": "application/recordio" });
-      response.write(record(contentKind, subscribed));
-    };
-    const listening = await listenHttp({ host: "127.0.0.1", port: 0, listener: (...exchange) => void hear(...exchange) });
-    closers.push(() => listening.close(0));
-    const { client, events } = rig(`127.0.0.1:${listening.port}`, { contentKind });
-    await vi.waitFor(() => expect(events).toHaveLength(1));
-    const outcomes = ["1", "2", "3"].map((id) => client.call(acknowledgement(id)));
-    await vi.waitFor(() => expect(answers).toHaveLength(1));
-    outcomes.push(...["4", "5"].map((id) => client.call(acknowledgement(id))));
-    // What is launched now may have the id of a task whose end was acknowledged: it must not overtake that.
-    outcomes.push(client.call({ type: "REVIVE" }));
-    const answering = setInterval(() => answers.splice(0).forEach((answer) => answer.writeHead(202).end()), 1);
-    closers.push(() => clearInterval(answering));
-    expect(await Promise.all(outcomes)).toEqual(outcomes.map(() => ({ kind: "accepted" })));
-    expect(heard).toEqual([["SUBSCRIBE"], ["1", "2", "3"], ["4", "5"], ["REVIVE"]]);
-  },
-);
+test.each(["json", "protobuf"] as const)("batches acknowledgements if the master supports it, over %s", async (contentKind) => {
+  /** The calls in each request. */
+  const requests: string[][] = [];
+  const answers: ServerResponse[] = [];
+  const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const chunks: Buffer[] = [];
+    for await (const chunk of request) chunks.push(chunk as Buffer);
+    const body = Buffer.concat(chunks);
+    const isSeveral = request.headers["content-type"] === "application/recordio";
+    const records = isSeveral ? new RecordDecoder().push(body).records : [body];
+    const calls = records.map((bytes) =>
+      contentKind === "json" ? scheduler.Call.fromJson(JSON.parse(Buffer.from(bytes).toString())) : scheduler.Call.decode(bytes),
+    );
+    requests.push(calls.map(({ type = "", acknowledge }) => acknowledge?.task_id.value ?? type));
+    if (calls[0]?.type !== "SUBSCRIBE") return void answers.push(response);
+    response.writeHead(200, { "Mesos-Stream-Id": "s", "Accept-Post": "application/recordio" });
+    response.write(record(contentKind, subscribed));
+  };
+  const listening = await listenHttp({ host: "127.0.0.1", port: 0, listener: (...exchange) => void handle(...exchange) });
+  closers.push(() => listening.close(0));
+  const { client, events } = rig(`127.0.0.1:${listening.port}`, { contentKind });
+  await vi.waitFor(() => expect(events).toHaveLength(1));
+  const outcomes = ["1", "2", "3"].map((id) => client.call(acknowledgement(id)));
+  await vi.waitFor(() => expect(answers).toHaveLength(1));
+  outcomes.push(...["4", "5"].map((id) => client.call(acknowledgement(id))));
+  // A new launch may reuse the ID of a task whose terminal update was just acknowledged, so calls must not overtake
+  // acknowledgements.
+  outcomes.push(client.call({ type: "REVIVE" }));
+  const answering = setInterval(() => answers.splice(0).forEach((answer) => answer.writeHead(202).end()), 1);
+  closers.push(() => clearInterval(answering));
+  expect(await Promise.all(outcomes)).toEqual(outcomes.map(() => ({ kind: "accepted" })));
+  expect(requests).toEqual([["SUBSCRIBE"], ["1", "2", "3"], ["4", "5"], ["REVIVE"]]);
+});
 
-test("an acknowledgement that a master refuses is refused alone, also among others", async () => {
-  const hear = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+test("a rejected acknowledgement does not fail the others in its batch", async () => {
+  const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const chunks: Buffer[] = [];
     for await (const chunk of request) chunks.push(chunk as Buffer);
     const body = Buffer.concat(chunks);
@@ -300,7 +298,7 @@ test("an acknowledgement that a master refuses is refused alone, also among othe
     response.writeHead(200, { "Mesos-Stream-Id": "s", "Accept-Post": "application/recordio" });
     response.write(record("protobuf", subscribed));
   };
-  const listening = await listenHttp({ host: "127.0.0.1", port: 0, listener: (...exchange) => void hear(...exchange) });
+  const listening = await listenHttp({ host: "127.0.0.1", port: 0, listener: (...exchange) => void handle(...exchange) });
   closers.push(() => listening.close(0));
   const { client, events } = rig(`127.0.0.1:${listening.port}`);
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -308,7 +306,7 @@ test("an acknowledgement that a master refuses is refused alone, also among othe
   expect(outcomes.map(({ kind }) => kind)).toEqual(["accepted", "refused", "accepted"]);
 });
 
-test("after ERROR it does not come back", async () => {
+test("does not reconnect after ERROR", async () => {
   const master = await fakeMaster("protobuf", accepting("protobuf"));
   const { events, client } = rig(master.url);
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -319,7 +317,7 @@ test("after ERROR it does not come back", async () => {
   expect([master.seen.length, events.length, client.masterUrl]).toEqual([1, 2, undefined]);
 });
 
-test("garbage on the stream is a broken stream", async () => {
+test("treats malformed data as a broken stream", async () => {
   const master = await fakeMaster("protobuf", accepting("protobuf"));
   const { events, lost } = rig(master.url);
   await vi.waitFor(() => expect(events).toHaveLength(1));
@@ -328,13 +326,13 @@ test("garbage on the stream is a broken stream", async () => {
   expect(lost[0]).toMatch(/^true Malformed RecordIO/);
 });
 
-/** A group of masters that nobody leads at first; its watch fails as often as `failures` says. */
+/** A group of masters that starts without a leader. Its watch fails the first `failures` times. */
 function groupRig(options: Partial<SchedulerClientOptions>, failures = 0): Rig & { lead(master: FakeMaster | undefined): void } {
-  let tell: (data: Uint8Array | undefined) => void = () => {};
+  let notify: (data: Uint8Array | undefined) => void = () => {};
   const watchOf = () => ({
-    watchLeader: async (onChange: typeof tell) => {
+    watchLeader: async (onChange: typeof notify) => {
       if (failures-- > 0) throw new Error("no ensemble");
-      tell = onChange;
+      notify = onChange;
       onChange(undefined);
       return { stop: () => {} };
     },
@@ -342,13 +340,13 @@ function groupRig(options: Partial<SchedulerClientOptions>, failures = 0): Rig &
   const locator = unwrap(masterLocator("zk://h:2181/mesos", { readFile: () => "", watchOf }));
   const infoOf = ({ url }: FakeMaster): Uint8Array =>
     encodeUtf8(JSON.stringify({ id: "m", ip: 0, port: 1, address: { ip: "127.0.0.1", port: Number(url.split(":")[1]) } }));
-  return { ...rig("", { ...options, locator }), lead: (master) => tell(master && infoOf(master)) };
+  return { ...rig("", { ...options, locator }), lead: (master) => notify(master && infoOf(master)) };
 }
 
-/** Longer than any test: only the news of a leader can end it. */
+/** Longer than any test, so only a leader change can trigger the next attempt. */
 const noRetryMs = 3_600_000;
 
-test("follows a group's leader, at once", async () => {
+test("follows a leader change immediately", async () => {
   const masters = [await fakeMaster("protobuf", accepting("protobuf")), await fakeMaster("protobuf", accepting("protobuf"))];
   const { client, events, lost, lead } = groupRig({ minBackoffMs: noRetryMs, maxBackoffMs: noRetryMs });
   await vi.waitFor(() => expect(lost[0]).toBe("false no leader is elected"));
@@ -360,7 +358,7 @@ test("follows a group's leader, at once", async () => {
   expect(lost).toContain("true another master became the leader");
 });
 
-test("the next leader is asked at once also when the last one could not be reached", async () => {
+test("connects to a new leader immediately even if the previous one was unreachable", async () => {
   const gone = await fakeMaster("protobuf", accepting("protobuf"));
   await gone.listening.close(0);
   const next = await fakeMaster("protobuf", accepting("protobuf"));
@@ -373,7 +371,7 @@ test("the next leader is asked at once also when the last one could not be reach
   await vi.waitFor(() => expect(events).toHaveLength(1));
 });
 
-test("a group that can't be watched is tried again", async () => {
+test("retries when the group cannot be watched", async () => {
   const master = await fakeMaster("protobuf", accepting("protobuf"));
   const { events, lost, lead } = groupRig({}, 2);
   await vi.waitFor(() => expect(lost).toContain("false no leader is elected"));
@@ -389,10 +387,10 @@ test.each([
   ["https://h:1/", "https://h:1"],
   ["file:///m", "http://10.0.0.1:5051"],
   ["[::1]:5050", "http://[::1]:5050"],
-])("the master's address %s means %s", (text, url) => {
+])("resolves the master address %s to %s", (text, url) => {
   expect(unwrap(masterLocator(text, { readFile: () => "10.0.0.1:5051\n" })).current()).toBe(url);
 });
 
-test.each(["", "h:port", "h:99999", "a b", "zk://h/mesos", "agent@h:5050"])("the master's address %j is refused", (text) => {
+test.each(["", "h:port", "h:99999", "a b", "zk://h/mesos", "agent@h:5050"])("rejects the master address %j", (text) => {
   expect(masterLocator(text, { readFile: () => "" })).toMatchObject({ ok: false, error: expect.stringMatching(/host:port/) });
 });

@@ -6,46 +6,46 @@ import type { MasterLocator } from "./master-locator.ts";
 export interface SchedulerClientOptions {
   readonly locator: MasterLocator;
   readonly contentKind?: ContentKind;
-  /** Who subscribes, for a master that asks for it. Is sent with every call, also to where the master redirects. */
+  /** The credential for a master that requires authentication. It is sent with every call, including to redirect targets. */
   readonly credential?: Credential | undefined;
-  /** In its place: the token of now, as one expires. Asked for with every call. */
+  /** Returns the current token, as an alternative to `credential`. Called for every request, because tokens expire. */
   readonly token?: (() => string) | undefined;
-  /** In order, one at a time; must not throw. */
+  /** Called for each event, in order. Must not throw. */
   readonly onEvent: (event: scheduler.Event) => void;
-  /** The stream ended or could not be had; another attempt follows by itself. Called once for each stream that was up, and for each failed attempt. */
+  /** Called once for each stream that ends and for each failed attempt. The client retries automatically. */
   readonly onDisconnected: (
     reason: string,
     wasSubscribed: boolean,
     rejection?: { readonly status: number; readonly message: string },
   ) => void;
-  /** Uniform number in [0, 1) for the jitter of retries. */
+  /** Returns a uniform random number in [0, 1) for retry jitter. */
   readonly random?: () => number;
   /** Silence for this many heartbeat intervals counts as a broken stream. Default 5, as in Mesos's own client. */
   readonly heartbeatsMissed?: number;
-  /** First wait before another attempt; doubles up to `maxBackoffMs`. Defaults 500 and 15,000. */
+  /** The initial retry delay, which doubles up to `maxBackoffMs`. The defaults are 500 and 15,000. */
   readonly minBackoffMs?: number;
   readonly maxBackoffMs?: number;
-  /** How long a master may take to answer a call. Default 15,000. */
+  /** The timeout for the master's response to a call. Default 15,000. */
   readonly answerTimeoutMs?: number;
 }
 
 export interface Subscription {
-  /** With `id` set a framework that Mesos knows is taken over. */
+  /** If `id` is set, this scheduler takes over that existing framework. */
   readonly frameworkInfo: FrameworkInfo;
   readonly suppressedRoles?: readonly string[];
 }
 
 export interface SchedulerClient {
-  /** Starts; reconnects by itself until `close`, or until the master says ERROR (then the framework is not wanted any more). */
+  /** Subscribes, and reconnects automatically until `close` or an ERROR event, after which the framework must not resubscribe. */
   subscribe(subscription: Subscription): void;
-  /** Replaces what a later reconnect subscribes with (after UPDATE_FRAMEWORK). */
+  /** Replaces the subscription that is used for reconnects, for example after UPDATE_FRAMEWORK. */
   updateSubscription(subscription: Subscription): void;
-  /** Sends a call, with the framework's id filled in, after those before it. Fails at once while there is no stream. */
+  /** Sends a call in order, with the framework ID filled in. Fails immediately if the client is not subscribed. */
   call(call: scheduler.Call): Promise<CallOutcome>;
-  /** Ends the stream; Mesos then waits for the framework's failover timeout. */
+  /** Closes the stream. Mesos then starts the framework's failover timeout. */
   close(): void;
   readonly frameworkId: string | undefined;
-  /** The leader that the stream comes from. */
+  /** The leader that the client is subscribed to. */
   readonly masterUrl: string | undefined;
 }
 
@@ -53,14 +53,14 @@ const schedulerApi: StreamApi<scheduler.Call> = {
   path: "/api/v1/scheduler",
   calls: scheduler.Call,
   maxRedirects: 5,
-  isRepeatable: ({ type }) => type === "ACKNOWLEDGE", // A master passes over one that it has had.
+  isRepeatable: ({ type }) => type === "ACKNOWLEDGE", // The master ignores duplicate acknowledgements.
 };
 /**
- * Calls that wait for their answers at most: a scheduler that is this far behind its own master is lost anyway. Acknowledgements have a bound of
- * their own, so that no launch is refused for them: 50,000 tasks that start at once bring as many.
+ * The maximum number of calls awaiting a response. A scheduler that is this far behind cannot catch up anyway. Acknowledgements
+ * have a separate limit so that they never cause a launch to be rejected: starting 50,000 tasks at once produces as many.
  */
-const mostWaiting = { acknowledgements: 200_000, others: 10_000 };
-/** Until SUBSCRIBED tells the real interval. */
+const maxPending = { acknowledgements: 200_000, others: 10_000 };
+/** Used until SUBSCRIBED provides the real interval. */
 const assumedHeartbeatMs = 15_000;
 
 /** A client of Mesos's v1 scheduler API. */
@@ -75,8 +75,8 @@ class Client implements SchedulerClient {
   #connection: ApiConnection<scheduler.Call> | undefined;
   #streamId: string | undefined;
   #isSubscribed = false;
-  /** The locator tells of every change. */
-  #isLooking = false;
+  /** Whether the locator has started and reports leader changes. */
+  #isLocatorStarted = false;
   readonly #waiting = { acknowledgements: 0, others: 0 };
   #backoffMs: number;
   #retry: NodeJS.Timeout | undefined;
@@ -99,7 +99,7 @@ class Client implements SchedulerClient {
 
   subscribe(subscription: Subscription): void {
     this.updateSubscription(subscription);
-    this.#look();
+    this.#startLocator();
   }
 
   updateSubscription(subscription: Subscription): void {
@@ -111,8 +111,8 @@ class Client implements SchedulerClient {
     const connection = this.#connection;
     if (!connection || !this.#isSubscribed) return { kind: "failed", message: "not subscribed to a master" };
     const kind = call.type === "ACKNOWLEDGE" ? "acknowledgements" : "others";
-    if (this.#waiting[kind] >= mostWaiting[kind])
-      return { kind: "failed", message: `too many queued calls (limit: ${mostWaiting[kind]})` };
+    if (this.#waiting[kind] >= maxPending[kind])
+      return { kind: "failed", message: `too many queued calls (limit: ${maxPending[kind]})` };
     this.#waiting[kind]++;
     const framework_id = call.framework_id ?? (this.#frameworkId === undefined ? undefined : { value: this.#frameworkId });
     const outcome = await connection.call({ ...call, framework_id }, this.#streamId);
@@ -127,13 +127,13 @@ class Client implements SchedulerClient {
     this.#drop();
   }
 
-  #look(): void {
+  #startLocator(): void {
     this.#options.locator
       .start(() => this.#leaderChanged())
       .then(
         () => {
-          if (this.#ended) return this.#options.locator.stop(); // Closed before there was anything to stop.
-          this.#isLooking = true;
+          if (this.#ended) return this.#options.locator.stop(); // The client was closed while the locator was starting.
+          this.#isLocatorStarted = true;
           this.#attempt();
         },
         (error: unknown) =>
@@ -142,9 +142,9 @@ class Client implements SchedulerClient {
   }
 
   #leaderChanged(): void {
-    if (this.#ended || !this.#isLooking) return;
+    if (this.#ended || !this.#isLocatorStarted) return;
     const url = this.#options.locator.current();
-    // Whatever was waited for was another leader's.
+    // The backoff applied to the previous leader.
     this.#backoffMs = this.#options.minBackoffMs ?? 500;
     if (!this.#connection) return url === undefined ? undefined : this.#attempt();
     if (url === this.#connection.url) return;
@@ -160,7 +160,7 @@ class Client implements SchedulerClient {
   #attempt(): void {
     clearTimeout(this.#retry);
     if (this.#ended || !this.#subscription) return;
-    if (!this.#isLooking) return this.#look();
+    if (!this.#isLocatorStarted) return this.#startLocator();
     const url = this.#options.locator.current();
     if (url === undefined) return this.#failed("no leader is elected");
     const connection = new ApiConnection(
@@ -171,7 +171,7 @@ class Client implements SchedulerClient {
     );
     this.#connection = connection;
     void connection.subscribe(this.#subscribeCall(this.#subscription)).then((outcome) => {
-      if (this.#connection === connection) this.#answered(connection, outcome);
+      if (this.#connection === connection) this.#onSubscribeOutcome(connection, outcome);
     });
   }
 
@@ -190,7 +190,7 @@ class Client implements SchedulerClient {
     };
   }
 
-  #answered(connection: ApiConnection<scheduler.Call>, outcome: SubscribeOutcome): void {
+  #onSubscribeOutcome(connection: ApiConnection<scheduler.Call>, outcome: SubscribeOutcome): void {
     if (outcome.kind === "failed") return this.#failed(`${connection.url}: ${outcome.message}`);
     if (outcome.kind === "refused")
       return this.#failed(`${connection.url} rejected the subscription: ${outcome.status} ${outcome.message}`, {
@@ -215,7 +215,7 @@ class Client implements SchedulerClient {
   }
 
   #received(connection: ApiConnection<scheduler.Call>, record: Uint8Array): void {
-    if (this.#connection !== connection) return; // An event before this one in the same chunk made the client end.
+    if (this.#connection !== connection) return; // An earlier event in the same chunk closed the connection.
     let event: scheduler.Event;
     try {
       event =
@@ -232,7 +232,7 @@ class Client implements SchedulerClient {
       this.#backoffMs = this.#options.minBackoffMs ?? 500;
       this.#feedWatchdog();
     }
-    // After ERROR another subscription would only throw out whoever took over.
+    // Resubscribing after ERROR would only displace the scheduler that took over.
     if (event.type === "ERROR") this.close();
     this.#options.onEvent(event);
   }

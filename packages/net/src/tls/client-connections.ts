@@ -1,22 +1,22 @@
-/** `connectTo`, as the HTTP clients want to be told. */
+/** Adapters that make HTTP clients use `connectTo`. */
 import type { RequestOptions } from "node:http";
 import type { buildConnector } from "undici";
 import { connectTo } from "./connect-to.ts";
 import type { Tls } from "./tls.ts";
 
-/** For `node:http`, which then asks `https://` addresses as well. */
+/** Request options for `node:http`, which also let it request `https://` URLs. */
 export function nodeConnection(url: URL, timeoutMs: number, signal?: AbortSignal): RequestOptions {
-  // A kept connection may be closed by the server just when the next question is sent.
+  // No keep-alive: the server could close a pooled connection just as the next request is sent.
   if (url.protocol !== "https:") return { agent: false };
   return {
     defaultPort: 443,
     createConnection: (_options, done) => {
-      const giveUp = connectTo({ ...placeOf(url), isSecure: true, timeoutMs }, (error, socket) => {
+      const cancel = connectTo({ ...hostAndPortOf(url), isSecure: true, timeoutMs }, (error, socket) => {
         signal?.removeEventListener("abort", stop);
         done(error, socket as NonNullable<typeof socket>);
       });
       const stop = (): void => {
-        giveUp();
+        cancel();
         done(signal?.reason as Error, undefined as never);
       };
       signal?.addEventListener("abort", stop, { once: true });
@@ -25,7 +25,7 @@ export function nodeConnection(url: URL, timeoutMs: number, signal?: AbortSignal
   };
 }
 
-/** For undici's clients and pools. */
+/** A connector for undici's clients and pools. */
 export function undiciConnection(
   timeoutMs: number,
   { socketPath, tls }: { readonly socketPath?: string | undefined; readonly tls?: Tls | undefined } = {},
@@ -37,6 +37,6 @@ export function undiciConnection(
   };
 }
 
-function placeOf({ hostname, port }: URL): { readonly host: string; readonly port: number } {
+function hostAndPortOf({ hostname, port }: URL): { readonly host: string; readonly port: number } {
   return { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 443) };
 }

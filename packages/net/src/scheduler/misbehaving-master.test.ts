@@ -1,4 +1,4 @@
-/** The scheduler's client before masters that misbehave: it says so, tries again, and keeps nothing. */
+/** Tests the scheduler client against misbehaving masters: it must report the error, retry, and leak nothing. */
 import { afterEach, expect, test, vi } from "vitest";
 import { badAnswers, type Behaviour, floods, says, stallsAfter, uglyServer } from "../../../../tests/support/ugly-server.ts";
 import { masterLocator } from "./master-locator.ts";
@@ -9,7 +9,7 @@ afterEach(() => {
   for (const client of clients.splice(0)) client.close();
 });
 
-/** What the client says about each attempt. */
+/** Returns the reason that the client reports for each failed attempt. */
 async function attemptsAt(behaviour: Behaviour): Promise<string[]> {
   const port = await uglyServer(() => behaviour);
   const locator = masterLocator(`127.0.0.1:${port}`, { readFile: () => "" });
@@ -22,7 +22,7 @@ async function attemptsAt(behaviour: Behaviour): Promise<string[]> {
     minBackoffMs: 5,
     maxBackoffMs: 5,
     answerTimeoutMs: 200,
-    heartbeatsMissed: 0.02, // Of 15 s.
+    heartbeatsMissed: 0.02, // A fraction of the 15 s heartbeat interval.
   });
   clients.push(client);
   client.subscribe({ frameworkInfo: { user: "", name: "f" } });
