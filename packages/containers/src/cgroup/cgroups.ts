@@ -5,7 +5,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync, statSync } from "node:fs";
 import { rmdir } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { throwShortage } from "../process/shortage.ts";
+import { rethrowIfExhausted } from "../process/shortage.ts";
 
 /** cgroup v1 mounts each controller separately. cgroup v2 has a single mount for all of them. */
 export type Controller = "cpu" | "cpuacct" | "memory" | "freezer" | OptionalController;
@@ -70,7 +70,7 @@ export const kernelCgroupFiles: CgroupFiles = {
     try {
       return readFileSync(path, "utf8");
     } catch (error) {
-      throwShortage(error);
+      rethrowIfExhausted(error);
       return undefined;
     }
   },
@@ -80,7 +80,7 @@ export const kernelCgroupFiles: CgroupFiles = {
       const entries = readdirSync(path, { withFileTypes: true });
       return entries.filter((entry) => entry.isDirectory()).map((entry) => entry.name);
     } catch (error) {
-      throwShortage(error);
+      rethrowIfExhausted(error);
       return [];
     }
   },

@@ -4,7 +4,7 @@
  * HOME set to the sandbox.
  */
 import { closeSync, constants, fstatSync, openSync, readFileSync, readlinkSync, realpathSync } from "node:fs";
-import { throwShortage } from "../process/shortage.ts";
+import { rethrowIfExhausted } from "../process/shortage.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import { type DockerConfig, parseDockerConfig } from "./registry-auth.ts";
 
@@ -67,7 +67,7 @@ function openIfExists(path: string): number | undefined {
   try {
     return openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   } catch (error) {
-    throwShortage(error);
+    rethrowIfExhausted(error);
     const { code } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" || code === "ENOTDIR") return undefined;
     throw error;

@@ -20,7 +20,7 @@ import type { ScriptRunner } from "./script-runner.ts";
 export function contextIn(container: ProcessContainer, runner: ScriptRunner, cgroups: Cgroups | undefined): ProcessPlace {
   const { containerId, user, readOnly, linux, plan, pid } = container;
   const joins = cgroups?.pids(containerId) ? cgroups.joins(containerId) : [];
-  return { runner, user, joins, readOnly, linux, plan, beside: pid };
+  return { runner, user, joins, readOnly, linux, plan, namespacePid: pid };
 }
 
 /** @param pipes the FIFOs of a container whose output goes through the log writer */

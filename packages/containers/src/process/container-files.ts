@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isOutOfSpace } from "@mesolite/base";
 import type { ProcessPlan } from "./apply-plan.ts";
 import { heldEnd, heldRecord, type LaunchRecord, parseRecord, voidRecord } from "./record.ts";
-import { throwShortage } from "./shortage.ts";
+import { rethrowIfExhausted } from "./shortage.ts";
 import { claim } from "./script-runner.ts";
 
 export class ContainerFiles {
@@ -167,7 +167,7 @@ function readText(file: string): string | undefined {
   try {
     return readFileSync(file, "utf8");
   } catch (error) {
-    throwShortage(error);
+    rethrowIfExhausted(error);
     return undefined;
   }
 }

@@ -12,7 +12,7 @@ export interface EventPipe {
 }
 
 /** Opens the FIFO at `path`, creating it if necessary. `onLine` receives each line, split at spaces. */
-export function openEventPipe(path: string, onLine: (words: readonly string[]) => void): EventPipe {
+export function openEventPipe(path: string, onLine: (fields: readonly string[]) => void): EventPipe {
   if (!lstatSync(path, { throwIfNoEntry: false })?.isFIFO()) {
     rmSync(path, { recursive: true, force: true });
     execFileSync("mkfifo", ["-m", "600", path], { stdio: ["ignore", "ignore", "pipe"] });

@@ -12,7 +12,7 @@ import type { SystemUser } from "./system-user.ts";
 import type { ProcessPlan } from "./apply-plan.ts";
 import { execLimitProblem } from "./exec-limits.ts";
 import { linuxArgs } from "./linux-words.ts";
-import { inOwnPlace } from "./own-place.ts";
+import { inNamespaces } from "./own-place.ts";
 import { shellQuote, shellWord } from "./shell-quote.ts";
 import { systemProgram } from "./system-program.ts";
 
@@ -71,7 +71,7 @@ export function launchScript(script: LaunchScript): string {
     `exec 2>> ${record}`,
   ];
   return [
-    ...inOwnPlace({ readOnly: script.readOnly, ipc: script.linux?.ipc, plan: script.plan }, claim, fail("mount")),
+    ...inNamespaces({ readOnly: script.readOnly, ipc: script.linux?.ipc, plan: script.plan }, claim, fail("mount")),
     // The supervisor must survive a SIGTERM to its session. Signals are trapped instead of ignored, because the task would
     // inherit an ignored signal.
     "trap : HUP INT QUIT TERM USR1 USR2 ALRM PIPE",

@@ -1,22 +1,26 @@
 /**
- * How many files a process may open. Node raises its own soft limit to the hard one as it starts, and what it starts would inherit that:
- * programs that close or reserve every possible descriptor then take minutes, or gigabytes.
+ * Determines the open file limit for tasks. Node raises its own soft limit to the hard limit at startup, and child processes
+ * would inherit that. Programs that close or preallocate every possible descriptor would then take minutes, or gigabytes of
+ * memory.
  */
 import { readFileSync } from "node:fs";
 import { readProcess } from "./process-table.ts";
 
-/** Set by the shell that starts the agent's program, before Node runs. */
-const toldBy = "MESOLITE_OPEN_FILES";
+/** Set by the shell wrapper that starts the agent, before Node runs. */
+const limitVariable = "MESOLITE_OPEN_FILES";
 
 interface Limits {
   readonly soft: number;
   readonly hard: number;
 }
 
-/** The soft limit that this process was started with, as `ulimit -Sn` takes it; undefined when it can't be told from the present one. */
+/**
+ * Returns the soft limit that this process was started with, as an argument for `ulimit -Sn`. Returns undefined if no limit other
+ * than the current one is found.
+ */
 export function originalOpenFiles(env: NodeJS.ProcessEnv = process.env): string | undefined {
-  const told = env[toldBy];
-  if (told !== undefined && /^(\d+|unlimited)$/.test(told)) return told;
+  const given = env[limitVariable];
+  if (given !== undefined && /^(\d+|unlimited)$/.test(given)) return given;
   const limits: Limits[] = [];
   for (let pid: number | undefined = process.pid; pid !== undefined && pid > 0; pid = readProcess(pid)?.parent) {
     const found = limitsOf(pid);
@@ -28,8 +32,8 @@ export function originalOpenFiles(env: NodeJS.ProcessEnv = process.env): string 
 }
 
 /**
- * Of a process and its ancestors, the youngest first: as long as the hard limit is the same nobody has set limits, and the lowest soft
- * one is that of before a Node (npm is one) raised it.
+ * Takes the limits of a process and its ancestors, nearest first. Among those with the same hard limit, no limits were set
+ * explicitly, so the lowest soft limit is the one from before a Node process (such as npm) raised it.
  */
 export function inheritedSoft(limits: readonly Limits[]): number | undefined {
   const [own] = limits;

@@ -1,14 +1,15 @@
 /**
- * What the processes of one container see of the machine in another way than all others: directories that they cannot write to, which are
- * mounted onto themselves, read-only, and shared memory of their own. That takes a mount namespace; every path and link goes on to lead where it did.
+ * How a container's view of the host differs from that of other processes: directories that are bind-mounted read-only onto
+ * themselves, and private shared memory. This requires a mount namespace. All paths and symlinks still resolve as they do on the
+ * host.
  */
 import type { ContainerVolume, LinuxSettings } from "@mesolite/base";
 import { type BindMount, type NamespaceType, namespaceTypes } from "../launch-plan.ts";
 import type { ProcessPlan } from "./apply-plan.ts";
 import { shellQuote } from "./shell-quote.ts";
 
-export interface OwnPlace {
-  /** Only such whose path nobody but the agent can change. */
+export interface CommandView {
+  /** Must contain only paths that no one but the agent can modify. */
   readonly readOnly: readonly string[];
   readonly ipc?: LinuxSettings["ipc"];
   /** The mounts and namespaces that isolators add. */
@@ -17,7 +18,10 @@ export interface OwnPlace {
 
 const none: readonly string[] = [];
 
-/** Of host paths that a task names itself, it could swap the end while they are mounted. */
+/**
+ * Returns only persistent volumes. A task could swap the target of a host path that it specifies itself while that path is being
+ * mounted.
+ */
 export function readOnlyDirectories(volumes: readonly ContainerVolume[]): readonly string[] {
   const found = volumes.flatMap(({ hostPath, isPersistent, readOnly }) =>
     isPersistent && readOnly && hostPath ? [hostPath] : [],
@@ -26,12 +30,12 @@ export function readOnlyDirectories(volumes: readonly ContainerVolume[]): readon
 }
 
 /**
- * Lines for a script file that begin with `before` and go on in a place of their own, under the same pid.
- * @param failed what to do when the machine does not permit it: it must end the shell
- * @param holder a process that is in the place already, and is joined there
+ * Returns script lines that run `before`, and then re-execute the script in the container's namespaces under the same pid.
+ * @param failed shell code to run if the host does not permit this. It must exit the shell.
+ * @param holder a process that is already in those namespaces, so that they can be joined
  */
-export function inOwnPlace(
-  { readOnly, ipc, plan }: OwnPlace,
+export function inNamespaces(
+  { readOnly, ipc, plan }: CommandView,
   before: readonly string[],
   failed: string,
   holder?: number,
@@ -46,7 +50,7 @@ export function inOwnPlace(
     `exec ${enter}${options} /bin/sh "$0" again`,
     "fi",
   ];
-  // A container without a command has no process to join: its pid is 0.
+  // A container without a command has no process to join, and its pid is 0.
   if (holder && planned.length + created.length + joined.length > 0)
     return restartIn([`nsenter --target ${holder} --mount`, ...created, ...joined].join(" "));
   const mounts = [...readOnly.map((path) => ({ hostPath: path, containerPath: path, readOnly: true })), ...planned].map(
@@ -80,6 +84,6 @@ function mountCommand({ hostPath, containerPath, readOnly }: BindMount): string 
   return readOnly ? `${bind} && mount -n -o remount,bind,ro ${target}` : bind;
 }
 
-function memoryOptions({ shmMiB }: NonNullable<OwnPlace["ipc"]>): string {
+function memoryOptions({ shmMiB }: NonNullable<CommandView["ipc"]>): string {
   return ["nosuid,nodev,mode=1777", ...(shmMiB === undefined ? [] : [`size=${shmMiB}m`])].join(",");
 }

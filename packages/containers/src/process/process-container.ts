@@ -1,4 +1,4 @@
-/** What the process containerizer keeps in memory about one container. */
+/** The process containerizer's in-memory state for one container. */
 import type { ContainerSpec, LinuxSettings, Limitation } from "@mesolite/base";
 import type { ContainerSignal } from "../port.ts";
 import type { ProcessPlan } from "./apply-plan.ts";
@@ -7,13 +7,13 @@ import type { SystemUser } from "./system-user.ts";
 
 export interface ProcessContainer {
   readonly containerId: string;
-  /** Number of the launch, as in the names of its files. */
+  /** The launch number, as used in the names of its files. */
   readonly launch: string;
   readonly parent: string | undefined;
-  /** It has no command, and so no process of its own. */
+  /** A held container has no command, and therefore no process of its own. */
   readonly isHeld: boolean;
   readonly hasTerminal: boolean;
-  /** Directories that its processes can't write to. */
+  /** Directories that are read-only for the container's processes. */
   readonly readOnly: readonly string[];
   readonly linux: LinuxSettings | undefined;
   /** Undefined if the isolators add nothing but limits. */
@@ -22,24 +22,24 @@ export interface ProcessContainer {
   cpuLimit: number | undefined;
   user: SystemUser | undefined;
   phase: "launching" | "running" | "ended";
-  /** The containers nested in it, ended ones too. */
+  /** The nested containers, including those that have exited. */
   nested: Set<ProcessContainer> | undefined;
-  /** What a held container was killed with: it ends with the last of its nested ones. */
+  /** The signal that a held container was killed with. It exits when its last nested container does. */
   killedWith: ContainerSignal | undefined;
-  /** The supervisor; 0 while launching, and of one that is held. */
+  /** The supervisor's pid. It is 0 during the launch, and for a held container. */
   pid: number;
-  /** Cancels what a launch is doing. Only while it launches, like `heard`: a controller takes most of a KB. */
+  /** Cancels the launch. Like `onLaunchResult`, it is set only during the launch, because a controller takes almost 1 KB. */
   cancel: AbortController | undefined;
   /** Set while the launch waits for its supervisor. */
-  heard: ((words: "started" | "failed") => void) | undefined;
+  onLaunchResult: ((result: "started" | "failed") => void) | undefined;
   limitation: Limitation | undefined;
-  /** Whoever listens knows how it ended. */
-  isExitTold: boolean;
+  /** Whether the exit has been reported to the listeners. */
+  isExitReported: boolean;
   /** Called when the exit has been reported. */
   exitWaiters: readonly (() => void)[];
 }
 
-const nobody: ProcessContainer["exitWaiters"] = [];
+const noWaiters: ProcessContainer["exitWaiters"] = [];
 
 export function newProcessContainer(spec: ContainerSpec, launch: string): ProcessContainer {
   return {
@@ -59,14 +59,14 @@ export function newProcessContainer(spec: ContainerSpec, launch: string): Proces
     phase: "launching",
     pid: 0,
     cancel: undefined,
-    heard: undefined,
+    onLaunchResult: undefined,
     limitation: undefined,
-    isExitTold: false,
-    exitWaiters: nobody,
+    isExitReported: false,
+    exitWaiters: noWaiters,
   };
 }
 
-/** Resolves when the exit of a container that runs has been reported. */
+/** Resolves when the exit of a running container has been reported. */
 export function exitReported(container: ProcessContainer): Promise<void> {
   return new Promise((resolve) => (container.exitWaiters = [...container.exitWaiters, resolve]));
 }

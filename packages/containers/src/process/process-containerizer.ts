@@ -1,6 +1,6 @@
 /**
- * Runs tasks as processes of this machine, with or without cgroups: Mesos's "mesos" containerizer. A running command costs one small
- * shell besides itself (launch-script.ts) and survives the agent and the launch helper.
+ * Runs tasks as host processes, with or without cgroups, like the "mesos" containerizer of Mesos. Each running command costs one
+ * extra small shell (launch-script.ts), and keeps running if the agent or the launch helper exits.
  */
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { availableParallelism, constants } from "node:os";
@@ -46,49 +46,49 @@ import type { Launching, LaunchingOptions } from "./launching.ts";
 import { exitReported, newProcessContainer, type ProcessContainer } from "./process-container.ts";
 import { type LaunchDependencies, launchProcess } from "./process-launch.ts";
 import { type Found, findContainer } from "./process-recovery.ts";
-import { endProcesses, release, removeTraces, type Traces } from "./release-container.ts";
-import { Rounds } from "./rounds.ts";
+import { killProcesses, release, removeState, type CleanupDependencies } from "./release-container.ts";
+import { ContainerMonitor } from "./rounds.ts";
 import { type ScriptRunner, signalProcess } from "./script-runner.ts";
 import { taskUser } from "./system-user.ts";
 
 export interface ProcessContainerizerOptions extends Pick<LaunchingOptions, "runtimeDir" | "owner" | "log"> {
-  /** Undefined: processes are found by their session, and nothing is limited. See `selectCgroups`. */
+  /** If undefined, processes are tracked by session and no limits apply. See `selectCgroups`. */
   readonly cgroups: Cgroups | undefined;
   /** See `chooseIsolators`. */
   readonly isolators: readonly Isolator[];
   readonly switchUser: boolean;
-  /** What `executorsSlice` returns. */
+  /** The result of `executorsSlice`. */
   readonly outlivingCgroups?: readonly string[];
 }
 
-/** Enough to keep all processors busy; more only makes each of them later. */
-const launchesAtOnce = Math.max(8, 2 * availableParallelism());
+/** Enough to keep all CPUs busy. More concurrency would only delay each launch. */
+const maxConcurrentLaunches = Math.max(8, 2 * availableParallelism());
 
 export class ProcessContainerizer implements Containerizer {
   readonly #options: ProcessContainerizerOptions;
   readonly #files: ContainerFiles;
   readonly #runner: ScriptRunner;
-  readonly #parts: LaunchDependencies;
-  readonly #traces: Traces;
+  readonly #dependencies: LaunchDependencies;
+  readonly #cleanup: CleanupDependencies;
   readonly #containers = new ContainerTree();
   readonly #sessions = new OpenSessions();
-  readonly #news = new ContainerEvents();
-  readonly #rounds: Rounds;
+  readonly #events = new ContainerEvents();
+  readonly #monitor: ContainerMonitor;
 
   /**
-   * @param launching shared with other makers; whoever started it closes it, after this
-   * @throws when the runtime directory can't be written
+   * @param launching shared with other containerizers. Its owner closes it after closing this containerizer.
+   * @throws if the runtime directory is not writable
    */
   constructor(options: ProcessContainerizerOptions, launching: Launching) {
     this.#options = options;
     this.#files = new ContainerFiles(options.runtimeDir, options.owner);
     this.#runner = launching.runner;
-    this.#runner.onSupervisor = (words) => this.#onSupervisor(words);
+    this.#runner.onSupervisor = (fields) => this.#onSupervisor(fields);
     const { cgroups, isolators } = options;
     const switchUser = options.switchUser && process.getuid?.() === 0;
     if (switchUser && findProgram("setpriv") === undefined)
       throw new Error("setpriv is not on the PATH; install util-linux (on Alpine: setpriv), or start with --no-switch_user");
-    this.#parts = {
+    this.#dependencies = {
       files: this.#files,
       runner: this.#runner,
       fetcher: launching.fetcher,
@@ -97,23 +97,23 @@ export class ProcessContainerizer implements Containerizer {
       isolators,
       switchUser,
       outlivingCgroups: options.outlivingCgroups ?? [],
-      inTurn: pLimit(launchesAtOnce),
+      limitConcurrency: pLimit(maxConcurrentLaunches),
     };
-    this.#traces = { files: this.#files, logs: launching.logs, cgroups, isolators, log: options.log };
-    this.#rounds = new Rounds(this.#containers, isolators, {
+    this.#cleanup = { files: this.#files, logs: launching.logs, cgroups, isolators, log: options.log };
+    this.#monitor = new ContainerMonitor(this.#containers, isolators, {
       onGone: (container) => this.#settle(container),
       onLimit: (container) => this.#killForLimit(container),
-      onThrottled: (containerId, message) => this.#news.emitThrottled({ containerId, message }),
+      onThrottled: (containerId, message) => this.#events.emitThrottled({ containerId, message }),
       log: options.log,
     });
   }
 
   onExit(listener: (exited: ContainerExited) => void): () => void {
-    return this.#news.onExit(listener);
+    return this.#events.onExit(listener);
   }
 
-  onThrottled(listener: (held: ContainerThrottled) => void): () => void {
-    return this.#news.onThrottled(listener);
+  onThrottled(listener: (throttled: ContainerThrottled) => void): () => void {
+    return this.#events.onThrottled(listener);
   }
 
   async launch(
@@ -126,13 +126,13 @@ export class ProcessContainerizer implements Containerizer {
       return failed(`"${spec.containerId}" is not a valid container ID`);
     if (spec.taskId === spec.containerId && this.#isTaken(spec.containerId))
       return failed("another agent on this machine has a container with this ID");
-    const unfit = this.#containers.nestingProblem(spec);
-    if (unfit !== undefined) return failed(unfit);
+    const problem = this.#containers.nestingProblem(spec);
+    if (problem !== undefined) return failed(problem);
     const container = newProcessContainer(spec, String(attempt));
     const cancel = new AbortController();
     container.cancel = cancel;
     this.#containers.add(container);
-    const launched = await launchProcess(spec, container, cancel.signal, this.#parts, progress).catch((error: Error) => ({
+    const launched = await launchProcess(spec, container, cancel.signal, this.#dependencies, progress).catch((error: Error) => ({
       ok: false as const,
       error: error.message,
     }));
@@ -142,12 +142,12 @@ export class ProcessContainerizer implements Containerizer {
       notifyStarted(this.#options.isolators, spec, running, this.#options.log);
       return { kind: "started", ...running, ...(ipAddresses.length > 0 && { networkInfo: { ipAddresses, labels: [] } }) };
     }
-    await removeTraces(spec.containerId, this.#traces); // A script that the helper still reads finds no place for its record, and ends.
+    await removeState(spec.containerId, this.#cleanup); // If the helper runs the script after this, the script cannot create its record and exits.
     this.#forget(spec.containerId);
     return failed(launched.error);
   }
 
-  /** Ids that are drawn never are; those of containers launched by calls are chosen, and agents may share a runtime directory or cgroups. */
+  /** Random ids never collide, but API clients choose their own ids, and agents may share a runtime directory or cgroups. */
   #isTaken(containerId: string): boolean {
     return this.#files.exists(containerId) || this.#options.cgroups?.exists(containerId) === true;
   }
@@ -156,7 +156,7 @@ export class ProcessContainerizer implements Containerizer {
     const container = this.#containers.get(containerId);
     if (!container || container.phase === "ended") return;
     container.cancel?.abort();
-    // A launch that can't be cancelled any more hears from its supervisor within moments.
+    // A launch that can no longer be cancelled gets its supervisor's report shortly.
     while (container.phase === "launching" && this.#containers.has(container)) await sleep(5);
     if (container.phase !== "running") return;
     await Promise.all([...(container.nested ?? [])].map((one) => this.kill(one.containerId, signal)));
@@ -206,7 +206,7 @@ export class ProcessContainerizer implements Containerizer {
       this.#options.log(
         `container ${containerId} is unknown to this agent; ${launch === undefined ? "removing its files" : "killing it"}`,
       );
-      await release({ containerId, pid: await this.#sessionOf(containerId, found) }, this.#traces);
+      await release({ containerId, pid: await this.#sessionOf(containerId, found) }, this.#cleanup);
     }
     return recovered;
   }
@@ -215,7 +215,7 @@ export class ProcessContainerizer implements Containerizer {
     const container = this.#containers.get(containerId);
     for (const one of container?.nested ?? []) await this.destroy(one.containerId);
     if (container) await this.#end(container);
-    await release({ containerId, pid: container?.pid }, this.#traces);
+    await release({ containerId, pid: container?.pid }, this.#cleanup);
     this.#forget(containerId);
   }
 
@@ -230,7 +230,7 @@ export class ProcessContainerizer implements Containerizer {
     const container = this.#containers.get(containerId);
     if (probe.kind !== "command") return probeByNetwork(container?.plan, probe, timeoutMs);
     if (container?.phase !== "running") return { kind: "failed", message: "the container is not running" };
-    const { logs } = this.#parts;
+    const { logs } = this.#dependencies;
     const pipes = probe.keepsOutput ? logs.pipesOf(containerId) : undefined;
     const result = await probeByCommand(contextIn(container, this.#runner, this.#options.cgroups), probe, timeoutMs, pipes);
     if (pipes) await logs.flush(containerId);
@@ -240,13 +240,13 @@ export class ProcessContainerizer implements Containerizer {
   async openSession(containerId: string, spec: SessionSpec): Promise<Result<Session>> {
     const container = this.#containers.get(containerId);
     if (container?.phase !== "running") return err("the container is not running");
-    const user = spec.user === undefined ? undefined : await taskUser(spec.user, this.#parts.switchUser);
+    const user = spec.user === undefined ? undefined : await taskUser(spec.user, this.#dependencies.switchUser);
     if (user?.ok === false) return user;
-    const place = { ...contextIn(container, this.#runner, this.#options.cgroups), ...(user && { user: user.value }) };
+    const context = { ...contextIn(container, this.#runner, this.#options.cgroups), ...(user && { user: user.value }) };
     const session = { ...spec, environment: { ...container.plan?.env, ...spec.environment } };
-    const refused = unrunnable({ ...session, user: place.user });
-    if (refused !== undefined) return err(refused);
-    const opening = openProcessSession(session, place);
+    const invalid = unrunnable({ ...session, user: context.user });
+    if (invalid !== undefined) return err(invalid);
+    const opening = openProcessSession(session, context);
     return this.#sessions.open(containerId, opening, () => container.phase === "running");
   }
 
@@ -261,61 +261,61 @@ export class ProcessContainerizer implements Containerizer {
   }
 
   async close(): Promise<void> {
-    this.#rounds.close();
-    this.#news.close();
+    this.#monitor.close();
+    this.#events.close();
     await this.#sessions.close();
     for (const container of this.#containers.all()) if (container.phase === "launching") container.cancel?.abort();
     this.#runner.onSupervisor = () => {};
   }
 
-  #onSupervisor(words: readonly string[]): void {
-    const [kind, containerId, launch, pid] = words;
+  #onSupervisor(fields: readonly string[]): void {
+    const [kind, containerId, launch, pid] = fields;
     const container = this.#containers.get(containerId ?? "");
     if (!container || container.launch !== launch) return;
     if (kind === "started" && container.phase === "launching") {
       container.pid = Number(pid);
       container.phase = "running";
-      void this.#parts.logs.open(container.containerId);
-      container.heard?.("started");
-      container.heard = undefined;
+      void this.#dependencies.logs.open(container.containerId);
+      container.onLaunchResult?.("started");
+      container.onLaunchResult = undefined;
       container.cancel = undefined;
-    } else if (kind === "failed" || container.phase === "launching") container.heard?.("failed");
+    } else if (kind === "failed" || container.phase === "launching") container.onLaunchResult?.("failed");
     else if (kind === "ended") this.#settle(container);
   }
 
-  /** The supervisor is done or gone: what it started and left is killed, then the exit is reported. */
+  /** Called when the supervisor has finished or died. Kills any leftover processes, and then reports the exit. */
   #settle(container: ProcessContainer): void {
     if (container.phase !== "running") return;
     container.phase = "ended";
     void this.#reportExit(container).catch((error: Error) => {
-      container.phase = "running"; // The next visit tries again.
-      this.#rounds.say(container, `cannot clean up after its exit yet: ${error.message}`);
+      container.phase = "running"; // The next poll retries.
+      this.#monitor.logFailure(container, `cannot clean up after its exit yet: ${error.message}`);
     });
   }
 
   async #reportExit(container: ProcessContainer): Promise<void> {
     const { containerId, launch } = container;
-    await setImmediate(); // The launch's promise is told first.
+    await setImmediate(); // Let the launch promise resolve before the exit is reported.
     await Promise.all([...(container.nested ?? [])].map((one) => this.#end(one)));
     const record = this.#files.readRecord(containerId, launch);
     const exit: Exit = record?.kind === "ended" ? record.exit : { kind: "unknown" };
     await killMembers(container, this.#options.cgroups);
-    await this.#parts.logs.remove(containerId);
-    // A supervisor that only now opens its FIFO would wait for the log writer for ever.
+    await this.#dependencies.logs.remove(containerId);
+    // A supervisor that opens its FIFO only now would wait forever for the log writer.
     if (isSupervisor(container)) signalProcess(container.pid, "SIGKILL");
     await this.#sessions.close(containerId);
-    const limitation = container.limitation ?? this.#rounds.limitationOf(container);
-    if (!limitation) this.#rounds.tellNews(container); // It may be what the command could not live with.
-    this.#news.emitExit({ containerId, exit, ...(limitation && { limitation }) });
-    container.isExitTold = true;
-    for (const tell of container.exitWaiters) tell();
+    const limitation = container.limitation ?? this.#monitor.limitationOf(container);
+    if (!limitation) this.#monitor.reportThrottling(container); // Throttling may be what made the command fail.
+    this.#events.emitExit({ containerId, exit, ...(limitation && { limitation }) });
+    container.isExitReported = true;
+    for (const notify of container.exitWaiters) notify();
     this.#endHeld(this.#containers.get(container.parent));
   }
 
   async #recoverOne(spec: ContainerSpec): Promise<RecoveredContainer> {
     let found = await findContainer(spec, this.#files);
     if (found.recovered.kind === "running" && this.#containers.nestingProblem(spec) !== undefined) {
-      await endProcesses({ containerId: spec.containerId, pid: found.pid ?? 0 }, this.#options.cgroups);
+      await killProcesses({ containerId: spec.containerId, pid: found.pid ?? 0 }, this.#options.cgroups);
       found = await findContainer(spec, this.#files);
     }
     const { recovered, launch } = found;
@@ -323,7 +323,7 @@ export class ProcessContainerizer implements Containerizer {
     if (launch === undefined || pid === undefined) return recovered;
     const container = newProcessContainer(spec, launch);
     container.pid = pid;
-    const user = await taskUser(spec.user, this.#parts.switchUser);
+    const user = await taskUser(spec.user, this.#dependencies.switchUser);
     if (user.ok) container.user = user.value && withGrantedGroups(spec, user.value);
     this.#containers.add(container);
     if (recovered.kind === "running") {
@@ -335,15 +335,15 @@ export class ProcessContainerizer implements Containerizer {
       return recovered;
     }
     container.phase = "ended";
-    container.isExitTold = true;
+    container.isExitReported = true;
     await killMembers(container, this.#options.cgroups);
-    await this.#parts.logs.remove(spec.containerId);
+    await this.#dependencies.logs.remove(spec.containerId);
     if (recovered.kind !== "exited") return recovered;
-    const limitation = this.#rounds.limitationOf(container);
+    const limitation = this.#monitor.limitationOf(container);
     return limitation ? { ...recovered, limitation } : recovered;
   }
 
-  /** The supervisor's pid, 0 when nothing is left of its session. */
+  /** Returns the supervisor's pid, or 0 if no process of its session is left. */
   async #sessionOf(containerId: string, { pid, endedSec }: Found): Promise<number | undefined> {
     if (pid === undefined || endedSec === undefined || this.#options.cgroups?.pids(containerId)) return pid;
     return (await mayHaveSession(pid, endedSec)) ? pid : 0;
@@ -355,23 +355,23 @@ export class ProcessContainerizer implements Containerizer {
     this.#endHeld(parent);
   }
 
-  /** Kills a container, whatever it does, and waits until its exit was reported; at most two seconds after all of it was killed. */
+  /** Kills a container in any phase, and waits up to two seconds after the kill for its exit to be reported. */
   async #end(container: ProcessContainer): Promise<void> {
     if (container.phase === "launching") await this.kill(container.containerId, "SIGKILL");
-    if (container.phase === "launching" || container.isExitTold) return;
+    if (container.phase === "launching" || container.isExitReported) return;
     const exited = exitReported(container);
     await this.kill(container.containerId, "SIGKILL");
     await Promise.race([exited, sleep(2000, undefined, { ref: false })]);
   }
 
-  /** One without a command ends when it was killed and all that was nested in it has ended. */
+  /** A container without a command exits once it has been killed and all its nested containers have exited. */
   #endHeld(container: ProcessContainer | undefined): void {
     if (container?.killedWith === undefined || container.phase !== "running") return;
-    if ([...(container.nested ?? [])].some((one) => !one.isExitTold)) return;
+    if ([...(container.nested ?? [])].some((one) => !one.isExitReported)) return;
     try {
       this.#files.endHeld(container.containerId, container.launch, constants.signals[container.killedWith]);
     } catch (error) {
-      this.#rounds.say(container, `cannot record its exit: ${(error as Error).message}`);
+      this.#monitor.logFailure(container, `cannot record its exit: ${(error as Error).message}`);
     }
     this.#settle(container);
   }
@@ -382,11 +382,11 @@ export class ProcessContainerizer implements Containerizer {
     return pids;
   }
 
-  /** As in Mesos, the whole container goes, not only the process that the kernel chose. */
+  /** As in Mesos, kills the whole container, not only the process that the kernel chose. */
   #killForLimit(container: ProcessContainer): void {
     this.kill(container.containerId, "SIGKILL").catch((error: Error) => {
-      container.limitation = undefined; // The next visit sees it again.
-      this.#rounds.say(container, `it exceeded a limit, but cannot be killed yet: ${error.message}`);
+      container.limitation = undefined; // The next poll detects the limitation again.
+      this.#monitor.logFailure(container, `it exceeded a limit, but cannot be killed yet: ${error.message}`);
     });
   }
 }

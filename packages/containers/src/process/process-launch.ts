@@ -1,4 +1,4 @@
-/** The steps from a spec to a running command. */
+/** The steps that turn a spec into a running command. */
 import type { LimitFunction } from "p-limit";
 import { err, isRunnable, ok, type ContainerSpec, type Environment, type Result } from "@mesolite/base";
 import type { Cgroups } from "../cgroup/cgroups.ts";
@@ -19,7 +19,7 @@ import { environmentText, type LaunchScript, launchScript, unrunnable } from "./
 import type { ProcessContainer } from "./process-container.ts";
 import { findRunningWith } from "./process-table.ts";
 import type { ScriptRunner } from "./script-runner.ts";
-import { staysNote, type SystemUser, taskUser } from "./system-user.ts";
+import { cannotSwitchNote, type SystemUser, taskUser } from "./system-user.ts";
 
 export interface LaunchDependencies {
   readonly files: ContainerFiles;
@@ -28,38 +28,44 @@ export interface LaunchDependencies {
   readonly logs: TaskLogs;
   readonly cgroups: Cgroups | undefined;
   readonly isolators: readonly Isolator[];
-  /** `--switch_user`, and this process may. */
+  /** Whether `--switch_user` is set and this process is allowed to switch users. */
   readonly switchUser: boolean;
   readonly outlivingCgroups: readonly string[];
-  /** Work on launches goes through it, but for fetching: the first of a thousand tasks must not wait for the last one's sandbox. */
-  readonly inTurn: LimitFunction;
+  /**
+   * Limits the concurrency of all launch steps except fetching, so that the first of a thousand tasks does not wait for the last
+   * one's sandbox.
+   */
+  readonly limitConcurrency: LimitFunction;
 }
 
 const killedBefore = "the container was killed before it started";
 
-/** A helper that starts nothing for so long never will: a machine that can't fork. A queue before this launch is no reason to give up. */
+/**
+ * A helper that starts nothing for this long is assumed to be stuck, for example on a host that cannot fork. Waiting behind other
+ * launches does not count toward the timeout.
+ */
 const helperTimeoutMs = 60_000;
 
-/** @returns ok when the supervisor runs; an error sentence when the command did not start and never will */
+/** @returns ok once the supervisor is running, or an error message if the command did not start and never will */
 export async function launchProcess(
   spec: ContainerSpec,
   container: ProcessContainer,
   cancel: AbortSignal,
-  parts: LaunchDependencies,
+  dependencies: LaunchDependencies,
   progress: (step: LaunchProgress) => void,
 ): Promise<Result<void>> {
-  const { inTurn } = parts;
+  const { limitConcurrency } = dependencies;
   if (spec.uris.length === 0) {
-    return inTurn(async () => {
-      const place = await makePlace(spec, container, cancel, parts);
-      return place.ok ? start(spec, place.value, container, cancel, parts, progress) : place;
+    return limitConcurrency(async () => {
+      const prepared = await prepareLaunch(spec, container, cancel, dependencies);
+      return prepared.ok ? start(spec, prepared.value, container, cancel, dependencies, progress) : prepared;
     });
   }
-  const place = await inTurn(() => makePlace(spec, container, cancel, parts));
-  if (!place.ok) return place;
-  const { sandbox, user } = place.value;
+  const prepared = await limitConcurrency(() => prepareLaunch(spec, container, cancel, dependencies));
+  if (!prepared.ok) return prepared;
+  const { sandbox, user } = prepared.value;
   await openLogs(sandbox, user);
-  const fetched = await parts.fetcher.fetch({
+  const fetched = await dependencies.fetcher.fetch({
     containerId: spec.containerId,
     uris: spec.uris,
     sandbox,
@@ -68,23 +74,23 @@ export async function launchProcess(
     onUri: (uri) => progress({ kind: "fetching", uri }),
   });
   if (!fetched.ok) return fetched;
-  return inTurn(() => start(spec, place.value, container, cancel, parts, progress));
+  return limitConcurrency(() => start(spec, prepared.value, container, cancel, dependencies, progress));
 }
 
-interface Place {
+interface PreparedLaunch {
   readonly sandbox: Sandbox;
   readonly user: SystemUser | undefined;
-  /** Null: the command writes directly to its files. */
+  /** Null if the command writes directly to its log files. */
   readonly rotation: LogRotation | null;
 }
 
-/** All that the command finds when it starts, but for what is fetched. */
-async function makePlace(
+/** Prepares everything that the command needs at its start, except fetched files. */
+async function prepareLaunch(
   spec: ContainerSpec,
   container: ProcessContainer,
   cancel: AbortSignal,
   { files, logs, cgroups, isolators, switchUser }: LaunchDependencies,
-): Promise<Result<Place>> {
+): Promise<Result<PreparedLaunch>> {
   const { command, containerId, parent } = spec;
   if (cancel.aborted) return err(killedBefore);
   if (command.kind === "image") return err("no command is specified, and the container has no image to take one from");
@@ -95,8 +101,8 @@ async function makePlace(
   if (!rotation.ok) return rotation;
   const found = await taskUser(spec.user, switchUser);
   if (!found.ok) return found;
-  const refused = isRunnable(command) && unrunnable({ command, environment, secretVariables, user: found.value });
-  if (refused) return err(refused);
+  const problem = isRunnable(command) && unrunnable({ command, environment, secretVariables, user: found.value });
+  if (problem) return err(problem);
 
   files.create(containerId, parent);
   const sandbox = await createSandbox(spec.sandboxDir, found.value);
@@ -104,9 +110,9 @@ async function makePlace(
   if (!granted.ok) return cancel.aborted ? err(killedBefore) : granted;
   const user = granted.value;
   container.user = user;
-  // What an operator's call has nested has its own id there, and nobody looks for it.
+  // A container nested by an API call uses its container id as its task id, and needs no task link.
   if (parent !== undefined && spec.taskId !== containerId) await linkTask(spec.sandboxDir, spec.taskId);
-  const note = await staysNote(spec.user);
+  const note = await cannotSwitchNote(spec.user);
   for (const line of [...(note === undefined ? [] : [note]), ...rotation.value.warnings]) {
     await openLogs(sandbox, user);
     addLine(spec.sandboxDir, line);
@@ -132,14 +138,14 @@ function environmentOf({ environment }: ContainerSpec, { plan }: ProcessContaine
 
 async function start(
   spec: ContainerSpec,
-  { sandbox, user, rotation }: Place,
+  { sandbox, user, rotation }: PreparedLaunch,
   container: ProcessContainer,
   cancel: AbortSignal,
-  parts: LaunchDependencies,
+  dependencies: LaunchDependencies,
   progress: (step: LaunchProgress) => void,
 ): Promise<Result<void>> {
   if (cancel.aborted) return err(killedBefore);
-  const { files, logs, cgroups } = parts;
+  const { files, logs, cgroups } = dependencies;
   const { command, containerId, secretVariables, terminal } = spec;
   const environment = environmentOf(spec, container);
   progress({ kind: "starting" });
@@ -149,19 +155,19 @@ async function start(
     container.cancel = undefined;
     return ok(undefined);
   }
-  await openLogs(sandbox, user); // Also after a fetch, which may have put links in their place.
+  await openLogs(sandbox, user); // Repeated after a fetch, which may have replaced the log files with symlinks.
   if (rotation) await logs.add(spec, user, rotation);
   const script: LaunchScript = {
     containerId,
     launch: container.launch,
     recordFile: files.recordFile(containerId, container.launch),
-    eventPipe: parts.runner.eventPipe,
+    eventPipe: dependencies.runner.eventPipe,
     ...(rotation ? { logPipes: logs.pipesOf(containerId) } : { stdout: sandbox.stdout, stderr: sandbox.stderr }),
     joins: cgroups?.joins(containerId) ?? [],
     readOnly: container.readOnly,
     linux: container.linux,
     plan: container.plan,
-    outlivingCgroups: parts.outlivingCgroups,
+    outlivingCgroups: dependencies.outlivingCgroups,
     inputFile: terminal && files.inputFile(containerId),
     ...(terminal ? onTerminal({ command, environment, secretVariables }, terminal) : { command, environment }),
     secretVariables,
@@ -170,52 +176,52 @@ async function start(
   };
   const environmentFile = secretVariables && files.writeEnvironment(containerId, container.launch, environmentText(script));
   const text = launchScript({ ...script, environmentFile });
-  return startSupervisor(container, files.writeScript(containerId, container.launch, text), cancel, parts);
+  return startSupervisor(container, files.writeScript(containerId, container.launch, text), cancel, dependencies);
 }
 
 async function startSupervisor(
   container: ProcessContainer,
   scriptFile: string,
   cancel: AbortSignal,
-  parts: LaunchDependencies,
+  dependencies: LaunchDependencies,
 ): Promise<Result<void>> {
-  const { runner } = parts;
+  const { runner } = dependencies;
   const key = `${container.containerId} ${container.launch}`;
-  const told = new Promise<"started" | "failed">((resolve) => (container.heard = resolve));
+  const reported = new Promise<"started" | "failed">((resolve) => (container.onLaunchResult = resolve));
   runner.runSupervisor(key, scriptFile);
-  const watch = watchSupervisor(container, parts);
+  const watch = watchSupervisor(container, dependencies);
   try {
-    return await outcomeOf(Promise.race([told, watch.lost]), key, container, cancel, parts);
+    return await outcomeOf(Promise.race([reported, watch.lost]), key, container, cancel, dependencies);
   } finally {
     watch.stop();
   }
 }
 
 async function outcomeOf(
-  heard: Promise<"started" | "failed">,
+  onLaunchResult: Promise<"started" | "failed">,
   key: string,
   container: ProcessContainer,
   cancel: AbortSignal,
   { files, runner }: LaunchDependencies,
 ): Promise<Result<void>> {
-  const word = await firstOf(heard, cancel, runner);
-  if (word === "started") return ok(undefined);
-  if (word === "failed") return err(failureText(container, files));
+  const outcome = await firstOf(onLaunchResult, cancel, runner);
+  if (outcome === "started") return ok(undefined);
+  if (outcome === "failed") return err(failureText(container, files));
   if (files.claimVoid(container.containerId, container.launch)) {
     runner.forgetSupervisor(key);
     return err(
-      word === "timeout" ? `could not start a process for the container within ${helperTimeoutMs / 1000} s` : killedBefore,
+      outcome === "timeout" ? `could not start a process for the container within ${helperTimeoutMs / 1000} s` : killedBefore,
     );
   }
-  return (await heard) === "started" ? ok(undefined) : err(failureText(container, files));
+  return (await onLaunchResult) === "started" ? ok(undefined) : err(failureText(container, files));
 }
 
-/** Between two looks at a supervisor that has not told anything. */
-const lookMs = 1000;
+/** The poll interval for a supervisor that has not reported yet. */
+const pollIntervalMs = 1000;
 
 /**
- * A supervisor that was killed after it claimed the launch says nothing any more. Two looks, for its last word may be on its way.
- * What it may have started by then is killed. `stop` before `lost` is settled leaves it pending.
+ * Detects a supervisor that was killed after claiming the launch, and therefore never reports. Waits for two polls, because its
+ * last message may still be in transit, and then kills anything that it started. After `stop`, an unsettled `lost` stays pending.
  */
 function watchSupervisor(
   { containerId, launch }: ProcessContainer,
@@ -224,15 +230,15 @@ function watchSupervisor(
   let timer: NodeJS.Timeout | undefined;
   const lost = new Promise<"failed">((resolve) => {
     let losses = 0;
-    let emptyLooks = 0;
-    const look = (): void => {
+    let emptyPolls = 0;
+    const poll = (): void => {
       try {
         const record = files.readRecord(containerId, launch);
         const claimed = record?.kind === "started" ? { containerId, pid: record.pid } : undefined;
         losses = claimed && !isSupervisor(claimed) ? losses + 1 : 0;
         // On a full disk the supervisor creates the record, fails to write its pid, and exits.
-        emptyLooks = record?.kind === "claimed" ? emptyLooks + 1 : 0;
-        if (emptyLooks >= 2) {
+        emptyPolls = record?.kind === "claimed" ? emptyPolls + 1 : 0;
+        if (emptyPolls >= 2) {
           const failIfGone = (pids: readonly number[]): void => {
             if (pids.length === 0 && files.readRecord(containerId, launch)?.kind === "claimed") resolve("failed");
           };
@@ -242,19 +248,19 @@ function watchSupervisor(
         }
         if (claimed && losses === 2) {
           clearInterval(timer);
-          const tell = (): void => resolve("failed");
-          void killMembers(claimed, cgroups).then(tell, tell);
+          const fail = (): void => resolve("failed");
+          void killMembers(claimed, cgroups).then(fail, fail);
         }
       } catch {
-        losses = 0; // Nothing can be told at the moment.
+        losses = 0; // The state cannot be determined right now.
       }
     };
-    timer = setInterval(look, lookMs).unref();
+    timer = setInterval(poll, pollIntervalMs).unref();
   });
   return { lost, stop: () => clearInterval(timer) };
 }
 
-/** What a supervisor does before the command, by the word that it leaves when it can't. */
+/** Describes the supervisor's setup steps, keyed by the word that it records when one fails. */
 const steps: Readonly<Record<string, string>> = {
   mount: "set up the container's mounts and namespaces",
   settings: "set the container's capabilities and resource limits",
@@ -270,15 +276,19 @@ function failureText(container: ProcessContainer, files: ContainerFiles): string
   return "the container exited before its command started; see stderr in the sandbox";
 }
 
-/** What the supervisor says, or that the launch should be given up. */
-async function firstOf<T>(heard: Promise<T>, cancel: AbortSignal, runner: ScriptRunner): Promise<T | "cancelled" | "timeout"> {
+/** Resolves with the supervisor's report, unless the launch is cancelled or times out first. */
+async function firstOf<T>(
+  onLaunchResult: Promise<T>,
+  cancel: AbortSignal,
+  runner: ScriptRunner,
+): Promise<T | "cancelled" | "timeout"> {
   let stop = (): void => {};
-  const givenUp = new Promise<"cancelled" | "timeout">((resolve) => {
+  const aborted = new Promise<"cancelled" | "timeout">((resolve) => {
     const onCancel = (): void => resolve("cancelled");
-    const look = (): void => {
+    const poll = (): void => {
       if (runner.silentMs >= helperTimeoutMs) resolve("timeout");
     };
-    const timer = setInterval(look, helperTimeoutMs).unref();
+    const timer = setInterval(poll, helperTimeoutMs).unref();
     cancel.addEventListener("abort", onCancel, { once: true });
     if (cancel.aborted) onCancel();
     stop = () => {
@@ -287,7 +297,7 @@ async function firstOf<T>(heard: Promise<T>, cancel: AbortSignal, runner: Script
     };
   });
   try {
-    return await Promise.race([heard, givenUp]);
+    return await Promise.race([onLaunchResult, aborted]);
   } finally {
     stop();
   }

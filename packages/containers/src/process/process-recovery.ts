@@ -1,4 +1,4 @@
-/** What a restarted agent finds out about one container from its files and processes. */
+/** What a restarted agent learns about one container from its files and processes. */
 import type { ContainerSpec, RecoveredContainer } from "@mesolite/base";
 import { existsSync } from "node:fs";
 import type { ContainerFiles } from "./container-files.ts";
@@ -11,13 +11,14 @@ export type Found = {
   readonly endedSec?: number;
 };
 
-/** Claims every launch that has not begun, so that what is returned stays true. */
+/** Claims every launch that has not started, so that the result cannot become stale. */
 export async function findContainer(
   spec: Pick<ContainerSpec, "containerId" | "sandboxDir">,
   files: ContainerFiles,
 ): Promise<Found> {
   const { containerId } = spec;
-  // The runtime directory is made before the sandbox: a sandbox without one has lost it, and what it knew.
+  // The runtime directory is created before the sandbox. If only the sandbox exists, the runtime state was lost and the container
+  // may have run.
   if (!files.exists(containerId)) return { recovered: { kind: existsSync(spec.sandboxDir) ? "gone" : "neverStarted" } };
   if (!files.isOfThisBoot(containerId)) return { recovered: { kind: "gone" } };
   for (const launch of files.launches(containerId)) {
@@ -28,14 +29,14 @@ export async function findContainer(
   return { recovered: { kind: "neverStarted" } };
 }
 
-/** Undefined: this launch never ran the command. */
+/** Returns undefined if this launch never ran the command. */
 async function findLaunch(containerId: string, launch: string, files: ContainerFiles): Promise<Found | undefined> {
   const record = await files.settledRecord(containerId, launch);
   switch (record?.kind) {
     case undefined:
     case "void":
     case "failed":
-    case "claimed": // Its shell died between two system calls, before the command.
+    case "claimed": // The shell died between creating the record and writing to it, before the command started.
       return undefined;
     case "held":
       return { recovered: { kind: "running" }, launch, pid: 0 };
@@ -44,7 +45,7 @@ async function findLaunch(containerId: string, launch: string, files: ContainerF
     case "started": {
       if (isSupervisor({ containerId, pid: record.pid }))
         return { recovered: { kind: "running", pid: record.pid }, launch, pid: record.pid };
-      // It may have ended between the two looks.
+      // The supervisor may have exited between the two checks.
       const again = files.readRecord(containerId, launch);
       const exit = again?.kind === "ended" ? again.exit : ({ kind: "unknown" } as const);
       return { recovered: { kind: "exited", exit }, launch, pid: record.pid };

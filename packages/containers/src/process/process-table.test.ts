@@ -4,7 +4,7 @@ import { closeSync, openSync } from "node:fs";
 import { kernelCgroupFiles } from "../cgroup/cgroups.ts";
 import { parseStat, processTree, readProcess, runsWith } from "./process-table.ts";
 
-test("a process name may contain anything", () => {
+test("parses a process name that contains spaces and parentheses", () => {
   expect(parseStat("12 (a) R 1 (x) S 3 12 9 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 678")).toEqual({
     pid: 12,
     state: "S",
@@ -19,7 +19,7 @@ test("this process is in the table", () => {
   expect(readProcess(process.pid)).toMatchObject({ pid: process.pid, parent: process.ppid });
 });
 
-test("a tree is the session, and children that left it; zombies and strangers are not in it", () => {
+test("a process tree includes the session and children that left it, but no zombies or unrelated processes", () => {
   const entry = (pid: number, parent: number, session: number, state = "S") => ({ pid, parent, session, state, startSec: 0 });
   const table = [
     entry(1, 0, 1),
@@ -34,7 +34,7 @@ test("a tree is the session, and children that left it; zombies and strangers ar
   expect(processTree(table, 10).toSorted((a, b) => a - b)).toEqual([10, 11, 13, 20, 21]);
 });
 
-/** What `act` does while this process can open nothing more. Synchronous: nobody else notices. */
+/** Runs `act` while this process has no free file descriptors. It is synchronous, so other tests are not affected. */
 function withoutDescriptors<T>(act: () => T): T {
   const limit = (value: string) => execFileSync("prlimit", [`--pid=${process.pid}`, `--nofile=${value}:`]);
   const before = execFileSync("prlimit", [`--pid=${process.pid}`, "--nofile", "--noheadings", "--output=SOFT"], {
@@ -52,7 +52,7 @@ function withoutDescriptors<T>(act: () => T): T {
   }
 }
 
-test("an agent that is short of descriptors does not know whether a process runs", () => {
+test("throws instead of reporting a process as gone when file descriptors run out", () => {
   withoutDescriptors(() => {
     expect(() => runsWith(process.pid, "x")).toThrow("EMFILE");
     expect(() => readProcess(process.pid)).toThrow("EMFILE");

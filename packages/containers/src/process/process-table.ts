@@ -1,10 +1,10 @@
 /**
- * Which processes belong to a container, from /proc: those in its supervisor's session and their descendants. A process that left
- * the session *and* lost its parent is not found this way; cgroups find it.
+ * Finds a container's processes in /proc: those in its supervisor's session, and their descendants. A process that left the
+ * session *and* lost its parent is missed. Only cgroups can find it.
  */
 import { readFileSync, readdirSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
-import { throwShortage } from "./shortage.ts";
+import { rethrowIfExhausted } from "./shortage.ts";
 
 export interface ProcessEntry {
   readonly pid: number;
@@ -12,11 +12,11 @@ export interface ProcessEntry {
   readonly session: number;
   /** R, S, D, Z… */
   readonly state: string;
-  /** When it began, by the machine's uptime in seconds. */
+  /** The start time, in seconds of host uptime. */
   readonly startSec: number;
 }
 
-/** Files of /proc cost some 10 µs each: this many keep the event loop for less than 5 ms. */
+/** Reading a /proc file takes about 10 µs, so this many block the event loop for less than 5 ms. */
 const perTurn = 250;
 
 export async function readProcessTable(): Promise<readonly ProcessEntry[]> {
@@ -30,20 +30,25 @@ export async function readProcessTable(): Promise<readonly ProcessEntry[]> {
   return entries;
 }
 
-/** Undefined: it has ended. @throws when that can't be told */
+/**
+ * Returns undefined if the process has exited.
+ * @throws if that cannot be determined
+ */
 export function readProcess(pid: number): ProcessEntry | undefined {
   try {
     return parseStat(readFileSync(`/proc/${pid}/stat`, "latin1"));
   } catch (error) {
-    throwShortage(error);
+    rethrowIfExhausted(error);
     return undefined;
   }
 }
 
-/** USER_HZ, the unit of times in /proc: 100 on every architecture that Node runs on. */
+/** USER_HZ, the unit of times in /proc. It is 100 on every architecture that Node supports. */
 const ticksPerSec = 100;
 
-/** /proc/PID/stat: `pid (name, which may contain anything) state ppid pgrp session …`, the start time as field 22. */
+/**
+ * Parses /proc/PID/stat: `pid (name) state ppid pgrp session …`. The name may contain any characters. The start time is field 22.
+ */
 export function parseStat(text: string): ProcessEntry | undefined {
   const fields = text.slice(text.lastIndexOf(")") + 2).split(" ");
   const pid = Number.parseInt(text, 10);
@@ -52,7 +57,10 @@ export function parseStat(text: string): ProcessEntry | undefined {
   return { pid, state: fields[0] ?? "", parent: Number(fields[1]), session: Number(fields[3]), startSec };
 }
 
-/** The processes of `session`, process `session` itself, and all their descendants, zombies excepted, in any order. */
+/**
+ * Returns the members of `session`, the process with that pid, and all their descendants, in no particular order. Zombies are
+ * excluded.
+ */
 export function processTree(table: readonly ProcessEntry[], session: number): number[] {
   const found = new Set(table.filter((entry) => entry.session === session || entry.pid === session).map((entry) => entry.pid));
   let grew = true;
@@ -68,17 +76,20 @@ export function processTree(table: readonly ProcessEntry[], session: number): nu
   return table.filter((entry) => found.has(entry.pid) && entry.state !== "Z").map((entry) => entry.pid);
 }
 
-/** Whether `pid` runs a program one of whose arguments contains `text`. A zombie has no arguments. @throws when that can't be told */
+/**
+ * Whether any argument of process `pid` contains `text`. A zombie has no arguments.
+ * @throws if that cannot be determined
+ */
 export function runsWith(pid: number, text: string): boolean {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, "utf8").includes(text);
   } catch (error) {
-    throwShortage(error);
+    rethrowIfExhausted(error);
     return false;
   }
 }
 
-/** Pids of all processes one of whose arguments contains `text`. */
+/** Returns the pids of all processes that have an argument containing `text`. */
 export async function findRunningWith(text: string): Promise<number[]> {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
   const found: number[] = [];

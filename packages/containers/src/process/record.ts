@@ -1,20 +1,20 @@
 /**
- * What is on disk about one launch: lines appended by its supervisor.
+ * The on-disk record of one launch. The supervisor appends these lines:
  *
- *     pid 1234        the supervisor claimed the launch and runs as 1234
- *     Killed          what the shell itself printed: it does so when a signal ended the command
- *     ended 137 at 5.01   the shell's status of the command, and the machine's uptime in seconds
+ *     pid 1234            the supervisor claimed the launch and has pid 1234
+ *     Killed              printed by the shell itself when a signal killed the command
+ *     ended 137 at 5.01   the command's status in the shell, and the host's uptime in seconds
  *
- * or `void` alone: the agent claimed the launch, so the command never started and never will. A container without a command has no
- * supervisor: its agent writes `held`, and `signaled 15` when it is killed.
+ * A record that contains only `void` was claimed by the agent, so the command never started and never will. A container without a
+ * command has no supervisor: the agent writes `held`, and then a line such as `signaled 15` when it is killed.
  *
- * A shell's status of 137 is SIGKILL or `exit 137`; only the shell's own line tells which. Shells print none for SIGINT and SIGPIPE:
- * such a death reads as an exit with 130 or 141.
+ * Status 137 can mean SIGKILL or `exit 137`, and only the shell's own line distinguishes them. Shells print no such line for
+ * SIGINT and SIGPIPE, so those signals appear as exit codes 130 and 141.
  */
 import type { Exit } from "@mesolite/base";
 
 export type LaunchRecord =
-  /** Created, and its writer has not come to the first line. */
+  /** The record exists, but its first line has not been written yet. */
   | { readonly kind: "claimed" }
   | { readonly kind: "void" }
   | { readonly kind: "started"; readonly pid: number }
@@ -30,7 +30,7 @@ export function heldEnd(signal: number): string {
 }
 
 export function parseRecord(text: string): LaunchRecord {
-  const lines = text.split("\n").slice(0, -1); // The last piece is an unfinished line.
+  const lines = text.split("\n").slice(0, -1); // The last element is empty or an incomplete line.
   if (lines[0] === "void") return { kind: "void" };
   if (lines[0] === "held") {
     const signal = /^signaled (\d+)$/.exec(lines[1] ?? "")?.[1];
@@ -49,6 +49,6 @@ export function parseRecord(text: string): LaunchRecord {
   return { kind: "ended", pid, exit, ...(endedSec !== undefined && { endedSec: Number(endedSec) }) };
 }
 
-function exitOf(status: number, shellSpoke: boolean): Exit {
-  return status > 128 && shellSpoke ? { kind: "signaled", signal: status - 128 } : { kind: "exited", code: status };
+function exitOf(status: number, hasSignalMessage: boolean): Exit {
+  return status > 128 && hasSignalMessage ? { kind: "signaled", signal: status - 128 } : { kind: "exited", code: status };
 }

@@ -1,4 +1,4 @@
-/** Ends what a container has left on the machine, and removes all of it but the sandbox. */
+/** Kills a container's remaining processes, and removes all its state except the sandbox. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import type { Isolator } from "../isolators/isolator.ts";
@@ -7,8 +7,8 @@ import type { ContainerFiles } from "./container-files.ts";
 import { type ContainerIdentity, isSupervisor, killMembers } from "./container-processes.ts";
 import { signalProcess } from "./script-runner.ts";
 
-/** Where a container leaves traces. */
-export interface Traces {
+/** The components that keep state for a container. */
+export interface CleanupDependencies {
   readonly files: ContainerFiles;
   readonly logs: TaskLogs;
   readonly cgroups: Cgroups | undefined;
@@ -16,27 +16,30 @@ export interface Traces {
   readonly log: (message: string) => void;
 }
 
-/** @param pid its supervisor, where one is known */
+/** @param pid the supervisor's pid, if known */
 export async function release(
   { containerId, pid = 0 }: { readonly containerId: string; readonly pid?: number | undefined },
-  traces: Traces,
+  dependencies: CleanupDependencies,
 ): Promise<void> {
-  await endProcesses({ containerId, pid }, traces.cgroups);
-  await removeTraces(containerId, traces);
+  await killProcesses({ containerId, pid }, dependencies.cgroups);
+  await removeState(containerId, dependencies);
 }
 
-/** The supervisor is given half a second to write down how its command ended. */
-export async function endProcesses(container: ContainerIdentity, cgroups: Cgroups | undefined): Promise<void> {
+/** Gives the supervisor half a second to record its command's exit status before killing it too. */
+export async function killProcesses(container: ContainerIdentity, cgroups: Cgroups | undefined): Promise<void> {
   await killMembers(container, cgroups);
-  // Ten seconds: a supervisor in uninterruptible sleep dies when the kernel lets it.
+  // Wait at most ten seconds, because a supervisor in uninterruptible sleep dies only when the kernel allows it.
   for (let waitedMs = 0; waitedMs < 10_000 && isSupervisor(container); waitedMs += 5) {
     if (waitedMs >= 500) signalProcess(container.pid, "SIGKILL");
     await sleep(5);
   }
 }
 
-/** The files stay as long as the cgroup: by them the next start finds it and tries again. */
-export async function removeTraces(containerId: string, { files, logs, cgroups, isolators, log }: Traces): Promise<void> {
+/** The files are kept as long as the cgroup exists, so that the next agent start can find the cgroup and retry. */
+export async function removeState(
+  containerId: string,
+  { files, logs, cgroups, isolators, log }: CleanupDependencies,
+): Promise<void> {
   await logs.remove(containerId);
   for (const isolator of isolators) await isolator.release?.(containerId);
   const removed = (await cgroups?.remove(containerId)) ?? true;

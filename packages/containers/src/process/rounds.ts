@@ -4,37 +4,40 @@ import { isSupervisor } from "./container-processes.ts";
 import type { ContainerTree } from "./container-tree.ts";
 import type { ProcessContainer } from "./process-container.ts";
 
-/** Every running container is looked at once in `tickMs * ticksPerRound`. */
+/** Each running container is polled once every `tickMs * ticksPerRound`. */
 const tickMs = 250;
 const ticksPerRound = 8;
 
-interface Findings {
-  /** Its supervisor died without a word. */
+interface MonitorCallbacks {
+  /** The container's supervisor died without reporting. */
   readonly onGone: (container: ProcessContainer) => void;
-  /** It has met a limit that it may not live with: `limitation` says which. */
+  /** The container exceeded a limit for which it must be killed. Its `limitation` field says which. */
   readonly onLimit: (container: ProcessContainer) => void;
   readonly onThrottled: (containerId: string, message: string) => void;
   readonly log: (message: string) => void;
 }
 
-/** Looks at the running containers in turn: for what the kernel has ended or refused in them, and for supervisors that died. */
-export class Rounds {
+/** Polls the running containers in turn for exceeded limits, throttling and dead supervisors. */
+export class ContainerMonitor {
   readonly #containers: ContainerTree;
   readonly #isolators: readonly Isolator[];
-  readonly #findings: Findings;
+  readonly #callbacks: MonitorCallbacks;
   readonly #ticker: NodeJS.Timeout;
   #unvisited: ProcessContainer[] = [];
-  /** The log says that containers could not be looked at, and none has been since. */
-  #troubled = false;
+  /** Whether a failure has been logged and no poll has succeeded since. */
+  #isFailing = false;
 
-  constructor(containers: ContainerTree, isolators: readonly Isolator[], findings: Findings) {
+  constructor(containers: ContainerTree, isolators: readonly Isolator[], callbacks: MonitorCallbacks) {
     this.#containers = containers;
     this.#isolators = isolators;
-    this.#findings = findings;
+    this.#callbacks = callbacks;
     this.#ticker = setInterval(() => this.#tick(), tickMs).unref();
   }
 
-  /** What a container was ended for: its own limit, or that of the one in which it is nested. Whatever is killed for that has one reason. */
+  /**
+   * Returns the limit that the container or one of its ancestors exceeded. All containers killed for the same limit report the
+   * same reason.
+   */
   limitationOf({ containerId, parent }: ProcessContainer): Limitation | undefined {
     for (const isolator of this.#isolators) {
       const limitation = isolator.limitation?.(containerId);
@@ -44,17 +47,17 @@ export class Rounds {
     return outer && (outer.limitation ?? this.limitationOf(outer));
   }
 
-  tellNews({ containerId }: ProcessContainer): void {
+  reportThrottling({ containerId }: ProcessContainer): void {
     for (const isolator of this.#isolators) {
       const message = isolator.throttleNotice?.(containerId);
-      if (message !== undefined) this.#findings.onThrottled(containerId, message);
+      if (message !== undefined) this.#callbacks.onThrottled(containerId, message);
     }
   }
 
-  /** Logs what could not be done, once until a look succeeds, however often it is tried: a shortage is no time to fill the log. */
-  say({ containerId }: ProcessContainer, message: string): void {
-    if (!this.#troubled) this.#findings.log(`container ${containerId}: ${message}`);
-    this.#troubled = true;
+  /** Logs only the first failure until a poll succeeds again, so that a resource shortage does not flood the log. */
+  logFailure({ containerId }: ProcessContainer, message: string): void {
+    if (!this.#isFailing) this.#callbacks.log(`container ${containerId}: ${message}`);
+    this.#isFailing = true;
   }
 
   close(): void {
@@ -67,18 +70,18 @@ export class Rounds {
     for (const container of this.#unvisited.splice(0, count)) if (container.phase === "running") this.#visit(container);
   }
 
-  /** Nothing is concluded from a look that failed: the next one is 2 s away. */
+  /** A failed poll changes nothing. The next one follows in 2 s. */
   #visit(container: ProcessContainer): void {
     try {
-      if (!container.isHeld && !isSupervisor(container)) return this.#findings.onGone(container);
+      if (!container.isHeld && !isSupervisor(container)) return this.#callbacks.onGone(container);
       if (!container.limitation) {
         container.limitation = this.limitationOf(container);
-        if (container.limitation) this.#findings.onLimit(container);
-        else this.tellNews(container);
+        if (container.limitation) this.#callbacks.onLimit(container);
+        else this.reportThrottling(container);
       }
-      this.#troubled = false;
+      this.#isFailing = false;
     } catch (error) {
-      this.say(container, `cannot determine whether it is running: ${(error as Error).message}`);
+      this.logFailure(container, `cannot determine whether it is running: ${(error as Error).message}`);
     }
   }
 }

@@ -1,8 +1,9 @@
 /**
- * Runs shell scripts in sessions of their own through the launch helper, and hears of them through the event pipe. Two kinds:
- * supervisors, which outlive the agent and record on disk, and tools (extracting an archive, one health check), which do not.
+ * Runs shell scripts in their own sessions through the launch helper, and receives their events through the event pipe. There are
+ * two kinds of script. Supervisors outlive the agent and write a record to disk. Tools, such as a fetch or one health check, do
+ * neither.
  *
- * Every script begins by claiming itself (O_EXCL), so handing it to a second helper after the first one died is safe.
+ * Every script first claims itself (O_EXCL), so it is safe to resubmit it to a new helper after the old one has died.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -12,28 +13,30 @@ import { type CommandText, commandText, environmentText } from "./launch-script.
 import { type EventPipe, openEventPipe } from "./event-pipe.ts";
 import { LaunchHelper } from "./launch-helper.ts";
 import { findRunningWith, processTree, readProcessTable } from "./process-table.ts";
-import { inOwnPlace } from "./own-place.ts";
+import { inNamespaces } from "./own-place.ts";
 import { shellQuote } from "./shell-quote.ts";
 
 export interface Tool extends CommandText {
   readonly joins?: readonly string[];
-  /** See `OwnPlace`. */
+  /** See `CommandView`. */
   readonly readOnly?: readonly string[];
   readonly plan?: ProcessPlan | undefined;
-  /** A process of the container whose place it shares. */
-  readonly beside?: number;
-  /** Its output is wanted when it succeeds, too. */
+  /** A process of the container whose namespaces the tool joins. */
+  readonly namespacePid?: number;
+  /** Whether to return the output on success too. */
   readonly wantsOutput?: boolean;
-  /** FIFOs for its standard streams, which the agent has opened: somebody talks to it. */
+  /** FIFOs for the standard streams of an interactive tool. The agent has already opened them. */
   readonly streams?: { readonly stdin: string; readonly stdout: string; readonly stderr: string };
-  /** Told its shell's pid, once it has opened its streams. */
+  /** Called with the shell's pid once it has opened its streams. */
   readonly onStarted?: (pid: number) => void;
 }
 
 export type ToolOutcome =
-  /** `said`: the end of what it wrote, where that has no files of its own; of one that succeeded only where it is wanted. */
+  /**
+   * `output` is the tail of the tool's output, unless that went to files. On success, it is empty unless `wantsOutput` is set.
+   */
   | { readonly kind: "ended"; readonly status: number; readonly said: string }
-  /** Stopped by its AbortSignal; all of its processes are gone. */
+  /** The tool's AbortSignal aborted, and all its processes have been killed. */
   | { readonly kind: "aborted" };
 
 export interface ScriptRunnerOptions {
@@ -47,51 +50,51 @@ interface RunningTool {
   pid?: number;
   readonly onStarted: Tool["onStarted"];
   readonly finish: (status: number) => void;
-  /** All that it wrote lies in its file. */
+  /** Called when all the tool's output has been written to its file. */
   readonly outputKept: () => void;
 }
 
-/** Of the output of a tool that has no files for it: enough for the last lines. */
+/** How much output to keep from a tool without log files. Enough for the last few lines. */
 const keptOutputBytes = 4096;
-/** How long a failed tool is asked for its output: something that it left running may hold it open for ever. */
+/** How long to wait for a tool's output after it has exited. A process that it left behind may keep the pipe open forever. */
 const outputTimeoutMs = 500;
 
-/** Between two attempts to end a tool, when the first one failed. */
+/** The delay before retrying a failed attempt to kill a tool. */
 const abortRetryMs = 1000;
 
 export class ScriptRunner {
-  /** Gets the words of a supervisor's line: started|ended|failed, container id, launch, pid. */
-  onSupervisor: (words: readonly string[]) => void = () => {};
+  /** Receives the fields of a supervisor's event: started|ended|failed, container id, launch and pid. */
+  onSupervisor: (fields: readonly string[]) => void = () => {};
   readonly #log: (message: string) => void;
   readonly #pipe: EventPipe;
   readonly #helper: LaunchHelper;
   readonly #toolsDir: string;
-  #heardMs = performance.now();
+  #lastEventMs = performance.now();
   readonly #tools = new Map<string, RunningTool>();
-  /** Scripts handed over and not heard of, by what their first line will name. */
-  readonly #unheard = new Map<string, string>();
+  /** Scripts that were submitted but have not reported yet, keyed by the id that their first event will contain. */
+  readonly #unconfirmed = new Map<string, string>();
 
   constructor(options: ScriptRunnerOptions) {
     const tag = ownerTag(options.owner);
     this.#log = options.log;
     this.#toolsDir = `${options.runtimeDir}/tools-${tag}`;
     mkdirSync(this.#toolsDir, { recursive: true, mode: 0o700 });
-    this.#pipe = openEventPipe(`${options.runtimeDir}/events-${tag}`, (words) => this.#hear(words));
-    this.#helper = new LaunchHelper({ log: options.log, onLost: () => this.#handOverAgain() });
+    this.#pipe = openEventPipe(`${options.runtimeDir}/events-${tag}`, (fields) => this.#onEvent(fields));
+    this.#helper = new LaunchHelper({ log: options.log, onLost: () => this.#resubmit() });
   }
 
   get eventPipe(): string {
     return this.#pipe.path;
   }
 
-  /** Of this agent's user alone. What lies there is removed by the next agent's {@link clearTools}. */
+  /** Accessible only to the agent's user. The next agent's {@link clearTools} removes any files left there. */
   get directory(): string {
     return this.#toolsDir;
   }
 
-  /** Milliseconds since a script last told something. */
+  /** Milliseconds since the last event from any script. */
   get silentMs(): number {
-    return performance.now() - this.#heardMs;
+    return performance.now() - this.#lastEventMs;
   }
 
   get helperPid(): number | undefined {
@@ -109,13 +112,13 @@ export class ScriptRunner {
 
   /** Starts a supervisor. `key` is "<container id> <launch>". */
   runSupervisor(key: string, scriptFile: string): void {
-    this.#unheard.set(key, scriptFile);
+    this.#unconfirmed.set(key, scriptFile);
     this.#helper.run(scriptFile);
   }
 
-  /** A supervisor that was claimed away must not be handed over again. */
+  /** Keeps a supervisor from being resubmitted after the agent has claimed its launch. */
   forgetSupervisor(key: string): void {
-    this.#unheard.delete(key);
+    this.#unconfirmed.delete(key);
   }
 
   runTool(tool: Tool, signal: AbortSignal): Promise<ToolOutcome> {
@@ -130,14 +133,14 @@ export class ScriptRunner {
       if (environmentFile !== undefined) writeFileSync(environmentFile, environmentText(tool), { mode: 0o600 });
       writeFileSync(file, toolScript({ ...tool, environmentFile }, id, file, this.#pipe.path), { mode: 0o600 });
     } catch (error) {
-      removeFiles(); // On a full disk, every health check would leave an empty file behind.
+      removeFiles(); // Otherwise, on a full disk, every health check would leave an empty file behind.
       throw error;
     }
     return new Promise((resolve) => {
       const done = (outcome: ToolOutcome) => {
         signal.removeEventListener("abort", abort);
         this.#tools.delete(id);
-        this.#unheard.delete(id);
+        this.#unconfirmed.delete(id);
         removeFiles();
         resolve(outcome);
       };
@@ -152,7 +155,7 @@ export class ScriptRunner {
         if (this.#tools.has(id)) done({ kind: "ended", status, said: readOutput(`${file}.output`) });
       };
       this.#tools.set(id, { onStarted: tool.onStarted, finish: (status) => void finish(status), outputKept });
-      this.#unheard.set(id, file);
+      this.#unconfirmed.set(id, file);
       this.#helper.run(file);
     });
   }
@@ -162,7 +165,7 @@ export class ScriptRunner {
     this.#pipe.close();
   }
 
-  /** Until it has worked or the tool has ended: a full disk or a want of descriptors passes. */
+  /** Retries until it succeeds or the tool exits, because a full disk or a lack of file descriptors is temporary. */
   async #abortTool(id: string, file: string, done: (outcome: ToolOutcome) => void): Promise<void> {
     for (let attempt = 0; this.#tools.has(id); attempt++) {
       try {
@@ -175,7 +178,7 @@ export class ScriptRunner {
     }
   }
 
-  /** Claims the tool; when it had claimed itself, kills what it started. */
+  /** Claims the tool so that it cannot start. If it has already started, kills its processes. */
   async #stopTool(id: string, file: string): Promise<void> {
     if (claim(`${file}.claim`, "")) return;
     const pid = this.#tools.get(id)?.pid;
@@ -183,25 +186,25 @@ export class ScriptRunner {
     for (const found of pids) await killSession(found);
   }
 
-  #hear(words: readonly string[]): void {
-    const [kind, id, third] = words;
-    this.#heardMs = performance.now();
+  #onEvent(fields: readonly string[]): void {
+    const [kind, id, third] = fields;
+    this.#lastEventMs = performance.now();
     if (kind === undefined || id === undefined) return;
     if (kind === "tool") {
-      this.#unheard.delete(id);
+      this.#unconfirmed.delete(id);
       const tool = this.#tools.get(id);
       if (tool) tool.pid = Number(third);
       tool?.onStarted?.(Number(third));
     } else if (kind === "toolEnded") this.#tools.get(id)?.finish(Number(third));
     else if (kind === "toolOutput") this.#tools.get(id)?.outputKept();
     else {
-      this.#unheard.delete(`${id} ${third ?? ""}`);
-      this.onSupervisor(words);
+      this.#unconfirmed.delete(`${id} ${third ?? ""}`);
+      this.onSupervisor(fields);
     }
   }
 
-  #handOverAgain(): void {
-    for (const file of this.#unheard.values()) this.#helper.run(file);
+  #resubmit(): void {
+    for (const file of this.#unconfirmed.values()) this.#helper.run(file);
   }
 }
 
@@ -209,7 +212,7 @@ export function ownerTag(owner: string): string {
   return createHash("sha256").update(owner).digest("hex").slice(0, 12);
 }
 
-/** Creates `file` with `text` unless it exists. False: somebody else was first. */
+/** Creates `file` with `text`. Returns false if the file already exists. */
 export function claim(file: string, text: string): boolean {
   try {
     writeFileSync(file, text, { flag: "wx", mode: 0o600 });
@@ -220,7 +223,9 @@ export function claim(file: string, text: string): boolean {
   }
 }
 
-/** SIGKILL to all processes of the session until none is left; twenty rounds bound the fight against a process that forks. */
+/**
+ * Sends SIGKILL to all processes of the session until none is left. Stops after twenty rounds, in case a process keeps forking.
+ */
 export async function killSession(session: number): Promise<void> {
   for (let round = 0; round < 20; round++) {
     const pids = processTree(await readProcessTable(), session);
@@ -229,12 +234,12 @@ export async function killSession(session: number): Promise<void> {
   }
 }
 
-/** Best effort: the process may have ended. */
+/** Best effort, because the process may have exited. */
 export function signalProcess(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // ESRCH: it ended; EPERM: a set-user-id program that is not ours to kill.
+    // ESRCH means that the process has exited. EPERM means a setuid program that the agent may not signal.
   }
 }
 
@@ -242,12 +247,13 @@ function readOutput(file: string): string {
   try {
     return readFileSync(file, "utf8");
   } catch {
-    return ""; // A full disk, say: the status is what counts.
+    return ""; // The output can be missing, for example on a full disk. The exit status is what matters.
   }
 }
 
 function toolScript(tool: Tool, id: string, file: string, pipe: string): string {
-  // Caught, not ignored, for the command must have them as they are: one that signals its whole group must not end this shell.
+  // The shell must survive a command that signals its whole process group. Signals are trapped instead of ignored, because the
+  // command would inherit an ignored signal.
   const outlive = "trap : HUP INT QUIT TERM PIPE";
   const run = [
     "(",
@@ -255,10 +261,11 @@ function toolScript(tool: Tool, id: string, file: string, pipe: string): string 
     ")",
     `echo "toolEnded ${id} $?" 1<> ${shellQuote(pipe)}`,
   ];
-  // The end is told by the left side: the right one waits for whatever the command left running with its output.
+  // The left side of the pipeline reports the exit, because the right side waits for any leftover process that keeps the output
+  // open.
   const runAndKeep = [
     "{",
-    outlive, // Each side is a shell of its own.
+    outlive, // Each side of the pipeline is a separate shell, and needs its own trap.
     ...run,
     `} 2>&1 | (trap "" HUP INT QUIT TERM; exec tail -c ${keptOutputBytes} > ${shellQuote(`${file}.output`)})`,
     `echo "toolOutput ${id}" 1<> ${shellQuote(pipe)}`,
@@ -268,11 +275,11 @@ function toolScript(tool: Tool, id: string, file: string, pipe: string): string 
   const joins = (tool.joins ?? []).map((path) => `echo $$ > ${shellQuote(path)}`);
   const claim = ["set -C", `: > ${shellQuote(`${file}.claim`)} || exit 0`, "set +C"];
   return [
-    ...inOwnPlace(
+    ...inNamespaces(
       { readOnly: tool.readOnly ?? [], ipc: tool.linux?.ipc, plan: tool.plan },
       claim,
       `echo "toolEnded ${id} 126" 1<> ${shellQuote(pipe)}; exit 1`,
-      tool.beside,
+      tool.namespacePid,
     ),
     outlive,
     ...(names ? [`exec < ${names[0]} > ${names[1]} 2> ${names[2]}`] : []),

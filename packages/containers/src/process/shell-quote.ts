@@ -1,9 +1,9 @@
-/** One word of shell text that means exactly `value`. NUL can't be passed to any program and must be refused before. */
+/** Quotes `value` as one literal shell word. Callers must reject NUL first, because it cannot be passed to a program. */
 export function shellQuote(value: string): string {
   return `'${value.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Like `shellQuote`, but a plain path stays as it is. */
+/** Like `shellQuote`, but leaves a plain path unquoted. */
 export function shellWord(text: string): string {
   return /^[\w/.-]+$/.test(text) ? text : shellQuote(text);
 }

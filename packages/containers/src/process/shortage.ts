@@ -1,10 +1,10 @@
 const shortages: ReadonlySet<string | undefined> = new Set(["EMFILE", "ENFILE", "ENOMEM", "EIO"]);
 
 /**
- * For those who read a missing file as an answer ("it has ended", "there is no such cgroup"): an agent that is short of descriptors or
- * memory has no answer.
- * @throws the error, when that is what it says
+ * For callers that interpret a failed read as "the process has exited" or "the cgroup does not exist". That conclusion is wrong
+ * if the agent has run out of file descriptors or memory.
+ * @throws `error` if it indicates a resource shortage or an I/O error
  */
-export function throwShortage(error: unknown): void {
+export function rethrowIfExhausted(error: unknown): void {
   if (shortages.has((error as NodeJS.ErrnoException).code)) throw error;
 }

@@ -15,6 +15,6 @@ test("a program is found in the first directory in which it is an executable fil
   expect(findProgram("flock", path)).toBeUndefined();
 });
 
-test("the agent's PATH follows the usual directories, without its relative entries", () => {
+test("appends the absolute entries of the agent's PATH to the standard directories", () => {
   expect(systemPath(".:/opt/tools::bin:/bin")).toBe(`${defaultPath}:/opt/tools`);
 });

@@ -1,9 +1,11 @@
-/** Finds the machine's own programs, which distributions keep in different directories. A task's PATH never chooses them. */
+/** Finds system programs, which distributions install in different directories. A task's PATH is never used for this. */
 import { accessSync, constants, statSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
 import { defaultPath } from "@mesolite/base";
 
-/** The usual directories, and then those of the agent's own PATH. Relative entries are left out: scripts run in sandboxes. */
+/**
+ * Returns the standard directories followed by the agent's PATH. Relative entries are omitted, because scripts run in sandboxes.
+ */
 export function systemPath(agentPath = process.env["PATH"] ?? ""): string {
   return [...new Set([...defaultPath.split(":"), ...agentPath.split(":").filter((directory) => isAbsolute(directory))])].join(
     ":",
@@ -20,7 +22,10 @@ export function findProgram(name: string, path = systemPath()): string | undefin
 
 const found = new Map<string, string>();
 
-/** The absolute path of a program. For one that is not installed it is the usual path, so that running it fails with a message that names it. */
+/**
+ * Returns the absolute path of a program. If it is not installed, returns the usual path, so that running it fails with a message
+ * that names it.
+ */
 export function systemProgram(name: string): string {
   const path = found.get(name) ?? findProgram(name);
   if (path === undefined) return `/usr/bin/${name}`;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { taskUser } from "./system-user.ts";
 
-test.each(["", "no such", "root:x"])("%j is no user, and never half of one", async (name) => {
+test.each(["", "no such", "root:x"])("rejects the invalid user name %j", async (name) => {
   expect(await taskUser(name, true)).toEqual({
     ok: false,
     error: `cannot run as user "${name}": "${name}" is not a valid user name`,
@@ -14,6 +14,6 @@ test.each([
   ["4294967296", "must not exceed"],
   ["54321:0", "not a member of this machine's group 0"],
   [`54321:${2 ** 30}`, "not a member"],
-])("the numeric user %s is refused", async (name, reason) => {
+])("rejects the numeric user %s", async (name, reason) => {
   expect(await taskUser(name, true)).toMatchObject({ ok: false, error: expect.stringContaining(reason) });
 });

@@ -1,12 +1,13 @@
 /**
- * Numeric ids of a system user. Read from /etc first; `id` is asked for users that only a directory service knows.
+ * The numeric ids of a system user. They are read from /etc, with a fallback to `id` for users that only a directory service
+ * knows.
  */
 import { execFile } from "node:child_process";
 import { readFileSync, statSync } from "node:fs";
 import { promisify } from "node:util";
 import { err, ok, type Result } from "@mesolite/base";
 import { isAccessGroup } from "../sandbox/access-group.ts";
-import { throwShortage } from "./shortage.ts";
+import { rethrowIfExhausted } from "./shortage.ts";
 
 export interface SystemUser {
   readonly name: string;
@@ -17,9 +18,9 @@ export interface SystemUser {
 }
 
 /**
- * The user that a task's processes switch to.
- * @param switchUser whether `--switch_user` is on and this process may switch
- * @returns undefined: the agent's own
+ * Returns the user that a task's processes switch to.
+ * @param switchUser whether `--switch_user` is set and this process is allowed to switch users
+ * @returns undefined for the agent's own user
  */
 export async function taskUser(name: string | undefined, switchUser: boolean): Promise<Result<SystemUser | undefined>> {
   if (name === undefined || !switchUser) return ok(undefined);
@@ -34,8 +35,8 @@ export function sandboxUser(name: string | undefined, switchUser: boolean): Prom
 }
 
 /**
- * The user of a Docker container, for the engine. A name means what it means on this machine, because an image could give it any id. Numbers, and
- * names that this machine does not know, are returned unchanged.
+ * Returns the user to pass to the Docker Engine. A name is resolved on the host, because an image could map it to any id.
+ * Numbers, and names unknown to the host, are returned unchanged.
  */
 export async function engineUser(name: string | undefined): Promise<string | undefined> {
   if (name === undefined || numericUser.test(name)) return name;
@@ -43,8 +44,8 @@ export async function engineUser(name: string | undefined): Promise<string | und
   return found.ok ? `${found.value.uid}:${found.value.gid}` : name;
 }
 
-/** What a task should be told that names another user than that of an agent which is not root, and so can't switch. */
-export async function staysNote(name: string | undefined): Promise<string | undefined> {
+/** Returns a notice for a task that requested another user, if the agent is not root and therefore cannot switch. */
+export async function cannotSwitchNote(name: string | undefined): Promise<string | undefined> {
   const uid = process.getuid?.();
   if (name === undefined || uid === undefined || uid === 0 || name === String(uid)) return undefined;
   const found = await findSystemUser(name);
@@ -54,9 +55,9 @@ export async function staysNote(name: string | undefined): Promise<string | unde
 }
 
 async function findSystemUser(name: string): Promise<Result<SystemUser>> {
-  const passwd = readLines("/etc/passwd").find((fields) => fields[0] === name && name !== ""); // Such a line is an empty one.
+  const passwd = readLines("/etc/passwd").find((fields) => fields[0] === name && name !== ""); // An empty name would match a blank line.
   if (passwd) return ok(userFrom(passwd));
-  return numericUser.test(name) ? findNumericUser(name) : askId(name);
+  return numericUser.test(name) ? findNumericUser(name) : lookUpWithId(name);
 }
 
 /** `uid` or `uid:gid`. */
@@ -66,7 +67,7 @@ const maxId = 2 ** 31 - 1;
 /** Debian's `nogroup`, and the kernel's id for "no group". */
 const noGroup = 65_534;
 
-/** A number must not be a way around ACLs that forbid `root`, nor a way into a group of this machine such as `disk` or `docker`. */
+/** A numeric id must not bypass ACLs that forbid `root`, or grant membership in a host group such as `disk` or `docker`. */
 function findNumericUser(name: string): Result<SystemUser> {
   const [uid = 0, gid] = name.split(":").map(Number);
   if (uid === 0) return err('use "root" instead of user id 0');
@@ -89,14 +90,14 @@ function userFrom(passwd: readonly string[]): SystemUser {
 }
 
 interface Table {
-  /** Of the file when it was read: another one is read again. */
+  /** Identifies the version of the file that was read, so that a changed file is read again. */
   readonly version: string;
   readonly lines: readonly (readonly string[])[];
 }
 
 const tables = new Map<string, Table>();
 
-/** Every launch asks, and the files hardly ever change. */
+/** Cached, because every launch reads these files and they rarely change. */
 function readLines(file: string): Table["lines"] {
   try {
     const { ino, size, mtimeMs } = statSync(file);
@@ -109,16 +110,16 @@ function readLines(file: string): Table["lines"] {
     tables.set(file, { version, lines });
     return lines;
   } catch (error) {
-    throwShortage(error);
+    rethrowIfExhausted(error);
     return [];
   }
 }
 
-async function askId(name: string): Promise<Result<SystemUser>> {
+async function lookUpWithId(name: string): Promise<Result<SystemUser>> {
   if (!/^[A-Za-z0-9_][A-Za-z0-9_.@-]*\$?$/.test(name)) return err(`"${name}" is not a valid user name`);
   try {
-    const ask = async (flag: string) => (await promisify(execFile)("id", [flag, name], { timeout: 10_000 })).stdout.trim();
-    const [uid, gid, groups] = await Promise.all([ask("-u"), ask("-g"), ask("-G")]);
+    const query = async (flag: string) => (await promisify(execFile)("id", [flag, name], { timeout: 10_000 })).stdout.trim();
+    const [uid, gid, groups] = await Promise.all([query("-u"), query("-g"), query("-G")]);
     return ok({ name, uid: Number(uid), gid: Number(gid), groups: groups.split(" ").map(Number) });
   } catch {
     return err(`this machine has no user "${name}"; create it, or give a numeric user id`);

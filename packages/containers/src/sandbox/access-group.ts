@@ -1,6 +1,7 @@
 /**
- * Lets containers of different users use one directory that is closed to all other users. The directory gets a group id of its own, and the
- * containers get that id as a supplementary group. The id is stored only as the directory's group, so it survives restarts of the agent.
+ * Lets containers of different users share a directory that is closed to all other users. The directory gets its own group id,
+ * and the containers get that id as a supplementary group. The id is stored only as the directory's group, so it survives agent
+ * restarts.
  */
 import { randomInt } from "node:crypto";
 import { chmodSync, chownSync, statSync } from "node:fs";
@@ -22,14 +23,14 @@ export function shareDirectory(directory: string, modeBits: number): number {
   try {
     if (!isAccessGroup(before.gid)) chownSync(directory, -1, randomInt(accessGroups.first, accessGroups.end));
   } catch (error) {
-    // The agent is not root, or its user namespace lacks these ids. The directory's present group is used instead.
+    // The agent is not root, or its user namespace lacks these ids. The directory's current group is used instead.
     if (!["EPERM", "EINVAL"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
   }
   changeMode(directory, (mode) => mode | modeBits);
   return statSync(directory).gid;
 }
 
-/** An agent that is not root cannot change a directory that a Docker container has taken over. That mode stays as it is. */
+/** Leaves the mode unchanged if the agent is not root and a Docker container has taken ownership of the directory. */
 export function changeMode(directory: string, change: (mode: number) => number): void {
   const { mode, uid } = statSync(directory);
   const wanted = change(mode & 0o7777);

@@ -2,8 +2,8 @@ import { closeSync, constants, fstatSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
 
 /**
- * Adds a line of the agent's own to a sandbox's stderr, if that file exists. Best effort: the disk may be full, and the sandbox belongs to
- * the task, so anything but a regular file is left alone.
+ * Appends a line from the agent to a sandbox's stderr, if that file exists. Best effort, because the disk may be full. The task
+ * controls the sandbox, so only a regular file is written to.
  */
 export function addLine(sandboxDir: string, line: string): void {
   let fd: number | undefined;
@@ -13,7 +13,7 @@ export function addLine(sandboxDir: string, line: string): void {
       constants.O_WRONLY | constants.O_APPEND | constants.O_NOFOLLOW | constants.O_NONBLOCK,
     );
     const stat = fstatSync(fd);
-    // With a second name it may be a file of somebody else's.
+    // With a second hard link, it could be another user's file.
     if (stat.isFile() && stat.nlink === 1) writeSync(fd, `${line}\n`);
   } catch {
     // The line is lost.

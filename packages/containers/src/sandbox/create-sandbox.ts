@@ -1,4 +1,4 @@
-/** The directory a task runs in, and its two log files. */
+/** A task's working directory and its two log files. */
 import { chmodSync, chownSync, closeSync, constants, fchownSync, mkdirSync, openSync } from "node:fs";
 import { mkdir, open } from "node:fs/promises";
 import { dirname, isAbsolute, join, normalize } from "node:path";
@@ -12,20 +12,20 @@ export interface Sandbox {
   readonly stderr: string;
 }
 
-/** Others may enter but not list, as in Mesos: a sandbox may hold credentials. */
+/** As in Mesos, other users have no access, because a sandbox may contain credentials. */
 const sandboxMode = 0o750;
 
 /** Creates the directory, owned by `user`, and its parents. An existing sandbox is kept. */
 export async function createSandbox(directory: string, user: SystemUser | undefined): Promise<Sandbox> {
   await makeDirectories(directory);
-  // Microseconds of the kernel's, where a promise takes as long as the other directories together.
+  // These calls take microseconds. Their async versions would take as long as creating all the directories.
   chmodSync(directory, sandboxMode);
   if (user) chownSync(directory, user.uid, user.gid);
   await linkLatest(directory);
   return { directory, stdout: join(directory, "stdout"), stderr: join(directory, "stderr") };
 }
 
-/** A new executor lacks just these three. `recursive` would try the innermost first and come back to it. */
+/** A new executor needs exactly these three directories. `recursive` would try the innermost first, fail, and backtrack. */
 async function makeDirectories(sandbox: string): Promise<void> {
   const runs = dirname(sandbox);
   try {
@@ -39,7 +39,10 @@ async function makeDirectories(sandbox: string): Promise<void> {
   }
 }
 
-/** Creates the log files, owned by `user`, unless they exist. @throws ELOOP when one is a link: what is written there would land elsewhere. */
+/**
+ * Creates the log files, owned by `user`, unless they exist.
+ * @throws ELOOP if one is a symlink, which would redirect the output
+ */
 export async function openLogs(sandbox: Sandbox, user: SystemUser | undefined): Promise<void> {
   const flags = constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NOFOLLOW | constants.O_NONBLOCK;
   for (const path of [sandbox.stdout, sandbox.stderr]) {
@@ -51,12 +54,12 @@ export async function openLogs(sandbox: Sandbox, user: SystemUser | undefined): 
         closeSync(fd);
       }
     };
-    // When creating is slow, another thread does it, and only the quick second open happens here.
+    // If file creation is slow, another thread does it, and only the fast second open blocks the event loop.
     await makeEntry(create, async () => (await open(path, flags, 0o644)).close().then(create));
   }
 }
 
-/** Where a relative path of a task lies in its sandbox; undefined for absolute paths and those that lead outside. */
+/** Resolves a task's relative path within its sandbox. Returns undefined for absolute paths and paths that escape the sandbox. */
 export function insideSandbox(directory: string, path: string): string | undefined {
   const inside = normalize(path);
   if (path === "" || path.includes("\0") || isAbsolute(path) || inside === ".." || inside.startsWith("../")) return undefined;

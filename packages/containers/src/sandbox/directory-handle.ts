@@ -13,12 +13,12 @@ export interface Owner {
 /** Linux's O_PATH, which Node does not export. It needs no read permission, and opening a FIFO or a device has no effect. */
 const pathOnly = 0o10000000;
 
-/** Opens an entry of any type. A symbolic link is opened itself. */
+/** Opens an entry of any type. For a symlink, opens the link itself. */
 export function openEntry(path: string | Buffer): Promise<FileHandle> {
   return open(path, pathOnly | constants.O_NOFOLLOW);
 }
 
-/** A path that leads to the open entry, even if it has been renamed or replaced. */
+/** Returns a path that refers to the open entry, even if it has been renamed or replaced. */
 export function pathOf({ fd }: FileHandle): string {
   return `/proc/self/fd/${fd}`;
 }
@@ -49,7 +49,7 @@ export async function makeBelow(base: string, names: readonly string[], owner: O
   );
   await withDirectory(`${base}/${name}`, async (directory) => {
     if (isNew && owner) await chown(directory, owner.uid, owner.gid);
-    if (isNew) await chmod(directory, mode); // The umask has reduced it.
+    if (isNew) await chmod(directory, mode); // mkdir applied the umask to the mode.
     await makeBelow(directory, rest, owner, mode);
   });
 }

@@ -4,10 +4,12 @@ import { rename, rm, symlink } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { makeEntry } from "./make-entry.ts";
 
-/** Mesos's layout below a work directory. */
+/** Matches the Mesos directory layout below a work directory. */
 const layout = /^(.*\/slaves)\/([^/]+)\/frameworks\/[^/]+\/executors\/[^/]+\/runs\/[^/]+$/;
 
-/** `slaves/latest` and `runs/latest`, which people and scripts follow. No task fails for want of them. */
+/**
+ * Updates the `slaves/latest` and `runs/latest` symlinks, which operators and scripts use. A failure here never fails the task.
+ */
 export async function linkLatest(sandbox: string): Promise<void> {
   const [, slaves, agentId] = layout.exec(sandbox) ?? [];
   if (slaves === undefined || agentId === undefined) return;
@@ -24,13 +26,13 @@ async function point(link: string, target: string): Promise<void> {
       () => symlinkSync(target, made),
       () => symlink(target, made),
     );
-    if (made !== link) await rename(made, link); // Replaces the old one: there is a latest at every moment.
+    if (made !== link) await rename(made, link); // Replace the old link atomically, so that `latest` always exists.
   } catch {
     if (made !== link) await rm(made, { force: true });
   }
 }
 
-/** Synchronous: it is asked for every launch, and a promise costs ten times as much. */
+/** Synchronous, because this runs for every launch and the async version costs ten times as much. */
 function targetOf(link: string): string | undefined {
   try {
     return readlinkSync(link);

@@ -1,27 +1,27 @@
 import { expect, test } from "vitest";
-import { entryMaker } from "./make-entry.ts";
+import { adaptiveMakeEntry } from "./make-entry.ts";
 
-test("what was slow is done by another thread for a second", async () => {
+test("switches to the async operation for a second after a slow sync one", async () => {
   let nowMs = 0;
-  const makeEntry = entryMaker(() => nowMs);
-  /** Where an entry is made that takes so long. */
-  const place = async (tookMs: number): Promise<string> => {
+  const makeEntry = adaptiveMakeEntry(() => nowMs);
+  /** Returns whether the sync or the async path was used for an operation of this duration. */
+  const pathTaken = async (tookMs: number): Promise<string> => {
     let found = "";
-    const elsewhere = async () => void (found = "elsewhere");
+    const createAsync = async () => void (found = "elsewhere");
     await makeEntry(() => {
       nowMs += tookMs;
       found = "at once";
-    }, elsewhere);
+    }, createAsync);
     return found;
   };
-  expect([await place(0.02), await place(8), await place(8)]).toEqual(["at once", "at once", "elsewhere"]);
+  expect([await pathTaken(0.02), await pathTaken(8), await pathTaken(8)]).toEqual(["at once", "at once", "elsewhere"]);
   nowMs += 1000;
-  expect([await place(0.02), await place(0.02)]).toEqual(["at once", "at once"]);
+  expect([await pathTaken(0.02), await pathTaken(0.02)]).toEqual(["at once", "at once"]);
 });
 
-test("a failure is told wherever it comes from", async () => {
+test("propagates the error of a failed operation", async () => {
   const fail = (): never => {
     throw new Error("no space");
   };
-  await expect(entryMaker(() => 0)(fail, async () => undefined)).rejects.toThrow("no space");
+  await expect(adaptiveMakeEntry(() => 0)(fail, async () => undefined)).rejects.toThrow("no space");
 });

@@ -1,25 +1,26 @@
-/** Files, directories and links that a launch makes, one after the other. */
+/** Creates the files, directories and symlinks of a launch, synchronously while that is fast. */
 
-/** More than any takes on a machine that is well. */
+/** Longer than any such operation takes on a healthy host. */
 const slowMs = 4;
-const restMs = 1000;
+const asyncPeriodMs = 1000;
 
-export type MakeEntry = (atOnce: () => void, elsewhere: () => Promise<unknown>) => Promise<void>;
+export type MakeEntry = (createSync: () => void, createAsync: () => Promise<unknown>) => Promise<void>;
 
 /**
- * A directory takes some 20 µs, and a promise for it a turn of the event loop, which a thousand launches at once make long. But after many were
- * removed ext4 needs 8 ms for each: then another thread makes them, and a second later it is tried again.
- * @param nowMs never goes back
+ * Creating a directory takes about 20 µs, while awaiting a promise takes an event loop turn, which is slow during a thousand
+ * concurrent launches. After many removals, however, ext4 needs 8 ms per entry. In that case the async version is used for one
+ * second before the sync version is tried again.
+ * @param nowMs a monotonic clock
  */
-export function entryMaker(nowMs: () => number): MakeEntry {
+export function adaptiveMakeEntry(nowMs: () => number): MakeEntry {
   let slowUntilMs = -Infinity;
-  return async (atOnce, elsewhere) => {
+  return async (createSync, createAsync) => {
     const startMs = nowMs();
-    if (startMs < slowUntilMs) return void (await elsewhere());
-    atOnce();
+    if (startMs < slowUntilMs) return void (await createAsync());
+    createSync();
     const endMs = nowMs();
-    if (endMs - startMs >= slowMs) slowUntilMs = endMs + restMs;
+    if (endMs - startMs >= slowMs) slowUntilMs = endMs + asyncPeriodMs;
   };
 }
 
-export const makeEntry: MakeEntry = entryMaker(() => performance.now());
+export const makeEntry: MakeEntry = adaptiveMakeEntry(() => performance.now());

@@ -20,7 +20,10 @@ function restrict(directory: string, keepsTraversal: boolean): void {
   changeMode(directory, (mode) => (mode | 0o700) & ~closed);
 }
 
-/** Closes the volumes that no other container uses. Fails if one is missing: a task must not start again on an empty directory. */
+/**
+ * Restricts access to the volumes that no other container uses. Fails if one is missing, because a task must not restart on an
+ * empty directory.
+ */
 export function closeVolumes(volumes: readonly ContainerVolume[]): Promise<Result<void>> {
   return forEachPersistent(volumes, (directory, { isPersistent, readOnly, otherUsers }) => {
     if (isPersistent && !readOnly && otherUsers === undefined) restrict(directory, false);
@@ -28,8 +31,8 @@ export function closeVolumes(volumes: readonly ContainerVolume[]): Promise<Resul
 }
 
 /**
- * Opens to a container that is not root the volumes that it will not own alone.
- * @param canOwn false: the agent cannot give any volume to the container's user
+ * Gives a non-root container access to the volumes that it will not own exclusively.
+ * @param canOwn false if the agent cannot transfer ownership of volumes to the container's user
  * @returns the supplementary groups that the container needs
  */
 export async function shareVolumes(volumes: readonly ContainerVolume[], canOwn = true): Promise<Result<readonly number[]>> {
@@ -42,8 +45,8 @@ export async function shareVolumes(volumes: readonly ContainerVolume[], canOwn =
 }
 
 /**
- * Gives the writable volumes to the container's user. Their content follows, unless containers of other users write there too, or the user is
- * root, who needs no ownership.
+ * Makes the container's user the owner of the writable volumes. Their content is included, unless containers of other users also
+ * write there, or the user is root, which needs no ownership.
  */
 export function ownVolumes(volumes: readonly ContainerVolume[], owner: Owner, signal: AbortSignal): Promise<Result<void>> {
   return forEachPersistent(volumes, async (directory, { readOnly, otherUsers }) => {
@@ -66,7 +69,7 @@ export function allowTraversal(volumes: readonly ContainerVolume[], frameworkUid
   });
 }
 
-/** The directory of the persistent volume in which this volume lies, if any. */
+/** Returns the directory of the persistent volume that contains this volume, if any. */
 export function persistentDirectory({ hostPath, isPersistent, persistentRoot }: ContainerVolume): string | undefined {
   return isPersistent ? hostPath : persistentRoot;
 }
