@@ -11,7 +11,7 @@ export { masterDigest } from "./digest.ts";
 export type { DriverBoundMessage, DriverMessage } from "./protocol/driver-messages.ts";
 export { Master } from "./master.ts";
 export { eventRecord, operatorHeartbeatMs, subscribedRecord } from "./api/event-records.ts";
-export { type Published, seenEvent } from "./snapshots/visible-event.ts";
+export { type Published, visibleEvent } from "./snapshots/visible-event.ts";
 export { recordedMaster } from "./recorded-master.ts";
 export { agentFilesRefusal, statisticsRefusal, terminalRefusal } from "./permissions/agent-proxy.ts";
 export { schedulerCallProblem } from "./protocol/validate-call.ts";

@@ -6,7 +6,7 @@ import { recoverRegistry } from "./registry/recover.ts";
 import { putMaster, putWeight } from "./registry/registry.ts";
 import { log, persist, setTimer, type Turn } from "./turn.ts";
 
-/** The first event: this master leads from now on, with what the registry says. */
+/** Handles the first event: this master becomes the leader and recovers its state from the registry. */
 export function start(turn: Turn, event: Started): void {
   const { state, allocator, nowMs } = turn;
   state.masterInfo = event.masterInfo;
@@ -16,7 +16,7 @@ export function start(turn: Turn, event: Started): void {
   state.electedAtMs = nowMs;
   recoverRegistry(state, event.recovered);
   openMigrationWindow(turn, event.recovered);
-  takeWeights(turn, event.flags.weights);
+  applyInitialWeights(turn, event.flags.weights);
   allocator.updateWeights(state.weights);
   for (const [role, config] of state.quotas) allocator.updateQuota(role, allocatorQuota(config));
   pauseForRecovery(turn);
@@ -32,8 +32,8 @@ export function start(turn: Turn, event: Started): void {
   );
 }
 
-/** The flag's weights are the first ones: stored, and from then on operators change them by the API. */
-function takeWeights(turn: Turn, given: Readonly<Record<string, number>>): void {
+/** Applies --weights only if the registry has no weights yet. After that, operators change weights through the API. */
+function applyInitialWeights(turn: Turn, given: Readonly<Record<string, number>>): void {
   const { weights } = turn.state;
   const entries = Object.entries(given);
   if (weights.size > 0) {

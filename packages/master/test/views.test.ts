@@ -3,7 +3,7 @@ import { master, RecordDecoder, type Resource } from "@mesolite/wire";
 import { describe, expect, test } from "vitest";
 import type { ClusterLine } from "../src/api/cluster-lines/cluster-lines.ts";
 import { subscribedRecord } from "../src/api/event-records.ts";
-import { seenEvent } from "../src/snapshots/visible-event.ts";
+import { visibleEvent } from "../src/snapshots/visible-event.ts";
 import type { ApiContext } from "../src/views/context.ts";
 import { bytesOf, replyOf, textOf } from "./ask.ts";
 import { clusterState, commandFramework, contextOf, requestOf } from "./cluster.ts";
@@ -51,7 +51,7 @@ function live(acls: Acls, principal: string | undefined, steps: readonly Step[])
         const { records } = new RecordDecoder().push(bytesOf(subscribedRecord(effect.cluster, "protobuf")));
         events.push(...records.map((record) => master.Event.decode(record)));
       }
-      const event = effect.kind === "publish" ? seenEvent(viewer, effect) : undefined;
+      const event = effect.kind === "publish" ? visibleEvent(viewer, effect) : undefined;
       if (event) events.push(event);
     }
   };

@@ -14,7 +14,7 @@ import {
   type MasterState,
   operatorHeartbeatMs,
   type Published,
-  seenEvent,
+  visibleEvent,
   subscribedRecord,
 } from "@mesolite/master";
 import { EventFeed, type FeedReader } from "@mesolite/net";
@@ -124,7 +124,7 @@ export class OperatorStreams {
   publish(published: Published): void {
     const frames = new Frames();
     for (const { viewer, feeds } of this.#audiences.values()) {
-      const event = seenEvent(viewer, published);
+      const event = visibleEvent(viewer, published);
       if (!event) continue;
       for (const format of formats) {
         const frame = feeds[format].readers > 0 ? frames.of(event, format) : undefined;

@@ -3,7 +3,7 @@ import { offersOnAgent } from "../accounting/offers.ts";
 import { rescindOffer } from "../offers/give-back.ts";
 import { rescindAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { putAgent, putUnreachable } from "../registry/registry.ts";
-import { type AgentOrders, ordersOf } from "../state/agent.ts";
+import { type AgentAdminState, adminStateOf } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { persist, type Turn } from "../turn.ts";
 import { syncAgent } from "./sync.ts";
@@ -12,7 +12,10 @@ import { syncAgent } from "./sync.ts";
  * Returns the operator-set state (deactivation, drain) of an agent, even a recovered or unreachable one. Undefined if the agent
  * is unknown or gone.
  */
-export function adminStateFor({ agents, recoveredAgents, unreachableAgents }: MasterState, id: string): AgentOrders | undefined {
+export function adminStateFor(
+  { agents, recoveredAgents, unreachableAgents }: MasterState,
+  id: string,
+): AgentAdminState | undefined {
   return agents.get(id) ?? recoveredAgents.get(id) ?? unreachableAgents.get(id);
 }
 
@@ -20,22 +23,22 @@ export function adminStateFor({ agents, recoveredAgents, unreachableAgents }: Ma
  * Stores an agent's operator-set state. Deactivation rescinds the agent's offers. The remainder of an ACCEPT in progress is
  * rescinded only for a drain, because a task launched after the kills would never be stopped.
  */
-export function setAdminState(turn: Turn, id: string, given: AgentOrders): void {
-  const orders = ordersOf(given); // Also clears the drain if `given` has none.
+export function setAdminState(turn: Turn, id: string, given: AgentAdminState): void {
+  const adminState = adminStateOf(given); // Also clears the drain if `given` has none.
   const { agents, recoveredAgents, unreachableAgents } = turn.state;
   const [agent, recovered, unreachable] = [agents.get(id), recoveredAgents.get(id), unreachableAgents.get(id)];
   if (agent) {
-    persist(turn, putAgent({ id, info: agent.info, ...orders }));
-    patchAgent(turn, id, orders);
+    persist(turn, putAgent({ id, info: agent.info, ...adminState }));
+    patchAgent(turn, id, adminState);
     syncAgent(turn, id);
-    if (!orders.deactivated) return;
+    if (!adminState.deactivated) return;
     rescindAgentInverseOffers(turn, id);
-    for (const offer of offersOnAgent(turn, id)) if (!offer.accepted || orders.drain) rescindOffer(turn, offer);
+    for (const offer of offersOnAgent(turn, id)) if (!offer.accepted || adminState.drain) rescindOffer(turn, offer);
   } else if (recovered) {
-    persist(turn, putAgent({ ...recovered, ...orders }));
-    recoveredAgents.set(id, { ...recovered, ...orders });
+    persist(turn, putAgent({ ...recovered, ...adminState }));
+    recoveredAgents.set(id, { ...recovered, ...adminState });
   } else if (unreachable) {
-    persist(turn, putUnreachable({ ...unreachable, ...orders }));
-    unreachableAgents.set(id, { ...unreachable, ...orders });
+    persist(turn, putUnreachable({ ...unreachable, ...adminState }));
+    unreachableAgents.set(id, { ...unreachable, ...adminState });
   }
 }

@@ -4,7 +4,7 @@ import { resumeWhenRecovered } from "../offers/allocator-recovery.ts";
 import { rescindOffer } from "../offers/give-back.ts";
 import { rescindAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { erase, keys, putUnreachable } from "../registry/registry.ts";
-import { type AgentOrders, ordersOf } from "../state/agent.ts";
+import { type AgentAdminState, adminStateOf } from "../state/agent.ts";
 import { count, log, persist, setTimer, type Turn } from "../turn.ts";
 import { removeAgent, notifyAgentLost } from "./remove.ts";
 import { syncAgent } from "./sync.ts";
@@ -48,8 +48,8 @@ export function markRecoveredUnreachable(turn: Turn, agentId: string): void {
   notifyAgentLost(turn, agentId);
 }
 
-function recordUnreachable(turn: Turn, id: string, orders: AgentOrders): void {
-  const unreachable = { id, unreachableSinceMs: turn.nowMs, ...ordersOf(orders) };
+function recordUnreachable(turn: Turn, id: string, adminState: AgentAdminState): void {
+  const unreachable = { id, unreachableSinceMs: turn.nowMs, ...adminStateOf(adminState) };
   turn.state.unreachableAgents.set(id, unreachable);
   persist(turn, erase(keys.agent(id)), putUnreachable(unreachable));
 }

@@ -26,10 +26,10 @@ export function beginAuthentication(turn: Turn, from: string, pid: string): void
   count(turn, "messages_authenticate");
   const { state } = turn;
   const timeoutMs = state.flags.authenticationTimeoutMs;
-  if (timeoutMs === undefined) return refuse(turn, from, "No authenticator loaded");
+  if (timeoutMs === undefined) return reject(turn, from, "No authenticator loaded");
   const client = parsePid(pid);
   if (client === undefined || client.ip !== parsePid(from)?.ip)
-    return refuse(turn, from, "The pid to authenticate is not on the sender's host");
+    return reject(turn, from, "The pid to authenticate is not on the sender's host");
   state.authenticated.delete(pid);
   drop(turn, pid);
   for (const oldest of state.authenticating.keys()) {
@@ -42,7 +42,7 @@ export function beginAuthentication(turn: Turn, from: string, pid: string): void
   setTimer(turn, timeoutMs, { kind: "authenticationTimedOut", pid });
 }
 
-function refuse(turn: Turn, from: string, error: string): void {
+function reject(turn: Turn, from: string, error: string): void {
   logPeer(turn, from, `Cannot authenticate ${from}: ${error}`);
   send(turn, from, { name: "mesos.internal.AuthenticationErrorMessage", body: { error } });
 }

@@ -6,7 +6,7 @@ import { type AgentRecord, isActive } from "../state/agent.ts";
 import { sliceOf } from "../state/flags.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { JobOf } from "../state/job.ts";
-import type { InverseAsk } from "../state/machine.ts";
+import type { InverseOfferState } from "../state/machine.ts";
 import { timeInfo } from "../state/task-status.ts";
 import { log, type Turn } from "../turn.ts";
 import { urlOf } from "./create-offers.ts";
@@ -159,7 +159,7 @@ function rescind(turn: Turn, { id, framework_id }: InverseOffer): void {
   if (framework) sendEvent(turn, framework, { type: "RESCIND_INVERSE_OFFER", rescind_inverse_offer: { inverse_offer_id: id } });
 }
 
-function setInverseOfferState({ state }: Turn, agentId: string, frameworkId: string, entry: InverseAsk): void {
+function setInverseOfferState({ state }: Turn, agentId: string, frameworkId: string, entry: InverseOfferState): void {
   const byFramework = state.inverseAsks.get(agentId);
   if (byFramework) byFramework.set(frameworkId, entry);
   else state.inverseAsks.set(agentId, new Map([[frameworkId, entry]]));

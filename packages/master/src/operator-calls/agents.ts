@@ -10,18 +10,18 @@ export const unknownAgent: OperatorResponse = { status: 400, sentence: "Unknown 
 
 /** DEACTIVATE_AGENT: stops offering the agent's resources. Its tasks keep running. */
 export function deactivateAgent(turn: Turn, { agent_id: { value: id } }: master.Call_DeactivateAgent): OperatorResponse {
-  const orders = adminStateFor(turn.state, id);
-  if (!orders) return unknownAgent;
-  setAdminState(turn, id, { deactivated: true, drain: orders.drain });
+  const adminState = adminStateFor(turn.state, id);
+  if (!adminState) return unknownAgent;
+  setAdminState(turn, id, { deactivated: true, drain: adminState.drain });
   log(turn, "info", `Agent ${id} deactivated by an operator`);
   return { status: 200 };
 }
 
 /** REACTIVATE_AGENT: offers the agent's resources again and clears a completed drain. */
 export function reactivateAgent(turn: Turn, { agent_id: { value: id } }: master.Call_ReactivateAgent): OperatorResponse {
-  const orders = adminStateFor(turn.state, id);
-  if (!orders?.deactivated) return { status: 400, sentence: "Agent is not deactivated" };
-  if (orders.drain?.state === "DRAINING") return { status: 400, sentence: "Agent is still in the DRAINING state" };
+  const adminState = adminStateFor(turn.state, id);
+  if (!adminState?.deactivated) return { status: 400, sentence: "Agent is not deactivated" };
+  if (adminState.drain?.state === "DRAINING") return { status: 400, sentence: "Agent is still in the DRAINING state" };
   setAdminState(turn, id, { deactivated: false });
   log(turn, "info", `Agent ${id} reactivated by an operator`);
   return { status: 200 };

@@ -1,6 +1,6 @@
 import { type HttpReply, lackedRightsHeader } from "@mesolite/http-api";
 import { AgentInfo, master, Task } from "@mesolite/wire";
-import { agentInfoText, agentMessage, agentText, seenAgent, seenInfo } from "../snapshots/agent-message.ts";
+import { agentInfoText, agentMessage, agentText, visibleAgent, visibleAgentInfo } from "../snapshots/agent-message.ts";
 import { type ClusterSnapshot, type FrameworkSnapshot, snapshotCluster } from "../snapshots/cluster-snapshot.ts";
 import { frameworkMessage } from "../snapshots/framework-message.ts";
 import { type AgentRecord, type ExecutorRecord, type TaskRecord, toTask } from "../state/index.ts";
@@ -81,13 +81,13 @@ function frameworksListing(cluster: ClusterSnapshot): Listing {
 }
 
 function agentsListing({ viewer, agents, recoveredAgents }: ClusterSnapshot): Listing {
-  const toMessage = (agent: AgentRecord): master.Response_GetAgents_Agent => seenAgent(viewer, agentMessage(agent));
+  const toMessage = (agent: AgentRecord): master.Response_GetAgents_Agent => visibleAgent(viewer, agentMessage(agent));
   const members = [
     records(Response_GetAgents, "agents", agents, Response_GetAgents_Agent, toMessage, {
       toText: agentText,
       batch: 25, // Each agent takes about 50 µs.
     }),
-    records(Response_GetAgents, "recovered_agents", recoveredAgents, AgentInfo, ({ info }) => seenInfo(viewer, info), {
+    records(Response_GetAgents, "recovered_agents", recoveredAgents, AgentInfo, ({ info }) => visibleAgentInfo(viewer, info), {
       toText: agentInfoText,
     }),
   ];

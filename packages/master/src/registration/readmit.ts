@@ -7,7 +7,7 @@ import { cancelRemoval } from "../agents/removal-rate.ts";
 import { publishAgentAdded, publishTaskUpdated } from "../outbox/operator-events.ts";
 import { sendStatus } from "../outbox/scheduler-events.ts";
 import { erase, keys } from "../registry/registry.ts";
-import { ordersOf } from "../state/agent.ts";
+import { adminStateOf } from "../state/agent.ts";
 import { completedKey } from "../state/framework-tasks.ts";
 import { lastKnown, statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
@@ -32,7 +32,7 @@ export function readmitAgent(
   replaceAgentAt(turn, pid, id);
   const recovered = state.recoveredAgents.get(id);
   const unreachable = state.unreachableAgents.get(id);
-  const orders = ordersOf(recovered ?? unreachable ?? { deactivated: false });
+  const adminState = adminStateOf(recovered ?? unreachable ?? { deactivated: false });
   cancelRemoval(turn, id);
   state.recoveredAgents.delete(id);
   state.unreachableAgents.delete(id);
@@ -44,7 +44,7 @@ export function readmitAgent(
     (task) => killAgain(turn, task, state.tasks.get(task.frameworkId)?.unreachable.get(task.id)) ?? [],
   );
   const executors = reportedExecutors(turn, id, message);
-  const since = { registeredAtMs: turn.nowMs, reregisteredAtMs: turn.nowMs, ...orders };
+  const since = { registeredAtMs: turn.nowMs, reregisteredAtMs: turn.nowMs, ...adminState };
   admitAgent(turn, pid, id, description, since, usedBy(tasks, executors), recovered);
   for (const executor of executors) addExecutor(turn, executor);
   addTasks(turn, id, tasks);

@@ -10,7 +10,7 @@ import { rejectUnauthenticatedAgent } from "../authentication/admission.ts";
 import { resumeWhenRecovered } from "../offers/allocator-recovery.ts";
 import { publishAgentAdded } from "../outbox/operator-events.ts";
 import { erase, keys, putAgent, sameInfo } from "../registry/registry.ts";
-import { type AgentOrders, type AgentRecord, ordersOf, type RecoveredAgent } from "../state/agent.ts";
+import { type AgentAdminState, type AgentRecord, adminStateOf, type RecoveredAgent } from "../state/agent.ts";
 import { isDown, machineOf } from "../state/maintenance.ts";
 import { clearTimer, count, log, persist, send, type Turn } from "../turn.ts";
 
@@ -99,13 +99,13 @@ export function admitAgent(
   pid: string,
   id: string,
   description: AgentDescription,
-  since: Pick<AgentRecord, "registeredAtMs" | "reregisteredAtMs"> & AgentOrders,
+  since: Pick<AgentRecord, "registeredAtMs" | "reregisteredAtMs"> & AgentAdminState,
   held: ReadonlyMap<string, readonly Resource[]> = new Map(),
   stored?: RecoveredAgent,
 ): void {
   const { state, allocator, nowMs } = turn;
   const info = { ...description.info, id: { value: id } };
-  if (!stored || !sameInfo(stored.info, info)) persist(turn, putAgent({ id, info, ...ordersOf(since) }));
+  if (!stored || !sameInfo(stored.info, info)) persist(turn, putAgent({ id, info, ...adminStateOf(since) }));
   const { unavailability } = machineOf(state, { pid, info }) ?? {};
   const agent: AgentRecord = { ...description, ...since, id, pid, info, unavailability, connected: true, used: [], offered: [] };
   state.agents.set(id, agent);

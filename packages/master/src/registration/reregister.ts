@@ -14,21 +14,23 @@ import { settleMissed, recordListedOperations, withMissedOperations } from "../o
 import { parsePid } from "../protocol/pid.ts";
 import { putAgent, sameInfo } from "../registry/registry.ts";
 import { advertisedInfo } from "../state/agent-markers.ts";
-import { type AgentRecord, ordersOf } from "../state/agent.ts";
+import { type AgentRecord, adminStateOf } from "../state/agent.ts";
 import { isDown } from "../state/maintenance.ts";
 import { clearTimer, count, log, persist, send, type Turn } from "../turn.ts";
 import { readmitAgent } from "./readmit.ts";
 import { reconcileKnownAgent } from "./reconcile-known.ts";
 import { connectionOf, machineDown, shutDownAgent } from "./register.ts";
 
-/** An agent that has an id registers: after its own restart, a broken link, a partition, or the election of this master. */
+/**
+ * Handles the reregistration of an agent that has an ID, after an agent restart, a broken link, a partition or a master failover.
+ */
 export function reregisterAgent(turn: Turn, from: string, message: internal.ReregisterSlaveMessage): void {
   count(turn, "messages_reregister_slave");
   if (rejectUnauthenticatedAgent(turn, from, "re-registration")) return;
   const id = message.agent.id?.value;
   if (id === undefined) return log(turn, "warn", `Ignoring a reregistration without an agent ID from ${from}`);
   const known = turn.state.agents.get(id);
-  // What has ended since would count again, on an agent that has given it to others by now. Each attempt has a version of its own.
+  // A stale report would revive terminated tasks whose resources may have been reallocated. Each attempt has its own version.
   if (known && isStaleReport(known, message.resource_version_uuid?.value))
     return log(turn, "info", `Ignoring a stale reregistration of agent ${id}: a newer message has already arrived`);
   const problem =
@@ -54,10 +56,10 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
     sendCheckpointedResources(turn, agent, reported, described.checkpointed);
   for (const body of kills) send(turn, from, { name: "mesos.internal.KillTaskMessage", body });
   if (agent) sendDrain(turn, agent);
-  tellFrameworks(turn, from, message);
+  sendFrameworkUpdates(turn, from, message);
 }
 
-/** An agent keeps its id only at its address: tasks were launched on that machine. */
+/** An agent may keep its ID only at the same address and hostname, because its tasks were launched on that machine. */
 function moveProblem(known: AgentRecord, from: string, info: AgentInfo): string | undefined {
   const [before, now] = [parsePid(known.pid)?.ip, parsePid(from)?.ip];
   if (before !== now) return `Agent ${known.id} changed its address from ${before} to ${now}`;
@@ -66,9 +68,9 @@ function moveProblem(known: AgentRecord, from: string, info: AgentInfo): string 
 }
 
 /**
- * An agent that has reservations and volumes as it had them some operations ago has not heard of these: it is told again, for frameworks count
- * on them. One that has others knows better: this master has learned of it by a report that was overtaken. Agents that hear each operation
- * are told again by these: see `withMissedOperations`.
+ * Decides which reservations and volumes are valid. If the agent reports an earlier set from `possible`, it missed updates, and
+ * the master's set is sent again because frameworks rely on it. Any other set wins, because the master's view then came from a
+ * stale report. Agents that receive individual operations are handled by `withMissedOperations` instead.
  */
 function withMissed(known: AgentRecord, description: AgentDescription): AgentDescription {
   const { checkpointed } = known;
@@ -82,15 +84,15 @@ function withMissed(known: AgentRecord, description: AgentDescription): AgentDes
 function updateKnown(turn: Turn, from: string, known: AgentRecord, description: AgentDescription): void {
   const { state } = turn;
   const info = { ...description.info, id: { value: known.id } };
-  if (!sameInfo(known.info, info)) persist(turn, putAgent({ id: known.id, info, ...ordersOf(known) }));
+  if (!sameInfo(known.info, info)) persist(turn, putAgent({ id: known.id, info, ...adminStateOf(known) }));
   if (!resourcesEqual(known.total, description.total)) {
     for (const offer of offersOnAgent(turn, known.id)) rescindOffer(turn, offer);
   }
   if (known.pid !== from && state.agentsByPid.get(known.pid) === known.id) state.agentsByPid.delete(known.pid);
-  const { possible } = description; // Also where there is none: what was is over.
+  const { possible } = description; // Copied even if undefined, to clear the previous history.
   const resourceVersion = description.resourceVersion ?? known.resourceVersion;
-  const told = { ...description, ...(resourceVersion && { resourceVersion }), possible, info };
-  patchAgent(turn, known.id, { ...told, pid: from, connected: true, reregisteredAtMs: turn.nowMs });
+  const reportedFields = { ...description, ...(resourceVersion && { resourceVersion }), possible, info };
+  patchAgent(turn, known.id, { ...reportedFields, pid: from, connected: true, reregisteredAtMs: turn.nowMs });
   state.agentsByPid.set(from, known.id);
   const observer = state.observers.get(known.id);
   if (observer) Object.assign(observer, { waiting: false, missed: 0 });
@@ -114,8 +116,8 @@ function acknowledge(turn: Turn, to: string, id: string, reconciliations: readon
   });
 }
 
-/** What the agent may have missed about the frameworks that it has work of. */
-function tellFrameworks(turn: Turn, to: string, message: internal.ReregisterSlaveMessage): void {
+/** Sends the agent any updates or shutdowns that it may have missed for the frameworks that it runs. */
+function sendFrameworkUpdates(turn: Turn, to: string, message: internal.ReregisterSlaveMessage): void {
   const ids = new Set((message.frameworks ?? []).flatMap((info) => info.id?.value ?? []));
   for (const task of message.tasks ?? []) ids.add(task.framework_id.value);
   for (const id of ids) {

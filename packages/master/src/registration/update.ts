@@ -11,8 +11,8 @@ import { reconcileMissingOperations } from "../operations/report.ts";
 import { count, log, type Turn } from "../turn.ts";
 
 /**
- * UpdateSlaveMessage: the agent's resource version, and its oversubscribed resources, which may come and go. Resource providers
- * are not taken in yet.
+ * Handles UpdateSlaveMessage, which carries the agent's resource version and its current oversubscribed resources. Resource
+ * providers are not supported yet.
  */
 export function updateAgent(turn: Turn, message: internal.UpdateSlaveMessage): void {
   count(turn, "messages_update_slave");
@@ -28,7 +28,7 @@ export function updateAgent(turn: Turn, message: internal.UpdateSlaveMessage): v
   if (!mentions || (oversubscribed.length === 0 && revocable(agent.total).length === 0)) return;
   const excess = excessProblem([...nonRevocable(agent.total), ...oversubscribed]);
   if (excess !== undefined) return log(turn, "warn", `Ignoring an update from agent ${id}: ${excess}`);
-  // What was offered of them may be gone already.
+  // The revocable resources in outstanding offers may no longer exist.
   for (const offer of offersOnAgent(turn, id)) if (revocable(offer.resources).length > 0) rescindOffer(turn, offer);
   patchAgent(turn, id, { total: addResources(nonRevocable(agent.total), oversubscribed) });
   syncAgent(turn, id);

@@ -1,9 +1,11 @@
 /**
- * A master that starts with an empty registry may have replaced other masters, whose agents it does not know until they reregister. For
- * --agent_reregister_timeout it therefore does not report their tasks and operations as unknown, just as after a failover.
+ * A master that starts with an empty registry may have replaced other masters, whose agents it does not know until they
+ * reregister. For the duration of --agent_reregister_timeout it therefore does not report their tasks and operations as unknown,
+ * just as after a failover.
  *
- * The IDs of frameworks and agents begin with the ID of the master that issued them. Nothing that was issued since the registry was created can
- * predate it, so a new cluster never waits. The window is stored, and restarts at each election until one master has led for its whole length.
+ * The IDs of frameworks and agents begin with the ID of the master that issued them. Nothing that was issued since the registry
+ * was created can predate it, so a new cluster never waits. The window is stored, and restarts at each election until one master
+ * has led for its whole length.
  */
 import { idProblem } from "@mesolite/base";
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
@@ -12,10 +14,13 @@ import type { MasterState } from "../state/master-state.ts";
 import { persist, setTimer, type Turn } from "../turn.ts";
 import { erase, keys } from "./registry.ts";
 
-/** Elections within one window. IDs that a forgotten master issued are treated as older than the registry, which only delays responses. */
+/**
+ * The maximum number of elections tracked in one window. IDs issued by an evicted master are treated as older than the registry,
+ * which only delays responses.
+ */
 const maxMasterIds = 100;
 
-/** As many agents as the largest clusters have. For further ones, a framework is not notified and has to reconcile again by itself. */
+/** The number of agents in the largest clusters. Beyond it, a framework is not notified and has to reconcile again by itself. */
 const maxAwaited = 10_000;
 
 export function openMigrationWindow(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void {
@@ -29,8 +34,9 @@ export function openMigrationWindow(turn: Turn, recovered: ReadonlyMap<string, U
 }
 
 /**
- * Whether a task or operation that this master does not know may be on an agent of the previous masters that has yet to reregister.
- * @param agentId where the framework expects it, if the framework says so
+ * Whether a task or operation that this master does not know may be on an agent of the previous masters that has yet to
+ * reregister.
+ * @param agentId the agent on which the framework expects it, if specified
  */
 export function mayBeMigrating(state: MasterState, frameworkId: string, agentId: string | undefined): boolean {
   const { migration } = state;
@@ -45,7 +51,10 @@ export function awaitMigratingAgent({ migration }: MasterState, frameworkId: str
     migration.awaited.set(`${frameworkId}/${agentId}`, { frameworkId, agentId });
 }
 
-/** Reports the agents that never came as lost, as after a failover. That prompts frameworks to reconcile their tasks again. */
+/**
+ * Reports the agents that never reregistered as lost, as after a failover. That prompts frameworks to reconcile their tasks
+ * again.
+ */
 export function closeMigrationWindow(turn: Turn): void {
   const { state } = turn;
   for (const { frameworkId, agentId } of state.migration?.awaited.values() ?? []) {

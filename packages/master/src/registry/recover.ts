@@ -4,8 +4,8 @@ import { machineKey } from "../state/maintenance.ts";
 import type { MasterState } from "../state/master-state.ts";
 
 /**
- * Reads the registry back. A value that cannot be decoded ends the master (WireError): to go on without it would forget agents or
- * quotas that somebody relies on.
+ * Loads the registry. A value that cannot be decoded throws a WireError and stops the master, because continuing would silently
+ * lose agents or quotas.
  */
 export function recoverRegistry(state: MasterState, recovered: ReadonlyMap<string, Uint8Array>): void {
   for (const [key, value] of recovered) recoverEntry(state, key, value);
@@ -56,7 +56,7 @@ function recoverEntry(state: MasterState, key: string, value: Uint8Array): void 
       return;
     }
     default:
-      return; // Written by a later version: kept, not understood.
+      return; // An entry from a later version is ignored but stays in the store.
   }
 }
 

@@ -5,8 +5,8 @@ import type { MachineRecord } from "../state/machine.ts";
 import { timeInfo } from "../state/task-status.ts";
 import { persist, setTimer, type Turn } from "../turn.ts";
 
-// The registry: what must survive the master. One key each, so that a change writes little. Frameworks and tasks are not in it:
-// they come back with their schedulers and agents.
+// The keys of the registry, which is the state that must survive a master failover. Each entry has its own key to keep writes
+// small. Frameworks and tasks are not stored, because schedulers and agents report them again.
 
 export const keys = {
   master: "registry/master",
@@ -28,7 +28,7 @@ export function putAgent({ id, info, deactivated, drain }: RecoveredAgent): Put 
   return { key: keys.agent(id), value: registry.Registry_Agent.encode({ info, drain_info: drainInfo(drain), deactivated }) };
 }
 
-/** Whether both are the same to the registry. */
+/** Whether both infos have the same encoding in the registry. */
 export function sameInfo(left: AgentInfo, right: AgentInfo): boolean {
   return sameBytes(AgentInfo.encode(left), AgentInfo.encode(right));
 }
@@ -52,7 +52,7 @@ export function putGone({ id, goneSinceMs }: GoneAgent): Put {
   return { key: keys.gone(id), value };
 }
 
-/** Its place in the schedule is in the key. */
+/** The key encodes the machine's position in the schedule. */
 export function putMachine(machine: MachineRecord): Put {
   const { id, mode, unavailability } = machine;
   return { key: keys.machine(machine), value: registry.Registry_Machine.encode({ info: { id, mode, unavailability } }) };
@@ -70,7 +70,7 @@ export function erase(key: string): Put {
   return { key, value: undefined };
 }
 
-/** Forgets unreachable and gone agents that are older than --registry_max_agent_age or beyond --registry_max_agent_count. */
+/** Removes unreachable and gone agents that exceed --registry_max_agent_age or --registry_max_agent_count. */
 export function collectRegistryGarbage(turn: Turn): void {
   const { state, nowMs } = turn;
   const { registryMaxAgentAgeMs: maxAgeMs, registryMaxAgentCount: maxCount, registryGcIntervalMs } = state.flags;
@@ -83,7 +83,7 @@ export function collectRegistryGarbage(turn: Turn): void {
   setTimer(turn, registryGcIntervalMs, { kind: "registryGcDue" });
 }
 
-/** Ids of the old entries, and of the first ones beyond the count: the map is in order of age. */
+/** Returns the IDs of entries that are too old or exceed the count. The map must be ordered oldest first. */
 function surplus<T>(entries: ReadonlyMap<string, T>, isOld: (entry: T) => boolean, maxCount: number): string[] {
   let excess = entries.size - maxCount;
   return [...entries].filter(([, entry]) => excess-- > 0 || isOld(entry)).map(([id]) => id);

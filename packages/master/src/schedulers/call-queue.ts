@@ -5,38 +5,42 @@ import { schedulerCallProblem } from "../protocol/validate-call.ts";
 import type { AcceptQueue } from "../state/accept.ts";
 import type { JobOf } from "../state/job.ts";
 import type { Turn } from "../turn.ts";
-import { answerCall, performCall } from "./perform-call.ts";
+import { replyToCall, performCall } from "./perform-call.ts";
 
-// The way of an ACCEPT: this queue, which holds back the calls behind one that takes several steps; `acceptOffers`, which uses its offers up;
-// `applyAccept`, a slice of its operations at a time; then the operations themselves, in offer-operations/.
+// An ACCEPT passes through these stages: this queue, which defers calls behind a multi-step ACCEPT; `acceptOffers`, which
+// consumes the offers; `applyAccept`, which applies the operations in slices; and the operations themselves, in
+// accept/operations/.
 
-/** Any scheduler call but SUBSCRIBE. One that comes while an ACCEPT of its framework takes several steps waits for it: a KILL finds its task. */
+/**
+ * Handles any scheduler call other than SUBSCRIBE. A call waits for its framework's multi-step ACCEPT, so that a KILL finds its
+ * task.
+ */
 export function handleSchedulerCall(turn: Turn, event: SchedulerCalled | DriverCalled): void {
   const { call } = event;
   const invalid = schedulerCallProblem(call);
-  if (invalid !== undefined) return answerCall(turn, event, 400, `Failed to validate scheduler::Call: ${invalid}`);
+  if (invalid !== undefined) return replyToCall(turn, event, 400, `Failed to validate scheduler::Call: ${invalid}`);
   const frameworkId = call.framework_id?.value ?? "";
   const accepting = turn.state.accepting.get(frameworkId);
-  // A stranger's calls are refused at once: those that wait would hold back the framework's own.
+  // Calls from another driver are rejected immediately, because queuing them would delay the framework's own calls.
   if (!accepting || (event.kind === "driverCall" && turn.state.frameworksByPid.get(event.pid) !== frameworkId)) {
     performCall(turn, event);
-    return goOn(turn, frameworkId);
+    return scheduleNext(turn, frameworkId);
   }
   if (accepting.waiting.length < maxWaiting) accepting.waiting.push(event);
-  else answerCall(turn, event, 503, "Too many calls from this framework are queued behind a large ACCEPT call; retry later");
+  else replyToCall(turn, event, 503, "Too many calls from this framework are queued behind a large ACCEPT call; retry later");
 }
 
-/** As many as a driver lets wait for their answers; it does not count those whose clients have gone. */
+/** Matches the driver's limit on pending requests, which does not count requests whose clients have disconnected. */
 const maxWaiting = 10_000;
 
-/** The next slice of a framework's ACCEPT, or the next call that waits behind it. */
+/** Runs the next slice of a framework's ACCEPT, or the next call queued behind it. */
 export function continueAccepting(turn: Turn, { frameworkId }: JobOf<"accept">): void {
   const { accepting, frameworks } = turn.state;
   const found = accepting.get(frameworkId);
   if (!found) return;
   if (found.underWay) found.underWay = continueAccept(turn, frameworks.get(frameworkId), found.underWay);
   else performNext(turn, found);
-  goOn(turn, frameworkId);
+  scheduleNext(turn, frameworkId);
 }
 
 function performNext(turn: Turn, { waiting }: AcceptQueue): void {
@@ -44,7 +48,7 @@ function performNext(turn: Turn, { waiting }: AcceptQueue): void {
   if (next) performCall(turn, next);
 }
 
-function goOn(turn: Turn, frameworkId: string): void {
+function scheduleNext(turn: Turn, frameworkId: string): void {
   const { accepting } = turn.state;
   const found = accepting.get(frameworkId);
   if (!found) return;

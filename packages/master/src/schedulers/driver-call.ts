@@ -1,7 +1,7 @@
 import type { scheduler } from "@mesolite/wire";
 import type { CallMessage } from "../protocol/driver-messages.ts";
 
-/** The call that a message of an old driver stands for. */
+/** Converts a legacy driver message to the equivalent call. */
 export function callOf({ name, body }: CallMessage): scheduler.Call {
   const { framework_id } = body;
   switch (name) {
@@ -9,7 +9,7 @@ export function callOf({ name, body }: CallMessage): scheduler.Call {
       return { type: "TEARDOWN", framework_id };
     case "mesos.internal.LaunchTasksMessage": {
       const { offer_ids, filters, tasks = [] } = body;
-      // Without tasks it is how these drivers decline.
+      // Legacy drivers decline offers by launching no tasks.
       const operations = tasks.length === 0 ? [] : [{ type: "LAUNCH", launch: { task_infos: tasks } } as const];
       return { type: "ACCEPT", framework_id, accept: { offer_ids, operations, filters } };
     }

@@ -9,13 +9,13 @@ import type { Turn } from "../turn.ts";
 import { handleSchedulerCall } from "./call-queue.ts";
 import { callOf } from "./driver-call.ts";
 
-/** A message of a scheduler driver: the same call, from here on, as one over HTTP. */
+/** Handles a message from a scheduler driver by converting it to the same call as over HTTP. */
 export function receiveFromDriver(turn: Turn, pid: string, message: DriverMessage): void {
   switch (message.name) {
     case "mesos.scheduler.Call": {
-      const { subscribe: asked, ...call } = message.body;
-      if (call.type !== "SUBSCRIBE" || !asked) return handleSchedulerCall(turn, { kind: "driverCall", pid, call });
-      const { force = false, ...wishes } = asked;
+      const { subscribe: requested, ...call } = message.body;
+      if (call.type !== "SUBSCRIBE" || !requested) return handleSchedulerCall(turn, { kind: "driverCall", pid, call });
+      const { force = false, ...wishes } = requested;
       return register(turn, pid, wishes, force, call.framework_id?.value);
     }
     case "mesos.internal.RegisterFrameworkMessage":
@@ -31,26 +31,26 @@ export function receiveFromDriver(turn: Turn, pid: string, message: DriverMessag
   }
 }
 
-/** @param callId the framework's id as the call has it, beside its description */
+/** @param callId the call's `framework_id`, which is separate from the ID in `framework_info` */
 function register(
   turn: Turn,
   pid: string,
-  asked: scheduler.Call_Subscribe,
+  requested: scheduler.Call_Subscribe,
   force: boolean,
-  callId = asked.framework_info.id?.value,
+  callId = requested.framework_info.id?.value,
 ): void {
   const connection = { kind: "driver", pid } as const;
-  const wishes = { ...asked, framework_info: withPrincipal(turn, pid, asked.framework_info) };
+  const wishes = { ...requested, framework_info: withPrincipal(turn, pid, requested.framework_info) };
   const problem =
     schedulerCallProblem({ type: "SUBSCRIBE", framework_id: { value: callId ?? "" }, subscribe: wishes }) ??
     driverAuthenticationProblem(turn, pid, wishes.framework_info) ??
     (turn.state.agentsByPid.has(pid) ? `An agent is registered at ${pid}` : undefined);
   if (problem !== undefined) return rejectSubscription(turn, connection, wishes.framework_info, problem);
   const frameworkId = callId === "" ? undefined : callId;
-  const here = turn.state.frameworks.get(turn.state.frameworksByPid.get(pid) ?? "");
-  // A driver repeats itself until it has heard the answer.
-  if (here?.phase === "active" && frameworkId === undefined) return sendSubscribed(turn, here);
-  // A pid is one scheduler: what was registered there before has left without a word.
-  if (here && here.id !== frameworkId) driverDisconnected(turn, pid);
+  const registered = turn.state.frameworks.get(turn.state.frameworksByPid.get(pid) ?? "");
+  // A driver retries until it receives the response.
+  if (registered?.phase === "active" && frameworkId === undefined) return sendSubscribed(turn, registered);
+  // A pid identifies one scheduler, so the framework previously registered there has disconnected without notice.
+  if (registered && registered.id !== frameworkId) driverDisconnected(turn, pid);
   subscribe(turn, { connection, frameworkId, wishes, force });
 }

@@ -22,23 +22,23 @@ import { count, logPeer, reply, type Turn } from "../turn.ts";
 
 type Called = SchedulerCalled | DriverCalled;
 
-/** One call whose turn has come. Answered with one reply, where it came over HTTP; what it does follows as events. */
+/** Performs a scheduler call. An HTTP call gets exactly one reply, and its results follow as events. */
 export function performCall(turn: Turn, event: Called): void {
   const { call } = event;
   const framework = turn.state.frameworks.get(call.framework_id?.value ?? "");
-  if (!framework) return answerCall(turn, event, 400, "Framework cannot be found");
+  if (!framework) return replyToCall(turn, event, 400, "Framework cannot be found");
   const problem = callerProblem(framework, event);
-  if (problem) return answerCall(turn, event, problem[0], problem[1]);
+  if (problem) return replyToCall(turn, event, problem[0], problem[1]);
   countCall(framework, call);
   perform(turn, framework, event);
 }
 
-/** The status of a call, and what is wrong with it. A driver waits for no answer: only the log has the sentence. */
-export function answerCall(turn: Turn, event: Called, status: number, sentence?: string): void {
-  if (event.kind === "schedulerCall") return reply(turn, event.requestId, status, sentence);
-  if (sentence === undefined) return;
+/** Replies to a call with a status and an optional error message. A driver expects no reply, so its errors are only logged. */
+export function replyToCall(turn: Turn, event: Called, status: number, message?: string): void {
+  if (event.kind === "schedulerCall") return reply(turn, event.requestId, status, message);
+  if (message === undefined) return;
   const { call, pid } = event;
-  logPeer(turn, pid, `Ignoring ${call.type} from the driver at ${pid} for framework ${call.framework_id?.value}: ${sentence}`);
+  logPeer(turn, pid, `Ignoring ${call.type} from the driver at ${pid} for framework ${call.framework_id?.value}: ${message}`);
 }
 
 function callerProblem(framework: FrameworkRecord, event: Called): [status: number, sentence: string] | undefined {
@@ -79,29 +79,29 @@ function perform(turn: Turn, framework: FrameworkRecord, event: Called): void {
     case "UPDATE_FRAMEWORK":
       return update(turn, framework, event);
     case "UNKNOWN":
-    case "SUBSCRIBE": // Comes as an event of its own.
-      return answerCall(turn, event, 501, `A call of type ${type} is not supported on this connection`);
+    case "SUBSCRIBE": // Arrives as a separate event.
+      return replyToCall(turn, event, 501, `A call of type ${type} is not supported on this connection`);
     default:
-      answerCall(turn, event, 202);
+      replyToCall(turn, event, 202);
       return accepted(turn, framework, call, type);
   }
 }
 
 function update(turn: Turn, framework: FrameworkRecord, event: Called): void {
-  const asked = field(event.call.update_framework);
+  const requested = field(event.call.update_framework);
   const pid = event.kind === "driverCall" ? event.pid : "";
-  const wishes = { ...asked, framework_info: withPrincipal(turn, pid, asked.framework_info) };
+  const settings = { ...requested, framework_info: withPrincipal(turn, pid, requested.framework_info) };
   const { acls } = turn.state.flags;
-  const forbidden = permissionProblem(acls, framework.info.principal, frameworkPermissions(wishes.framework_info));
-  const problem = forbidden ?? updateFramework(turn, framework, wishes);
-  if (problem === undefined) return answerCall(turn, event, 200);
-  answerCall(turn, event, forbidden === undefined ? 400 : 403, problem);
-  if (event.kind === "driverCall") sendEvent(turn, framework, { type: "ERROR", error: { message: problem } }); // It has no other answer.
+  const forbidden = permissionProblem(acls, framework.info.principal, frameworkPermissions(settings.framework_info));
+  const problem = forbidden ?? updateFramework(turn, framework, settings);
+  if (problem === undefined) return replyToCall(turn, event, 200);
+  replyToCall(turn, event, forbidden === undefined ? 400 : 403, problem);
+  if (event.kind === "driverCall") sendEvent(turn, framework, { type: "ERROR", error: { message: problem } }); // A driver gets no other response.
 }
 
 type Accepted = Exclude<scheduler.Call_Type, "UPDATE_FRAMEWORK" | "UNKNOWN" | "SUBSCRIBE">;
 
-/** The calls that are answered before they are done. */
+/** Performs a call that has already been answered with 202. */
 function accepted(turn: Turn, framework: FrameworkRecord, call: scheduler.Call, type: Accepted): void {
   switch (type) {
     case "TEARDOWN":
@@ -126,7 +126,7 @@ function accepted(turn: Turn, framework: FrameworkRecord, call: scheduler.Call, 
     case "MESSAGE":
       return messageToExecutor(turn, framework, field(call.message));
     case "REQUEST":
-      return count(turn, "messages_resource_request"); // The allocator takes no requests; neither does the original's.
+      return count(turn, "messages_resource_request"); // The allocator ignores resource requests, as in Mesos.
     case "ACKNOWLEDGE_OPERATION_STATUS":
       return acknowledgeOperation(turn, framework, field(call.acknowledge_operation_status));
     case "RECONCILE_OPERATIONS":
@@ -142,7 +142,7 @@ function accepted(turn: Turn, framework: FrameworkRecord, call: scheduler.Call, 
   }
 }
 
-/** `schedulerCallProblem` has seen that it is there. */
+/** `schedulerCallProblem` has already checked that the field is present. */
 function field<T>(value: T | undefined): T {
   return must(value, "the call's own field");
 }

@@ -4,16 +4,16 @@ import type { FrameworkRecord } from "../state/framework.ts";
 import type { FromDriver, Limit, Throttle } from "../state/peers.ts";
 import { logPeer, send, setTimer, type Turn } from "../turn.ts";
 
-// --rate_limits: how many messages a second scheduler drivers may send, by principal. What comes faster waits. Schedulers on the v1 API are not
-// limited, as in the original.
+// Implements --rate_limits: the messages per second that scheduler drivers may send, by principal. Excess messages are queued. As
+// in Mesos, schedulers on the v1 API are not limited.
 
-/** Mesolite's own bound where the flag has no capacity: who is so far behind will not catch up. */
-const usualCapacity = 10_000;
+/** A limit specific to Mesolite, used when the flag sets no capacity. A scheduler that is this far behind will not catch up. */
+const defaultCapacity = 10_000;
 
-/** So many are handled in one step: a few milliseconds' worth. */
-const mostAtOnce = 100;
+/** The maximum number of messages handled in one step, which takes a few milliseconds. */
+const maxPerStep = 100;
 
-/** @returns true for an event that waits from now on, or is refused; false: it is to be handled at once */
+/** @returns true if the event was queued or rejected, and false if the caller should handle it now */
 export function throttle(turn: Turn, event: FromDriver): boolean {
   const { rateLimits } = turn.state.flags;
   if (rateLimits === undefined) return false;
@@ -26,24 +26,24 @@ export function throttle(turn: Turn, event: FromDriver): boolean {
     spend(turn, throttled);
     return false;
   }
-  if (event.kind === "messageReceived" && throttled.waiting.length >= limit.capacity) refuse(turn, event, limit);
+  if (event.kind === "messageReceived" && throttled.waiting.length >= limit.capacity) reject(turn, event, limit);
   else if (throttled.waiting.push(event) === 1) wake(turn, throttled);
   return true;
 }
 
-/** The events whose turn has come. */
+/** Dequeues the events that the rate limit now allows. */
 export function takeThrottled(turn: Turn, key: string): readonly FromDriver[] {
   const throttled = turn.state.throttles.get(key);
   if (!throttled) return [];
   let count = 0;
-  for (; count < Math.min(mostAtOnce, throttled.waiting.length) && throttled.freeAtMs <= turn.nowMs; count++)
+  for (; count < Math.min(maxPerStep, throttled.waiting.length) && throttled.freeAtMs <= turn.nowMs; count++)
     spend(turn, throttled);
   const due = throttled.waiting.splice(0, count);
   if (throttled.waiting.length > 0) wake(turn, throttled);
   return due;
 }
 
-/** The limit that holds for a framework's driver, with what waits under it; undefined when none does. */
+/** Returns the throttle that applies to a framework's driver, if any. */
 export function throttleOfFramework(
   throttles: ReadonlyMap<string, Throttle>,
   rateLimits: RateLimits,
@@ -53,11 +53,11 @@ export function throttleOfFramework(
   return limit && throttles.get(keyOf(limit));
 }
 
-/** One who is named without a number has no limit. */
+/** A principal that is listed without `qps` is unlimited. */
 function limitOf(rateLimits: RateLimits, { info: { principal } }: FrameworkRecord): Limit | undefined {
-  const { limits = [], aggregate_default_qps, aggregate_default_capacity = usualCapacity } = rateLimits;
+  const { limits = [], aggregate_default_qps, aggregate_default_capacity = defaultCapacity } = rateLimits;
   const own = limits.find((limit) => limit.principal === principal);
-  if (own) return own.qps === undefined ? undefined : { ...own, perSecond: own.qps, capacity: own.capacity ?? usualCapacity };
+  if (own) return own.qps === undefined ? undefined : { ...own, perSecond: own.qps, capacity: own.capacity ?? defaultCapacity };
   if (aggregate_default_qps === undefined) return undefined;
   return { perSecond: aggregate_default_qps, capacity: aggregate_default_capacity };
 }
@@ -75,7 +75,7 @@ function throttleOf({ state }: Turn, limit: Limit): Throttle {
   return fresh;
 }
 
-/** Time comes in whole milliseconds: several messages may share one. */
+/** The clock has millisecond resolution, so several messages may share one millisecond. */
 function spend({ nowMs }: Turn, throttled: Throttle): void {
   throttled.freeAtMs = Math.max(throttled.freeAtMs, nowMs - 1) + 1_000 / throttled.limit.perSecond;
 }
@@ -84,8 +84,8 @@ function wake(turn: Turn, { limit, freeAtMs }: Throttle): void {
   setTimer(turn, Math.max(0, Math.ceil(freeAtMs - turn.nowMs)), { kind: "throttleDue", key: keyOf(limit) });
 }
 
-/** On this the driver aborts. */
-function refuse(turn: Turn, { from, message: { name } }: MessageReceived, { capacity }: Limit): void {
+/** The driver aborts when it receives this error. */
+function reject(turn: Turn, { from, message: { name } }: MessageReceived, { capacity }: Limit): void {
   const message = `Message ${name} dropped: capacity(${capacity}) exceeded`;
   logPeer(turn, from, `${message} by ${from} (--rate_limits)`);
   send(turn, from, { name: "mesos.internal.FrameworkErrorMessage", body: { message } });

@@ -7,7 +7,7 @@ import { timeInfo } from "../state/task-status.ts";
 
 type Agent = master.Response_GetAgents_Agent;
 
-/** An agent as GET_AGENTS shows it. */
+/** Converts an agent to its GET_AGENTS format. */
 export function agentMessage(agent: AgentRecord): Agent {
   return {
     agent_info: agent.info,
@@ -26,33 +26,33 @@ export function agentMessage(agent: AgentRecord): Agent {
   };
 }
 
-/** An agent without what is reserved for, or allocated to, roles that somebody may not see. */
-export function seenAgent(viewer: Viewer, agent: Agent): Agent {
+/** Removes the resources reserved for or allocated to roles that the viewer may not see. */
+export function visibleAgent(viewer: Viewer, agent: Agent): Agent {
   if (viewer.seesAll) return agent;
   return {
     ...agent,
-    agent_info: seenInfo(viewer, agent.agent_info),
+    agent_info: visibleAgentInfo(viewer, agent.agent_info),
     total_resources: seenResources(viewer, agent.total_resources),
     allocated_resources: seenResources(viewer, agent.allocated_resources),
     offered_resources: seenResources(viewer, agent.offered_resources),
   };
 }
 
-/** The same of what an agent says of itself. */
-export function seenInfo(viewer: Viewer, info: AgentInfo): AgentInfo {
+/** Applies the same filter to an `AgentInfo`. */
+export function visibleAgentInfo(viewer: Viewer, info: AgentInfo): AgentInfo {
   return viewer.seesAll ? info : { ...info, resources: seenResources(viewer, info.resources) };
 }
 
 /**
- * An agent's info as JSON inside the master's answers. These show `checkpoint`, which events to frameworks keep to the binary
- * form, so the codec leaves it out.
+ * Serializes an `AgentInfo` for the master's JSON responses, which include `checkpoint`. The codec omits that field from JSON
+ * because scheduler events carry it only in protobuf.
  */
 export function agentInfoText(info: AgentInfo): string {
   const text = AgentInfo.toJsonText(info);
   return info.checkpoint === undefined ? text : `${text.slice(0, -1)},"checkpoint":${info.checkpoint}}`;
 }
 
-/** JSON of {@link agentMessage}, its info as {@link agentInfoText} has it. */
+/** Serializes {@link agentMessage} as JSON, using {@link agentInfoText} for the info. */
 export function agentText(agent: Agent): string {
   const text = master.Response_GetAgents_Agent.toJsonText(agent);
   const plain = `{"agent_info":${AgentInfo.toJsonText(agent.agent_info)}`;

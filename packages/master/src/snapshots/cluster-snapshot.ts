@@ -11,10 +11,10 @@ import type {
   TaskRecord,
 } from "../state/index.ts";
 
-/** One framework with all that belongs to it, as references to immutable records: may be read after the state has moved on. */
+/** A framework and everything that belongs to it. It references immutable records, so it stays valid after the state changes. */
 export interface FrameworkSnapshot {
   readonly framework: FrameworkRecord;
-  /** Undefined while it is not completed. */
+  /** Undefined unless the framework is completed. */
   readonly unregisteredAtMs: number | undefined;
   readonly active: readonly TaskRecord[];
   readonly unreachable: readonly TaskRecord[];
@@ -25,7 +25,10 @@ export interface FrameworkSnapshot {
 }
 
 export interface ClusterSnapshot {
-  /** Who looks: frameworks, tasks and executors that he may not see are not in here. What roles have of an agent is left out when it is shown. */
+  /**
+   * The snapshot omits frameworks, tasks and executors that this viewer may not see. Agent resources are filtered by role later,
+   * during serialization.
+   */
   readonly viewer: Viewer;
   readonly agents: readonly AgentRecord[];
   readonly recoveredAgents: readonly RecoveredAgent[];
@@ -34,7 +37,7 @@ export interface ClusterSnapshot {
   readonly completedFrameworks: readonly FrameworkSnapshot[];
 }
 
-/** What somebody may see of the cluster at this moment. Copies references only: some 2 ms for 200,000 tasks. */
+/** Takes a snapshot of what the viewer may see. It copies only references, which takes about 2 ms for 200,000 tasks. */
 export function snapshotCluster(state: MasterState, viewer: Viewer): ClusterSnapshot {
   return {
     viewer,
@@ -44,7 +47,7 @@ export function snapshotCluster(state: MasterState, viewer: Viewer): ClusterSnap
   };
 }
 
-/** Frameworks only; `wanted` picks by id. */
+/** Takes a snapshot of the frameworks whose ID passes `wanted`. */
 export function snapshotFrameworks(
   state: MasterState,
   viewer: Viewer,
@@ -89,7 +92,7 @@ function snapshotFramework(
   };
 }
 
-/** The state keeps executors by agent; readers want them by framework. */
+/** Regroups executors by framework; the state indexes them by agent. */
 function executorsByFramework(state: MasterState): Map<string, ExecutorRecord[]> {
   const byFramework = new Map<string, ExecutorRecord[]>();
   for (const ofAgent of state.executors.values()) {

@@ -5,13 +5,13 @@ import { timeInfo } from "../state/task-status.ts";
 import type { FrameworkSnapshot } from "./cluster-snapshot.ts";
 import { sumHeld } from "./sum-held.ts";
 
-/** A framework as GET_FRAMEWORKS shows it. */
+/** Converts a framework to its GET_FRAMEWORKS format. */
 export function frameworkMessage(snapshot: FrameworkSnapshot): master.Response_GetFrameworks_Framework {
   const { framework, unregisteredAtMs, offers, inverseOffers } = snapshot;
-  const ended = unregisteredAtMs !== undefined;
+  const isCompleted = unregisteredAtMs !== undefined;
   return {
-    ...description(framework, ended),
-    unregistered_time: ended ? timeInfo(unregisteredAtMs) : undefined,
+    ...description(framework, isCompleted),
+    unregistered_time: isCompleted ? timeInfo(unregisteredAtMs) : undefined,
     offers: offers.map((offer) => offer.offer),
     inverse_offers: inverseOffers,
     allocated_resources: toEndpoint(sumHeld(heldResources(snapshot))),
@@ -20,17 +20,17 @@ export function frameworkMessage(snapshot: FrameworkSnapshot): master.Response_G
   };
 }
 
-/** A framework as events tell of it: without its resources, offers and constraints. */
+/** Converts a framework to the format used in events, without resources, offers and constraints. */
 export function frameworkEventMessage(framework: FrameworkRecord): master.Response_GetFrameworks_Framework {
   return { ...description(framework, false), unregistered_time: timeInfo(0) };
 }
 
-function description(framework: FrameworkRecord, ended: boolean): master.Response_GetFrameworks_Framework {
+function description(framework: FrameworkRecord, isCompleted: boolean): master.Response_GetFrameworks_Framework {
   return {
     framework_info: framework.info,
-    active: !ended && framework.phase === "active",
-    connected: !ended && isConnected(framework),
-    recovered: !ended && framework.phase === "recovered",
+    active: !isCompleted && framework.phase === "active",
+    connected: !isCompleted && isConnected(framework),
+    recovered: !isCompleted && framework.phase === "recovered",
     registered_time: timeInfo(framework.registeredAtMs),
     reregistered_time: timeInfo(framework.reregisteredAtMs ?? framework.registeredAtMs),
   };

@@ -16,7 +16,7 @@ const scalar = fc.record(
   { requiredKeys: ["name", "type", "scalar"] },
 );
 
-it("adds up what the algebra adds up", () => {
+it("returns the same sum as sumResources", () => {
   fc.assert(
     fc.property(fc.array(fc.array(scalar as fc.Arbitrary<Resource>, { maxLength: 4 }), { maxLength: 8 }), (lists) => {
       expect(resourcesEqual(sumHeld(lists), sumResources(lists))).toBe(true);

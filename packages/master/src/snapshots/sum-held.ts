@@ -1,8 +1,8 @@
 import { fromMillis, type Resource, type Resources, sumResources, toMillis } from "@mesolite/resources";
 
 /**
- * `sumResources` for what very many tasks hold. Nearly all of that is plain scalars, told apart by role and name alone: those are
- * added up as numbers (100,000 tasks in some 10 ms), only the rest goes through the algebra.
+ * A fast `sumResources` for many tasks. Most resources are plain scalars identified by role and name, and are summed as numbers
+ * (about 10 ms for 100,000 tasks). Only the rest goes through the resource algebra.
  */
 export function sumHeld(lists: Iterable<Resources>): Resources {
   const plain = new Map<string | undefined, Map<string, number>>();

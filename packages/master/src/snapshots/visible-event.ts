@@ -1,9 +1,9 @@
 import type { Viewer } from "@mesolite/http-api";
 import type { master } from "@mesolite/wire";
 import { seesFramework } from "../permissions/visibility.ts";
-import { seenAgent } from "./agent-message.ts";
+import { visibleAgent } from "./agent-message.ts";
 
-/** Of whom rules about a task speak. */
+/** The users that task ACLs are checked against. */
 export interface TaskUsers {
   readonly framework: string;
   readonly task: string;
@@ -11,15 +11,17 @@ export interface TaskUsers {
 
 export interface Published {
   readonly event: master.Event;
-  /** Where there are rules: of an event about a task. */
+  /** Set for task events when ACLs are configured. */
   readonly users?: TaskUsers;
 }
 
-/** What a subscriber hears of an event: the same of which GET_STATE tells him; undefined when he may not see what it is about. */
-export function seenEvent(viewer: Viewer, { event, users }: Published): master.Event | undefined {
+/**
+ * Filters an event for a subscriber in the same way as GET_STATE. Returns undefined if the subscriber may not see its subject.
+ */
+export function visibleEvent(viewer: Viewer, { event, users }: Published): master.Event | undefined {
   if (viewer.seesAll) return event;
   const { agent_added, framework_added, framework_updated, framework_removed } = event;
-  if (agent_added) return { ...event, agent_added: { agent: seenAgent(viewer, agent_added.agent) } };
+  if (agent_added) return { ...event, agent_added: { agent: visibleAgent(viewer, agent_added.agent) } };
   const framework = (framework_added ?? framework_updated)?.framework.framework_info ?? framework_removed?.framework_info;
   if (framework) return seesFramework(viewer, framework) ? event : undefined;
   if (!users) return event;

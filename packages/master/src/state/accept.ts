@@ -3,56 +3,56 @@ import type { DriverCalled, SchedulerCalled } from "../protocol/inbound.ts";
 import type { FrameworkRecord } from "./framework.ts";
 import type { OfferRecord } from "./offer.ts";
 
-/** An ACCEPT of which some operations are still to be applied. */
+/** An ACCEPT with operations that have not been applied yet. */
 export interface Accept {
   readonly operations: readonly Offer_Operation[];
-  /** The next operation, and how many of its tasks are done. */
+  /** The index of the next operation; `task` is the index of its next task. */
   readonly operation: number;
   readonly task: number;
-  /** Why its offers cannot be used: all its operations are dropped. */
+  /** Set if the offers cannot be used, in which case all operations are dropped. */
   readonly problem?: string;
-  /** The first of its offers: under its id what is left of all of them stands in the books between two slices. */
+  /** The first offer. Between slices, the remaining resources of all offers are recorded under its ID. */
   readonly first?: OfferRecord;
   /** See {@link AcceptedOffers}; absent before the first slice. */
   readonly shared?: readonly Resource[];
   /** The sum of its offers before any operation. Absent if the offers are invalid, and in recordings of the first two releases. */
   readonly offered?: readonly Resource[];
-  /** Something was left at the end of the last slice. */
+  /** Whether resources remained at the end of the last slice. */
   readonly isHeld: boolean;
   readonly filters?: Filters | undefined;
 }
 
-/** A framework's ACCEPT that takes several steps, and the calls that came after it: they are performed in their order. */
+/** A framework's multi-step ACCEPT and the later calls queued behind it, in arrival order. */
 export interface AcceptQueue {
   underWay: Accept | undefined;
   readonly waiting: (SchedulerCalled | DriverCalled)[];
 }
 
 interface CompletedResources {
-  /** As they came. */
+  /** The resources as received. */
   readonly given: readonly Resource[];
   readonly completed: readonly Resource[];
-  /** Without empty entries, equal kinds added up: what the task holds. */
+  /** The resources that the task holds, with empty entries removed and equal kinds merged. */
   readonly sum: readonly Resource[];
 }
 
-/** One ACCEPT at work. Operations consume `remaining` in their order; what is left goes back to the allocator. */
+/** The working state of an ACCEPT. Operations consume `remaining` in order, and the rest is returned to the allocator. */
 export interface AcceptedOffers {
   readonly framework: FrameworkRecord;
   readonly agentId: string;
   readonly role: string;
   remaining: readonly Resource[];
-  /** The shared volumes that its offers had, or its operations made: of these each task may have a copy. */
+  /** The shared volumes that were offered or that its operations created. Each task may use a copy of them. */
   shared: readonly Resource[];
-  /** What was left at the end of an earlier slice is gone: the agent or its resources changed since. */
+  /** Whether the resources left by an earlier slice are gone because the agent or its resources changed. */
   readonly isLost: boolean;
-  /** Of the last task, whose resources the next one's mostly equal. */
+  /** Caches the previous task's resources, which usually equal the next task's. */
   lastResources?: CompletedResources;
-  /** The list that was found valid last. */
+  /** The last resource list that passed validation. */
   validResources?: readonly Resource[];
 }
 
-/** An operation, or, when it launches very many tasks, a part of it. */
+/** An operation, or a part of one that launches many tasks. */
 export interface OperationPortion {
   readonly operation: Offer_Operation;
   readonly tasks: readonly TaskInfo[];

@@ -11,41 +11,44 @@ import type {
 
 /** A drain that an operator asked for: the agent's tasks are killed, and it gets no new ones. */
 export interface AgentDrain {
-  /** Drained when no task is left on the agent, nor an end of one that its framework has not acknowledged. */
+  /** DRAINED once the agent has no tasks left, including terminal tasks with an unacknowledged update. */
   readonly state: Exclude<DrainState, "UNKNOWN">;
   readonly config: DrainConfig;
-  /** Unknown to a master that was elected since. */
+  /** Not stored in the registry, so it is absent after a master failover. */
   readonly startedAtMs?: number;
 }
 
-/** What operators have decided about an agent. In the registry: it survives restarts of the agent and of the master, and a time out of reach. */
-export interface AgentOrders {
-  /** The agent's resources are offered to nobody: DEACTIVATE_AGENT, or a drain. */
+/**
+ * The state that operators set on an agent. It is stored in the registry and survives agent restarts, master failovers and
+ * periods of being unreachable.
+ */
+export interface AgentAdminState {
+  /** Whether the agent is excluded from offers, by DEACTIVATE_AGENT or a drain. */
   readonly deactivated: boolean;
-  /** Until the agent is reactivated or gone. */
+  /** Kept until the agent is reactivated or marked gone. */
   readonly drain?: AgentDrain;
 }
 
-/** Of any record of an agent only what operators have decided. */
-export function ordersOf({ deactivated, drain }: AgentOrders): AgentOrders {
+/** Extracts the operator-set state from any agent record. */
+export function adminStateOf({ deactivated, drain }: AgentAdminState): AgentAdminState {
   return { deactivated, drain };
 }
 
-/** Why an agent gets no offers. */
-export interface AgentActivity extends Pick<AgentOrders, "deactivated"> {
-  /** The link stands and the agent has (re)registered over it. */
+/** The fields that determine whether an agent is active. */
+export interface AgentActivity extends Pick<AgentAdminState, "deactivated"> {
+  /** Whether the link is up and the agent has (re)registered over it. */
   readonly connected: boolean;
 }
 
-/** An agent that has registered with this master and was not yet declared unreachable, gone or unregistered. */
-export interface AgentRecord extends AgentActivity, AgentOrders {
+/** An agent that is registered with this master and has not become unreachable, gone or unregistered. */
+export interface AgentRecord extends AgentActivity, AgentAdminState {
   readonly id: string;
   readonly pid: string;
-  /** As the agent sent it, with its id, resources in the post-reservation-refinement format. */
+  /** The info that the agent sent, with its ID set and resources in post-refinement format. */
   readonly info: AgentInfo;
   readonly version: string;
   readonly capabilities: ReadonlySet<string>;
-  /** All that the agent has, checkpointed reservations applied. Never allocated to a role. */
+  /** The agent's total resources with checkpointed reservations applied. They carry no allocation role. */
   readonly total: readonly Resource[];
   /** Held by non-terminal tasks and executors, allocated to their roles. */
   readonly used: readonly Resource[];
@@ -53,34 +56,37 @@ export interface AgentRecord extends AgentActivity, AgentOrders {
   readonly offered: readonly Resource[];
   readonly registeredAtMs: number;
   readonly reregisteredAtMs?: number;
-  /** 16 bytes; sent back with every launch so that the agent can refuse one that assumes outdated resources. */
+  /** 16 bytes, sent with every launch so that the agent can reject one that is based on outdated resources. */
   readonly resourceVersion?: Uint8Array;
-  /** Dynamic reservations and persistent volumes, which the agent is to remember. Already part of `total`. */
+  /** The dynamic reservations and persistent volumes that the agent must checkpoint. They are already included in `total`. */
   readonly checkpointed: readonly Resource[];
   /**
-   * What the agent may have of them, once it was told something: those that it named when it registered last, and those that it was told
-   * since, which may be lost. Absent: it has named them itself.
+   * The sets of checkpointed resources that the agent may have: the one from its last registration, and each one sent since,
+   * which may have been lost. Absent if none has been sent since.
    */
   readonly possible?: readonly (readonly Resource[])[] | undefined;
-  /** When its machine will be away, by the maintenance schedule. */
+  /** When the agent's machine will be unavailable, according to the maintenance schedule. */
   readonly unavailability?: Unavailability;
-  /** It says with every registration which operations it has done; the original's agents do so later, by UpdateSlaveMessage. */
+  /** Whether the agent lists its operations in every registration. Mesos agents do so later, in UpdateSlaveMessage. */
   readonly listsOperations?: true | undefined;
-  /** The agent may be of the first release, so it gets no reservations or volumes. Set again by each registration. */
+  /** The agent may run the first release, so it gets no reservations or volumes. Recomputed on each registration. */
   readonly mayIgnoreVolumes?: true | undefined;
   /** As reported by the agent's last pong. */
   readonly isDiskFull?: true | undefined;
-  /** The id that a new agent at its address was given while this one was disconnected. Whoever goes by it has taken this one's place. */
+  /**
+   * The ID given to a new agent at the same address while this one was disconnected. An agent that reregisters with it replaces
+   * this one.
+   */
   readonly successorId?: string;
 }
 
-/** Who pings an agent. Apart from its record because it changes with every ping. */
+/** The ping state of an agent. It is kept outside the agent's record because it changes with every ping. */
 export interface AgentObserver {
   /** The N of `slave-observer(N)`, the sender of the pings. */
   readonly number: number;
-  /** The last ping has no answer yet. */
+  /** Whether the last ping is still unanswered. */
   waiting: boolean;
-  /** Pings in a row that stayed without an answer. */
+  /** The number of consecutive missed pings. */
   missed: number;
 }
 
@@ -89,37 +95,37 @@ export function isActive(agent: AgentActivity): boolean {
   return agent.connected && !agent.deactivated;
 }
 
-/** An agent of the registry that has not come back to this master since it was elected. */
-export interface RecoveredAgent extends AgentOrders {
+/** An agent in the registry that has not reregistered since this master was elected. */
+export interface RecoveredAgent extends AgentAdminState {
   readonly id: string;
   readonly info: AgentInfo;
 }
 
-/** An agent that missed its pings or did not come back in time. It may return. */
-export interface UnreachableAgent extends AgentOrders {
+/** An agent that missed its pings or did not reregister in time. It may return. */
+export interface UnreachableAgent extends AgentAdminState {
   readonly id: string;
   readonly unreachableSinceMs: number;
 }
 
-/** An agent that an operator declared gone. It may never return. */
+/** An agent that an operator marked gone. It is not allowed to return. */
 export interface GoneAgent {
   readonly id: string;
   readonly goneSinceMs: number;
 }
 
-/** What becomes of a removed agent's tasks, in partition-aware states. */
+/** The state and reason for a removed agent's tasks, as reported to partition-aware frameworks. */
 export interface AgentLoss {
   readonly state: Extract<TaskState, "TASK_UNREACHABLE" | "TASK_GONE" | "TASK_GONE_BY_OPERATOR" | "TASK_LOST">;
   readonly reason: TaskStatus_Reason;
-  /** As in "it did not answer 5 pings". */
+  /** For example, "the agent did not respond to 5 pings". */
   readonly because: string;
 }
 
-/** Why an agent is to be declared unreachable. */
+/** Why an agent is scheduled to be marked unreachable. */
 export interface Removal {
-  /** silent: it does not answer pings; away: it did not come back after it had disconnected, or since this master was elected. */
+  /** "silent": the agent does not respond to pings. "away": it did not reregister after a disconnect or a master failover. */
   readonly kind: "silent" | "away";
-  /** As in "it did not answer 5 pings". */
+  /** For example, "the agent did not respond to 5 pings". */
   readonly because: string;
 }
 

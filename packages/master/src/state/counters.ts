@@ -1,6 +1,8 @@
-/** Counters of `/metrics/snapshot` that only go up, without their `master/` prefix. Gauges are computed from the state by whoever reads. */
+/**
+ * The monotonic counters of `/metrics/snapshot`, without their `master/` prefix. Gauges are computed from the state on each read.
+ */
 export const counterNames = [
-  "dropped_messages", // Stays 0: what cannot be read never gets to the core, the driver only logs it.
+  "dropped_messages", // Always 0: the driver logs undecodable messages and never passes them to the core.
   "invalid_executor_to_framework_messages",
   "invalid_framework_to_executor_messages",
   "invalid_operation_status_update_acknowledgements",
@@ -64,9 +66,9 @@ export type CounterName = (typeof counterNames)[number];
 
 export interface MasterCounters {
   readonly byName: Record<CounterName, number>;
-  /** `task_<state>/source_<source>/reason_<reason>` in lower case, made when first counted. */
+  /** Keyed by `task_<state>/source_<source>/reason_<reason>` in lower case. An entry is created when it is first counted. */
   readonly taskReasons: Map<string, number>;
-  /** Allocation runs that were begun, however many slices each took. */
+  /** The number of allocation runs started. A sliced run counts once. */
   allocationRuns: number;
 }
 

@@ -1,6 +1,6 @@
 import type { ExecutorInfo, Resource } from "@mesolite/wire";
 
-/** A custom or default executor on one agent. Command tasks have none here: the agent makes theirs up. */
+/** A custom or default executor on one agent. Command tasks have no record, because the agent generates their executor. */
 export interface ExecutorRecord {
   readonly id: string;
   readonly frameworkId: string;

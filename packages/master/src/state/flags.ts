@@ -1,16 +1,16 @@
 import type { Acls } from "@mesolite/http-api";
 import type { RateLimits } from "@mesolite/wire";
 
-/** The master's flags that its core obeys, parsed. Names and defaults are Mesos's. */
+/** The parsed flags that affect the master's core. Names and defaults follow Mesos. */
 export interface MasterFlags {
   readonly cluster?: string;
   readonly agentPingTimeoutMs: number;
   readonly maxAgentPingTimeouts: number;
   readonly agentReregisterTimeoutMs: number;
-  /** The share of the registry's agents (0..1) that may be declared unreachable after a failover. */
+  /** The fraction of the registry's agents (0..1) that may be marked unreachable after a failover. */
   readonly recoveryAgentRemovalLimit: number;
   readonly allocationIntervalMs: number;
-  /** Absent: offers are held for ever. */
+  /** If absent, offers never time out. */
   readonly offerTimeoutMs?: number;
   readonly maxCompletedFrameworks: number;
   readonly maxCompletedTasksPerFramework: number;
@@ -26,29 +26,37 @@ export interface MasterFlags {
   readonly minAllocatableResources: string;
   readonly fairSharingExcludedResourceNames: readonly string[];
   readonly filterGpuResources: boolean;
-  /** Who is offered an agent is drawn: --role_sorter=random, --framework_sorter=random. Absent: shares decide. */
+  /**
+   * --role_sorter=random, --framework_sorter=random: order clients by weighted random draw. If absent, they are ordered by share.
+   */
   readonly drawnOrder?: { readonly roles: boolean; readonly frameworks: boolean };
   /** Agents without a fault domain may not join. */
   readonly requireAgentDomain: boolean;
-  /** Of a regular expression in an offer constraint: RE2's program size. */
+  /** The maximum RE2 program size of a regular expression in an offer constraint. */
   readonly offerConstraintsMaxProgramSize: number;
   readonly allocatorAgentRecoveryFactor: number;
   readonly allocatorRecoveryTimeoutMs: number;
-  /** --agent_removal_rate_limit: so long after one agent the next may be declared unreachable. Absent: at once. */
+  /** --agent_removal_rate_limit: the minimum time between marking two agents unreachable. Unlimited if absent. */
   readonly agentRemovalIntervalMs?: number;
-  /** Who may do what. Absent: everybody everything. */
+  /** The authorization rules. If absent, everything is allowed. */
   readonly acls?: Acls;
-  /** How many messages a second scheduler drivers may send. */
+  /** The messages per second that scheduler drivers may send. */
   readonly rateLimits?: RateLimits;
-  /** Over libprocess. Absent: nobody must. Whoever wants to may, where there is an `authenticationTimeoutMs`. */
+  /**
+   * Whether authentication over libprocess is required. Otherwise it is optional, and possible only if `authenticationTimeoutMs`
+   * is set.
+   */
   readonly mustAuthenticate?: { readonly agents: boolean; readonly frameworks: boolean };
-  /** --authentication_v0_timeout. Absent: there are no credentials, and nobody can authenticate. */
+  /** --authentication_v0_timeout. Absent if no credentials are configured, in which case authentication is unavailable. */
   readonly authenticationTimeoutMs?: number;
-  /** An agent with as many executors is not offered. Absent: any number. Commands and Docker tasks have none of their own. */
+  /** An agent with this many executors is not offered. Unlimited if absent. Command and Docker tasks do not count. */
   readonly maxExecutorsPerAgent?: number;
-  /** Beyond it the oldest subscriber of the operator API's events has to go. Absent: 1,000. */
+  /** Beyond this limit the oldest operator API subscriber is disconnected. Defaults to 1,000. */
   readonly maxOperatorEventStreamSubscribers?: number;
-  /** No flag of the original: long work is cut into slices of at most so many, so that a small simulated cluster has slices. Absent: of a few milliseconds. */
+  /**
+   * Not a Mesos flag. Caps the slice size of long-running work, so that a small simulated cluster also exercises slicing. By
+   * default a slice takes a few milliseconds.
+   */
   readonly mostPerSlice?: number;
   /**
    * Not a flag: the revision of the core's behavior. It is absent only while a recording of the first two releases is replayed, and the core
@@ -57,9 +65,12 @@ export interface MasterFlags {
   readonly revision: 1 | undefined;
 }
 
-/** How many agents, offers or tasks a slice of long work takes. @param usual a few milliseconds' worth */
-export function sliceOf(flags: MasterFlags, usual: number): number {
-  return Math.min(flags.mostPerSlice ?? usual, usual);
+/**
+ * Returns the number of agents, offers or tasks in one slice of long-running work.
+ * @param defaultSize a size that takes a few milliseconds
+ */
+export function sliceOf(flags: MasterFlags, defaultSize: number): number {
+  return Math.min(flags.mostPerSlice ?? defaultSize, defaultSize);
 }
 
 /** Defaults from Mesos's flag table. */
@@ -87,7 +98,7 @@ export const defaultMasterFlags: MasterFlags = {
   revision: 1,
 };
 
-/** Whether a role is one of those that --roles accepts: the default role always is. Without the flag all are. */
+/** Whether --roles accepts the role. The default role is always accepted, and so is every role if the flag is not set. */
 export function mayHaveRole(accepted: readonly string[] | undefined, role: string): boolean {
   return accepted === undefined || role === "*" || accepted.includes(role);
 }

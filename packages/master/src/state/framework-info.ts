@@ -1,7 +1,7 @@
 import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 import type { FrameworkRecord } from "./framework.ts";
 
-/** The part of a framework's record that its FrameworkInfo and its wishes decide. */
+/** The fields of a framework's record that come from its FrameworkInfo and subscription settings. */
 export type FrameworkDescription = Pick<
   FrameworkRecord,
   "info" | "roles" | "suppressedRoles" | "offerConstraints" | "capabilities"
@@ -11,7 +11,7 @@ export function capabilitiesOf(info: FrameworkInfo): ReadonlySet<string> {
   return new Set((info.capabilities ?? []).flatMap(({ type }) => type ?? []));
 }
 
-/** The roles that a FrameworkInfo subscribes to. Only with MULTI_ROLE may they be several, or none. */
+/** Returns the roles that a FrameworkInfo subscribes to. There is exactly one unless the framework is MULTI_ROLE. */
 export function rolesOf(info: FrameworkInfo): readonly string[] {
   return capabilitiesOf(info).has("MULTI_ROLE") ? (info.roles ?? []) : [info.role ?? "*"];
 }
@@ -19,7 +19,7 @@ export function rolesOf(info: FrameworkInfo): readonly string[] {
 export function describeFramework(
   id: string,
   info: FrameworkInfo,
-  wishes: {
+  settings: {
     readonly suppressed_roles?: readonly string[] | undefined;
     readonly offer_constraints?: scheduler.OfferConstraints | undefined;
   },
@@ -27,16 +27,16 @@ export function describeFramework(
   return {
     info: { ...info, id: { value: id } },
     roles: rolesOf(info),
-    suppressedRoles: new Set(wishes.suppressed_roles),
-    ...(wishes.offer_constraints ? { offerConstraints: wishes.offer_constraints } : {}),
+    suppressedRoles: new Set(settings.suppressed_roles),
+    ...(settings.offer_constraints ? { offerConstraints: settings.offer_constraints } : {}),
     capabilities: capabilitiesOf(info),
   };
 }
 
-/** The longest duration that the original's 64-bit nanoseconds can hold, in seconds (292 years). */
+/** The longest duration that fits the 64-bit nanoseconds of Mesos, in seconds (292 years). */
 export const maxFailoverTimeoutSeconds = 2 ** 63 / 1e9;
 
-/** How long a framework without a scheduler keeps its tasks, in milliseconds. 0 when it does not say. */
+/** Returns how long a disconnected framework keeps its tasks, in milliseconds. Defaults to 0. */
 export function failoverTimeoutMs(info: FrameworkInfo): number {
   return (info.failover_timeout ?? 0) * 1_000;
 }

@@ -1,11 +1,11 @@
 import { Ring } from "./ring.ts";
 import type { TaskRecord } from "./task.ts";
 
-/** All tasks of one framework, by what a reader of the API distinguishes. Kept after the framework's end. */
+/** All tasks of one framework, grouped as in the API. Kept after the framework is removed. */
 export interface FrameworkTasks {
-  /** Non-terminal ones, and terminal ones whose last update is not acknowledged. By task id. */
+  /** Non-terminal tasks, and terminal tasks whose last update is not acknowledged yet, by task ID. */
   readonly active: Map<string, TaskRecord>;
-  /** Tasks on unreachable agents. By task id, oldest first; the oldest is forgotten beyond `maxUnreachable`. */
+  /** Tasks on unreachable agents by task ID, oldest first. The oldest is evicted beyond `maxUnreachableTasksPerFramework`. */
   readonly unreachable: Map<string, TaskRecord>;
   readonly completed: CompletedTasks;
 }
@@ -24,7 +24,7 @@ export function newFrameworkTasks(maxCompleted: number): FrameworkTasks {
   };
 }
 
-/** The key of a completed task: an id may come again on another agent. */
+/** The key of a completed task. It includes the agent because a task ID may be reused on another agent. */
 export function completedKey(agentId: string, taskId: string): string {
   return `${agentId}/${taskId}`;
 }

@@ -4,42 +4,42 @@ import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 export type OpenConnection =
   | { readonly kind: "http"; readonly streamId: string }
   /**
-   * `isBack`: the framework was registered from there before, which drivers are told. `mendedAtMs`: when the link to it broke last, and was
-   * made again.
+   * `isBack`: the framework was registered from this pid before, so the driver gets a reregistered message. `mendedAtMs`: when
+   * the master last relinked after the link broke.
    */
   | { readonly kind: "driver"; readonly pid: string; readonly isBack?: true; readonly mendedAtMs?: number };
 
 export type FrameworkConnection =
   | OpenConnection
-  /** `lastPid`: of the driver that was connected last, if it was one. Only this one may come back without taking over by force. */
+  /** `lastPid`: the pid of the last connection, if that was a driver. Only that driver may resubscribe without `force`. */
   | { readonly kind: "none"; readonly lastPid?: string };
 
 /**
- * - recovered: known from agents after a master failover; its scheduler has not subscribed to this master
- * - disconnected: it was subscribed; its failover timer runs
- * - inactive: connected, but its driver has aborted: it is offered nothing
- * - active: connected and offered to
+ * - recovered: reported by agents after a master failover; its scheduler has not subscribed to this master
+ * - disconnected: was subscribed; its failover timer is running
+ * - inactive: connected, but its driver has aborted, so it gets no offers
+ * - active: connected and receiving offers
  */
 export type FrameworkPhase = "recovered" | "disconnected" | "inactive" | "active";
 
 export interface FrameworkRecord {
   readonly id: string;
-  /** With its id filled in. */
+  /** Includes the framework ID. */
   readonly info: FrameworkInfo;
-  /** The roles it subscribed to: `roles` with MULTI_ROLE, else the one `role` (default "*"). */
+  /** The subscribed roles: `roles` with MULTI_ROLE, otherwise the single `role` (default "*"). */
   readonly roles: readonly string[];
   readonly suppressedRoles: ReadonlySet<string>;
   readonly offerConstraints?: scheduler.OfferConstraints;
   readonly capabilities: ReadonlySet<string>;
   readonly phase: FrameworkPhase;
   readonly connection: FrameworkConnection;
-  /** Zero for one that is recovered. */
+  /** Zero for a recovered framework. */
   readonly registeredAtMs: number;
   readonly reregisteredAtMs?: number;
   readonly metrics: FrameworkMetrics;
 }
 
-/** Counts of one framework for `master/frameworks/<name>/<id>/...`. Owned by the master and counted up in place. */
+/** A framework's counters for `master/frameworks/<name>/<id>/...`. Owned by the master and mutated in place. */
 export interface FrameworkMetrics {
   calls: number;
   /** By lower-case call type. */
@@ -75,28 +75,28 @@ export function isConnected(framework: FrameworkRecord): boolean {
   return framework.phase === "active" || framework.phase === "inactive";
 }
 
-/** What tells one connection of a framework from the next; undefined without one. */
+/** Returns the stream ID or pid that identifies a connection, or undefined if there is none. */
 export function addressOf(connection: FrameworkConnection): string | undefined {
   if (connection.kind === "http") return connection.streamId;
   return connection.kind === "driver" ? connection.pid : undefined;
 }
 
-/** The address of the framework's scheduler driver, also of one that is away; undefined for a scheduler on the v1 API. */
+/** Returns the pid of the framework's driver, even if it is disconnected. Undefined for a scheduler on the v1 API. */
 export function driverPid({ connection }: FrameworkRecord): string | undefined {
   if (connection.kind === "driver") return connection.pid;
   return connection.kind === "none" ? connection.lastPid : undefined;
 }
 
-/** The connection of a framework whose scheduler is gone. */
+/** Returns the connection value for a framework whose scheduler has disconnected. */
 export function noConnection(framework: FrameworkRecord): FrameworkConnection {
   const lastPid = driverPid(framework);
   return lastPid === undefined ? { kind: "none" } : { kind: "none", lastPid };
 }
 
-/** A framework that was torn down or whose failover timeout ended. Its id is never accepted again. */
+/** A framework that was torn down or whose failover timeout expired. Its ID is never accepted again. */
 export interface CompletedFramework {
   readonly id: string;
-  /** The record as it was last, with `connection.kind` "none". */
+  /** The final record, with `connection.kind` "none". */
   readonly framework: FrameworkRecord;
   readonly unregisteredAtMs: number;
 }

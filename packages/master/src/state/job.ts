@@ -1,43 +1,43 @@
 import type { scheduler } from "@mesolite/wire";
 
-/** Long work that goes on a slice at a time. What it still has to do is here, or in the state. */
+/** Long-running work that is done one slice at a time. The remaining work is stored in the job or in the state. */
 export type Job =
-  /** The allocation run under way, and a batch that waits for it. */
+  /** Continues the current allocation run, then a batch that is waiting for it. */
   | { readonly kind: "allocate" }
-  /** Agents of the registry that did not come back after the election become unreachable. */
+  /** Marks agents unreachable that are in the registry and did not reregister after the election. */
   | { readonly kind: "markUnreachable" }
-  /** Offers on their way back become free. */
+  /** Recovers the resources of the offers in `returningOffers`. */
   | { readonly kind: "giveBack" }
-  /** A framework's ACCEPT with very many tasks; then the calls that wait behind it. */
+  /** Continues a framework's large ACCEPT, then the calls queued behind it. */
   | { readonly kind: "accept"; readonly frameworkId: string }
-  /** A framework is told of the tasks that it has asked about. */
+  /** Responds to a framework's explicit reconciliation. */
   | { readonly kind: "reconcile"; readonly frameworkId: string }
-  /** A framework that named no task is told of all: these are left. */
+  /** Responds to an implicit reconciliation. `taskIds` are the remaining tasks. */
   | { readonly kind: "reconcileAll"; readonly frameworkId: string; readonly taskIds: readonly string[] }
-  /** Frameworks are asked about the maintenance of these agents. */
+  /** Sends inverse offers for these agents. */
   | { readonly kind: "askAboutMaintenance"; readonly agentIds: readonly string[] }
-  /** These agents are on machines that went down: they leave the cluster. */
+  /** Removes these agents, whose machines are down for maintenance. */
   | { readonly kind: "takeDown"; readonly agentIds: readonly string[] }
-  /** A framework is told of the operations that it has asked about: these are left. */
+  /** Responds to an operation reconciliation. `asked` holds the remaining operations. */
   | {
       readonly kind: "reconcileOperations";
       readonly frameworkId: string;
       readonly asked: readonly scheduler.Call_ReconcileOperations_Operation[];
     }
-  /** A removed framework leaves the books of the offers and agents that are left. */
+  /** Cleans up the remaining offers and agents of a removed framework. */
   | {
       readonly kind: "removeFramework";
       readonly frameworkId: string;
       readonly offerIds: readonly string[];
       readonly agentIds: readonly string[];
-      /** Of the next tasks to end so many are not kept: newer ones fill the place for completed tasks. */
+      /** The number of upcoming tasks not to keep as completed, because newer ones would evict them anyway. */
       readonly unkept: number;
     };
 
 /** A job of one kind. */
 export type JobOf<Kind extends Job["kind"]> = Extract<Job, { readonly kind: Kind }>;
 
-/** Which job: of each kind there is one, or one a framework. */
+/** Identifies a job. There is at most one per kind, or per kind and framework. */
 export interface JobId {
   readonly kind: Job["kind"];
   readonly frameworkId?: string;

@@ -26,14 +26,14 @@ function taskWith(...statuses: TaskStatus[]): TaskRecord {
   return { ...ids, resources: [], definition, state: "TASK_RUNNING", statuses };
 }
 
-test("says the same as the status but for its data", () => {
+test("equals the status without its data", () => {
   const given = status({ data: Uint8Array.of(1), healthy: true });
   const { data: _, ...rest } = given;
   expect(keptStatus(taskWith(status()), given)).toStrictEqual(rest);
   expect(given.data).toEqual(Uint8Array.of(1));
 });
 
-test("holds equal parts of the task and of its last status, and only those", () => {
+test("shares only the objects that are equal in the task and its last status", () => {
   const task = taskWith(status());
   const last = task.statuses[0];
   const ofAnother = taskWith(status({ executor_id: { value: "e" } }));

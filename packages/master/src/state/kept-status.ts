@@ -2,8 +2,9 @@ import type { ContainerStatus, TaskStatus } from "@mesolite/wire";
 import type { TaskRecord } from "./task.ts";
 
 /**
- * What a task keeps of a status: not its `data`, which may be large, and in place of parts that equal what the task holds already, those.
- * A master has some statuses for each of 100,000 tasks; half of each would be ids and the container again.
+ * Returns the compact form of a status that a task stores. It drops `data`, which may be large, and reuses equal objects that the
+ * task already holds. A master keeps several statuses for each of 100,000 tasks, and duplicate IDs and container status would be
+ * half of each.
  */
 export function keptStatus({ definition, statuses }: TaskRecord, status: TaskStatus): TaskStatus {
   const last = statuses.at(-1);
@@ -18,7 +19,7 @@ export function keptStatus({ definition, statuses }: TaskRecord, status: TaskSta
   return kept;
 }
 
-/** Networks are compared as objects: equal ones are one, see codec/interned.ts of wire. */
+/** Networks are compared by identity, because equal ones are decoded to one object; see codec/interned.ts in the wire package. */
 function sameContainer(a: ContainerStatus | undefined, b: ContainerStatus | undefined): boolean {
   if (a === undefined || b === undefined || a.cgroup_info || b.cgroup_info || a.container_id?.parent) return false;
   const networks = a.network_infos ?? [];

@@ -3,19 +3,21 @@ import type { allocator, InverseOffer, MachineID, Unavailability } from "@mesoli
 /** A machine in the maintenance schedule. One that is up has no record. */
 export interface MachineRecord {
   readonly id: MachineID;
-  /** Draining: its agents go on, and offers of them say when they will be away. Down: none of its agents may register. */
+  /**
+   * DRAINING: the machine's agents keep running, and their offers carry the unavailability. DOWN: its agents may not register.
+   */
   readonly mode: "DRAINING" | "DOWN";
   readonly unavailability: Unavailability;
-  /** Which window of the schedule it is in, and where in that. */
+  /** The index of the machine's window in the schedule; `place` is its index within that window. */
   readonly window: number;
   readonly place: number;
 }
 
-/** What a framework was asked about the maintenance of an agent on which it holds something, and what it has answered. */
-export interface InverseAsk {
-  /** The inverse offer that it has not answered yet. */
+/** The inverse offer state of one framework on one agent that is scheduled for maintenance. */
+export interface InverseOfferState {
+  /** The outstanding inverse offer. */
   readonly open?: { readonly offer: InverseOffer; readonly madeAtMs: number };
   readonly answer?: allocator.InverseOfferStatus;
-  /** Until then it is not asked again. */
+  /** No new inverse offer is sent before this time. */
   readonly quietUntilMs?: number;
 }

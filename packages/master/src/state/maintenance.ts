@@ -4,14 +4,14 @@ import type { AgentRecord } from "./agent.ts";
 import type { MachineRecord } from "./machine.ts";
 import type { MasterState } from "./master-state.ts";
 
-/** Host names are the same in upper and lower case. */
+/** Hostnames are case-insensitive. */
 export function machineKey({ hostname = "", ip = "" }: MachineID): string {
   return `${hostname.toLowerCase()}/${ip}`;
 }
 
 /**
- * The machine of the schedule on which an agent runs. What its entry does not name, the host or the address, may be anything; in the original
- * such an entry stands for no agent at all.
+ * Returns the scheduled machine that an agent runs on. An entry without a hostname or without an IP matches any value for it; in
+ * Mesos such an entry matches no agent.
  */
 export function machineOf(
   { machines }: MasterState,
@@ -23,12 +23,12 @@ export function machineOf(
   return machines.get(machineKey({ hostname, ip })) ?? machines.get(machineKey({ hostname })) ?? machines.get(machineKey({ ip }));
 }
 
-/** Whether an agent comes from a machine that is down for maintenance. */
+/** Whether an agent's machine is down for maintenance. */
 export function isDown(state: MasterState, agent: Pick<AgentRecord, "pid" | "info">): boolean {
   return machineOf(state, agent)?.mode === "DOWN";
 }
 
-/** The schedule as it was given, without the machines that have come back since. */
+/** Returns the schedule as it was submitted, without the machines that have since been brought up. */
 export function scheduleOf({ machines }: MasterState): maintenance.Schedule {
   const windows = new Map<number, { readonly machine_ids: MachineID[]; readonly unavailability: Unavailability }>();
   for (const { id, window, unavailability } of machines.values()) {
@@ -39,7 +39,7 @@ export function scheduleOf({ machines }: MasterState): maintenance.Schedule {
   return windows.size === 0 ? {} : { windows: [...windows.values()] };
 }
 
-/** What machines are about to go down, with the answers of frameworks, and which are. */
+/** Returns the draining machines with the frameworks' inverse offer responses, and the machines that are down. */
 export function maintenanceStatus(state: MasterState): maintenance.ClusterStatus {
   const answers = new Map<string, NonNullable<maintenance.ClusterStatus_DrainingMachine["statuses"]>[number][]>();
   for (const [agentId, byFramework] of state.inverseAsks) {

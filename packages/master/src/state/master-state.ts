@@ -7,11 +7,11 @@ import { defaultMasterFlags, type MasterFlags } from "./flags.ts";
 import type { FrameworkTasks } from "./framework-tasks.ts";
 import type { CompletedFramework, FrameworkRecord } from "./framework.ts";
 import type { Job } from "./job.ts";
-import type { InverseAsk, MachineRecord } from "./machine.ts";
+import type { InverseOfferState, MachineRecord } from "./machine.ts";
 import type { OfferRecord, ReturningOffer } from "./offer.ts";
 import type { DriverMessages, OpenAuthentication, Throttle } from "./peers.ts";
 
-/** The tasks that a scheduler has asked about, oldest first; those from `next` on are not answered yet. */
+/** The tasks that a scheduler asked to reconcile, oldest first. Those from index `next` have not been answered yet. */
 export interface Reconciling {
   readonly tasks: readonly scheduler.Call_Reconcile_Task[];
   readonly next: number;
@@ -25,43 +25,43 @@ interface MigrationWindow {
 }
 
 /**
- * Everything that the master knows. The Maps are owned by the core and change inside `step`; the records in them are immutable
- * and replaced, so that a reader who copies references at one moment has a consistent snapshot.
+ * The master's entire state. The Maps are owned by the core and mutated inside `step`. The records in them are immutable and get
+ * replaced, so copying references gives a consistent snapshot.
  */
 export interface MasterState {
   masterInfo: MasterInfo;
   flags: MasterFlags;
-  /** False until the first event: every other event before it is refused. */
+  /** False until the `started` event. Any other event before it is rejected. */
   started: boolean;
   startedAtMs: number;
   electedAtMs: number;
 
   readonly agents: Map<string, AgentRecord>;
   readonly recoveredAgents: Map<string, RecoveredAgent>;
-  /** How many agents the registry had when this master was elected: what the removal limit is a fraction of. */
+  /** The number of agents in the registry at the election. The removal limit is a fraction of this. */
   recoveredAgentCount: number;
   migration?: MigrationWindow | undefined;
   /** Oldest first. */
   readonly unreachableAgents: Map<string, UnreachableAgent>;
   readonly goneAgents: Map<string, GoneAgent>;
-  /** Agents that are being drained and lost their last task in this step: looked at when it is over. */
+  /** Draining agents that may have become empty in this step. They are checked when the step finishes. */
   readonly perhapsDrained: Set<string>;
-  /** Of every agent in `agents`, by its id. */
+  /** The ping state of every agent in `agents`, by agent ID. */
   readonly observers: Map<string, AgentObserver>;
-  /** The connected or disconnected agent that a pid belongs to. */
+  /** Pid -> agent ID, for connected and disconnected agents. */
   readonly agentsByPid: Map<string, string>;
 
   readonly frameworks: Map<string, FrameworkRecord>;
   /** Oldest first, at most `maxCompletedFrameworks`. */
   readonly completedFrameworks: Map<string, CompletedFramework>;
-  /** Completed frameworks of whose agents' books some are not cleared up yet. */
+  /** Completed frameworks whose cleanup is still in progress. */
   readonly leavingFrameworks: Set<string>;
-  /** The framework whose subscription a stream is. */
+  /** Stream ID -> framework ID. */
   readonly frameworksByStream: Map<string, string>;
-  /** The framework whose scheduler driver a pid is. */
+  /** Scheduler driver pid -> framework ID. */
   readonly frameworksByPid: Map<string, string>;
 
-  /** By framework id; also of completed frameworks. */
+  /** By framework ID, including completed frameworks. */
   readonly tasks: Map<string, FrameworkTasks>;
   /** Agent id -> framework id -> ids of active tasks there. */
   readonly tasksByAgent: Map<string, Map<string, Set<string>>>;
@@ -69,51 +69,51 @@ export interface MasterState {
   /** Agent id -> framework id -> executor id. */
   readonly executors: Map<string, Map<string, Map<string, ExecutorRecord>>>;
 
-  /** Agent id -> the operation's uuid as text -> what the agent has been told and nobody has acknowledged the end of. */
+  /** Agent ID -> hex UUID -> operation, from when it is sent until its terminal status is acknowledged. */
   readonly operations: Map<string, Map<string, Operation>>;
-  /** The same by framework id; without those of operators. */
+  /** The same operations by framework ID, excluding those of operators. */
   readonly operationsByFramework: Map<string, Map<string, Operation>>;
-  /** The uuids, as text, of those whose ends frameworks have acknowledged last: agents may still repeat these. Oldest first. */
+  /** The hex UUIDs of recently acknowledged terminal operations, oldest first. Agents may still retry their updates. */
   readonly acknowledgedOperations: Set<string>;
-  /** How many are over, or were lost with their agent, by `<type>/<state>` in lower case. */
+  /** The number of operations that terminated or were lost with their agent, by `<type>/<state>` in lower case. */
   readonly operationEnds: Map<string, number>;
 
   readonly offers: Map<string, OfferRecord>;
   readonly offersByAgent: Map<string, Set<string>>;
   readonly offersByFramework: Map<string, Set<string>>;
-  /** Of `offers` those that nobody can use any more, in the order in which their resources become free. */
+  /** The subset of `offers` that can no longer be accepted and is queued for recovery, in queue order. */
   readonly returningOffers: Map<string, ReturningOffer>;
-  /** The maintenance schedule, by `machineKey`, in its order. */
+  /** The maintenance schedule by `machineKey`, in schedule order. */
   readonly machines: Map<string, MachineRecord>;
-  /** Those that are not answered, by their ids. */
+  /** Outstanding inverse offers by ID. */
   readonly inverseOffers: Map<string, InverseOffer>;
-  /** Agent id -> framework id. */
-  readonly inverseAsks: Map<string, Map<string, InverseAsk>>;
-  /** Long work under way, by `jobKey`, in the order in which it has its turn. */
+  /** Agent ID -> framework ID -> inverse offer state. */
+  readonly inverseAsks: Map<string, Map<string, InverseOfferState>>;
+  /** The queue of long-running jobs, by `jobKey`. */
   readonly jobs: Map<string, Job>;
-  /** By framework: its ACCEPT that takes several steps. */
+  /** Framework ID -> its multi-step ACCEPT. */
   readonly accepting: Map<string, AcceptQueue>;
-  /** By framework: its explicit reconciliations that are not answered yet. */
+  /** Framework ID -> its pending explicit reconciliations. */
   readonly reconciling: Map<string, Reconciling>;
 
-  /** By the pid that will register. */
+  /** Authentication exchanges in progress, by the pid that will register. */
   readonly authenticating: Map<string, OpenAuthentication>;
-  /** Pid -> principal, oldest first: who proved that he knows a secret, until his link breaks. */
+  /** Pid -> authenticated principal, oldest first. An entry lasts until the link to the pid breaks. */
   readonly authenticated: Map<string, string>;
-  /** How many were begun: the number of the last one. */
+  /** The number of exchanges started, which is also the number of the latest one. */
   authentications: number;
 
-  /** Of scheduler drivers. */
+  /** Message counts of scheduler drivers. */
   readonly messagesByPrincipal: Map<string, DriverMessages>;
-  /** What scheduler drivers have said too early for --rate_limits. */
+  /** Driver messages that are throttled by --rate_limits. */
   readonly throttles: Map<string, Throttle>;
-  /** Agents that are to be declared unreachable, in their order: see --agent_removal_rate_limit. */
+  /** The queue of agents to be marked unreachable; see --agent_removal_rate_limit. */
   readonly removals: Map<string, Removal>;
   nextRemovalAtMs: number;
-  /** Hosts whose agents are offered; absent: all. */
+  /** The hosts whose agents are offered. If absent, all agents are. */
   whitelist?: ReadonlySet<string> | undefined;
 
-  /** Who subscribed to the operator API's events, by the id of the stream, oldest first. */
+  /** The stream IDs of operator API subscribers, oldest first. */
   readonly subscribers: Set<string>;
 
   /** Role -> its quota; a role without an entry has no guarantee and no limit. */
@@ -122,11 +122,11 @@ export interface MasterState {
   readonly weights: Map<string, number>;
 
   readonly counters: MasterCounters;
-  /** An allocation run is about to come: what happens until then shares it. */
+  /** Whether an urgent allocation run is scheduled. Changes before it starts share that run. */
   allocationScheduled: boolean;
-  /** The batch was due while another run was under way. */
+  /** Whether the batch became due while another run was in progress. */
   batchWaits: boolean;
-  /** The numbers of the next agent, framework, offer and observer of this master. */
+  /** The sequence numbers for this master's next agent, framework, offer and observer. */
   readonly next: { agent: number; framework: number; offer: number; observer: number };
 }
 

@@ -1,7 +1,7 @@
 import { arrayParts, quote, type Viewer } from "@mesolite/http-api";
 import { toPreRefinement } from "@mesolite/resources";
 import { type AgentInfo, DrainInfo, MachineInfo, maintenance, MasterInfo, quota, WeightInfo } from "@mesolite/wire";
-import { agentInfoText, seenInfo } from "../snapshots/agent-message.ts";
+import { agentInfoText, visibleAgentInfo } from "../snapshots/agent-message.ts";
 import { drainInfo } from "../state/agent.ts";
 import type { AgentDrain, MasterState } from "../state/index.ts";
 import type { ApiContext } from "./context.ts";
@@ -71,7 +71,7 @@ function drainMember(drain: AgentDrain | undefined): string {
 
 /** The registry keeps resources in the form before refined reservations, as long as that can say them. */
 function oldForm(info: AgentInfo, viewer: Viewer): AgentInfo {
-  const { resources = [] } = seenInfo(viewer, info);
+  const { resources = [] } = visibleAgentInfo(viewer, info);
   return { ...info, resources: toPreRefinement(resources) ?? resources };
 }
 

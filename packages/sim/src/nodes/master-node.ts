@@ -7,7 +7,7 @@ import {
   type MasterEvent,
   type MasterFlags,
   type MasterMessage,
-  seenEvent,
+  visibleEvent,
   subscribedRecord,
 } from "@mesolite/master";
 import { master, RecordDecoder, type TaskStatus } from "@mesolite/wire";
@@ -270,7 +270,7 @@ export class MasterNode {
         return this.#sendState(effect);
       case "publish":
         for (const { view, viewer, isBegun } of this.#subscribers.values()) {
-          const event = isBegun ? seenEvent(viewer, effect) : undefined;
+          const event = isBegun ? visibleEvent(viewer, effect) : undefined;
           if (event) view.hear(event);
         }
         return;
