@@ -29,5 +29,5 @@ export { type Launching, type LaunchingOptions, startLaunching } from "./process
 export { ownerTag } from "./process/script-runner.ts";
 export { ProcessContainerizer, type ProcessContainerizerOptions } from "./process/process-containerizer.ts";
 export { restrictVolume } from "./sandbox/persistent-volumes.ts";
-export { openSecrets, type SecretOptions } from "./secrets/open-secrets.ts";
+export { withDecryptedSecrets, type SecretOptions } from "./secrets/open-secrets.ts";
 export * from "./scripted/index.ts";

@@ -3,7 +3,7 @@ import { addNetns } from "../../../tests/docker/netns.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
 import { need } from "../../../tests/support/needs.ts";
 import { containerizerContract } from "../src/contract/cases.ts";
-import { testUsers, type UserTestPlace } from "./docker-users.ts";
+import { testUsers, type UserTestFixture } from "./docker-users.ts";
 import { dockerWorld, type DockerWorld } from "./docker-world.ts";
 
 let netns: ReturnType<typeof addNetns> | undefined;
@@ -24,10 +24,10 @@ afterAll(async () => {
 test.each(containerizerContract.map((one) => [one.name, one] as const))("%s", async (_case, one) => one.run(world!));
 
 describe("users", () => {
-  let place: UserTestPlace | undefined;
+  let fixture: UserTestFixture | undefined;
   beforeEach(async () => {
-    place = { socket: engine!.socket, world: world!, containerizer: await world!.make({ switchUser: true }) };
+    fixture = { socket: engine!.socket, world: world!, containerizer: await world!.make({ switchUser: true }) };
   });
-  afterEach(() => place?.containerizer.close());
-  testUsers(() => place!);
+  afterEach(() => fixture?.containerizer.close());
+  testUsers(() => fixture!);
 });

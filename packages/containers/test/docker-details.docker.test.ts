@@ -1,4 +1,4 @@
-/** Details of Docker containers that need a real engine. */
+/** Tests of Docker containers that need a real engine. */
 import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -16,30 +16,30 @@ import type { LaunchOutcome } from "../src/port.ts";
 import { dockerWorld, type DockerWorld, shellImage } from "./docker-world.ts";
 
 let world: DockerWorld;
-let maker: DockerContainerizer;
+let containerizer: DockerContainerizer;
 const exits = new Map<string, { exit: Exit; limitation?: Limitation }>();
 
 const { beforeAll, afterAll } = onMachineWith("engine");
 beforeAll(async () => {
   world = dockerWorld();
-  maker = await world.make();
-  await maker.recover([]);
-  maker.onExit((exited) => exits.set(exited.containerId, exited));
+  containerizer = await world.make();
+  await containerizer.recover([]);
+  containerizer.onExit((exited) => exits.set(exited.containerId, exited));
 });
 afterAll(async () => {
-  await maker.close();
+  await containerizer.close();
   world.remove();
 });
 
-/** As the agent does. */
+/** Simulates an agent restart. */
 async function restart(): Promise<void> {
-  await maker.close();
-  maker = await world.make();
-  maker.onExit((exited) => exits.set(exited.containerId, exited));
+  await containerizer.close();
+  containerizer = await world.make();
+  containerizer.onExit((exited) => exits.set(exited.containerId, exited));
 }
 
 async function start(spec: ContainerSpec): Promise<Extract<LaunchOutcome, { kind: "started" }>> {
-  const outcome = await maker.launch(spec, 1);
+  const outcome = await containerizer.launch(spec, 1);
   if (outcome.kind === "failed") throw new Error(outcome.message);
   return outcome;
 }
@@ -58,11 +58,11 @@ const output = (spec: ContainerSpec, name = "stdout") => readFileSync(`${spec.sa
 async function run(spec: ContainerSpec): Promise<{ exit: Exit; limitation?: Limitation; stdout: string; stderr: string }> {
   await start(spec);
   const exited = await exitOf(spec);
-  await maker.destroy(spec.containerId);
+  await containerizer.destroy(spec.containerId);
   return { ...exited, stdout: output(spec), stderr: output(spec, "stderr") };
 }
 
-test("a task id with colons, as in the sandbox's path, and host paths that do not exist yet", async () => {
+test("supports colons in the sandbox path, and host paths that do not exist yet", async () => {
   const base = world.command("echo hello > $MESOS_SANDBOX/made && echo 1 > /new/made && echo 2 > /new:2/made");
   const sandboxDir = `${base.sandboxDir}/ct:1:0:job`;
   const volumes = ["/new", "/new:2"].map((path) => ({
@@ -131,12 +131,12 @@ test("the container has the name, limits, labels and options of its spec", async
   });
   expect(answer.Config["Env"]).toEqual(expect.arrayContaining(["FROM=parameter"]));
   expect(started.pid).toBe(answer.State.Pid);
-  const usage = await maker.usage(spec.containerId);
+  const usage = await containerizer.usage(spec.containerId);
   expect(usage).toMatchObject({ memLimitBytes: 48 * 2 ** 20, cpusUserSecs: expect.any(Number) });
-  await maker.destroy(spec.containerId);
+  await containerizer.destroy(spec.containerId);
 });
 
-test("a terminal's output, from the log and without one, and a mount without a source", async () => {
+test("captures terminal output with and without an engine log, and supports a mount without a source", async () => {
   const tty = { key: "tty", value: "true" };
   const mount = { key: "mount", value: "type=tmpfs,target=/scratch,tmpfs-size=64k" };
   for (const more of [mount, { key: "log-driver", value: "none" }]) {
@@ -146,9 +146,9 @@ test("a terminal's output, from the log and without one, and a mount without a s
   }
 });
 
-test("what the engine can't do is said: option, image, command", async () => {
+test("reports a clear error for an unsupported option, a missing image or a bad command", async () => {
   const failure = async (spec: ContainerSpec) => {
-    const outcome = await maker.launch(spec, 1);
+    const outcome = await containerizer.launch(spec, 1);
     return outcome.kind === "failed" ? outcome.message : "started";
   };
   expect(await failure(world.command("true", {}, { parameters: [{ key: "flux-capacitor", value: "1" }] }))).toBe(
@@ -161,7 +161,7 @@ test("what the engine can't do is said: option, image, command", async () => {
   expect(world.names()).toEqual([]);
 });
 
-test("a memory hog is reported with the reason", async () => {
+test("reports the memory limitation of an OOM-killed container", async () => {
   const { limitation } = await run(world.command("tail /dev/zero", { memMiB: 32 }));
   expect(limitation).toEqual({
     reason: "REASON_CONTAINER_LIMITATION_MEMORY",
@@ -169,7 +169,7 @@ test("a memory hog is reported with the reason", async () => {
   });
 });
 
-test("an OOM kill that the container outlived is no failure", async () => {
+test("does not report an OOM kill that the container survived as a failure", async () => {
   const spec = world.command("(a=x; while :; do a=$a$a; done) & wait $!; exit 0", { memMiB: 32 });
   expect(await run(spec)).toMatchObject({ exit: { kind: "exited", code: 0 } });
   expect((await run({ ...spec, containerId: randomUUID() })).limitation).toBeUndefined();
@@ -184,7 +184,7 @@ test("a service that listens on the container's own loopback passes its checks",
     for (const network of ["NONE", "BRIDGE"] as const) {
       const spec = world.command("", { command: { kind: "image", args: [] } }, { image, network });
       await start(spec);
-      const check = (probe: CheckProbe) => maker.runProbe(spec.containerId, probe, 20_000);
+      const check = (probe: CheckProbe) => containerizer.runProbe(spec.containerId, probe, 20_000);
       await vi.waitFor(async () => expect(await check(http)).toEqual({ kind: "http", statusCode: 200 }), 20_000);
       expect(await check(tcp)).toEqual({ kind: "tcp", connected: true });
       expect(await check({ ...http, path: "/none" })).toMatchObject({ message: "GET http://127.0.0.1:8080/none: status 404" });
@@ -195,14 +195,14 @@ test("a service that listens on the container's own loopback passes its checks",
         exitCode: 4,
         message: "the check command failed with exit status 4, last line of its output: no data",
       });
-      await maker.destroy(spec.containerId);
+      await containerizer.destroy(spec.containerId);
     }
   } finally {
     docker(socket, "rmi", "-f", image);
   }
 });
 
-test("the sandbox has the output of a container whose log driver keeps none, and notes of the agent", async () => {
+test("the sandbox receives the agent's notes, and output even if the log driver keeps none", async () => {
   const spec = world.command(
     "echo out; echo err >&2; sleep 1; echo last",
     {},
@@ -211,17 +211,17 @@ test("the sandbox has the output of a container whose log driver keeps none, and
   expect(await run(spec)).toMatchObject({ exit: { code: 0 }, stdout: "out\nlast\n", stderr: "err\n" });
   // The log writer stays attached while the agent restarts.
   const long = world.command("echo first; until [ -e /mnt/mesos/sandbox/go ]; do sleep 0.1; done; echo second", {}, spec.docker);
-  await maker.launch(long, 1);
+  await containerizer.launch(long, 1);
   await vi.waitFor(() => expect(output(long)).toBe("first\n"));
   await restart();
-  await maker.recover([long]);
+  await containerizer.recover([long]);
   writeFileSync(join(long.sandboxDir, "go"), "");
   await vi.waitFor(() => expect(exits.get(long.containerId)).toBeDefined(), 10_000);
   expect([output(long), output(long, "stderr")]).toEqual(["first\nsecond\n", ""]);
-  await maker.destroy(long.containerId);
+  await containerizer.destroy(long.containerId);
 });
 
-test("options as docker run reads them: a profile's file, permissions of a device, an address", async () => {
+test("interprets a seccomp profile file, device permissions and an address like docker run", async () => {
   const profile = join(world.directory, "profile.json");
   writeFileSync(
     profile,
@@ -245,10 +245,10 @@ test("options as docker run reads them: a profile's file, permissions of a devic
   expect(await run(spec)).toMatchObject({ exit: { code: 0 }, stdout: "refused\n92:d0:c6:0a:29:33\n" });
 });
 
-test("output is complete, each line once, over restarts of the agent", async () => {
+test("output is complete and has no duplicate lines across agent restarts", async () => {
   const spec = world.command("i=0; while [ $i -lt 400 ]; do echo $i; echo e$i >&2; i=$((i+1)); sleep 0.01; done");
   await start(spec);
-  let current = maker;
+  let current = containerizer;
   for (let restart = 0; restart < 3; restart++) {
     await sleep(700);
     await current.close();
@@ -262,9 +262,9 @@ test("output is complete, each line once, over restarts of the agent", async () 
   expect(output(spec, "stderr").trim().split("\n")).toEqual(numbers.map((number) => `e${number}`));
   await current.destroy(spec.containerId);
   await current.close();
-  maker = await world.make();
-  await maker.recover([]);
-  maker.onExit((exited) => exits.set(exited.containerId, exited));
+  containerizer = await world.make();
+  await containerizer.recover([]);
+  containerizer.onExit((exited) => exits.set(exited.containerId, exited));
 });
 
 test("images: the first launch pulls, the second does not, forcePullImage does; credentials are sent", async () => {
@@ -289,20 +289,20 @@ test("images: the first launch pulls, the second does not, forcePullImage does; 
       const spec = world.command("true", {}, { image, forcePullImage });
       const before = registry.authorizations.length;
       expect((await other.launch(spec, 1)).kind).toBe("started");
-      // A forced pull of what is there asks for the manifest again, at least with HEAD.
+      // A forced pull of a cached image requests the manifest again, at least with HEAD.
       expect(reads() > 0 || registry.authorizations.length > before).toBe(expected);
       await other.destroy(spec.containerId);
     }
-    await other.close(); // Which takes away what an agent of the same name fetches with.
+    await other.close(); // This also removes the fetcher directory that agents with the same owner share.
     await restart();
-    // The way of Marathon's documentation: a URI brings the credentials into the sandbox.
+    // As in Marathon's documentation, a URI delivers the credentials into the sandbox.
     const archive = `${world.directory}/docker.tar.gz`;
     execFileSync("tar", ["-C", world.directory, "-czf", archive, "--transform=s/^config/.docker/", "config/config.json"]);
     const uris = [{ value: `file://${archive}`, executable: false, extract: true, cache: false }];
     const brought = world.command("true", { uris }, { image, forcePullImage: true });
-    expect(await maker.launch(brought, 1)).toMatchObject({ kind: "started" });
-    await maker.destroy(brought.containerId);
-    const without = await maker.launch(world.command("true", {}, { image, forcePullImage: true }), 1);
+    expect(await containerizer.launch(brought, 1)).toMatchObject({ kind: "started" });
+    await containerizer.destroy(brought.containerId);
+    const without = await containerizer.launch(world.command("true", {}, { image, forcePullImage: true }), 1);
     expect(without).toMatchObject({ kind: "failed", message: expect.stringContaining(`could not pull image ${image}:latest: `) });
   } finally {
     docker(socket, "rmi", "-f", `${image}:latest`);
@@ -320,11 +320,11 @@ test("nginx serves its page on the host's network and on a mapped port", async (
     const page = async () => (await fetch(`http://127.0.0.1:${port}/`)).text();
     expect(await eventually(page)).toContain("Welcome to nginx!");
     const http = { kind: "http", scheme: "http", host: "127.0.0.1", port, path: "/none" } as const;
-    expect(await maker.runProbe(spec.containerId, http, 5000)).toMatchObject({ kind: "http", statusCode: 404 });
-    await maker.kill(spec.containerId, "SIGTERM");
+    expect(await containerizer.runProbe(spec.containerId, http, 5000)).toMatchObject({ kind: "http", statusCode: 404 });
+    await containerizer.kill(spec.containerId, "SIGTERM");
     expect((await exitOf(spec)).exit).toEqual({ kind: "exited", code: 0 });
     expect(output(spec)).toMatch(/"GET \/ HTTP\/1.1" 200/);
-    await maker.destroy(spec.containerId);
+    await containerizer.destroy(spec.containerId);
 
     const hostPort = await freePort();
     const mapped = world.command(
@@ -335,17 +335,17 @@ test("nginx serves its page on the host's network and on a mapped port", async (
     const started = await start(mapped);
     expect(await eventually(async () => (await fetch(`http://127.0.0.1:${hostPort}/`)).text())).toContain("Welcome to nginx!");
     expect(started.networkInfo?.ipAddresses[0]).toMatch(/^\d+\.\d+\.\d+\.\d+$/);
-    expect(await maker.runProbe(mapped.containerId, { kind: "tcp", host: "127.0.0.1", port }, 5000)).toEqual({
+    expect(await containerizer.runProbe(mapped.containerId, { kind: "tcp", host: "127.0.0.1", port }, 5000)).toEqual({
       kind: "tcp",
       connected: true,
     });
-    await maker.destroy(mapped.containerId);
+    await containerizer.destroy(mapped.containerId);
   } finally {
     docker(socket, "rmi", "-f", image);
   }
 });
 
-test("SIGTERM is the signal that the container wants to be stopped with", async () => {
+test("translates SIGTERM to the container's stop signal", async () => {
   const spec = world.command(
     "trap 'exit 33' QUIT; trap 'exit 44' TERM; sleep 3600 & wait",
     {},
@@ -353,12 +353,12 @@ test("SIGTERM is the signal that the container wants to be stopped with", async 
   );
   await start(spec);
   await sleep(300);
-  await maker.kill(spec.containerId, "SIGTERM");
+  await containerizer.kill(spec.containerId, "SIGTERM");
   expect((await exitOf(spec)).exit).toEqual({ kind: "exited", code: 33 });
-  await maker.destroy(spec.containerId);
+  await containerizer.destroy(spec.containerId);
 });
 
-test("old names are adopted, other agents' containers are left alone", async () => {
+test("adopts containers with legacy names, and ignores those of other agents", async () => {
   const own = world.command("x");
   const foreign = world.command("x");
   docker(socket, "run", "-d", "--name", `mesos-agent-1-S0.${own.containerId}`, shellImage, "sleep", "3600");
@@ -385,7 +385,7 @@ test("old names are adopted, other agents' containers are left alone", async () 
   }
 });
 
-test("a kill during a pull ends the launch at once", async () => {
+test("a kill during a pull fails the launch immediately", async () => {
   const silent = createServer(() => undefined);
   const port = await new Promise<number>((resolve) => {
     silent.listen(0, "127.0.0.1", () => resolve((silent.address() as { port: number }).port));
@@ -394,16 +394,16 @@ test("a kill during a pull ends the launch at once", async () => {
   silent.on("connection", (connection) => sockets.add(connection));
   const spec = world.command("true", {}, { image: `127.0.0.1:${port}/slow` });
   const steps: string[] = [];
-  const launched = maker.launch(spec, 1, (step) => void steps.push(step.kind));
+  const launched = containerizer.launch(spec, 1, (step) => void steps.push(step.kind));
   await expect.poll(() => steps).toContain("pulling");
-  await maker.kill(spec.containerId, "SIGTERM");
+  await containerizer.kill(spec.containerId, "SIGTERM");
   expect(await launched).toMatchObject({ kind: "failed", message: "the container was killed while its image was being pulled" });
   expect(steps).toEqual(["pulling"]);
   for (const connection of sockets) connection.destroy();
   silent.close();
 });
 
-test("recovery: created and not started is void, started and removed is gone", async () => {
+test("recovery treats a created container as never started, and a removed one as gone", async () => {
   const [created, removed, refetched] = [world.command("x"), world.command("sleep 3600"), world.command("x")];
   docker(socket, "create", "--name", `mesos-${created.containerId}`, shellImage, "sleep", "3600");
   await start(removed);
@@ -421,7 +421,7 @@ test("recovery: created and not started is void, started and removed is gone", a
   await other.close();
 });
 
-test("no engine: the message names the socket and the flag", async () => {
+test("without an engine, the error names the socket and the flag", async () => {
   const other = await world.make({ socketPath: `${world.directory}/no.sock` });
   await expect(other.checkEngine()).rejects.toThrow(
     `cannot reach the Docker Engine at ${world.directory}/no.sock: the socket does not exist; start it, or set --docker_socket`,
@@ -433,7 +433,7 @@ test("no engine: the message names the socket and the flag", async () => {
   await other.close();
 });
 
-test("nothing is left at the engine", () => {
+test("leaves no containers in the engine", () => {
   expect(world.names()).toEqual([]);
 });
 

@@ -1,4 +1,4 @@
-/** A Docker Engine that crashes under a running agent, and people who rename its containers. */
+/** Tests a Docker Engine crash under a running agent, and containers that an operator has renamed. */
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
@@ -9,7 +9,7 @@ import { need } from "../../../tests/support/needs.ts";
 import { docker } from "../../../tests/docker/image.ts";
 import { dockerWorld } from "./docker-world.ts";
 
-test("containers go on, their output is complete and their exits are told", async (context) => {
+test("after an engine crash, containers keep running, their output is complete and their exits are reported", async (context) => {
   need(context, "docker", "netns");
   const netns = addNetns();
   const engine = await startPrivateDockerd({ netns: netns.name }).catch((error: unknown) => {
@@ -45,7 +45,7 @@ test("containers go on, their output is complete and their exits are told", asyn
   }
 });
 
-test("a container that somebody renamed is still ended and removed", async (context) => {
+test("a renamed container is still killed and removed", async (context) => {
   need(context, "docker", "netns");
   const netns = addNetns();
   const engine = await startPrivateDockerd({ netns: netns.name }).catch((error: unknown) => {

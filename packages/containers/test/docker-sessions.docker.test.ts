@@ -1,4 +1,4 @@
-/** Sessions in Docker containers, on the machine's engine. */
+/** Tests sessions in Docker containers, using the host's engine. */
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -11,46 +11,46 @@ import type { Session } from "../src/sessions/session.ts";
 import { dockerWorld, type DockerWorld } from "./docker-world.ts";
 
 let world: DockerWorld;
-let maker: DockerContainerizer;
+let containerizer: DockerContainerizer;
 let task: ContainerSpec;
 
 const { beforeAll, afterAll } = onMachineWith("engine");
 beforeAll(async () => {
   world = dockerWorld();
-  maker = await world.make();
-  await maker.recover([]);
+  containerizer = await world.make();
+  await containerizer.recover([]);
   task = world.command("sleep 3600", { environment: { OF: "task" } });
-  expect(await maker.launch(task, 1)).toMatchObject({ kind: "started" });
+  expect(await containerizer.launch(task, 1)).toMatchObject({ kind: "started" });
 });
 afterAll(async () => {
-  await maker.destroy(task.containerId);
-  await maker.close();
+  await containerizer.destroy(task.containerId);
+  await containerizer.close();
   world.remove();
 });
 
 async function open(value: string, more: Partial<SessionSpec> = {}): Promise<Session> {
   const command = { kind: "shell", value } as const;
-  const opened = await maker.openSession(task.containerId, { command, environment: {}, sandboxDir: "", ...more });
+  const opened = await containerizer.openSession(task.containerId, { command, environment: {}, sandboxDir: "", ...more });
   if (!opened.ok) throw new Error(opened.error);
   return opened.value;
 }
 
-async function said(session: Session): Promise<Record<"stdout" | "stderr" | "status", string>> {
+async function readAll(session: Session): Promise<Record<"stdout" | "stderr" | "status", string>> {
   const all = { stdout: "", stderr: "" };
   for await (const { stream, bytes } of session.output) all[stream] += Buffer.from(bytes).toString();
   return { ...all, status: String(await session.ended) };
 }
 
-test("a command runs in the container, with its streams, its variables and its status", async () => {
+test("runs a command in the container with its streams, variables and exit status", async () => {
   const session = await open('echo "$OF $A"; cat; echo e >&2; exit 7', { environment: { A: "b" }, user: "www-data" });
   await session.write(Buffer.from("typed\n"));
   session.endInput();
-  expect(await said(session)).toEqual({ stdout: "task b\ntyped\n", stderr: "e\n", status: "7" });
+  expect(await readAll(session)).toEqual({ stdout: "task b\ntyped\n", stderr: "e\n", status: "7" });
 });
 
-test("a terminal echoes once, and Ctrl-C reaches what runs on it", async () => {
+test("a terminal echoes input once, and Ctrl-C interrupts its command", async () => {
   const session = await open("echo ready; read -r x; sleep 100", { terminal: { rows: 33, columns: 120 } });
-  const output = said(session);
+  const output = readAll(session);
   await sleep(500);
   await session.write(Buffer.from("hello\n"));
   await sleep(300);
@@ -58,8 +58,8 @@ test("a terminal echoes once, and Ctrl-C reaches what runs on it", async () => {
   expect(await output).toEqual({ stdout: "ready\r\nhello\r\n^C", stderr: "", status: "130" });
 });
 
-test("one that is closed leaves nothing running in the container", async () => {
-  const seconds = String(randomInt(1e8, 1e9)); // Another run on this machine has a sleep of its own.
+test("closing a session leaves nothing running in the container", async () => {
+  const seconds = String(randomInt(1e8, 1e9)); // A unique argument, because another test run on this host may have its own sleep.
   const session = await open(`sleep ${seconds}`);
   await expect.poll(() => findRunningWith(seconds)).not.toEqual([]);
   session.close();
@@ -67,26 +67,26 @@ test("one that is closed leaves nothing running in the container", async () => {
   expect(await findRunningWith(seconds)).toEqual([]);
 });
 
-test("a container's own command has a terminal to type on", async () => {
+test("a container's main command can receive terminal input", async () => {
   const typed = world.command("read -r x; echo got $x $(stty size); exec sleep 100", { terminal: { rows: 0, columns: 0 } });
-  expect(await maker.launch(typed, 1)).toMatchObject({ kind: "started" });
-  const opened = await maker.openTerminal(typed.containerId);
+  expect(await containerizer.launch(typed, 1)).toMatchObject({ kind: "started" });
+  const opened = await containerizer.openTerminal(typed.containerId);
   if (!opened.ok) throw new Error(opened.error);
   opened.value.resize({ rows: 5, columns: 50 });
   await opened.value.write(Buffer.from("it\n"));
   await expect.poll(() => readFileSync(`${typed.sandboxDir}/stdout`, "utf8"), { timeout: 5000 }).toBe("it\r\ngot it 5 50\r\n");
   opened.value.close();
-  expect(await maker.openTerminal(task.containerId)).toMatchObject({ ok: false });
-  await maker.destroy(typed.containerId);
+  expect(await containerizer.openTerminal(task.containerId)).toMatchObject({ ok: false });
+  await containerizer.destroy(typed.containerId);
 });
 
-test("a session of a container that has ended is refused", async () => {
+test("rejects a session in a container that has exited", async () => {
   const gone = world.command("true");
-  await maker.launch(gone, 1);
+  await containerizer.launch(gone, 1);
   await expect
     .poll(() =>
-      maker.openSession(gone.containerId, { command: { kind: "shell", value: "true" }, environment: {}, sandboxDir: "" }),
+      containerizer.openSession(gone.containerId, { command: { kind: "shell", value: "true" }, environment: {}, sandboxDir: "" }),
     )
     .toMatchObject({ ok: false });
-  await maker.destroy(gone.containerId);
+  await containerizer.destroy(gone.containerId);
 });

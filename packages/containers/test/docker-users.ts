@@ -1,4 +1,4 @@
-/** Tests of the users of containers, for the Docker Engine and for Podman. */
+/** Tests of container users, shared by the Docker Engine and Podman. */
 import { chmodSync, mkdirSync, mkdtempSync, statSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { ContainerSpec, ContainerVolume, DockerSpec } from "@mesolite/base";
@@ -7,22 +7,22 @@ import type { DockerContainerizer } from "../src/docker/docker-containerizer.ts"
 import type { DockerWorld } from "./docker-world.ts";
 import { launched, nestedIn, runToExit } from "./run-to-exit.ts";
 
-export interface UserTestPlace {
+export interface UserTestFixture {
   readonly socket: string;
   readonly world: DockerWorld;
-  /** With `switchUser`. */
+  /** Created with `switchUser` enabled. */
   readonly containerizer: DockerContainerizer;
 }
 
-/** @param place is called in each test. Its engine is the test's own, because the images stay there. */
-export function testUsers(place: () => UserTestPlace): void {
+/** @param fixture is called in each test. It must use a private engine, because the test images are not removed. */
+export function testUsers(fixture: () => UserTestFixture): void {
   const run = (value: string, more: Partial<ContainerSpec>, docker: Partial<DockerSpec>): Promise<string> =>
-    runToExit(place().containerizer, place().world.command(`cd /mnt/mesos/sandbox && ${value}`, more, docker));
+    runToExit(fixture().containerizer, fixture().world.command(`cd /mnt/mesos/sandbox && ${value}`, more, docker));
 
-  /** An image whose /etc/passwd has `app`, and gives `daemon` the id of root. */
+  /** Builds an image whose /etc/passwd has the user `app`, and maps `daemon` to uid 0. */
   function imageOf(user: string): string {
     const tag = `mesolite-test/user:${user.replace(":", "-")}`;
-    importImage(place().socket, tag, {
+    importImage(fixture().socket, tag, {
       programs: ["/usr/bin/dash", "/usr/bin/id", "/usr/bin/cat", "/usr/bin/setpriv"],
       links: { "/bin/sh": "/usr/bin/dash" },
       files: { "/etc/passwd": "root:x:0:0::/:/bin/sh\napp:x:4001:4001::/:/bin/sh\ndaemon:x:0:0::/:/bin/sh\n" },
@@ -31,9 +31,9 @@ export function testUsers(place: () => UserTestPlace): void {
     return tag;
   }
 
-  /** A closed volume with a file of root's. */
+  /** Creates a restricted volume that contains a file owned by root. */
   function volume(): ContainerVolume & { readonly hostPath: string } {
-    const hostPath = mkdtempSync(`${place().world.directory}/volume-`);
+    const hostPath = mkdtempSync(`${fixture().world.directory}/volume-`);
     writeFileSync(`${hostPath}/rows`, "old\n");
     return { hostPath, containerPath: "data", readOnly: false, isPersistent: true };
   }
@@ -55,7 +55,7 @@ export function testUsers(place: () => UserTestPlace): void {
   test.each([
     ["daemon", "1\n1\n"],
     ["54321:0", "54321\n0\n"],
-  ])("a container with the user %s runs with the ids that this machine has for it", async (user, ids) => {
+  ])("a container with the user %s runs with that user's ids on the host", async (user, ids) => {
     const value = "id -u && id -g && echo > own && echo new >> data/rows";
     expect(await run(value, { user, volumes: [volume()] }, { image: imageOf("root"), user })).toBe(ids);
   });
@@ -71,7 +71,7 @@ export function testUsers(place: () => UserTestPlace): void {
   });
 
   test("containers of a pod with different image users share its volumes", async () => {
-    const { containerizer, world } = place();
+    const { containerizer, world } = fixture();
     const data = volume();
     const pod = await launched(containerizer, world.command("", { command: { kind: "none" }, volumes: [data] }));
     const volumes: ContainerVolume[] = [

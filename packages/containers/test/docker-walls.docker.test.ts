@@ -1,4 +1,4 @@
-/** Docker containers that take too much of one thing have the walls of process containers. */
+/** Tests that Docker containers get the same disk and process limits as process containers. */
 import { expect, test } from "vitest";
 import { addNetns } from "../../../tests/docker/netns.ts";
 import { startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
@@ -7,7 +7,7 @@ import { DiskWatch } from "../src/isolators/disk/disk-watch.ts";
 import type { ContainerExited } from "../src/port.ts";
 import { dockerWorld } from "./docker-world.ts";
 
-test("one that outgrows its disk is ended, in its sandbox or outside; one that forks without end is held and told", async (context) => {
+test("kills a container that exceeds its disk limit inside or outside the sandbox, and throttles and reports a fork bomb", async (context) => {
   need(context, "docker", "netns");
   const netns = addNetns();
   const engine = await startPrivateDockerd({ netns: netns.name }).catch((error: unknown) => {

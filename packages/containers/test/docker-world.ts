@@ -1,4 +1,4 @@
-/** Docker containers for tests, on the machine's engine, with a place that is removed afterwards. */
+/** A test fixture for Docker containers on the host's engine, with a temporary directory. */
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,7 +13,7 @@ import { chooseIsolators, type IsolatorOptions } from "../src/isolators/table.ts
 import { startLaunching } from "../src/process/launching.ts";
 import { ownerTag } from "../src/process/script-runner.ts";
 
-/** Of this process: it is removed in the end, and other files may still need theirs. */
+/** Unique to this process, because the image is removed at the end while other test files may still need theirs. */
 export const shellImage = `mesolite-test/shell:${randomUUID()}`;
 
 type DockerWorldOptions = Omit<DockerContainerizerOptions, "isolators"> &
@@ -25,12 +25,12 @@ export interface DockerWorld extends ContractHarness {
   /** @param more isolators in addition to those of the table */
   make(overrides?: Partial<DockerWorldOptions>, more?: readonly Isolator[]): Promise<DockerContainerizer>;
   command(value: string, more?: Partial<ContainerSpec>, docker?: Partial<DockerSpec>): ContainerSpec;
-  /** Names of this world's containers at the engine, running or not. */
+  /** Returns the names of this fixture's containers in the engine, running or not. */
   names(): readonly string[];
   remove(): void;
 }
 
-/** @param socketPath of another engine than the machine's */
+/** @param socketPath the socket of an engine other than the host's */
 export function dockerWorld(socketPath = engineSocket): DockerWorld {
   importShellImage(socketPath, shellImage);
   const directory = mkdtempSync(join(tmpdir(), "mesolite-docker-"));
@@ -93,9 +93,9 @@ export function dockerWorld(socketPath = engineSocket): DockerWorld {
         ...overrides,
       };
       const chosen = chooseIsolators(options.isolation, { ...options, containerizer: "docker", runner: launching.runner });
-      const maker = new DockerContainerizer({ ...options, isolators: [...chosen, ...more] }, launching);
-      const close = maker.close.bind(maker);
-      return Object.assign(maker, { close: () => close().then(launching.close) });
+      const containerizer = new DockerContainerizer({ ...options, isolators: [...chosen, ...more] }, launching);
+      const close = containerizer.close.bind(containerizer);
+      return Object.assign(containerizer, { close: () => close().then(launching.close) });
     },
     spec: (behaviour) =>
       command(commandOf(behaviour), {}, behaviour.kind === "unstartable" ? { image: "127.0.0.1:1/no/such-image" } : {}),
@@ -107,7 +107,7 @@ export function dockerWorld(socketPath = engineSocket): DockerWorld {
   };
 }
 
-/** A container's first process takes no notice of signals that it does not handle. */
+/** A container's pid 1 ignores signals that it does not handle. */
 function commandOf(behaviour: Behaviour): string {
   switch (behaviour.kind) {
     case "exit":

@@ -1,7 +1,7 @@
-/** Kernel files of cgroups in memory, for the version that the machine does not have. */
+/** An in-memory cgroup file system, for testing the cgroup version that the host lacks. */
 import type { CgroupFiles } from "../src/cgroup/cgroups.ts";
 
-/** A tree in memory: directories, and what was written to files. `busy` directories can't be removed. */
+/** Creates an in-memory tree of directories and file contents. Removing a directory in `busy` fails once with EBUSY. */
 export function fakeTree() {
   const directories = new Set<string>();
   const files = new Map<string, string>();

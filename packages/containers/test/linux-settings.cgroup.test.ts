@@ -1,4 +1,4 @@
-/** What process containers are given of Linux beside their share: shared memory, capabilities, resource limits. */
+/** Tests the Linux settings of process containers: shared memory, capabilities and rlimits. */
 import { readFileSync, statfsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ContainerSpec } from "@mesolite/base";
@@ -8,43 +8,43 @@ import type { ProcessContainerizer } from "../src/process/process-containerizer.
 import { processWorld, type ProcessWorld } from "./process-world.ts";
 
 let world: ProcessWorld;
-let maker: ProcessContainerizer;
+let containerizer: ProcessContainerizer;
 const ended = new Set<string>();
 
 const { beforeAll, afterAll } = onMachineWith("root");
 beforeAll(async () => {
   world = processWorld({});
-  maker = await world.make();
-  await maker.recover([]);
-  maker.onExit(({ containerId }) => ended.add(containerId));
+  containerizer = await world.make();
+  await containerizer.recover([]);
+  containerizer.onExit(({ containerId }) => ended.add(containerId));
 });
 afterAll(async () => {
-  await maker.close();
+  await containerizer.close();
   world.remove();
 });
 
-/** @returns what the command says */
-async function said(value: string, more: Partial<ContainerSpec>): Promise<string> {
+/** @returns the command's output */
+async function outputOf(value: string, more: Partial<ContainerSpec>): Promise<string> {
   const spec = world.command(value, more);
-  const outcome = await maker.launch(spec, 1);
+  const outcome = await containerizer.launch(spec, 1);
   expect(outcome).toMatchObject({ kind: "started" });
   while (!ended.has(spec.containerId)) await sleep(10);
-  await maker.destroy(spec.containerId);
+  await containerizer.destroy(spec.containerId);
   return readFileSync(`${spec.sandboxDir}/stdout`, "utf8") + readFileSync(`${spec.sandboxDir}/stderr`, "utf8");
 }
 
 const size = "df -m --output=size /dev/shm | tail -n 1";
 const ipc = "readlink /proc/self/ns/ipc";
 
-test("shared memory of its own, of the size that it asks for, which its checks see and others don't", async () => {
+test("a container gets private shared memory of the requested size, visible to its checks but not to others", async () => {
   const { bsize, blocks } = statfsSync("/dev/shm");
   const spec = world.command("echo mine > /dev/shm/mesolite-test; exec sleep 1000", {
     linux: { ipc: { shmMiB: 7 } },
     user: "nobody",
   });
-  expect(await maker.launch(spec, 1)).toMatchObject({ kind: "started" });
+  expect(await containerizer.launch(spec, 1)).toMatchObject({ kind: "started" });
   const check = async (value: string, keepsOutput = false) =>
-    maker.runProbe(
+    containerizer.runProbe(
       spec.containerId,
       {
         kind: "command",
@@ -59,8 +59,8 @@ test("shared memory of its own, of the size that it asks for, which its checks s
   expect(await check(`${seen}; [ $(${size}) = 7 ]`)).toEqual({ kind: "command", exitCode: 0 });
   expect(await check(`cat /dev/shm/mesolite-test; ${ipc}`, true)).toEqual({ kind: "command", exitCode: 0 });
   const [mine, own] = readFileSync(`${spec.sandboxDir}/stdout`, "utf8").split("\n");
-  const others = await said(`cat /dev/shm/mesolite-test 2> /dev/null; ${ipc}; ${size}`, {});
-  await maker.destroy(spec.containerId);
+  const others = await outputOf(`cat /dev/shm/mesolite-test 2> /dev/null; ${ipc}; ${size}`, {});
+  await containerizer.destroy(spec.containerId);
   expect(mine).toBe("mine");
   expect(others).toMatch(/^ipc:\[\d+\]\n/);
   expect(others).not.toContain(own);
@@ -70,9 +70,12 @@ test("shared memory of its own, of the size that it asks for, which its checks s
 const capabilities = (text: string): Record<string, string> =>
   Object.fromEntries([...text.matchAll(/^Cap(\w+):\t0*([0-9a-f]+)$/gm)].map(([, name = "", bits = ""]) => [name, bits]));
 
-test.each([undefined, "nobody"])("the capabilities that it asks for and no others, as %s", async (user) => {
+test.each([undefined, "nobody"])("a container gets exactly the requested capabilities, as %s", async (user) => {
   const show = (effective: readonly string[] | undefined) =>
-    said("grep Cap /proc/self/status", { user, linux: { capabilities: { effective, bounding: ["chown", "net_bind_service"] } } });
+    outputOf("grep Cap /proc/self/status", {
+      user,
+      linux: { capabilities: { effective, bounding: ["chown", "net_bind_service"] } },
+    });
   expect(capabilities(await show(["net_bind_service"]))).toMatchObject({ Eff: "400", Prm: "400", Bnd: "401" });
   expect(capabilities(await show([]))).toMatchObject({ Eff: "0", Bnd: "401" });
   expect(capabilities(await show(undefined))).toMatchObject({ Eff: user === undefined ? "401" : "0", Bnd: "401" });
@@ -84,12 +87,12 @@ test("resource limits", async () => {
     { name: "core", soft: "0", hard: "unlimited" },
   ];
   for (const user of [undefined, "nobody"])
-    expect(await said("ulimit -Sn; ulimit -Hn; ulimit -Sc", { user, linux: { limits } })).toBe("77\n99\n0\n");
+    expect(await outputOf("ulimit -Sn; ulimit -Hn; ulimit -Sc", { user, linux: { limits } })).toBe("77\n99\n0\n");
 });
 
-test("what the machine can't give fails the launch, with the reason", async () => {
+test("an unsupported setting fails the launch with the reason", async () => {
   const linux = { capabilities: { bounding: ["no_such"] } };
-  const outcome = await maker.launch(world.command("true", { linux }), 1);
+  const outcome = await containerizer.launch(world.command("true", { linux }), 1);
   expect(outcome).toMatchObject({
     kind: "failed",
     message: expect.stringMatching(/^could not set the container's capabilities and resource limits: .*no_such/),

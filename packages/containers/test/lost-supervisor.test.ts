@@ -1,4 +1,7 @@
-/** A supervisor that dies between its claim and its first word: it is held there by a cgroup file that is a FIFO nobody reads. */
+/**
+ * Tests a supervisor that dies after claiming its launch but before reporting. A cgroup file that is an unread FIFO blocks it at
+ * that point.
+ */
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -27,12 +30,12 @@ const cgroups: Cgroups = {
 const world = processWorld({ cgroups, switchUser: false });
 afterEach(() => world.remove());
 
-test("a launch whose supervisor was killed fails, and does not wait for ever", async () => {
+test("a launch fails instead of hanging if its supervisor is killed", async () => {
   fifo = join(world.directory, "fifo");
   execFileSync("mkfifo", [fifo]);
-  const maker = await world.make();
+  const containerizer = await world.make();
   const spec = world.command("sleep 1000");
-  const launched = maker.launch(spec, 1);
+  const launched = containerizer.launch(spec, 1);
   const script = `${spec.containerId}/launch.1`;
   let pids: number[] = [];
   while (pids.length === 0) {
@@ -44,14 +47,14 @@ test("a launch whose supervisor was killed fails, and does not wait for ever", a
     kind: "failed",
     message: expect.stringContaining("before its command started") as string,
   });
-  await maker.close();
+  await containerizer.close();
 });
 
 test("a launch fails when its supervisor exits and leaves an empty record, as it does on a full disk", async () => {
-  const maker = await world.make();
+  const containerizer = await world.make();
   const spec = world.command("sleep 1000");
   const record = join(world.directory, "run/containers", spec.containerId, "record.1");
-  const launched = await maker.launch(spec, 1, () => writeFileSync(record, ""));
+  const launched = await containerizer.launch(spec, 1, () => writeFileSync(record, ""));
   expect(launched).toMatchObject({ kind: "failed", message: expect.stringContaining("could not record the launch") as string });
-  await maker.close();
+  await containerizer.close();
 });

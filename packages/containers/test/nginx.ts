@@ -10,7 +10,7 @@ export const nginx: DockerSpec = {
   volumes: [],
 };
 
-/** The tutorial's nginx, as Docker's maker is given it. */
+/** The container spec of the tutorial's nginx. */
 export const nginxContainer: ContainerSpec = {
   containerId: "0a1b2c3d-0000-4000-8000-000000000001",
   frameworkId: "f",

@@ -7,7 +7,7 @@ import { startRegistry } from "../../../tests/docker/registry.ts";
 import { engineSocket as socket, onMachineWith } from "../../../tests/support/needs.ts";
 import type { DockerContainerizer } from "../src/docker/docker-containerizer.ts";
 import type { Containerizer } from "../src/port.ts";
-import { openSecrets } from "../src/secrets/open-secrets.ts";
+import { withDecryptedSecrets } from "../src/secrets/open-secrets.ts";
 import { dockerWorld, type DockerWorld, shellImage } from "./docker-world.ts";
 
 let world: DockerWorld;
@@ -37,7 +37,7 @@ beforeAll(async () => {
     close: () => engine.close(),
   };
   const directory = `${world.directory}/run/secrets`;
-  maker = openSecrets(plain, { directory, open: (closed) => closed.toReversed(), switchUser: true });
+  maker = withDecryptedSecrets(plain, { directory, open: (closed) => closed.toReversed(), switchUser: true });
   await maker.recover([]);
   maker.onExit(({ containerId }) => exited.add(containerId));
 });

@@ -1,6 +1,6 @@
 import { mkdirSync } from "node:fs";
 import type { AgentInbound, AgentOutbound } from "@mesolite/agent";
-import { type Containerizer, openSecrets, ownerTag } from "@mesolite/containers";
+import { type Containerizer, withDecryptedSecrets, ownerTag } from "@mesolite/containers";
 import { ownSecretKey } from "@mesolite/service";
 import { type executor, type SecretChange, withExecutorSecrets, withTaskSecrets, withTasksSecrets } from "@mesolite/wire";
 import type { AgentOptions } from "../agent-options.ts";
@@ -45,7 +45,7 @@ export function agentSecrets({ runtimeDir, core, log }: Pick<AgentOptions, "runt
       return { ...event, launch_group: { ...launch_group, task_group: { ...launch_group.task_group, tasks } } };
     },
     containers: (backend) =>
-      openSecrets(backend, { directory: basePath, open: (closed) => box.open(closed), switchUser: core.switchUser }),
+      withDecryptedSecrets(backend, { directory: basePath, open: (closed) => box.open(closed), switchUser: core.switchUser }),
   };
 }
 

@@ -7,7 +7,7 @@ import type { LogPipes } from "../logs/writer-protocol.ts";
 import { commandResult, commandTimedOut } from "../probe/command-result.ts";
 import { probeHttp, probeTcp } from "../probe/network-probes.ts";
 import { hostSeenFromOutside } from "../probe/probe-host.ts";
-import type { ProcessPlace } from "../sessions/process-session.ts";
+import type { ProcessContext } from "../sessions/process-session.ts";
 import type { ProcessPlan } from "./apply-plan.ts";
 import { unrunnable } from "./launch-script.ts";
 import type { ProcessContainer } from "./process-container.ts";
@@ -17,7 +17,7 @@ import type { ScriptRunner } from "./script-runner.ts";
  * Returns the context for such a command. The command has the container's privileges and namespaces, counts against its limits,
  * and is killed with it.
  */
-export function contextIn(container: ProcessContainer, runner: ScriptRunner, cgroups: Cgroups | undefined): ProcessPlace {
+export function contextIn(container: ProcessContainer, runner: ScriptRunner, cgroups: Cgroups | undefined): ProcessContext {
   const { containerId, user, readOnly, linux, plan, pid } = container;
   const joins = cgroups?.pids(containerId) ? cgroups.joins(containerId) : [];
   return { runner, user, joins, readOnly, linux, plan, namespacePid: pid };
@@ -25,7 +25,7 @@ export function contextIn(container: ProcessContainer, runner: ScriptRunner, cgr
 
 /** @param pipes the FIFOs of a container whose output goes through the log writer */
 export async function probeByCommand(
-  { runner, ...context }: ProcessPlace,
+  { runner, ...context }: ProcessContext,
   probe: Extract<CheckProbe, { kind: "command" }>,
   timeoutMs: number,
   pipes?: LogPipes,

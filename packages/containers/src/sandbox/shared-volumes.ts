@@ -2,14 +2,14 @@ import { dirname, relative } from "node:path";
 import { type ContainerVolume, err, ok, type Result } from "@mesolite/base";
 import { makeBelow, type Owner } from "./directory-handle.ts";
 
-/** The sandbox of the container in which this one is nested. */
+/** Returns the sandbox of a nested container's parent. */
 export function parentSandbox(sandboxDir: string): string {
   return dirname(dirname(sandboxDir));
 }
 
 /**
- * Creates the ephemeral volumes that the containers of a pod share in their parent's sandbox. Every user may write to them, whichever users
- * the containers have: the parent's sandbox keeps other tasks out.
+ * Creates the ephemeral volumes that a pod's containers share in their parent's sandbox. They are world-writable, because the
+ * containers may run as different users. The permissions of the parent's sandbox keep other tasks out.
  */
 export async function makeSharedVolumes(
   sandboxDir: string,

@@ -3,12 +3,12 @@ import { mkdir, open, symlink } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 
 /**
- * `tasks/<task id>` in the sandbox around a nested one: where pages and tools of Mesos look for the files of a group's task. Nothing
- * fails for want of it. The directory belongs to the tasks' user, who may have put a link in its place: it is opened without following.
+ * Creates the symlink `tasks/<task id>` in the parent's sandbox, where the Mesos web UI and tools look for the files of a task in
+ * a group. Best effort. The task's user could have replaced the directory with a symlink, so it is opened with O_NOFOLLOW.
  */
 export async function linkTask(sandbox: string, taskId: string): Promise<void> {
   const tasks = join(dirname(dirname(sandbox)), "tasks");
-  await mkdir(tasks).catch(() => undefined); // Another task of the group was first.
+  await mkdir(tasks).catch(() => undefined); // Another task in the group may have created it already.
   try {
     const directory = await open(tasks, constants.O_DIRECTORY | constants.O_NOFOLLOW);
     try {
@@ -17,6 +17,6 @@ export async function linkTask(sandbox: string, taskId: string): Promise<void> {
       await directory.close();
     }
   } catch {
-    // A full disk, say, or a launch that is repeated.
+    // For example, the disk is full, or a repeated launch finds an existing link.
   }
 }

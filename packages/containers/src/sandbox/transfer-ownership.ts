@@ -8,10 +8,11 @@ const maxDepth = 100;
 const maxSampledEntries = 100;
 
 /**
- * Gives a directory and its content to `owner`, unless the directory and its direct entries belong to that user already. A directory is
- * changed after its content, so the next call repeats an interrupted transfer. Links are not followed, and other file systems are skipped.
+ * Recursively changes a directory's owner to `owner`, unless the directory and its direct entries already belong to that user. A
+ * directory is changed after its content, so the next call repeats an interrupted transfer. Symlinks are not followed, and other
+ * file systems are skipped.
  * @param directory a stable path, see `withDirectory`
- * @param keepsGroup the group of `directory` itself stays as it is
+ * @param keepsGroup whether the group of `directory` itself stays unchanged
  */
 export async function transferOwnership(directory: string, owner: Owner, signal: AbortSignal, keepsGroup = false): Promise<void> {
   const { uid, dev } = await stat(directory);

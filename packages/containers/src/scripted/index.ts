@@ -1,4 +1,4 @@
-/** Everything here is pure: no Node imports, so that simulations run in a browser too. */
+/** This entry point has no Node imports, so that simulations can also run in a browser. */
 export type * from "../port.ts";
 export { parseScript, type Script, scriptOf } from "./script.ts";
 export { scriptedContainerizer } from "./scripted-containerizer.ts";

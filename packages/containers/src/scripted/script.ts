@@ -1,22 +1,23 @@
 /**
- * What a scripted container does. Read from the variable `MESOLITE_SCRIPT` of its environment, comma-separated `key=value` or bare
- * words, else from its command when that is `true`, `false`, `sleep SECONDS`, `exit CODE`, or a sequence of those joined by `;` or `&&`.
+ * Describes what a scripted container does. The script comes from the container's `MESOLITE_SCRIPT` variable, a comma-separated
+ * list of `key=value` pairs and bare words. Without that variable, it is derived from the command if that is `true`, `false`,
+ * `sleep SECONDS`, `exit CODE`, or a sequence of those joined by `;` or `&&`.
  *
- *     run=5000,exit=3       runs 5 s, then exits with 3
- *     run=100,signal=11     dies by SIGSEGV after 100 ms
- *     run=100,oom           is killed for memory after 100 ms
+ *     run=5000,exit=3       runs for 5 s, then exits with status 3
+ *     run=100,signal=11     dies from SIGSEGV after 100 ms
+ *     run=100,oom           is OOM-killed after 100 ms
  *     start=2000            takes 2 s from launch to started (fetching, pulling)
- *     fail=no such image    can't be started
- *     stubborn              takes no notice of SIGTERM
- *     term=500              needs 500 ms to end after SIGTERM
+ *     fail=no such image    fails to start
+ *     stubborn              ignores SIGTERM
+ *     term=500              takes 500 ms to exit after SIGTERM
  *
- * Without `run` (or `exit`, `signal`, `oom`) it runs for ever.
+ * Without `run`, `exit`, `signal` or `oom`, the container runs forever.
  */
 import { err, ok, type ContainerSpec, type Result } from "@mesolite/base";
 
 export interface Script {
   readonly startMs: number;
-  /** Undefined: until it is killed. */
+  /** If undefined, the container runs until it is killed. */
   readonly runMs?: number;
   readonly end:
     | { readonly kind: "exit"; readonly code: number }
@@ -29,7 +30,7 @@ export interface Script {
 
 const forever: Script = { startMs: 0, end: { kind: "exit", code: 0 }, stubborn: false, termMs: 0 };
 
-/** @returns an error sentence for a script that makes no sense, which fails the launch */
+/** @returns an error message for an invalid script, which fails the launch */
 export function scriptOf(spec: Pick<ContainerSpec, "command" | "environment">): Result<Script> {
   const text = spec.environment["MESOLITE_SCRIPT"];
   if (text !== undefined) return parseScript(text);
@@ -77,7 +78,7 @@ function apply(script: Script, key: string, value: string): Script | undefined {
   }
 }
 
-/** A command of other words runs for ever, like a server. */
+/** Any unrecognized command runs forever, like a server. */
 function fromCommand(command: string): Script {
   let runMs = 0;
   for (const step of command

@@ -1,18 +1,20 @@
-/** The port around a {@link ScriptedHost}. Two of them over one host, one after the other, are an agent and its restart. */
+/**
+ * Implements `Containerizer` on top of a {@link ScriptedHost}. Creating a second one on the same host simulates an agent restart.
+ */
 import { type CheckProbe, type CheckResult, type ContainerResources, type ContainerSpec, err, ok } from "@mesolite/base";
 import type { ContainerExited, Containerizer, ContainerSignal, LaunchOutcome } from "../port.ts";
 import type { ScriptedHost } from "./scripted-containers.ts";
 
 export function scriptedContainerizer(host: ScriptedHost): Containerizer {
   const listeners = new Set<(exited: ContainerExited) => void>();
-  /** Exits are told behind the promise of their launch. */
-  const tell = (exited: ContainerExited) =>
+  /** Exits are reported only after the launch promise has resolved. */
+  const emitExit = (exited: ContainerExited) =>
     void Promise.resolve()
       .then(() => Promise.resolve())
       .then(() => {
         for (const listener of listeners) listener(exited);
       });
-  host.attach(tell);
+  host.attach(emitExit);
   return {
     launch: (spec: ContainerSpec) => new Promise<LaunchOutcome>((resolve) => host.launch(spec, resolve)),
     kill: async (containerId: string, signal: ContainerSignal) => host.kill(containerId, signal),
@@ -23,7 +25,7 @@ export function scriptedContainerizer(host: ScriptedHost): Containerizer {
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    onThrottled: () => () => undefined, // Nothing limits it.
+    onThrottled: () => () => undefined, // Scripted containers are never throttled.
     recover: async (specs: readonly ContainerSpec[]) => host.recover(specs),
     destroy: async (containerId: string) => host.destroy(containerId),
     usage: async (containerId: string) => host.usage(containerId),

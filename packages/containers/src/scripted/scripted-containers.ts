@@ -1,8 +1,8 @@
 /**
- * Containers that only pretend: no process, no file, time as the owner tells it. The world of a simulated agent, synchronous, so that a
- * deterministic simulator can drive it; {@link scriptedContainerizer} puts the port around it.
+ * Simulated containers, with no processes or files and an injected clock. The API is synchronous, so that a deterministic
+ * simulator can drive it. {@link scriptedContainerizer} wraps it in the `Containerizer` interface.
  *
- * A `ScriptedHost` is one machine: it outlives the agents that use it, as processes do.
+ * A `ScriptedHost` represents one machine. Like real processes, its containers outlive the agents that use it.
  */
 import type {
   CheckProbe,
@@ -19,14 +19,17 @@ import { type Script, scriptOf } from "./script.ts";
 
 export interface ScriptedClock {
   now(): number;
-  /** Calls back after `delayMs`; the returned function forgets it. Equal times in the order of the calls. */
+  /**
+   * Calls `callback` after `delayMs`, and returns a function that cancels the timer. Timers that are due at the same time fire in
+   * creation order.
+   */
   after(delayMs: number, callback: () => void): () => void;
 }
 
 interface ScriptedContainer {
   readonly spec: ContainerSpec;
   resources: ContainerResources;
-  /** One without a command was killed, and ends with the last of its nested ones. */
+  /** Set when a container without a command has been killed. It exits when its last nested container does. */
   killedWith?: ContainerSignal;
   readonly script: Script;
   readonly startedMs: number;
@@ -34,12 +37,12 @@ interface ScriptedContainer {
     | { readonly kind: "launching" }
     | { readonly kind: "running" }
     | { readonly kind: "ended"; readonly exited: ContainerExited };
-  /** Forgets what would happen next. */
+  /** Cancels the container's pending timer. */
   stop: () => void;
   pid: number;
 }
 
-/** Called by the host; replaced when an agent restarts. */
+/** Called by the host. Replaced when an agent restarts. */
 export type ExitListener = (exited: ContainerExited) => void;
 
 const signalNumbers: Readonly<Record<ContainerSignal, number>> = { SIGTERM: 15, SIGKILL: 9 };
@@ -47,7 +50,7 @@ const signalNumbers: Readonly<Record<ContainerSignal, number>> = { SIGTERM: 15, 
 export class ScriptedHost {
   readonly #clock: ScriptedClock;
   readonly #containers = new Map<string, ScriptedContainer>();
-  /** Of launches that have not started: what their agent waits for. */
+  /** The agent's callbacks for launches that have not started yet. */
   readonly #waiting = new Map<string, (outcome: LaunchOutcome) => void>();
   #nextPid = 1000;
   #onExit: ExitListener = () => {};
@@ -56,7 +59,7 @@ export class ScriptedHost {
     this.#clock = clock;
   }
 
-  /** An agent takes the machine over: the one before it hears nothing any more. Launches that had not started never will. */
+  /** Attaches a new agent to the host. The previous agent receives no more events, and its pending launches are dropped. */
   attach(onExit: ExitListener): void {
     this.#onExit = onExit;
     this.#waiting.clear();
@@ -67,7 +70,7 @@ export class ScriptedHost {
     }
   }
 
-  /** Calls `done` once: at once for a refusal, else after the script's `start`. */
+  /** Calls `done` once: immediately if the launch is rejected, and otherwise after the script's `start` delay. */
   launch(spec: ContainerSpec, done: (outcome: LaunchOutcome) => void): void {
     const script = scriptOf(spec);
     if (this.#containers.has(spec.containerId)) return done(failed("a container with this ID already exists"));
@@ -96,25 +99,25 @@ export class ScriptedHost {
     if (container.state.kind === "launching") {
       container.stop();
       this.#containers.delete(containerId);
-      return this.#tell(containerId, failed("the container was killed before it started"));
+      return this.#resolveLaunch(containerId, failed("the container was killed before it started"));
     }
     for (const nested of this.#nestedIn(containerId)) this.kill(nested.spec.containerId, signal);
     if (container.spec.command.kind === "none") {
       container.killedWith = signal;
-      return this.#endEmpty(container);
+      return this.#stopIfEmpty(container);
     }
-    this.#endBy(container, signalNumbers[signal]);
+    this.#deliverSignal(container, signalNumbers[signal]);
   }
 
-  /** Its command ends by any of them, as by SIGTERM. False: nothing runs. */
+  /** Any signal other than SIGKILL acts like SIGTERM. Returns false if no command is running. */
   signal(containerId: string, signal: number): boolean {
     const container = this.#containers.get(containerId);
     if (container?.state.kind !== "running" || container.spec.command.kind === "none") return false;
-    this.#endBy(container, signal);
+    this.#deliverSignal(container, signal);
     return true;
   }
 
-  #endBy(container: ScriptedContainer, signal: number): void {
+  #deliverSignal(container: ScriptedContainer, signal: number): void {
     const { containerId } = container.spec;
     const isKill = signal === signalNumbers.SIGKILL;
     if (!isKill && container.script.stubborn) return;
@@ -128,7 +131,7 @@ export class ScriptedHost {
     if (container?.state.kind === "running") container.resources = resources;
   }
 
-  /** As after an agent's restart; see `Containerizer.recover`. */
+  /** Simulates recovery after an agent restart. See `Containerizer.recover`. */
   recover(specs: readonly ContainerSpec[]): ReadonlyMap<string, RecoveredContainer> {
     const wanted = new Set(specs.map((spec) => spec.containerId));
     for (const id of [...this.#containers.keys()]) if (!wanted.has(id)) this.destroy(id);
@@ -140,7 +143,8 @@ export class ScriptedHost {
     if (!container) return;
     for (const nested of this.#nestedIn(containerId)) this.destroy(nested.spec.containerId);
     container.stop();
-    if (container.state.kind === "launching") this.#tell(containerId, failed("the container was killed before it started"));
+    if (container.state.kind === "launching")
+      this.#resolveLaunch(containerId, failed("the container was killed before it started"));
     if (container.state.kind === "running") this.#end(container, { containerId, exit: { kind: "signaled", signal: 9 } });
     this.#containers.delete(containerId);
   }
@@ -160,7 +164,9 @@ export class ScriptedHost {
     };
   }
 
-  /** Commands are understood as scripts are (`exit 7`, `sleep 3600`); network checks succeed while the container runs. */
+  /**
+   * Command checks are interpreted like scripts (`exit 7`, `sleep 3600`). Network checks succeed while the container is running.
+   */
   runProbe(containerId: string, probe: CheckProbe, timeoutMs: number, done: (result: CheckResult) => void): void {
     const running = this.#containers.get(containerId)?.state.kind === "running";
     if (!running) return done({ kind: "failed", message: "the container is not running" });
@@ -175,12 +181,12 @@ export class ScriptedHost {
     else this.#clock.after(runMs, () => done({ kind: "command", exitCode }));
   }
 
-  /** Ids of the containers that run now, whoever knows of them. */
+  /** Returns the ids of all running containers, including those that no agent knows about. */
   running(): readonly string[] {
     return [...this.#containers.values()].filter((one) => one.state.kind === "running").map((one) => one.spec.containerId);
   }
 
-  /** The machine reboots: everything that ran is gone, and nobody knows how it ended. */
+  /** Simulates a reboot. All containers disappear without an exit status. */
   reboot(): void {
     for (const container of this.#containers.values()) container.stop();
     this.#containers.clear();
@@ -192,22 +198,22 @@ export class ScriptedHost {
     const { containerId } = container.spec;
     if (script.failure !== undefined) {
       this.#containers.delete(containerId);
-      return this.#tell(containerId, failed(script.failure));
+      return this.#resolveLaunch(containerId, failed(script.failure));
     }
     container.state = { kind: "running" };
-    this.#tell(containerId, { kind: "started", pid: container.pid });
+    this.#resolveLaunch(containerId, { kind: "started", pid: container.pid });
     if (script.runMs !== undefined)
-      container.stop = this.#clock.after(script.runMs, () => this.#end(container, endingOf(container)));
+      container.stop = this.#clock.after(script.runMs, () => this.#end(container, exitOf(container)));
   }
 
   #end(container: ScriptedContainer, exited: ContainerExited): void {
-    if (container.state.kind !== "running") return; // Ended with one of its nested ones.
+    if (container.state.kind !== "running") return; // The exit of a nested container has already stopped it.
     for (const { spec } of this.#nestedIn(container.spec.containerId)) this.#endNested(spec.containerId);
     container.state = { kind: "ended", exited };
     container.stop = () => {};
     this.#onExit(exited);
     const parent = this.#containers.get(container.spec.parent ?? "");
-    if (parent) this.#endEmpty(parent);
+    if (parent) this.#stopIfEmpty(parent);
   }
 
   #endNested(containerId: string): void {
@@ -217,7 +223,7 @@ export class ScriptedHost {
     else if (container) this.#end(container, { containerId, exit: { kind: "signaled", signal: 9 } });
   }
 
-  #endEmpty(container: ScriptedContainer): void {
+  #stopIfEmpty(container: ScriptedContainer): void {
     const { killedWith, spec } = container;
     if (killedWith === undefined || this.#nestedIn(spec.containerId).some((one) => one.state.kind !== "ended")) return;
     this.#end(container, { containerId: spec.containerId, exit: { kind: "signaled", signal: signalNumbers[killedWith] } });
@@ -227,7 +233,7 @@ export class ScriptedHost {
     return [...this.#containers.values()].filter((one) => one.spec.parent === containerId);
   }
 
-  #tell(containerId: string, outcome: LaunchOutcome): void {
+  #resolveLaunch(containerId: string, outcome: LaunchOutcome): void {
     const done = this.#waiting.get(containerId);
     this.#waiting.delete(containerId);
     done?.(outcome);
@@ -249,7 +255,7 @@ export class ScriptedHost {
   }
 }
 
-function endingOf(container: ScriptedContainer): ContainerExited {
+function exitOf(container: ScriptedContainer): ContainerExited {
   const { end } = container.script;
   const { containerId, memMiB } = container.spec;
   switch (end.kind) {

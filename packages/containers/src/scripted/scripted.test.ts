@@ -32,7 +32,7 @@ const scripts: Record<Behaviour["kind"], (behaviour: Behaviour) => string> = {
 };
 
 describe("the contract", () => {
-  // The cases wait in real time.
+  // The contract cases use real time.
   const host = new ScriptedHost({
     now: () => Date.now(),
     after(delayMs, callback) {
@@ -49,7 +49,7 @@ describe("the contract", () => {
   test.each(containerizerContract.map((one) => [one.name, one] as const))("%s", async (_name, one) => one.run(harness));
 });
 
-/** A clock that jumps to the next timer. */
+/** Creates a host with a virtual clock that jumps to the next timer. */
 function virtualHost() {
   let nowMs = 0;
   let timers: { atMs: number; callback: () => void }[] = [];
@@ -74,27 +74,28 @@ function virtualHost() {
   return { host, advance };
 }
 
-test("times are the script's, and an agent that takes over hears the exit", () => {
+test("follows the script's timing, and reports the exit to an agent that takes over", () => {
   const { host, advance } = virtualHost();
-  const told: string[] = [];
-  const hear = (who: string) => (exited: { exit: unknown }) => void told.push(`${who} ${JSON.stringify(exited.exit)}`);
-  host.attach(hear("first"));
+  const events: string[] = [];
+  const listenerFor = (agent: string) => (exited: { exit: unknown }) =>
+    void events.push(`${agent} ${JSON.stringify(exited.exit)}`);
+  host.attach(listenerFor("first"));
   const one = spec("start=100,run=1000,exit=3");
-  host.launch(one, (outcome) => told.push(outcome.kind));
+  host.launch(one, (outcome) => events.push(outcome.kind));
   advance(99);
-  expect(told).toEqual([]);
+  expect(events).toEqual([]);
   advance(100);
-  expect(told).toEqual(["started"]);
-  host.attach(hear("second"));
+  expect(events).toEqual(["started"]);
+  host.attach(listenerFor("second"));
   expect(host.recover([one]).get(one.containerId)).toMatchObject({ kind: "running" });
   advance(1099);
-  expect(told).toHaveLength(1);
+  expect(events).toHaveLength(1);
   advance(1100);
-  expect(told).toEqual(["started", 'second {"kind":"exited","code":3}']);
+  expect(events).toEqual(["started", 'second {"kind":"exited","code":3}']);
   expect(host.recover([one]).get(one.containerId)).toEqual({ kind: "exited", exit: { kind: "exited", code: 3 } });
 });
 
-test("a launch that had not started when its agent died never does", () => {
+test("drops a launch that had not started when its agent died", () => {
   const { host, advance } = virtualHost();
   const one = spec("start=100");
   let outcomes = 0;
@@ -105,21 +106,21 @@ test("a launch that had not started when its agent died never does", () => {
   expect([outcomes, host.running()]).toEqual([0, []]);
 });
 
-test("out of memory, slow and stubborn ends", () => {
+test("simulates OOM kills, slow shutdowns and ignored SIGTERMs", () => {
   const { host, advance } = virtualHost();
-  const told: unknown[] = [];
-  host.attach((exited) => told.push(exited.limitation?.reason ?? exited.exit));
+  const events: unknown[] = [];
+  host.attach((exited) => events.push(exited.limitation?.reason ?? exited.exit));
   const [oom, slow, stubborn] = [spec("run=10,oom"), spec("term=50"), spec("stubborn")];
   for (const one of [oom, slow, stubborn]) host.launch(one, () => {});
   advance(10);
   host.kill(slow.containerId, "SIGTERM");
   host.kill(stubborn.containerId, "SIGTERM");
   advance(59);
-  expect(told).toEqual(["REASON_CONTAINER_LIMITATION_MEMORY"]);
+  expect(events).toEqual(["REASON_CONTAINER_LIMITATION_MEMORY"]);
   advance(60);
   host.kill(stubborn.containerId, "SIGKILL");
   advance(61);
-  expect(told.slice(1)).toEqual([
+  expect(events.slice(1)).toEqual([
     { kind: "signaled", signal: 15 },
     { kind: "signaled", signal: 9 },
   ]);
@@ -140,7 +141,7 @@ test.each([
   expect(script.ok && script.value.runMs).toBe(runMs);
 });
 
-test("a script that can't be read says where", () => {
+test("reports which part of a script is invalid", () => {
   expect(parseScript("run=5,jump")).toEqual({ ok: false, error: 'cannot parse MESOLITE_SCRIPT at "jump"' });
   expect(parseScript("run=soon").ok).toBe(false);
 });

@@ -13,78 +13,78 @@ import { taskUser } from "../process/system-user.ts";
 import { SecretFiles } from "./secret-files.ts";
 
 export interface SecretOptions {
-  /** Where files with secrets are; of this agent alone. */
+  /** The directory for secret files. It must not be shared with other agents. */
   readonly directory: string;
-  /** Undefined: it was closed with another key. */
-  readonly open: (closed: Uint8Array) => Uint8Array | undefined;
-  /** `--switch_user`, and this process may. */
+  /** Decrypts a secret. Returns undefined if it was encrypted with another key. */
+  readonly open: (ciphertext: Uint8Array) => Uint8Array | undefined;
+  /** Whether `--switch_user` is set and this process is allowed to switch users. */
   readonly switchUser: boolean;
 }
 
-/** The same containers, which get their secrets at the last moment: nobody before a maker needs to know one. */
-export function openSecrets(maker: Containerizer, options: SecretOptions): Containerizer {
+/** Wraps a containerizer so that secrets are decrypted at the last moment. No earlier component needs the plaintext. */
+export function withDecryptedSecrets(inner: Containerizer, options: SecretOptions): Containerizer {
   const files = new SecretFiles(options.directory);
   return {
-    ...maker,
+    ...inner,
     async launch(spec, attempt, progress) {
-      const opened = await openSpec(spec, files, options);
-      if (opened.ok) return maker.launch(opened.value, attempt, progress);
-      return { kind: "failed", message: opened.error, reason: "REASON_CONTAINER_LAUNCH_FAILED" };
+      const decrypted = await decryptSpec(spec, files, options);
+      if (decrypted.ok) return inner.launch(decrypted.value, attempt, progress);
+      return { kind: "failed", message: decrypted.error, reason: "REASON_CONTAINER_LAUNCH_FAILED" };
     },
     async destroy(containerId) {
-      await maker.destroy(containerId);
+      await inner.destroy(containerId);
       files.remove(containerId);
     },
     async recover(specs) {
       files.removeOthers(new Set(specs.map(({ containerId }) => containerId)));
-      return maker.recover(specs);
+      return inner.recover(specs);
     },
     async runProbe(containerId, probe, timeoutMs) {
-      if (probe.kind !== "command") return maker.runProbe(containerId, probe, timeoutMs);
-      const opened = openEnvironment(probe.environment, options);
-      if (!opened.ok) return { kind: "failed", message: opened.error };
-      return maker.runProbe(containerId, { ...probe, ...opened.value }, timeoutMs);
+      if (probe.kind !== "command") return inner.runProbe(containerId, probe, timeoutMs);
+      const decrypted = decryptEnvironment(probe.environment, options);
+      if (!decrypted.ok) return { kind: "failed", message: decrypted.error };
+      return inner.runProbe(containerId, { ...probe, ...decrypted.value }, timeoutMs);
     },
     async openSession(containerId, session) {
-      const opened = openEnvironment(session.environment, options);
-      return opened.ok ? maker.openSession(containerId, { ...session, ...opened.value }) : opened;
+      const decrypted = decryptEnvironment(session.environment, options);
+      return decrypted.ok ? inner.openSession(containerId, { ...session, ...decrypted.value }) : decrypted;
     },
   };
 }
 
-type Opening = Pick<SecretOptions, "open">;
+type Decryptor = Pick<SecretOptions, "open">;
 
-async function openSpec(spec: ContainerSpec, files: SecretFiles, options: SecretOptions): Promise<Result<ContainerSpec>> {
-  const environment = openEnvironment(spec.environment, options);
+async function decryptSpec(spec: ContainerSpec, files: SecretFiles, options: SecretOptions): Promise<Result<ContainerSpec>> {
+  const environment = decryptEnvironment(spec.environment, options);
   if (!environment.ok) return environment;
   const volumes = await withFiles(spec, spec.volumes, files, options);
   if (!volumes.ok) return volumes;
-  const opened = { ...spec, ...environment.value, volumes: volumes.value };
-  if (!spec.docker) return ok(opened);
+  const decrypted = { ...spec, ...environment.value, volumes: volumes.value };
+  if (!spec.docker) return ok(decrypted);
   const ofDocker = await withFiles(spec, spec.docker.volumes, files, options);
   if (!ofDocker.ok) return ofDocker;
   const pullConfig =
-    spec.docker.pullConfig === undefined ? ok(undefined) : openText(spec.docker.pullConfig, "pullConfig", options);
+    spec.docker.pullConfig === undefined ? ok(undefined) : decryptText(spec.docker.pullConfig, "pullConfig", options);
   if (!pullConfig.ok) return pullConfig;
-  return ok({ ...opened, docker: { ...spec.docker, volumes: ofDocker.value, pullConfig: pullConfig.value } });
+  return ok({ ...decrypted, docker: { ...spec.docker, volumes: ofDocker.value, pullConfig: pullConfig.value } });
 }
 
-function openEnvironment(
+function decryptEnvironment(
   environment: Environment,
-  options: Opening,
+  options: Decryptor,
 ): Result<WithSecrets & { readonly environment: Environment }> {
   const names = Object.keys(environment).filter((name) => environment[name]?.startsWith(secretPrefix));
   if (names.length === 0) return ok({ environment });
-  const opened: Record<string, string> = { ...environment };
+  const decrypted: Record<string, string> = { ...environment };
   for (const name of names) {
-    const text = openText(environment[name] ?? "", `environment variable ${name}`, options);
+    const text = decryptText(environment[name] ?? "", `environment variable ${name}`, options);
     if (!text.ok) return text;
-    opened[name] = text.value;
+    decrypted[name] = text.value;
   }
-  return ok({ environment: opened, secretVariables: names });
+  return ok({ environment: decrypted, secretVariables: names });
 }
 
-/** Secrets of volumes become files, and the volumes those of host paths. */
+/** Writes each secret volume to a file, and replaces it with a host path volume. */
 async function withFiles(
   { containerId, containerizer, user }: ContainerSpec,
   volumes: readonly ContainerVolume[],
@@ -98,7 +98,7 @@ async function withFiles(
   for (const [i, { secret, ...volume }] of volumes.entries()) {
     if (secret === undefined) found.push(volume);
     else {
-      const value = openBytes(secret, `volume ${volume.containerPath}`, options);
+      const value = decryptBytes(secret, `volume ${volume.containerPath}`, options);
       if (!value.ok) return value;
       found.push({ ...volume, hostPath: files.write(containerId, i, value.value, reader.value) });
     }
@@ -106,15 +106,15 @@ async function withFiles(
   return ok(found);
 }
 
-function openBytes(text: string, where: string, { open }: Opening): Result<Uint8Array> {
+function decryptBytes(text: string, where: string, { open }: Decryptor): Result<Uint8Array> {
   const value = open(Buffer.from(text.slice(secretPrefix.length), "base64"));
   return value
     ? ok(value)
     : err(`cannot decrypt the secret in ${where}: the agent no longer has the key that it had when it received the task`);
 }
 
-function openText(text: string, where: string, options: Opening): Result<string> {
-  const bytes = openBytes(text, where, options);
+function decryptText(text: string, where: string, options: Decryptor): Result<string> {
+  const bytes = decryptBytes(text, where, options);
   if (!bytes.ok) return bytes;
   try {
     return ok(new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes.value));

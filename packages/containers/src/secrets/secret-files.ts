@@ -1,19 +1,19 @@
 import { chownSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import type { SystemUser } from "../process/system-user.ts";
 
-/** Files with secrets: outside of all sandboxes, which readers may look into, and gone with their container. */
+/** Stores secret files outside all sandboxes, which API clients can browse. The files are removed with their container. */
 export class SecretFiles {
   readonly #root: string;
 
   constructor(root: string) {
     this.#root = root;
-    // Whoever knows the way to his own directory may go there.
+    // Users can reach their own directory by name, but cannot list the root.
     mkdirSync(root, { recursive: true, mode: 0o711 });
   }
 
   /**
-   * @param reader the user whose processes read it by its path, undefined: the agent's. "container": it is mounted, and whoever lives there may
-   * read it, as its users are unknown here
+   * @param reader the user whose processes read the file by its path, or undefined for the agent's user. With "container", the
+   * file is mounted into a container whose users are unknown here, so any user inside may read it.
    */
   write(containerId: string, index: number, value: Uint8Array, reader: SystemUser | undefined | "container"): string {
     const directory = `${this.#root}/${containerId}`;

@@ -1,16 +1,19 @@
 import { Readable } from "node:stream";
 import type { SessionOutput } from "./session.ts";
 
-/** Pieces that wait for the reader; each has at most the 64 KiB that Node reads at a time. */
-const waitingPieces = 4;
+/** The number of chunks buffered for the reader. Each is at most 64 KiB, the size of one read in Node. */
+const maxBufferedChunks = 4;
 
-/** Both streams as one, each piece with its name, as they come. Ends when both have; while nobody reads, nothing is taken from them. */
+/**
+ * Merges stdout and stderr into one stream of labelled chunks, in order of arrival. It ends when both sources have ended, and
+ * pauses them while it is not being read.
+ */
 export function mergedOutput(streams: Readonly<Partial<Record<SessionOutput["stream"], Readable>>>): Readable {
   const sources = Object.values(streams);
   let open = sources.length;
   const merged = new Readable({
     objectMode: true,
-    highWaterMark: waitingPieces,
+    highWaterMark: maxBufferedChunks,
     read: () => {
       for (const source of sources) source.resume();
     },
@@ -24,7 +27,7 @@ export function mergedOutput(streams: Readonly<Partial<Record<SessionOutput["str
       if (merged.push({ stream, bytes })) return;
       for (const one of sources) one.pause();
     });
-    source.on("error", () => undefined); // "close" follows.
+    source.on("error", () => undefined); // A "close" event follows.
     source.on("close", () => {
       if (--open === 0) merged.push(null);
     });

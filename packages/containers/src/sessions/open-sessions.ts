@@ -1,11 +1,11 @@
 import { err, type Result } from "@mesolite/base";
 import type { Session } from "./session.ts";
 
-/** The sessions of a containerizer by their container: none outlives it. */
+/** Tracks a containerizer's sessions by container, so that no session outlives its container. */
 export class OpenSessions {
   readonly #sessions = new Map<Session, string>();
 
-  /** @param isRunning asked once more when it is open: the container may have ended meanwhile */
+  /** @param isRunning checked again after the session has opened, because the container may have exited in the meantime */
   async open(containerId: string, opening: Promise<Result<Session>>, isRunning: () => boolean): Promise<Result<Session>> {
     const opened = await opening;
     if (!opened.ok) return opened;
@@ -17,7 +17,7 @@ export class OpenSessions {
     return err("the container has exited");
   }
 
-  /** Resolves when nothing of them runs any more. */
+  /** Resolves when all processes of the sessions have exited. */
   async close(containerId?: string): Promise<void> {
     const closing = [...this.#sessions].filter(([, its]) => containerId === undefined || its === containerId);
     for (const [session] of closing) session.close();

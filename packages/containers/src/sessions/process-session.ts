@@ -1,4 +1,7 @@
-/** Sessions in process containers: a tool of the launch helper whose standard streams are FIFOs that the agent holds. */
+/**
+ * Sessions in process containers. A session is a tool run by the launch helper, whose standard streams are FIFOs that the agent
+ * holds open.
+ */
 import { randomUUID } from "node:crypto";
 import { constants as files, closeSync, openSync, rmSync } from "node:fs";
 import { Socket } from "node:net";
@@ -21,37 +24,37 @@ import type { SystemUser } from "../process/system-user.ts";
 import { mergedOutput } from "./merged-output.ts";
 import { onTerminal } from "./on-terminal.ts";
 import type { ResizeQueue } from "./resize-queue.ts";
-import { runOwn } from "./run-own.ts";
+import { runAsAgent } from "./run-own.ts";
 import type { Session } from "./session.ts";
 import { terminalWindow } from "./terminal-window.ts";
 import { writeTo } from "./write-to.ts";
 
-/** How long the end of the output is waited for: something that left the session may hold it open for ever. */
+/** How long to wait for the end of the output. A process that left the session may keep it open forever. */
 const outputTimeoutMs = 500;
 
-export interface ProcessPlace {
+export interface ProcessContext {
   readonly runner: ScriptRunner;
   readonly user: SystemUser | undefined;
   /** `cgroup.procs` files to join. */
   readonly joins: readonly string[];
-  /** Directories that it can't write to. */
+  /** Directories that are read-only for the command. */
   readonly readOnly: readonly string[];
   readonly linux: LinuxSettings | undefined;
   readonly plan: ProcessPlan | undefined;
-  /** The container's own process. */
-  readonly beside: number;
+  /** The container's main process, whose namespaces the command joins. */
+  readonly namespacePid: number;
 }
 
-export async function openProcessSession(spec: SessionSpec, place: ProcessPlace): Promise<Result<Session>> {
-  const { runner, ...own } = place;
+export async function openProcessSession(spec: SessionSpec, context: ProcessContext): Promise<Result<Session>> {
+  const { runner, ...own } = context;
   const path = `${runner.directory}/${randomUUID()}`;
   const streams = { stdin: `${path}.stdin`, stdout: `${path}.stdout`, stderr: `${path}.stderr` };
   const remove = (): void => {
     for (const name of Object.values(streams)) rmSync(name, { force: true });
   };
   try {
-    // For everybody, as pipes are: the command's user may open /dev/stderr. The directory is the agent's alone.
-    await runOwn(runner, ["mkfifo", "-m", "666", ...Object.values(streams)]);
+    // World-accessible, so that the command's user can reopen /dev/stderr. Only the agent can enter the directory.
+    await runAsAgent(runner, ["mkfifo", "-m", "666", ...Object.values(streams)]);
     const { terminal } = spec;
     const text = { ...spec, command: withPlainErrors(spec) };
     const tool = { ...(terminal ? onTerminal(text, terminal) : text), cwd: spec.sandboxDir, ...own, streams };
@@ -62,12 +65,15 @@ export async function openProcessSession(spec: SessionSpec, place: ProcessPlace)
   }
 }
 
-/** A shell that finds no program names the file that it reads: here that would be one of the agent's. */
+/**
+ * A shell's "not found" error names the script that it is running. The extra shell keeps the agent's script path out of that
+ * message.
+ */
 function withPlainErrors(spec: SessionSpec): RunnableCommand {
   const { command } = spec;
   if (command.kind === "shell") return command;
-  const words = [...restoreEnvArgs(spec), command.file, ...command.argv.slice(1)];
-  return { kind: "exec", file: "/bin/sh", argv: ["/bin/sh", "-c", 'exec "$@"', "sh", ...words] };
+  const args = [...restoreEnvArgs(spec), command.file, ...command.argv.slice(1)];
+  return { kind: "exec", file: "/bin/sh", argv: ["/bin/sh", "-c", 'exec "$@"', "sh", ...args] };
 }
 
 class ProcessSession implements Session {
@@ -75,16 +81,16 @@ class ProcessSession implements Session {
   readonly ended: Promise<number>;
   readonly #stdin: Socket;
   readonly #closing = new AbortController();
-  /** Its shell runs and has opened its streams: before, the end of the input would be lost. */
+  /** Resolves once the shell has opened its streams. An EOF sent before that would be lost. */
   readonly #started: Promise<number>;
   readonly #window: ResizeQueue | undefined;
 
-  /** @throws when its streams can't be opened */
+  /** @throws if the streams cannot be opened */
   constructor(runner: ScriptRunner, tool: Tool & Required<Pick<Tool, "streams">>, hasTerminal: boolean, remove: () => void) {
-    // All before the command opens its ends, which would wait for these.
+    // Open all FIFOs first, because the command blocks when opening its ends until these are open.
     const { stdin, stdout, stderr } = openEnds(tool.streams);
     this.#stdin = stdin;
-    stdin.on("error", () => undefined); // The command reads no more; `ended` tells the rest.
+    stdin.on("error", () => undefined); // The command has stopped reading. `ended` reports the outcome.
     this.output = mergedOutput({ stdout, stderr });
     let onStarted: (pid: number) => void = () => {};
     this.#started = new Promise((resolve) => (onStarted = resolve));
@@ -92,7 +98,7 @@ class ProcessSession implements Session {
     this.ended = runner.runTool({ ...tool, onStarted }, this.#closing.signal).then(async (outcome) => {
       stdin.destroy();
       remove();
-      // What it left running, and with it the last who could write.
+      // Kill leftover processes, which also closes the last writers of the output.
       if (outcome.kind === "ended") await killSession(await this.#started);
       void endWhenRead([stdout, stderr]);
       return outcome.kind === "ended" ? outcome.status : 128 + constants.signals.SIGKILL;
@@ -122,7 +128,7 @@ class ProcessSession implements Session {
 
 function openEnds({ stdin, stdout, stderr }: Required<Tool>["streams"]): Record<"stdin" | "stdout" | "stderr", Socket> {
   const { O_RDONLY, O_RDWR, O_NONBLOCK } = files;
-  // A FIFO that nobody reads yet can be opened for writing only by who also reads.
+  // A FIFO without a reader can be opened for writing only in read-write mode.
   const fds = [[stdin, O_RDWR] as const, [stdout, O_RDONLY] as const, [stderr, O_RDONLY] as const].reduce<number[]>(
     (open, [path, flags]) => {
       try {
@@ -142,7 +148,10 @@ function openEnds({ stdin, stdout, stderr }: Required<Tool>["streams"]): Record<
   };
 }
 
-/** Ends output that a process outside the session holds open. One whose reader is slow may still have something to give. */
+/**
+ * Closes output that a process outside the session keeps open. A stream paused by a slow reader stays open, because it may still
+ * have data.
+ */
 async function endWhenRead(streams: readonly Socket[]): Promise<void> {
   while (streams.some(({ destroyed }) => !destroyed)) {
     await sleep(outputTimeoutMs, undefined, { ref: false });

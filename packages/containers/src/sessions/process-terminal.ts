@@ -1,4 +1,4 @@
-/** The terminal of a process container whose command was given one: `script` reads what is typed from a FIFO that it holds open itself. */
+/** The terminal of a process container that requested one. `script` reads the input from a FIFO that it keeps open itself. */
 import { constants, openSync } from "node:fs";
 import { Socket } from "node:net";
 import { err, ok, type Result } from "@mesolite/base";
@@ -7,7 +7,10 @@ import type { TerminalInput } from "./session.ts";
 import { terminalWindow } from "./terminal-window.ts";
 import { writeTo } from "./write-to.ts";
 
-/** @param inputFile the FIFO. @param pid the container's supervisor */
+/**
+ * @param inputFile the FIFO
+ * @param pid the container's supervisor
+ */
 export function openProcessTerminal(inputFile: string, pid: number, runner: ScriptRunner): Result<TerminalInput> {
   let fd: number;
   try {
@@ -16,7 +19,7 @@ export function openProcessTerminal(inputFile: string, pid: number, runner: Scri
     return err("the container has no terminal: launch it with tty_info");
   }
   const typed = new Socket({ fd, readable: false, writable: true });
-  typed.on("error", () => undefined); // Its reader has ended.
+  typed.on("error", () => undefined); // The FIFO's reader has exited.
   const window = terminalWindow(runner, Promise.resolve(pid));
   return ok({
     write: (bytes) => window.settled.then(() => writeTo(typed, bytes)),

@@ -5,30 +5,36 @@ export interface SessionOutput {
   readonly bytes: Uint8Array;
 }
 
-/** The terminal of a container's own command, to type on. Its output is in the sandbox. */
+/** The input of the terminal of a container's main command. The output goes to the sandbox. */
 export interface TerminalInput {
-  /** Resolves when there is room for more; also when nobody reads any more. */
+  /** Resolves when more input can be written, or when nothing reads the input any more. */
   write(bytes: Uint8Array): Promise<void>;
   /** The size is set before any later input is delivered. */
   resize(size: TerminalSize): void;
-  /** Lets go of it; the command goes on. */
+  /** Detaches from the terminal. The command keeps running. */
   close(): void;
 }
 
-/** A command that runs beside a container's own, for somebody who talks to it. */
+/** An interactive command that runs in a container alongside its main command. */
 export interface Session {
-  /** Resolves when the command has room for more; also when it takes nothing any more. */
+  /** Resolves when the command can accept more input, or has stopped reading. */
   write(bytes: Uint8Array): Promise<void>;
-  /** The command reads to the end of what was written, and then its end. */
+  /** Sends EOF after everything written so far. */
   endInput(): void;
-  /** Ends with the session. Nothing is kept for a reader who is slow: the command waits for it. */
+  /** Ends with the session. A slow reader applies backpressure to the command. */
   readonly output: AsyncIterable<SessionOutput>;
   /** The size is set before any later input is delivered. Ignored without a terminal. */
   resize(size: TerminalSize): void;
-  /** The command's exit status as a shell tells it: 128 + the signal that ended it. All of its output can be read then. */
+  /**
+   * The command's exit status in shell convention, which is 128 + the signal number if a signal killed it. Once this resolves,
+   * all its output is available.
+   */
   readonly ended: Promise<number>;
-  /** Sends a signal, by its number, to the command. @returns why it did not hear it */
+  /**
+   * Sends a signal, by number, to the command.
+   * @returns an error message if the signal could not be delivered
+   */
   signal(signal: number): Promise<Result<undefined>>;
-  /** Kills what it runs, at once. */
+  /** Kills the session's processes immediately. */
   close(): void;
 }

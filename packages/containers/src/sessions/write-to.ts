@@ -1,6 +1,6 @@
 import type { Writable } from "node:stream";
 
-/** Resolves when there is room for more; also when the other side takes nothing any more. */
+/** Resolves when more data can be written, or when the stream has closed. */
 export async function writeTo(stream: Writable, bytes: Uint8Array): Promise<void> {
   if (stream.writableEnded || stream.destroyed) return;
   await new Promise<void>((resolve) => {
