@@ -9,7 +9,7 @@ import {
 } from "@mesolite/base";
 import { type Resources, scalarTotal } from "@mesolite/resources";
 import type { CommandInfo, ContainerInfo, Resource, TaskInfo } from "@mesolite/wire";
-import { outerSandbox } from "../state/sandbox-path.ts";
+import { parentSandbox } from "../state/sandbox-path.ts";
 import { beforeKillOf } from "./check-probe.ts";
 import { executorOverheadMemMiB } from "./command-executor-info.ts";
 import { containerVolumes, dockerSpec } from "./docker-spec.ts";
@@ -97,7 +97,7 @@ function dockerUser({ command, container }: Launchable, switchUser: boolean): st
 }
 
 function sharedDirOf({ parentId, sandboxDir }: ContainerContext): string | undefined {
-  return parentId === undefined ? undefined : outerSandbox(sandboxDir);
+  return parentId === undefined ? undefined : parentSandbox(sandboxDir);
 }
 
 function terminalOf(container: ContainerInfo | undefined): TerminalSize | undefined {

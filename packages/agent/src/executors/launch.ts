@@ -3,7 +3,7 @@ import type { ExecutorInfo, FrameworkInfo, internal, TaskInfo } from "@mesolite/
 import { reregister } from "../registration/registration.ts";
 import { usesUnknownResources } from "../resources/checkpoint.ts";
 import { agentIdOf } from "../state/agent-state.ts";
-import { takesTasks } from "../state/executor-record.ts";
+import { acceptsTasks } from "../state/executor-record.ts";
 import { type FrameworkRecord, hasCapability, newFramework, schedulerPid } from "../state/framework-record.ts";
 import { log, type Turn } from "../state/turn.ts";
 import { isUsableId } from "../store/store-keys.ts";
@@ -138,7 +138,7 @@ function launchProblem(turn: Turn, request: Launch): Refusal | undefined {
 
 function executorProblem({ state }: Turn, { frameworkId, isNewExecutor }: Launch, executorId: string): string | undefined {
   const existing = state.frameworks.get(frameworkId)?.executors.get(executorId);
-  if (existing) return takesTasks(existing) ? undefined : `Executor ${executorId} is terminating and accepts no more tasks`;
+  if (existing) return acceptsTasks(existing) ? undefined : `Executor ${executorId} is terminating and accepts no more tasks`;
   // The executor's exit message is in flight. If a new executor were started, the master would apply the exit to it and reoffer
   // its resources.
   return isNewExecutor === false ? `Executor ${executorId}, which was to run the task, has terminated` : undefined;

@@ -6,13 +6,13 @@ import type { AgentConfig } from "../state/config.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import { isOpen } from "../state/executor-table.ts";
 import { type FrameworkRecord, newFramework } from "../state/framework-record.ts";
-import { type KeptResources, nothingKept } from "../state/kept-resources.ts";
+import { type CheckpointedResources, noCheckpointedResources } from "../state/kept-resources.ts";
 import type { SandboxOwner } from "../state/sandbox-path.ts";
 import { taskIdOf, type TaskRun } from "../state/task-run.ts";
-import { decodeDrain, decodeKept } from "../store/agent-checkpoint.ts";
+import { decodeDrain, decodeCheckpointedResources } from "../store/agent-checkpoint.ts";
 import { decodeCompletedExecutor, decodeExecutor } from "../store/executor-checkpoint.ts";
 import { decodeRecord } from "../store/record-codec.ts";
-import { agentInfoKey, bootIdKey, drainKey, keptResourcesKey } from "../store/store-keys.ts";
+import { agentInfoKey, bootIdKey, drainKey, checkpointedResourcesKey } from "../store/store-keys.ts";
 import { decodeTask, withValidUuid } from "../store/task-checkpoint.ts";
 import { newestShown } from "../tasks/completion.ts";
 import { endsUnseen } from "../tasks/kill-policy.ts";
@@ -22,7 +22,7 @@ import { firstRetryMs, streamKey } from "../updates/task-updates.ts";
 export interface Recovered {
   readonly info: AgentInfo | undefined;
   readonly bootId: string | undefined;
-  readonly kept: KeptResources;
+  readonly kept: CheckpointedResources;
   readonly drain: Drain | undefined;
   readonly frameworks: ReadonlyMap<string, FrameworkRecord>;
   readonly streams: ReadonlyMap<string, UpdateStream>;
@@ -36,7 +36,7 @@ export interface Recovered {
  * container.
  */
 export function readStore(store: ReadonlyMap<string, Uint8Array>, config: AgentConfig): Result<Recovered> {
-  const identity: Identity = { info: undefined, bootId: undefined, kept: nothingKept, drain: undefined };
+  const identity: Identity = { info: undefined, bootId: undefined, kept: noCheckpointedResources, drain: undefined };
   const reader: Reader = {
     store,
     identity,
@@ -67,7 +67,7 @@ export function readStore(store: ReadonlyMap<string, Uint8Array>, config: AgentC
 interface Identity {
   info: AgentInfo | undefined;
   bootId: string | undefined;
-  kept: KeptResources;
+  kept: CheckpointedResources;
   drain: Drain | undefined;
 }
 
@@ -108,7 +108,7 @@ function readKey(reader: Reader, key: string, value: Uint8Array): void {
 function readIdentity(identity: Identity, key: string, value: Uint8Array): void {
   if (key === agentInfoKey) identity.info = AgentInfo.decode(value);
   if (key === bootIdKey) identity.bootId = decodeUtf8(value);
-  if (key === keptResourcesKey) identity.kept = decodeKept(value);
+  if (key === checkpointedResourcesKey) identity.kept = decodeCheckpointedResources(value);
   if (key === drainKey) identity.drain = decodeDrain(value);
 }
 

@@ -6,15 +6,15 @@ import { onContainerFound } from "../executors/table.ts";
 import { forbiddenChange } from "../registration/reconfiguration.ts";
 import { beginRegistration, defaultPingTimeoutMs } from "../registration/registration.ts";
 import { resumeVolumes } from "../resources/checkpoint.ts";
-import { armDiskWatch, keepSandbox, maxAgeMs } from "../sandboxes/sandbox-gc.ts";
+import { armDiskWatch, scheduleSandboxGc, maxAgeMs } from "../sandboxes/sandbox-gc.ts";
 import { type AgentState, notAuthenticated } from "../state/agent-state.ts";
 import { newCounters } from "../state/counters.ts";
 import type { AgentEffect } from "../state/effect.ts";
 import type { AgentStarted, ContainersRecovered } from "../state/event.ts";
 import { executorsOf, isIdle } from "../state/framework-record.ts";
-import { nothingKept } from "../state/kept-resources.ts";
+import { noCheckpointedResources } from "../state/kept-resources.ts";
 import { finishTurn, log, put, type Turn } from "../state/turn.ts";
-import { agentInfoKey, bootIdKey, isCompletedKey, keptResourcesKey } from "../store/store-keys.ts";
+import { agentInfoKey, bootIdKey, isCompletedKey, checkpointedResourcesKey } from "../store/store-keys.ts";
 import { retireFramework } from "../tasks/completion.ts";
 import { requestKill } from "../tasks/end-run.ts";
 import { hostNetworks } from "../updates/task-status.ts";
@@ -79,7 +79,7 @@ export function initialize(event: AgentStarted, nowMs: number): StartResult {
 const emptyStore: Recovered = {
   info: undefined,
   bootId: undefined,
-  kept: nothingKept,
+  kept: noCheckpointedResources,
   drain: undefined,
   frameworks: new Map(),
   streams: new Map(),
@@ -147,9 +147,10 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
  */
 function startAsNewAgent(turn: Turn, event: AgentStarted, why: string, old: Recovered): void {
   log(turn, "warn", `Registering as a new agent because ${why}`);
-  for (const key of event.recovered.keys()) if (!isCompletedKey(key) && key !== keptResourcesKey) put(turn, key, undefined);
+  for (const key of event.recovered.keys())
+    if (!isCompletedKey(key) && key !== checkpointedResourcesKey) put(turn, key, undefined);
   for (const framework of old.frameworks.values()) {
-    for (const owner of executorsOf(framework)) keepSandbox(turn, owner, turn.nowMs, new Uint8Array(0));
+    for (const owner of executorsOf(framework)) scheduleSandboxGc(turn, owner, turn.nowMs, new Uint8Array(0));
   }
 }
 

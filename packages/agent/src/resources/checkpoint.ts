@@ -15,10 +15,10 @@ import type { internal } from "@mesolite/wire";
 import { destroyedPath, isMount, volumePath } from "../containers/task-volumes.ts";
 import { reregister } from "../registration/registration.ts";
 import type { AgentState } from "../state/agent-state.ts";
-import type { KeptResources, VolumeStep } from "../state/kept-resources.ts";
+import type { CheckpointedResources, VolumeStep } from "../state/kept-resources.ts";
 import { log, put, type Turn } from "../state/turn.ts";
-import { encodeKept } from "../store/agent-checkpoint.ts";
-import { isUsableId, keptResourcesKey } from "../store/store-keys.ts";
+import { encodeCheckpointedResources } from "../store/agent-checkpoint.ts";
+import { isUsableId, checkpointedResourcesKey } from "../store/store-keys.ts";
 
 /** Returns the agent's total resources, with reservations and volumes applied. */
 export function totalOf({ info, kept }: Pick<AgentState, "info" | "kept">): Resources {
@@ -93,9 +93,9 @@ function volumeSteps({ random, state }: Turn, before: Resources, after: Resource
   return [...removed, ...made];
 }
 
-function saveCheckpointed(turn: Turn, kept: KeptResources): void {
+function saveCheckpointed(turn: Turn, kept: CheckpointedResources): void {
   turn.state.kept = kept;
-  put(turn, keptResourcesKey, encodeKept(kept));
+  put(turn, checkpointedResourcesKey, encodeCheckpointedResources(kept));
 }
 
 /** After a restart, repeats the volume steps that were persisted but may not have been performed. */

@@ -1,33 +1,42 @@
 import type { AgentState } from "../state/agent-state.ts";
 import { groupTasks } from "../state/executor-table.ts";
 import { executorsOf, type FrameworkRecord } from "../state/framework-record.ts";
-import { alonePath, executorPath, sandboxOf, type SandboxOwner } from "../state/sandbox-path.ts";
+import { standalonePath, executorPath, sandboxOf, type SandboxOwner } from "../state/sandbox-path.ts";
 import { sandboxVolumes } from "./sandbox-volumes.ts";
 
-/** Where a path of the `/files` endpoints leads. */
+/** The resolved target of a path of the `/files` endpoints. */
 export type FilesTarget =
-  /** Inside one sandbox: the shell opens `relative` (no leading slash; empty = the sandbox itself) below `root`, and follows no link out of it. */
+  /**
+   * A path inside one sandbox. The shell opens `relative` under `root` and does not follow symlinks out of it. `relative` has no
+   * leading slash and is empty for the sandbox itself.
+   */
   | {
       readonly kind: "sandbox";
       readonly root: string;
       readonly relative: string;
-      /** Real paths of its persistent volumes: links in the sandbox lead there, and nowhere else outside. */
+      /**
+       * The host paths of the sandbox's persistent volumes. They are the only places outside the sandbox that symlinks may lead
+       * to.
+       */
       readonly volumes?: readonly string[];
-      /** The id of the nested container in whose sandbox the path lies. Links must not lead from there into that of another. */
+      /**
+       * The ID of the nested container whose sandbox contains the path. Symlinks must not lead from there into another nested
+       * container's sandbox.
+       */
       readonly nested?: string;
     }
-  /** `/slave/log`: the agent's own log, where it writes one. */
+  /** `/slave/log`, the agent's own log file, if it writes one. */
   | { readonly kind: "log" };
 
 /**
- * Resolves `/slave/log`, `<sandbox path>[/…]` and `/frameworks/<id>/executors/<id>/runs/<container id or latest>[/…]`. The sandboxes of
- * containers that stand alone are there until somebody removes them: the shell sees which are.
- * @returns undefined for everything else: unknown executors, sandboxes that were removed, paths that climb with `..`
+ * Resolves `/slave/log`, `<sandbox path>[/…]` and `/frameworks/<id>/executors/<id>/runs/<container id or latest>[/…]`. Sandboxes
+ * of standalone containers remain until they are explicitly removed, so the shell checks whether they exist.
+ * @returns undefined for any other path, including unknown executors, removed sandboxes and paths that contain `..`
  */
 export function resolveFilesPath(state: AgentState, path: string): FilesTarget | undefined {
   if (path === "/slave/log") return { kind: "log" };
   const parts = partsOf(state, path);
-  if (!parts) return insideAlone(state, path);
+  if (!parts) return insideStandalone(state, path);
   const root = sandboxAt(state, parts);
   if (root === undefined) return undefined;
   const owner = ownerOf(state, parts, root);
@@ -37,13 +46,13 @@ export function resolveFilesPath(state: AgentState, path: string): FilesTarget |
   return directory === "containers" && nested !== undefined ? { ...target, nested } : target;
 }
 
-/** Whether a path below a sandbox, with all links resolved, belongs to another nested container than `nested`. */
+/** Whether a path inside a sandbox, with all symlinks resolved, belongs to a nested container other than `nested`. */
 export function isOfOtherContainer(relative: string, nested: string): boolean {
   const [directory, containerId] = relative.split("/");
   return directory === "containers" && containerId !== nested;
 }
 
-/** Who has the sandbox into which a path leads; undefined also where nobody remembers that. */
+/** Returns the owner of the sandbox that contains a path, or undefined if there is none or it is no longer tracked. */
 export function sandboxOwnerAt(state: AgentState, path: string): SandboxOwner | undefined {
   const parts = partsOf(state, path);
   const root = parts && sandboxAt(state, parts);
@@ -54,7 +63,7 @@ function ownerOf(state: AgentState, parts: Parts, root: string): SandboxOwner | 
   return sandboxOwners(state, parts).find((one) => sandboxOf(one, state.config.workDir) === root);
 }
 
-/** What lies below a persistent volume's place in the sandbox is in the volume. */
+/** Redirects a path under a persistent volume's container path to the volume's directory on the host. */
 function insideVolume(
   state: AgentState,
   owner: SandboxOwner | undefined,
@@ -74,15 +83,15 @@ function sandboxOwners({ frameworks, completedFrameworks }: AgentState, { framew
   return [...active, ...(framework?.completedExecutors.filter((one) => one.executorId === executorId) ?? [])];
 }
 
-function insideAlone({ config }: AgentState, path: string): FilesTarget | undefined {
-  const folder = alonePath(config.workDir, "");
-  if (!path.startsWith(folder) || path.includes("\0")) return undefined;
+function insideStandalone({ config }: AgentState, path: string): FilesTarget | undefined {
+  const prefix = standalonePath(config.workDir, "");
+  if (!path.startsWith(prefix) || path.includes("\0")) return undefined;
   const [containerId, ...rest] = path
-    .slice(folder.length)
+    .slice(prefix.length)
     .split("/")
     .filter((segment) => segment !== "" && segment !== ".");
   if (containerId === undefined || [containerId, ...rest].includes("..")) return undefined;
-  return { kind: "sandbox", root: alonePath(config.workDir, containerId), relative: rest.join("/") };
+  return { kind: "sandbox", root: standalonePath(config.workDir, containerId), relative: rest.join("/") };
 }
 
 interface Parts {
@@ -110,10 +119,10 @@ function sandboxAt(state: AgentState, { frameworkId, executorId, containerId }: 
   return activeSandbox(state, frameworkId, executorId) ?? newestCompleted(state, frameworkId, executorId);
 }
 
-/** `tasks/<id>` in the sandbox of a group's executor is that of the task's own container. */
+/** Maps `tasks/<id>` in the sandbox of a group's executor to the sandbox of that task's container. */
 function insideSandbox(state: AgentState, owner: SandboxOwner | undefined, rest: readonly string[]): readonly string[] {
-  const [folder, taskId, ...further] = rest;
-  if (folder !== "tasks" || owner?.kind !== "default") return rest;
+  const [prefix, taskId, ...further] = rest;
+  if (prefix !== "tasks" || owner?.kind !== "default") return rest;
   const containerId = groupTasks(state, owner).find(({ task }) => task.info.task_id.value === taskId)?.containerId;
   return containerId === undefined ? rest : ["containers", containerId, ...further];
 }
@@ -133,11 +142,11 @@ function newestCompleted(state: AgentState, frameworkId: string, executorId: str
 }
 
 /**
- * Everything that `/files/debug` lists: attached path to real path.
- * @param alone the sandboxes of running containers that stand alone
+ * Returns the map from virtual to real paths that `/files/debug` lists.
+ * @param standalone the sandboxes of running standalone containers
  */
-export function attachedPaths(state: AgentState, alone: readonly string[]): ReadonlyMap<string, string> {
-  const attached = new Map(alone.map((path) => [path, path]));
+export function attachedPaths(state: AgentState, standalone: readonly string[]): ReadonlyMap<string, string> {
+  const attached = new Map(standalone.map((path) => [path, path]));
   const { workDir } = state.config;
   for (const framework of [...state.completedFrameworks.values(), ...state.frameworks.values()]) {
     for (const run of [

@@ -3,7 +3,7 @@ import { agentId, commandTask, config, World } from "../../test/world.ts";
 
 const directory = (name: string): string => `${config.workDir}/slaves/${name}`;
 
-it("removes directories of former agents when they are old enough, the oldest first, and its own never", () => {
+it("removes expired directories of former agents, oldest first, but never its own", () => {
   const world = new World().up();
   world.run(commandTask("t"));
   world.containerStarted("t");
@@ -22,7 +22,7 @@ it("removes directories of former agents when they are old enough, the oldest fi
   expect(world.of("removePath").map(({ path }) => path)).toEqual(removed);
 });
 
-it("leaves a directory alone in which a sandbox is kept or a container runs", () => {
+it("keeps a directory that contains a retained sandbox or a running container", () => {
   const world = new World().up();
   for (const id of ["kept", "running"]) {
     world.run(commandTask(id));

@@ -5,8 +5,9 @@ import { sandboxOf } from "../state/sandbox-path.ts";
 import { log, type Turn } from "../state/turn.ts";
 
 /**
- * Directories of agents that had this work directory before: this one under another id, or a C++ agent whose place it takes. Nobody
- * else would ever remove them. They stay as long as a sandbox does, and at least as long as a sandbox in them.
+ * Schedules GC for the directories of previous agents in this work directory: this agent under an earlier ID, or an Apache Mesos
+ * agent that it replaced. Nothing else would remove them. They are kept as long as a sandbox would be, and at least as long as
+ * any sandbox inside them.
  */
 export function onAgentDirectoriesFound(turn: Turn, directories: readonly AgentDirectory[]): void {
   const { state } = turn;
@@ -17,7 +18,7 @@ export function onAgentDirectoriesFound(turn: Turn, directories: readonly AgentD
   log(turn, "info", `Scheduled ${former.length} directories of previous agents for garbage collection`);
   const found: GcEntry[] = former.map(({ path, modifiedAtMs }) => ({ path, completedAtMs: modifiedAtMs, removing: false }));
   const all = [...state.gc.values(), ...found].sort((a, b) => a.completedAtMs - b.completedAtMs);
-  state.gc.clear(); // It is read in the order of completion.
+  state.gc.clear(); // The map must stay in order of completion.
   for (const entry of all) state.gc.set(entry.path, entry);
 }
 

@@ -23,7 +23,7 @@ describe("sandbox garbage collection", () => {
     expect(maxAgeMs(7 * day, 0.1, 0.95)).toBe(0);
   });
 
-  it("looks at the disk every minute, and removes what is too old", () => {
+  it("checks disk usage every minute and removes expired sandboxes", () => {
     const world = withDone("a");
     world.advance(60_000);
     expect(world.of("measureDisk")).toHaveLength(1);
@@ -40,7 +40,7 @@ describe("sandbox garbage collection", () => {
     expect([...world.store.keys()].some((key) => key.startsWith("completed/"))).toBe(false);
   });
 
-  it("looks at the disk at once after a task that took too much of it", () => {
+  it("checks disk usage immediately after a task exceeds its disk quota", () => {
     const world = new World().up();
     world.run(commandTask("t"));
     world.containerStarted("t");
@@ -52,13 +52,13 @@ describe("sandbox garbage collection", () => {
     expect(world.of("measureDisk")).toHaveLength(1);
   });
 
-  it("goes on after a crash", () => {
+  it("resumes after a crash", () => {
     const world = withDone("a").crash().up();
     world.feed({ kind: "diskUsage", fraction: 1 });
     expect(world.of("removePath")).toEqual([{ kind: "removePath", path: world.box("a").spec.sandboxDir }]);
   });
 
-  it("has a bounded number of removals under way, and asks for the next when one is done", () => {
+  it("limits concurrent removals and starts the next when one finishes", () => {
     const world = withDone(...Array.from({ length: 100 }, (_, i) => `t${i}`));
     world.feed({ kind: "diskUsage", fraction: 1 });
     expect(world.of("removePath")).toHaveLength(64);
@@ -69,14 +69,14 @@ describe("sandbox garbage collection", () => {
     expect(world.agent.state.gc.size).toBe(0);
   });
 
-  it("tries again what could not be removed, once at each look, and tells it once", () => {
+  it("retries a failed removal once per disk check and logs it only once", () => {
     const world = withDone("stuck", "b", "c");
     const path = world.box("stuck").spec.sandboxDir;
-    for (let look = 1; look <= 3; look++) {
+    for (let round = 1; round <= 3; round++) {
       world.feed({ kind: "diskUsage", fraction: 1 });
       for (const removal of world.of("removePath"))
         world.feed({ kind: "pathRemoved", path: removal.path, ...(removal.path === path && { error: "busy" }) });
-      expect(world.of("removePath").filter((removal) => removal.path === path)).toHaveLength(look);
+      expect(world.of("removePath").filter((removal) => removal.path === path)).toHaveLength(round);
       world.nowMs += 60_000;
     }
     expect([...world.agent.state.gc.keys()]).toEqual([path]);
@@ -90,7 +90,7 @@ describe("sandbox garbage collection", () => {
 });
 
 describe("paths of the files endpoints", () => {
-  it("lead into sandboxes, by real and by virtual name", () => {
+  it("resolve to sandboxes by real and by virtual path", () => {
     const world = withDone("done");
     world.run(commandTask("t"));
     const { state } = world.agent;
@@ -127,13 +127,13 @@ describe("paths of the files endpoints", () => {
     "/var/lib/agent/containers/.",
     "/var/lib/agent/containers/../meta",
     "/var/lib/agent/containers/web/../../meta",
-  ])("do not lead from %j", (path) => {
+  ])("do not resolve %j", (path) => {
     const world = new World().up();
     world.run(commandTask("t"));
     expect(resolveFilesPath(world.agent.state, path)).toBeUndefined();
   });
 
-  it("end when the sandbox is removed", () => {
+  it("stop resolving when the sandbox is removed", () => {
     const world = withDone("a");
     const { sandboxDir } = world.box("a").spec;
     world.feed({ kind: "diskUsage", fraction: 1 });

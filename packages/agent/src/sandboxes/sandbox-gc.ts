@@ -4,20 +4,27 @@ import { log, put, setTimer, type Turn } from "../state/turn.ts";
 import { encodeRecord } from "../store/record-codec.ts";
 import { completedKey } from "../store/store-keys.ts";
 
-/** More sandboxes than this are not kept, however young: an agent that runs hundreds of short tasks a second must not fill up. */
-const mostSandboxes = 50_000;
-/** Removals asked for and not answered; each answer makes room for the next. */
-const mostRemovals = 64;
+/**
+ * The maximum number of retained sandboxes, regardless of age, so that hundreds of short tasks per second cannot exhaust the
+ * agent.
+ */
+const maxSandboxes = 50_000;
+/** The maximum number of removals in progress. Each completion starts the next. */
+const maxConcurrentRemovals = 64;
 
 /**
- * How old a sandbox may become: `gcDelayMs * max(0, 1 - headroom - usage)`. The fuller the disk, the sooner they go.
- * @param usage used part of the disk, 0 to 1
+ * Returns the maximum age of a sandbox: `gcDelayMs * max(0, 1 - headroom - usage)`. The fuller the disk, the sooner sandboxes are
+ * removed.
+ * @param usage the used fraction of the disk, from 0 to 1
  */
 export function maxAgeMs(gcDelayMs: number, headroom: number, usage: number): number {
   return gcDelayMs * Math.max(0, 1 - headroom - usage);
 }
 
-/** What may go from a disk as full as that, oldest first: for the shell, which must make room while nothing can be saved. */
+/**
+ * Returns the sandboxes that are expired at the given disk usage, oldest first. The shell uses this to free space while the store
+ * cannot commit.
+ */
 export function expiredSandboxes({ config, gc }: AgentState, usage: number, nowMs: number): readonly string[] {
   const oldestMs = nowMs - maxAgeMs(config.gcDelayMs, config.gcDiskHeadroom, usage);
   return [...gc.values()].filter((entry) => entry.completedAtMs <= oldestMs).map((entry) => entry.path);
@@ -45,12 +52,12 @@ export function onDiskUsage(turn: Turn, fraction: number): void {
 }
 
 function removeOlderThan(turn: Turn, completedBeforeMs: number): void {
-  let underWay = 0;
+  let inProgress = 0;
   for (const entry of turn.state.gc.values()) {
-    // The map is in the order of completion.
-    if (entry.completedAtMs > completedBeforeMs || underWay >= mostRemovals) break;
+    // The map is in order of completion.
+    if (entry.completedAtMs > completedBeforeMs || inProgress >= maxConcurrentRemovals) break;
     if (!entry.removing && !isDue(turn, entry)) continue;
-    underWay++;
+    inProgress++;
     if (!entry.removing) remove(turn, entry);
   }
 }
@@ -64,7 +71,7 @@ function remove(turn: Turn, entry: GcEntry): void {
   turn.effects.push({ kind: "removePath", path: entry.path });
 }
 
-/** What the store remembers of a completed executor, while its sandbox stands. */
+/** The stored header of a completed executor. It is kept as long as the sandbox exists. */
 export interface CompletedHeader {
   readonly executorId: string;
   readonly containerId: string;
@@ -72,8 +79,8 @@ export interface CompletedHeader {
   readonly completedAtMs: number;
 }
 
-/** Remembers the sandbox of an executor that is over, and `details` of it for people. */
-export function keepSandbox(turn: Turn, owner: SandboxOwner, completedAtMs: number, details: Uint8Array): void {
+/** Schedules the sandbox of a completed executor for GC, and stores `details` so that the API can still show the executor. */
+export function scheduleSandboxGc(turn: Turn, owner: SandboxOwner, completedAtMs: number, details: Uint8Array): void {
   const { executorId, containerId, frameworkId } = owner;
   const path = sandboxOf(owner, turn.state.config.workDir);
   const key = completedKey(frameworkId, containerId);
@@ -82,9 +89,9 @@ export function keepSandbox(turn: Turn, owner: SandboxOwner, completedAtMs: numb
   if (!turn.state.gc.has(path)) turn.state.gc.set(path, { path, completedAtMs, key, removing: false });
 }
 
-/** Makes room when there are too many. */
-export function forgetOldest(turn: Turn): void {
-  if (turn.state.gc.size <= mostSandboxes) return;
+/** Removes the oldest sandbox if there are too many. */
+export function evictOldest(turn: Turn): void {
+  if (turn.state.gc.size <= maxSandboxes) return;
   for (const oldest of turn.state.gc.values()) {
     if (!oldest.removing && isDue(turn, oldest)) return remove(turn, oldest);
   }
@@ -101,12 +108,12 @@ export function onPathRemoved(turn: Turn, path: string, error: string | undefine
   removeOlderThan(turn, turn.nowMs - state.gcMaxAgeMs);
 }
 
-/** Nobody else would remove it: it is tried again at every look at the disk. */
+/** Schedules a retry for the next disk check, because nothing else would remove the sandbox. */
 function onRemovalFailed(turn: Turn, entry: GcEntry, error: string): void {
   const { state } = turn;
   state.counters.gcFailed++;
   if (entry.retryAtMs === undefined) log(turn, "warn", `Could not remove the sandbox ${entry.path} yet: ${error}`);
-  if (state.gc.size > mostSandboxes) return forget(turn, entry);
+  if (state.gc.size > maxSandboxes) return forget(turn, entry);
   state.gc.set(entry.path, { ...entry, removing: false, retryAtMs: turn.nowMs + state.config.diskWatchIntervalMs });
 }
 

@@ -4,20 +4,20 @@ import type { AgentState } from "../state/agent-state.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import type { SandboxOwner } from "../state/sandbox-path.ts";
 
-/** A persistent volume as it is found in a sandbox, which has only a link or an empty mount point in its place. */
+/** A persistent volume as seen from a sandbox, which contains only a symlink or an empty mount point for it. */
 export interface SandboxVolume {
-  /** Below the sandbox, without a leading slash. */
+  /** Relative to the sandbox, without a leading slash. */
   readonly path: string;
   readonly hostPath: string;
 }
 
-/** The volumes of whoever has this sandbox, as far as they are still there. */
+/** Returns the volumes of a sandbox's owner that still exist. */
 export function sandboxVolumes(state: AgentState, owner: SandboxOwner): readonly SandboxVolume[] {
   if ("task" in owner) return volumesAt(state, "", owner.task.info.resources);
   return [...volumesAt(state, "", owner.info.resources), ...volumesOfTasks(state, owner)];
 }
 
-/** Of a group each task has a container and a sandbox of its own, below its executor's. */
+/** Returns the volumes of an executor's tasks. Each grouped task has its own sandbox under its executor's. */
 function volumesOfTasks(state: AgentState, { frameworkId, executorId }: ExecutorRecord): readonly SandboxVolume[] {
   const runs = [...(state.frameworks.get(frameworkId)?.runs.values() ?? [])].filter((run) => run.executorId === executorId);
   return runs.flatMap(({ kind, containerId, task }) =>
@@ -25,11 +25,11 @@ function volumesOfTasks(state: AgentState, { frameworkId, executorId }: Executor
   );
 }
 
-function volumesAt({ kept, config }: AgentState, folder: string, resources: readonly Resource[] = []): readonly SandboxVolume[] {
+function volumesAt({ kept, config }: AgentState, prefix: string, resources: readonly Resource[] = []): readonly SandboxVolume[] {
   const volumes = taskVolumes(resources, kept.resources, config.workDir);
-  if (!volumes.ok) return []; // One of them has been destroyed since.
+  if (!volumes.ok) return []; // One of the volumes has since been destroyed.
   return volumes.value.map(({ containerPath, hostPath = "" }) => {
     const segments = containerPath.split("/").filter((segment) => segment !== "" && segment !== ".");
-    return { path: folder + segments.join("/"), hostPath };
+    return { path: prefix + segments.join("/"), hostPath };
   });
 }

@@ -3,130 +3,140 @@ import type { AgentConfig } from "./config.ts";
 import type { AgentCounters } from "./counters.ts";
 import type { ExecutorRecord } from "./executor-record.ts";
 import type { FrameworkRecord } from "./framework-record.ts";
-import type { KeptResources } from "./kept-resources.ts";
+import type { CheckpointedResources } from "./kept-resources.ts";
 import type { TaskRun } from "./task-run.ts";
 
 /**
- * recovering - waits to hear what became of the containers of before;
- * disconnected - knows no leading master;
- * registering - knows one that has not confirmed us yet;
- * running - registered;
- * cleaning - `--recover=cleanup`: ends what it found, then exits;
- * terminating - the master told us to shut down, or we asked to exit: nothing new is accepted.
+ * The agent's phase:
+ * - recovering: waiting for the state of the containers from the previous run
+ * - disconnected: no leading master is known
+ * - registering: the leading master has not confirmed this agent yet
+ * - running: registered
+ * - cleaning: killing the recovered containers before exiting (`--recover=cleanup`)
+ * - terminating: shutting down, so no new work is accepted
  */
 export type AgentPhase = "recovering" | "disconnected" | "registering" | "running" | "cleaning" | "terminating";
 
-/** All that the agent knows. Owned and mutated by the core inside `step`; everyone else only reads. */
+/** The agent's entire state. Only the core mutates it, inside `step`. */
 export interface AgentState {
   phase: AgentPhase;
   readonly config: AgentConfig;
-  /** As configured; `id` appears with the first registration. */
+  /** The configured agent info. `id` is set by the first registration. */
   info: AgentInfo;
-  /** Reservations and volumes; `info.resources` has them as what they were made of. */
-  kept: KeptResources;
+  /** The checkpointed reservations and volumes. `info.resources` lists only the underlying resources. */
+  kept: CheckpointedResources;
   readonly pid: string;
-  /** The agent's address: what containers without a network of their own report, all the same list. */
+  /** The agent's own address. All containers without their own network report this same list. */
   readonly hostNetworks: readonly NetworkInfo[];
   readonly bootId: string;
-  /** The machine rebooted since the containers in the store were started. */
+  /** Whether the host has rebooted since the containers in the store were started. */
   readonly rebooted: boolean;
   /**
-   * Text form; drawn anew by every process and with every attempt to register. A launch that carries another one was made before the
-   * master knew what runs here: it is dropped, or it could run on resources that were given out again since.
+   * A UUID in text form that changes with every process start and registration attempt. A launch with another version was made
+   * before the master knew what is running here. It is dropped, because its resources may have been offered again since.
    */
   resourceVersion: string;
-  /** The master wants the agent empty, and it is not yet. */
+  /** The drain in progress, if any. */
   drain: Drain | undefined;
   masterPid: string | undefined;
-  /** From the last confirmation. */
+  /** The timeout that the master sent with its last registration confirmation. */
   pingTimeoutMs: number;
-  /** The attempt that waits or was sent last; older `registrationDue` timers are stale. */
+  /** The number of the pending or most recent attempt. `registrationDue` timers for earlier attempts are stale. */
   registrationAttempt: number;
-  /** The connection broke after the last attempt was sent: what was said since may be lost. */
+  /** Whether the connection broke after the last registration attempt was sent, so that later messages may have been lost. */
   isReportCut: boolean;
   authentication: Authentication;
-  /** When the log last said that the master does not answer. */
+  /** When the agent last logged that the master is not responding. */
   silenceLoggedAtMs: number;
-  /** `detectMaster` was asked while a master was known: its answer is news only if it names another one. */
+  /**
+   * Whether `detectMaster` was requested while a master was known. Its result then counts as a change only if it names a
+   * different master.
+   */
   lookingAgain: boolean;
-  /** Frameworks with executors, by id. */
+  /** The frameworks that have executors, by ID. */
   readonly frameworks: Map<string, FrameworkRecord>;
-  /** Frameworks without executors, oldest first; bounded. */
+  /** The frameworks without executors, oldest first. The size is limited. */
   readonly completedFrameworks: Map<string, FrameworkRecord>;
-  /** Whose container it is, by its id: tasks with one of their own, and executors that host tasks. */
+  /** The owner of each container, by container ID: a task with its own container, or an executor that hosts tasks. */
   readonly containers: Map<string, TaskRun | ExecutorRecord>;
-  /** By `frameworkId/taskId`: updates that are not acknowledged yet. */
+  /** The unacknowledged updates, by `frameworkId/taskId`. */
   readonly streams: Map<string, UpdateStream>;
-  /** By their uuids as text: operations on this agent's resources whose end is not acknowledged yet. */
+  /** The operations whose terminal status has not been acknowledged, by UUID in text form. */
   readonly operations: Map<string, OperationRecord>;
-  /** Uuids of the last that were, oldest first; bounded. */
+  /** The UUIDs of recently acknowledged operations, oldest first. The size is limited. */
   readonly acknowledgedOperations: Set<string>;
-  /** Sandboxes of the past by path, oldest first. */
+  /** The sandboxes that are scheduled for GC, by path, oldest first. */
   readonly gc: Map<string, GcEntry>;
   gcMaxAgeMs: number;
-  /** Why the disk of the work directory counts as full. Launches are rejected meanwhile. */
+  /** Why the disk of the work directory counts as full. Launches are rejected while this is set. */
   diskShortage?: string | undefined;
   readonly startedAtMs: number;
   recoveredAtMs: number | undefined;
   readonly counters: AgentCounters;
-  /** `exit` has been asked for: nothing more is done. */
+  /** Whether `exit` has been requested, after which all events are ignored. */
   exiting: boolean;
 }
 
-/** The agent's id, once a master has given one. */
+/** Returns the agent ID, or undefined if no master has assigned one yet. */
 export function agentIdOf(state: AgentState): string | undefined {
   return state.info.id?.value;
 }
 
-/** An update that waits for its acknowledgement; `sequence` orders it within its task and names it in the store. */
+/** An unacknowledged update. `sequence` orders it within its task and is part of its store key. */
 export interface PendingUpdate {
   readonly sequence: number;
   readonly update: internal.StatusUpdate;
 }
 
-/** The updates of one task that nobody acknowledged yet: sent one at a time, oldest first, until it is. Never empty. */
+/**
+ * The unacknowledged updates of one task. They are sent one at a time, oldest first, and each is retried until it is
+ * acknowledged. A stream is never empty.
+ */
 export interface UpdateStream {
   readonly frameworkId: string;
   readonly taskId: string;
   readonly pending: readonly PendingUpdate[];
-  /** How long to wait after the next send. */
+  /** The retry delay after the next send. */
   readonly retryMs: number;
 }
 
-/** An operation that this agent has been told, until somebody acknowledges how it ended. */
+/** An operation that this agent received, kept until its terminal status is acknowledged. */
 export interface OperationRecord {
-  /** As it is reported. Its `latest_status` is its end, for nothing is left undone here. */
+  /** The operation as it is reported. `latest_status` is always terminal, because operations are applied synchronously. */
   readonly operation: Operation;
-  /** How long to wait after the next send. */
+  /** The retry delay after the next send. */
   readonly retryMs: number;
 }
 
-/** A sandbox whose container is over, or all that is left of a former agent. */
+/** The sandbox of a terminated container, or the directory of a former agent. */
 export interface GcEntry {
   readonly path: string;
   readonly completedAtMs: number;
-  /** Where the store remembers it; what was found on the disk is found there again. */
+  /** The entry's store key. Directories that were discovered on disk have none, because the next start discovers them again. */
   readonly key?: string;
-  /** Its removal has been asked for. */
+  /** Whether a removal is in progress. */
   readonly removing: boolean;
-  /** It could not be removed, and is tried again from then on. */
+  /** The earliest time to retry a failed removal. */
   readonly retryAtMs?: number;
 }
 
-/** How far an agent with a credential has come at its master. It proves itself anew whenever it begins to register. */
+/** The progress of authentication with the master. The agent authenticates again whenever it starts to register. */
 export interface Authentication {
-  /** Of the attempt that counts: what becomes of earlier ones does not matter any more. */
+  /** The number of the current attempt. Results of earlier attempts are ignored. */
   readonly number: number;
-  /** Since it began to register. */
+  /** The number of attempts since registration started. */
   readonly attempts: number;
   readonly isDone: boolean;
-  /** What the log has said last about why the master does not take this agent: it is not repeated. */
+  /** The last logged reason why the master rejected this agent, so that it is not logged again. */
   readonly told?: string;
 }
 
 export const notAuthenticated: Authentication = { number: 0, attempts: 0, isDone: false };
 
-/** The master wants this agent empty. Stored, so that a restarted agent goes on with it, and forgotten when nothing is left here. */
+/**
+ * A request from the master to empty this agent. It is persisted so that a restarted agent continues it, and is deleted once the
+ * agent is empty.
+ */
 export interface Drain {
   readonly config: DrainConfig;
   readonly startedAtMs: number;

@@ -1,31 +1,31 @@
 import type { ExecutorInfo } from "@mesolite/wire";
 
-/** The flags that change what the agent's core decides; names follow the flags, units are spelled out. All of them are checked by the shell. */
+/** The flags that affect the agent core. The names follow the flags and include units. The shell validates all values. */
 export interface AgentConfig {
   /** Absolute path without a trailing slash. */
   readonly workDir: string;
-  /** In the order of `--containerizers`; at least one. */
+  /** In the order of `--containerizers`. Never empty. */
   readonly containerizers: readonly ("mesos" | "docker")[];
-  /** Run tasks as the user that the framework names. */
+  /** Whether to run tasks as the user that the framework specifies. */
   readonly switchUser: boolean;
-  /** Prefix of relative fetch URIs; empty = none. */
+  /** The base directory for relative fetch URIs, or empty for none. */
   readonly frameworksHome: string;
-  /** Where a Docker container sees its sandbox. */
+  /** The path at which the sandbox is mounted in a Docker container. */
   readonly sandboxDirectory: string;
-  /** Reported as the synthesised command executor's program; nothing is run from there. */
+  /** Appears in the command of the generated command executor. Nothing is run from there. */
   readonly launcherDir: string;
   readonly registrationBackoffFactorMs: number;
-  /** Absent: this agent has no credential. It is the shell's, and no core is told of it. */
+  /** Absent if the agent has no credential. The credential itself stays in the shell and never reaches the core. */
   readonly authentication?:
     | { readonly backoffFactorMs: number; readonly timeoutMinMs: number; readonly timeoutMaxMs: number }
     | undefined;
   readonly executorShutdownGracePeriodMs: number;
-  /** `--docker_stop_timeout`: grace of Docker tasks without a kill policy; 0 = the shutdown grace period. */
+  /** `--docker_stop_timeout`: the grace period of Docker tasks without a kill policy. 0 means the shutdown grace period. */
   readonly dockerStopTimeoutMs: number;
   readonly recoveryTimeoutMs: number;
-  /** From the start of an executor's container to its first subscription. */
+  /** The time allowed from the start of an executor's container to its first subscription. */
   readonly executorRegistrationTimeoutMs: number;
-  /** From the start of an agent to the subscription of an executor that it finds running. */
+  /** The time allowed from an agent restart until a recovered executor resubscribes. */
   readonly executorReregistrationTimeoutMs: number;
   readonly gcDelayMs: number;
   /** Fraction of the disk that GC tries to keep free. */
@@ -33,17 +33,17 @@ export interface AgentConfig {
   readonly diskWatchIntervalMs: number;
   readonly maxCompletedExecutorsPerFramework: number;
   readonly reconfigurationPolicy: "equal" | "additive" | "any";
-  /** "cleanup": kill everything that is found after a restart, forget who this agent was, exit. "endTasks": remember it. */
+  /** "cleanup" kills all recovered containers, deletes the agent ID and exits. "endTasks" does the same but keeps the ID. */
   readonly recover: "reconnect" | "cleanup" | "endTasks";
-  /** `--executor_environment_variables`; wins over what the agent sets, loses to the task's own. */
+  /** `--executor_environment_variables`. These override the agent's variables and are overridden by the task's. */
   readonly executorEnvironment: Readonly<Record<string, string>>;
-  /** Where executors reach this agent without a network. */
+  /** The path of the Unix socket through which executors can reach the agent without a network. */
   readonly domainSocket?: string | undefined;
-  /** Whether its port takes nobody without TLS, executors neither. */
+  /** Whether the agent's port requires TLS from all clients, including executors. */
   readonly wantsTls?: boolean;
 }
 
-/** The original's defaults (reference: flag table of the agent). */
+/** The defaults of the Apache Mesos agent flags. */
 export const defaultAgentConfig: Omit<AgentConfig, "workDir"> = {
   containerizers: ["mesos"],
   switchUser: true,
@@ -65,7 +65,7 @@ export const defaultAgentConfig: Omit<AgentConfig, "workDir"> = {
   executorEnvironment: {},
 };
 
-/** The configuration as it counts for one executor: a shutdown grace period of its own comes before the agent's flag. */
+/** Returns the configuration for one executor, whose own shutdown grace period overrides the agent's flag. */
 export function configOfExecutor(config: AgentConfig, info: ExecutorInfo | undefined): AgentConfig {
   const own = info?.shutdown_grace_period;
   return own ? { ...config, executorShutdownGracePeriodMs: Math.max(0, own.nanoseconds / 1e6) } : config;

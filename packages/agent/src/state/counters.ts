@@ -1,4 +1,4 @@
-/** Counters behind `/metrics/snapshot`; they start at 0 with the process. */
+/** The counters for `/metrics/snapshot`. They start at 0 in each process. */
 export interface AgentCounters {
   tasksFinished: number;
   tasksFailed: number;

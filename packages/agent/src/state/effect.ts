@@ -4,40 +4,48 @@ import type { AgentTimer } from "./event.ts";
 import type { VolumeStep } from "./kept-resources.ts";
 import type { AgentOutbound } from "./message.ts";
 
-/** What the tasks in a container need together, and its executor. */
-export type ContainerRoom = Pick<ContainerResources, "cpus" | "memMiB" | "diskMiB" | "networkMbits">;
+/** The combined resources of an executor and the tasks in its container. */
+export type ContainerSize = Pick<ContainerResources, "cpus" | "memMiB" | "diskMiB" | "networkMbits">;
 
-/** What the agent's core asks of the world. The driver commits `persist` before it performs anything else of the batch. */
+/**
+ * The side effects that the agent core requests. The driver commits `persist` before it performs any other effect of the batch.
+ */
 export type AgentEffect =
   | CommonEffect<AgentTimer>
   | { readonly kind: "send"; readonly to: string; readonly message: AgentOutbound }
   | { readonly kind: "link"; readonly to: string }
   | { readonly kind: "unlink"; readonly to: string }
-  /** Prove to the master that this agent knows its secret. Answered by one `authenticationEnded`, unless another one is asked for before. */
+  /** Authenticate with the master. Results in one `authenticationEnded` event, unless another attempt is requested first. */
   | { readonly kind: "authenticate"; readonly master: string; readonly number: number }
-  /** Look for the leading master again and feed `masterDetected`. */
+  /** Detect the leading master again and feed `masterDetected`. */
   | { readonly kind: "detectMaster" }
   /**
-   * Fetch, then start; answered by `containerStarted` or `containerLaunchFailed`, later `containerExited`. Idempotent by container id:
-   * the same launch asked for twice starts one. `attempt` counts from 1 and grows when a restarted agent repeats a launch.
+   * Fetch the URIs and start the container. Results in `containerStarted` or `containerLaunchFailed`, and later
+   * `containerExited`. It is idempotent by container ID. `attempt` starts at 1 and increases when a restarted agent repeats a
+   * launch.
    */
-  /** @param isExecutor it will speak for itself, and is given a token that says who it is */
+  /** @param isExecutor the container calls the agent's API itself, so it gets an authentication token */
   | { readonly kind: "launchContainer"; readonly spec: ContainerSpec; readonly attempt: number; readonly isExecutor?: boolean }
   /**
-   * To every process of the container. During a launch: SIGTERM cancels what has not started (answered by `containerLaunchFailed` or
-   * `containerExited`). Of an unknown container: nothing.
+   * Signal every process of the container. During a launch, SIGTERM cancels it, which results in `containerLaunchFailed` or
+   * `containerExited`. Unknown containers are ignored.
    */
   | { readonly kind: "killContainer"; readonly containerId: string; readonly signal: "SIGTERM" | "SIGKILL" }
-  /** What runs in it has grown or shrunk: new guaranteed shares and limits. Of a container that is over: nothing. */
-  | ({ readonly kind: "resizeContainer"; readonly containerId: string } & ContainerRoom)
-  /** To an executor that has subscribed over HTTP. A stream that is gone: nothing, `executorDisconnected` tells of it. */
+  /** Update a container's shares and limits after its tasks have changed. Terminated containers are ignored. */
+  | ({ readonly kind: "resizeContainer"; readonly containerId: string } & ContainerSize)
+  /**
+   * Send an event to an executor that subscribed over HTTP. A closed stream is ignored, because `executorDisconnected` reports
+   * it.
+   */
   | { readonly kind: "sendToExecutor"; readonly streamId: string; readonly event: executor.Event }
   | { readonly kind: "closeExecutorStream"; readonly streamId: string }
-  /** After the exit: release the cgroup, the runtime directory, the Docker container. The sandbox stays. */
+  /** Release the cgroup, runtime directory and Docker container of an exited container. The sandbox is kept. */
   | { readonly kind: "destroyContainer"; readonly containerId: string }
-  /** Find out what became of these (and end containers of ours that are not listed); answered by one `containersRecovered`. */
+  /** Determine the state of these containers and kill this agent's unlisted ones. Results in one `containersRecovered` event. */
   | { readonly kind: "recoverContainers"; readonly containers: readonly ContainerSpec[] }
-  /** Answered by `checkFinished` with the same id within `timeoutMs` (0 = no limit), unless the container ends first. */
+  /**
+   * Results in `checkFinished` with the same ID within `timeoutMs` (0 means no timeout), unless the container terminates first.
+   */
   | {
       readonly kind: "runCheck";
       readonly checkId: string;
@@ -45,15 +53,15 @@ export type AgentEffect =
       readonly probe: CheckProbe;
       readonly timeoutMs: number;
     }
-  /** Add this to the stderr in the container's sandbox, where the people who run the task look. Best effort. */
+  /** Append a line to stderr in the container's sandbox, where the task's users will see it. This is best effort. */
   | { readonly kind: "noteInSandbox"; readonly containerId: string; readonly sandboxDir: string; readonly line: string }
-  /** Make and take away directories of volumes, in this order and before anything else is done; answered by `volumesArranged`. */
+  /** Create and remove volume directories, in order and before any later effect. Results in `volumesArranged`. */
   | { readonly kind: "arrangeVolumes"; readonly steps: readonly VolumeStep[] }
-  /** Remove a sandbox of the past, or a destroyed volume, recursively; answered by `pathRemoved`. */
+  /** Recursively delete an old sandbox or a destroyed volume. Results in `pathRemoved`. */
   | { readonly kind: "removePath"; readonly path: string }
-  /** Answered by `diskUsage`. */
+  /** Results in `diskUsage`. */
   | { readonly kind: "measureDisk" }
-  /** Let it be seen who this agent is, in such a way that its operator can make it forget that: see `AgentStarted.isForgotten`. */
+  /** Publish the agent ID as a symlink that an operator can remove to reset the identity. See `AgentStarted.isForgotten`. */
   | { readonly kind: "showIdentity"; readonly agentId: string }
-  /** End the process with this code; the message goes to stderr and the log. */
+  /** Exit the process with this code. The message is written to stderr and the log. */
   | { readonly kind: "exit"; readonly code: number; readonly message: string };

@@ -4,47 +4,54 @@ import type { AgentConfig } from "./config.ts";
 import type { ExecutorConnection } from "./executor-record.ts";
 import type { AgentInbound } from "./message.ts";
 
-/** Always the first event, once. Answered by `recoverContainers` (perhaps of nothing), or `exit`. */
+/**
+ * The first event, which occurs exactly once. The core responds with `recoverContainers`, possibly with an empty list, or with
+ * `exit`.
+ */
 export interface AgentStarted {
   readonly kind: "started";
   readonly seed: number;
   /** Everything in the agent's store, by key. */
   readonly recovered: ReadonlyMap<string, Uint8Array>;
-  /** As configured, without an id: the core knows the id from its store. */
+  /** The configured agent info. It has no ID, because the core reads that from its store. */
   readonly agentInfo: AgentInfo;
   readonly config: AgentConfig;
   /** `slave(1)@ip:port`. */
   readonly pid: string;
-  /** The machine's boot id; a changed one means that no container of before lives. */
+  /** The host's boot ID. If it has changed, no container from the previous run has survived. */
   readonly bootId: string;
-  /** The operator has taken back who this agent was: it ends what that one ran, and becomes a new one. */
+  /**
+   * Whether the operator has removed the agent's identity. The agent then kills the old containers and registers as a new agent.
+   */
   readonly isForgotten?: boolean;
 }
 
-/** Answers `recoverContainers`; a container that is not named counts as gone. */
+/** The result of `recoverContainers`. A container that is not listed counts as gone. */
 export interface ContainersRecovered {
   readonly kind: "containersRecovered";
   readonly containers: readonly { readonly containerId: string; readonly state: RecoveredContainer }[];
 }
 
-/** The command runs. Follows a `launchContainer`; never follows `containerExited` of the same container. */
+/**
+ * The container's command is running. This follows `launchContainer`, and never follows `containerExited` for the same container.
+ */
 export interface ContainerStarted {
   readonly kind: "containerStarted";
   readonly containerId: string;
   readonly pid?: number;
-  /** Where the container has a network of its own; else the agent's address is reported. */
+  /** Set if the container has its own network. Otherwise the agent's address is reported. */
   readonly network?: ContainerNetwork;
-  /** Docker: the engine's inspect answer (a JSON array of one); becomes TASK_RUNNING's `data`. */
+  /** For Docker, the engine's inspect response as a JSON array with one element. It becomes the `data` of TASK_RUNNING. */
   readonly data?: Uint8Array;
 }
 
-/** Fetch, pull or launch failed; nothing of the container runs. */
+/** The fetch, pull or launch failed, and no process of the container is running. */
 export interface ContainerLaunchFailed {
   readonly kind: "containerLaunchFailed";
   readonly containerId: string;
-  /** A sentence for the task's status: what failed and why. */
+  /** The message for the task's status update, which says what failed and why. */
   readonly message: string;
-  /** Absent: REASON_CONTAINER_LAUNCH_FAILED. */
+  /** Defaults to REASON_CONTAINER_LAUNCH_FAILED. */
   readonly reason?: TaskStatus_Reason;
 }
 
@@ -55,36 +62,39 @@ export interface ContainerExited {
   readonly limitation?: Limitation;
 }
 
-/** A running container was refused something, and goes on. */
+/** A running container hit a limit and was throttled, but keeps running. */
 export interface ContainerHeldBack {
   readonly kind: "containerHeldBack";
   readonly containerId: string;
-  /** By what, and how much. */
+  /** Describes the limit that was hit. */
   readonly message: string;
 }
 
-/** Answers `authenticate`. A master that says nothing more is the core's to give up. */
+/** The result of `authenticate`. If the master stops responding there is no such event, and the core times out the attempt. */
 export interface AuthenticationEnded {
   readonly kind: "authenticationEnded";
   readonly number: number;
-  /** `refused`: the secret is wrong. `failed`: the master can't authenticate anybody, or both do not understand each other. */
+  /**
+   * `refused` means that the secret is wrong. `failed` means that the master cannot authenticate clients or that there was a
+   * protocol error.
+   */
   readonly outcome: "completed" | "refused" | "failed";
-  /** Why it failed. */
+  /** The reason for the failure. */
   readonly problem?: string;
 }
 
-/** An executor has found its agent, for the first time or again. */
+/** An executor has subscribed or resubscribed. */
 export interface ExecutorSubscribed {
   readonly kind: "executorSubscribed";
   readonly frameworkId: string;
   readonly executorId: string;
   readonly connection: ExecutorConnection;
-  /** What it knows of, and has had no acknowledgement for: ids of tasks, and updates. */
+  /** The IDs of the tasks, and below the updates, that the executor knows but has had no acknowledgement for. */
   readonly unacknowledgedTasks: readonly string[];
   readonly unacknowledgedUpdates: readonly TaskStatus[];
 }
 
-/** The core's own timers, fed back by the driver. One that is no longer wanted is harmless. */
+/** The core's timers, which the driver feeds back as events. Stale timers are harmless. */
 export type AgentTimer =
   | { readonly kind: "registrationDue"; readonly attempt: number }
   | { readonly kind: "pingTimedOut" }
@@ -97,7 +107,7 @@ export type AgentTimer =
   | { readonly kind: "diskWatchDue" }
   | { readonly kind: "shutdownGraceExpired" };
 
-/** A directory below `<work_dir>/slaves`, as the shell found it at the start. */
+/** A directory that the shell found in `<work_dir>/slaves` at startup. */
 export interface AgentDirectory {
   readonly path: string;
   readonly modifiedAtMs: number;
@@ -110,25 +120,31 @@ export type AgentEvent =
   | ContainerLaunchFailed
   | ContainerExited
   | ContainerHeldBack
-  /** The leading master's pid, or none known. Fed whenever the leader changes or answers again (`isBack`), and as answer to `detectMaster`. */
+  /**
+   * The leading master's PID, if one is known. Sent when the leader changes or responds again (`isBack`), and as the result of
+   * `detectMaster`.
+   */
   | { readonly kind: "masterDetected"; readonly pid?: string; readonly isBack?: boolean }
   | { readonly kind: "messageReceived"; readonly from: string; readonly message: AgentInbound }
   | { readonly kind: "linkBroken"; readonly pid: string }
   | AuthenticationEnded
   | ExecutorSubscribed
-  /** The ids of the steps that are done, and a sentence for each other one. */
+  /** The IDs of the completed steps, and an error message for each failed step. */
   | { readonly kind: "volumesArranged"; readonly done: readonly string[]; readonly problems: readonly string[] }
-  /** A call of an executor that has subscribed over HTTP and was judged by `executorCallProblem`. */
+  /** A call from an executor that subscribed over HTTP, already validated by `executorCallProblem`. */
   | { readonly kind: "executorUpdated"; readonly frameworkId: string; readonly executorId: string; readonly status: TaskStatus }
   | { readonly kind: "executorSpoke"; readonly frameworkId: string; readonly executorId: string; readonly data: Uint8Array }
   | { readonly kind: "executorDisconnected"; readonly streamId: string }
   | { readonly kind: "checkFinished"; readonly checkId: string; readonly result: CheckResult }
-  /** Answers `measureDisk`: used part of the file system of the work directory, 0 to 1. Also sent when `shortage`, why the disk is full, comes or goes. */
+  /**
+   * The result of `measureDisk`: the used fraction of the work directory's file system, from 0 to 1. It is also sent when the
+   * disk becomes full or recovers. `shortage` says why the disk is full.
+   */
   | { readonly kind: "diskUsage"; readonly fraction: number; readonly shortage?: string | undefined }
-  /** Answers `removePath`; `error` when it could not be removed (it is counted, and tried again later). */
+  /** The result of `removePath`. If `error` is set, the failure is counted and the removal is retried later. */
   | { readonly kind: "pathRemoved"; readonly path: string; readonly error?: string }
-  /** Once, after the start: what lies below `<work_dir>/slaves`. */
+  /** The contents of `<work_dir>/slaves`. Sent once after startup. */
   | { readonly kind: "agentDirectoriesFound"; readonly directories: readonly AgentDirectory[] }
-  /** Somebody who runs this machine wants the agent out of the cluster. */
+  /** An operator has asked the agent to leave the cluster. */
   | { readonly kind: "unregisterRequested" }
   | AgentTimer;

@@ -2,26 +2,27 @@ import type { ContainerNetwork, ContainerSpec } from "@mesolite/base";
 import type { ExecutorInfo } from "@mesolite/wire";
 import type { ContainerPhase, KillIntent, TaskRecord } from "./task-run.ts";
 
-/** How an executor can be spoken to. */
+/** The connection to an executor. */
 export type ExecutorConnection =
-  /** A subscription of the v1 API: an open answer of this agent, by the id that the shell gave it. */
+  /** A v1 API subscription: an open streaming response, identified by an ID from the shell. */
   | { readonly kind: "stream"; readonly streamId: string }
-  /** An old driver, at its libprocess address. */
+  /** A v0 driver, identified by its libprocess address. */
   | { readonly kind: "driver"; readonly pid: string };
 
 /**
- * An executor with a container in which several tasks live. Immutable; replaced on every change. Its tasks are records of their own.
- * custom - a process that the framework brought, which runs the tasks and says what becomes of them;
- * default - none: the agent runs the tasks of a group itself, each in a container inside this one.
+ * An executor whose container holds several tasks. The record is immutable and is replaced on every change. Its tasks have their
+ * own records. There are two kinds:
+ * - custom: a process supplied by the framework, which runs the tasks and reports their status
+ * - default: no process. The agent runs each task of a group in a container nested in this one
  */
 export interface ExecutorRecord {
   readonly kind: "custom" | "default";
   readonly frameworkId: string;
   readonly executorId: string;
   readonly containerId: string;
-  /** The agent's id of when it was launched: its sandbox is named after it. */
+  /** The agent ID at the time of the launch, which is part of the sandbox path. */
   readonly agentId: string;
-  /** Only where its sandbox is not where it is by rule: to be asked of `sandboxOf`. */
+  /** Set only if the sandbox is not at its default path. Use `sandboxOf` instead of reading this. */
   readonly sandboxDir?: string;
   readonly info: ExecutorInfo;
   /** To start its container, and to find it again. */
@@ -32,17 +33,17 @@ export interface ExecutorRecord {
   readonly pid?: number;
   readonly network?: ContainerNetwork;
   readonly kill?: KillIntent;
-  /** Custom: absent until it has subscribed, and while it is away. */
+  /** Used to launch and to recover the executor's container. */
   readonly connection?: ExecutorConnection;
-  /** Custom: it has subscribed once, in whatever life of this agent. */
+  /** For a custom executor. Absent before it subscribes and while it is disconnected. */
   readonly hasSubscribed: boolean;
-  /** Address of an old driver that has: a restarted agent speaks to it first. */
+  /** Whether a custom executor has ever subscribed, including to a previous agent process. */
   readonly driverPid?: string;
-  /** Tasks that are over and acknowledged, oldest first: to look at. */
+  /** The address of a v0 driver that has subscribed. A restarted agent uses it to request a reconnect. */
   readonly completedTasks: readonly TaskRecord[];
 }
 
-/** Whether it takes another task. */
-export function takesTasks(executor: ExecutorRecord): boolean {
+/** Whether the executor accepts more tasks. */
+export function acceptsTasks(executor: ExecutorRecord): boolean {
   return executor.phase !== "ended" && executor.kill === undefined;
 }

@@ -9,48 +9,51 @@ export function findExecutor(state: AgentState, frameworkId: string, executorId:
   return state.frameworks.get(frameworkId)?.executors.get(executorId);
 }
 
-/** The executor of a task that has one. */
+/** Returns the executor of a hosted or grouped task. */
 export function executorOfTask(state: AgentState, run: TaskRun): ExecutorRecord {
   return must(findExecutor(state, run.frameworkId, run.executorId), "the executor of a task");
 }
 
-/** Whether a member's container was not even asked for: a signal would reach nobody, and nobody would report its end. */
+/**
+ * Whether a grouped task's container has not been requested yet. A signal would then have no effect, and no exit would be
+ * reported.
+ */
 export function waitsForExecutor({ state }: Turn, run: TaskRun): boolean {
   return run.kind === "grouped" && findExecutor(state, run.frameworkId, run.executorId)?.phase === "launching";
 }
 
-/** Its tasks in the order of their launch; those whose last status waits for its acknowledgement are among them. */
+/** Returns an executor's tasks in launch order, including those with an unacknowledged terminal status. */
 export function tasksOf(framework: FrameworkRecord, executorId: string): readonly TaskRun[] {
   const runs: TaskRun[] = [];
   for (const run of framework.runs.values()) if (isHostedBy(run, executorId)) runs.push(run);
   return runs.sort((a, b) => a.launchedAtMs - b.launchedAtMs);
 }
 
-/** A command is its own executor, and may have the id of another one. */
+/** A command task is its own executor, and its ID may equal that of another executor. */
 export function isHostedBy({ kind, executorId }: TaskRun, hostId: string): boolean {
   return kind !== "command" && executorId === hostId;
 }
 
-/** Puts it in place of its earlier self, in memory only: connections come and go without a write. */
+/** Replaces the executor's record in memory only, so that connection changes need no write. */
 export function replaceExecutor(state: AgentState, executor: ExecutorRecord): void {
   const framework = must(state.frameworks.get(executor.frameworkId), "the framework of an executor");
   framework.executors.set(executor.executorId, executor);
   state.containers.set(executor.containerId, executor);
 }
 
-/** Whether an executor still holds resources: until its container is over. */
+/** Whether an executor or task still holds resources, which it does until it terminates. */
 export function isOpen(run: Pick<TaskRun, "phase">): boolean {
   return run.phase !== "ended";
 }
 
-/** How many tasks there are on this agent. */
+/** Returns the number of non-terminal tasks on this agent. */
 export function countTasks({ frameworks }: AgentState): number {
   let open = 0;
   for (const { runs } of frameworks.values()) for (const run of runs.values()) if (isOpen(run)) open++;
   return open;
 }
 
-/** How many executors, commands among them. */
+/** Returns the number of non-terminated executors, including command tasks. */
 export function countOpen({ frameworks }: AgentState): number {
   let open = 0;
   for (const framework of frameworks.values()) for (const executor of executorsOf(framework)) if (isOpen(executor)) open++;

@@ -1,26 +1,26 @@
 import type { Resources } from "@mesolite/resources";
 
-/** Something that is still to be done about the directory of a volume. Done twice it does no harm. */
+/** A pending change to a volume's directory. Steps are idempotent. */
 export type VolumeStep =
   | { readonly kind: "make"; readonly id: string; readonly path: string }
-  /** Out of the way first, which takes no time; `to` is new, and is deleted afterwards. */
+  /** Moves the directory to the new path `to`, which is instant. It is deleted from there afterwards. */
   | {
       readonly kind: "remove";
       readonly id: string;
       readonly path: string;
       readonly to: string;
-      /** The directory is a disk's mount point: only what is in it goes. */
+      /** Whether the directory is a disk's mount point, in which case only its contents are removed. */
       readonly isMount: boolean;
     };
 
-/** What was made of this agent's resources since it was started first. It belongs to the machine, and outlives the agent's id. */
-export interface KeptResources {
+/** The checkpointed changes to this agent's resources. They belong to the host and outlive the agent ID. */
+export interface CheckpointedResources {
   /** Dynamic reservations and persistent volumes, in post-refinement form. */
   readonly resources: Resources;
-  /** In this order. */
+  /** The pending steps, in execution order. */
   readonly steps: readonly VolumeStep[];
   /** Directories of destroyed volumes that are yet to be deleted. */
   readonly removing: readonly string[];
 }
 
-export const nothingKept: KeptResources = { resources: [], steps: [], removing: [] };
+export const noCheckpointedResources: CheckpointedResources = { resources: [], steps: [], removing: [] };

@@ -1,6 +1,6 @@
 import type { authentication, internal, NamedMessage } from "@mesolite/wire";
 
-/** What the master, or an old executor driver, sends to an agent and this core understands. The shell drops other names (and counts them). */
+/** The messages that the core accepts from the master or from a v0 executor driver. The shell drops and counts all others. */
 export type AgentInbound =
   | NamedMessage<"SlaveRegisteredMessage", internal.SlaveRegisteredMessage>
   | NamedMessage<"SlaveReregisteredMessage", internal.SlaveReregisteredMessage>
@@ -19,18 +19,18 @@ export type AgentInbound =
   | NamedMessage<"ApplyOperationMessage", internal.ApplyOperationMessage>
   | NamedMessage<"AcknowledgeOperationStatusMessage", internal.AcknowledgeOperationStatusMessage>
   | NamedMessage<"ReconcileOperationsMessage", internal.ReconcileOperationsMessage>
-  /** Only from masters of Mesolite: why they do not answer a registration. */
+  /** Sent only by Mesolite masters, to explain why they reject a registration. */
   | NamedMessage<"AuthenticationErrorMessage", authentication.AuthenticationErrorMessage>
   | DriverInbound;
 
-/** What an old executor driver sends to its agent. */
+/** The messages that a v0 executor driver sends to its agent. */
 export type DriverInbound =
   | NamedMessage<"RegisterExecutorMessage", internal.RegisterExecutorMessage>
   | NamedMessage<"ReregisterExecutorMessage", internal.ReregisterExecutorMessage>
   | NamedMessage<"StatusUpdateMessage", internal.StatusUpdateMessage>
   | NamedMessage<"ExecutorToFrameworkMessage", internal.ExecutorToFrameworkMessage>;
 
-/** The names of {@link AgentInbound}, for whoever decodes. */
+/** The message names of {@link AgentInbound}, for the decoder. */
 export const agentInboundNames = [
   "mesos.internal.SlaveRegisteredMessage",
   "mesos.internal.SlaveReregisteredMessage",
@@ -56,7 +56,7 @@ export const agentInboundNames = [
   "mesos.internal.ExecutorToFrameworkMessage",
 ] as const satisfies readonly AgentInbound["name"][];
 
-/** What an agent sends to its master, and to old executor drivers. */
+/** The messages that an agent sends to its master and to v0 executor drivers. */
 export type AgentOutbound =
   | NamedMessage<"RegisterSlaveMessage", internal.RegisterSlaveMessage>
   | NamedMessage<"ReregisterSlaveMessage", internal.ReregisterSlaveMessage>

@@ -1,13 +1,13 @@
 import type { ExecutorRecord } from "./executor-record.ts";
 import type { TaskRun } from "./task-run.ts";
 
-/** Where things lie under the work directory (reference: the original's src/slave/paths.cpp). */
+/** The layout of the work directory follows src/slave/paths.cpp in Apache Mesos. */
 export function executorPath(workDir: string, agentId: string, frameworkId: string, executorId: string): string {
   return `${workDir}/slaves/${agentId}/frameworks/${frameworkId}/executors/${executorId}`;
 }
 
-/** The sandbox of a container that stands alone. */
-export function alonePath(workDir: string, containerId: string): string {
+/** Returns the sandbox path of a standalone container. */
+export function standalonePath(workDir: string, containerId: string): string {
   return `${workDir}/containers/${containerId}`;
 }
 
@@ -21,21 +21,24 @@ export function sandboxPath(
   return `${executorPath(workDir, agentId, frameworkId, executorId)}/runs/${containerId}`;
 }
 
-/** Whoever has a sandbox: an executor, a command, a task in a container of its group. What an executor hosts works in the executor's. */
+/** An executor, command task or grouped task, each of which has a sandbox. Hosted tasks use their executor's sandbox. */
 export type SandboxOwner = TaskRun | ExecutorRecord;
 
-/** A path is a quarter KB, of which thousands of executors need none: a sandbox is where the ids say. */
+/** Derives the sandbox path from the IDs, to avoid storing about 250 bytes for each of thousands of executors. */
 export function sandboxOf(owner: SandboxOwner, workDir: string): string {
-  return owner.sandboxDir ?? placeOf(owner, workDir);
+  return owner.sandboxDir ?? defaultSandboxOf(owner, workDir);
 }
 
-/** The owner of this sandbox: keeps the path only where it is another one, made when the work directory had another name. */
+/**
+ * Stores the sandbox path on its owner only if it differs from the default, which happens when the work directory has been
+ * renamed.
+ */
 export function withSandbox<Owner extends SandboxOwner>(owner: Owner, sandboxDir: string, workDir: string): Owner {
-  return sandboxDir === placeOf(owner, workDir) ? owner : { ...owner, sandboxDir };
+  return sandboxDir === defaultSandboxOf(owner, workDir) ? owner : { ...owner, sandboxDir };
 }
 
-/** By the agent's id of when it was launched: this agent may have become another since. */
-function placeOf(owner: SandboxOwner, workDir: string): string {
+/** Uses the agent ID at the time of the launch, because the agent may have a new ID by now. */
+function defaultSandboxOf(owner: SandboxOwner, workDir: string): string {
   const { frameworkId, executorId, containerId } = owner;
   if ("agentId" in owner) return sandboxPath(workDir, owner.agentId, frameworkId, executorId, containerId);
   const agentId = owner.task.info.agent_id.value;
@@ -43,12 +46,12 @@ function placeOf(owner: SandboxOwner, workDir: string): string {
   return nestedSandbox(sandboxPath(workDir, agentId, frameworkId, executorId, owner.parentId), containerId);
 }
 
-/** Of a container inside another: below that one's. */
+/** Returns the sandbox path of a nested container, which is inside its parent's sandbox. */
 export function nestedSandbox(parentDir: string, containerId: string): string {
   return `${parentDir}/containers/${containerId}`;
 }
 
-/** The sandbox around a nested one. */
-export function outerSandbox(nestedDir: string): string {
+/** Returns the parent's sandbox path for a nested sandbox. */
+export function parentSandbox(nestedDir: string): string {
   return nestedDir.replace(/\/containers\/[^/]+$/, "");
 }

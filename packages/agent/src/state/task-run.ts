@@ -3,28 +3,31 @@ import type { TaskInfo, TaskState, TaskStatus } from "@mesolite/wire";
 import type { GeneralCheckState } from "./checks/general-check.ts";
 import type { HealthCheckState } from "./checks/health-check.ts";
 
-/** A task as the agent knows it. Immutable; replaced on every change. */
+/** The agent's record of a task. It is immutable and is replaced on every change. */
 export interface TaskRecord {
   readonly info: TaskInfo;
   readonly frameworkId: string;
-  /** Of the executor that it shares; a command has none. */
+  /** The ID of the task's shared executor. Absent for a command task. */
   readonly executorId?: string;
   readonly state: TaskState;
-  /** In order; consecutive statuses of one state replace each other; `data` is dropped. */
+  /** The statuses in order, without `data`. Of consecutive statuses with the same state, only the last is kept. */
   readonly statuses: readonly TaskStatus[];
-  /** Of the update that was forwarded last, which the framework may not have seen yet: the status itself where it is still one of those. */
+  /**
+   * The state and UUID of the last forwarded update, which the framework may not have seen yet. If that update is still in
+   * `statuses`, this is the same object.
+   */
   readonly forwarded?: Pick<TaskStatus, "state" | "uuid">;
 }
 
 /**
- * Where a container stands:
- * launching - asked for, neither started nor failed so far;
- * running - its command runs;
- * ended - it is over and its terminal update waits for an acknowledgement.
+ * The phase of a container:
+ * - launching: requested, but neither started nor failed yet
+ * - running: its command is running
+ * - ended: terminated, and its terminal update is waiting for an acknowledgement
  */
 export type ContainerPhase = "launching" | "running" | "ended";
 
-/** Somebody wants the container to end. Persisted, so that a restarted agent goes on with it and keeps the deadline. */
+/** A request to kill a container. It is persisted so that a restarted agent continues the kill with the same deadline. */
 export interface KillIntent {
   readonly cause:
     | "requested"
@@ -34,49 +37,61 @@ export interface KillIntent {
     | "agentShutdown"
     /** Another task of its group failed or was killed. */
     | "groupEnded"
-    /** An executor that has not subscribed in its time, or not come back. */
+    /** The executor did not subscribe in time, or did not reconnect in time. */
     | "neverSubscribed"
     | "stayedAway";
   readonly startedAtMs: number;
-  /** When SIGTERM becomes SIGKILL. */
+  /** When SIGTERM escalates to SIGKILL. */
   readonly deadlineMs: number;
-  /** For people, where the cause does not say it all. */
+  /** A human-readable explanation, if the cause alone is not enough. */
   readonly reason?: string;
-  /** Id of the check as which the task's command before the kill runs. SIGTERM waits for its end: until `startedAtMs`, no longer. */
+  /**
+   * The check ID under which the task's pre-kill command runs. SIGTERM is delayed until the command exits, but at most until
+   * `startedAtMs`.
+   */
   readonly command?: string;
-  /** What was wrong with that command, as a sentence. */
+  /** The error message if the pre-kill command failed. */
   readonly commandProblem?: string | undefined;
 }
 
 /**
- * Who runs a task:
- * command - it brought a command instead of an executor. The original starts an executor process for it; here the agent itself plays that
- *   executor (a task costs no process of ours), so that executor, container and task are one record;
- * grouped - it belongs to a task group: a container of its own, inside that of its group's executor, which the agent plays too;
- * hosted - an executor that its framework brought: no container of its own, and what becomes of it is the executor's word.
+ * How a task is run:
+ * - command: the task has a command instead of an executor. Apache Mesos starts an executor process for it. Here the agent takes
+ * that role, so no extra process is needed, and executor, container and task are one record.
+ * - grouped: the task belongs to a task group. It has its own container, nested in that of the group's executor, whose role the
+ * agent also takes.
+ * - hosted: a custom executor runs the task and reports its status. The task has no container of its own.
  */
 export type TaskRunKind = "command" | "grouped" | "hosted";
 
-/** One task on this agent, from its launch until its last status is acknowledged. Immutable; replaced on every change. */
+/**
+ * One task on this agent, from its launch until its terminal status is acknowledged. The record is immutable and is replaced on
+ * every change.
+ */
 export interface TaskRun {
   readonly kind: TaskRunKind;
   readonly frameworkId: string;
-  /** Of a command: equal to the task's id. */
+  /** For a command task, this equals the task ID. */
   readonly executorId: string;
-  /** Hosted: the executor's. */
+  /** For a hosted task, this is the executor's container. */
   readonly containerId: string;
-  /** Of a task group: the container of its executor. */
+  /** For a grouped task, the ID of its executor's container. */
   readonly parentId?: string;
-  /** The id of the first task of the group with which it was launched, and with which it ends. */
+  /** Identifies the task's group by the ID of its first task. The tasks of a group are launched and killed together. */
   readonly group?: string;
-  /** Only where its sandbox is not where it is by rule: to be asked of `sandboxOf`. */
+  /** Set only if the sandbox is not at its default path. Use `sandboxOf` instead of reading this. */
   readonly sandboxDir?: string;
-  /** Only until its container has started: what is asked for later follows from the TaskInfo. The store keeps it for the next process. */
+  /**
+   * Kept in memory only until the container has started, because later needs can be derived from the TaskInfo. The store keeps it
+   * for recovery.
+   */
   readonly spec?: ContainerSpec;
-  /** The container's environment, where the task has checks that are commands. */
+  /** The container's environment. Set only if the task has command checks or a pre-kill command. */
   readonly checkEnvironment?: Environment;
   readonly attempt: number;
-  /** Hosted: launching until the executor was told of the task, running until it reported its end. */
+  /**
+   * A hosted task is launching until it is delivered to its executor, and running until the executor reports a terminal state.
+   */
   readonly phase: ContainerPhase;
   readonly task: TaskRecord;
   readonly launchedAtMs: number;
@@ -92,5 +107,5 @@ export function taskIdOf(run: TaskRun): string {
   return run.task.info.task_id.value;
 }
 
-/** What a container is made for: a command's TaskInfo, or an ExecutorInfo. */
+/** The source of a container spec: a task's TaskInfo or an ExecutorInfo. */
 export type Launchable = Pick<TaskInfo, "command" | "container" | "resources" | "limits">;

@@ -10,7 +10,7 @@ import { executorKey } from "./store-keys.ts";
 import { withValidUuid } from "./task-checkpoint.ts";
 import { taskMessage } from "./task-message.ts";
 
-/** What the store holds of an executor besides its ExecutorInfo. */
+/** The stored fields of an executor other than its ExecutorInfo. */
 interface ExecutorHeader {
   readonly kind: ExecutorRecord["kind"];
   readonly containerId: string;
@@ -47,7 +47,7 @@ export function encodeExecutor(executor: ExecutorRecord, workDir: string): Uint8
   return encodeRecord(header, ExecutorInfo.encode(executor.info));
 }
 
-/** The executor again. Throws on foreign bytes. */
+/** The inverse of `encodeExecutor`. Throws on malformed bytes. */
 export function decodeExecutor(frameworkId: string, bytes: Uint8Array, workDir: string): ExecutorRecord {
   const { header, message } = decodeRecord(bytes);
   const { sandboxDir, ...kept } = header as ExecutorHeader;
@@ -62,7 +62,7 @@ export function decodeExecutor(frameworkId: string, bytes: Uint8Array, workDir: 
   return withSandbox(executor, sandboxDir, workDir);
 }
 
-/** What is shown of an executor that is over: its record, then its tasks. */
+/** Encodes what the API shows of a completed executor: its record, followed by its tasks. */
 export function encodeCompletedExecutor(executor: ExecutorRecord, workDir: string): Uint8Array {
   const record = encodeExecutor({ ...executor, spec: undefined, connection: undefined }, workDir);
   const tasks = agent.Response_GetTasks.encode({ completed_tasks: executor.completedTasks.map(taskMessage) });

@@ -1,8 +1,8 @@
 import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
 
 /**
- * The form of the agent's own records in its store: a JSON header (our fields) and the bytes of one message (theirs), as
- * 4 bytes little-endian header length, header, message. JSON has no Infinity, which resource limits use: it is written as text.
+ * Encodes a record for the agent's store as a 4-byte little-endian header length, a JSON header with Mesolite's fields, and one
+ * Mesos protobuf message. Resource limits can be Infinity, which JSON lacks, so it is written as a string.
  */
 export function encodeRecord(header: unknown, message: Uint8Array): Uint8Array {
   const text = encodeUtf8(jsonOf(header));
@@ -13,25 +13,28 @@ export function encodeRecord(header: unknown, message: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** Asking for each value of a header takes five times as long as all the rest, and hardly any has an Infinity: JSON makes null of it. */
+/**
+ * A replacer function takes five times as long as all the rest, and Infinity is rare. Plain JSON turns Infinity into null, so the
+ * replacer is needed only if the text contains null.
+ */
 function jsonOf(header: unknown): string {
   const text = JSON.stringify(header);
   if (!text.includes("null")) return text;
   return JSON.stringify(header, (_key, value) => (value === Number.POSITIVE_INFINITY ? infinityText : value));
 }
 
-/** Throws on bytes that {@link encodeRecord} did not write; recovery turns that into one sentence that names the key. */
+/** Throws on bytes that {@link encodeRecord} did not write. Recovery turns that into an error message that names the key. */
 export function decodeRecord(bytes: Uint8Array): { readonly header: unknown; readonly message: Uint8Array } {
   const length = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength).getUint32(0, true);
   if (4 + length > bytes.length) throw new RangeError(`invalid header length ${length} in a record of ${bytes.length} bytes`);
   return { header: fromJson(decodeUtf8(bytes, 4, 4 + length)), message: bytes.slice(4 + length) };
 }
 
-/** As {@link jsonOf}: each value is asked for only where one may be an Infinity. */
+/** As in {@link jsonOf}, the slow reviver is used only if the text may contain Infinity. */
 function fromJson(text: string): unknown {
   if (!text.includes("Infinity")) return JSON.parse(text);
   return JSON.parse(text, (_key, value) => (value === infinityText ? Number.POSITIVE_INFINITY : value));
 }
 
-/** No command, path or variable can be this text by accident: it holds a NUL. */
+/** This contains a NUL, so no command, path or variable can equal it by accident. */
 const infinityText = "\u0000Infinity";

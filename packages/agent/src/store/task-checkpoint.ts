@@ -5,11 +5,11 @@ import { withSandbox } from "../state/sandbox-path.ts";
 import type { ContainerPhase, KillIntent, TaskRecord, TaskRun, TaskRunKind } from "../state/task-run.ts";
 import { decodeRecord, encodeRecord } from "./record-codec.ts";
 
-/** What the store holds of a task in its two records: one that never changes (`info`) and a small one that does (`run`). */
+/** A task is stored as two records: an immutable one (`info`) and a small mutable one (`run`). */
 interface InfoHeader {
-  /** The whole one, but for completed executors, which nobody will start or find again. */
+  /** The full spec, except for completed executors, which are never launched or recovered again. */
   readonly spec: ContainerSpec | CompletedSpec;
-  /** Absent: a command. */
+  /** Absent for a command task. */
   readonly kind?: TaskRunKind;
   readonly parentId?: string;
   readonly group?: string;
@@ -39,7 +39,7 @@ export function encodeTaskRun(run: TaskRun): Uint8Array {
   return encodeRecord(header, Task.encode(statusesOnly(run.task)));
 }
 
-/** The statuses as a Task message that leaves out what the TaskInfo says already. */
+/** Wraps the statuses in a Task message without the fields that the TaskInfo already has. */
 function statusesOnly(task: TaskRecord): Task {
   return {
     name: "",
@@ -52,8 +52,9 @@ function statusesOnly(task: TaskRecord): Task {
 }
 
 /**
- * The executor again. Checks are not part of the records: they start anew when the container is found running. Throws on foreign bytes.
- * @param workDir today's
+ * Decodes a task from its two records. Checks are not stored, and restart when the container is recovered as running. Throws on
+ * malformed bytes.
+ * @param workDir the current work directory
  */
 export function decodeTask(frameworkId: string, info: Uint8Array, runBytes: Uint8Array, workDir: string): TaskRun {
   const fixed = decodeRecord(info);
@@ -67,15 +68,15 @@ export function decodeTask(frameworkId: string, info: Uint8Array, runBytes: Uint
     executorId: spec.executorId,
     containerId: spec.containerId,
     ...(kind !== "command" && { parentId, group }),
-    ...(header.phase !== "ended" && kind !== "hosted" && toFind(taskInfo, spec as ContainerSpec)),
+    ...(header.phase !== "ended" && kind !== "hosted" && recoveryFields(taskInfo, spec as ContainerSpec)),
     ...header,
     task: taskRecord(taskInfo, frameworkId, kind === "command" ? undefined : spec.executorId, Task.decode(changing.message)),
   };
   return withSandbox(run, spec.sandboxDir, workDir);
 }
 
-/** What a container that is not over is found by, or launched again, and what it is checked with. */
-function toFind(task: TaskInfo, spec: ContainerSpec): Pick<TaskRun, "spec" | "checkEnvironment"> {
+/** Returns the fields needed to recover, relaunch and check a container that has not terminated. */
+function recoveryFields(task: TaskInfo, spec: ContainerSpec): Pick<TaskRun, "spec" | "checkEnvironment"> {
   return { spec, checkEnvironment: checkEnvironment(task, spec) };
 }
 
@@ -87,7 +88,7 @@ export function withValidUuid<T extends { readonly uuid?: Uint8Array | undefined
 function taskRecord(info: TaskInfo, frameworkId: string, executorId: string | undefined, task: Task): TaskRecord {
   const { state } = task;
   const statuses = (task.statuses ?? []).map(withValidUuid);
-  // Unless updates wait, which are records of their own, the newest has been acknowledged.
+  // The latest status has been acknowledged, unless there are pending updates, which are separate records.
   const newest = statuses.at(-1);
   const forwarded = newest?.uuid && newest;
   return { info, frameworkId, executorId, state, statuses, forwarded };

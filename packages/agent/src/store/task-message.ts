@@ -1,7 +1,7 @@
 import { type Task, withoutValue, withTaskSecrets } from "@mesolite/wire";
 import type { TaskRecord } from "../state/task-run.ts";
 
-/** A task as Mesos's Task message: in registrations and state answers. */
+/** Converts a task to a Mesos Task message, for registrations and state responses. */
 export function taskMessage(task: TaskRecord): Task {
   const info = withTaskSecrets(task.info, withoutValue);
   return {

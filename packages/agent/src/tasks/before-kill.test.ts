@@ -28,8 +28,8 @@ function drain(world: World, mostSeconds: number): void {
   world.master({ name: "mesos.internal.DrainSlaveMessage", body: { config } });
 }
 
-describe("a task with a command before the kill", () => {
-  it("runs it first, in its place and with its variables, and has its whole grace after it", () => {
+describe("a task with a pre-kill command", () => {
+  it("runs it first in its container with its environment, and then gets its full grace period", () => {
     const world = running();
     world.kill("t");
     expect(signals(world)).toEqual([]);
@@ -55,7 +55,7 @@ describe("a task with a command before the kill", () => {
     expect(world.last("t")).toMatchObject({ state: "TASK_KILLED", message: "Command terminated with signal Killed" });
   });
 
-  it("says in its last status what was wrong with it", () => {
+  it("reports the command's failure in its terminal status", () => {
     const world = running();
     world.kill("t");
     endCommand(world, 7);
@@ -66,21 +66,21 @@ describe("a task with a command before the kill", () => {
     );
   });
 
-  it("is killed after the command's time also where nobody tells of its end", () => {
+  it("is killed after the command's timeout even if no result arrives", () => {
     const world = running();
     world.kill("t");
     world.advance(29_999);
     expect(signals(world)).toEqual([]);
     world.advance(1);
     expect(signals(world)).toEqual(["SIGTERM"]);
-    endCommand(world); // Too late to be heard.
+    endCommand(world); // The result arrives too late and is ignored.
     expect(signals(world)).toEqual(["SIGTERM"]);
     world.containerExited("t", { kind: "signaled", signal: 15 });
     world.ackAll("t");
     expect(world.last("t").message).toContain("Its command before the kill failed: it timed out");
   });
 
-  it("runs it once, however often it is killed, and a shorter grace counts", () => {
+  it("runs it once for repeated kills, and applies the shortest grace period", () => {
     const world = running();
     world.kill("t", 10_000);
     world.advance(5_000);
@@ -93,7 +93,7 @@ describe("a task with a command before the kill", () => {
     expect(signals(world)).toEqual(["SIGTERM", "SIGKILL"]);
   });
 
-  it("runs it for as long as is left after a restart of the agent", () => {
+  it("runs it for the remaining time after an agent restart", () => {
     const world = running();
     world.kill("t");
     world.advance(12_000);
@@ -104,7 +104,7 @@ describe("a task with a command before the kill", () => {
     expect(signals(world)).toEqual(["SIGTERM"]);
   });
 
-  it("is killed at once by an agent that comes back after the command's time", () => {
+  it("is killed immediately by an agent that restarts after the command's timeout", () => {
     const world = running();
     world.kill("t");
     world.crash();
@@ -114,7 +114,7 @@ describe("a task with a command before the kill", () => {
     expect(signals(world)).toEqual(["SIGTERM"]);
   });
 
-  it("keeps to what a drain allows for all of it", () => {
+  it("fits the command and the grace period into a drain's maximum", () => {
     const world = running();
     drain(world, 10);
     expect(world.of("runCheck")).toMatchObject([{ timeoutMs: 7_000 }]);
@@ -128,7 +128,7 @@ describe("a task with a command before the kill", () => {
     expect(signals(hurried)).toEqual(["SIGTERM"]);
   });
 
-  it("lets a drain shorten what runs already", () => {
+  it("lets a drain shorten a command that is already running", () => {
     const world = running();
     world.kill("t");
     drain(world, 5);
@@ -136,7 +136,7 @@ describe("a task with a command before the kill", () => {
     expect(signals(world)).toEqual(["SIGTERM"]);
   });
 
-  it("has no time for it when its framework is removed", () => {
+  it("skips it when its framework is removed", () => {
     const body = { framework_id: { value: "f-1" } };
     const world = running();
     world.master({ name: "mesos.internal.ShutdownFrameworkMessage", body });
@@ -148,7 +148,7 @@ describe("a task with a command before the kill", () => {
     expect(signals(busy)).toEqual(["SIGTERM"]);
   });
 
-  it("needs none when it ends by itself, before or meanwhile", () => {
+  it("skips it when it exits by itself, before or during the kill", () => {
     const crashed = running();
     crashed.containerExited("t", { kind: "exited", code: 1 });
     expect(crashed.of("runCheck")).toEqual([]);
@@ -167,7 +167,7 @@ describe("a task with a command before the kill", () => {
     '{"command":"x"}',
     '{"command":"x","timeoutSeconds":1e9}',
     '{"command":"a\\u0000","timeoutSeconds":1}',
-  ])("is not launched with a label that makes no sense: %s", (text) => {
+  ])("is not launched with an invalid label: %s", (text) => {
     const world = running(text);
     expect(world.last("t")).toMatchObject({
       state: "TASK_FAILED",

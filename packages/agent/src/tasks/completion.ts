@@ -1,5 +1,5 @@
 import { type FrameworkInfo, internal } from "@mesolite/wire";
-import { forgetOldest, keepSandbox } from "../sandboxes/sandbox-gc.ts";
+import { evictOldest, scheduleSandboxGc } from "../sandboxes/sandbox-gc.ts";
 import type { AgentState } from "../state/agent-state.ts";
 import type { AgentConfig } from "../state/config.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
@@ -64,8 +64,8 @@ function retireWhenIdle(turn: Turn, framework: FrameworkRecord): void {
 function addCompleted(turn: Turn, framework: FrameworkRecord, owner: SandboxOwner): void {
   const { config } = turn.state;
   const details = "agentId" in owner ? encodeCompletedExecutor(owner, config.workDir) : encodeCompleted(owner, config);
-  keepSandbox(turn, owner, turn.nowMs, details);
-  forgetOldest(turn);
+  scheduleSandboxGc(turn, owner, turn.nowMs, details);
+  evictOldest(turn);
   if (turn.state.diskShortage !== undefined) turn.effects.push({ kind: "measureDisk" }); // Its sandbox is removed right away.
   const all = [...framework.completedExecutors, owner];
   framework.completedExecutors = newestShown(all, config);
@@ -94,7 +94,7 @@ function joined(a: Uint8Array, b: Uint8Array): Uint8Array {
 /** No longer shown, but its sandbox still stands: only the header is kept. */
 function forgetDetails(turn: Turn, owner: SandboxOwner): void {
   const entry = turn.state.gc.get(sandboxOf(owner, turn.state.config.workDir));
-  if (entry) keepSandbox(turn, owner, entry.completedAtMs, new Uint8Array(0));
+  if (entry) scheduleSandboxGc(turn, owner, entry.completedAtMs, new Uint8Array(0));
 }
 
 /** A framework without executors moves to the completed ones, of which the newest are remembered, and those that updates wait for. */

@@ -1,7 +1,7 @@
 import { scalarTotal } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
 import { sandboxDiskMiB } from "../containers/container-spec.ts";
-import type { ContainerRoom } from "../state/effect.ts";
+import type { ContainerSize } from "../state/effect.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import { isHostedBy, isOpen } from "../state/executor-table.ts";
 import type { Turn } from "../state/turn.ts";
@@ -22,7 +22,7 @@ export function fitExecutor(turn: Turn, executor: ExecutorRecord): void {
 const parts = ["cpus", "memMiB", "diskMiB", "networkMbits"] as const;
 
 /** What its tasks and itself need together. Asked whenever one of perhaps a thousand tasks comes or goes: nothing is copied for it. */
-export function roomOf({ state }: Turn, { frameworkId, executorId, info }: ExecutorRecord): ContainerRoom {
+export function roomOf({ state }: Turn, { frameworkId, executorId, info }: ExecutorRecord): ContainerSize {
   let [cpusMillis, memMillis, diskMiB] = [0, 0, 0];
   let networkMbits: number | undefined; // Whoever takes none has a share that follows its CPUs.
   const add = (resources: readonly Resource[] = []): void => {

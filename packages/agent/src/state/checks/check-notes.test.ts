@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { noNotes, noteCheck } from "./check-notes.ts";
 
-/** The lines about results that come once a second. */
+/** Returns the lines logged for results that arrive once per second. */
 function linesOf(results: Iterable<string | undefined>): string[] {
   let notes = noNotes;
   let nowMs = Date.parse("2026-01-02T03:04:05Z");
@@ -15,12 +15,12 @@ function linesOf(results: Iterable<string | undefined>): string[] {
   return lines;
 }
 
-test("a line has the time, and says what failed and why", () => {
+test("a line has a timestamp, the check's name and the failure reason", () => {
   const { line } = noteCheck(noNotes, "health check", "status 500", Date.parse("2026-01-02T03:04:05Z"));
   expect(line).toBe("2026-01-02T03:04:05.000Z mesolite: health check failed: status 500");
 });
 
-test("a good check says nothing; changes are told, repetitions are counted", () => {
+test("logs nothing for passing checks, logs changes, and counts repeated failures", () => {
   expect(linesOf([undefined, undefined])).toEqual([]);
   expect(linesOf([undefined, "a", "a", "b", "b", undefined, undefined])).toEqual([
     "failed: a",

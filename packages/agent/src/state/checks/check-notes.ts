@@ -1,21 +1,24 @@
-/** What a sandbox's stderr is told of a check: that it fails and why, that it passes again, never a line for each result. */
+/** The state for logging a check's results to the sandbox's stderr. Failures and recoveries are logged, but not every result. */
 export interface CheckNotes {
-  /** The reason that was told last; undefined: all is well, as far as anybody was told. */
+  /** The last failure reason that was logged. Undefined if no failure has been logged since the last recovery. */
   readonly told?: string;
   readonly failuresInARow: number;
-  /** Each line costs a minute, of which ten may be owed: a check that changes all the time gets one line a minute. */
+  /**
+   * A rate limiter. Each line advances this time by a minute, with a burst of ten lines, so a flapping check logs one line per
+   * minute.
+   */
   readonly paidUntilMs: number;
 }
 
 export const noNotes: CheckNotes = { failuresInARow: 0, paidUntilMs: 0 };
 
-const linePriceMs = 60_000;
-const mostOwedMs = 9 * linePriceMs;
+const lineIntervalMs = 60_000;
+const maxBurstMs = 9 * lineIntervalMs;
 
 /**
- * Takes in one result.
- * @param name how the line calls the check
- * @param reason why it is not good; undefined: it is
+ * Processes one result and returns the line to log, if any.
+ * @param name the check's name in the line
+ * @param reason the failure reason, or undefined if the check passed
  */
 export function noteCheck(
   notes: CheckNotes,
@@ -25,16 +28,16 @@ export function noteCheck(
 ): { readonly next: CheckNotes; readonly line?: string } {
   const failuresInARow = reason === undefined ? 0 : notes.failuresInARow + 1;
   const next = { ...notes, failuresInARow };
-  const isNews = reason !== notes.told || isRound(failuresInARow);
-  if (!isNews || notes.paidUntilMs - nowMs > mostOwedMs) return { next };
+  const shouldLog = reason !== notes.told || isPowerOfTen(failuresInARow);
+  if (!shouldLog || notes.paidUntilMs - nowMs > maxBurstMs) return { next };
   const count = failuresInARow > 1 ? ` (${failuresInARow} failures in a row)` : "";
   return {
-    next: { ...next, told: reason, paidUntilMs: Math.max(notes.paidUntilMs, nowMs) + linePriceMs },
+    next: { ...next, told: reason, paidUntilMs: Math.max(notes.paidUntilMs, nowMs) + lineIntervalMs },
     line: `${new Date(nowMs).toISOString()} mesolite: ${name} ${reason === undefined ? "passes again" : `failed: ${reason}${count}`}`,
   };
 }
 
-/** 10, 100, 1000, … */
-function isRound(count: number): boolean {
+/** Whether the count is 10, 100, 1000 and so on. */
+function isPowerOfTen(count: number): boolean {
   return count >= 10 && /^10*$/.test(String(count));
 }

@@ -2,18 +2,21 @@ import type { CheckResult } from "@mesolite/base";
 import type { CheckInfo, CheckStatusInfo } from "@mesolite/wire";
 import { type CheckNotes, noNotes } from "./check-notes.ts";
 
-/** The general check of one task (CheckInfo): reports what it sees, judges nothing. Pure; one check at a time. */
+/**
+ * The state of a task's general check (CheckInfo), which reports its result without interpreting it. The state machine is pure
+ * and runs one check at a time.
+ */
 export interface GeneralCheckState {
   readonly delayMs: number;
   readonly intervalMs: number;
-  /** 0 = no limit. */
+  /** 0 means no timeout. */
   readonly timeoutMs: number;
   readonly last: CheckStatusInfo;
   readonly notes: CheckNotes;
   readonly runningCheckId?: string;
 }
 
-/** Defaults are the protocol's: 15 s delay, 10 s interval, 20 s timeout. */
+/** Uses the protocol's defaults: a 15 s delay, a 10 s interval and a 20 s timeout. */
 export function newGeneralCheck(check: CheckInfo): GeneralCheckState {
   return {
     delayMs: (check.delay_seconds ?? 15) * 1000,
@@ -24,7 +27,7 @@ export function newGeneralCheck(check: CheckInfo): GeneralCheckState {
   };
 }
 
-/** What every status of a task with a check carries before there is a first result. */
+/** Returns the check status that a task's updates carry until the first result. */
 export function emptyStatus(check: CheckInfo): CheckStatusInfo {
   switch (check.type) {
     case "COMMAND":
@@ -38,7 +41,9 @@ export function emptyStatus(check: CheckInfo): CheckStatusInfo {
   }
 }
 
-/** Takes in one result; `changed` when frameworks should hear of it. A check that could not run reports "no result". */
+/**
+ * Processes one result. `changed` means that the framework should be notified. A check that could not run has an empty result.
+ */
 export function stepCheck(
   state: GeneralCheckState,
   result: CheckResult,

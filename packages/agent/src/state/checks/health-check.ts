@@ -2,13 +2,14 @@ import type { HealthCheck } from "@mesolite/wire";
 import { type CheckNotes, noNotes } from "./check-notes.ts";
 
 /**
- * The health check of one task, as a pure machine (the original: src/checks/health_checker.cpp). One check at a time: the next is due
- * an interval after the last one's result. Failures in the grace period count only once the task has been healthy.
+ * The health check of one task as a pure state machine (see src/checks/health_checker.cpp in Apache Mesos). Checks run one at a
+ * time, each one interval after the previous result. Failures in the grace period count only if the task has already been
+ * healthy.
  */
 export interface HealthCheckState {
   readonly delayMs: number;
   readonly intervalMs: number;
-  /** 0 = no limit. */
+  /** 0 means no timeout. */
   readonly timeoutMs: number;
   readonly failuresToKill: number;
   readonly graceMs: number;
@@ -16,18 +17,21 @@ export interface HealthCheckState {
   readonly initializing: boolean;
   readonly consecutiveFailures: number;
   readonly notes: CheckNotes;
-  /** The check that runs now, to tell its result from a stale one. */
+  /** The ID of the running check, used to ignore stale results. */
   readonly runningCheckId?: string;
 }
 
-/** `report`: send TASK_RUNNING with this `healthy`; undefined: nothing new, or a failure that does not count. `kill`: and end the task. */
+/**
+ * If `report` is set, send TASK_RUNNING with that `healthy` value. It is undefined if nothing changed or the failure does not
+ * count. If `kill` is set, also kill the task.
+ */
 export interface HealthOutcome {
   readonly next: HealthCheckState;
   readonly report?: boolean;
   readonly kill: boolean;
 }
 
-/** Defaults are the protocol's: 15 s delay, 10 s interval, 20 s timeout, 3 failures, 10 s grace. */
+/** Uses the protocol's defaults: a 15 s delay, a 10 s interval, a 20 s timeout, 3 failures and a 10 s grace period. */
 export function newHealthCheck(check: HealthCheck, startedAtMs: number, knownHealthy: boolean | undefined): HealthCheckState {
   return {
     delayMs: (check.delay_seconds ?? 15) * 1000,
@@ -42,17 +46,17 @@ export function newHealthCheck(check: HealthCheck, startedAtMs: number, knownHea
   };
 }
 
-/** Ends a check whose result says nothing about the task. */
+/** Finishes a check whose result is inconclusive. */
 export function skipHealth(state: HealthCheckState): HealthOutcome {
   return { next: { ...state, runningCheckId: undefined }, kill: false };
 }
 
-/** Takes in one result. */
+/** Processes one result. */
 export function stepHealth(state: HealthCheckState, healthy: boolean, nowMs: number): HealthOutcome {
   const idle = { ...state, runningCheckId: undefined };
   if (healthy) {
-    const news = state.initializing || state.consecutiveFailures > 0;
-    return { next: { ...idle, initializing: false, consecutiveFailures: 0 }, report: news ? true : undefined, kill: false };
+    const isChange = state.initializing || state.consecutiveFailures > 0;
+    return { next: { ...idle, initializing: false, consecutiveFailures: 0 }, report: isChange ? true : undefined, kill: false };
   }
   const inGrace = state.initializing && state.graceMs > 0 && nowMs - state.startedAtMs <= state.graceMs;
   if (inGrace) return { next: idle, kill: false };

@@ -6,7 +6,7 @@ import { containerCommand } from "../../../containers/container-spec.ts";
 import { commandVariables } from "../../../containers/environment.ts";
 import { hasSecrets } from "../../../containers/secrets.ts";
 import { waitStatus } from "../../../updates/exited-executor.ts";
-import { alonePath } from "../../../state/sandbox-path.ts";
+import { standalonePath } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
 import type { ContainerAnswer, ContainerEnd } from "./container-answer.ts";
@@ -86,7 +86,7 @@ export function killContainer({ container_id, signal = 9 }: agent.Call_KillConta
 /** Handles REMOVE_CONTAINER and REMOVE_NESTED_CONTAINER. */
 export function removeContainer({ value, parent }: ContainerID, { state }: ApiContext): ContainerAnswer | HttpReply {
   if (!isUsableId(value)) return badRequest(`'${value}' is not a valid container ID`);
-  return { kind: "removeCalled", containerId: value, aloneDir: parent ? undefined : alonePath(state.config.workDir, value) };
+  return { kind: "removeCalled", containerId: value, aloneDir: parent ? undefined : standalonePath(state.config.workDir, value) };
 }
 
 export function unknownContainer({ value }: ContainerID): HttpReply {

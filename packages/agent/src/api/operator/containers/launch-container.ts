@@ -6,7 +6,7 @@ import type { agent, ContainerID } from "@mesolite/wire";
 import { containerizerOf, containerSpec } from "../../../containers/container-spec.ts";
 import { commandVariables } from "../../../containers/environment.ts";
 import { hasSecrets } from "../../../containers/secrets.ts";
-import { alonePath, nestedSandbox } from "../../../state/sandbox-path.ts";
+import { standalonePath, nestedSandbox } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
 import type { ContainerAnswer } from "./container-answer.ts";
@@ -32,7 +32,7 @@ export function launchStandalone(launch: Launch, context: ApiContext): Container
   if (!isUsableId(value)) return badRequest(`'${value}' is not a valid container ID`);
   if (toPostRefinement(launch.resources ?? []).some(isReserved))
     return badRequest("A standalone container cannot use reserved resources");
-  const sandboxDir = alonePath(context.state.config.workDir, value);
+  const sandboxDir = standalonePath(context.state.config.workDir, value);
   return launchIn({ parentId: undefined, sandboxDir, frameworkId: "", executorId: "", framework: noFramework }, launch, context);
 }
 
