@@ -11,7 +11,7 @@ const dayMs = 86_400_000;
 export interface Lab {
   readonly folder: string;
   readonly authority: KeyPair;
-  /** The variables of somebody who has a certificate for these hosts, and trusts the lab's authority. */
+  /** Returns the environment of a process that has a certificate for these hosts and trusts the test CA. */
   readonly env: (
     hosts: readonly string[],
     options?: { readonly days?: number; readonly signer?: KeyPair },
@@ -19,7 +19,7 @@ export interface Lab {
   readonly write: (name: string, text: string | Uint8Array) => string;
 }
 
-/** An authority, and a folder for what it signs, until the test has ended. */
+/** Creates a test CA and a directory for its certificates, which is removed when the test ends. */
 export function openLab(): Lab {
   const folder = mkdtempSync(join(tmpdir(), "mesolite-tls-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -57,7 +57,7 @@ export function openLab(): Lab {
   };
 }
 
-/** @param more variables that differ */
+/** @param more variables that override `env` */
 export function tlsOf(env: Record<string, string>, more: Record<string, string> = {}, log?: FileLog): Tls {
   return tlsFrom({ ...env, ...more }, log);
 }

@@ -17,7 +17,7 @@ function open(maxBytes = 100) {
   return { dir, path, file, all };
 }
 
-test("a full file makes room for the next, and the oldest goes", () => {
+test("rotates a full file and deletes the oldest", () => {
   const { file, all } = open(4);
   for (let i = 1; i <= 7; i++) expect(file.write(`${i}..\n`)).toBe(true);
   expect(all()).toEqual({
@@ -26,7 +26,7 @@ test("a full file makes room for the next, and the oldest goes", () => {
   });
 });
 
-test("two processes that write to the same make room once", () => {
+test("two processes that write to the same file rotate it only once", () => {
   const { path, file, all } = open(4);
   const other = new AppendedFile(path, { mode: 0o644, maxBytes: 4 });
   onTestFinished(() => other.close());
@@ -35,7 +35,7 @@ test("two processes that write to the same make room once", () => {
   expect(all()).toEqual({ "x.log": "one\ntwo\n", "x.log.1": "old\n" });
 });
 
-test("where no new one can be opened the old one is written on", () => {
+test("keeps writing to the old file if a new one cannot be opened", () => {
   const { dir, file, all } = open(4);
   rmSync(dir, { recursive: true });
   expect(file.write("one\n")).toBe(true);
@@ -44,7 +44,7 @@ test("where no new one can be opened the old one is written on", () => {
   expect(all()).toEqual({ "x.log": "two\n" });
 });
 
-test("one that somebody moves or removes is followed by a new one, within a second", () => {
+test("reopens the path within a second after the file is moved or removed", () => {
   const { dir, path, file, all } = open();
   renameSync(path, join(dir, "x.log-20260131"));
   file.write("one\n");
@@ -56,7 +56,7 @@ test("one that somebody moves or removes is followed by a new one, within a seco
   expect(all()).toEqual({ "x.log": "three\n", "x.log-20260131": "old\none\n" });
 });
 
-test("one that somebody empties has room again", () => {
+test("notices when the file is truncated externally", () => {
   const { path, file, all } = open(12);
   file.write("one\n");
   truncateSync(path);

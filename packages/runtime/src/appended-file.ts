@@ -9,17 +9,17 @@ interface Options {
   readonly prepare?: () => void;
 }
 
-/** How large a file gets, and how many older ones are kept: 300 MB in all. */
-const usualBytes = 50 * 2 ** 20;
-const olderFiles = 5;
+/** The default file size and the number of rotated files, which add up to 300 MB. */
+const defaultMaxBytes = 50 * 2 ** 20;
+const maxRotatedFiles = 5;
 
-/** How often a look at the name is worth its time, for whoever writes much. */
-const lookEveryMs = 1_000;
+/** The minimum interval between checks of the path, which keeps frequent writes cheap. */
+const checkIntervalMs = 1_000;
 
 /**
- * A file that only grows at its end, up to a limit: then `x.log` becomes `x.log.1`, that one `x.log.2`, and the oldest goes. One that somebody else
- * has moved away or removed, as logrotate does, is followed by a new one within a second.
- * @throws when it can't be opened. If the reason is a full disk, each write tries again instead
+ * An append-only file with size-based rotation: at the limit, `x.log` becomes `x.log.1`, which becomes `x.log.2`, and the oldest
+ * is deleted. If the file is moved or removed externally, as by logrotate, a new one is opened within a second.
+ * @throws if the file cannot be opened, unless the disk is full, in which case each write retries
  */
 export class AppendedFile {
   readonly #path: string;
@@ -30,15 +30,15 @@ export class AppendedFile {
   #file: number | undefined;
   #inode = 0;
   #bytes = 0;
-  #lookedAtMs: number;
+  #checkedAtMs: number;
 
-  constructor(path: string, { mode, maxBytes = usualBytes, nowMs = Date.now, prepare = () => {} }: Options) {
+  constructor(path: string, { mode, maxBytes = defaultMaxBytes, nowMs = Date.now, prepare = () => {} }: Options) {
     this.#path = path;
     this.#mode = mode;
     this.#maxBytes = maxBytes;
     this.#nowMs = nowMs;
     this.#prepare = prepare;
-    this.#lookedAtMs = this.#nowMs();
+    this.#checkedAtMs = this.#nowMs();
     try {
       this.#opened();
     } catch (error) {
@@ -46,13 +46,16 @@ export class AppendedFile {
     }
   }
 
-  /** @returns false when only a part of it could be written. @throws when nothing could */
+  /**
+   * @returns false after a partial write.
+   * @throws if nothing could be written
+   */
   write(text: string): boolean {
     const file = this.#opened();
     try {
-      this.#lookAround(file);
+      this.#rotateIfNeeded(file);
     } catch {
-      // Its folder can't be changed, or is gone. What is open is written on: nothing is lost, and in a second it is tried again.
+      // The directory is read-only or gone. Keep writing to the open file, so that nothing is lost, and retry in a second.
       this.#bytes = 0;
     }
     const bytes = Buffer.from(text);
@@ -71,12 +74,12 @@ export class AppendedFile {
     return this.#reopen();
   }
 
-  #lookAround(file: number): void {
+  #rotateIfNeeded(file: number): void {
     const isFull = this.#bytes >= this.#maxBytes;
     const nowMs = this.#nowMs();
-    if (!isFull && Math.abs(nowMs - this.#lookedAtMs) < lookEveryMs) return;
-    this.#lookedAtMs = nowMs;
-    this.#bytes = fstatSync(file).size; // Others may have written to it, or emptied it.
+    if (!isFull && Math.abs(nowMs - this.#checkedAtMs) < checkIntervalMs) return;
+    this.#checkedAtMs = nowMs;
+    this.#bytes = fstatSync(file).size; // Other processes may have appended to the file or truncated it.
     const isNamed = statSync(this.#path, { throwIfNoEntry: false })?.ino === this.#inode;
     if (isNamed && this.#bytes < this.#maxBytes) return;
     if (isNamed) this.#shift();
@@ -84,7 +87,7 @@ export class AppendedFile {
   }
 
   #shift(): void {
-    for (let i = olderFiles; i > 0; i--) {
+    for (let i = maxRotatedFiles; i > 0; i--) {
       const older = i === 1 ? this.#path : `${this.#path}.${i - 1}`;
       try {
         renameSync(older, `${this.#path}.${i}`);

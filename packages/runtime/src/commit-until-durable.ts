@@ -5,11 +5,11 @@ const retryMs = 1_000;
 const logEveryMs = 60_000;
 
 /**
- * Commits, and while the medium is full tries again every second, saying so once a minute. Nothing that depends on the commit
- * happens meanwhile, so nothing unsaved is ever acknowledged.
- * @param onFull told why nothing can be saved, once a second attempt has failed too; `undefined` when it is saved after all
- * @returns true when durable; false when `giveUp` was aborted while waiting for space
- * @throws whatever else the store rejects with (corrupt, fenced, io): progress is impossible
+ * Commits, retrying every second and logging once a minute while the disk is full. Nothing that depends on the commit runs
+ * meanwhile, so unsaved state is never acknowledged.
+ * @param onFull called with the error message after the second failed attempt, and with `undefined` once the commit succeeds
+ * @returns true once the commit is durable, or false if `signal` was aborted while waiting for space
+ * @throws any other store error (corrupt, fenced, io), because no progress is possible
  */
 export async function commitUntilDurable(
   store: { commit(puts: readonly Put[]): Promise<void> },
@@ -20,20 +20,20 @@ export async function commitUntilDurable(
   onFull: (why: string | undefined) => void = () => {},
 ): Promise<boolean> {
   let waitsSinceMs: number | undefined;
-  let isTold = false;
+  let isReported = false;
   let loggedMs = -Infinity;
   for (;;) {
     try {
       await store.commit(puts);
       if (waitsSinceMs !== undefined)
         log.info(`saving state succeeded after ${seconds(env.monotonicMs() - waitsSinceMs)} s without disk space`);
-      if (isTold) onFull(undefined);
+      if (isReported) onFull(undefined);
       return true;
     } catch (error) {
       if (!isFull(error)) throw error;
       const nowMs = env.monotonicMs();
-      if (waitsSinceMs !== undefined && !isTold) {
-        isTold = true;
+      if (waitsSinceMs !== undefined && !isReported) {
+        isReported = true;
         onFull(error.message);
       }
       waitsSinceMs ??= nowMs;
@@ -48,7 +48,7 @@ export async function commitUntilDurable(
   }
 }
 
-/** Structural, so that runtime does not depend on the package that defines StoreError. */
+/** A structural check, so that runtime does not depend on the package that defines StoreError. */
 function isFull(error: unknown): error is Error {
   return error instanceof Error && (error as { fault?: unknown }).fault === "full";
 }
@@ -57,7 +57,7 @@ function seconds(ms: number): number {
   return Math.round(ms / 1_000);
 }
 
-/** @returns false when aborted first */
+/** @returns false if the signal is aborted first */
 function wait(ms: number, signal: AbortSignal): Promise<boolean> {
   return new Promise((resolve) => {
     const onAbort = (): void => {

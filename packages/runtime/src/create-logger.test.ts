@@ -16,7 +16,7 @@ function terminal(): { lines: string[]; write(line: string): void } {
   return { lines, write: (line) => void lines.push(line) };
 }
 
-test("terminal lines are readable, one a record, with fields at the end", () => {
+test("writes one readable terminal line per record, with fields at the end", () => {
   const screen = terminal();
   const logger = createLogger({ program: "mesos-master", terminal: screen, nowMs });
   logger.info("agent registered", { agent: "S0", note: "two words" });
@@ -36,20 +36,20 @@ test("credentials in URLs are masked in messages, fields and stacks", () => {
   expect(screen.lines[0]).not.toContain("sesame");
 });
 
-test("who watches knows the date", () => {
+test("omits the date on an interactive terminal", () => {
   const screen = { ...terminal(), isTTY: true };
   createLogger({ program: "p", terminal: screen, nowMs }).info("said");
   expect(screen.lines).toEqual(["12:34:56.789 INFO  said\n"]);
 });
 
-test("an error among the fields is its message, and its stack below the line", () => {
+test("logs an error field as its message, with the stack below the line", () => {
   const screen = terminal();
   const error = new Error("no such thing");
   createLogger({ program: "p", terminal: screen, nowMs }).error("it failed", { path: "/x", error });
   expect(screen.lines).toEqual([`2026-01-31 12:34:56.789 ERROR it failed path=/x error="no such thing"\n${error.stack}\n`]);
 });
 
-test("fields without a value are left out, and those that are no JSON do not throw", () => {
+test("omits undefined fields and does not throw on values that are not JSON", () => {
   const screen = terminal();
   const itself: Record<string, unknown> = {};
   itself["itself"] = itself;
@@ -59,7 +59,7 @@ test("fields without a value are left out, and those that are no JSON do not thr
   ]);
 });
 
-test("the level changes while running, for children too", () => {
+test("changing the level at runtime also affects child loggers", () => {
   const screen = terminal();
   const logger = createLogger({ program: "p", terminal: screen, nowMs, level: "warn" });
   const child = logger.child({ part: "api" });
@@ -71,7 +71,7 @@ test("the level changes while running, for children too", () => {
   expect(screen.lines).toEqual(["2026-01-31 12:34:56.789 DEBUG shown part=api\n"]);
 });
 
-test("warnings and errors are in a file of their own too", async () => {
+test("also writes warnings and errors to a separate file", async () => {
   const dir = await mkdtemp(join(tmpdir(), "mesolite-log-"));
   dirs.push(dir);
   const logger = createLogger({ program: "mesos-slave", quiet: true, logDir: dir, nowMs });
@@ -85,7 +85,7 @@ test("warnings and errors are in a file of their own too", async () => {
   ]);
 });
 
-test("with a directory, glog's lines are appended to <program>.INFO; quiet silences the terminal only", async () => {
+test("appends glog lines to <program>.INFO in the log directory, and quiet only silences the terminal", async () => {
   const dir = await mkdtemp(join(tmpdir(), "mesolite-log-"));
   dirs.push(dir);
   const screen = terminal();
@@ -99,7 +99,7 @@ test("with a directory, glog's lines are appended to <program>.INFO; quiet silen
   expect(screen.lines).toEqual([]);
 });
 
-test("every line of the file is one that parsers of glog's format know", async () => {
+test("every line in the file matches glog's format", async () => {
   const dir = await mkdtemp(join(tmpdir(), "mesolite-log-"));
   dirs.push(dir);
   const logger = createLogger({ program: "mesos-slave", logDir: dir, quiet: true, level: "debug" });

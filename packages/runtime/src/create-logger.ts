@@ -5,36 +5,36 @@ import { openLogFile } from "./log-file.ts";
 import { glogLine, type LogRecord, severity, terminalLine } from "./log-line.ts";
 
 export interface LoggerOptions {
-  /** Program name: part of the file's name. */
+  /** The program name, which is used in the log file names. */
   readonly program: string;
   readonly level?: LogLevel;
   /**
-   * With a directory, lines also go to `<logDir>/<program>.INFO`, and warnings and errors to `<program>.WARNING` too, in glog's format. How large
-   * they get: see `AppendedFile`.
+   * If set, lines are also written in glog's format to `<logDir>/<program>.INFO`, and warnings and errors also to
+   * `<program>.WARNING`. See `AppendedFile` for rotation.
    */
   readonly logDir?: string;
   /** Print nothing to the terminal. */
   readonly quiet?: boolean;
-  /** Where terminal lines go; default stderr, as in Mesos. */
+  /** The stream for terminal output. Defaults to stderr, as in Mesos. */
   readonly terminal?: { write(line: string): void; readonly isTTY?: boolean };
   readonly nowMs?: () => number;
 }
 
 export interface Logger extends Log {
-  /** Changed by /logging/toggle; the level at start is `startLevel`. */
+  /** The current level, which /logging/toggle can change. `startLevel` is the level at startup. */
   level: LogLevel;
   readonly startLevel: LogLevel;
   /** Path of the log file, for /master/log and /slave/log. */
   readonly file: string | undefined;
-  /** A logger whose lines carry further fields; it shares this one's level. */
+  /** Returns a logger that adds these fields to every line and shares this logger's level. */
   child(fields: Readonly<Record<string, unknown>>): Log;
 }
 
 /**
- * A logger that writes readable lines to the terminal and glog's lines to a file. The file has the name under which Mesos's own
- * logs are found, `mesos-master.INFO`, but is a plain file. While it can't be written (full disk) its lines are lost;
- * the daemon goes on, and says so on the terminal once a minute.
- * @throws when the log file can't be opened at the start
+ * Creates a logger that writes readable lines to the terminal and glog lines to a file. The file has the same name as in Mesos,
+ * such as `mesos-master.INFO`, but is a regular file. While it cannot be written (full disk), its lines are lost; the daemon
+ * keeps running and warns on the terminal once a minute.
+ * @throws if the log file cannot be opened at startup
  */
 export function createLogger(options: LoggerOptions): Logger {
   const { program, level: startLevel = "info", logDir, quiet = false, terminal = process.stderr, nowMs = Date.now } = options;
@@ -75,7 +75,7 @@ export function createLogger(options: LoggerOptions): Logger {
 
 type Fields = LogRecord["fields"];
 
-/** An Error is `{}` as JSON: its message stands for it, and its stack goes below the line. */
+/** An Error would serialize to `{}`, so replace it with its message and add its stack, which is printed below the line. */
 function withErrors(fields: Fields): Fields {
   const errors = Object.entries(fields).filter((entry): entry is [string, Error] => entry[1] instanceof Error);
   if (errors.length === 0) return fields;

@@ -1,6 +1,6 @@
 import type { RequestListener, Server } from "node:http";
 import { createServer as createPort, type Socket } from "node:net";
-import { openDoor } from "../tls/open-door.ts";
+import { openAcceptor } from "../tls/acceptor.ts";
 import type { Tls } from "../tls/tls.ts";
 import { toOriginForm } from "./incoming-request.ts";
 import { createKeepAliveServer } from "./keep-alive.ts";
@@ -43,8 +43,8 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
     silent.add(socket);
     serveFromFirstByte(server, socket);
   };
-  const door = await openDoor({ tls, enter, note });
-  const port = createPort({ allowHalfOpen: true, noDelay: true }, (socket) => door.accept(socket));
+  const acceptor = await openAcceptor({ tls, enter, note });
+  const port = createPort({ allowHalfOpen: true, noDelay: true }, (socket) => acceptor.accept(socket));
   await new Promise<void>((resolve, reject) => {
     port.once("error", reject);
     const { host, port: number, socketPath } = options;
@@ -61,7 +61,7 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
     port: typeof address === "object" && address ? address.port : options.port,
     close: async (graceMs = 2_000) => {
       const closed = new Promise<void>((resolve) => port.close(() => resolve()));
-      door.close();
+      acceptor.close();
       silent.closeAll();
       await closeConnections(server, graceMs, closed);
     },

@@ -6,7 +6,7 @@ import { toOriginForm } from "../http/incoming-request.ts";
 import { createKeepAliveServer } from "../http/keep-alive.ts";
 import { SilentConnections } from "../http/silent-connections.ts";
 import { writeAnswer } from "../http/write-answer.ts";
-import { type Door, openDoor } from "../tls/open-door.ts";
+import { type Acceptor, openAcceptor } from "../tls/acceptor.ts";
 import { clusterTls } from "../tls/tls.ts";
 import type { LibprocessNodeOptions } from "./node-options.ts";
 
@@ -25,7 +25,7 @@ export class Inbound {
   readonly #sockets = new Set<Socket>();
   readonly #httpSockets = new Set<Socket>();
   readonly #silent = new SilentConnections((line) => this.#options.onNote?.(line, "idle connections"));
-  #acceptor: Door | undefined;
+  #acceptor: Acceptor | undefined;
 
   constructor(options: LibprocessNodeOptions) {
     this.#options = options;
@@ -49,7 +49,7 @@ export class Inbound {
 
   async listen(): Promise<void> {
     const { host, port, tls = clusterTls(), onNote } = this.#options;
-    this.#acceptor = await openDoor({
+    this.#acceptor = await openAcceptor({
       tls,
       enter: (socket) => this.#accept(socket),
       note: (line, peer) => onNote?.(line, peer),

@@ -5,34 +5,38 @@ import { TlsProblem } from "./tls-problem.ts";
 export interface Destination {
   readonly host: string;
   readonly port: number;
-  /** Of a unix socket, in place of host and port. */
+  /** A unix socket to connect to instead of the host and port. */
   readonly socketPath?: string | undefined;
   readonly isSecure: boolean;
-  /** Until it is connected, with its handshake. */
+  /** The timeout for connecting, including the TLS handshake. */
   readonly timeoutMs: number;
 }
 
-/** Called once. As undici and `node:http` want it. */
+/** Called once. This is the signature that undici and `node:http` expect. */
 export type OnConnected = (error: Error | null, socket: Socket | null) => void;
 
-/** The kernel probes a silent peer after this long, then every second: a cut cable breaks a connection within half a minute. */
+/**
+ * The kernel starts probing an idle peer after this long, then probes every second, so a dead link is detected within half a
+ * minute.
+ */
 const keepAliveMs = 10_000;
 
 /**
- * The one way out: every connection of ours to a server of the cluster begins here, so that certificates are shown and checked in one place.
- * @returns gives up: `done` is not called any more
+ * Opens a connection to a server in the cluster. All outgoing connections go through this function, so that certificates are
+ * presented and verified in one place.
+ * @returns a function that cancels the attempt, after which `done` is not called
  */
 export function connectTo(to: Destination, done: OnConnected, tls: Tls = clusterTls()): () => void {
-  let isOver = false;
+  let isSettled = false;
   const opened: Socket[] = [];
   const end = (error: Error | null, socket: Socket | null): void => {
-    if (isOver) return socket ? void socket.destroy() : undefined;
-    isOver = true;
-    clearTimeout(late);
+    if (isSettled) return socket ? void socket.destroy() : undefined;
+    isSettled = true;
+    clearTimeout(timer);
     for (const other of error ? opened : []) other.destroy();
     done(error, socket);
   };
-  const late = setTimeout(() => end(tooLate(to.timeoutMs), null), to.timeoutMs);
+  const timer = setTimeout(() => end(timeoutError(to.timeoutMs), null), to.timeoutMs);
   const open = (): Promise<Socket> => {
     const socket = plainSocket(to);
     opened.push(socket);
@@ -46,8 +50,8 @@ export function connectTo(to: Destination, done: OnConnected, tls: Tls = cluster
     (error: Error) => end(error, null),
   );
   return () => {
-    isOver = true;
-    clearTimeout(late);
+    isSettled = true;
+    clearTimeout(timer);
     for (const socket of opened) socket.destroy();
   };
 }
@@ -55,7 +59,7 @@ export function connectTo(to: Destination, done: OnConnected, tls: Tls = cluster
 async function reach(to: Destination, open: () => Promise<Socket>, tls: Tls): Promise<Socket> {
   const plain = await open();
   if (!to.isSecure) return plain;
-  const { secured } = await import("./secured.ts"); // With Node's TLS, which most programs do without.
+  const { secured } = await import("./secured.ts"); // Imported lazily, because most programs never need Node's TLS module.
   const secure = await secured(plain, to.host, tls);
   if (secure) return secure;
   if (tls.settings.supportsDowngrade) return open();
@@ -67,6 +71,6 @@ function plainSocket({ host, port, socketPath }: Destination): Socket {
   return connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs });
 }
 
-function tooLate(timeoutMs: number): Error {
+function timeoutError(timeoutMs: number): Error {
   return Object.assign(new Error(`connection timed out after ${timeoutMs / 1000} s`), { code: "ETIMEDOUT" });
 }

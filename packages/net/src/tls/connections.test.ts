@@ -7,7 +7,7 @@ import { askUrl } from "../http/open-url.ts";
 import { listenHttp } from "../http/listen-http.ts";
 import { openLibprocessNode } from "../libprocess/libprocess-node.ts";
 import { connectTo } from "./connect-to.ts";
-import { openDoor } from "./open-door.ts";
+import { openAcceptor } from "./acceptor.ts";
 import { Tls, tlsFrom, useClusterTls } from "./tls.ts";
 import { makeAuthority } from "./make-certificates.ts";
 
@@ -31,20 +31,20 @@ async function node(tls: Tls | undefined) {
   return { node: opened, messages, notes };
 }
 
-/** What a program prints, and on which stream does not matter. */
+/** Runs a program and returns its stdout and stderr combined. */
 function run(program: string, ...args: string[]): Promise<string> {
   return new Promise((resolve) => {
     execFile(program, args, { timeout: 10_000 }, (_, out, problems) => resolve(out + problems)).stdin?.end();
   });
 }
 
-/** What this process does to others, until the test has ended. */
-function be(tls: Tls): void {
+/** Sets this process's TLS configuration until the test ends. */
+function useTls(tls: Tls): void {
   useClusterTls(tls);
   onTestFinished(() => useClusterTls(undefined));
 }
 
-test("libprocess messages and HTTP share a port with TLS, and OpenSSL agrees", async () => {
+test("libprocess messages and HTTP share a TLS port, which OpenSSL can connect to", async () => {
   const lab = openLab();
   const [a, b] = [await node(tlsOf(lab.env(here))), await node(tlsOf(lab.env(here)))];
   a.node.send("master", b.node.pid("slave(1)"), "one", new Uint8Array(300_000));
@@ -62,7 +62,7 @@ test("libprocess messages and HTTP share a port with TLS, and OpenSSL agrees", a
   expect(a.notes).toEqual([expect.stringMatching(/^Rejected a connection from 127\.0\.0\.1: the peer does not use TLS/)]);
 });
 
-test("with SUPPORT_DOWNGRADE a cluster is moved over daemon by daemon: each hears, and reaches, those with and without", async () => {
+test("SUPPORT_DOWNGRADE allows a rolling migration: such a node talks to peers with and without TLS", async () => {
   const lab = openLab();
   const [old, half, whole] = [
     await node(tlsFrom({})),
@@ -80,7 +80,7 @@ test("with SUPPORT_DOWNGRADE a cluster is moved over daemon by daemon: each hear
     expect(await run("curl", "-sSk", `${scheme}://${half.node.address}/x`)).toBe("asked /x");
 });
 
-test("a link holds while nothing is said, and breaks with its peer", async () => {
+test("an idle link stays up, and breaks when the peer closes", async () => {
   const lab = openLab();
   const [a, b] = [await node(tlsOf(lab.env(here))), await node(tlsOf(lab.env(here)))];
   const pid = b.node.pid("slave(1)");
@@ -92,10 +92,10 @@ test("a link holds while nothing is said, and breaks with its peer", async () =>
   await vi.waitFor(() => expect(a.messages).toEqual([`broken ${pid}`]));
 });
 
-test("what a client finds wrong is told in a sentence, and nothing was sent", async () => {
+test("a client reports verification errors and sends nothing", async () => {
   const lab = openLab();
   const time = { from: new Date(Date.now() - 1e9), until: new Date(Date.now() + 1e9) };
-  const stranger = makeAuthority({ name: "a stranger", ...time });
+  const otherCa = makeAuthority({ name: "a stranger", ...time });
   const plain = await node(tlsFrom({}));
   const cases: [string, Tls | undefined, RegExp][] = [
     [
@@ -105,7 +105,7 @@ test("what a client finds wrong is told in a sentence, and nothing was sent", as
     ],
     ["too old", tlsOf(lab.env(here, { days: -1 })), /the peer's certificate has expired, or this machine's clock is ahead/],
     ["too young", tlsOf(lab.env(here, { days: 9 })), /not valid yet, or this machine's clock is behind/],
-    ["a stranger's", tlsOf(lab.env(here, { signer: stranger })), /not signed by a trusted CA/],
+    ["a stranger's", tlsOf(lab.env(here, { signer: otherCa })), /not signed by a trusted CA/],
     [
       "requires a client certificate",
       tlsOf(lab.env(here), { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "1" }),
@@ -113,17 +113,17 @@ test("what a client finds wrong is told in a sentence, and nothing was sent", as
     ],
     ["speaks no TLS", undefined, /the peer does not use TLS/],
   ];
-  be(tlsFrom({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) }));
+  useTls(tlsFrom({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) }));
   for (const [, tls, sentence] of cases) {
     const { address } = tls ? (await node(tls)).node : plain.node;
     await expect(askUrl(`https://${address}/`)).rejects.toThrow(sentence);
   }
 });
 
-test("a server that wants certificates lets in who has one, over HTTP and libprocess", async () => {
+test("a server that requires client certificates accepts clients that have one, over HTTP and libprocess", async () => {
   const lab = openLab();
   const { node: server, messages } = await node(tlsOf(lab.env(here), { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "1" }));
-  be(tlsOf(lab.env(here)));
+  useTls(tlsOf(lab.env(here)));
   expect((await askUrl(`https://${server.address}/y`)).text).toBe("asked /y");
   const [known, unknown] = [await node(tlsOf(lab.env(here))), await node(tlsFrom({ LIBPROCESS_SSL_ENABLED: "1" }))].map(
     ({ node: one, notes }) => ({ one, notes }),
@@ -134,14 +134,14 @@ test("a server that wants certificates lets in who has one, over HTTP and libpro
   expect(messages.map((text) => text.split(" ")[0])).toEqual(["known"]);
 });
 
-test("certificates are read again when their files change", async () => {
+test("reloads certificates when their files change", async () => {
   const lab = openLab();
   const [env, next] = [lab.env(["localhost"]), lab.env(here)];
   const notes: string[] = [];
   const tls = tlsOf(env, {}, { info: (line) => notes.push(line), warn: (line) => notes.push(`! ${line}`) });
   const listening = await listenHttp({ host: "127.0.0.1", port: 0, tls, listener: (_, response) => void response.end("ok") });
   onTestFinished(() => listening.close(0));
-  be(tlsOf(next));
+  useTls(tlsOf(next));
   const ask = (): Promise<string> =>
     askUrl(`https://127.0.0.1:${listening.port}`).then(
       ({ text }) => text,
@@ -153,16 +153,16 @@ test("certificates are read again when their files change", async () => {
   expect(notes).toEqual([expect.stringContaining("reloaded after a change")]);
 });
 
-test("handshakes that stop in the middle are bounded in time and number", async () => {
+test("limits stalled handshakes in time and number", async () => {
   const notes: string[] = [];
   const entered: Socket[] = [];
-  const door = await openDoor({
+  const acceptor = await openAcceptor({
     tls: tlsOf(openLab().env(here)),
     enter: (socket) => entered.push(socket),
     note: (line) => notes.push(line),
     limits: { handshakeMs: 300, waiting: 3 },
   });
-  const server = createServer((socket) => door.accept(socket)).listen(0, "127.0.0.1");
+  const server = createServer((socket) => acceptor.accept(socket)).listen(0, "127.0.0.1");
   await new Promise((resolve) => server.once("listening", resolve));
   const { port } = server.address() as { port: number };
   onTestFinished(() => void server.close());
@@ -184,16 +184,16 @@ test("handshakes that stop in the middle are bounded in time and number", async 
   expect(notes).toContain("Rejected a connection from 127.0.0.1: the TLS handshake timed out after 0.3 s");
 });
 
-test("who connects and leaves without a word holds nothing, also where links may be silent", async () => {
+test("a client that disconnects without sending data leaks nothing, even where idle links are allowed", async () => {
   const notes: string[] = [];
   const tls = tlsOf(openLab().env(here), downgrade);
-  const door = await openDoor({
+  const acceptor = await openAcceptor({
     tls,
     enter: () => {},
     note: (line) => notes.push(line),
     limits: { handshakeMs: 50, waiting: 3 },
   });
-  const server = createServer({ allowHalfOpen: true }, (socket) => door.accept(socket)).listen(0, "127.0.0.1");
+  const server = createServer({ allowHalfOpen: true }, (socket) => acceptor.accept(socket)).listen(0, "127.0.0.1");
   await new Promise((resolve) => server.once("listening", resolve));
   onTestFinished(() => void server.close());
   const { port } = server.address() as { port: number };
@@ -204,11 +204,11 @@ test("who connects and leaves without a word holds nothing, also where links may
   await left;
   await new Promise((resolve) => setTimeout(resolve, 100));
   expect([link.destroyed, notes]).toEqual([false, []]);
-  door.close();
+  acceptor.close();
   await new Promise((resolve) => link.on("close", resolve));
 });
 
-test("a keystore says whom to trust, as Java's do", async () => {
+test("a keystore also serves as a trust store, as in Java", async () => {
   const lab = openLab();
   const { node: server } = await node(tlsOf(lab.env(here)));
   const { LIBPROCESS_SSL_CERT_FILE: own = "", LIBPROCESS_SSL_KEY_FILE: key = "" } = lab.env(["a"]);
@@ -223,7 +223,7 @@ test("a keystore says whom to trust, as Java's do", async () => {
     [pem, undefined, false],
   ] as const) {
     const file = { option: "--ssl_keystore_path", path };
-    be(new Tls(settings, undefined, { certificate: file, key: file, password, isTrusted }));
+    useTls(new Tls(settings, undefined, { certificate: file, key: file, password, isTrusted }));
     const asked = askUrl(`https://${server.address}/`).then(
       ({ status }) => status,
       (error: Error) => error.message,
@@ -232,14 +232,14 @@ test("a keystore says whom to trust, as Java's do", async () => {
   }
 });
 
-test("who does not check takes any certificate, as the original does by default", async () => {
+test("a client without verification accepts any certificate, as Apache Mesos does by default", async () => {
   const lab = openLab();
   const { node: server } = await node(tlsOf(lab.env(["elsewhere"], { days: -1 })));
-  be(tlsOf(lab.env(here), lenient));
+  useTls(tlsOf(lab.env(here), lenient));
   expect((await askUrl(`https://${server.address}/`)).status).toBe(200);
 });
 
-test("a connection that is given up leaves nothing open", async () => {
+test("a cancelled connection leaves no socket open", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   await new Promise((resolve) => server.once("listening", resolve));
   onTestFinished(() => void server.close());

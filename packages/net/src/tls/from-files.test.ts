@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { openLab } from "../../test/lab.ts";
 import { FromFiles } from "./from-files.ts";
 
-test("what files make is made again when they change, and stays while they are no good", () => {
+test("reloads the value when the files change, and keeps the old one while they are invalid", () => {
   const { write } = openLab();
   const file = write("number", "1");
   const notes: string[] = [];
@@ -24,11 +24,11 @@ test("what files make is made again when they change, and stays while they are n
     return made.current;
   };
   write("number", "22");
-  expect(after(999)).toBe(1); // Nobody looks twice a second.
+  expect(after(999)).toBe(1); // The files are checked at most once a second.
   expect(after(1)).toBe(22);
   write("number", "half");
   expect(after(1_000)).toBe(22);
-  expect(notes).toEqual([`${file}: reloaded after a change`]); // Somebody may be copying.
+  expect(notes).toEqual([`${file}: reloaded after a change`]); // No warning yet, because a copy may be in progress.
   expect(after(1_000) + after(1_000)).toBe(44);
   expect(notes.slice(1)).toEqual(["! no number. The previously loaded files remain in use"]);
   rmSync(file);

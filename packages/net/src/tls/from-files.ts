@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 
-/** Hears what a program that runs does about its files. */
+/** Receives log messages about reloading files. */
 export interface FileLog {
   info(line: string): void;
   warn(line: string): void;
@@ -8,52 +8,52 @@ export interface FileLog {
 
 export interface FromFilesOptions<T> {
   readonly files: readonly string[];
-  /** @throws a sentence when the files are no good */
+  /** @throws if the files are invalid */
   readonly make: () => T;
   readonly log: FileLog;
   readonly nowMs?: () => number;
 }
 
-/** Files are looked at so often at most, and only while somebody uses what they make. */
-const betweenLooksMs = 1_000;
+/** The files are checked at most this often, and only when the value is read. */
+const checkIntervalMs = 1_000;
 
 /**
- * Something that is made of files, and made again when they change. While new files are no good the old one stays, and that is told once: not at
- * the first look, for somebody may be in the middle of copying them.
+ * A value that is loaded from files and reloaded when they change. While the new files are invalid, the old value stays in use.
+ * The error is logged once, on the second failed check, because a copy may be in progress during the first.
  */
 export class FromFiles<T> {
   readonly #options: FromFilesOptions<T>;
   readonly #nowMs: () => number;
-  #made: T;
+  #value: T;
   #seen: string;
-  #lookedMs: number;
-  /** Looks in a row at files that were no good. */
+  #checkedMs: number;
+  /** The number of consecutive checks that found invalid files. */
   #failures = 0;
 
-  /** @throws what `make` throws */
+  /** @throws any error from `make` */
   constructor(options: FromFilesOptions<T>) {
     this.#options = options;
     this.#nowMs = options.nowMs ?? (() => performance.now());
     this.#seen = signatureOf(options.files);
-    this.#made = options.make();
-    this.#lookedMs = this.#nowMs();
+    this.#value = options.make();
+    this.#checkedMs = this.#nowMs();
   }
 
   get current(): T {
     const nowMs = this.#nowMs();
-    if (nowMs - this.#lookedMs >= betweenLooksMs) {
-      this.#lookedMs = nowMs;
-      this.#look();
+    if (nowMs - this.#checkedMs >= checkIntervalMs) {
+      this.#checkedMs = nowMs;
+      this.#reloadIfChanged();
     }
-    return this.#made;
+    return this.#value;
   }
 
-  #look(): void {
+  #reloadIfChanged(): void {
     const { files, make, log } = this.#options;
     const seen = signatureOf(files);
     if (seen === this.#seen) return;
     try {
-      this.#made = make();
+      this.#value = make();
       this.#seen = seen;
       this.#failures = 0;
       log.info(`${files.join(", ")}: reloaded after a change`);
@@ -63,7 +63,10 @@ export class FromFiles<T> {
   }
 }
 
-/** Differs when one of the files does: also when a link leads elsewhere, as secrets that are mounted into containers change. */
+/**
+ * A fingerprint that changes when any of the files does, including when a symlink is retargeted, which is how mounted container
+ * secrets are updated.
+ */
 function signatureOf(files: readonly string[]): string {
   return files.map(signature).join();
 }

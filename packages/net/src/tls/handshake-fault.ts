@@ -5,8 +5,8 @@ const untrusted =
 const noCertificate = "the peer requires a client certificate: set LIBPROCESS_SSL_CERT_FILE and LIBPROCESS_SSL_KEY_FILE";
 const nothingInCommon = "the two sides have no TLS version or cipher in common";
 
-/** By OpenSSL's codes, and Node's. */
-const sentences: Readonly<Record<string, string>> = {
+/** Messages by OpenSSL or Node error code. */
+const messages: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: "the peer's certificate has expired, or this machine's clock is ahead",
   CERT_NOT_YET_VALID: "the peer's certificate is not valid yet, or this machine's clock is behind",
   DEPTH_ZERO_SELF_SIGNED_CERT: untrusted,
@@ -33,10 +33,10 @@ const sentences: Readonly<Record<string, string>> = {
   ERR_TLS_HANDSHAKE_TIMEOUT: "the TLS handshake timed out",
 };
 
-/** What Node says of a handshake, in words; other errors are what they were. */
-export function inWords(error: Error): Error {
+/** Converts a TLS handshake error to a TlsProblem with a readable message. Other errors are returned unchanged. */
+export function describeTlsError(error: Error): Error {
   const { code } = error as NodeJS.ErrnoException;
-  const sentence = code === undefined ? undefined : sentences[code];
-  if (sentence !== undefined) return new TlsProblem(sentence);
+  const message = code === undefined ? undefined : messages[code];
+  if (message !== undefined) return new TlsProblem(message);
   return code?.startsWith("ERR_SSL_") ? new TlsProblem(`TLS protocol error (${code})`) : error;
 }

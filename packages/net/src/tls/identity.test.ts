@@ -27,13 +27,13 @@ const identity = (certificate: string, key = certificate, password?: string): Id
   password,
 });
 
-test("a certificate and its key are read as PEM, with a password too, and as PKCS12", () => {
+test("reads a certificate and key from PEM, password-protected PEM and PKCS12", () => {
   const { cert, key, locked, store } = files();
   for (const given of [identity(cert, key), identity(cert, locked, "right"), identity(store, store, "right")])
     expect(readIdentity(given).certificate?.subject).toBe("CN=a");
 });
 
-test("files that are no good are refused in a sentence that names them", () => {
+test("rejects invalid files with an error that names them", () => {
   const { lab, cert, key, otherKey, store, locked } = files();
   const java = lab.write("store.jks", Buffer.from("feedfeed00000002", "hex"));
   const text = lab.write("text", "hello");
@@ -54,7 +54,7 @@ test("files that are no good are refused in a sentence that names them", () => {
   for (const [given, sentence] of cases) expect(() => readIdentity(given)).toThrow(sentence);
 });
 
-test("a certificate has its time, and the sentence thinks of the clock", () => {
+test("checks the validity period and mentions clock skew in the error", () => {
   const certificate = new X509Certificate(openLab().authority.certificate);
   expect(validityProblem(certificate, Date.now())).toBeUndefined();
   expect(validityProblem(certificate, Date.now() + 11 * dayMs)).toMatch(

@@ -1,4 +1,4 @@
-/** Who a program is for its peers: a certificate and its key, as PEM, or both in one file, as PEM or PKCS12. */
+/** A program's TLS identity: a certificate and key in two PEM files, or together in one PEM or PKCS12 file. */
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createSecureContext, type SecureContextOptions } from "node:tls";
@@ -7,31 +7,31 @@ import type { NamedFile } from "./tls-settings.ts";
 
 export interface IdentityFiles {
   readonly certificate: NamedFile;
-  /** May be the same file. */
+  /** May be the same file as `certificate`. */
   readonly key: NamedFile;
   readonly password?: string | undefined;
-  /** Whether others may show what is in these files, or what that has signed: a Java keystore means that, too. */
+  /** Whether to also trust these certificates as CAs for peers, as Java does with a keystore. */
   readonly isTrusted?: boolean;
 }
 
 export interface Identity {
   readonly options: Pick<SecureContextOptions, "cert" | "key" | "pfx" | "passphrase">;
-  /** Undefined where the file does not let it be seen. */
+  /** Undefined if the certificate cannot be extracted from the file. */
   readonly certificate: X509Certificate | undefined;
 }
 
-/** @throws TlsProblem naming the file, and what led to it */
+/** @throws TlsProblem that names the file and the option that set it */
 export function readIdentity({ certificate, key, password }: IdentityFiles): Identity {
   const bytes = readNamed(certificate);
   if (!isPem(bytes)) return readKeystore(certificate, bytes, password);
   const own = certificateIn(certificate, bytes);
   const keyBytes = key.path === certificate.path ? bytes : readNamed(key);
   if (!own.checkPrivateKey(keyIn(key, keyBytes, password)))
-    throw wrong(key, `the key does not match the certificate in ${certificate.path}`);
+    throw fileError(key, `the key does not match the certificate in ${certificate.path}`);
   return { options: { cert: bytes, key: keyBytes, ...(password !== undefined && { passphrase: password }) }, certificate: own };
 }
 
-/** Why a certificate is no good today, though another machine's clock may differ; undefined: it is. */
+/** Returns an error message if the certificate is expired or not yet valid according to the local clock. */
 export function validityProblem(certificate: X509Certificate, nowMs: number): string | undefined {
   const [from, until] = [Date.parse(certificate.validFrom), Date.parse(certificate.validTo)];
   if (nowMs > until) return `the certificate expired on ${dayOf(until)}, or this machine's clock is ahead`;
@@ -46,7 +46,7 @@ export function readNamed(file: NamedFile): Buffer {
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const known = { ENOENT: "no such file", EACCES: "permission denied", EISDIR: "the path is a directory" };
-    throw wrong(file, known[code as keyof typeof known] ?? message);
+    throw fileError(file, known[code as keyof typeof known] ?? message);
   }
 }
 
@@ -54,7 +54,7 @@ export function isPem(bytes: Buffer): boolean {
   return bytes.includes("-----BEGIN ");
 }
 
-export function wrong({ option, path }: NamedFile, problem: string): TlsProblem {
+export function fileError({ option, path }: NamedFile, problem: string): TlsProblem {
   return new TlsProblem(`${option}=${path}: ${problem}`);
 }
 
@@ -62,18 +62,18 @@ function certificateIn(file: NamedFile, pem: Buffer): X509Certificate {
   try {
     return new X509Certificate(pem);
   } catch {
-    throw wrong(file, "the file contains no valid certificate");
+    throw fileError(file, "the file contains no valid certificate");
   }
 }
 
 function keyIn(file: NamedFile, pem: Buffer, password: string | undefined): KeyObject {
-  if (!pem.includes("PRIVATE KEY-----")) throw wrong(file, "the file contains no private key");
+  if (!pem.includes("PRIVATE KEY-----")) throw fileError(file, "the file contains no private key");
   try {
     return createPrivateKey({ key: pem, ...(password !== undefined && { passphrase: password }) });
   } catch {
     const isLocked = pem.includes("ENCRYPTED");
-    if (!isLocked) throw wrong(file, "cannot parse the private key");
-    throw wrong(
+    if (!isLocked) throw fileError(file, "cannot parse the private key");
+    throw fileError(
       file,
       password === undefined
         ? `the key is password-protected; decrypt it with \`openssl pkey -in ${file.path}\``
@@ -82,12 +82,12 @@ function keyIn(file: NamedFile, pem: Buffer, password: string | undefined): KeyO
   }
 }
 
-/** What Java's keytool wrote before it wrote PKCS12. */
+/** The magic number of JKS, which Java's keytool wrote before it switched to PKCS12. */
 const javaKeystore = Buffer.from("feedfeed", "hex");
 
 function readKeystore(file: NamedFile, pfx: Buffer, passphrase = ""): Identity {
   if (pfx.subarray(0, 4).equals(javaKeystore))
-    throw wrong(
+    throw fileError(
       file,
       `Java keystores (JKS) are not supported; convert the file to PKCS12 with \`keytool -importkeystore -srckeystore ${file.path} -destkeystore NEW.p12 -deststoretype pkcs12\``,
     );
@@ -96,7 +96,7 @@ function readKeystore(file: NamedFile, pfx: Buffer, passphrase = ""): Identity {
     const own = context.getCertificate?.();
     return { options: { pfx, passphrase }, certificate: own && new X509Certificate(own) };
   } catch (error) {
-    throw wrong(file, keystoreProblem((error as Error).message, file.path));
+    throw fileError(file, keystoreProblem((error as Error).message, file.path));
   }
 }
 

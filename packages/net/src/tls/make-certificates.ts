@@ -1,6 +1,6 @@
 /**
- * Makes certificates for a lab and for tests: an authority, and whatever it signs. Only who asks for it loads this file: Node can't write
- * certificates, and the library that can is nobody else's business.
+ * Generates a CA and certificates for development clusters and tests. This file is only loaded on demand, because Node cannot
+ * create certificates and no other code should depend on the library that can.
  */
 import {
   createPrivateKey,
@@ -44,14 +44,14 @@ import {
   Validity,
 } from "@peculiar/asn1-x509";
 
-/** Both as PEM. */
+/** A certificate and its key in PEM format. */
 export interface KeyPair {
   readonly certificate: string;
   readonly key: string;
 }
 
 export interface CertificateOptions {
-  /** For people: a certificate counts for `hosts` only. */
+  /** A display name. The certificate is only valid for `hosts`. */
   readonly name: string;
   readonly from: Date;
   readonly until: Date;
@@ -63,7 +63,7 @@ const commonName = "2.5.4.3";
 const ecdsaWithSha256 = "1.2.840.10045.4.3.2";
 const sha256WithRsa = "1.2.840.113549.1.1.11";
 
-/** An authority that signs certificates, but makes no further authorities. */
+/** Creates a CA that can sign certificates but not intermediate CAs. */
 export function makeAuthority(options: CertificateOptions): KeyPair {
   const usage = KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign;
   return make(options, undefined, [
@@ -73,8 +73,8 @@ export function makeAuthority(options: CertificateOptions): KeyPair {
 }
 
 /**
- * A certificate for a server, which is also a client of others.
- * @param options with the names and addresses that it is reached by
+ * Creates a certificate for both server and client authentication.
+ * @param options `hosts` lists the server's names and addresses
  */
 export function makeCertificate(
   authority: KeyPair,
@@ -91,7 +91,7 @@ export function makeCertificate(
   ]);
 }
 
-/** @param signer absent: it signs itself */
+/** @param signer if absent, the certificate is self-signed */
 function make(
   { name, from, until, keyType }: CertificateOptions,
   signer: KeyPair | undefined,
@@ -105,7 +105,7 @@ function make(
   const signerId = signer ? idOf(publicInfoOf(signer)) : ownId;
   const signature = signatureAlgorithmOf(signingKey);
   const tbsCertificate = new TBSCertificate({
-    version: 2, // The third.
+    version: 2, // The value 2 means X.509 version 3.
     serialNumber: serialNumber(),
     signature,
     issuer: signer ? subjectOf(signer) : named(name),
@@ -152,12 +152,14 @@ function publicInfoOf({ key }: KeyPair): SubjectPublicKeyInfo {
   return AsnConvert.parse(createPublicKey(key).export({ type: "spki", format: "der" }), SubjectPublicKeyInfo);
 }
 
-/** What stands in a key for itself: some of its own bytes do, as nobody compares them with anything but each other. */
+/**
+ * Uses 20 bytes of the public key as its identifier. No hash is needed, because identifiers are only compared with each other.
+ */
 function idOf({ subjectPublicKey }: SubjectPublicKeyInfo): ArrayBuffer {
   return subjectPublicKey.slice(1, 21);
 }
 
-/** Positive, whatever its first bit would say, and without a zero at its beginning. */
+/** Returns a random serial number that is positive and has no leading zero byte. */
 function serialNumber(): ArrayBuffer {
   const bytes = randomBytes(16);
   bytes[0] = ((bytes[0] ?? 0) & 0x7f) | 0x40;

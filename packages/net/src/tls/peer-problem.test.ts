@@ -9,7 +9,7 @@ const authority = makeAuthority({ name: "ca", ...time });
 const legacyObject = (hosts: readonly string[]) =>
   new X509Certificate(makeCertificate(authority, { name: "cn.example", hosts, ...time }).certificate).toLegacyObject();
 
-/** A peer at 10.0.0.9, whose certificate so many others stand behind. */
+/** A peer at 10.0.0.9 whose certificate chain has the given number of signers. */
 function peer(hosts: readonly string[], signers = 1) {
   const chain = { ...legacyObject(hosts) } as DetailedPeerCertificate;
   let last = chain;
@@ -57,8 +57,8 @@ test.each([
   else expect(problem).toBe(expected);
 });
 
-test("a chain may be as long as VERIFY_DEPTH says", async () => {
+test("limits the chain length to VERIFY_DEPTH", async () => {
   const at = (signers: number) => peerProblem(peer(["a"], signers), "a", { ...openssl, verifyDepth: 1 });
-  expect(await at(2)).toBeUndefined(); // The last is trusted: one is in between.
+  expect(await at(2)).toBeUndefined(); // The last signer is the trusted root, so there is one intermediate.
   expect(await at(3)).toMatch(/^the peer's certificate chain has 2 intermediate certificates.*allows 1$/);
 });

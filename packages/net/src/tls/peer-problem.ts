@@ -5,12 +5,13 @@ import type { TlsSettings } from "./tls-settings.ts";
 
 type Rules = Pick<TlsSettings, "verifyDepth" | "verifiesAddresses" | "nameScheme">;
 
-/** Asks DNS for the name of an address. */
+/** A reverse DNS lookup. */
 export type NameOf = (address: string) => Promise<string | undefined>;
 
 /**
- * What is wrong with a certificate that somebody trusted has signed: it is for another peer, or signed by too long a chain.
- * @param host what it was connected to by; undefined for a client
+ * Checks a certificate that a trusted CA has signed. Returns an error message if it was issued for a different peer or its chain
+ * is too long.
+ * @param host the name or address that was used to connect; undefined if the peer is a client
  */
 export async function peerProblem(
   socket: Pick<TLSSocket, "getPeerCertificate" | "remoteAddress">,
@@ -19,9 +20,9 @@ export async function peerProblem(
   nameOf: NameOf = nameInDns,
 ): Promise<string | undefined> {
   const certificate = socket.getPeerCertificate(true);
-  const between = signersBetween(certificate);
-  if (between > rules.verifyDepth)
-    return `the peer's certificate chain has ${between} intermediate certificates, but LIBPROCESS_SSL_VERIFY_DEPTH allows ${rules.verifyDepth}`;
+  const intermediates = countIntermediates(certificate);
+  if (intermediates > rules.verifyDepth)
+    return `the peer's certificate chain has ${intermediates} intermediate certificates, but LIBPROCESS_SSL_VERIFY_DEPTH allows ${rules.verifyDepth}`;
   if (rules.nameScheme === "any") return undefined;
   const isFor = (name: string): boolean => checkServerIdentity(name, certificate) === undefined;
   const names: string[] = [];
@@ -41,11 +42,11 @@ export async function peerProblem(
   return `the peer's certificate is for ${shown}, not for ${names.join(" or ")}`;
 }
 
-/** The last of a chain signs itself, or is not there: either way it is the one that is trusted. */
-function signersBetween(certificate: DetailedPeerCertificate): number {
-  let between = 0;
-  for (let at = certificate.issuerCertificate; at && at.issuerCertificate !== at; at = at.issuerCertificate) between++;
-  return between;
+/** Counts the intermediate certificates. The trusted root is either self-signed or missing from the chain, and is not counted. */
+function countIntermediates(certificate: DetailedPeerCertificate): number {
+  let intermediates = 0;
+  for (let at = certificate.issuerCertificate; at && at.issuerCertificate !== at; at = at.issuerCertificate) intermediates++;
+  return intermediates;
 }
 
 async function nameInDns(address: string): Promise<string | undefined> {

@@ -1,14 +1,14 @@
 import { isIP, type Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
-import { inWords } from "./handshake-fault.ts";
+import { describeTlsError } from "./handshake-fault.ts";
 import { peerProblem } from "./peer-problem.ts";
 import type { Tls } from "./tls.ts";
 import { TlsProblem } from "./tls-problem.ts";
 
 /**
- * The client's side of a handshake, on a connection that is open.
- * @returns undefined where the other end answers with something else than TLS, or with nothing
- * @throws why there is no secure connection; the socket is closed then
+ * Performs the client side of a TLS handshake on an open connection.
+ * @returns undefined if the peer responds with something other than TLS, or closes the connection
+ * @throws if the handshake or verification fails; the socket is then closed
  */
 export async function secured(socket: Socket, host: string, tls: Tls): Promise<TLSSocket | undefined> {
   const { current } = await tls.material();
@@ -17,10 +17,11 @@ export async function secured(socket: Socket, host: string, tls: Tls): Promise<T
     ...(isIP(host) === 0 && { servername: host }),
     secureContext: current.context,
     rejectUnauthorized: tls.settings.verifiesServers,
-    checkServerIdentity: () => undefined, // Below, where DNS can be asked.
+    checkServerIdentity: () => undefined, // Checked below, where an asynchronous DNS lookup is possible.
   });
-  // Also later: a server refuses a client's certificate when the client takes the handshake for done.
-  secure.on("error", putInWords);
+  // Stays attached after the handshake, because a server can reject the client's certificate after the client considers the
+  // handshake complete.
+  secure.on("error", rewriteMessage);
   try {
     await new Promise<void>((resolve, reject) => {
       secure.once("error", reject);
@@ -36,7 +37,7 @@ export async function secured(socket: Socket, host: string, tls: Tls): Promise<T
   throw problem === undefined ? new Error("the connection was closed") : new TlsProblem(problem);
 }
 
-/** What the answers of other protocols look like to OpenSSL; many servers just hang up. */
+/** The errors that a non-TLS server causes. Many such servers just close the connection. */
 const noTls: ReadonlySet<string> = new Set([
   "ECONNRESET",
   "EPIPE",
@@ -45,8 +46,8 @@ const noTls: ReadonlySet<string> = new Set([
   "ERR_SSL_WRONG_VERSION_NUMBER",
 ]);
 
-/** Whoever else hears of this error gets the same object. */
-function putInWords(error: Error): void {
-  const { name, message } = inWords(error);
+/** Modifies the error in place, because other listeners receive the same object. */
+function rewriteMessage(error: Error): void {
+  const { name, message } = describeTlsError(error);
   Object.assign(error, { name, message });
 }

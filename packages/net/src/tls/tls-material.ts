@@ -1,10 +1,10 @@
-/** What Node needs of our files and settings for a handshake. Loaded only where there is TLS. */
+/** The options and context that Node needs for a handshake. This module is only loaded when TLS is used. */
 import { constants, X509Certificate } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { createSecureContext, rootCertificates, type SecureContext, type SecureContextOptions } from "node:tls";
 import { type FileLog, FromFiles } from "./from-files.ts";
-import { type Identity, type IdentityFiles, isPem, readIdentity, readNamed, validityProblem, wrong } from "./identity.ts";
+import { type Identity, type IdentityFiles, isPem, readIdentity, readNamed, validityProblem, fileError } from "./identity.ts";
 import { TlsProblem } from "./tls-problem.ts";
 import type { NamedFile, TlsSettings, TlsVersion } from "./tls-settings.ts";
 import { certificatesOf } from "./trusted-certificates.ts";
@@ -15,7 +15,7 @@ export interface TlsMaterial {
 }
 
 /**
- * Reads certificates and keys, and reads them again when they change.
+ * Loads certificates and keys, and reloads them when they change.
  * @throws TlsProblem
  */
 export function openMaterial(settings: TlsSettings, files: IdentityFiles | undefined, log: FileLog): FromFiles<TlsMaterial> {
@@ -26,14 +26,15 @@ export function openMaterial(settings: TlsSettings, files: IdentityFiles | undef
     const identity = files && readIdentity(files);
     const problem = identity?.certificate && validityProblem(identity.certificate, Date.now());
     if (files && problem !== undefined) {
-      const sentence = wrong(files.certificate, problem);
-      // A cluster that checks no certificates runs on; what replaces a good one must be good.
-      if (!isFirst) throw sentence;
-      log.warn(`${sentence.message}. Peers that verify certificates will reject it`);
+      const invalid = fileError(files.certificate, problem);
+      // At startup this is only a warning, because a cluster without verification still works. A reload must not install an
+      // invalid certificate.
+      if (!isFirst) throw invalid;
+      log.warn(`${invalid.message}. Peers that verify certificates will reject it`);
     }
     if (isFirst && files && (statSync(files.key.path).mode & 0o004) !== 0)
       log.warn(
-        `${wrong(files.key, "the key is readable by every user of this machine").message}; restrict it with \`chmod o= ${files.key.path}\``,
+        `${fileError(files.key, "the key is readable by every user of this machine").message}; restrict it with \`chmod o= ${files.key.path}\``,
       );
     isFirst = false;
     return materialOf(settings, identity, files?.isTrusted === true);
@@ -50,7 +51,7 @@ function materialOf(settings: TlsSettings, identity: Identity | undefined, isTru
   const options: SecureContextOptions = {
     ...identity?.options,
     ca,
-    // OpenSSL 3 has the old versions only at its lowest level.
+    // OpenSSL 3 only supports the old protocol versions at security level 0.
     ...(list !== undefined && { ciphers: isOld ? `${list}:@SECLEVEL=0` : list }),
     ecdhCurve: curves,
     minVersion: "TLSv1",
@@ -69,19 +70,22 @@ function materialOf(settings: TlsSettings, identity: Identity | undefined, isTru
   }
 }
 
-/** A range can't say which versions between its ends are wanted. */
+/** Returns the options that disable all other versions, because a min/max range cannot express gaps. */
 function without(versions: readonly TlsVersion[]): number {
   const { SSL_OP_NO_TLSv1, SSL_OP_NO_TLSv1_1, SSL_OP_NO_TLSv1_2, SSL_OP_NO_TLSv1_3 } = constants;
   const no = { TLSv1: SSL_OP_NO_TLSv1, "TLSv1.1": SSL_OP_NO_TLSv1_1, "TLSv1.2": SSL_OP_NO_TLSv1_2, "TLSv1.3": SSL_OP_NO_TLSv1_3 };
   return Object.entries(no).reduce((bits, [version, bit]) => (versions.includes(version as TlsVersion) ? bits : bits | bit), 0);
 }
 
-/** Who may sign what peers show. A cluster trusts only the authorities that it names; a person also those of the machine. */
+/**
+ * Returns the trusted CAs. With cluster TLS enabled and CAs configured, only those are trusted. Otherwise the system's CAs are
+ * trusted too.
+ */
 function trusted({ isEnabled, caFile, caDir }: TlsSettings): string[] {
   const named: string[] = [];
   if (caFile !== undefined) {
     const bytes = readNamed(caFile);
-    if (!bytes.includes("CERTIFICATE-----")) throw wrong(caFile, "expected certificates in PEM format");
+    if (!bytes.includes("CERTIFICATE-----")) throw fileError(caFile, "expected certificates in PEM format");
     named.push(bytes.toString());
   }
   if (caDir !== undefined) named.push(...certificatesIn(caDir));
@@ -89,22 +93,22 @@ function trusted({ isEnabled, caFile, caDir }: TlsSettings): string[] {
   return [...rootCertificates, ...certificatesOf(process.env), ...named];
 }
 
-function certificatesIn(folder: NamedFile): readonly string[] {
+function certificatesIn(directory: NamedFile): readonly string[] {
   let names: readonly string[];
   try {
-    names = readdirSync(folder.path);
+    names = readdirSync(directory.path);
   } catch {
-    throw wrong(folder, "cannot read the directory");
+    throw fileError(directory, "cannot read the directory");
   }
   const found = new Set<string>();
   for (const name of names) {
     try {
-      const bytes = readNamed({ option: folder.option, path: join(folder.path, name) });
+      const bytes = readNamed({ option: directory.option, path: join(directory.path, name) });
       if (isPem(bytes)) found.add(new X509Certificate(bytes).toString());
     } catch {
-      // Keys, folders and whatever else lies beside the certificates.
+      // Skip keys, directories and other files that are not certificates.
     }
   }
-  if (found.size === 0) throw wrong(folder, "no certificate found");
+  if (found.size === 0) throw fileError(directory, "no certificate found");
   return [...found];
 }

@@ -1,11 +1,11 @@
-/** What is wrong with certificates, keys or a handshake, as a sentence for whoever runs the cluster. */
+/** A problem with certificates, keys or a handshake, with a message for the operator. */
 export class TlsProblem extends Error {
   override readonly name = "TlsProblem";
-  /** Of a command that ends by it. */
+  /** The exit status of a command that fails with this error. */
   readonly exitStatus = 1;
 }
 
-/** Whether an error says what is wrong with TLS: also one of Node's own that was put in words. */
+/** Checks by name, so that it also matches Node errors that were given a readable message in place. */
 export function isTlsProblem(error: unknown): error is Error {
   return error instanceof Error && error.name === "TlsProblem";
 }

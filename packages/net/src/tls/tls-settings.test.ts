@@ -74,7 +74,7 @@ test.each<[Record<string, string>, RegExp]>([
   [{ ...on, LIBPROCESS_SSL_ENABLE_TLS_V1_2: "0", LIBPROCESS_SSL_ENABLE_TLS_V1_3: "0" }, /enable at least one TLS version/],
   [{ LIBPROCESS_SSL_CERT_FILE: "/c" }, /^LIBPROCESS_SSL_KEY_FILE is required/],
   [{ ...on, LIBPROCESS_SSL_KEY_FILE: "/k" }, /^LIBPROCESS_SSL_CERT_FILE is required/],
-])("%j is refused by its name", (env, sentence) => {
+])("rejects %j and names the variable", (env, message) => {
   const settings = tlsSettings(env);
-  expect(settings.ok ? "" : settings.error).toMatch(sentence);
+  expect(settings.ok ? "" : settings.error).toMatch(message);
 });

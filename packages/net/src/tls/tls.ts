@@ -6,21 +6,21 @@ import { type Environment, type TlsSettings, tlsSettings } from "./tls-settings.
 
 const silent: FileLog = { info: () => {}, warn: () => {} };
 
-/** How somebody listens and connects: with which certificate, whom he trusts, and what a peer has to prove. */
+/** A TLS configuration for listening and connecting: the own certificate, the trusted CAs, and how peers are verified. */
 export class Tls {
   readonly settings: TlsSettings;
   readonly #identity: IdentityFiles | undefined;
   readonly #log: FileLog;
   #material: Promise<FromFiles<TlsMaterial>> | undefined;
 
-  /** @param identity default: what the settings name */
+  /** @param identity defaults to the certificate and key in `settings` */
   constructor(settings: TlsSettings, log: FileLog = silent, identity = identityOf(settings)) {
     this.settings = settings;
     this.#identity = identity;
     this.#log = log;
   }
 
-  /** Whether there is a certificate to show: a server needs one. */
+  /** Whether a certificate is configured, which a server requires. */
   get hasIdentity(): boolean {
     return this.#identity !== undefined;
   }
@@ -32,7 +32,10 @@ export class Tls {
       : this;
   }
 
-  /** The first call reads the files, and Node's TLS, which most commands do without. @throws TlsProblem */
+  /**
+   * The first call loads the files and Node's TLS module, which most commands never need.
+   * @throws TlsProblem
+   */
   async material(): Promise<FromFiles<TlsMaterial>> {
     this.#material ??= import("./tls-material.ts").then(({ openMaterial }) =>
       openMaterial(this.settings, this.#identity, this.#log),
@@ -48,8 +51,8 @@ function identityOf({ certFile, keyFile }: TlsSettings): IdentityFiles | undefin
 let current: Tls | undefined;
 
 /**
- * What this process does, as its environment says: `LIBPROCESS_SSL_…`, as for Mesos's own programs.
- * @throws TlsProblem naming the variable that is wrong
+ * Returns this process's TLS configuration, which comes from the `LIBPROCESS_SSL_…` variables as in Apache Mesos.
+ * @throws TlsProblem that names the invalid variable
  */
 export function clusterTls(): Tls {
   return (current ??= tlsFrom(process.env));
@@ -57,16 +60,19 @@ export function clusterTls(): Tls {
 
 export interface ClusterTlsOptions {
   readonly log: FileLog;
-  /** Whether others of the cluster connect to it. */
+  /** Whether the daemon accepts connections from the cluster, and therefore needs a certificate. */
   readonly listens: boolean;
-  /** Whether it knows by other means than its environment that the cluster speaks TLS. */
+  /** Enables TLS even if the environment does not, for a daemon that knows from elsewhere that the cluster uses it. */
   readonly isEnabled?: boolean;
 }
 
-/** The same for a daemon: at the start, so that a mistake ends it. @throws TlsProblem */
+/**
+ * Like {@link clusterTls}, but loads the files immediately, so that a misconfigured daemon fails at startup.
+ * @throws TlsProblem
+ */
 export async function openClusterTls({ log, listens, isEnabled = false }: ClusterTlsOptions): Promise<Tls> {
-  const told = tlsFrom(process.env, log);
-  const tls = isEnabled && !told.settings.isEnabled ? new Tls({ ...told.settings, isEnabled }, log) : told;
+  const fromEnv = tlsFrom(process.env, log);
+  const tls = isEnabled && !fromEnv.settings.isEnabled ? new Tls({ ...fromEnv.settings, isEnabled }, log) : fromEnv;
   if (tls.settings.isEnabled) {
     if (listens && !tls.hasIdentity)
       throw new TlsProblem("LIBPROCESS_SSL_ENABLED: LIBPROCESS_SSL_CERT_FILE and LIBPROCESS_SSL_KEY_FILE are missing");
@@ -76,7 +82,7 @@ export async function openClusterTls({ log, listens, isEnabled = false }: Cluste
   return tls;
 }
 
-/** @param tls undefined: what the environment says, when it is asked for next */
+/** @param tls if undefined, the next call to `clusterTls` rereads the environment */
 export function useClusterTls(tls: Tls | undefined): void {
   current = tls;
 }
@@ -87,7 +93,7 @@ export function tlsFrom(env: Environment, log?: FileLog): Tls {
   return new Tls(settings.value, log);
 }
 
-/** Where to ask `host:port` of the cluster; an address that has a scheme keeps it. */
+/** Turns a cluster `host:port` into a URL with the cluster's scheme. An address that has a scheme is returned unchanged. */
 export function clusterUrl(address: string): string {
   if (/^https?:\/\//i.test(address)) return address;
   return `${clusterTls().settings.isEnabled ? "https" : "http"}://${address}`;

@@ -8,7 +8,7 @@ test.each([
   ["Debian", "/etc/ssl/certs/ca-certificates.crt"],
   ["Fedora", "/etc/pki/tls/certs/ca-bundle.crt"],
   ["Alpine", "/etc/ssl/cert.pem"],
-])("what %s trusts is trusted, unless SSL_CERT_FILE names another file", (_, file) => {
+])("trusts the system CAs of %s, unless SSL_CERT_FILE names another file", (_, file) => {
   const root = mkdtempSync(join(tmpdir(), "mesolite-trust-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   mkdirSync(dirname(join(root, file)), { recursive: true });

@@ -1,8 +1,8 @@
-/** The certificate authorities that this machine trusts. Node 20 knows only those that it was built with. */
+/** The certificate authorities that this machine trusts. Node 20 only knows the ones that it was built with. */
 import { readFileSync } from "node:fs";
 import { createSecureContext, rootCertificates, type SecureContext } from "node:tls";
 
-/** Where distributions keep theirs, in one file: Debian and Arch, Fedora, openSUSE, older Red Hats, Alpine. */
+/** The CA bundles of Debian and Arch, Fedora, openSUSE, older Red Hat releases, and Alpine. */
 const bundles = [
   "/etc/ssl/certs/ca-certificates.crt",
   "/etc/pki/tls/certs/ca-bundle.crt",
@@ -13,7 +13,7 @@ const bundles = [
 
 let context: SecureContext | undefined;
 
-/** Made once, for it takes tens of milliseconds. `SSL_CERT_FILE` stands for the machine's file, as for curl. */
+/** Cached, because creating the context takes tens of milliseconds. As in curl, `SSL_CERT_FILE` replaces the system bundle. */
 export function trustedCertificates(): SecureContext {
   context ??= makeContext();
   return context;
@@ -23,7 +23,7 @@ function makeContext(): SecureContext {
   return createSecureContext({ ca: [...rootCertificates, ...certificatesOf(process.env)] });
 }
 
-/** @param root the folder that distributions' files lie in */
+/** @param root a prefix for the paths of the system bundles */
 export function certificatesOf(env: NodeJS.ProcessEnv, root = ""): readonly string[] {
   const { SSL_CERT_FILE: chosen, NODE_EXTRA_CA_CERTS: extra } = env;
   const machine = firstOf(chosen ? [chosen] : bundles.map((file) => root + file));
@@ -36,7 +36,7 @@ function firstOf(files: readonly string[]): string | undefined {
     try {
       return readFileSync(file, "utf8");
     } catch {
-      // Another distribution's, or none: Node's own certificates remain.
+      // Try the next distribution's path. If none exists, Node's built-in CAs still apply.
     }
   }
   return undefined;

@@ -1,4 +1,4 @@
-/** The keys that check tokens: a secret, or the public keys of an identity provider as PEM or as a JSON web key set (RFC 7517). */
+/** A key that verifies tokens: a secret, or an identity provider's public key from PEM or a JSON Web Key Set (RFC 7517). */
 import {
   createHmac,
   createPublicKey,
@@ -13,35 +13,35 @@ import type { KnownSigners, UncheckedToken } from "@mesolite/http-api";
 
 interface TokenKey {
   readonly id?: string | undefined;
-  /** The only one that it is good for: a public key must never be taken for a secret. */
+  /** The only algorithm that the key may be used with, so that a public key is never treated as a secret. */
   readonly algorithm: "HS256" | "RS256" | "ES256";
   readonly key: KeyObject;
 }
 
-/** Who has a token can try keys at home: shorter ones are found (RFC 7518, 3.2 and 3.3). */
-const leastSecretBytes = 32;
-const leastRsaBits = 2_048;
-/** Each may be tried for a token that does not say which one has signed it. Providers publish two or three. */
-const mostKeys = 20;
+/** Anyone with a token can brute-force shorter keys offline (RFC 7518, 3.2 and 3.3). */
+const minSecretBytes = 32;
+const minRsaBits = 2_048;
+/** A token without a key ID may be checked against every key. Providers typically publish two or three. */
+const maxKeys = 20;
 
-export const secretExample = `Generate a secret with \`head -c ${leastSecretBytes} /dev/urandom > FILE\``;
+export const secretExample = `Generate a secret with \`head -c ${minSecretBytes} /dev/urandom > FILE\``;
 
-/** @returns else a sentence without a word of the key */
+/** @returns the keys, or an error message that never contains key material */
 export function parseTokenKeys(file: Uint8Array): Result<KnownSigners> {
   const keys = keysIn(file);
   if (!keys.ok) return keys;
-  if (keys.value.length > mostKeys) return err(`the file contains ${keys.value.length} keys, more than the limit of ${mostKeys}`);
+  if (keys.value.length > maxKeys) return err(`the file contains ${keys.value.length} keys, more than the limit of ${maxKeys}`);
   const algorithms = [...new Set(keys.value.map(({ algorithm }) => algorithm))];
-  return ok({ algorithms, haveSigned: (token) => keys.value.some((key) => mayHave(key, token) && hasSigned(key, token)) });
+  return ok({ algorithms, haveSigned: (token) => keys.value.some((key) => isCandidate(key, token) && hasSigned(key, token)) });
 }
 
-/** Whether everybody may know what is in it. */
+/** Whether all keys are public, so that the file need not be kept secret. */
 export function isPublic({ algorithms }: KnownSigners): boolean {
   return !algorithms.includes("HS256");
 }
 
 function keysIn(file: Uint8Array): Result<readonly TokenKey[]> {
-  const start = Buffer.from(file.subarray(0, 100)).toString("latin1").replaceAll("\0", ""); // Of UTF-16 every other byte.
+  const start = Buffer.from(file.subarray(0, 100)).toString("latin1").replaceAll("\0", ""); // Removing NUL bytes makes UTF-16 files recognizable too.
   const looksLikeJson = /^[^\x20-\x7e]*\s*[{[]\s*["{]/.test(start);
   const looksLikePem = start.includes("-----BEGIN ");
   if (!looksLikeJson && !looksLikePem) return keysInBytes(file);
@@ -50,7 +50,10 @@ function keysIn(file: Uint8Array): Result<readonly TokenKey[]> {
   return looksLikePem ? keysInPem(text.value) : keysInSet(text.value);
 }
 
-/** Some providers show a public key without the lines around it. Taken for a secret it would let in everybody who has seen it. */
+/**
+ * Some providers publish a public key without the PEM header lines. Treating it as a secret would let anyone who has seen it
+ * forge tokens.
+ */
 function keysInBytes(file: Uint8Array): Result<readonly TokenKey[]> {
   const text = Buffer.from(file).toString("latin1").trim();
   if (/^(ssh-|ecdsa-)/.test(text))
@@ -60,7 +63,7 @@ function keysInBytes(file: Uint8Array): Result<readonly TokenKey[]> {
     if (key) return listOf(tokenKey(key));
   }
   if (file.length === 0) return err(`the file is empty. ${secretExample}`);
-  if (file.length < leastSecretBytes)
+  if (file.length < minSecretBytes)
     return err(`a secret of ${file.length} bytes is too short and could be guessed from a token. ${secretExample}`);
   return ok([{ algorithm: "HS256", key: createSecretKey(file) }]);
 }
@@ -87,7 +90,7 @@ function keysInSet(text: string): Result<readonly TokenKey[]> {
   const found: TokenKey[] = [];
   let problem = "the file contains no key";
   for (const one of Array.isArray(keys) ? keys : [keys]) {
-    // A set may have keys for other purposes, and of kinds that are not here.
+    // A key set may also contain keys for other purposes or of unsupported types, which are skipped.
     const known = keyOfSet(one);
     if (known.ok) found.push(known.value);
     else problem = known.error;
@@ -102,7 +105,7 @@ function keyOfSet(value: unknown): Result<TokenKey> {
   if (use !== undefined && use !== "sig") return err("the key in the file is not a signature key");
   if (kty === "oct") {
     const secret = Buffer.from(typeof k === "string" ? k : "", "base64url");
-    if (secret.length < leastSecretBytes) return err(`a secret in the file is shorter than ${leastSecretBytes} bytes`);
+    if (secret.length < minSecretBytes) return err(`a secret in the file is shorter than ${minSecretBytes} bytes`);
     return ok({ id, algorithm: "HS256", key: createSecretKey(secret) });
   }
   if (d !== undefined) return err("the file contains a private key, which only the token issuer should have");
@@ -121,23 +124,23 @@ function publicKey(source: Parameters<typeof createPublicKey>[0]): KeyObject | u
 
 function tokenKey(key: KeyObject): Result<TokenKey> {
   const { modulusLength = 0, namedCurve } = key.asymmetricKeyDetails ?? {};
-  if (key.asymmetricKeyType === "rsa" && modulusLength >= leastRsaBits) return ok({ algorithm: "RS256", key });
+  if (key.asymmetricKeyType === "rsa" && modulusLength >= minRsaBits) return ok({ algorithm: "RS256", key });
   if (key.asymmetricKeyType === "ec" && namedCurve === "prime256v1") return ok({ algorithm: "ES256", key });
-  return err(`expected an RS256 key of at least ${leastRsaBits} bits, or an ES256 key`);
+  return err(`expected an RS256 key of at least ${minRsaBits} bits, or an ES256 key`);
 }
 
 function listOf(key: Result<TokenKey>): Result<readonly TokenKey[]> {
   return key.ok ? ok([key.value]) : key;
 }
 
-function mayHave({ id, algorithm }: TokenKey, token: UncheckedToken): boolean {
+function isCandidate({ id, algorithm }: TokenKey, token: UncheckedToken): boolean {
   return algorithm === token.algorithm && (id === undefined || token.keyId === undefined || id === token.keyId);
 }
 
 function hasSigned({ algorithm, key }: TokenKey, { signed, signature }: UncheckedToken): boolean {
   const given = Buffer.from(signature, "base64url");
-  if (given.toString("base64url") !== signature) return false; // Several texts stand for the same bytes, and one of them counts.
+  if (given.toString("base64url") !== signature) return false; // Several encodings decode to the same bytes. Only the canonical one is accepted.
   if (algorithm !== "HS256") return verify("sha256", Buffer.from(signed), { key, dsaEncoding: "ieee-p1363" }, given);
-  const right = createHmac("sha256", key).update(signed).digest();
-  return given.length === right.length && timingSafeEqual(given, right);
+  const expected = createHmac("sha256", key).update(signed).digest();
+  return given.length === expected.length && timingSafeEqual(given, expected);
 }

@@ -1,16 +1,16 @@
-/** The key that makes tokens: the secret that checks them, too, or the private one of a pair. */
+/** The key that signs tokens: the shared secret that also verifies them, or the private key of a pair. */
 import { createHmac, createPrivateKey, createPublicKey, createSecretKey, type KeyObject, sign } from "node:crypto";
 import { err, ok, type Result } from "@mesolite/base";
 import type { TokenSigner } from "@mesolite/http-api";
 import { parseTokenKeys } from "./token-keys.ts";
 
-/** @returns else a sentence without a word of the key */
+/** @returns the signer, or an error message that never contains key material */
 export function parseTokenSigner(file: Uint8Array): Result<TokenSigner> {
   const text = Buffer.from(file).toString("latin1");
   if (/-----BEGIN [A-Z ]*PRIVATE KEY/.test(text)) return signerOfPrivate(text);
   const known = parseTokenKeys(file);
   if (!known.ok) return known;
-  // A set of secrets is for daemons: which one of them signs would be anybody's guess.
+  // A key set is only for verification, because it would be unclear which of its secrets to sign with.
   if (known.value.algorithms.join() !== "HS256" || /^\s*[{[]\s*["{]/.test(text))
     return err("the file contains verification keys. Expected a signing key: a secret, or a private key in PEM format");
   const secret = createSecretKey(file);
