@@ -1,4 +1,6 @@
-/** What must hold while agents and helpers die: the "owner" here is a process of its own, killed with SIGKILL. */
+/**
+ * Tests that containers survive the death of agents and helpers. The "owner" is a separate process that is killed with SIGKILL.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
@@ -28,9 +30,9 @@ async function startOwner(
   world: ProcessWorld,
   specs: readonly ContainerSpec[],
 ): Promise<{ child: ChildProcess; helperPid: number; lines: string[] }> {
-  const order = `${world.directory}/order.json`;
-  writeFileSync(order, JSON.stringify({ options: { ...world.options, log: undefined }, specs }));
-  const child = spawn(process.execPath, [fileURLToPath(new URL("owner-process.mjs", import.meta.url)), order], {
+  const specFile = `${world.directory}/order.json`;
+  writeFileSync(specFile, JSON.stringify({ options: { ...world.options, log: undefined }, specs }));
+  const child = spawn(process.execPath, [fileURLToPath(new URL("owner-process.mjs", import.meta.url)), specFile], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   const lines: string[] = [];
@@ -66,7 +68,7 @@ async function killBoth(owner: { child: ChildProcess; helperPid: number }): Prom
   await once(owner.child, "exit");
 }
 
-test("tasks survive the death of owner and helper, and what ended meanwhile is known exactly", async () => {
+test("tasks survive the death of the owner and the helper, and exits in the meantime keep their exact status", async () => {
   const world = newWorld();
   const specs = {
     running: world.command("sleep 3600"),
@@ -79,21 +81,21 @@ test("tasks survive the death of owner and helper, and what ended meanwhile is k
   await until(() => owner.lines.length === 6, 10_000);
   await killBoth(owner);
   await sleep(1500);
-  const maker = await world.make();
-  const found = await maker.recover(Object.values(specs));
+  const containerizer = await world.make();
+  const found = await containerizer.recover(Object.values(specs));
   const of = (spec: ContainerSpec) => found.get(spec.containerId);
   expect(of(specs.running)?.kind).toBe("running");
   expect(of(specs.exit137)).toEqual({ kind: "exited", exit: { kind: "exited", code: 137 } });
   expect(of(specs.killed)).toEqual({ kind: "exited", exit: { kind: "signaled", signal: 9 } });
   expect(of(specs.terminated)).toEqual({ kind: "exited", exit: { kind: "signaled", signal: 15 } });
   expect(of(specs.failed)).toEqual({ kind: "exited", exit: { kind: "exited", code: 3 } });
-  for (const spec of Object.values(specs)) await maker.destroy(spec.containerId);
-  await maker.close();
+  for (const spec of Object.values(specs)) await containerizer.destroy(spec.containerId);
+  await containerizer.close();
   expect(await findRunningWith(world.directory)).toEqual([]);
   expect(readdirSync(`${world.options.runtimeDir}/containers`)).toEqual([]);
 });
 
-test("the helper ends when its owner is killed", async () => {
+test("the helper exits when its owner is killed", async () => {
   const world = newWorld();
   const owner = await startOwner(world, []);
   expect(isAlive(owner.helperPid)).toBe(true);
@@ -101,26 +103,26 @@ test("the helper ends when its owner is killed", async () => {
   await until(() => !isAlive(owner.helperPid), 5000);
 });
 
-test("a helper that dies is replaced; running tasks are watched on, new ones start", async () => {
+test("a dead helper is replaced, running tasks stay monitored, and new tasks start", async () => {
   const world = newWorld();
-  const maker = await world.make();
-  await maker.recover([]);
+  const containerizer = await world.make();
+  await containerizer.recover([]);
   const exits: ContainerExited[] = [];
-  maker.onExit((exited) => exits.push(exited));
+  containerizer.onExit((exited) => exits.push(exited));
   const before = world.command("sleep 3600");
-  await maker.launch(before, 1);
-  process.kill(maker.helperPid ?? 0, "SIGKILL");
-  const after = world.command("exit 4"); // Handed to a helper that is dying or dead: the next one gets it.
-  expect((await maker.launch(after, 1)).kind).toBe("started");
-  await maker.kill(before.containerId, "SIGTERM");
+  await containerizer.launch(before, 1);
+  process.kill(containerizer.helperPid ?? 0, "SIGKILL");
+  const after = world.command("exit 4"); // Submitted to a dying or dead helper, and then resubmitted to its replacement.
+  expect((await containerizer.launch(after, 1)).kind).toBe("started");
+  await containerizer.kill(before.containerId, "SIGTERM");
   await until(() => exits.length === 2, 5000);
   expect(exits.find((exit) => exit.containerId === after.containerId)?.exit).toEqual({ kind: "exited", code: 4 });
   expect(exits.find((exit) => exit.containerId === before.containerId)?.exit).toEqual({ kind: "signaled", signal: 15 });
-  for (const spec of [before, after]) await maker.destroy(spec.containerId);
-  await maker.close();
+  for (const spec of [before, after]) await containerizer.destroy(spec.containerId);
+  await containerizer.close();
 });
 
-test("a crash in the middle of a fetch: the command provably never started, and a second attempt runs once", async () => {
+test("after a crash during a fetch, the command counts as never started, and a second attempt runs it once", async () => {
   const server = createServer((_request, response) => void response.writeHead(200, { "content-length": "100" }).write("half"));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const world = newWorld();
@@ -134,44 +136,44 @@ test("a crash in the middle of a fetch: the command provably never started, and 
   await killBoth(owner);
   server.closeAllConnections();
   server.close();
-  const maker = await world.make();
-  expect((await maker.recover([spec])).get(spec.containerId)).toEqual({ kind: "neverStarted" });
-  expect((await maker.launch({ ...spec, uris: [] }, 2)).kind).toBe("started");
+  const containerizer = await world.make();
+  expect((await containerizer.recover([spec])).get(spec.containerId)).toEqual({ kind: "neverStarted" });
+  expect((await containerizer.launch({ ...spec, uris: [] }, 2)).kind).toBe("started");
   await until(() => existsSync(marks), 5000);
   expect(readFileSync(marks, "utf8")).toBe("ran\n");
-  await maker.destroy(spec.containerId);
-  await maker.close();
+  await containerizer.destroy(spec.containerId);
+  await containerizer.close();
 });
 
 test("a supervisor that is killed leaves an unknown exit and no processes", async () => {
   const world = newWorld();
-  const maker = await world.make();
-  await maker.recover([]);
+  const containerizer = await world.make();
+  await containerizer.recover([]);
   const exits: ContainerExited[] = [];
-  maker.onExit((exited) => exits.push(exited));
+  containerizer.onExit((exited) => exits.push(exited));
   const spec = world.command("sleep 3601.25 & sleep 3601.25");
-  const started = await maker.launch(spec, 1);
+  const started = await containerizer.launch(spec, 1);
   await sleep(100);
   process.kill(started.kind === "started" ? (started.pid ?? 0) : 0, "SIGKILL");
   await until(() => exits.length === 1, 6000);
   expect(exits[0]).toEqual({ containerId: spec.containerId, exit: { kind: "unknown" } });
   expect(await findRunningWith("3601.25")).toEqual([]);
-  await maker.destroy(spec.containerId);
-  await maker.close();
+  await containerizer.destroy(spec.containerId);
+  await containerizer.close();
 });
 
-test("a kill during a launch ends it: either it never started, or it started and was killed", async () => {
+test("a kill during a launch either prevents the start or kills the started command", async () => {
   const world = newWorld();
-  const maker = await world.make();
-  await maker.recover([]);
+  const containerizer = await world.make();
+  await containerizer.recover([]);
   const exits: ContainerExited[] = [];
-  maker.onExit((exited) => exits.push(exited));
+  containerizer.onExit((exited) => exits.push(exited));
   const specs = Array.from({ length: 30 }, () => world.command("sleep 3604.5"));
   const outcomes = await Promise.all(
     specs.map(async (spec, index) => {
-      const launched = maker.launch(spec, 1);
-      await sleep(index * 15); // Every launch is met at another step.
-      await maker.kill(spec.containerId, "SIGTERM");
+      const launched = containerizer.launch(spec, 1);
+      await sleep(index * 15); // Interrupt each launch at a different step.
+      await containerizer.kill(spec.containerId, "SIGTERM");
       return (await launched).kind;
     }),
   );
@@ -179,24 +181,24 @@ test("a kill during a launch ends it: either it never started, or it started and
   expect(exits.every((exited) => exited.exit.kind === "signaled" && exited.exit.signal === 15)).toBe(true);
   expect(await findRunningWith("3604.5")).toEqual([]);
   expect(new Set(outcomes)).toEqual(new Set(["failed", "started"]));
-  for (const spec of specs) await maker.destroy(spec.containerId);
-  await maker.close();
+  for (const spec of specs) await containerizer.destroy(spec.containerId);
+  await containerizer.close();
   expect(readdirSync(`${world.options.runtimeDir}/containers`)).toEqual([]);
 });
 
-test("a crash in the middle of a kill: the stubborn command goes on, is adopted, and can be killed", async () => {
+test("after a crash during a kill, a command that ignores SIGTERM keeps running, is adopted, and can be killed", async () => {
   const world = newWorld();
   const spec = world.command("trap '' TERM; while :; do sleep 1; done");
   const owner = await startOwner(world, [spec]);
   await until(() => owner.lines.length === 2, 10_000);
-  await sleep(300); // The command must have its handler.
-  process.kill(-Number(JSON.parse(owner.lines[1] ?? "{}").pid), "SIGTERM"); // To the whole session, supervisor included.
+  await sleep(300); // Give the command time to install its signal handler.
+  process.kill(-Number(JSON.parse(owner.lines[1] ?? "{}").pid), "SIGTERM"); // Signal the whole session, including the supervisor.
   await killBoth(owner);
-  const maker = await world.make();
-  expect((await maker.recover([spec])).get(spec.containerId)?.kind).toBe("running");
-  const exited = new Promise<ContainerExited>((resolve) => maker.onExit(resolve));
-  await maker.kill(spec.containerId, "SIGKILL");
+  const containerizer = await world.make();
+  expect((await containerizer.recover([spec])).get(spec.containerId)?.kind).toBe("running");
+  const exited = new Promise<ContainerExited>((resolve) => containerizer.onExit(resolve));
+  await containerizer.kill(spec.containerId, "SIGKILL");
   expect((await exited).exit).toEqual({ kind: "signaled", signal: 9 });
-  await maker.destroy(spec.containerId);
-  await maker.close();
+  await containerizer.destroy(spec.containerId);
+  await containerizer.close();
 });

@@ -1,4 +1,4 @@
-/** Process containers that run as other users than the agent: their sandboxes, volumes and variables. */
+/** Tests the sandboxes, volumes and variables of process containers that run as a user other than the agent's. */
 import { chmodSync, mkdirSync, mkdtempSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { ContainerSpec, ContainerVolume } from "@mesolite/base";
@@ -25,7 +25,7 @@ afterAll(async () => {
 const run = (value: string, more: Partial<ContainerSpec>): Promise<string> =>
   runToExit(containerizer, world.command(value, more));
 
-/** As an earlier release has created it. */
+/** Creates a world-readable volume, as earlier releases did. */
 function openVolume(): string {
   const path = mkdtempSync(`${world.directory}/volume-`);
   chmodSync(path, 0o755);
@@ -58,7 +58,7 @@ test("a change of user follows no link out of the volume, and handles names that
   expect([outside, `${outside}/file`, odd].map((one) => statSync(one).uid)).toEqual([0, 0, 65_534]);
 });
 
-test("a reader of another user reads a closed volume, and the writer keeps it", async () => {
+test("another user can mount a restricted volume read-only, and the writer keeps ownership", async () => {
   const path = openVolume();
   await run("echo one > data/rows", { user: "daemon", volumes: persistent(path) });
   expect(await run("cat data/rows", { user: "nobody", volumes: persistent(path, { readOnly: true }) })).toBe("one\n");
@@ -66,7 +66,7 @@ test("a reader of another user reads a closed volume, and the writer keeps it", 
   expect(await run(`cat ${path}/rows`, { user: "nobody" })).toContain("Permission denied");
 });
 
-test("containers of a pod with different users share its volumes, also in checks after a restart of the agent", async () => {
+test("containers of a pod with different users share its volumes, including in checks after an agent restart", async () => {
   const path = openVolume();
   const pod = await launched(containerizer, world.command("", { command: { kind: "none" }, volumes: persistent(path) }));
   const volumes: ContainerVolume[] = [
@@ -92,7 +92,7 @@ test("containers of a pod with different users share its volumes, also in checks
   await containerizer.destroy(pod.containerId);
 });
 
-test("a link in the place of a pod's ephemeral volume is not followed", async () => {
+test("a symlink at the path of a pod's ephemeral volume is not followed", async () => {
   const pod = await launched(containerizer, world.command("", { command: { kind: "none" } }));
   const outside = `${world.directory}/outside`;
   mkdirSync(outside);

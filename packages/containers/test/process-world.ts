@@ -1,4 +1,4 @@
-/** A place for process containers that is removed afterwards. */
+/** A test fixture for process containers, with a temporary directory. */
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdtempSync, rmdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,7 +18,7 @@ export interface ProcessWorld extends ContractHarness {
   readonly directory: string;
   readonly options: ProcessWorldOptions;
   readonly log: string[];
-  /** @param more isolators beside those of the table */
+  /** @param more isolators in addition to those of the table */
   make(more?: readonly Isolator[]): Promise<ProcessContainerizer & { readonly helperPid: number | undefined }>;
   command(value: string, more?: Partial<ContainerSpec>): ContainerSpec;
   remove(): void;
@@ -66,9 +66,9 @@ export function processWorld(overrides: Partial<ProcessWorldOptions> = {}): Proc
     make: async (more = []) => {
       const launching = startLaunching(options);
       const isolators = [...chooseIsolators(options.isolation, { ...options, runner: launching.runner }), ...more];
-      const maker = new ProcessContainerizer({ ...options, isolators }, launching);
-      const close = maker.close.bind(maker);
-      return Object.defineProperty(Object.assign(maker, { close: () => close().then(launching.close) }), "helperPid", {
+      const containerizer = new ProcessContainerizer({ ...options, isolators }, launching);
+      const close = containerizer.close.bind(containerizer);
+      return Object.defineProperty(Object.assign(containerizer, { close: () => close().then(launching.close) }), "helperPid", {
         get: () => launching.runner.helperPid,
       }) as ProcessContainerizer & { readonly helperPid: number | undefined };
     },
@@ -77,7 +77,10 @@ export function processWorld(overrides: Partial<ProcessWorldOptions> = {}): Proc
   };
 }
 
-/** Removes the empty directories that were the root of a test's cgroups. @throws when a container's cgroup was left in them */
+/**
+ * Removes the empty root directories of a test's cgroups.
+ * @throws if a container's cgroup is left in them
+ */
 export function removeCgroupRoot(root: string): void {
   for (const path of [root, ...["cpu", "cpuacct", "memory", "freezer", "pids", "blkio"].map((name) => `${name}/${root}`)]) {
     if (existsSync(`/sys/fs/cgroup/${path}`)) rmdirSync(`/sys/fs/cgroup/${path}`);

@@ -20,7 +20,7 @@ export async function runToExit(containerizer: Containerizer, spec: ContainerSpe
   return ["stdout", "stderr"].map((name) => readFileSync(`${spec.sandboxDir}/${name}`, "utf8")).join("");
 }
 
-/** The spec of a container of a pod. */
+/** Returns `spec` as a container nested in the pod `parent`. */
 export function nestedIn(parent: ContainerSpec, spec: ContainerSpec): ContainerSpec {
   return { ...spec, parent: parent.containerId, sandboxDir: `${parent.sandboxDir}/containers/${spec.containerId}` };
 }

@@ -12,14 +12,15 @@ import { dockerWorld, type DockerWorld, shellImage } from "./docker-world.ts";
 
 let world: DockerWorld;
 let engine: DockerContainerizer;
-let maker: Containerizer;
+let containerizer: Containerizer;
 const exited = new Set<string>();
 
 const { beforeAll, afterAll } = onMachineWith("engine");
 beforeAll(async () => {
   world = dockerWorld();
   engine = await world.make();
-  // Closed is backwards. A maker is no plain object: its own methods are asked.
+  // The fake encryption reverses the bytes. The containerizer is a class instance, whose methods a spread would not copy, so
+  // forward each one.
   const plain: Containerizer = {
     launch: (...given) => engine.launch(...given),
     kill: (...given) => engine.kill(...given),
@@ -37,19 +38,19 @@ beforeAll(async () => {
     close: () => engine.close(),
   };
   const directory = `${world.directory}/run/secrets`;
-  maker = withDecryptedSecrets(plain, { directory, open: (closed) => closed.toReversed(), switchUser: true });
-  await maker.recover([]);
-  maker.onExit(({ containerId }) => exited.add(containerId));
+  containerizer = withDecryptedSecrets(plain, { directory, open: (encrypted) => encrypted.toReversed(), switchUser: true });
+  await containerizer.recover([]);
+  containerizer.onExit(({ containerId }) => exited.add(containerId));
 });
 afterAll(async () => {
-  await maker.close();
+  await containerizer.close();
   world.remove();
 });
 
-const closed = (text: string): string => secretPrefix + Buffer.from(text).reverse().toString("base64");
+const encrypted = (text: string): string => secretPrefix + Buffer.from(text).reverse().toString("base64");
 
 async function run(spec: ContainerSpec): Promise<string> {
-  const outcome = await maker.launch(spec, 1);
+  const outcome = await containerizer.launch(spec, 1);
   if (outcome.kind === "failed") throw new Error(outcome.message);
   const told = Buffer.from(outcome.data ?? []).toString();
   expect(told).toContain(spec.containerId);
@@ -58,25 +59,27 @@ async function run(spec: ContainerSpec): Promise<string> {
   return readFileSync(`${spec.sandboxDir}/stdout`, "utf8");
 }
 
-test("are variables and read-only files, also for other users of the image, and not in what the agent tells", async () => {
+test("secrets become variables and read-only files that any image user can read, and are masked in the status data", async () => {
   const volumes = [
-    { containerPath: "/run/db", readOnly: true, secret: closed("hunter2") },
-    { containerPath: "keys/db", readOnly: true, secret: closed("hunter2") },
+    { containerPath: "/run/db", readOnly: true, secret: encrypted("hunter2") },
+    { containerPath: "keys/db", readOnly: true, secret: encrypted("hunter2") },
   ];
   const command = 'echo "$DB"; cat /run/db keys/db; echo; (echo x > /run/db) 2> /dev/null || echo read-only';
   const parameters = [
     { key: "user", value: "1234" },
     { key: "workdir", value: "/mnt/mesos/sandbox" },
   ];
-  const spec = world.command(command, { environment: { DB: closed("hunter2"), A: "1" } }, { volumes, parameters });
+  const spec = world.command(command, { environment: { DB: encrypted("hunter2"), A: "1" } }, { volumes, parameters });
   expect(await run(spec)).toBe("hunter2\nhunter2hunter2\nread-only\n");
-  await maker.destroy(spec.containerId);
+  await containerizer.destroy(spec.containerId);
   expect(
-    await run(world.command("cat /run/db", {}, { volumes: [{ containerPath: "/run/db", readOnly: true, secret: closed("x") }] })),
+    await run(
+      world.command("cat /run/db", {}, { volumes: [{ containerPath: "/run/db", readOnly: true, secret: encrypted("x") }] }),
+    ),
   ).toBe("x");
 });
 
-test("are credentials for an image's registry", async () => {
+test("a secret can hold the credentials for an image's registry", async () => {
   const registry = await startRegistry("user:secret");
   const image = `${registry.host}/team/secret-tool`;
   try {
@@ -87,7 +90,7 @@ test("are credentials for an image's registry", async () => {
     docker(socket, "rmi", `${image}:latest`);
     const auths = { [registry.host]: { auth: Buffer.from("user:secret").toString("base64") } };
     const launch = (text: string) =>
-      maker.launch(world.command("true", {}, { image, forcePullImage: true, pullConfig: closed(text) }), 1);
+      containerizer.launch(world.command("true", {}, { image, forcePullImage: true, pullConfig: encrypted(text) }), 1);
     expect(await launch(JSON.stringify({ auths }))).toMatchObject({ kind: "started" });
     expect(await launch("hunter2")).toMatchObject({
       kind: "failed",

@@ -14,7 +14,7 @@ import { processWorld, type ProcessWorld, removeCgroupRoot } from "./process-wor
 const root = "mesolite-test-sessions";
 let cgroups: Cgroups;
 let world: ProcessWorld;
-let maker: ProcessContainerizer;
+let containerizer: ProcessContainerizer;
 let task: ContainerSpec;
 
 const { beforeAll, afterAll } = onMachineWith("root", "cgroupV1");
@@ -23,32 +23,37 @@ beforeAll(async () => {
   if (!selected.ok) throw new Error(selected.error);
   cgroups = selected.value;
   world = processWorld({ cgroups });
-  maker = await world.make();
-  await maker.recover([]);
+  containerizer = await world.make();
+  await containerizer.recover([]);
   task = await started("exec sleep 3600", { memMiB: 256 });
 });
 afterAll(async () => {
-  await maker.destroy(task.containerId);
-  await maker.close();
+  await containerizer.destroy(task.containerId);
+  await containerizer.close();
   world.remove();
   removeCgroupRoot(root);
 });
 
 async function started(command: string, more: Partial<ContainerSpec> = {}): Promise<ContainerSpec> {
   const spec = world.command(command, more);
-  expect(await maker.launch(spec, 1)).toMatchObject({ kind: "started" });
+  expect(await containerizer.launch(spec, 1)).toMatchObject({ kind: "started" });
   return spec;
 }
 
-async function open(value: string, more: Partial<SessionSpec> = {}, place = task): Promise<Session> {
+async function open(value: string, more: Partial<SessionSpec> = {}, container = task): Promise<Session> {
   const command = { kind: "shell", value } as const;
-  const opened = await maker.openSession(place.containerId, { command, environment: {}, sandboxDir: place.sandboxDir, ...more });
+  const opened = await containerizer.openSession(container.containerId, {
+    command,
+    environment: {},
+    sandboxDir: container.sandboxDir,
+    ...more,
+  });
   if (!opened.ok) throw new Error(opened.error);
   return opened.value;
 }
 
-/** All that it says until it ends. */
-async function said(session: Session): Promise<Record<"stdout" | "stderr" | "status", string>> {
+/** Reads all output until the session ends. */
+async function readAll(session: Session): Promise<Record<"stdout" | "stderr" | "status", string>> {
   const all = { stdout: "", stderr: "" };
   for await (const { stream, bytes } of session.output) all[stream] += Buffer.from(bytes).toString();
   return { ...all, status: String(await session.ended) };
@@ -57,28 +62,30 @@ async function said(session: Session): Promise<Record<"stdout" | "stderr" | "sta
 const bytes = (text: string) => Buffer.from(text);
 const terminal = { rows: 33, columns: 120 };
 
-test("a command runs where the container's does, with its streams and status", async () => {
+test("runs a command in the container's sandbox and cgroups, with its streams and exit status", async () => {
   const session = await open('pwd; echo "$A" >&2; cat; cat /proc/self/cgroup; exit 7', { environment: { A: "it's" } });
   await session.write(bytes("typed"));
   session.endInput();
-  const { stdout, stderr, status } = await said(session);
+  const { stdout, stderr, status } = await readAll(session);
   expect([stderr, status]).toEqual(["it's\n", "7"]);
   expect(stdout.startsWith(`${task.sandboxDir}\ntyped`)).toBe(true);
   expect(stdout).toContain(`memory:/${root}/${task.containerId}`);
 });
 
-test("it is the container's user, or the one that is asked for, and may open its streams again", async () => {
+test("a session runs as the container's user or the requested one, and can reopen its streams", async () => {
   const own = await started("exec sleep 3600", { user: "nobody" });
-  expect(await said(await open("id -un; echo e > /dev/stderr", {}, own))).toEqual({
+  expect(await readAll(await open("id -un; echo e > /dev/stderr", {}, own))).toEqual({
     stdout: "nobody\n",
     stderr: "e\n",
     status: "0",
   });
-  expect(await said(await open("id -un; [ -w $(tty) ] && echo own", { terminal, user: "daemon" }))).toMatchObject({
+  expect(await readAll(await open("id -un; [ -w $(tty) ] && echo own", { terminal, user: "daemon" }))).toMatchObject({
     stdout: "daemon\r\nown\r\n",
   });
-  expect(await maker.openSession(own.containerId, { ...sessionOf("true"), user: "no-such-user" })).toMatchObject({ ok: false });
-  await maker.destroy(own.containerId);
+  expect(await containerizer.openSession(own.containerId, { ...sessionOf("true"), user: "no-such-user" })).toMatchObject({
+    ok: false,
+  });
+  await containerizer.destroy(own.containerId);
 });
 
 const sessionOf = (value: string): SessionSpec => ({
@@ -87,10 +94,10 @@ const sessionOf = (value: string): SessionSpec => ({
   sandboxDir: task.sandboxDir,
 });
 
-test("a terminal has its size, echoes once, and passes on the status and what is typed", async () => {
+test("a terminal has the requested size, echoes once, and passes on input and the exit status", async () => {
   const environment = { SHELL: "/bin/dash", TERM: "vt100" };
   const session = await open('stty size; echo "$SHELL $TERM"; read -r x; stty size; exit 3', { terminal, environment });
-  const output = said(session);
+  const output = readAll(session);
   await sleep(300);
   session.resize({ rows: 1, columns: 1 });
   for (let rows = 2; rows <= 50; rows++) session.resize({ rows, columns: 80 });
@@ -98,15 +105,15 @@ test("a terminal has its size, echoes once, and passes on the status and what is
   expect(await output).toEqual({ stdout: "33 120\r\n/bin/dash vt100\r\nhello\r\n50 80\r\n", stderr: "", status: "3" });
 });
 
-test("Ctrl-C on a terminal ends what runs there, not the shell that started it", async () => {
+test("Ctrl-C on a terminal interrupts the foreground command, but not its shell", async () => {
   const session = await open("trap 'echo stopped' INT; echo ready; sleep 100; echo after", { terminal });
-  const output = said(session);
+  const output = readAll(session);
   await sleep(500);
   await session.write(bytes("\x03"));
   expect((await output).stdout).toBe("ready\r\n^Cstopped\r\nafter\r\n");
 });
 
-test("one that nobody reads waits, and costs next to nothing", async () => {
+test("a session whose output is not read blocks and uses almost no resources", async () => {
   const session = await open("exec yes never-read");
   await expect.poll(() => findRunningWith("never-read")).toHaveLength(1);
   await sleep(300);
@@ -115,78 +122,82 @@ test("one that nobody reads waits, and costs next to nothing", async () => {
   const state = () => readFileSync(`/proc/${pid}/stat`, "latin1").split(" ")[13];
   const used = state();
   await sleep(1000);
-  expect(state()).toBe(used); // It takes no more time: it waits.
+  expect(state()).toBe(used); // The process is blocked, so its CPU time does not grow.
   expect(process.memoryUsage.rss() - before).toBeLessThan(20e6);
   session.close();
   expect(await session.ended).toBe(137);
   expect(await findRunningWith("never-read")).toEqual([]);
 });
 
-test("what a client sends faster than the command reads waits with it", async () => {
+test("applies backpressure to a client that sends faster than the command reads", async () => {
   const session = await open("sleep 0.5; exec wc -c");
-  const output = said(session);
+  const output = readAll(session);
   const piece = Buffer.alloc(1 << 20, "x");
   for (let i = 0; i < 20; i++) await session.write(piece);
   session.endInput();
   expect((await output).stdout).toBe(`${20 << 20}\n`);
 });
 
-test("writing to a command that has ended, or that does not read, does not hang", async () => {
+test("writing does not hang if the command has exited or is not reading", async () => {
   const session = await open("exit 0");
   await session.ended;
   await session.write(Buffer.alloc(1 << 20));
   session.endInput();
   session.resize(terminal);
-  expect(await said(session)).toMatchObject({ stdout: "", status: "0" });
+  expect(await readAll(session)).toMatchObject({ stdout: "", status: "0" });
 });
 
-test("a session ends with its container, and with what it left running", async () => {
-  const place = await started("exec sleep 0.7");
-  const session = await open("setsid sleep 98765 & exec sleep 98765", { terminal }, place);
-  expect((await said(session)).status).toBe("137");
+test("a session and its leftover processes are killed when the container exits", async () => {
+  const container = await started("exec sleep 0.7");
+  const session = await open("setsid sleep 98765 & exec sleep 98765", { terminal }, container);
+  expect((await readAll(session)).status).toBe("137");
   expect(await findRunningWith("98765")).toEqual([]);
-  expect(await maker.openSession(place.containerId, sessionOf("true"))).toMatchObject({ ok: false });
-  await maker.destroy(place.containerId);
+  expect(await containerizer.openSession(container.containerId, sessionOf("true"))).toMatchObject({ ok: false });
+  await containerizer.destroy(container.containerId);
 });
 
 async function typeOn({ containerId }: ContainerSpec, ...lines: readonly string[]): Promise<void> {
-  const opened = await maker.openTerminal(containerId);
+  const opened = await containerizer.openTerminal(containerId);
   if (!opened.ok) throw new Error(opened.error);
   for (const line of lines) await opened.value.write(bytes(line));
   opened.value.close();
 }
 
-test("a container's own command has a terminal, which goes on when nobody reads or types", async () => {
+test("a container's main command can have a terminal, and keeps running while no client is attached", async () => {
   const value = "id -un; stty size; while read -r x; do echo got $x; done; exit 4";
-  const place = await started(value, { terminal, user: "nobody" });
-  const output = () => readFileSync(`${place.sandboxDir}/stdout`, "utf8");
+  const container = await started(value, { terminal, user: "nobody" });
+  const output = () => readFileSync(`${container.sandboxDir}/stdout`, "utf8");
   await expect.poll(output).toBe("nobody\r\n33 120\r\n");
   for (const line of ["a", "b"]) {
-    await typeOn(place, `${line}\n`);
+    await typeOn(container, `${line}\n`);
     await expect.poll(output).toContain(`${line}\r\ngot ${line}\r\n`);
   }
-  const exited = new Promise((resolve) => maker.onExit((exit) => exit.containerId === place.containerId && resolve(exit.exit)));
-  await typeOn(place, "\x04");
+  const exited = new Promise((resolve) =>
+    containerizer.onExit((exit) => exit.containerId === container.containerId && resolve(exit.exit)),
+  );
+  await typeOn(container, "\x04");
   expect(await exited).toEqual({ kind: "exited", code: 4 });
-  expect(await maker.openTerminal(task.containerId)).toMatchObject({ ok: false });
-  await maker.destroy(place.containerId);
+  expect(await containerizer.openTerminal(task.containerId)).toMatchObject({ ok: false });
+  await containerizer.destroy(container.containerId);
 });
 
-test("a command on a terminal has its whole grace after SIGTERM", async () => {
-  const place = await started("trap 'sleep 2.5; exit 6' TERM; echo ready; while :; do sleep 0.1; done", { terminal });
-  await expect.poll(() => readFileSync(`${place.sandboxDir}/stdout`, "utf8")).toBe("ready\r\n");
-  const exited = new Promise((resolve) => maker.onExit((exit) => exit.containerId === place.containerId && resolve(exit.exit)));
-  await maker.kill(place.containerId, "SIGTERM");
+test("a command on a terminal gets its full grace period after SIGTERM", async () => {
+  const container = await started("trap 'sleep 2.5; exit 6' TERM; echo ready; while :; do sleep 0.1; done", { terminal });
+  await expect.poll(() => readFileSync(`${container.sandboxDir}/stdout`, "utf8")).toBe("ready\r\n");
+  const exited = new Promise((resolve) =>
+    containerizer.onExit((exit) => exit.containerId === container.containerId && resolve(exit.exit)),
+  );
+  await containerizer.kill(container.containerId, "SIGTERM");
   expect(await exited).toEqual({ kind: "exited", code: 6 });
-  await maker.destroy(place.containerId);
+  await containerizer.destroy(container.containerId);
 });
 
-test("a session of before its agent crashed is ended by the next one", async () => {
+test("a restarted agent kills the sessions from before its crash", async () => {
   await open("trap '' HUP PIPE; while :; do sleep 0.0123; done", { terminal });
   await expect.poll(() => findRunningWith("0.0123")).not.toEqual([]);
   const next = await world.make();
   await next.recover([task]);
   await next.close();
-  // A last `sleep` may outlive the loop that has started it.
+  // The last `sleep` may outlive the loop that started it.
   await expect.poll(() => findRunningWith("0.0123")).toEqual([]);
 });

@@ -34,24 +34,24 @@ export interface ContractCase {
 
 /** The containerizer under test, and the exits that it has reported. */
 class Subject {
-  readonly maker: Containerizer;
+  readonly containerizer: Containerizer;
   readonly exits: ContainerExited[] = [];
   readonly #timeoutMs: number;
 
-  constructor(maker: Containerizer, patienceMs: number) {
-    this.maker = maker;
+  constructor(containerizer: Containerizer, patienceMs: number) {
+    this.containerizer = containerizer;
     this.#timeoutMs = patienceMs;
-    maker.onExit((exited) => this.exits.push(exited));
+    containerizer.onExit((exited) => this.exits.push(exited));
   }
 
   static async fresh(harness: ContractHarness): Promise<Subject> {
     const subject = new Subject(await harness.make(), harness.patienceMs);
-    await subject.maker.recover([]);
+    await subject.containerizer.recover([]);
     return subject;
   }
 
   async start(spec: ContainerSpec): Promise<Extract<LaunchOutcome, { kind: "started" }>> {
-    const outcome = await this.maker.launch(spec, 1);
+    const outcome = await this.containerizer.launch(spec, 1);
     if (outcome.kind === "failed") throw new Error(outcome.message);
     return outcome;
   }
@@ -67,8 +67,8 @@ class Subject {
   }
 
   async end(...specs: readonly ContainerSpec[]): Promise<void> {
-    for (const spec of specs) await this.maker.destroy(spec.containerId);
-    await this.maker.close();
+    for (const spec of specs) await this.containerizer.destroy(spec.containerId);
+    await this.containerizer.close();
   }
 }
 
@@ -102,7 +102,7 @@ export const containerizerContract: readonly ContractCase[] = [
       for (const [index, spec] of specs.entries()) {
         let resolved = false;
         let early = false;
-        subject.maker.onExit((exited) => (early ||= exited.containerId === spec.containerId && !resolved));
+        subject.containerizer.onExit((exited) => (early ||= exited.containerId === spec.containerId && !resolved));
         await subject.start(spec).then(() => (resolved = true));
         deepStrictEqual((await subject.exitOf(spec)).exit, { kind: "exited", code: index === 0 ? 0 : 3 });
         ok(!early, "the exit came before the launch resolved");
@@ -117,7 +117,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
       await subject.start(spec);
-      await subject.maker.kill(spec.containerId, "SIGTERM");
+      await subject.containerizer.kill(spec.containerId, "SIGTERM");
       assertKilledBy(await subject.exitOf(spec), 15);
       await subject.end(spec);
     },
@@ -129,10 +129,10 @@ export const containerizerContract: readonly ContractCase[] = [
       const spec = harness.spec({ kind: "forever" });
       await subject.start(spec);
       await pause(300); // Give the command time to install its signal handler, if it has one.
-      deepStrictEqual(await subject.maker.signal(spec.containerId, 15), { ok: true, value: undefined });
+      deepStrictEqual(await subject.containerizer.signal(spec.containerId, 15), { ok: true, value: undefined });
       assertKilledBy(await subject.exitOf(spec), 15);
-      strictEqual((await subject.maker.signal(spec.containerId, 15)).ok, false);
-      strictEqual((await subject.maker.signal("unknown", 15)).ok, false);
+      strictEqual((await subject.containerizer.signal(spec.containerId, 15)).ok, false);
+      strictEqual((await subject.containerizer.signal("unknown", 15)).ok, false);
       await subject.end(spec);
     },
   },
@@ -143,10 +143,10 @@ export const containerizerContract: readonly ContractCase[] = [
       const spec = harness.spec({ kind: "stubborn" });
       await subject.start(spec);
       await pause(300); // Give the command time to install its signal handler.
-      await subject.maker.kill(spec.containerId, "SIGTERM");
+      await subject.containerizer.kill(spec.containerId, "SIGTERM");
       await pause(200);
       strictEqual(subject.exits.length, 0);
-      await subject.maker.kill(spec.containerId, "SIGKILL");
+      await subject.containerizer.kill(spec.containerId, "SIGKILL");
       assertKilledBy(await subject.exitOf(spec), 9);
       await subject.end(spec);
     },
@@ -156,7 +156,7 @@ export const containerizerContract: readonly ContractCase[] = [
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "unstartable" });
-      const outcome = await subject.maker.launch(spec, 1);
+      const outcome = await subject.containerizer.launch(spec, 1);
       strictEqual(outcome.kind, "failed");
       ok(outcome.kind === "failed" && outcome.message.length > 10);
       await pause(100);
@@ -170,8 +170,8 @@ export const containerizerContract: readonly ContractCase[] = [
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
       await subject.start(spec);
-      strictEqual((await subject.maker.launch(spec, 2)).kind, "failed");
-      ok(await subject.maker.usage(spec.containerId));
+      strictEqual((await subject.containerizer.launch(spec, 2)).kind, "failed");
+      ok(await subject.containerizer.usage(spec.containerId));
       strictEqual(subject.exits.length, 0);
       await subject.end(spec);
     },
@@ -181,9 +181,9 @@ export const containerizerContract: readonly ContractCase[] = [
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
-      await subject.maker.kill(spec.containerId, "SIGKILL");
-      await subject.maker.destroy(spec.containerId);
-      strictEqual(await subject.maker.usage(spec.containerId), undefined);
+      await subject.containerizer.kill(spec.containerId, "SIGKILL");
+      await subject.containerizer.destroy(spec.containerId);
+      strictEqual(await subject.containerizer.usage(spec.containerId), undefined);
       await subject.end();
     },
   },
@@ -193,10 +193,10 @@ export const containerizerContract: readonly ContractCase[] = [
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
       await subject.start(spec);
-      ok(((await subject.maker.usage(spec.containerId))?.timestampMs ?? 0) > 0);
-      await subject.maker.kill(spec.containerId, "SIGKILL");
+      ok(((await subject.containerizer.usage(spec.containerId))?.timestampMs ?? 0) > 0);
+      await subject.containerizer.kill(spec.containerId, "SIGKILL");
       await subject.exitOf(spec);
-      strictEqual(await subject.maker.usage(spec.containerId), undefined);
+      strictEqual(await subject.containerizer.usage(spec.containerId), undefined);
       await subject.end(spec);
     },
   },
@@ -206,7 +206,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
       await subject.start(spec);
-      await subject.maker.destroy(spec.containerId);
+      await subject.containerizer.destroy(spec.containerId);
       await subject.exitOf(spec);
       await subject.end();
     },
@@ -217,10 +217,10 @@ export const containerizerContract: readonly ContractCase[] = [
       const first = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
       await first.start(spec);
-      await first.maker.close();
+      await first.containerizer.close();
       const second = new Subject(await harness.make(), harness.patienceMs);
-      strictEqual((await second.maker.recover([spec])).get(spec.containerId)?.kind, "running");
-      await second.maker.kill(spec.containerId, "SIGTERM");
+      strictEqual((await second.containerizer.recover([spec])).get(spec.containerId)?.kind, "running");
+      await second.containerizer.kill(spec.containerId, "SIGTERM");
       assertKilledBy(await second.exitOf(spec), 15);
       strictEqual(first.exits.length, 0);
       await second.end(spec);
@@ -232,10 +232,10 @@ export const containerizerContract: readonly ContractCase[] = [
       const first = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "exit", code: 5, afterMs: 300 });
       await first.start(spec);
-      await first.maker.close();
+      await first.containerizer.close();
       await pause(1000);
       const second = new Subject(await harness.make(), harness.patienceMs);
-      deepStrictEqual((await second.maker.recover([spec])).get(spec.containerId), {
+      deepStrictEqual((await second.containerizer.recover([spec])).get(spec.containerId), {
         kind: "exited",
         exit: { kind: "exited", code: 5 },
       });
@@ -248,7 +248,7 @@ export const containerizerContract: readonly ContractCase[] = [
     async run(harness) {
       const subject = new Subject(await harness.make(), harness.patienceMs);
       const spec = harness.spec({ kind: "forever" });
-      const recovered = (await subject.maker.recover([spec])).get(spec.containerId)?.kind;
+      const recovered = (await subject.containerizer.recover([spec])).get(spec.containerId)?.kind;
       ok(recovered === "neverStarted" || recovered === "gone", recovered);
       await subject.end();
     },
@@ -259,11 +259,11 @@ export const containerizerContract: readonly ContractCase[] = [
       const first = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
       await first.start(spec);
-      await first.maker.close();
+      await first.containerizer.close();
       const second = await Subject.fresh(harness);
-      await second.maker.close();
+      await second.containerizer.close();
       const third = new Subject(await harness.make(), harness.patienceMs);
-      const recovered = (await third.maker.recover([spec])).get(spec.containerId)?.kind;
+      const recovered = (await third.containerizer.recover([spec])).get(spec.containerId)?.kind;
       ok(recovered === "gone" || recovered === "neverStarted", recovered);
       await third.end(spec);
     },
@@ -275,9 +275,9 @@ export const containerizerContract: readonly ContractCase[] = [
       const [group, brief, lasting] = groupOf(harness, { kind: "exit", code: 3, afterMs: 0 }, { kind: "forever" });
       for (const spec of [group, brief!, lasting!]) await subject.start(spec);
       deepStrictEqual((await subject.exitOf(brief!)).exit, { kind: "exited", code: 3 });
-      ok(await subject.maker.usage(group.containerId));
+      ok(await subject.containerizer.usage(group.containerId));
       strictEqual(subject.exits.length, 1);
-      await subject.maker.kill(group.containerId, "SIGTERM");
+      await subject.containerizer.kill(group.containerId, "SIGTERM");
       assertKilledBy(await subject.exitOf(group), 15);
       deepStrictEqual(
         subject.exits.map(({ containerId }) => containerId),
@@ -293,7 +293,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const subject = await Subject.fresh(harness);
       const [group] = groupOf(harness);
       await subject.start(group);
-      await subject.maker.kill(group.containerId, "SIGKILL");
+      await subject.containerizer.kill(group.containerId, "SIGKILL");
       assertKilledBy(await subject.exitOf(group), 9);
       await subject.end(group);
       strictEqual(subject.exits.length, 1);
@@ -307,12 +307,12 @@ export const containerizerContract: readonly ContractCase[] = [
       const inner = { ...harness.spec({ kind: "stubborn" }), parent: outer.containerId };
       for (const spec of [outer, inner]) await subject.start(spec);
       await pause(300); // Give the commands time to install their signal handlers.
-      await subject.maker.signal(outer.containerId, 15); // Only the outer container's own command receives the signal.
+      await subject.containerizer.signal(outer.containerId, 15); // Only the outer container's own command receives the signal.
       assertKilledBy(await subject.exitOf(outer), 15);
       assertKilledBy(await subject.exitOf(inner), 9);
       strictEqual(subject.exits[0]?.containerId, inner.containerId);
       const late = { ...harness.spec({ kind: "forever" }), parent: outer.containerId };
-      strictEqual((await subject.maker.launch(late, 1)).kind, "failed");
+      strictEqual((await subject.containerizer.launch(late, 1)).kind, "failed");
       await subject.end(outer, inner, late);
     },
   },
@@ -323,18 +323,18 @@ export const containerizerContract: readonly ContractCase[] = [
       const [group, one, other] = groupOf(harness, { kind: "forever" }, { kind: "exit", code: 4, afterMs: 0 });
       for (const spec of [group, one!, other!]) await first.start(spec);
       await first.exitOf(other!);
-      await first.maker.close();
+      await first.containerizer.close();
       const second = new Subject(await harness.make(), harness.patienceMs);
-      const found = await second.maker.recover([one!, other!, group]);
+      const found = await second.containerizer.recover([one!, other!, group]);
       strictEqual(found.get(group.containerId)?.kind, "running");
       strictEqual(found.get(one!.containerId)?.kind, "running");
       deepStrictEqual(found.get(other!.containerId), { kind: "exited", exit: { kind: "exited", code: 4 } });
-      await second.maker.destroy(group.containerId);
+      await second.containerizer.destroy(group.containerId);
       assertKilledBy(await second.exitOf(one!), 9);
       assertKilledBy(await second.exitOf(group), 9);
-      await second.maker.close();
+      await second.containerizer.close();
       const third = new Subject(await harness.make(), harness.patienceMs);
-      for (const { kind } of (await third.maker.recover([group, one!])).values())
+      for (const { kind } of (await third.containerizer.recover([group, one!])).values())
         ok(kind === "gone" || kind === "neverStarted", kind);
       await third.end(group, one!);
     },
@@ -345,13 +345,13 @@ export const containerizerContract: readonly ContractCase[] = [
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
       await subject.start(spec);
-      const limitOf = async () => (await subject.maker.usage(spec.containerId))?.memLimitBytes;
+      const limitOf = async () => (await subject.containerizer.usage(spec.containerId))?.memLimitBytes;
       const before = await limitOf();
       for (const memMiB of [256, 128]) {
-        await subject.maker.updateResources(spec.containerId, { cpus: 0.2, memMiB });
+        await subject.containerizer.updateResources(spec.containerId, { cpus: 0.2, memMiB });
         if (before !== undefined) strictEqual(await limitOf(), memMiB * 2 ** 20); // A container without a memory limit has nothing to update.
       }
-      await subject.maker.updateResources("unknown", { cpus: 1, memMiB: 64 });
+      await subject.containerizer.updateResources("unknown", { cpus: 1, memMiB: 64 });
       strictEqual(subject.exits.length, 0);
       await subject.end(spec);
     },
@@ -365,7 +365,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const command = { kind: "shell", value: "echo leaving; echo sadly >&2; exit 3" } as const;
       const probe = { kind: "command", command, environment: {}, sandboxDir: spec.sandboxDir } as const;
       for (const keepsOutput of [true, false]) {
-        const result = await subject.maker.runProbe(spec.containerId, { ...probe, keepsOutput }, harness.patienceMs);
+        const result = await subject.containerizer.runProbe(spec.containerId, { ...probe, keepsOutput }, harness.patienceMs);
         strictEqual(result.kind === "command" && result.exitCode, 3);
       }
       if (harness.hasSandboxes) {
@@ -382,7 +382,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const spec = harness.spec({ kind: "forever" });
       await subject.start(spec);
       const check = (value: string, timeoutMs: number) =>
-        subject.maker.runProbe(
+        subject.containerizer.runProbe(
           spec.containerId,
           { kind: "command", command: { kind: "shell", value }, environment: {}, sandboxDir: spec.sandboxDir },
           timeoutMs,

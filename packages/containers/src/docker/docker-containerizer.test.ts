@@ -32,7 +32,7 @@ const engine = { containers: new Set<string>(), down: false, dieAt: /never/, han
  * The exit state and output of every container. The mock's log driver keeps nothing, so only clients that attached before the
  * start receive the output.
  */
-const ended = { state: {}, limits: {}, said: "", hasStarted: false };
+const ended = { state: {}, limits: {}, output: "", hasStarted: false };
 const server = createServer((request, response) => {
   const call = `${request.method} ${request.url}`;
   const removal = request.method === "DELETE";
@@ -48,10 +48,11 @@ function answer(request: IncomingMessage, response: ServerResponse): void {
   const reply = (status: number, body: unknown) => void response.writeHead(status).end(JSON.stringify(body));
   if (url.pathname === "/version") return reply(200, { Version: "1", ApiVersion: "1.40" });
   if (url.pathname.endsWith("/logs")) {
-    if (ended.said === "") return void response.writeHead(200).end();
+    if (ended.output === "") return void response.writeHead(200).end();
     return reply(501, { message: "configured logging driver does not support reading" });
   }
-  if (url.pathname.endsWith("/attach")) return void response.writeHead(200).end(ended.hasStarted ? "" : stdoutFrame(ended.said));
+  if (url.pathname.endsWith("/attach"))
+    return void response.writeHead(200).end(ended.hasStarted ? "" : stdoutFrame(ended.output));
   if (url.pathname.endsWith("/start")) ended.hasStarted = true;
   if (url.pathname.endsWith("/containers/create")) engine.containers.add(name);
   if (request.method === "DELETE") return reply(engine.containers.delete(name) ? 204 : 404, {});
@@ -88,7 +89,7 @@ afterAll(async () => {
 function make(): DockerContainerizer {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "Date"] });
   Object.assign(engine, { down: false, dieAt: /never/, hangAt: /never/, removals: 0 });
-  Object.assign(ended, { state: {}, limits: {}, said: "", hasStarted: false });
+  Object.assign(ended, { state: {}, limits: {}, output: "", hasStarted: false });
   return new DockerContainerizer(options, launching);
 }
 
@@ -169,7 +170,7 @@ test.each([
 
 test("captures output in the sandbox even if the log driver keeps none", async () => {
   const containerizer = make();
-  ended.said = "hello\n";
+  ended.output = "hello\n";
   const docker = { ...nginxContainer.docker!, parameters: [{ key: "log-driver", value: "none" }] };
   const exited = new Promise((resolve) => containerizer.onExit(resolve));
   expect((await containerizer.launch({ ...spec, docker }, 1)).kind).toBe("started");

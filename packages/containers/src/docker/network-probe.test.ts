@@ -8,7 +8,7 @@ test("probes from inside the container if the service listens only on its loopba
   const asRoot = vi.spyOn(process, "getuid" as never).mockReturnValue(0 as never);
   onTestFinished(() => asRoot.mockRestore());
   const inside = { kind: "http", statusCode: 200 };
-  const runTool = vi.fn(async () => ({ kind: "ended", said: `a warning\n${JSON.stringify(inside)}\n` }));
+  const runTool = vi.fn(async () => ({ kind: "ended", output: `a warning\n${JSON.stringify(inside)}\n` }));
   // Nothing listens on the container's address.
   const container = { network: "own", addresses: ["127.0.0.9"], pid: 77 } as unknown as DockerContainer;
   const probe = { kind: "http", scheme: "http", host: "127.0.0.1", port: 1, path: "/" } as const;

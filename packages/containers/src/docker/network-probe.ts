@@ -72,7 +72,7 @@ async function probeInside(pid: number, probe: NetworkProbe, timeoutMs: number, 
   } as const;
   const outcome = await within(timeoutMs, (signal) => runner.runTool(tool, signal));
   if (outcome.kind === "aborted") return { kind: "failed", message: `${probeText(probe)}: no response within ${timeoutMs} ms` };
-  const last = outcome.said.trim().split("\n").at(-1) ?? "";
+  const last = outcome.output.trim().split("\n").at(-1) ?? "";
   try {
     return JSON.parse(last) as CheckResult;
   } catch {

@@ -211,9 +211,9 @@ function outcomeOf(running: Running, ended: ToolOutcome, signal: AbortSignal): F
   if (ended.kind === "aborted")
     return { kind: "failed", error: `the fetcher process did not respond for ${maxSilenceMs / 1000} s and was killed` };
   const detail =
-    ended.said === ""
+    ended.output === ""
       ? ""
-      : `: ${ended.said
+      : `: ${ended.output
           .split("\n")
           .findLast((line) => line.trim() !== "")
           ?.trim()

@@ -46,7 +46,7 @@ export class SpareFifos {
     const outcome = await this.#runner.runTool({ command, environment: {}, cwd: this.#directory }, this.#closing.signal);
     this.#names.push(...this.#list());
     if (this.#names.length > 0) return;
-    const reason = outcome.kind === "ended" ? outcome.said.trim().split("\n").at(-1) : "the agent is shutting down";
+    const reason = outcome.kind === "ended" ? outcome.output.trim().split("\n").at(-1) : "the agent is shutting down";
     throw new Error(`cannot create the pipes for its output in ${this.#directory}: ${reason}`);
   }
 

@@ -40,7 +40,7 @@ export async function probeByCommand(
   const tool = { command, environment, secretVariables, cwd: sandboxDir, ...context, ...logs };
   const outcome = await within(timeoutMs, (signal) => runner.runTool(tool, signal));
   if (outcome.kind === "aborted") return commandTimedOut(timeoutMs);
-  return commandResult(outcome.status, outcome.said);
+  return commandResult(outcome.status, outcome.output);
 }
 
 export async function probeByNetwork(

@@ -35,7 +35,7 @@ export type ToolOutcome =
   /**
    * `output` is the tail of the tool's output, unless that went to files. On success, it is empty unless `wantsOutput` is set.
    */
-  | { readonly kind: "ended"; readonly status: number; readonly said: string }
+  | { readonly kind: "ended"; readonly status: number; readonly output: string }
   /** The tool's AbortSignal aborted, and all its processes have been killed. */
   | { readonly kind: "aborted" };
 
@@ -150,9 +150,9 @@ export class ScriptRunner {
       const kept = new Promise<void>((resolve) => (outputKept = resolve));
       const finish = async (status: number): Promise<void> => {
         if (tool.stdout !== undefined || tool.streams || (status === 0 && !tool.wantsOutput))
-          return done({ kind: "ended", status, said: "" });
+          return done({ kind: "ended", status, output: "" });
         await Promise.race([kept, sleep(outputTimeoutMs, undefined, { ref: false })]);
-        if (this.#tools.has(id)) done({ kind: "ended", status, said: readOutput(`${file}.output`) });
+        if (this.#tools.has(id)) done({ kind: "ended", status, output: readOutput(`${file}.output`) });
       };
       this.#tools.set(id, { onStarted: tool.onStarted, finish: (status) => void finish(status), outputKept });
       this.#unconfirmed.set(id, file);

@@ -13,5 +13,5 @@ export async function runAsAgent(runner: ScriptRunner, argv: readonly [string, .
   const tool = { command: { kind: "exec", file, argv }, environment: { PATH: systemPath() }, cwd: "/" } as const;
   const outcome = await runner.runTool(tool, AbortSignal.timeout(timeoutMs));
   if (outcome.kind === "aborted") throw new Error(`${file} timed out`);
-  if (outcome.status !== 0) throw new Error(outcome.said.trim() || `${file} failed with exit status ${outcome.status}`);
+  if (outcome.status !== 0) throw new Error(outcome.output.trim() || `${file} failed with exit status ${outcome.status}`);
 }
