@@ -8,7 +8,7 @@ import { continueOperationReconciliation } from "./operations/reconcile.ts";
 import { scheduleFirstJob } from "./outbox/job-queue.ts";
 import { continueAccepting } from "./schedulers/call-queue.ts";
 import { type Job, type JobId, jobKey, type JobOf } from "./state/job.ts";
-import { continueAnswering, tellLatest } from "./tasks/reconcile.ts";
+import { continueExplicitReconciliation, continueImplicitReconciliation } from "./tasks/reconcile.ts";
 import type { Turn } from "./turn.ts";
 
 /** Runs the next slice of each kind of job. Any remaining work is requeued with `goOnLater`. */
@@ -17,8 +17,8 @@ const slices: { readonly [Kind in Job["kind"]]: (turn: Turn, job: JobOf<Kind>) =
   markUnreachable: markNextUnreachable,
   giveBack: continueOfferRecovery,
   accept: continueAccepting,
-  reconcile: continueAnswering,
-  reconcileAll: tellLatest,
+  reconcile: continueExplicitReconciliation,
+  reconcileAll: continueImplicitReconciliation,
   askAboutMaintenance: continueInverseOffers,
   takeDown: takeDownNext,
   reconcileOperations: continueOperationReconciliation,

@@ -17,7 +17,7 @@ export function send(turn: Turn, to: string, message: Extract<MasterEffect, { ki
   turn.effects.push({ kind: "send", to, message });
 }
 
-/** Logs what somebody at a libprocess address does in vain. */
+/** Logs a rejected or ignored action of a libprocess peer. */
 export function logPeer(turn: Turn, pid: string, message: string): void {
   turn.effects.push({ kind: "logPeer", pid, message });
 }
@@ -26,7 +26,7 @@ export function persist(turn: Turn, ...puts: readonly base.Put[]): void {
   for (const { key, value } of puts) base.put(turn, key, value);
 }
 
-/** The timer's id is derived from its event, so that whoever clears it needs to know nothing else. */
+/** The timer's ID is derived from its event, so the event alone is enough to clear it. */
 export function setTimer(turn: Turn, delayMs: number, event: MasterTimerEvent): void {
   base.setTimer(turn, timerId(event), turn.nowMs + delayMs, event);
 }
@@ -58,7 +58,7 @@ export function timerId(event: MasterTimerEvent): string {
     case "authenticationTimedOut":
       return `authentication/${event.pid}`;
     case "jobDue":
-      return "job"; // One for all: the next is due when this one has had its turn.
+      return "job"; // All jobs share one timer, which is set again after each slice.
     case "offerTimedOut":
       return `offer/${event.offerId}`;
   }
@@ -68,7 +68,7 @@ export function count(turn: Turn, name: CounterName, by = 1): void {
   turn.state.counters.byName[name] += by;
 }
 
-/** One reply without a body, or with a sentence. */
+/** Sends a reply with an optional plain text body. */
 export function reply(turn: Turn, requestId: string, status: number, body?: string): void {
   if (body === undefined) turn.effects.push({ kind: "reply", requestId, status });
   else turn.effects.push({ kind: "reply", requestId, status, contentType: "text/plain; charset=utf-8", body });

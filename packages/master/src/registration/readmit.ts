@@ -11,7 +11,7 @@ import { adminStateOf } from "../state/agent.ts";
 import { completedKey } from "../state/framework-tasks.ts";
 import { lastKnown, statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
-import { killAgain } from "../tasks/kill.ts";
+import { killToResend } from "../tasks/kill.ts";
 import { count, log, persist, type Turn } from "../turn.ts";
 import { admitAgent, replaceAgentAt } from "./register.ts";
 import { reportedExecutors, reportedFrameworks, reportedTasks, importCompletedTasks, usedBy } from "./report.ts";
@@ -41,7 +41,7 @@ export function readmitAgent(
   const { tasks, kills } = reportedTasks(turn, id, message);
   // Resend the kills that were requested before the agent was marked unreachable.
   const resentKills = tasks.flatMap(
-    (task) => killAgain(turn, task, state.tasks.get(task.frameworkId)?.unreachable.get(task.id)) ?? [],
+    (task) => killToResend(turn, task, state.tasks.get(task.frameworkId)?.unreachable.get(task.id)) ?? [],
   );
   const executors = reportedExecutors(turn, id, message);
   const since = { registeredAtMs: turn.nowMs, reregisteredAtMs: turn.nowMs, ...adminState };

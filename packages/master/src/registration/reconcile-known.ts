@@ -11,7 +11,7 @@ import type { ExecutorRecord } from "../state/executor.ts";
 import { completedKey } from "../state/framework-tasks.ts";
 import { statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
-import { killAgain } from "../tasks/kill.ts";
+import { killToResend } from "../tasks/kill.ts";
 import type { Turn } from "../turn.ts";
 import { reportedExecutors, reportedFrameworks, reportedTasks, usedBy } from "./report.ts";
 
@@ -33,7 +33,7 @@ export function reconcileKnownAgent(turn: Turn, agentId: string, message: intern
   const missing = missingTasks(turn, agentId, tasks);
   dropMissingExecutors(turn, agentId, message, missing);
   addUnknownWork(turn, agentId, tasks, reportedExecutors(turn, agentId, message));
-  const resentKills = tasks.flatMap((task) => killAgain(turn, task, findTask(turn.state, task.frameworkId, task.id)) ?? []);
+  const resentKills = tasks.flatMap((task) => killToResend(turn, task, findTask(turn.state, task.frameworkId, task.id)) ?? []);
   return { missing, kills: [...kills, ...resentKills] };
 }
 

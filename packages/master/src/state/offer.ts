@@ -1,24 +1,24 @@
 import type { Offer, Resource } from "@mesolite/wire";
 
-/** An offer that its framework has neither answered nor lost. */
+/** An offer whose resources have not been used or recovered yet. */
 export interface OfferRecord {
   readonly id: string;
   readonly frameworkId: string;
   readonly agentId: string;
   readonly role: string;
-  /** Allocated to `role`, in the post-refinement format. What `offer` shows may be downgraded for the framework. */
+  /** Allocated to `role`, in post-refinement format. The framework may be sent a downgraded form. */
   readonly resources: readonly Resource[];
-  /** As it was sent, before per-framework downgrades. */
+  /** The offer message before any per-framework downgrade. */
   readonly offer: Offer;
   readonly madeAtMs: number;
-  /** What is left of the offers of an ACCEPT under way: nobody can use it any more. */
+  /** Marks the remaining resources of an ACCEPT in progress, which cannot be accepted again. */
   readonly accepted?: true;
 }
 
-/** What is to happen to an offer that is on its way back. */
+/** How to complete an offer that is queued for recovery. */
 export interface ReturningOffer {
-  /** Left by its framework, which declined it; absent: it did not. */
+  /** The filter to install. Set only if the framework declined the offer. */
   readonly filter?: { readonly refuseSeconds?: number } | undefined;
-  /** The stream, or the driver's pid, to which the framework is told that the offer is rescinded. */
+  /** The stream ID or driver pid to which RESCIND is sent, if any. */
   readonly toldOn?: string;
 }

@@ -1,34 +1,34 @@
-/** What the master keeps of agents and scheduler drivers as those who send it libprocess messages. */
+/** The state that the master keeps for libprocess peers, which are agents and scheduler drivers. */
 import type { LinkBroken, MessageReceived } from "../protocol/inbound.ts";
 
-/** An exchange that somebody has begun; at most one for a pid. */
+/** An authentication exchange in progress. There is at most one per pid. */
 export interface OpenAuthentication {
   readonly number: number;
-  /** The last registration that came from the pid meanwhile. */
+  /** The last registration received from the pid during the exchange. */
   readonly waiting?: MessageReceived;
 }
 
-/** `frameworks/PRINCIPAL/messages_…` of the metrics. What waits for --rate_limits is received, and not processed yet. */
+/** The `frameworks/PRINCIPAL/messages_…` metrics. A message throttled by --rate_limits counts as received but not processed. */
 export interface DriverMessages {
   received: number;
   processed: number;
 }
 
-/** The end of a driver's link must not overtake what it said before. */
+/** Link breaks are queued with messages, so that a break cannot overtake the driver's earlier messages. */
 export type FromDriver = MessageReceived | LinkBroken;
 
 export interface Limit {
-  /** A principal; absent: all together whom the flag does not name. */
+  /** If absent, the limit is shared by all principals that the flag does not list. */
   readonly principal?: string;
   readonly perSecond: number;
-  /** So many messages may wait. */
+  /** The maximum number of queued messages. */
   readonly capacity: number;
 }
 
-/** What the drivers under one limit have said too early. */
+/** The queue of throttled events from the drivers that share one limit. */
 export interface Throttle {
   readonly limit: Limit;
   readonly waiting: FromDriver[];
-  /** When the next is handled. */
+  /** The earliest time at which the next event may be handled. */
   freeAtMs: number;
 }

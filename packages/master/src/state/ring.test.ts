@@ -8,7 +8,7 @@ class Remainders extends Ring<number> {
   }
 }
 
-test("keeps the newest items in order, as a list that is cut would", () => {
+test("keeps the newest items in order, like a truncated list", () => {
   fc.assert(
     fc.property(fc.nat(5), fc.array(fc.oneof(fc.nat(9), fc.constant("drop odd"))), (capacity, script) => {
       const ring = new Remainders(capacity);

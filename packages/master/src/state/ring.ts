@@ -1,12 +1,12 @@
 /**
- * Keeps the newest `capacity` items in the order in which they came; adding to a full one forgets the oldest. Items are known by
- * their key, which several may share; a subclass says what it is.
+ * A ring buffer of the newest `capacity` items in insertion order. Pushing to a full ring evicts the oldest item. Items can be
+ * looked up by a non-unique key, which the subclass defines.
  */
 export abstract class Ring<T> implements Iterable<T> {
   readonly capacity: number;
   private items: T[] = [];
   private oldest = 0;
-  /** How many items have a key; made when somebody asks for the first time. */
+  /** The number of items per key. Built lazily on the first lookup. */
   private counts: Map<string, number> | undefined;
 
   constructor(capacity: number) {
@@ -31,7 +31,7 @@ export abstract class Ring<T> implements Iterable<T> {
     this.oldest = (this.oldest + 1) % this.capacity;
   }
 
-  /** Forgets the items for which `drop` holds; the order of the others stays. */
+  /** Removes the items that match `drop`, preserving the order of the others. */
   remove(drop: (item: T) => boolean): void {
     if (!this.items.some(drop)) return;
     this.items = [...this].filter((item) => !drop(item));

@@ -42,7 +42,7 @@ function status(state: TaskState, change: Partial<TaskStatus> = {}): TaskStatus 
   return { task_id: { value: "t" }, state, ...change };
 }
 
-/** Every event in every state: the state after it. */
+/** The expected next state for every event in every state. */
 const rows: readonly [name: string, event: (to: TaskState) => TaskEvent, after: (from: TaskState, to: TaskState) => TaskState][] =
   [
     ["statusUpdated", (to) => ({ kind: "statusUpdated", status: status(to) }), (from, to) => (isTerminal(from) ? from : to)],
@@ -60,17 +60,17 @@ const rows: readonly [name: string, event: (to: TaskState) => TaskEvent, after: 
   ];
 
 describe.each(rows)("%s", (_, event, after) => {
-  test.each(all.flatMap((from) => all.map((to) => [from, to] as const)))("in %s, of %s", (from, to) => {
+  test.each(all.flatMap((from) => all.map((to) => [from, to] as const)))("from %s with status %s", (from, to) => {
     expect(stepTask(taskIn(from), event(to)).state).toBe(after(from, to));
   });
 });
 
-describe("beside the state", () => {
+describe("other task fields", () => {
   test("terminal states are exactly these", () => {
     expect(all.filter(isTerminal)).toEqual(terminal);
   });
 
-  test("a uuid makes the status the last forwarded one; the master's own statuses do not", () => {
+  test("only a status with a UUID becomes the last forwarded one", () => {
     const uuid = new Uint8Array(16);
     const updated = stepTask(taskIn("TASK_STAGING"), { kind: "statusUpdated", status: status("TASK_RUNNING"), uuid });
     expect(updated).toMatchObject({ forwardedState: "TASK_RUNNING", forwardedUuid: uuid });
@@ -78,7 +78,7 @@ describe("beside the state", () => {
     expect(lost).toMatchObject({ forwardedState: "TASK_RUNNING", unreachableSinceMs: 5 });
   });
 
-  test("statuses: one per run of a state, oldest first, without data", () => {
+  test("statuses are kept oldest first, one per consecutive state, without data", () => {
     let task = taskIn("TASK_STAGING");
     for (const s of [
       status("TASK_STARTING"),
@@ -90,7 +90,7 @@ describe("beside the state", () => {
     expect(task.statuses).toEqual([status("TASK_STARTING"), status("TASK_RUNNING", { healthy: true })]);
   });
 
-  test("a kill is remembered with its policy, but not by a task that has ended", () => {
+  test("a kill is recorded with its policy unless the task is terminal", () => {
     const policy = { grace_period: { nanoseconds: 1 } };
     expect(stepTask(taskIn("TASK_RUNNING"), { kind: "killRequested", policy }).kill).toEqual({ policy });
     const ended = taskIn("TASK_FINISHED");

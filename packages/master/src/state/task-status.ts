@@ -2,7 +2,7 @@ import type { TaskState, TaskStatus, TaskStatus_Reason } from "@mesolite/wire";
 import type { FrameworkRecord } from "./framework.ts";
 import type { TaskRecord } from "./task.ts";
 
-/** States that exist only for PARTITION_AWARE frameworks; to all others each is TASK_LOST. */
+/** States that only PARTITION_AWARE frameworks support. Other frameworks get TASK_LOST instead. */
 const partitionStates: ReadonlySet<TaskState> = new Set<TaskState>([
   "TASK_UNREACHABLE",
   "TASK_DROPPED",
@@ -11,7 +11,7 @@ const partitionStates: ReadonlySet<TaskState> = new Set<TaskState>([
   "TASK_UNKNOWN",
 ]);
 
-/** The state as this framework may be told it. */
+/** Converts a state to one that the framework supports. */
 export function stateFor(framework: Pick<FrameworkRecord, "capabilities">, state: TaskState): TaskState {
   return partitionStates.has(state) && !framework.capabilities.has("PARTITION_AWARE") ? "TASK_LOST" : state;
 }
@@ -20,7 +20,7 @@ interface Moment {
   readonly nowMs: number;
 }
 
-/** A status that the master itself states. It has no uuid: nobody waits for its acknowledgement. */
+/** Builds a status that the master generates itself. It has no UUID, so it is not acknowledged. */
 export function masterStatus(
   { nowMs }: Moment,
   about: { readonly taskId: string; readonly agentId?: string | undefined; readonly executorId?: string | undefined },
@@ -40,7 +40,7 @@ export function masterStatus(
   };
 }
 
-/** `masterStatus` for a task that is known. */
+/** `masterStatus` for a known task. */
 export function statusOf(
   now: Moment,
   task: TaskRecord,
@@ -51,7 +51,7 @@ export function statusOf(
   return masterStatus(now, { taskId: task.id, agentId: task.agentId, executorId: task.executorId }, state, reason, message);
 }
 
-/** What reconciliation repeats of the last status beside the state. */
+/** Returns the fields of the last status, other than the state, that reconciliation repeats. */
 export function lastKnown(task: TaskRecord): Partial<TaskStatus> {
   const last = task.statuses.at(-1);
   return {
@@ -61,7 +61,7 @@ export function lastKnown(task: TaskRecord): Partial<TaskStatus> {
   };
 }
 
-/** A moment in the wire's form. Nanoseconds beyond 2^53 are not exact: good to a quarter of a microsecond. */
+/** Converts a time to a protobuf TimeInfo. Nanoseconds beyond 2^53 are inexact, with a precision of about 0.25 µs. */
 export function timeInfo(ms: number): { readonly nanoseconds: number } {
   return { nanoseconds: ms * 1e6 };
 }

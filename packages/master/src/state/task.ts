@@ -1,12 +1,12 @@
 import type { KillPolicy, Resource, Task, TaskState, TaskStatus } from "@mesolite/wire";
 
 /**
- * What never changes after launch, in the shape of the wire's Task so that its parts are shared with the TaskInfo that came in,
- * not copied. The command is not part of it: only the agent needs it.
+ * The fields that never change after launch. It has the shape of the protobuf Task so that its parts can be shared with the
+ * incoming TaskInfo instead of copied. The command is omitted because only the agent needs it.
  */
 export type TaskDefinition = Omit<Task, "state" | "statuses" | "status_update_state" | "status_update_uuid">;
 
-/** The master's view of one task: hot fields, the immutable definition, and the overlay of statuses. */
+/** The master's view of one task: frequently used fields, the immutable definition and the statuses. */
 export interface TaskRecord {
   readonly id: string;
   readonly frameworkId: string;
@@ -17,20 +17,23 @@ export interface TaskRecord {
   readonly role: string;
   readonly resources: readonly Resource[];
   readonly definition: TaskDefinition;
-  /** The latest state that the master knows of: may run ahead of what the scheduler was told. */
+  /** The latest state known to the master, which can be ahead of what was sent to the scheduler. */
   readonly state: TaskState;
-  /** State and uuid of the last update that went to the scheduler, acknowledged or not. */
+  /** The state and UUID of the last update forwarded to the scheduler, whether or not it was acknowledged. */
   readonly forwardedState?: TaskState;
   readonly forwardedUuid?: Uint8Array;
-  /** Oldest first; consecutive ones of the same state replace each other; `data` is dropped. */
+  /** Oldest first, without `data`. A status replaces the previous one if both have the same state. */
   readonly statuses: readonly TaskStatus[];
-  /** A kill was sent, or will be sent when the agent comes back. */
+  /** Set if a kill was sent, or will be sent when the agent reconnects. */
   readonly kill?: { readonly policy?: KillPolicy };
-  /** When the agent was declared unreachable, for a task in that state. */
+  /** For an unreachable task, when its agent was marked unreachable. */
   readonly unreachableSinceMs?: number;
 }
 
-/** The wire's Task, as agents and API answers have it. Written out: a spread costs ten times as much, and answers have 200,000 of them. */
+/**
+ * Converts a record to a protobuf Task. The fields are listed explicitly because a spread is ten times slower and a response can
+ * contain 200,000 tasks.
+ */
 export function toTask(record: TaskRecord): Task {
   const { definition } = record;
   return {

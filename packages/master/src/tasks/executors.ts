@@ -5,9 +5,9 @@ import { sendEvent } from "../outbox/scheduler-events.ts";
 import { isConnected, type FrameworkRecord } from "../state/framework.ts";
 import { count, log, send, type Turn } from "../turn.ts";
 
-// Free-form messages between schedulers and executors: best effort in both directions.
+// Free-form messages between schedulers and executors. Delivery is best effort in both directions.
 
-/** MESSAGE of a scheduler. */
+/** Handles a scheduler's MESSAGE call. */
 export function messageToExecutor(turn: Turn, framework: FrameworkRecord, message: scheduler.Call_Message): void {
   count(turn, "messages_framework_to_executor");
   const agent = turn.state.agents.get(message.agent_id.value);
@@ -43,7 +43,7 @@ export function messageFromExecutor(turn: Turn, message: internal.ExecutorToFram
   sendEvent(turn, framework, { type: "MESSAGE", message: { agent_id, executor_id, data } });
 }
 
-/** SHUTDOWN of a scheduler: ends an executor with all its tasks. */
+/** Handles a scheduler's SHUTDOWN call, which stops an executor and all its tasks. */
 export function shutDownExecutor(turn: Turn, framework: FrameworkRecord, call: scheduler.Call_Shutdown): void {
   const agent = turn.state.agents.get(call.agent_id.value);
   const executor = turn.state.executors.get(call.agent_id.value)?.get(framework.id)?.get(call.executor_id.value);
@@ -60,7 +60,7 @@ export function shutDownExecutor(turn: Turn, framework: FrameworkRecord, call: s
   });
 }
 
-/** An executor ended. Its tasks' ends come as status updates of their own. */
+/** Handles an executor's exit. Its tasks get their own terminal status updates. */
 export function executorExited(turn: Turn, message: internal.ExitedExecutorMessage): void {
   count(turn, "messages_exited_executor");
   const { agent_id, framework_id, executor_id, status, resource_version_uuid } = message;

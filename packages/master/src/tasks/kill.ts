@@ -6,7 +6,10 @@ import type { TaskRecord } from "../state/task.ts";
 import { count, log, send, type Turn } from "../turn.ts";
 import { reconcileTask } from "./reconcile.ts";
 
-/** KILL: passed on to the agent, and remembered for an agent that cannot hear it now. Of an unknown task the state is told instead. */
+/**
+ * Handles KILL by forwarding it to the agent. The kill is also recorded, so that it can be resent after a reconnect. An unknown
+ * task is reconciled instead.
+ */
 export function killTask(turn: Turn, framework: FrameworkRecord, kill: scheduler.Call_Kill): void {
   count(turn, "messages_kill_task");
   const task = findTask(turn.state, framework.id, kill.task_id.value);
@@ -24,8 +27,15 @@ export function killTask(turn: Turn, framework: FrameworkRecord, kill: scheduler
   });
 }
 
-/** A kill that was asked for while the agent could not hear it. @param known what this master knew of the task */
-export function killAgain(turn: Turn, reported: TaskRecord, known: TaskRecord | undefined): internal.KillTaskMessage | undefined {
+/**
+ * Returns the kill to resend for a task that a reregistering agent still runs.
+ * @param known the master's record of the task
+ */
+export function killToResend(
+  turn: Turn,
+  reported: TaskRecord,
+  known: TaskRecord | undefined,
+): internal.KillTaskMessage | undefined {
   if (!known?.kill || known.agentId !== reported.agentId || isTerminal(reported.state)) return undefined;
   const { id, frameworkId, agentId } = reported;
   log(turn, "info", `Resending the kill request for task ${id} of framework ${frameworkId} to agent ${agentId}`);

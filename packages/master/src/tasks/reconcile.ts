@@ -11,41 +11,49 @@ import { lastKnown, masterStatus, statusOf, timeInfo } from "../state/task-statu
 import type { TaskRecord } from "../state/task.ts";
 import { count, log, type Turn } from "../turn.ts";
 
-/** RECONCILE: of the tasks asked for, or of all active ones when none is named. */
+/** Handles RECONCILE for the listed tasks, or for all active tasks if none are listed. */
 export function reconcile(turn: Turn, framework: FrameworkRecord, call: scheduler.Call_Reconcile): void {
   count(turn, "messages_reconcile_tasks");
-  const asked = call.tasks ?? [];
-  if (asked.length > 0) ask(turn, framework, asked);
-  else tellLatest(turn, { kind: "reconcileAll", frameworkId: framework.id, taskIds: activeIds(turn, framework.id) });
+  const requested = call.tasks ?? [];
+  if (requested.length > 0) queueReconciliation(turn, framework, requested);
+  else
+    continueImplicitReconciliation(turn, {
+      kind: "reconcileAll",
+      frameworkId: framework.id,
+      taskIds: activeIds(turn, framework.id),
+    });
 }
 
 function activeIds({ state }: Turn, frameworkId: string): readonly string[] {
   return [...(state.tasks.get(frameworkId)?.active.keys() ?? [])];
 }
 
-/** How many tasks one step tells of: some 100,000 at once would hold up everybody else. */
+/** The number of tasks that one step reconciles. Handling 100,000 in one step would block the master. */
 const sliceSize = 1_000;
 
-/** Tasks that one framework may be waiting to hear of: ten times the largest cluster's. Beyond it a call goes unanswered: it is repeated. */
-const maxAsked = 1_000_000;
+/**
+ * The maximum number of queued tasks per framework, about ten times the tasks of the largest cluster. A call beyond it is
+ * ignored, and the framework has to retry.
+ */
+const maxQueued = 1_000_000;
 
-/** Explicit reconciliations of a framework are answered one after the other, a slice a step. */
-function ask(turn: Turn, framework: FrameworkRecord, asked: readonly scheduler.Call_Reconcile_Task[]): void {
+/** Queues an explicit reconciliation. A framework's requests are answered in order, one slice per step. */
+function queueReconciliation(turn: Turn, framework: FrameworkRecord, requested: readonly scheduler.Call_Reconcile_Task[]): void {
   const { reconciling } = turn.state;
-  const underWay = reconciling.get(framework.id);
-  const waiting = underWay?.tasks.slice(underWay.next) ?? [];
-  if (waiting.length + asked.length > maxAsked)
+  const inProgress = reconciling.get(framework.id);
+  const waiting = inProgress?.tasks.slice(inProgress.next) ?? [];
+  if (waiting.length + requested.length > maxQueued)
     return log(
       turn,
       "warn",
       `Ignoring RECONCILE from framework ${framework.id}: ${waiting.length} reconciliation responses are already queued`,
     );
-  reconciling.set(framework.id, { tasks: underWay ? [...waiting, ...asked] : asked, next: 0 });
-  if (!underWay) continueAnswering(turn, { kind: "reconcile", frameworkId: framework.id });
+  reconciling.set(framework.id, { tasks: inProgress ? [...waiting, ...requested] : requested, next: 0 });
+  if (!inProgress) continueExplicitReconciliation(turn, { kind: "reconcile", frameworkId: framework.id });
 }
 
-/** The next slice of a framework's explicit reconciliations. */
-export function continueAnswering(turn: Turn, { frameworkId }: JobOf<"reconcile">): void {
+/** Answers the next slice of a framework's explicit reconciliations. */
+export function continueExplicitReconciliation(turn: Turn, { frameworkId }: JobOf<"reconcile">): void {
   const { reconciling, frameworks } = turn.state;
   const { tasks, next } = reconciling.get(frameworkId) ?? { tasks: [], next: 0 };
   reconciling.delete(frameworkId);
@@ -58,24 +66,27 @@ export function continueAnswering(turn: Turn, { frameworkId }: JobOf<"reconcile"
   enqueueJob(turn, { kind: "reconcile", frameworkId });
 }
 
-/** The active ones among these tasks, a slice a step. A new implicit reconciliation takes the place of one that is under way. */
-export function tellLatest(turn: Turn, { frameworkId, taskIds }: JobOf<"reconcileAll">): void {
+/**
+ * Sends the state of those tasks that are still active, one slice per step. A new implicit reconciliation replaces one in
+ * progress.
+ */
+export function continueImplicitReconciliation(turn: Turn, { frameworkId, taskIds }: JobOf<"reconcileAll">): void {
   const framework = turn.state.frameworks.get(frameworkId);
   if (!framework) return;
-  const most = sliceOf(turn.state.flags, sliceSize);
-  for (const id of taskIds.slice(0, most)) {
+  const maxTasks = sliceOf(turn.state.flags, sliceSize);
+  for (const id of taskIds.slice(0, maxTasks)) {
     const task = findTask(turn.state, frameworkId, id);
     if (task) sendStatus(turn, framework, latest(turn, task));
   }
-  const rest = taskIds.slice(most);
+  const rest = taskIds.slice(maxTasks);
   if (rest.length > 0) enqueueJob(turn, { kind: "reconcileAll", frameworkId, taskIds: rest });
 }
 
-/** Tells the state of one task, known or not. There is no answer while an agent that may have it is still awaited. */
+/** Sends the state of one task, known or not. Nothing is sent while an agent that may have the task has yet to reregister. */
 export function reconcileTask(turn: Turn, framework: FrameworkRecord, taskId: string, agentId: string | undefined): void {
   const task = findTask(turn.state, framework.id, taskId);
   if (task) return sendStatus(turn, framework, latest(turn, task));
-  const status = ofUnknown(turn, framework, taskId, agentId);
+  const status = unknownTaskStatus(turn, framework, taskId, agentId);
   const isMigrating = status.state === "TASK_UNKNOWN" && mayBeMigrating(turn.state, framework.id, agentId);
   if (isMigrating && agentId !== undefined) awaitMigratingAgent(turn.state, framework.id, agentId);
   if (isMigrating || isAwaited(turn, agentId))
@@ -88,7 +99,7 @@ function isAwaited(turn: Turn, agentId: string | undefined): boolean {
   return agentId === undefined ? recoveredAgents.size > 0 : recoveredAgents.has(agentId);
 }
 
-/** What the scheduler was last told, not what it will be: updates must not overtake each other. */
+/** Reports the last state forwarded to the scheduler rather than the latest one, so that updates stay in order. */
 function latest(turn: Turn, task: TaskRecord): TaskStatus {
   const status = statusOf(
     turn,
@@ -100,18 +111,19 @@ function latest(turn: Turn, task: TaskRecord): TaskStatus {
   return { ...status, ...lastKnown(task) };
 }
 
-function ofUnknown(turn: Turn, framework: FrameworkRecord, taskId: string, agentId: string | undefined): TaskStatus {
+function unknownTaskStatus(turn: Turn, framework: FrameworkRecord, taskId: string, agentId: string | undefined): TaskStatus {
   const { state } = turn;
   const unreachableTask = state.tasks.get(framework.id)?.unreachable.get(taskId);
   const id = agentId ?? unreachableTask?.agentId;
-  const say = (taskState: TaskState, what: string): TaskStatus =>
+  const statusWith = (taskState: TaskState, what: string): TaskStatus =>
     masterStatus(turn, { taskId, agentId: id }, taskState, "REASON_RECONCILIATION", `Reconciliation: Task is ${what}`);
   const sinceMs = unreachableTask?.unreachableSinceMs ?? state.unreachableAgents.get(id ?? "")?.unreachableSinceMs;
-  // TASK_GONE would promise that the task has stopped, but a task that was reported lost runs until its agent is back.
+  // TASK_GONE would promise that the task has stopped, but a task that was reported lost keeps running until its agent
+  // reconnects.
   if (state.agents.get(id ?? "")?.connected === false && isUncheckpointed(state, framework.id))
-    return say("TASK_LOST", "lost because its agent is disconnected");
-  if (id !== undefined && state.agents.has(id)) return say("TASK_GONE", "unknown to the agent");
-  if (sinceMs !== undefined) return { ...say("TASK_UNREACHABLE", "unreachable"), unreachable_time: timeInfo(sinceMs) };
-  if (id !== undefined && state.goneAgents.has(id)) return say("TASK_GONE_BY_OPERATOR", "gone");
-  return say("TASK_UNKNOWN", "unknown");
+    return statusWith("TASK_LOST", "lost because its agent is disconnected");
+  if (id !== undefined && state.agents.has(id)) return statusWith("TASK_GONE", "unknown to the agent");
+  if (sinceMs !== undefined) return { ...statusWith("TASK_UNREACHABLE", "unreachable"), unreachable_time: timeInfo(sinceMs) };
+  if (id !== undefined && state.goneAgents.has(id)) return statusWith("TASK_GONE_BY_OPERATOR", "gone");
+  return statusWith("TASK_UNKNOWN", "unknown");
 }

@@ -10,8 +10,8 @@ import { stepTask } from "../state/task-machine.ts";
 import { count, log, send, type Turn } from "../turn.ts";
 
 /**
- * A status update from an agent: told to the framework as it is, then taken into the task. The agent repeats it until the scheduler
- * acknowledges, so that what a disconnected scheduler misses now it gets later.
+ * Forwards an agent's status update to the framework and then applies it to the task. The agent retries until the scheduler
+ * acknowledges, so a disconnected scheduler gets the update later.
  */
 export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessage): void {
   count(turn, "messages_status_update");
@@ -21,7 +21,7 @@ export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessa
   const ignored =
     (!state.agents.has(agentId) && `agent ${agentId} is not registered`) ||
     (!framework && `framework ${update.framework_id.value} is unknown`);
-  if (!framework) forgetRemoved(turn, agentId, update.framework_id.value);
+  if (!framework) shutDownRemovedFramework(turn, agentId, update.framework_id.value);
   if (!framework || ignored) return ignore(turn, update, `${ignored}`);
   const status = completeStatus(update, agentId);
   sendStatus(turn, framework, status);
@@ -33,11 +33,14 @@ export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessa
   replaceTask(turn, task, next);
   if (isNewStatus(task, next, status)) publishTaskUpdated(turn, task, status, next.state);
   if (!isTerminal(task.state) && isTerminal(next.state)) countTerminalTask(turn, framework.id, next.state, status);
-  if (isTerminal(next.state) && uuid === undefined) removeTask(turn, next, "completed"); // Nobody will acknowledge it.
+  if (isTerminal(next.state) && uuid === undefined) removeTask(turn, next, "completed"); // An update without a UUID is never acknowledged.
 }
 
-/** An agent that has nothing else of a removed framework has not heard of that, and would repeat its update for ever. */
-function forgetRemoved(turn: Turn, agentId: string, frameworkId: string): void {
+/**
+ * Shuts a removed framework down on the agent. An agent that had only pending updates for it was not notified, and would retry
+ * them forever.
+ */
+function shutDownRemovedFramework(turn: Turn, agentId: string, frameworkId: string): void {
   const agent = turn.state.agents.get(agentId);
   if (agent && turn.state.completedFrameworks.has(frameworkId)) shutDownFramework(turn, agent.pid, frameworkId);
 }
@@ -47,7 +50,10 @@ function ignore(turn: Turn, update: internal.StatusUpdate, because: string): voi
   log(turn, "warn", `Not recording ${update.status.state} for task ${update.status.task_id.value}: ${because}`);
 }
 
-/** The envelope's agent, executor, time and uuid win over what the status says. Without a uuid nobody may acknowledge. */
+/**
+ * The envelope's agent, executor, timestamp and UUID override those in the status. A status without a UUID must not be
+ * acknowledged.
+ */
 function completeStatus(update: internal.StatusUpdate, agentId: string): TaskStatus {
   const status: { -readonly [Field in keyof TaskStatus]: TaskStatus[Field] } = { ...update.status };
   status.agent_id = update.status.agent_id?.value === agentId ? update.status.agent_id : { value: agentId };
@@ -63,7 +69,10 @@ function uuidOf(update: internal.StatusUpdate): Uint8Array | undefined {
   return update.uuid !== undefined && update.uuid.length > 0 ? update.uuid : undefined;
 }
 
-/** ACKNOWLEDGE: passed on to the agent, which sends the next update. With the one of its end, the task leaves the active ones. */
+/**
+ * Handles ACKNOWLEDGE by forwarding it to the agent, which then sends the next update. Acknowledging the terminal update
+ * completes the task.
+ */
 export function acknowledgeUpdate(turn: Turn, framework: FrameworkRecord, acknowledge: scheduler.Call_Acknowledge): void {
   count(turn, "messages_status_update_acknowledgement");
   const { task_id, agent_id, uuid } = acknowledge;
@@ -73,7 +82,8 @@ export function acknowledgeUpdate(turn: Turn, framework: FrameworkRecord, acknow
     (!agent && "the agent is not registered") ||
     (!agent?.connected && "the agent is disconnected") ||
     (task && task.agentId === agent_id.value && !task.forwardedUuid && "no status update has been sent for the task yet") ||
-    // An agent of Mesos would abort. Agents of earlier Mesolite releases may have sent such a UUID, and need its acknowledgement.
+    // A Mesos agent would abort on an invalid UUID. Agents of earlier Mesolite releases may have sent one, and need its
+    // acknowledgement.
     (turn.state.flags.revision && !isValidUuid(uuid) && !sameBytes(task?.forwardedUuid, uuid) && "the UUID is not valid");
   if (!agent || ignored) {
     count(turn, "invalid_status_update_acknowledgements");

@@ -3,21 +3,21 @@ import type { scheduler } from "@mesolite/wire";
 import type { OperatorCalled } from "../events.ts";
 import type { SchedulerCalled } from "../protocol/inbound.ts";
 
-/** Feed the event to the core; its reply effect with the same `requestId` is the answer. */
+/** Pass the event to the core. The reply effect with the same `requestId` is the response. */
 export interface DispatchAnswer {
   readonly kind: "event";
   readonly event: SchedulerCalled | OperatorCalled;
 }
 
-/** The same of several with one `requestId`: the first reply effect is the answer to all. */
+/** Pass several events with the same `requestId` to the core. The first reply effect is the response to all of them. */
 export interface DispatchAllAnswer {
   readonly kind: "events";
   readonly events: readonly SchedulerCalled[];
 }
 
 /**
- * Open a stream to a scheduler: draw a stream id, send 200 with `Content-Type` of the format and `Mesos-Stream-Id`, then feed
- * `schedulerSubscribed`. Whatever is wrong with the framework is said on the stream, not in the status.
+ * Open a stream to a scheduler: generate a stream ID, send 200 with the format's `Content-Type` and `Mesos-Stream-Id`, then pass
+ * `schedulerSubscribed` to the core. Subscription errors are reported on the stream, not in the HTTP status.
  */
 export interface SubscribeAnswer {
   readonly kind: "subscribe";
@@ -27,12 +27,12 @@ export interface SubscribeAnswer {
   readonly principal?: string | undefined;
 }
 
-/** The operator API's events as its records, or as the lines that the web pages read. */
+/** The format of an event stream: operator API records, or the JSON lines that the web UI reads. */
 export type EventFormat = ContentFormat | "lines";
 
 /**
- * Open a stream of the operator API's events: send 200 with `Content-Type` of the format, then feed `operatorSubscribed`. What comes on it the
- * core says by `sendState` and `publish`.
+ * Open an operator API event stream: send 200 with the format's `Content-Type`, then pass `operatorSubscribed` to the core, which
+ * writes to the stream with `sendState` and `publish`.
  */
 export interface SubscribeToEventsAnswer {
   readonly kind: "subscribeToEvents";

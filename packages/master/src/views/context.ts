@@ -3,36 +3,44 @@ import type { CommonContext } from "@mesolite/http-api";
 import type { MasterInfo } from "@mesolite/wire";
 import type { MasterState } from "../state/index.ts";
 
-/** What only the allocator knows; `Master.allocator` is one. */
-export interface AllocatorFacts {
+/** The read-only part of the allocator that the API uses. `Master.allocator` implements it. */
+export interface AllocatorView {
   /** The dominant share of a role, divided by its weight. */
   roleShare(role: string): number;
-  /** Offer filters of all frameworks in a role. */
+  /** The number of offer filters of all frameworks in a role. */
   activeFilters(role: string): number;
-  /** After a failover nothing is offered until enough agents are back. */
+  /** Whether offers are paused after a failover until enough agents have reregistered. */
   readonly isPaused: boolean;
   explain(request: ExplainRequest, nowMs: number): readonly RoleExplanation[] | undefined;
   prospects(request: CapacityRequest): AvailableCapacity | undefined;
 }
 
-/** Numbers of `/metrics/snapshot` that the core's state does not hold. */
+/** The values of `/metrics/snapshot` that are not part of the core's state. */
 export interface MetricSources {
-  /** Full metric names; they win over what is computed here. From the registrar and the event loop. */
+  /** Gauges from the registrar and the event loop, by full metric name. They override computed metrics of the same name. */
   readonly gauges: ReadonlyMap<string, number>;
-  /** Last durations in milliseconds, newest last, by full name with its `_ms`. Timers without one are left out, as the original does. */
+  /**
+   * Recent durations in milliseconds, newest last, by full name including `_ms`. As in Mesos, timers without samples are omitted.
+   */
   readonly timersMs: ReadonlyMap<string, readonly number[]>;
 }
 
-/** All that an answer depends on besides the request: read-only, of the moment of the request. */
+/** Everything that a response depends on besides the request. It is read-only and reflects the time of the request. */
 export interface ApiContext extends CommonContext {
   readonly state: MasterState;
-  /** `leading` once elected and recovered. A follower redirects; one that is elected, but has not read the registry yet, answers 503. */
+  /**
+   * `leading` once elected and recovered. A follower redirects, and an elected master that is still reading the registry returns
+   * 503.
+   */
   readonly role: "leading" | "recovering" | "following";
-  /** The leading master as the detector last saw it; absent when nobody leads. */
+  /** The leading master as the detector last saw it. Absent if there is no leader. */
   readonly leader?: MasterInfo | undefined;
   readonly nowMs: number;
-  /** When this process started, milliseconds since the epoch: followers have an uptime too, and leaders one from before their election. */
+  /**
+   * When this process started, in epoch milliseconds. Uptime counts from here rather than from the election, so followers have
+   * one too.
+   */
   readonly startedAtMs: number;
   readonly metrics: MetricSources;
-  readonly allocator: AllocatorFacts;
+  readonly allocator: AllocatorView;
 }

@@ -10,7 +10,7 @@ function all<T>(first: FirstOf<T>): readonly T[] {
   }
 }
 
-it("gives what a whole sort would", () => {
+it("returns the same items as a full sort", () => {
   const compare = (left: number, right: number): number => left - right;
   fc.assert(
     fc.property(fc.array(fc.integer({ min: -50, max: 50 }), { maxLength: 300 }), fc.nat({ max: 40 }), (items, count) => {
@@ -21,7 +21,7 @@ it("gives what a whole sort would", () => {
   );
 });
 
-it("pauses before it has compared too much", () => {
+it("yields before making too many comparisons", () => {
   let compared = 0;
   const first = firstOf(5_000, (left: number, right: number) => (compared++, left - right));
   for (let i = 0; i < 5_000; i++) first.add((i * 7919) % 5_000);
@@ -32,5 +32,5 @@ it("pauses before it has compared too much", () => {
     done = work.next().done;
   }
   expect(slices.length).toBeGreaterThan(5);
-  expect(Math.max(...slices)).toBeLessThan(20_000); // A sort at once compares some 55,000 times.
+  expect(Math.max(...slices)).toBeLessThan(20_000); // A full sort makes about 55,000 comparisons.
 });

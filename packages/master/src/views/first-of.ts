@@ -1,16 +1,16 @@
-/** Collects items and gives the first `count` of them in the order of `compare`, sorted. */
+/** Collects items and returns the first `count` of them, sorted by `compare`. */
 export interface FirstOf<T> {
   add(item: T): void;
-  /** Pauses now and then; afterwards nothing is left. */
+  /** Yields periodically, and empties the collection. */
   take(): Generator<void, T[], undefined>;
 }
 
-/** As many items are taken off a heap of 100,000 between two pauses as take about a millisecond. */
+/** Popping this many items from a heap of 100,000 takes about a millisecond. */
 const itemsPerPause = 500;
 
-/** Keeps a heap of `count` items, so that the first hundred of 200,000 cost little more than looking at each. */
+/** Keeps a heap of `count` items, so that finding the first 100 of 200,000 costs little more than a linear scan. */
 export function firstOf<T>(count: number, compare: (left: T, right: T) => number): FirstOf<T> {
-  // The worst of those kept is at the top.
+  // A max-heap: the item that sorts last is at the top.
   const heap: T[] = [];
   return {
     add(item) {
@@ -40,7 +40,7 @@ function siftUp<T>(heap: T[], item: T, compare: (left: T, right: T) => number): 
   heap[at] = item;
 }
 
-/** The worst; those after it move up. */
+/** Removes and returns the item that sorts last. */
 function takeTop<T>(heap: T[], compare: (left: T, right: T) => number): T {
   const top = heap[0] as T;
   const last = heap.pop() as T;

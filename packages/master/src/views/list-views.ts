@@ -6,7 +6,9 @@ import { frameworksParts, recoveredAgentJson } from "./state-view.ts";
 
 type Query = ReadonlyMap<string, string>;
 
-/** GET /slaves: agents with whole resources besides their sums; `?slave_id=` picks one. `?view=reservations` leaves out most fields. */
+/**
+ * GET /slaves: agents with their full resources and totals. `?slave_id=` selects one, and `?view=reservations` omits most fields.
+ */
 export function slavesParts(context: ApiContext, query: Query): Generator<string, void, undefined> {
   const wanted = query.get("slave_id");
   const picked = <T extends { readonly id: string }>(records: Iterable<T>): T[] =>
@@ -28,7 +30,7 @@ export function slavesParts(context: ApiContext, query: Query): Generator<string
   })();
 }
 
-/** GET /frameworks; `?framework_id=` picks one. */
+/** GET /frameworks. `?framework_id=` selects one. */
 export function frameworksListParts(context: ApiContext, query: Query): Generator<string, void, undefined> {
   const wanted = query.get("framework_id");
   const { frameworks, completedFrameworks } = snapshotFrameworks(

@@ -3,7 +3,7 @@ import { jsonDouble } from "@mesolite/wire";
 import type { ApiContext } from "./context.ts";
 import { metricBatches } from "./metrics/metric-batches.ts";
 
-/** GET /metrics/snapshot: one flat object. `timeout` needs no heed, nothing here waits. */
+/** GET /metrics/snapshot: one flat object. The `timeout` parameter is ignored because no metric blocks. */
 export function metricsParts(context: ApiContext): Generator<string, void, undefined> {
   const batches = metricBatches(context);
   return (function* () {
@@ -20,7 +20,9 @@ export function metricsParts(context: ApiContext): Generator<string, void, undef
   })();
 }
 
-/** GET /metrics/prometheus: the same without those of single frameworks, whose names would make as many metrics as there are frameworks. */
+/**
+ * GET /metrics/prometheus: the same metrics without the per-framework ones, whose names would grow with the number of frameworks.
+ */
 export function* prometheusParts(context: ApiContext): Generator<string, void, undefined> {
   for (const batch of metricBatches(context, false))
     yield prometheusText(batch.map(([name, value]) => [`mesos_${name}`, value] as const));

@@ -1,6 +1,6 @@
 /**
- * Long work in slices. It yields where others may have their turn; each yield becomes a pause of the kind that the answer's format
- * has: an empty text, empty bytes, an empty batch.
+ * Adapts sliced work to a response stream. Each yield of `work` becomes the format's empty chunk (an empty string, byte array or
+ * batch), which lets other work run.
  */
 export function* paused<P, R>(work: Generator<void, R, undefined>, pause: P): Generator<P, R, undefined> {
   for (;;) {

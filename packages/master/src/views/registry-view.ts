@@ -7,8 +7,8 @@ import type { AgentDrain, MasterState } from "../state/index.ts";
 import type { ApiContext } from "./context.ts";
 import { seenSchedule, seenWeights } from "./settings.ts";
 
-// GET /registrar(1)/registry: what a successor would recover, in the shape of the original's one registry message although it
-// is stored in many pieces here. Lists that are empty are left out.
+// GET /registrar(1)/registry: the state that the next leader would recover. It has the shape of Mesos's single registry message,
+// although Mesolite stores separate keys. Empty lists are omitted.
 
 export function registryParts(context: ApiContext): Generator<string, void, undefined> {
   const { state } = context;
@@ -25,7 +25,7 @@ export function registryParts(context: ApiContext): Generator<string, void, unde
   })();
 }
 
-/** What stands before a list, its items (written when their turn comes) and what stands after it. */
+/** A list's opening text, its lazily serialized items and its closing text. */
 type RegistryList = readonly [open: string, items: readonly (() => string)[], close: string];
 
 function registryLists(context: ApiContext): readonly RegistryList[] {
@@ -33,7 +33,7 @@ function registryLists(context: ApiContext): readonly RegistryList[] {
   const admitted = [...state.agents.values(), ...state.recoveredAgents.values()];
   const agents = admitted.map(
     (agent) => () =>
-      `{"deactivated":${agent.deactivated}${drainMember(agent.drain)},"info":${agentInfoText(oldForm(agent.info, viewer))}}`,
+      `{"deactivated":${agent.deactivated}${drainMember(agent.drain)},"info":${agentInfoText(preRefinementInfo(agent.info, viewer))}}`,
   );
   const unreachable = [...state.unreachableAgents.values()].map(
     (agent) => () =>
@@ -69,8 +69,8 @@ function drainMember(drain: AgentDrain | undefined): string {
   return info === undefined ? "" : `,"drain_info":${DrainInfo.toJsonText(info)}`;
 }
 
-/** The registry keeps resources in the form before refined reservations, as long as that can say them. */
-function oldForm(info: AgentInfo, viewer: Viewer): AgentInfo {
+/** The registry shows resources in pre-refinement format whenever that format can represent them. */
+function preRefinementInfo(info: AgentInfo, viewer: Viewer): AgentInfo {
   const { resources = [] } = visibleAgentInfo(viewer, info);
   return { ...info, resources: toPreRefinement(resources) ?? resources };
 }
@@ -79,7 +79,7 @@ function identity(id: string, sinceMs: number): string {
   return `"id":{"value":${quote(id)}},"timestamp":{"nanoseconds":${sinceMs * 1e6}}`;
 }
 
-/** What a successor must be able to understand. */
+/** Returns the capabilities that the next leader needs in order to recover this registry. */
 function minimumCapabilities(state: MasterState): string[] {
   const needed: string[] = [];
   const deactivated = [...state.agents.values(), ...state.recoveredAgents.values(), ...state.unreachableAgents.values()];

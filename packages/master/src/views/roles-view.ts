@@ -5,7 +5,7 @@ import type { ApiContext } from "./context.ts";
 import { paused } from "./paused.ts";
 import { type RoleUsage, roleUsages } from "./roles.ts";
 
-/** GET /roles. A role whose quota somebody may not see has none of its member there. */
+/** GET /roles. The `quota` field is omitted for a role whose quota the caller may not view. */
 export function rolesParts({ state, viewer }: ApiContext): Generator<string, void, undefined> {
   const usages = roleUsages(state, viewer);
   const quotas = new Map(state.quotas);
@@ -17,8 +17,8 @@ export function rolesParts({ state, viewer }: ApiContext): Generator<string, voi
   })();
 }
 
-/** Rights over a role that the web pages ask about: not of the original, and there only where whoever asks lacks one. */
-const changes = ["update_weights", "update_quotas"] as const;
+/** The role permissions that the web UI needs to know about. Missing ones are listed in `lacks`, which Mesos does not have. */
+const updatePermissions = ["update_weights", "update_quotas"] as const;
 
 function roleJson(usage: RoleUsage, config: quota.QuotaConfig | undefined, viewer: Viewer): string {
   const { name, allocated, offered } = usage;
@@ -29,7 +29,7 @@ function roleJson(usage: RoleUsage, config: quota.QuotaConfig | undefined, viewe
   }
   json += `,"resources":${quantitiesJson(addQuantities(allocated, offered))}`;
   json += `,"allocated":${quantitiesJson(allocated)},"offered":${quantitiesJson(offered)},"reserved":${quantitiesJson(usage.reserved)}`;
-  const lacks = changes.filter((right) => !viewer.may(right, name));
+  const lacks = updatePermissions.filter((right) => !viewer.may(right, name));
   if (lacks.length > 0) json += `,"lacks":${quoteAll(lacks)}`;
   return `${json},"frameworks":${quoteAll(usage.frameworkIds)}}`;
 }

@@ -5,12 +5,12 @@ import { advertisedInfo } from "../../state/agent-markers.ts";
 import { drainInfo } from "../../state/agent.ts";
 import { type AgentDrain, type AgentRecord, isActive } from "../../state/index.ts";
 
-// Records are replaced when anything about an agent changes, so a record's JSON is made once however often it is asked for.
+// Caches each record's JSON. This is safe because a record is replaced whenever the agent changes.
 const members = new WeakMap<AgentRecord, string>();
 
 /**
- * The members of an agent's object in `/state`, `/slaves` and `/state-summary`, without its braces. Its sums are for everybody: who may not see a
- * role does not see what is reserved for it.
+ * Returns the fields of an agent's object in `/state`, `/slaves` and `/state-summary`, without braces. All viewers see the
+ * totals, but reservations are shown only for roles that the viewer may see.
  */
 export function agentMembers(agent: AgentRecord, viewer: Viewer): string {
   if (!viewer.seesAll && !agent.total.every((resource) => seesResource(viewer, resource)))
@@ -43,12 +43,12 @@ function drainMembers(drain: AgentDrain | undefined): string {
   return `,"drain_info":${DrainInfo.toJsonText(info)}${since}`;
 }
 
-/** Milliseconds since the epoch as seconds, printed as a double. */
+/** Formats epoch milliseconds as seconds, printed as a double. */
 export function seconds(ms: number): string {
   return jsonDouble(ms / 1000);
 }
 
-/** What is known of any agent, registered or only remembered. */
+/** Returns the fields common to registered and recovered agents. */
 export function agentInfoMembers(info: AgentInfo, id: string): string {
   const attributes = (info.attributes ?? []).map((attribute) => `${quote(attribute.name)}:${attributeJson(attribute)}`);
   let json = `"id":${quote(id)},"hostname":${quote(info.hostname)},"port":${info.port ?? 5051}`;
@@ -64,7 +64,7 @@ function attributeJson(attribute: Attribute): string {
   return quote(attribute.text?.value ?? "");
 }
 
-/** The members of `/slaves?view=reservations`. */
+/** Returns the fields of `/slaves?view=reservations`. */
 export function agentReservationMembers(agent: AgentRecord, viewer: Viewer): string {
   return `${agentInfoMembers(advertisedInfo(agent), agent.id)},"active":${isActive(agent)},${reservedInFull(agent, viewer)}`;
 }
@@ -76,7 +76,7 @@ function reservedInFull(agent: AgentRecord, viewer: Viewer): string {
   return `"reserved_resources_full":{${reserved.join(",")}}`;
 }
 
-/** The members that only `/slaves` has: whole resources instead of sums. */
+/** Returns the fields that only `/slaves` has, with full resource objects instead of totals. */
 export function agentFullMembers(agent: AgentRecord, viewer: Viewer): string {
   return (
     reservedInFull(agent, viewer) +

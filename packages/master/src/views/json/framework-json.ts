@@ -15,22 +15,22 @@ import { driverPid, isConnected, type OfferRecord } from "../../state/index.ts";
 import { seconds } from "./agent-json.ts";
 import { executorJson, taskJson } from "./task-json.ts";
 
-/** The members that `/state-summary` has as well, without braces. */
+/** Returns the framework fields that `/state-summary` also has, without braces. */
 export function frameworkSummaryMembers(snapshot: FrameworkSnapshot, used: ResourceTotals): string {
   const { framework } = snapshot;
   const { info } = framework;
-  const ended = snapshot.unregisteredAtMs !== undefined;
+  const isCompleted = snapshot.unregisteredAtMs !== undefined;
   const pid = driverPid(framework);
   let json = `"id":${quote(framework.id)},"name":${quote(info.name)}`;
   if (pid !== undefined) json += `,"pid":${quote(pid)}`;
   json += `,"used_resources":${totalsJson(used)},"offered_resources":${totalsJson(offeredTotals(snapshot))}`;
   json += `,"capabilities":${quoteAll(framework.capabilities)}`;
   json += `,"hostname":${quote(info.hostname ?? "")},"webui_url":${quote(info.webui_url ?? "")}`;
-  json += `,"active":${!ended && framework.phase === "active"},"connected":${!ended && isConnected(framework)}`;
-  return `${json},"recovered":${!ended && framework.phase === "recovered"}`;
+  json += `,"active":${!isCompleted && framework.phase === "active"},"connected":${!isCompleted && isConnected(framework)}`;
+  return `${json},"recovered":${!isCompleted && framework.phase === "recovered"}`;
 }
 
-/** A whole framework in pieces: as many as it has tasks, offers and executors. */
+/** Yields a framework's JSON in chunks, one per task, offer and executor. */
 export function* frameworkParts(snapshot: FrameworkSnapshot): Generator<string, void, undefined> {
   const { framework } = snapshot;
   const used = yield* usedTotals(snapshot);
@@ -49,7 +49,7 @@ export function* frameworkParts(snapshot: FrameworkSnapshot): Generator<string, 
   yield `,"offer_constraints":${scheduler.OfferConstraints.toJsonText(framework.offerConstraints ?? {})}}`;
 }
 
-/** `held`: what its tasks and executors hold, to which its offers are added. */
+/** `held` is the total of the framework's tasks and executors. Its offers are added to it in place. */
 function registrationMembers(snapshot: FrameworkSnapshot, held: ResourceTotals): string {
   const { framework, unregisteredAtMs = 0 } = snapshot;
   const { info, registeredAtMs, reregisteredAtMs = registeredAtMs } = framework;
@@ -64,10 +64,10 @@ function registrationMembers(snapshot: FrameworkSnapshot, held: ResourceTotals):
   return json + (multiRole ? `,"roles":${quoteAll(framework.roles)}` : `,"role":${quote(framework.roles[0] ?? "*")}`);
 }
 
-/** As many tasks are added up between two pauses as take well under a millisecond. */
+/** Summing this many tasks between two yields takes well under a millisecond. */
 const tasksPerPause = 1_000;
 
-/** What the framework's running tasks and executors hold. An ended task holds nothing, acknowledged or not. Yields pauses only. */
+/** Sums the resources of the framework's executors and non-terminal tasks. Yields only empty chunks, to let other work run. */
 export function* usedTotals(snapshot: FrameworkSnapshot): Generator<string, ResourceTotals, undefined> {
   const totals = newTotals();
   for (const [i, task] of snapshot.active.entries()) {

@@ -2,7 +2,7 @@ import { must } from "@mesolite/base";
 import { master, type MessageSchema } from "@mesolite/wire";
 import { innerSchema, type Listing } from "./listing.ts";
 
-/** Encoded pieces of one message and the sum of their lengths: what stands before it must say how long it is. */
+/** The encoded pieces of one message and their total length, which is needed for its length prefix. */
 interface Pieces {
   readonly pieces: Uint8Array[];
   bytes: number;
@@ -15,8 +15,8 @@ const pause = new Uint8Array(0);
 const lengthDelimited = 2;
 
 /**
- * The protobuf bytes of an answer. A message's length stands before its content, so everything is encoded before the first byte
- * goes out; meanwhile empty slices are yielded, at which the caller may let others run.
+ * Encodes a response as protobuf. Messages are length-prefixed, so everything is encoded before the first byte is sent. In the
+ * meantime it yields empty slices, at which the caller may let other work run.
  */
 export function* binaryListing(type: master.Response_Type, listing: Listing): Generator<Uint8Array, void, undefined> {
   const whole: Pieces = { pieces: [], bytes: 0 };
@@ -47,7 +47,7 @@ function add(into: Pieces, piece: Uint8Array): void {
   into.bytes += piece.length;
 }
 
-/** Key and length of a length-delimited field. */
+/** Encodes the tag and length of a length-delimited field. */
 export function fieldHead(id: number, length: number): Uint8Array {
   const bytes: number[] = [];
   for (const value of [id * 8 + lengthDelimited, length]) {
@@ -58,7 +58,7 @@ export function fieldHead(id: number, length: number): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-/** Large pieces go out as they are, small ones together. */
+/** Concatenates small pieces into slices and passes large ones through. */
 function* joined(pieces: readonly Uint8Array[]): Generator<Uint8Array, void, undefined> {
   let from = 0;
   let bytes = 0;

@@ -3,7 +3,7 @@ import { master, type MessageSchema } from "@mesolite/wire";
 import { binaryListing } from "./binary-listing.ts";
 import { innerSchema, type Listing } from "./listing.ts";
 
-/** The body of a v1 answer of `type` whose only member is `listing`. */
+/** Returns the body of a v1 response of `type` whose only field is `listing`. */
 export function listingBody(type: master.Response_Type, listing: Listing, format: ContentFormat): HttpBody {
   if (format === "protobuf") return binaryListing(type, listing);
   return chunked(textListing(type, listing));
@@ -15,7 +15,7 @@ function* textListing(type: master.Response_Type, listing: Listing): Generator<s
   yield "}";
 }
 
-/** A listing as the member `"FIELD":…` of its parent's JSON. */
+/** Yields a listing as the field `"FIELD":…` of its parent's JSON. */
 export function* textParts(listing: Listing, parent: MessageSchema): Generator<string, void, undefined> {
   yield `"${listing.field}":`;
   if (listing.kind === "records") return yield* listing.records.texts();

@@ -3,8 +3,8 @@ import { arrayParts } from "@mesolite/http-api";
 import type { MessageCodec, MessageSchema } from "@mesolite/wire";
 
 /**
- * A v1 answer that may be large, described once for both formats: messages inside messages down to lists of records, which are
- * encoded only when the stream gets to them. Lists are shown in JSON even when empty, as the original does for these calls.
+ * Describes a potentially large v1 response once for both formats, as nested messages that end in lists of records. The records
+ * are encoded lazily as the stream reaches them. As in Mesos, empty lists are included in the JSON of these calls.
  */
 export type Listing =
   | { readonly kind: "message"; readonly field: string; readonly members: readonly Listing[] }
@@ -12,16 +12,19 @@ export type Listing =
 
 export interface Records {
   texts(): Iterable<string>;
-  /** Encoded fields, a batch of records at a time: put together they are the whole list, as protobuf has it. */
+  /** Yields the encoded records in batches. Concatenated, they form the repeated protobuf field. */
   bytes(): Iterable<Uint8Array>;
 }
 
-/** As many records are encoded at once as take a millisecond or two. A framework may have 100,000 tasks to sum up. */
-const usualBatch = 100;
+/**
+ * Encoding this many records takes one or two milliseconds. Frameworks use a smaller batch, because one may have 100,000 tasks to
+ * sum.
+ */
+const defaultBatch = 100;
 
 /**
- * The list `field` of a message of type `parent`. `toMessage` is called once for each record, when its turn comes. `toText` where
- * JSON differs from the codec's; `batch` records are encoded between two pauses.
+ * Describes the repeated `field` of a `parent` message. `toMessage` is called lazily for each record. `toText` overrides the
+ * codec's JSON, and `batch` is the number of records encoded between two yields.
  */
 export function records<P extends object, T, M>(
   parent: MessageCodec<P>,
@@ -29,7 +32,7 @@ export function records<P extends object, T, M>(
   items: Iterable<T>,
   codec: MessageCodec<M>,
   toMessage: (item: T) => M,
-  { toText = codec.toJsonText, batch = usualBatch }: { toText?: (message: M) => string; batch?: number } = {},
+  { toText = codec.toJsonText, batch = defaultBatch }: { toText?: (message: M) => string; batch?: number } = {},
 ): Listing {
   return {
     kind: "records",
@@ -37,7 +40,8 @@ export function records<P extends object, T, M>(
     records: {
       texts: () => arrayParts(items, (item) => toText(toMessage(item))),
       *bytes() {
-        // The list's items are messages of `codec` by the caller's word; its parent has no other required field.
+        // The cast relies on the caller: the field must hold messages of `codec`, and the parent must have no other required
+        // field.
         const encode = (messages: M[]): Uint8Array => parent.encode({ [field]: messages } as P);
         let pending: M[] = [];
         for (const item of items) {

@@ -4,8 +4,8 @@ import { fieldHead } from "./binary-listing.ts";
 import { innerSchema, type Listing } from "./listing.ts";
 
 /**
- * The protobuf bytes of a listing as a field of `parent`, made twice: once to know their lengths, which stand before them, and once when they
- * are sent. So a reader who takes his time holds no copy of a large cluster's state. Empty pieces are pauses.
+ * Encodes a listing as a protobuf field of `parent` in two passes: one to compute the length prefixes and one to send the bytes.
+ * A slow reader therefore holds no encoded copy of a large cluster's state. Empty chunks let other work run.
  */
 export function* measuredListing(listing: Listing, parent: MessageSchema): Generator<Uint8Array, MeasuredListing, undefined> {
   const lengths = new Map<Listing, number>();
@@ -20,7 +20,7 @@ export interface MeasuredListing {
 
 const pause = new Uint8Array(0);
 
-/** @returns the length of the whole field; `lengths` has those of the messages' contents */
+/** @returns the length of the whole field. The content length of each message is stored in `lengths`. */
 function* measure(
   listing: Listing,
   parent: MessageSchema,

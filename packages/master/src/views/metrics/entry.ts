@@ -3,10 +3,12 @@ import type { TaskRecord } from "../../state/index.ts";
 /** Full name and value. */
 export type MetricEntry = readonly [name: string, value: number];
 
-/** As many tasks are counted between two pauses as take well under a millisecond. */
+/** Counting this many tasks between two yields takes well under a millisecond. */
 const tasksPerPause = 1_000;
 
-/** How many tasks are in each state. The tasks may change between two pauses: a metric need not be of one moment. */
+/**
+ * Counts tasks by state. Tasks may change between yields, which is acceptable because metrics need not be a consistent snapshot.
+ */
 export function* countStates(tasks: Iterable<TaskRecord>): Generator<void, ReadonlyMap<string, number>, undefined> {
   const counts = new Map<string, number>();
   let counted = 0;

@@ -33,7 +33,7 @@ export function* frameworkMetrics(
   return entries;
 }
 
-/** As the original encodes: it counts `~` among the characters to escape. */
+/** Mesos also escapes `~`. */
 function encodeName(name: string): string {
   return encodeURIComponent(name).replaceAll("~", "%7E");
 }

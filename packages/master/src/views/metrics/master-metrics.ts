@@ -8,7 +8,7 @@ import { countStates, type MetricEntry } from "./entry.ts";
 import { allocatedResources, measuredResources, operationStates, operationTypes, unusedMetrics } from "./names.ts";
 import { timerMetrics } from "./timer-metrics.ts";
 
-/** All metrics but those of single frameworks, sorted by name. Agents and roles are those of the call. */
+/** Computes all metrics except the per-framework ones, sorted by name. Agents and roles are captured at the time of the call. */
 export function masterMetrics(context: ApiContext): Generator<void, MetricEntry[], undefined> {
   const usages = roleUsages(context.state, seesEverything);
   const agents = [...context.state.agents.values()];
@@ -78,7 +78,7 @@ function addFrameworks(metrics: Metrics, state: MasterState): void {
   metrics.set("master/operator_event_stream_subscribers", state.subscribers.size);
 }
 
-/** States that are counted now; ended tasks are counted up when they end. */
+/** The states reported as gauges. Terminal states are counters, incremented when a task terminates. */
 const countedStates = ["TASK_STAGING", "TASK_STARTING", "TASK_RUNNING", "TASK_KILLING"] as const;
 
 function countTasks({ frameworks, tasks }: MasterState): ReturnType<typeof countStates> {
@@ -96,7 +96,7 @@ function addTasks(metrics: Metrics, { frameworks, tasks }: MasterState, counts: 
   metrics.set("master/tasks_unreachable", unreachable);
 }
 
-/** `cpus_total`, `cpus_used`, `cpus_percent` (a fraction: 1 is all), and the same for revocable resources. */
+/** Adds `cpus_total`, `cpus_used`, `cpus_percent` (a fraction from 0 to 1) and so on, and the same for revocable resources. */
 function addResources(metrics: Metrics, sums: Sums): void {
   for (const resource of measuredResources) {
     for (const name of [resource, `${resource}_revocable`]) {
@@ -116,10 +116,10 @@ function addResources(metrics: Metrics, sums: Sums): void {
 
 type Sums = Readonly<Record<"total" | "used" | "offered", Map<string, number>>>;
 
-/** As many agents are added up between two pauses as take about a millisecond. */
+/** Summing this many agents between two yields takes about a millisecond. */
 const agentsPerPause = 1_000;
 
-/** In thousandths, by name; revocable ones under `<name>_revocable`. */
+/** Sums scalars in thousandths by name. Revocable resources are listed as `<name>_revocable`. */
 function* sumAgents(agents: readonly AgentRecord[]): Generator<void, Sums, undefined> {
   const sums: Sums = { total: new Map(), used: new Map(), offered: new Map() };
   for (const [i, agent] of agents.entries()) {
@@ -135,7 +135,7 @@ function* sumAgents(agents: readonly AgentRecord[]): Generator<void, Sums, undef
   return sums;
 }
 
-/** Those under way are counted now; others were counted up when they ended. */
+/** Pending operations are counted on each read. Terminal ones come from counters. */
 function addOperations(metrics: Metrics, { operations, operationEnds }: MasterState): void {
   for (const type of ["", ...operationTypes.map((type) => `${type}/`)]) {
     for (const state of ["total", ...operationStates]) metrics.set(`master/operations/${type}${state}`, 0);
@@ -181,7 +181,7 @@ function addQuota(metrics: Metrics, usage: RoleUsage, { guarantees = {}, limits 
   }
 }
 
-/** Of a role, and of the root, whose name is empty: a top-level role counts for it too. */
+/** Adds a role's consumption. A top-level role also counts toward the root role, whose name is empty. */
 function addConsumption(metrics: Metrics, { name: role, consumed }: RoleUsage): void {
   for (const [name, millis] of consumed) {
     metrics.set(`${quotaPrefix(role)}/${name}/consumed`, millis / 1000);

@@ -6,20 +6,21 @@ import { frameworkMetrics } from "./framework-metrics.ts";
 import { masterMetrics } from "./master-metrics.ts";
 
 /**
- * All metrics, in batches of some dozens to some hundreds: first the master's, sorted by name, then each framework's unless
- * `--no-publish_per_framework_metrics`. An empty batch is a pause. Which agents and frameworks there are is decided now, numbers are
- * read when their turn comes.
+ * Yields all metrics in batches of up to a few hundred: first the master's, sorted by name, then each framework's unless
+ * `--no-publish_per_framework_metrics` is set. An empty batch lets other work run. The set of agents and frameworks is captured
+ * at the call, but values are read lazily.
  */
 export function metricBatches(context: ApiContext, withFrameworks = true): Iterable<readonly MetricEntry[]> {
   const { state } = context;
   const first = masterMetrics(context);
-  const single = withFrameworks && context.flags.get("publish_per_framework_metrics") !== "false";
-  const live = single ? [...state.frameworks.values()] : [];
-  const ended = single ? [...state.completedFrameworks.values()] : [];
+  const perFramework = withFrameworks && context.flags.get("publish_per_framework_metrics") !== "false";
+  const live = perFramework ? [...state.frameworks.values()] : [];
+  const completed = perFramework ? [...state.completedFrameworks.values()] : [];
   return (function* () {
     yield yield* paused(first, []);
     for (const framework of live)
       yield yield* paused(frameworkMetrics(framework, state.tasks.get(framework.id), isConnected(framework)), []);
-    for (const { framework } of ended) yield yield* paused(frameworkMetrics(framework, state.tasks.get(framework.id), false), []);
+    for (const { framework } of completed)
+      yield yield* paused(frameworkMetrics(framework, state.tasks.get(framework.id), false), []);
   })();
 }

@@ -7,7 +7,7 @@ import type { MetricSources } from "../context.ts";
 import { operationTypes } from "./names.ts";
 import { timerMetrics } from "./timer-metrics.ts";
 
-/** What only a running daemon can tell. */
+/** Metrics that only a running daemon provides. */
 const registrar = [
   "registrar/log/ensemble_size",
   "registrar/log/recovered",
@@ -24,7 +24,7 @@ function snapshot(state = clusterState(), metrics: MetricSources = sources): Map
   return new Map(Object.entries(JSON.parse(textOf(reply.body)) as Record<string, number>));
 }
 
-it("/metrics/prometheus has each metric once, and none for single frameworks", () => {
+it("/metrics/prometheus has each metric once and no per-framework metrics", () => {
   const reply = replyOf(requestOf("GET /metrics/prometheus"), contextOf(clusterState(), { metrics: sources }));
   const names = textOf(reply.body)
     .trimEnd()
@@ -36,7 +36,7 @@ it("/metrics/prometheus has each metric once, and none for single frameworks", (
 });
 
 describe("/metrics/snapshot", () => {
-  it("has every metric of a recorded master without agents, and no other", () => {
+  it("has exactly the metrics of a recorded master without agents", () => {
     const names = new Set(snapshot(newMasterState()).keys());
     const operations = ["", ...operationTypes.map((type) => `${type}/`)].flatMap((type) =>
       operationMetrics.map((name) => `master/operations/${type}${name}`),
@@ -56,7 +56,7 @@ describe("/metrics/snapshot", () => {
     expect(names.sort()).toEqual(expected.sort());
   });
 
-  it("leaves single frameworks out when told to", () => {
+  it("omits per-framework metrics when they are disabled", () => {
     const context = contextOf(clusterState(), { flags: new Map([["publish_per_framework_metrics", "false"]]) });
     expect(textOf(replyOf(requestOf("GET /metrics/snapshot"), context).body)).not.toContain("master/frameworks/");
   });

@@ -1,4 +1,4 @@
-// Names of /metrics/snapshot that come in families, as the original spells them.
+// The name components of metric families in /metrics/snapshot, spelled as in Mesos.
 
 export const operationTypes = [
   "create",
@@ -11,7 +11,7 @@ export const operationTypes = [
   "unreserve",
 ] as const;
 
-/** What a framework may do with an offer: the operations, and launches. */
+/** The operation types that a framework can apply to an offer, including launches. */
 export const offerOperationTypes = [...operationTypes, "launch", "launch_group"] as const;
 
 export const operationStates = [
@@ -59,7 +59,7 @@ export const schedulerEventTypes = [
   "update_operation_status",
 ] as const;
 
-/** Task states that a task can leave, in the spelling of `tasks/active/`. */
+/** The non-terminal task states, as spelled under `tasks/active/`. */
 export const activeTaskStates = [
   "task_killing",
   "task_running",
@@ -86,7 +86,7 @@ export const measuredResources = ["cpus", "gpus", "mem", "disk"] as const;
 /** Resources that have `allocator/mesos/resources/<name>/...` even when no agent has any. */
 export const allocatedResources = ["cpus", "disk", "mem"] as const;
 
-/** Always shown, even when nobody told a value: most of what these count does not exist here, so their value is 0. */
+/** Always reported, defaulting to 0, because most of what they count in Mesos does not exist in Mesolite. */
 export const unusedMetrics = [
   "allocator/event_queue_dispatches",
   "allocator/mesos/event_queue_dispatches",

@@ -10,8 +10,8 @@ const percentiles = [
 ] as const;
 
 /**
- * A timer's metrics: `name` is the last duration; with two or more also their count, extremes and percentiles (interpolated, as in
- * the original). None without a sample.
+ * Returns a timer's metrics, or none without a sample. `name` is the last duration. With two or more samples it adds count, min,
+ * max and percentiles (interpolated, as in Mesos).
  */
 export function timerMetrics(name: string, samplesMs: readonly number[]): MetricEntry[] {
   const last = samplesMs.at(-1);
