@@ -7,7 +7,7 @@ import type { ExecutorRecord } from "./state/executor-record.ts";
 import { findExecutor } from "./state/executor-table.ts";
 import { onRunTask, onRunTaskGroup } from "./executors/launch.ts";
 import { onContainerExited, onContainerLaunchFailed, onContainerStarted } from "./executors/table.ts";
-import { onContainerHeldBack } from "./tasks/held-back.ts";
+import { onContainerThrottled } from "./tasks/held-back.ts";
 import { endDrain, onDrain } from "./lifecycle/drain.ts";
 import type { AgentEffect } from "./state/effect.ts";
 import type { AgentEvent, AgentStarted } from "./state/event.ts";
@@ -18,7 +18,7 @@ import {
   onShutdownFramework,
   onUpdateFramework,
 } from "./executors/framework-messages.ts";
-import { onCommandEnded, onCommandLate } from "./tasks/before-kill.ts";
+import { onPreKillCommandExited, onPreKillCommandTimeout } from "./tasks/before-kill.ts";
 import { onCompletionTimeReached, onKillTask } from "./executors/kill-task.ts";
 import { onKillGraceExpired } from "./tasks/kill-timer.ts";
 import type { AgentInbound, DriverInbound } from "./state/message.ts";
@@ -111,11 +111,11 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
     case "containerExited":
       return onContainerExited(turn, event);
     case "containerHeldBack":
-      return onContainerHeldBack(turn, event.containerId, event.message);
+      return onContainerThrottled(turn, event.containerId, event.message);
     case "checkFinished":
       return withContainer(turn, event.checkId.split("/", 1)[0] ?? "", (run) =>
         run.kill?.command === event.checkId
-          ? onCommandEnded(turn, run, event.result)
+          ? onPreKillCommandExited(turn, run, event.result)
           : onCheckFinished(turn, run, event.checkId, event.result),
       );
     case "diskUsage":
@@ -137,7 +137,7 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
       return onOperationRetryDue(turn, event.key);
     case "killGraceExpired": {
       const killed = turn.state.containers.get(event.containerId);
-      if (killed && "task" in killed && killed.kill?.command !== undefined) return onCommandLate(turn, killed);
+      if (killed && "task" in killed && killed.kill?.command !== undefined) return onPreKillCommandTimeout(turn, killed);
       return onKillGraceExpired(turn, killed);
     }
     case "executorSilent": {

@@ -6,7 +6,7 @@ import type { World } from "./world.ts";
 
 const encoder = new TextEncoder();
 
-/** A request from its first line, headers and body. */
+/** Builds a request from a request line, headers and a body. */
 export function requestOf(
   line: string,
   headers: Readonly<Record<string, string>> = {},
@@ -52,22 +52,22 @@ export function contextOf(world: World, more: Partial<ApiContext> = {}): ApiCont
   };
 }
 
-/** What a shell does: find the route, ask it, measure where it is asked to. */
-export function ask(request: ApiRequest, context: ApiContext, usage?: ContainerUsage): ApiAnswer {
+/** Acts as the shell: finds the route, calls it, and supplies usage measurements if it requests them. */
+export function handleRequest(request: ApiRequest, context: ApiContext, usage?: ContainerUsage): ApiAnswer {
   const route = findRoute(request.path);
   const answer = route === undefined ? notFound() : answerRoute(route, request, context);
   if (answer.kind !== "usage") return answer;
   return answer.finish(new Map(answer.containerIds.flatMap((id) => (usage === undefined ? [] : [[id, usage]]))));
 }
 
-/** An answer that must be known at once. */
+/** Sends a request that must produce an immediate HTTP response. */
 export function replyOf(request: ApiRequest, context: ApiContext, usage?: ContainerUsage): HttpReply {
-  const answer = ask(request, context, usage);
+  const answer = handleRequest(request, context, usage);
   if (answer.kind !== "reply") throw new Error(`expected a reply, got ${answer.kind}`);
   return answer;
 }
 
-/** The whole body as text. */
+/** Returns the whole body as text. */
 export function textOf(body: HttpBody): string {
   if (typeof body === "string") return body;
   if (body instanceof Uint8Array) return new TextDecoder().decode(body);

@@ -28,7 +28,7 @@ export function scalar(name: string, value: number) {
   return { name, type: "SCALAR", scalar: { value }, allocation_info: { role: "*" } } as const;
 }
 
-/** A scalar that nobody has been given yet. */
+/** Returns an unallocated scalar resource. */
 export function free(name: string, value: number) {
   return { name, type: "SCALAR", scalar: { value } } as const;
 }
@@ -48,8 +48,8 @@ export function commandTask(
   };
 }
 
-/** What the scripted world knows of a container. */
-export interface Box {
+/** The state of a container in the test world. */
+export interface FakeContainer {
   readonly spec: ContainerSpec;
   phase: "asked" | "running" | "exited";
   exit: Exit;
@@ -57,14 +57,14 @@ export interface Box {
   launches: number;
 }
 
-/** One agent between a scripted master and scripted containers, on a virtual clock. A crash keeps the store and the containers. */
+/** One agent with a scripted master, scripted containers and a virtual clock. A crash keeps the store and the containers. */
 export class World {
   agent = new Agent();
   nowMs = 1_700_000_000_000;
   readonly store = new Map<string, Uint8Array>();
-  readonly boxes = new Map<string, Box>();
+  readonly boxes = new Map<string, FakeContainer>();
   readonly timers = new Map<string, { atMs: number; event: AgentEvent }>();
-  /** Of the life since the last crash. */
+  /** The effects since the last crash. */
   effects: AgentEffect[] = [];
   lives = 0;
   bootId = "boot-1";
@@ -77,7 +77,7 @@ export class World {
   start(): this {
     this.feed({
       kind: "started",
-      // Another one for each life, or ids would repeat.
+      // Each process needs a different seed, or IDs would repeat.
       seed: ++this.lives,
       recovered: new Map(this.store),
       agentInfo: { hostname: "host", port: 5051, resources: [free("cpus", 4), free("mem", 4096)] },
@@ -89,7 +89,7 @@ export class World {
     return this;
   }
 
-  /** Started, recovered, registered. */
+  /** Starts, recovers and registers the agent. */
   up(): this {
     this.start();
     this.recover();
@@ -107,7 +107,7 @@ export class World {
     return this;
   }
 
-  /** Answers recoverContainers from what the world knows. */
+  /** Responds to recoverContainers with the state of the scripted containers. */
   recover(): this {
     const asked = this.effects.filter((effect) => effect.kind === "recoverContainers").at(-1);
     const containers = (asked?.containers ?? []).map((spec) => ({
@@ -148,7 +148,7 @@ export class World {
     });
   }
 
-  /** Acknowledges the oldest update of the task; false when there is none or the agent does not listen. */
+  /** Acknowledges the task's oldest update. Returns false if there is none or the agent ignores the acknowledgement. */
   ack(taskId: string): boolean {
     const head = this.agent.state.streams.get(`f-1/${taskId}`)?.pending[0];
     if (!head) return false;
@@ -168,7 +168,7 @@ export class World {
     while (this.ack(taskId));
   }
 
-  box(taskId: string): Box {
+  box(taskId: string): FakeContainer {
     const found = [...this.boxes.values()].filter((box) => box.spec.taskId === taskId).at(-1);
     if (!found) throw new Error(`no container of task ${taskId}`);
     return found;
@@ -187,7 +187,7 @@ export class World {
     this.feed({ kind: "containerExited", containerId: box.spec.containerId, exit });
   }
 
-  /** Lets time pass; timers fire in order. */
+  /** Advances the clock and fires timers in order. */
   advance(ms: number): void {
     const untilMs = this.nowMs + ms;
     for (;;) {
@@ -231,7 +231,7 @@ export class World {
           launches: 0,
         };
         box.launches++;
-        this.boxes.set(containerId, box as Box);
+        this.boxes.set(containerId, box as FakeContainer);
         return;
       }
       case "destroyContainer": {
@@ -244,14 +244,14 @@ export class World {
     }
   }
 
-  /** Bodies of the messages of one name that were sent since the last crash. */
+  /** Returns the bodies of the messages with this name that were sent since the last crash. */
   sent<Name extends string>(name: Name): readonly Extract<AgentOutbound, { name: `mesos.internal.${Name}` }>["body"][] {
     return this.effects.flatMap((effect) =>
       effect.kind === "send" && effect.message.name === `mesos.internal.${name}` ? [effect.message.body as never] : [],
     );
   }
 
-  /** The states of a task's updates as sent, without repeats of one uuid. */
+  /** Returns the states of a task's sent updates, excluding retries. */
   states(taskId: string): readonly string[] {
     const seen = new Set<string>();
     return this.updates(taskId).flatMap((update) => {

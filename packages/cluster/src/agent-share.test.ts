@@ -7,11 +7,11 @@ const whole: Resource[] = [
   { name: "ports", type: "RANGES", ranges: { range: [{ begin: 31000, end: 32000 }] } },
 ];
 
-test("one agent has all", () => {
+test("a single agent gets all resources", () => {
   expect(agentShare(whole, 0, 1)).toEqual(whole);
 });
 
-test("three agents share, and no port belongs to two", () => {
+test("three agents get equal shares and disjoint ports", () => {
   const shares = [0, 1, 2].map((index) => agentShare(whole, index, 3));
   expect(shares.map((share) => share[0]?.scalar?.value)).toEqual([1.333, 1.333, 1.333]);
   const ranges = shares.map((share) => share[1]?.ranges?.range?.[0]);
@@ -19,7 +19,7 @@ test("three agents share, and no port belongs to two", () => {
   expect(ranges.map((range) => range?.end)).toEqual([31332, 31665, 31998]);
 });
 
-test("what is named each agent has whole, but ports are shared out over their ranges", () => {
+test("each agent gets the full amount of explicit resources, but port ranges are split", () => {
   const given: Resource[] = [
     { name: "cpus", type: "SCALAR", scalar: { value: 4 } },
     { name: "mem", type: "SCALAR", scalar: { value: 1000 } },

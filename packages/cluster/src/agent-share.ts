@@ -6,11 +6,11 @@ interface PortRange {
 }
 
 /**
- * One agent's part of a machine that several share: equal parts of what the machine has, and ports of its own. What --resources names each
- * agent has whole, but for ports: no two tasks of this machine can have the same.
- * @param whole what one agent alone would offer
- * @param index from 0, less than `agents`
- * @param named in --resources
+ * Returns one agent's share of a host that several agents use. Detected resources are split equally. Each agent gets the full
+ * amount of a resource that --resources lists, except for ports, because no two tasks on the host can use the same port.
+ * @param whole the resources that a single agent would offer
+ * @param index the agent's index, from 0 to `agents` - 1
+ * @param named the names of the resources in --resources
  */
 export function agentShare(
   whole: readonly Resource[],
@@ -28,7 +28,7 @@ export function agentShare(
   });
 }
 
-/** As many for each agent, in order; a few at the end may be nobody's. */
+/** Gives each agent the same number of consecutive ports. A few ports at the end may remain unused. */
 function portsOf(ranges: readonly PortRange[], index: number, agents: number): PortRange[] {
   const count = ranges.reduce((sum, { begin, end }) => sum + end - begin + 1, 0);
   const size = Math.floor(count / agents);

@@ -10,7 +10,7 @@ test.each(each)("%s has a launcher for each of its command names", (_, { program
   expect(programs.filter((name) => !existsSync(new URL(`../../../bin/${name}`, import.meta.url)))).toEqual([]);
 });
 
-test.each(each)("the definition of %s names only flags that it has", (_, { flags, up, security }) => {
+test.each(each)("the definition of %s refers only to flags that exist", (_, { flags, up, security }) => {
   const names = flags.map(({ name }) => name);
   expect(names).toEqual(expect.arrayContaining(["logging_level", up.portFlag, ...Object.keys(security.authenticationFlags)]));
 });

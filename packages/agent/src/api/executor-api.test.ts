@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ask, contextOf, requestOf } from "../../test/ask.ts";
+import { handleRequest, contextOf, requestOf } from "../../test/ask.ts";
 import { commandTask, World } from "../../test/world.ts";
 
 it("accepts an executor heartbeat without further action", () => {
@@ -12,6 +12,6 @@ it("accepts an executor heartbeat without further action", () => {
   world.feed({ kind: "executorSubscribed", ...ids, connection, unacknowledgedTasks: [], unacknowledgedUpdates: [] });
   const call = { type: "HEARTBEAT", framework_id: { value: "f-1" }, executor_id: { value: "e" } };
   const headers = { "Content-Type": "application/json" };
-  const answer = ask(requestOf("POST /api/v1/executor", headers, JSON.stringify(call)), contextOf(world));
+  const answer = handleRequest(requestOf("POST /api/v1/executor", headers, JSON.stringify(call)), contextOf(world));
   expect(answer).toEqual({ kind: "executorCall", streamId: "s" });
 });

@@ -1,7 +1,7 @@
 import type { ContainerUsage } from "@mesolite/base";
 import { agent, type AgentInfo } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
-import { ask, contextOf, replyOf, requestOf, textOf } from "../../test/ask.ts";
+import { handleRequest, contextOf, replyOf, requestOf, textOf } from "../../test/ask.ts";
 import { compare, placesOf, type Shape } from "../../../../tests/support/json-shape.ts";
 import { commandTask, framework, free, scalar, World } from "../../test/world.ts";
 import { metricNames } from "./fixtures/metric-names.ts";
@@ -268,16 +268,19 @@ describe("other agent endpoints", () => {
 
   it("delegates file access and the log level to the shell", () => {
     const context = contextOf(busy());
-    expect(ask(requestOf("GET /files/browse.json?path=/x"), context)).toMatchObject({ kind: "files", operation: "browse" });
+    expect(handleRequest(requestOf("GET /files/browse.json?path=/x"), context)).toMatchObject({
+      kind: "files",
+      operation: "browse",
+    });
     const read = JSON.stringify({ type: "READ_FILE", read_file: { path: "/slave/log", offset: 3 } });
-    expect(ask(requestOf("POST /api/v1", json, read), context)).toEqual({
+    expect(handleRequest(requestOf("POST /api/v1", json, read), context)).toEqual({
       kind: "readFile",
       path: "/slave/log",
       offset: 3,
       format: "json",
     });
     const level = JSON.stringify({ type: "SET_LOGGING_LEVEL", set_logging_level: { level: 2, duration: { nanoseconds: 5e9 } } });
-    expect(ask(requestOf("POST /api/v1", json, level), context)).toEqual({
+    expect(handleRequest(requestOf("POST /api/v1", json, level), context)).toEqual({
       kind: "setLoggingLevel",
       level: 2,
       durationMs: 5_000,

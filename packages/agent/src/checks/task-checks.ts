@@ -7,7 +7,7 @@ import { sandboxOf } from "../state/sandbox-path.ts";
 import type { TaskRun } from "../state/task-run.ts";
 import type { Turn } from "../state/turn.ts";
 import { armCheck, type CheckKind } from "../tasks/check-timers.ts";
-import { killOrderly } from "../tasks/kill-orderly.ts";
+import { killGracefully } from "../tasks/kill-orderly.ts";
 import { killGraceMs } from "../tasks/kill-policy.ts";
 import { report, save } from "../updates/task-report.ts";
 import { replaceRun } from "../updates/task-updates.ts";
@@ -82,7 +82,7 @@ function onHealthCheckResult(turn: Turn, run: TaskRun, result: CheckResult): voi
     const graceMs = killGraceMs(turn.state.config, next.task.info, undefined);
     const times = outcome.next.consecutiveFailures;
     const why = `Killed because its health check failed${times > 1 ? ` ${times} times in a row` : ""}: ${reason}`;
-    killOrderly(turn, next, { cause: "unhealthy", graceMs, reason: why });
+    killGracefully(turn, next, { cause: "unhealthy", graceMs, reason: why });
   }
 }
 

@@ -2,7 +2,7 @@ import { type Exit, type Limitation, must } from "@mesolite/base";
 import type { ContainerLaunchFailed, ContainerStarted } from "../state/event.ts";
 import type { TaskRun } from "../state/task-run.ts";
 import { type TerminalStatus, terminalStatusOf, goneByReboot } from "../containers/exit-status.ts";
-import { commandBefore, endCommand, runCommand } from "../tasks/before-kill.ts";
+import { preKillCommand, finishPreKillCommand, runPreKillCommand } from "../tasks/before-kill.ts";
 import { armKillTimer } from "../tasks/kill-timer.ts";
 import { completionTimerId, endRun, killedDuringLaunch } from "../tasks/end-run.ts";
 import { waitsForExecutor } from "../state/executor-table.ts";
@@ -63,9 +63,9 @@ export function adopt(turn: Turn, run: TaskRun, pid: number | undefined): void {
   if (launched && running.kill) running = reportKilling(turn, running);
   save(turn, running);
   if (!running.kill) return watch(turn, running, !launched);
-  const before = running.kill.command === undefined ? undefined : commandBefore(running);
-  if (before && running.kill.startedAtMs > turn.nowMs) return runCommand(turn, running, running.kill, before);
-  if (running.kill.command !== undefined) return save(turn, endCommand(turn, running, "it timed out"));
+  const before = running.kill.command === undefined ? undefined : preKillCommand(running);
+  if (before && running.kill.startedAtMs > turn.nowMs) return runPreKillCommand(turn, running, running.kill, before);
+  if (running.kill.command !== undefined) return save(turn, finishPreKillCommand(turn, running, "it timed out"));
   turn.effects.push({ kind: "killContainer", containerId: running.containerId, signal: "SIGTERM" });
   armKillTimer(turn, running);
 }

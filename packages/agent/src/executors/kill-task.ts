@@ -5,9 +5,9 @@ import type { SandboxOwner } from "../state/sandbox-path.ts";
 import { taskIdOf, type TaskRun } from "../state/task-run.ts";
 import { log, type Turn } from "../state/turn.ts";
 import { requestKill } from "../tasks/end-run.ts";
-import { killOrderly } from "../tasks/kill-orderly.ts";
+import { killGracefully } from "../tasks/kill-orderly.ts";
 import { killGraceMs } from "../tasks/kill-policy.ts";
-import { renewVersion, tellVersion } from "../updates/resource-version.ts";
+import { renewResourceVersion, sendResourceVersion } from "../updates/resource-version.ts";
 import { agentStatus } from "../updates/task-status.ts";
 import { enqueueUpdate, runOfTask, streamKey } from "../updates/task-updates.ts";
 import { killHosted } from "./custom/shutdown.ts";
@@ -35,8 +35,8 @@ export function onKillTask(turn: Turn, body: internal.KillTaskMessage): void {
     );
   }
   // The kill may have arrived before the launch. A new resource version makes that launch fail.
-  renewVersion(turn);
-  tellVersion(turn);
+  renewResourceVersion(turn);
+  sendResourceVersion(turn);
   enqueueUpdate(
     turn,
     agentStatus(turn, frameworkId, taskId, {
@@ -59,12 +59,12 @@ function ranTask(completed: SandboxOwner, taskId: string): boolean {
 
 /**
  * Kills one task, either directly or through its executor.
- * @param maxMs see `OrderlyKill`
+ * @param maxMs see `GracefulKill`
  */
 export function killRun(turn: Turn, run: TaskRun, policy: KillPolicy | undefined, maxMs?: number): void {
   if (run.kind === "hosted") return killHosted(turn, run, policy);
   const graceMs = killGraceMs(turn.state.config, run.task.info, policy);
-  killOrderly(turn, run, { cause: "requested", graceMs, mostMs: maxMs });
+  killGracefully(turn, run, { cause: "requested", graceMs, maxMs });
 }
 
 /** Kills a task without a grace period because it has exceeded its max_completion_time. */

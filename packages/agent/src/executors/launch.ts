@@ -8,8 +8,8 @@ import { type FrameworkRecord, hasCapability, newFramework, schedulerPid } from 
 import { log, type Turn } from "../state/turn.ts";
 import { isUsableId } from "../store/store-keys.ts";
 import { rememberFramework, reviveFramework, saveFramework } from "../tasks/completion.ts";
-import { tellExecutorExited } from "../updates/exited-executor.ts";
-import { tellVersion } from "../updates/resource-version.ts";
+import { sendExecutorExited } from "../updates/exited-executor.ts";
+import { sendResourceVersion } from "../updates/resource-version.ts";
 import { agentStatus, type StatusFields, uuidBytes } from "../updates/task-status.ts";
 import { enqueueUpdate, streamKey } from "../updates/task-updates.ts";
 import { launchCommand } from "./command/launch-command.ts";
@@ -116,7 +116,7 @@ function launchProblem(turn: Turn, request: Launch): Refusal | undefined {
   }
   const resources = [...(executor?.resources ?? []), ...tasks.flatMap((task) => task.resources ?? [])];
   if (outdatedResources(turn, resources, versions)) {
-    tellVersion(turn); // A delayed message may have left the master with an old version, which would make all its future launches fail.
+    sendResourceVersion(turn); // A delayed message may have left the master with an old version, which would make all its future launches fail.
     const state = isPartitionAware ? "TASK_DROPPED" : "TASK_LOST";
     return { state, reason: "REASON_INVALID_OFFERS", message: "Task assumes outdated resource state" };
   }
@@ -208,7 +208,7 @@ function refuse(turn: Turn, { frameworkId, executor, tasks, isNewExecutor }: Lau
   // arrived earlier started it, and the master must keep it until it really exits.
   const runs = executor && isAlive(turn, frameworkId, executor.executor_id.value);
   if (executor && isNewExecutor && !runs)
-    tellExecutorExited(turn, frameworkId, executor.executor_id.value, { kind: "exited", code: 1 });
+    sendExecutorExited(turn, frameworkId, executor.executor_id.value, { kind: "exited", code: 1 });
 }
 
 function isAlive({ state }: Turn, frameworkId: string, executorId: string): boolean {

@@ -8,7 +8,7 @@ import { log, type Turn } from "../state/turn.ts";
 import { saveExecutor } from "../store/executor-checkpoint.ts";
 import { requestKill } from "../tasks/end-run.ts";
 import { shutdownGraceMs } from "../tasks/kill-policy.ts";
-import { roomOf } from "../tasks/resize-executor.ts";
+import { containerSizeOf } from "../tasks/resize-executor.ts";
 import { adopt, endAsGone, relaunch, runExited, runLaunchFailed, runStarted } from "./container-events.ts";
 import { adoptCustom, customExited, customGone, customLaunchFailed, customStarted, endUnstarted } from "./custom/container.ts";
 import { shutDownCustom } from "./custom/shutdown.ts";
@@ -120,7 +120,7 @@ export function onContainerFound(turn: Turn, containerId: string, state: Recover
 
 function relaunchExecutor(turn: Turn, executor: ExecutorRecord): void {
   if (executor.kill) return endUnstarted(turn, executor);
-  const spec = executor.spec && { ...executor.spec, ...roomOf(turn, executor) };
+  const spec = executor.spec && { ...executor.spec, ...containerSizeOf(turn, executor) };
   const retried: ExecutorRecord = { ...executor, spec, phase: "launching", attempt: executor.attempt + 1 };
   saveExecutor(turn, retried);
   launchExecutor(turn, retried);

@@ -5,7 +5,7 @@ import type { Drain } from "../state/agent-state.ts";
 import { log, put, type Turn } from "../state/turn.ts";
 import { encodeDrain } from "../store/agent-checkpoint.ts";
 import { drainKey } from "../store/store-keys.ts";
-import { commandBefore } from "../tasks/before-kill.ts";
+import { preKillCommand } from "../tasks/before-kill.ts";
 
 /** Handles DrainSlaveMessage. The master resends it on every registration until an operator reactivates the agent. */
 export function onDrain(turn: Turn, { config }: internal.DrainSlaveMessage): void {
@@ -29,7 +29,7 @@ export function continueDrain(turn: Turn): void {
       const run = runs.get(taskId); // Killing one task may have terminated others.
       if (!run) continue;
       // A task with a pre-kill command splits the time between that command and its normal grace period.
-      const policy = commandBefore(run) ? undefined : policyOf(drain, run.task.info.kill_policy);
+      const policy = preKillCommand(run) ? undefined : policyOf(drain, run.task.info.kill_policy);
       killRun(turn, run, policy, maxGrace && maxGrace.nanoseconds / 1e6);
     }
     for (const executor of [...executors.values()]) shutDownIfIdle(turn, executor);

@@ -15,7 +15,7 @@ import { decodeRecord } from "../store/record-codec.ts";
 import { agentInfoKey, bootIdKey, drainKey, checkpointedResourcesKey } from "../store/store-keys.ts";
 import { decodeTask, withValidUuid } from "../store/task-checkpoint.ts";
 import { newestShown } from "../tasks/completion.ts";
-import { endsUnseen } from "../tasks/kill-policy.ts";
+import { isRemovalKill } from "../tasks/kill-policy.ts";
 import { firstRetryMs, streamKey } from "../updates/task-updates.ts";
 
 /** The decoded contents of the store. */
@@ -122,7 +122,7 @@ function readExecutor(reader: Reader, frameworkId: string, value: Uint8Array): v
   if (!framework) throw new Error("the record of its framework is missing");
   const executor = decodeExecutor(frameworkId, value, reader.config.workDir);
   framework.executors.set(executor.executorId, executor);
-  if (endsUnseen(executor.kill?.cause)) framework.terminating = true;
+  if (isRemovalKill(executor.kill?.cause)) framework.terminating = true;
 }
 
 function readTask(reader: Reader, key: string, frameworkId: string, runBytes: Uint8Array): void {
@@ -131,7 +131,7 @@ function readTask(reader: Reader, key: string, frameworkId: string, runBytes: Ui
   if (!info || !framework) throw new Error("the record of its framework or its TaskInfo is missing");
   const run = decodeTask(frameworkId, info, runBytes, reader.config.workDir);
   framework.runs.set(taskIdOf(run), run);
-  if (endsUnseen(run.kill?.cause)) framework.terminating = true;
+  if (isRemovalKill(run.kill?.cause)) framework.terminating = true;
 }
 
 function readUpdate(reader: Reader, frameworkId: string, taskId: string, sequence: number, value: Uint8Array): void {

@@ -5,7 +5,7 @@ import { reregister } from "../registration/registration.ts";
 import { checkpointResources, totalOf } from "../resources/checkpoint.ts";
 import { agentIdOf } from "../state/agent-state.ts";
 import { log, type Turn } from "../state/turn.ts";
-import { enterOperation, sendOnce } from "../updates/operation-updates.ts";
+import { recordOperation, sendOnce } from "../updates/operation-updates.ts";
 import { uuidBytes } from "../updates/task-status.ts";
 
 /**
@@ -34,7 +34,7 @@ export function onApplyOperation(turn: Turn, body: internal.ApplyOperationMessag
   const status_uuid = { value: uuidBytes(turn.random.uuid()) };
   const status: OperationStatus = { operation_id: info.id, ...outcome, uuid: status_uuid, agent_id };
   const operation: Operation = { framework_id, agent_id, info, latest_status: status, statuses: [status], uuid };
-  enterOperation(turn, key, operation);
+  recordOperation(turn, key, operation);
   if (outcome.state === "OPERATION_FINISHED") return log(turn, "info", `${name} applied`);
   log(turn, "error", `${name} not applied: ${outcome.message}`);
   reregister(turn); // The master assumes that the operation was applied.

@@ -8,9 +8,9 @@ import { clearTimer, log, put, send, setTimer, type Turn } from "../state/turn.t
 import { agentInfoKey } from "../store/store-keys.ts";
 import { taskMessage } from "../store/task-message.ts";
 import { rememberFramework } from "../tasks/completion.ts";
-import { tellExecutorExited } from "../updates/exited-executor.ts";
+import { sendExecutorExited } from "../updates/exited-executor.ts";
 import { resumeOperations } from "../updates/operation-updates.ts";
-import { listOperations, renewVersion, tellVersion, versionMessage } from "../updates/resource-version.ts";
+import { listOperations, renewResourceVersion, sendResourceVersion, versionMessage } from "../updates/resource-version.ts";
 import { agentStatus } from "../updates/task-status.ts";
 import { enqueueUpdate, resumeStreams, streamKey } from "../updates/task-updates.ts";
 import { authenticate, resetAuthentication, mustAuthenticate } from "./authentication.ts";
@@ -66,7 +66,7 @@ export function onMasterDetected(turn: Turn, pid: string | undefined, isBack = f
 export function beginRegistration(turn: Turn): void {
   const { state } = turn;
   clearTimer(turn, "ping");
-  renewVersion(turn);
+  renewResourceVersion(turn);
   if (state.masterPid === undefined) {
     state.phase = "disconnected";
     return clearTimer(turn, "registration");
@@ -108,7 +108,7 @@ export function onRegistrationDue(turn: Turn, attempt: number): void {
   // reported to it.
   if (agentIdOf(state) !== undefined) for (const framework of state.frameworks.values()) framework.terminating = false;
   // Each attempt has a new version, because a launch that a previous master based on an earlier one may still be in flight.
-  renewVersion(turn);
+  renewResourceVersion(turn);
   turn.effects.push({ kind: "link", to: state.masterPid });
   send(turn, state.masterPid, agentIdOf(state) === undefined ? registerMessage(state) : reregisterMessage(state));
   const ceilingMs = Math.min(state.config.registrationBackoffFactorMs * 2 ** (attempt + 1), maxBackoffMs);
@@ -181,7 +181,7 @@ export function onRegistered(turn: Turn, body: internal.SlaveRegisteredMessage):
   // An agent with an ID reregisters and gets a different response, so this is a late response to an attempt from before it had an
   // ID.
   if (known !== undefined && known !== body.agent_id.value) return rejectId(turn, known, body.agent_id.value);
-  if (state.phase === "running") return tellVersion(turn);
+  if (state.phase === "running") return sendResourceVersion(turn);
   if (state.phase !== "registering") return;
   if (known === undefined) {
     state.info = { ...state.info, id: body.agent_id };
@@ -204,7 +204,7 @@ export function onReregistered(turn: Turn, body: internal.SlaveReregisteredMessa
       hasHadExecutors(state) ||
       state.kept.resources.length + state.operations.size + state.acknowledgedOperations.size > 0 ||
       (body.reconciliations ?? []).length > 0;
-    return mayDiffer ? beginRegistration(turn) : tellVersion(turn);
+    return mayDiffer ? beginRegistration(turn) : sendResourceVersion(turn);
   }
   if (state.phase !== "registering") return;
   const known = agentIdOf(state);
@@ -247,7 +247,7 @@ function confirmed(turn: Turn, connection: internal.MasterSlaveConnection | unde
   const seconds = connection?.total_ping_timeout_seconds;
   state.pingTimeoutMs = seconds === undefined || seconds <= 0 ? defaultPingTimeoutMs : seconds * 1000;
   armPingTimeout(turn);
-  tellVersion(turn);
+  sendResourceVersion(turn);
   resumeStreams(turn);
   resumeOperations(turn);
 }
@@ -264,12 +264,12 @@ function reconcile(turn: Turn, reconciliation: internal.ReconcileTasksMessage): 
   const statuses = reconciliation.statuses ?? [];
   for (const executorId of new Set(statuses.flatMap(({ executor_id }) => executor_id?.value || []))) {
     const executor = framework?.executors.get(executorId);
-    if (!executor || !isOpen(executor)) tellExecutorExited(turn, frameworkId, executorId, { kind: "unknown" });
+    if (!executor || !isOpen(executor)) sendExecutorExited(turn, frameworkId, executorId, { kind: "unknown" });
   }
   for (const status of statuses) {
     const taskId = status.task_id.value;
     if (framework?.runs.has(taskId) || turn.state.streams.has(streamKey(frameworkId, taskId))) continue;
-    renewVersion(turn); // The task's launch may still be in flight, and the new version makes it fail.
+    renewResourceVersion(turn); // The task's launch may still be in flight, and the new version makes it fail.
     const state = info && hasCapability(info, "PARTITION_AWARE") ? "TASK_DROPPED" : "TASK_LOST";
     const message = "Reconciliation: the task is not known to the agent";
     enqueueUpdate(

@@ -6,30 +6,34 @@ import { log, type Turn } from "../state/turn.ts";
 import { reportKilling, save } from "../updates/task-report.ts";
 import { armKillTimer } from "./kill-timer.ts";
 
-/** What is to run before SIGTERM, or does already. A task that never ran, or has had its signal, has nothing to prepare any more. */
-export function commandBefore({ phase, kill, task }: TaskRun): BeforeKill | undefined {
+/**
+ * Returns the pre-kill command that is due or already running. There is none for a task that is not running or has already been
+ * signaled.
+ */
+export function preKillCommand({ phase, kill, task }: TaskRun): BeforeKill | undefined {
   if (phase !== "running" || (kill && kill.command === undefined)) return undefined;
   const found = beforeKillOf(task.info);
   return found?.ok ? found.value : undefined;
 }
 
 /**
- * When SIGTERM and SIGKILL come at the latest, with a command of at most `limitMs` before. A later request can only bring them forward.
- * @param mostMs for all of it, the command included
+ * Returns the latest times for SIGTERM and SIGKILL when a pre-kill command runs first for at most `limitMs`. A later request can
+ * only move them earlier.
+ * @param maxMs the limit for the whole kill, including the command
  */
 export function timesWithCommand(
   previous: KillIntent | undefined,
-  { limitMs, graceMs, mostMs, nowMs }: Readonly<Record<"limitMs" | "graceMs" | "mostMs" | "nowMs", number>>,
+  { limitMs, graceMs, maxMs, nowMs }: Readonly<Record<"limitMs" | "graceMs" | "maxMs" | "nowMs", number>>,
 ): Pick<KillIntent, "startedAtMs" | "deadlineMs"> {
   const former = previous ? previous.deadlineMs - previous.startedAtMs : Infinity;
-  const grace = Math.min(graceMs, former, mostMs);
-  const latestMs = Math.min(previous?.startedAtMs ?? nowMs + limitMs, nowMs + mostMs - grace);
+  const grace = Math.min(graceMs, former, maxMs);
+  const latestMs = Math.min(previous?.startedAtMs ?? nowMs + limitMs, nowMs + maxMs - grace);
   const startedAtMs = Math.max(nowMs, latestMs);
   return { startedAtMs, deadlineMs: startedAtMs + grace };
 }
 
-/** Begins the command of a task that is to end. Also after a restart of the agent, which has ended what it ran: with the time that is left. */
-export function runCommand(turn: Turn, run: TaskRun, kill: KillIntent, { command }: BeforeKill): void {
+/** Starts a task's pre-kill command. An agent restart kills the command, so it is then run again for the remaining time. */
+export function runPreKillCommand(turn: Turn, run: TaskRun, kill: KillIntent, { command }: BeforeKill): void {
   const { containerId } = run;
   const checkId = `${containerId}/kill/${turn.random.uuid()}`;
   const timeoutMs = Math.max(1, kill.startedAtMs - turn.nowMs);
@@ -48,15 +52,15 @@ export function runCommand(turn: Turn, run: TaskRun, kill: KillIntent, { command
   armKillTimer(turn, next);
 }
 
-export function onCommandEnded(turn: Turn, run: TaskRun, result: CheckResult): void {
+export function onPreKillCommandExited(turn: Turn, run: TaskRun, result: CheckResult): void {
   if (run.phase !== "running") return;
-  save(turn, endCommand(turn, run, problemOf(result)));
+  save(turn, finishPreKillCommand(turn, run, problemOf(result)));
 }
 
-/** The containerizer says the same, unless it hangs. */
-export function onCommandLate(turn: Turn, run: TaskRun): void {
+/** Times out the pre-kill command. The containerizer normally reports the timeout itself, so this matters only if it hangs. */
+export function onPreKillCommandTimeout(turn: Turn, run: TaskRun): void {
   if (run.phase !== "running" || turn.nowMs < (run.kill?.startedAtMs ?? 0)) return;
-  save(turn, endCommand(turn, run, "it timed out"));
+  save(turn, finishPreKillCommand(turn, run, "it timed out"));
 }
 
 function problemOf(result: CheckResult): string | undefined {
@@ -65,8 +69,11 @@ function problemOf(result: CheckResult): string | undefined {
   return `it failed with exit status ${result.exitCode}; its output is in the sandbox`;
 }
 
-/** The task's own turn: SIGTERM now, and its whole grace from now on. Returns it as it is to be saved. */
-export function endCommand(turn: Turn, run: TaskRun, problem: string | undefined): TaskRun {
+/**
+ * Finishes the pre-kill command, sends SIGTERM and starts the full grace period. Returns the updated task, which the caller must
+ * save.
+ */
+export function finishPreKillCommand(turn: Turn, run: TaskRun, problem: string | undefined): TaskRun {
   if (run.kill?.command === undefined) return run;
   const { command: _ended, ...kill } = run.kill;
   const deadlineMs = turn.nowMs + kill.deadlineMs - kill.startedAtMs;

@@ -1,14 +1,14 @@
 import type { TaskRun } from "../state/task-run.ts";
 import { clearTimer, setTimer, type Turn } from "../state/turn.ts";
 
-/** The health check judges (and may kill), the general check only reports. */
+/** A health check can kill the task, whereas a general check only reports its result. */
 export type CheckKind = "health" | "general";
 
 function timerId(containerId: string, kind: CheckKind): string {
   return `check:${containerId}/${kind}`;
 }
 
-/** Lets a check come due; a later call replaces an earlier one. */
+/** Schedules a check, replacing any earlier timer for it. */
 export function armCheck(turn: Turn, run: TaskRun, check: CheckKind, inMs: number): void {
   const { containerId } = run;
   setTimer(turn, timerId(containerId, check), turn.nowMs + inMs, { kind: "checkDue", containerId, check });

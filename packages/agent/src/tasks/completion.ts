@@ -14,13 +14,15 @@ import { executorKey, frameworkKey, taskInfoKey, taskRunKey } from "../store/sto
 import { encodeTaskInfo, encodeTaskRun } from "../store/task-checkpoint.ts";
 import { dropStream } from "../updates/task-updates.ts";
 
-/** The original's constant MAX_COMPLETED_FRAMEWORKS. */
-const mostCompletedFrameworks = 50;
+/** MAX_COMPLETED_FRAMEWORKS in Apache Mesos. */
+const maxCompletedFrameworks = 50;
 
-/** The original's constant MAX_COMPLETED_TASKS_PER_EXECUTOR. */
-const mostCompletedTasks = 200;
+/** MAX_COMPLETED_TASKS_PER_EXECUTOR in Apache Mesos. */
+const maxCompletedTasks = 200;
 
-/** A task's terminal update is acknowledged (or nobody will): what is left is a record to look at, and a sandbox to remove one day. */
+/**
+ * Completes a task whose terminal update has been or never will be acknowledged. Only its history record and its sandbox remain.
+ */
 export function completeRun(turn: Turn, frameworkId: string, taskId: string): void {
   const { state } = turn;
   const framework = state.frameworks.get(frameworkId);
@@ -33,7 +35,7 @@ export function completeRun(turn: Turn, frameworkId: string, taskId: string): vo
   dropStream(turn, frameworkId, taskId);
   if (run.kind === "command") addCompleted(turn, framework, run);
   else leaveExecutor(turn, framework, run);
-  // Its sandbox may be what fills the disk, and the next look at it a minute away.
+  // The sandbox may be filling the disk, and the next disk check may be a minute away.
   if (run.task.statuses.at(-1)?.reason === "REASON_CONTAINER_LIMITATION_DISK") turn.effects.push({ kind: "measureDisk" });
   retireWhenIdle(turn, framework);
 }
@@ -41,12 +43,12 @@ export function completeRun(turn: Turn, frameworkId: string, taskId: string): vo
 function leaveExecutor(turn: Turn, framework: FrameworkRecord, run: TaskRun): void {
   const executor = framework.executors.get(run.executorId);
   if (!executor) return;
-  const left = { ...executor, completedTasks: [...executor.completedTasks, run.task].slice(-mostCompletedTasks) };
-  replaceExecutor(turn.state, left);
-  completeExecutor(turn, left);
+  const updated = { ...executor, completedTasks: [...executor.completedTasks, run.task].slice(-maxCompletedTasks) };
+  replaceExecutor(turn.state, updated);
+  completeExecutor(turn, updated);
 }
 
-/** An executor is done with when its container is over and all its tasks are. */
+/** Completes an executor once its container has terminated and all its tasks have completed. */
 export function completeExecutor(turn: Turn, executor: ExecutorRecord): void {
   const framework = turn.state.frameworks.get(executor.frameworkId);
   if (!framework || executor.phase !== "ended" || tasksOf(framework, executor.executorId).length > 0) return;
@@ -66,18 +68,18 @@ function addCompleted(turn: Turn, framework: FrameworkRecord, owner: SandboxOwne
   const details = "agentId" in owner ? encodeCompletedExecutor(owner, config.workDir) : encodeCompleted(owner, config);
   scheduleSandboxGc(turn, owner, turn.nowMs, details);
   evictOldest(turn);
-  if (turn.state.diskShortage !== undefined) turn.effects.push({ kind: "measureDisk" }); // Its sandbox is removed right away.
+  if (turn.state.diskShortage !== undefined) turn.effects.push({ kind: "measureDisk" }); // This removes the sandbox immediately.
   const all = [...framework.completedExecutors, owner];
   framework.completedExecutors = newestShown(all, config);
-  for (const evicted of all.slice(0, all.length - framework.completedExecutors.length)) forgetDetails(turn, evicted);
+  for (const evicted of all.slice(0, all.length - framework.completedExecutors.length)) dropDetails(turn, evicted);
 }
 
-/** Those of a framework's completed executors that are shown. */
+/** Returns the newest of a framework's completed executors, up to the configured limit. */
 export function newestShown(executors: readonly SandboxOwner[], config: AgentConfig): readonly SandboxOwner[] {
   return executors.slice(Math.max(0, executors.length - config.maxCompletedExecutorsPerFramework));
 }
 
-/** Both records of the task in one, so that a restarted agent can still show it. */
+/** Combines the task's two records into one, so that a restarted agent can still show the task. */
 function encodeCompleted(run: TaskRun, { workDir }: AgentConfig): Uint8Array {
   const { executorId, containerId } = run;
   const info = encodeTaskInfo({ executorId, containerId, sandboxDir: sandboxOf(run, workDir) }, run);
@@ -91,22 +93,24 @@ function joined(a: Uint8Array, b: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** No longer shown, but its sandbox still stands: only the header is kept. */
-function forgetDetails(turn: Turn, owner: SandboxOwner): void {
+/** Stores only the header of an executor that is no longer shown but whose sandbox still exists. */
+function dropDetails(turn: Turn, owner: SandboxOwner): void {
   const entry = turn.state.gc.get(sandboxOf(owner, turn.state.config.workDir));
   if (entry) scheduleSandboxGc(turn, owner, entry.completedAtMs, new Uint8Array(0));
 }
 
-/** A framework without executors moves to the completed ones, of which the newest are remembered, and those that updates wait for. */
+/**
+ * Moves a framework without executors to the completed frameworks. The newest of those are kept, as are any with pending updates.
+ */
 export function retireFramework(turn: Turn, framework: FrameworkRecord): void {
   const { state } = turn;
   state.frameworks.delete(framework.id);
   framework.terminating = false;
   state.completedFrameworks.set(framework.id, framework);
-  if (state.completedFrameworks.size <= mostCompletedFrameworks) return;
+  if (state.completedFrameworks.size <= maxCompletedFrameworks) return;
   const awaited = new Set([...state.streams.values()].map((stream) => stream.frameworkId));
   for (const oldest of state.completedFrameworks.values()) {
-    if (state.completedFrameworks.size <= mostCompletedFrameworks) break;
+    if (state.completedFrameworks.size <= maxCompletedFrameworks) break;
     if (!awaited.has(oldest.id)) evictFramework(turn, oldest);
   }
 }
@@ -114,10 +118,10 @@ export function retireFramework(turn: Turn, framework: FrameworkRecord): void {
 function evictFramework(turn: Turn, framework: FrameworkRecord): void {
   turn.state.completedFrameworks.delete(framework.id);
   put(turn, frameworkKey(framework.id), undefined);
-  for (const executor of framework.completedExecutors) forgetDetails(turn, executor);
+  for (const executor of framework.completedExecutors) dropDetails(turn, executor);
 }
 
-/** A completed framework runs something again. */
+/** Reactivates a completed framework for a new launch. */
 export function reviveFramework(state: AgentState, frameworkId: string): FrameworkRecord | undefined {
   const framework = state.completedFrameworks.get(frameworkId);
   if (!framework) return undefined;
@@ -135,8 +139,8 @@ export function saveFramework(turn: Turn, framework: FrameworkRecord): void {
 }
 
 /**
- * For a framework that gets an update and has nothing else here: by its record it is named in registrations, and a master that has
- * removed it says so. Without, its updates would be sent for ever.
+ * Records a framework that has a pending update but nothing else on this agent. The record gets it listed in registrations, so
+ * that a master that has removed it can say so. Otherwise its updates would be retried forever.
  */
 export function rememberFramework(turn: Turn, info: FrameworkInfo, frameworkId: string, pid: string | undefined): void {
   if (turn.state.frameworks.has(frameworkId) || turn.state.completedFrameworks.has(frameworkId)) return;

@@ -1,4 +1,7 @@
-/** How tasks end. One that is killed may be over at once, and the end of one may kill the rest of its group: so all of it stands here. */
+/**
+ * Task termination. A kill can terminate a task immediately, and a termination can kill the rest of its group, so both are in
+ * this module.
+ */
 import { type Exit, must } from "@mesolite/base";
 import type { TaskState } from "@mesolite/wire";
 import type { TerminalStatus } from "../containers/exit-status.ts";
@@ -7,10 +10,10 @@ import { findExecutor, openMembers, waitsForExecutor } from "../state/executor-t
 import { type KillIntent, taskIdOf, type TaskRun } from "../state/task-run.ts";
 import { clearTimer, type Turn } from "../state/turn.ts";
 import { saveExecutor } from "../store/executor-checkpoint.ts";
-import { tellExecutorExited } from "../updates/exited-executor.ts";
+import { sendExecutorExited } from "../updates/exited-executor.ts";
 import { report, reportKilling, save } from "../updates/task-report.ts";
 import { runOfTask } from "../updates/task-updates.ts";
-import { endCommand } from "./before-kill.ts";
+import { finishPreKillCommand } from "./before-kill.ts";
 import { stopChecks } from "./check-timers.ts";
 import { completeExecutor, completeRun } from "./completion.ts";
 import { killGraceMs, mergeKill } from "./kill-policy.ts";
@@ -28,34 +31,40 @@ export function completionTimerId(containerId: string): string {
   return `completion:${containerId}`;
 }
 
-/** An ended executor needs nothing of what its container was started and checked with. */
-const over = { phase: "ended", spec: undefined, checkEnvironment: undefined, health: undefined, check: undefined } as const;
+/** A terminated task no longer needs its launch and check data. */
+const terminatedFields = {
+  phase: "ended",
+  spec: undefined,
+  checkEnvironment: undefined,
+  health: undefined,
+  check: undefined,
+} as const;
 
-/** The container is over: its terminal status goes out, and the executor waits for the acknowledgement. */
+/** Terminates a task and sends its terminal status. The record remains until that update is acknowledged. */
 export function endRun(turn: Turn, run: TaskRun, ending: TerminalStatus): void {
   stopChecks(turn, run);
   clearTimer(turn, killTimerId(run.containerId));
   clearTimer(turn, completionTimerId(run.containerId));
   const memory = run.task.info.resources?.filter((resource) => resource.name === "mem");
   const limitation = ending.reason === "REASON_CONTAINER_LIMITATION_MEMORY" ? { resources: memory } : undefined;
-  save(turn, report(turn, { ...run, ...over }, { ...ending, limitation }));
+  save(turn, report(turn, { ...run, ...terminatedFields }, { ...ending, limitation }));
   turn.effects.push({ kind: "destroyContainer", containerId: run.containerId });
   turn.state.counters.executorsTerminated++;
   const framework = must(turn.state.frameworks.get(run.frameworkId), "the framework of an executor");
   if (framework.terminating) completeRun(turn, run.frameworkId, taskIdOf(run));
-  if (run.kind === "grouped") memberEnded(turn, run, ending.state);
+  if (run.kind === "grouped") onGroupTaskTerminated(turn, run, ending.state);
 }
 
 /**
- * Wants the container to end: SIGTERM now, SIGKILL when the grace is over. Repeated requests can only shorten the grace. A command before the kill
- * that runs is not waited for any longer.
+ * Kills a task with SIGTERM now and SIGKILL after the grace period. Repeated requests can only shorten the grace period. The kill
+ * no longer waits for a running pre-kill command.
  */
-export function requestKill(turn: Turn, asked: TaskRun, cause: KillIntent["cause"], graceMs: number, reason?: string): void {
-  // The end of a task may take others along, which whoever ends several of them still holds for open.
-  const present = runOfTask(turn.state, asked.frameworkId, taskIdOf(asked));
+export function requestKill(turn: Turn, target: TaskRun, cause: KillIntent["cause"], graceMs: number, reason?: string): void {
+  // Terminating one task may terminate others, so a caller that kills several tasks may pass a stale record.
+  const present = runOfTask(turn.state, target.frameworkId, taskIdOf(target));
   if (!present || present.phase === "ended") return;
-  const run = endCommand(turn, asked, "it was interrupted by a more urgent kill");
-  if (run !== asked) save(turn, run);
+  const run = finishPreKillCommand(turn, target, "it was interrupted by a more urgent kill");
+  if (run !== target) save(turn, run);
   const merged = mergeKill(run.kill, cause, graceMs, turn.nowMs);
   if (!merged) return;
   if (waitsForExecutor(turn, run)) return endRun(turn, { ...run, kill: merged }, killedDuringLaunch);
@@ -71,8 +80,8 @@ export function requestKill(turn: Turn, asked: TaskRun, cause: KillIntent["cause
   armKillTimer(turn, killed);
 }
 
-/** A member that failed or was killed takes the rest of its group along; one that finished doesn't. The last one ends the executor. */
-function memberEnded(turn: Turn, ended: TaskRun, state: TaskState): void {
+/** Kills the rest of the group unless the task finished successfully. The executor terminates with its last task. */
+function onGroupTaskTerminated(turn: Turn, ended: TaskRun, state: TaskState): void {
   const executor = findExecutor(turn.state, ended.frameworkId, ended.executorId);
   if (!executor || executor.phase === "ended") return;
   if (state !== "TASK_FINISHED") {
@@ -82,34 +91,36 @@ function memberEnded(turn: Turn, ended: TaskRun, state: TaskState): void {
       requestKill(turn, run, "groupEnded", killGraceMs(turn.state.config, run.task.info, undefined), reason);
     }
   }
-  // Ends that came of these kills may have ended it.
+  // Those kills may already have terminated the executor.
   const now = findExecutor(turn.state, ended.frameworkId, ended.executorId);
   if (!now || now.phase === "ended") return;
   if (openMembers(turn, now).length === 0) endGroupExecutor(turn, now);
   else resizeExecutor(turn, now);
 }
 
-/** Its container is over, or of no more use; members that were still open end with it, as `ending` says. */
+/**
+ * Terminates a group's executor when its container has exited or is no longer needed. Remaining tasks get the status `ending`.
+ */
 export function endGroupExecutor(
   turn: Turn,
   executor: ExecutorRecord,
   exit: Exit = finished,
-  ending: TerminalStatus = unseen,
+  ending: TerminalStatus = parentTerminated,
 ): void {
   const members = openMembers(turn, executor);
   const ended: ExecutorRecord = { ...executor, phase: "ended", spec: undefined };
-  saveExecutor(turn, ended); // First: what ends now takes nothing along.
+  saveExecutor(turn, ended); // Save this first, so that terminating the tasks does not trigger group kills.
   for (const run of members) endRun(turn, run, ending);
   turn.effects.push({ kind: "destroyContainer", containerId: executor.containerId });
   turn.state.counters.executorsTerminated++;
   const framework = turn.state.frameworks.get(executor.frameworkId);
-  if (!framework?.terminating) tellExecutorExited(turn, executor.frameworkId, executor.executorId, exit);
-  const left = findExecutor(turn.state, executor.frameworkId, executor.executorId);
-  if (left) completeExecutor(turn, left);
+  if (!framework?.terminating) sendExecutorExited(turn, executor.frameworkId, executor.executorId, exit);
+  const remaining = findExecutor(turn.state, executor.frameworkId, executor.executorId);
+  if (remaining) completeExecutor(turn, remaining);
 }
 
 const finished: Exit = { kind: "exited", code: 0 };
-const unseen: TerminalStatus = {
+const parentTerminated: TerminalStatus = {
   state: "TASK_FAILED",
   source: "SOURCE_AGENT",
   reason: "REASON_EXECUTOR_TERMINATED",

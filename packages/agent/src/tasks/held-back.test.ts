@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { commandTask, World } from "../../test/world.ts";
 
-test("a task that is held back runs on, and its framework, its sandbox and the log are told", () => {
+test("a throttled task keeps running, and this is reported to its framework, its sandbox and the log", () => {
   const world = new World().up();
   world.run(commandTask("t"));
   const { containerId } = world.box("t").spec;
   const held = { kind: "containerHeldBack", containerId, message: "held back: by much" } as const;
-  expect(world.feed(held)).toEqual([]); // It does not run yet.
+  expect(world.feed(held)).toEqual([]); // The task is not running yet.
   world.containerStarted("t");
   world.ackAll("t");
   world.feed(held);

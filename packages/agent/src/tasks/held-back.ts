@@ -4,21 +4,22 @@ import { log, type Turn } from "../state/turn.ts";
 import { report, save } from "../updates/task-report.ts";
 
 /**
- * A container met a limit that does not end it: its sandbox, the agent's log, and of a task its framework are told, by another
- * TASK_RUNNING. With the reason of a limitation that means nothing else, and frameworks take repeated states for what they are.
+ * Reports a container that hit a limit without being killed. The message goes to its sandbox and the agent's log. A task's
+ * framework also gets another TASK_RUNNING, which is safe because frameworks tolerate repeated states and the limitation reason
+ * has no other meaning with that state.
  */
-export function onContainerHeldBack(turn: Turn, containerId: string, message: string): void {
+export function onContainerThrottled(turn: Turn, containerId: string, message: string): void {
   const owner = turn.state.containers.get(containerId);
   if (owner?.phase !== "running" || owner.kill) return;
   const name = "task" in owner ? `Task ${taskIdOf(owner)}` : `Executor ${owner.executorId}`;
   log(turn, "warn", `${name} of framework ${owner.frameworkId} is ${message}`);
-  if ("task" in owner) save(turn, reportHeldBack(turn, owner, message));
+  if ("task" in owner) save(turn, reportThrottled(turn, owner, message));
   const sandboxDir = sandboxOf(owner, turn.state.config.workDir);
   const line = `${new Date(turn.nowMs).toISOString()} mesolite: ${message}`;
   turn.effects.push({ kind: "noteInSandbox", containerId, sandboxDir, line });
 }
 
-function reportHeldBack(turn: Turn, run: TaskRun, message: string): TaskRun {
+function reportThrottled(turn: Turn, run: TaskRun, message: string): TaskRun {
   return report(turn, run, {
     state: "TASK_RUNNING",
     source: "SOURCE_AGENT",

@@ -1,14 +1,14 @@
 import { log, setTimer, type Turn } from "../state/turn.ts";
 import type { TaskRun } from "../state/task-run.ts";
 
-/** SIGKILL is repeated at this interval until the exit is reported: an engine may lose a signal. */
+/** SIGKILL is repeated at this interval until the exit is reported, because a container engine may lose a signal. */
 const killRetryMs = 5_000;
 
 export function killTimerId(containerId: string): string {
   return `kill:${containerId}`;
 }
 
-/** Whatever has a container that is to end: a task, or an executor. */
+/** A task or executor whose container is being killed. */
 type Killed = Pick<TaskRun, "containerId" | "kill" | "phase">;
 
 export function armKillTimer(turn: Turn, { containerId, kill }: Killed): void {

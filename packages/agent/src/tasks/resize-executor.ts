@@ -6,25 +6,31 @@ import type { ExecutorRecord } from "../state/executor-record.ts";
 import { isHostedBy, isOpen } from "../state/executor-table.ts";
 import type { Turn } from "../state/turn.ts";
 
-/** The container of an executor has the room of its tasks and its own: it grows and shrinks with them. One that has not started can't. */
+/**
+ * Resizes an executor's container to the combined resources of the executor and its tasks. Only a running container can be
+ * resized.
+ */
 export function resizeExecutor(turn: Turn, executor: ExecutorRecord): void {
   const { containerId, phase } = executor;
-  if (phase === "running") turn.effects.push({ kind: "resizeContainer", containerId, ...roomOf(turn, executor) });
+  if (phase === "running") turn.effects.push({ kind: "resizeContainer", containerId, ...containerSizeOf(turn, executor) });
 }
 
-/** Its container has just started with the room that was needed when it was asked for: tasks may have come and gone since. */
+/** Resizes a container that has just started, if tasks have been added or removed since its launch was requested. */
 export function fitExecutor(turn: Turn, executor: ExecutorRecord): void {
   const { spec } = executor;
-  const room = roomOf(turn, executor);
-  if (parts.some((part) => spec?.[part] !== room[part])) resizeExecutor(turn, executor);
+  const size = containerSizeOf(turn, executor);
+  if (parts.some((part) => spec?.[part] !== size[part])) resizeExecutor(turn, executor);
 }
 
 const parts = ["cpus", "memMiB", "diskMiB", "networkMbits"] as const;
 
-/** What its tasks and itself need together. Asked whenever one of perhaps a thousand tasks comes or goes: nothing is copied for it. */
-export function roomOf({ state }: Turn, { frameworkId, executorId, info }: ExecutorRecord): ContainerSize {
+/**
+ * Returns the combined resources of an executor and its tasks. This runs whenever one of up to a thousand tasks starts or stops,
+ * so it avoids copying.
+ */
+export function containerSizeOf({ state }: Turn, { frameworkId, executorId, info }: ExecutorRecord): ContainerSize {
   let [cpusMillis, memMillis, diskMiB] = [0, 0, 0];
-  let networkMbits: number | undefined; // Whoever takes none has a share that follows its CPUs.
+  let networkMbits: number | undefined; // Without a bandwidth resource, the container's share is based on its CPUs.
   const add = (resources: readonly Resource[] = []): void => {
     cpusMillis += Math.round((scalarTotal(resources, "cpus") ?? 0) * 1000);
     memMillis += Math.round((scalarTotal(resources, "mem") ?? 0) * 1000);

@@ -4,8 +4,11 @@ import { versionMessage } from "./resource-version.ts";
 import { agentIdOf } from "../state/agent-state.ts";
 import { send, type Turn } from "../state/turn.ts";
 
-/** The master counts an executor's resources until it hears this, or until a registration leaves the executor out. */
-export function tellExecutorExited(turn: Turn, frameworkId: string, executorId: string, exit: Exit): void {
+/**
+ * Reports an executor's exit. The master counts the executor's resources until it receives this or a registration that omits the
+ * executor.
+ */
+export function sendExecutorExited(turn: Turn, frameworkId: string, executorId: string, exit: Exit): void {
   const { masterPid } = turn.state;
   const agentId = agentIdOf(turn.state);
   if (masterPid === undefined || agentId === undefined) return;
@@ -19,7 +22,7 @@ export function tellExecutorExited(turn: Turn, frameworkId: string, executorId: 
   send(turn, masterPid, { name: "mesos.internal.ExitedExecutorMessage", body });
 }
 
-/** In the form of wait(2), which has no word for "nobody knows": the original says -1. */
+/** Encodes an exit as a wait(2) status. That format has no value for an unknown exit, so Apache Mesos uses -1. */
 export function waitStatus(exit: Exit): number {
   switch (exit.kind) {
     case "exited":

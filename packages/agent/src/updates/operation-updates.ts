@@ -1,21 +1,21 @@
 import { hexText, sameBytes } from "@mesolite/base";
 import { type internal, Operation } from "@mesolite/wire";
 import { operationKey } from "../store/store-keys.ts";
-import { firstRetryMs, longestRetryMs } from "./task-updates.ts";
+import { firstRetryMs, maxRetryMs } from "./task-updates.ts";
 import { clearTimer, put, send, setTimer, type Turn } from "../state/turn.ts";
 
-// How operations ended is told as updates of tasks are: stored first, sent again with growing pauses, and forgotten when acknowledged.
+// Operation status updates work like task updates: they are persisted first, retried with backoff, and deleted when acknowledged.
 
-/** So many acknowledged operations are remembered, in case the message that asked for one comes twice. */
-const mostAcknowledged = 1_000;
+/** The number of acknowledged operations to remember, in order to detect duplicate messages. */
+const maxAcknowledged = 1_000;
 
-export function enterOperation(turn: Turn, key: string, operation: Operation): void {
+export function recordOperation(turn: Turn, key: string, operation: Operation): void {
   put(turn, operationKey(key), Operation.encode(operation));
   turn.state.operations.set(key, { operation, retryMs: firstRetryMs });
   sendStatus(turn, key);
 }
 
-/** While there is no registered master nothing is sent: registration resends all. */
+/** Nothing is sent while the agent is not registered, because registration resends all pending updates. */
 function sendStatus(turn: Turn, key: string): void {
   const { state, nowMs } = turn;
   const record = state.operations.get(key);
@@ -26,7 +26,7 @@ function sendStatus(turn: Turn, key: string): void {
   setTimer(turn, timerOf(key), nowMs + record.retryMs, { kind: "operationRetryDue", key });
 }
 
-/** What is said once, and nobody acknowledges. */
+/** Sends a status update that is neither retried nor acknowledged. */
 export function sendOnce(turn: Turn, body: internal.UpdateOperationStatusMessage): void {
   const { masterPid } = turn.state;
   if (masterPid !== undefined) send(turn, masterPid, { name: "mesos.internal.UpdateOperationStatusMessage", body });
@@ -39,11 +39,11 @@ function timerOf(key: string): string {
 export function onOperationRetryDue(turn: Turn, key: string): void {
   const record = turn.state.operations.get(key);
   if (!record || turn.state.phase !== "running") return;
-  turn.state.operations.set(key, { ...record, retryMs: Math.min(2 * record.retryMs, longestRetryMs) });
+  turn.state.operations.set(key, { ...record, retryMs: Math.min(2 * record.retryMs, maxRetryMs) });
   sendStatus(turn, key);
 }
 
-/** After a registration: everything that waits is sent again. */
+/** Resends all pending operation updates after a registration. */
 export function resumeOperations(turn: Turn): void {
   for (const [key, { operation }] of turn.state.operations) {
     turn.state.operations.set(key, { operation, retryMs: firstRetryMs });
@@ -55,11 +55,11 @@ export function onOperationAcknowledged(turn: Turn, body: internal.AcknowledgeOp
   const { acknowledgedOperations, operations } = turn.state;
   const key = hexText(body.operation_uuid.value);
   const uuid = operations.get(key)?.operation.latest_status.uuid;
-  if (!uuid || !sameBytes(uuid.value, body.status_uuid.value)) return; // Acknowledged before: each send may be.
+  if (!uuid || !sameBytes(uuid.value, body.status_uuid.value)) return; // A duplicate acknowledgement, because each retry may be acknowledged.
   forget(turn, key);
   acknowledgedOperations.add(key);
   for (const oldest of acknowledgedOperations) {
-    if (acknowledgedOperations.size <= mostAcknowledged) break;
+    if (acknowledgedOperations.size <= maxAcknowledged) break;
     acknowledgedOperations.delete(oldest);
   }
 }
@@ -70,7 +70,7 @@ function forget(turn: Turn, key: string): void {
   turn.state.operations.delete(key);
 }
 
-/** This agent ends: whoever comes next has another id, and nobody would take its updates. */
+/** Deletes all operations when the agent gives up its ID, because no master would accept their updates from the next agent. */
 export function forgetOperations(turn: Turn): void {
   for (const key of [...turn.state.operations.keys()]) forget(turn, key);
 }

@@ -4,18 +4,18 @@ import { send, type Turn } from "../state/turn.ts";
 import { uuidBytes } from "./task-status.ts";
 
 /**
- * What this agent has is another than before, as far as launches are concerned: those that the master made with an earlier version and
- * that are still on their way are refused when they arrive. To be told to the master.
+ * Advances the resource version, so that in-flight launches based on an earlier version are rejected on arrival. The caller must
+ * send the new version to the master.
  */
-export function renewVersion(turn: Turn): void {
+export function renewResourceVersion(turn: Turn): void {
   turn.state.resourceVersion = nextResourceVersion(turn.state.resourceVersion, turn.nowMs);
 }
 
 /**
- * Each attempt to register is answered, and each answer answered with this: attempts may overtake each other on a new connection, and with
- * the version of an older one the master would launch in vain.
+ * Sends the current resource version. This follows every registration response, because attempts can be reordered on a new
+ * connection and a master with an older attempt's version would have all its launches rejected.
  */
-export function tellVersion(turn: Turn): void {
+export function sendResourceVersion(turn: Turn): void {
   const { state } = turn;
   if (state.phase === "running" && state.masterPid !== undefined) send(turn, state.masterPid, updateMessage(state));
 }
@@ -31,7 +31,7 @@ function updateMessage(state: AgentState) {
   return { name: "mesos.internal.UpdateSlaveMessage", body } as const;
 }
 
-/** What it has done and not been told that somebody knows. */
+/** Lists the operations that have been applied but not acknowledged. */
 export function listOperations({ operations }: AgentState) {
   return { operations: [...operations.values()].map(({ operation }) => operation) };
 }

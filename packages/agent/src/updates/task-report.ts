@@ -7,7 +7,10 @@ import { runStatus, type StatusFields } from "./task-status.ts";
 import { enqueueUpdate, runOfTask, replaceRun, withStatus } from "./task-updates.ts";
 import { put, type Turn } from "../state/turn.ts";
 
-/** Moves a task to a new status and tells its framework, unless that is being removed. Returns the executor as it is now, not yet saved. */
+/**
+ * Moves a task to a new status and sends the update, unless its framework is being removed. Returns the updated task, which the
+ * caller must save.
+ */
 export function report(turn: Turn, run: TaskRun, fields: StatusFields): TaskRun {
   const update = runStatus(turn, run, fields);
   replaceRun(turn.state, { ...run, task: withStatus(run.task, update) });
@@ -16,7 +19,7 @@ export function report(turn: Turn, run: TaskRun, fields: StatusFields): TaskRun 
   return must(runOfTask(turn.state, run.frameworkId, taskIdOf(run)), "the task that reports");
 }
 
-/** TASK_KILLING, for frameworks that know it; never for a task that outlived its time. */
+/** Sends TASK_KILLING if the framework supports it, except for a task that exceeded its max_completion_time. */
 export function reportKilling(turn: Turn, run: TaskRun, message = run.kill?.reason): TaskRun {
   const framework = turn.state.frameworks.get(run.frameworkId);
   const wanted = framework && hasCapability(framework.info, "TASK_KILLING_STATE") && run.kill?.cause !== "completionTime";
@@ -24,7 +27,7 @@ export function reportKilling(turn: Turn, run: TaskRun, message = run.kill?.reas
   return report(turn, run, { state: "TASK_KILLING", source: "SOURCE_EXECUTOR", message });
 }
 
-/** Keeps the executor, in memory and in the store. Only once per turn and executor where possible: each costs a write. */
+/** Saves a task in memory and in the store. Each call costs a write, so call it only once per turn and task where possible. */
 export function save(turn: Turn, run: TaskRun): void {
   replaceRun(turn.state, run);
   put(turn, taskRunKey(run.frameworkId, taskIdOf(run)), encodeTaskRun(run));

@@ -20,7 +20,7 @@ import { type FrameworkRecord, hasCapability } from "../state/framework-record.t
 import type { TaskRun } from "../state/task-run.ts";
 import type { Turn } from "../state/turn.ts";
 
-/** What varies between the statuses of a task. */
+/** The fields that differ between a task's status updates. */
 export interface StatusFields {
   readonly state: TaskState;
   readonly source: TaskStatus_Source;
@@ -32,18 +32,18 @@ export interface StatusFields {
   readonly limitation?: TaskResourceLimitation;
 }
 
-/** A status of a task that has a container. */
+/** Builds a status update for a task that has a container. */
 export function runStatus(turn: Turn, run: TaskRun, fields: StatusFields): internal.StatusUpdate {
   const check = run.task.info.check;
   return statusUpdate(turn, run.frameworkId, run.task.info.task_id, fields, {
-    // The id of a command's executor is the task's: one object for both.
+    // A command task's executor ID equals its task ID, so the object is shared.
     executorId: run.kind === "command" ? run.task.info.task_id : { value: run.executorId },
     checkStatus: fields.checkStatus ?? (check && emptyStatus(check)),
     containerStatus: containerStatus(run, turn.state.hostNetworks),
   });
 }
 
-/** A status of a task that never got as far as a container. */
+/** Builds a status update for a task that never got a container. */
 export function agentStatus(turn: Turn, frameworkId: string, taskId: string, fields: StatusFields): internal.StatusUpdate {
   return statusUpdate(turn, frameworkId, { value: taskId }, fields, {});
 }
@@ -65,7 +65,7 @@ function statusUpdate(
   const timestamp = turn.nowMs / 1000;
   const agentId = turn.state.info.id ?? { value: "" };
   const { executorId, containerStatus } = container;
-  const { state, reason } = becauseOfDrain(turn.state, frameworkId, fields.state) ?? fields;
+  const { state, reason } = drainStatusOverride(turn.state, frameworkId, fields.state) ?? fields;
   const status: { -readonly [Field in keyof TaskStatus]: TaskStatus[Field] } = {
     task_id: taskId,
     state,
@@ -76,7 +76,8 @@ function statusUpdate(
     uuid,
     container_status: containerStatus,
   };
-  // Most tasks have two statuses without any of these, and would keep the empty places.
+  // Set optional fields only if needed. Most tasks have two statuses without any of them, and undefined properties still use
+  // memory.
   if (fields.message !== undefined) status.message = fields.message;
   if (reason !== undefined) status.reason = reason;
   if (fields.data !== undefined) status.data = fields.data;
@@ -86,7 +87,10 @@ function statusUpdate(
   return { framework_id: { value: frameworkId }, executor_id: executorId, agent_id: agentId, status, timestamp, uuid };
 }
 
-/** The container's id, its addresses (the agent's, where it shares the agent's network) and pid: that of the last status, if it still holds. */
+/**
+ * Returns the container's ID, addresses and PID. A container on the host network reports the agent's address. The previous status
+ * object is reused if nothing has changed.
+ */
 export function containerStatus(run: TaskRun, hostNetworks: readonly NetworkInfo[]): ContainerStatus {
   const network_infos = run.network ? [ownNetwork(run, run.network, hostNetworks)] : hostNetworks;
   const last = run.task.statuses.at(-1)?.container_status;
@@ -115,17 +119,17 @@ function ipAddress(address: string): NetworkInfo_IPAddress {
   return { protocol: address.includes(":") ? "IPv6" : "IPv4", ip_address: address };
 }
 
-interface Known {
+interface DrainContext {
   readonly drain: Drain | undefined;
   readonly frameworks: ReadonlyMap<string, FrameworkRecord>;
 }
 
 /**
- * Why a task is killed while the agent is drained. Where the agent will be gone then, that is the task's state, to a framework that knows it;
- * the original says so already of a task that is only being killed.
+ * Returns the state and reason for a task that a drain is killing. If the agent will be marked gone, a partition-aware framework
+ * gets TASK_GONE_BY_OPERATOR instead of TASK_KILLED. Apache Mesos also replaces TASK_KILLING in this way.
  */
-export function becauseOfDrain(
-  { drain, frameworks }: Known,
+export function drainStatusOverride(
+  { drain, frameworks }: DrainContext,
   frameworkId: string,
   state: TaskState,
 ): Pick<TaskStatus, "state" | "reason"> | undefined {
@@ -135,10 +139,10 @@ export function becauseOfDrain(
   return { state: isGone ? "TASK_GONE_BY_OPERATOR" : state, reason: "REASON_AGENT_DRAINING" };
 }
 
-/** The 16 bytes of a UUID's text form. */
+/** Converts a UUID from text to its 16 bytes. */
 export function uuidBytes(text: string): Uint8Array {
   const hex = text.replaceAll("-", "");
   const bytes = new Uint8Array(16);
   for (let i = 0; i < 16; i++) bytes[i] = Number.parseInt(hex.slice(2 * i, 2 * i + 2), 16);
-  return keptBytes(bytes, 0, bytes.length); // Each of a task's statuses keeps one.
+  return keptBytes(bytes, 0, bytes.length); // Every status of a task retains one of these.
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { agentId, commandTask, masterPid, World } from "../../test/world.ts";
 
-/** A running task whose updates nobody acknowledges, and a master that keeps pinging. */
+/** Creates a running task whose updates are never acknowledged. */
 function silent(fields = {}): World {
   const world = new World().up();
   world.run(commandTask("t", fields));
@@ -16,8 +16,8 @@ function wait(world: World, ms: number): void {
   }
 }
 
-describe("an update that nobody acknowledges", () => {
-  it("is sent again after 10 s, 20 s, 40 s … at most 10 min", () => {
+describe("an unacknowledged update", () => {
+  it("is retried after 10 s, 20 s, 40 s and so on, up to 10 min", () => {
     const world = silent();
     const at: number[] = [world.nowMs];
     for (let sent = 1; at.length < 10;) {
@@ -45,7 +45,7 @@ describe("an update that nobody acknowledges", () => {
     expect(world.updates("t")).toHaveLength(sent + 2);
   });
 
-  it("begins anew with the next one", () => {
+  it("does not pass its backoff on to the next update", () => {
     const world = silent();
     wait(world, 30_000);
     world.ack("t");
@@ -56,7 +56,7 @@ describe("an update that nobody acknowledges", () => {
     expect(world.updates("t")).toHaveLength(sent + 1);
   });
 
-  it("rests without a master, and is resent when one confirms the agent", () => {
+  it("is not retried without a master, and is resent when one confirms the agent", () => {
     const world = silent();
     world.feed({ kind: "masterDetected" });
     world.advance(3_600_000);
@@ -68,7 +68,7 @@ describe("an update that nobody acknowledges", () => {
     expect(world.updates("t")).toHaveLength(2);
   });
 
-  it("is kept when the master before acknowledges it late: the next one was told of the task, and waits for its end", () => {
+  it("is kept after a stale acknowledgement, because the new master still expects the terminal update", () => {
     const world = silent();
     while (world.ack("t"));
     world.containerExited("t", { kind: "exited", code: 0 });
@@ -82,7 +82,7 @@ describe("an update that nobody acknowledges", () => {
     expect(world.updates("t")).toHaveLength(sent + 1);
   });
 
-  it("is not forgotten for an acknowledgement of another", () => {
+  it("is not removed by an acknowledgement with a different UUID", () => {
     const world = silent();
     const ack = (uuid: Uint8Array) =>
       world.master({
@@ -98,8 +98,8 @@ describe("an update that nobody acknowledges", () => {
   });
 });
 
-describe("a flapping health check while the framework is away", () => {
-  it("does not fill the store, and its newest result is what arrives", () => {
+describe("a flapping health check while the framework is disconnected", () => {
+  it("does not fill the store, and its latest result is delivered", () => {
     const health_check = {
       type: "TCP",
       tcp: { port: 1 },

@@ -5,19 +5,25 @@ import { taskIdOf, type TaskRecord, type TaskRun } from "../state/task-run.ts";
 import { clearTimer, log, put, send, setTimer, type Turn } from "../state/turn.ts";
 import { updateKey } from "../store/store-keys.ts";
 
-/** The original's retry times for an update that nobody acknowledges. */
+/** The retry intervals for unacknowledged updates, as in Apache Mesos. */
 export const firstRetryMs = 10_000;
-export const longestRetryMs = 10 * 60_000;
-/** From here on a status that repeats the newest waiting one's state replaces it, so that a flapping health check cannot fill the disk. */
+export const maxRetryMs = 10 * 60_000;
+/**
+ * Above this many pending updates, a new update replaces the latest one if it has the same state, so that a flapping health check
+ * cannot fill the disk.
+ */
 const collapseAbove = 64;
-/** A task's list of statuses in answers and registrations; states are few and repeats replace each other, so this is never reached by rule. */
-const mostStatuses = 16;
+/**
+ * The limit on a task's status list in responses and registrations. It is normally never reached, because there are few states
+ * and repeats replace each other.
+ */
+const maxStatuses = 16;
 
 export function streamKey(frameworkId: string, taskId: string): string {
   return `${frameworkId}/${taskId}`;
 }
 
-/** Accepts an update for delivery: kept until acknowledged, sent at once when nothing of the task is on its way. */
+/** Queues an update until it is acknowledged. It is sent immediately if the task has no other update in flight. */
 export function enqueueUpdate(turn: Turn, update: internal.StatusUpdate): void {
   const frameworkId = update.framework_id.value;
   const taskId = update.status.task_id.value;
@@ -29,17 +35,17 @@ export function enqueueUpdate(turn: Turn, update: internal.StatusUpdate): void {
   turn.state.streams.set(key, stream);
   turn.state.counters.validStatusUpdates++;
   count(turn.state, update);
-  if (isTerminal(update.status.state)) logEnd(turn, update);
+  if (isTerminal(update.status.state)) logTerminalStatus(turn, update);
   if (!previous) sendHead(turn, stream);
 }
 
-/** Its framework hears of it, and who looks into this agent's log. */
-function logEnd(turn: Turn, { status: { task_id, state, message = "" }, framework_id }: internal.StatusUpdate): void {
-  const isWell = state === "TASK_FINISHED" || state === "TASK_KILLED";
+/** Logs a task's terminal status, so that operators can also find it in the agent's log. */
+function logTerminalStatus(turn: Turn, { status: { task_id, state, message = "" }, framework_id }: internal.StatusUpdate): void {
+  const isExpected = state === "TASK_FINISHED" || state === "TASK_KILLED";
   // The lines after the first are statistics.
   const [why = ""] = message.split("\n", 1);
   const text = `Task ${task_id.value} of framework ${framework_id.value} has terminated: ${state}${why === "" ? "" : `, ${why}`}`;
-  log(turn, isWell ? "info" : "warn", text);
+  log(turn, isExpected ? "info" : "warn", text);
 }
 
 function newStream(frameworkId: string, taskId: string, update: internal.StatusUpdate): UpdateStream {
@@ -78,13 +84,16 @@ function count(state: AgentState, update: internal.StatusUpdate): void {
   }
 }
 
-/** Puts a new status into the task's record. Written out, as in {@link withForwarded}: what a spread makes takes half as much again. */
+/**
+ * Adds a status to the task's record. As in {@link withForwarded}, the fields are listed explicitly because an object built by
+ * spreading takes 50% more memory.
+ */
 export function withStatus(task: TaskRecord, update: internal.StatusUpdate): TaskRecord {
   const { info, frameworkId, executorId, forwarded } = task;
   const status = update.status.data === undefined ? update.status : { ...update.status, data: undefined };
   const last = task.statuses.at(-1);
   const kept = last?.state === status.state ? task.statuses.slice(0, -1) : task.statuses;
-  return { info, frameworkId, executorId, state: status.state, statuses: [...kept, status].slice(-mostStatuses), forwarded };
+  return { info, frameworkId, executorId, state: status.state, statuses: [...kept, status].slice(-maxStatuses), forwarded };
 }
 
 function withForwarded(
@@ -95,7 +104,10 @@ function withForwarded(
   return { info, frameworkId, executorId, state, statuses, forwarded };
 }
 
-/** Sends the oldest update of a task and arms its retry. While there is no registered master nothing is sent: registration resends all. */
+/**
+ * Sends a task's oldest update and sets its retry timer. Nothing is sent while the agent is not registered, because registration
+ * resends all pending updates.
+ */
 function sendHead(turn: Turn, stream: UpdateStream): void {
   const { state } = turn;
   const head = stream.pending[0];
@@ -113,12 +125,12 @@ function sendHead(turn: Turn, stream: UpdateStream): void {
   }
 }
 
-/** The task's run, if it has not completed. */
+/** Returns the task's run, or undefined if it has completed. */
 export function runOfTask(state: AgentState, frameworkId: string, taskId: string): TaskRun | undefined {
   return state.frameworks.get(frameworkId)?.runs.get(taskId);
 }
 
-/** Puts it in place of its earlier self, wherever it is found. */
+/** Replaces the task's record in every index that holds it. */
 export function replaceRun(state: AgentState, run: TaskRun): void {
   const framework = state.frameworks.get(run.frameworkId);
   if (!framework) return;
@@ -130,12 +142,15 @@ export function onUpdateRetryDue(turn: Turn, frameworkId: string, taskId: string
   const key = streamKey(frameworkId, taskId);
   const stream = turn.state.streams.get(key);
   if (!stream || turn.state.phase !== "running") return;
-  const slower = { ...stream, retryMs: Math.min(2 * stream.retryMs, longestRetryMs) };
+  const slower = { ...stream, retryMs: Math.min(2 * stream.retryMs, maxRetryMs) };
   turn.state.streams.set(key, slower);
   sendHead(turn, slower);
 }
 
-/** Resends the oldest unacknowledged update of each task and resets its backoff. @param frameworkId absent: all frameworks */
+/**
+ * Resends the oldest unacknowledged update of each task and resets its backoff.
+ * @param frameworkId if absent, all frameworks are affected
+ */
 export function resumeStreams(turn: Turn, frameworkId?: string): void {
   for (const [key, stream] of turn.state.streams) {
     if (frameworkId !== undefined && stream.frameworkId !== frameworkId) continue;
@@ -146,8 +161,8 @@ export function resumeStreams(turn: Turn, frameworkId?: string): void {
 }
 
 /**
- * The framework has seen an update.
- * @returns whether the task's terminal update was the one, so that its executor is done with
+ * Handles a framework's acknowledgement of an update.
+ * @returns whether it was the terminal update, in which case the task can be completed
  */
 export function acknowledge(turn: Turn, frameworkId: string, taskId: string, uuid: Uint8Array): boolean {
   const key = streamKey(frameworkId, taskId);
@@ -168,7 +183,7 @@ export function acknowledge(turn: Turn, frameworkId: string, taskId: string, uui
   return isTerminal(head.update.status.state);
 }
 
-/** Forgets a task's updates: its framework is gone and will acknowledge nothing. */
+/** Drops a task's pending updates, because its framework is gone and will never acknowledge them. */
 export function dropStream(turn: Turn, frameworkId: string, taskId: string): void {
   const key = streamKey(frameworkId, taskId);
   const stream = turn.state.streams.get(key);

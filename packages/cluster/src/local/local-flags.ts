@@ -5,8 +5,8 @@ import { agentFlags } from "@mesolite/agent-server/flags";
 import type { loggingFlags } from "@mesolite/service/common-flags";
 import { masterFlags } from "@mesolite/master-server/flags";
 
-/** What `mesos-local` sets for its daemons itself. */
-const decided: ReadonlySet<string> = new Set(["zk", "master", "runtime_dir", "fetcher_cache_dir", "advertise_port"]);
+/** The flags that `mesos-local` sets for its daemons, which the user cannot pass. */
+const managedFlags: ReadonlySet<string> = new Set(["zk", "master", "runtime_dir", "fetcher_cache_dir", "advertise_port"]);
 
 export const ownLocalFlags = [
   flag("num_slaves", "int", "1", "Number of agents to start"),
@@ -15,9 +15,9 @@ export const ownLocalFlags = [
   flag("work_dir", "path", join(tmpdir(), "mesos/work"), "Directory for the persistent state of the master and the agents"),
 ] as const;
 
-/** Flags of `mesos-local`: its own, and whatever master and agents have besides. */
+/** The flags of `mesos-local`: its own, plus the remaining master and agent flags. */
 export const localFlags = [ownLocalFlags, masterFlags, agentFlags].reduce<readonly FlagSpec[]>(
-  (all, table) => [...all, ...table.filter(({ name }) => !decided.has(name) && !all.some((known) => known.name === name))],
+  (all, table) => [...all, ...table.filter(({ name }) => !managedFlags.has(name) && !all.some((known) => known.name === name))],
   [],
 ) as readonly (typeof ownLocalFlags | typeof loggingFlags)[number][];
 
@@ -26,10 +26,10 @@ export type LocalFlags = Flags<typeof localFlags>;
 
 const own: ReadonlySet<string> = new Set(ownLocalFlags.map(({ name }) => name));
 
-/** Those flags that were given and that a daemon has, as its environment would hold them. */
+/** Returns the flags that the user set and that the daemon's table has, as environment variables. */
 export function environmentFrom(given: Flags, table: readonly FlagSpec[]): Record<string, string> {
   const texts = given.effective();
-  const passed = table.filter(({ name }) => !own.has(name) && !decided.has(name) && given.isSet(name));
+  const passed = table.filter(({ name }) => !own.has(name) && !managedFlags.has(name) && given.isSet(name));
   return Object.fromEntries(
     passed.map(({ name, alias = [] }) => {
       const spelling = [name, ...alias].find((one) => texts[one] !== undefined) ?? name;

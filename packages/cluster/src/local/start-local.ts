@@ -8,12 +8,15 @@ import { Cleanup, type Daemon, StartError } from "@mesolite/service";
 import { agentShare } from "../agent-share.ts";
 import { environmentFrom, type LocalFlags } from "./local-flags.ts";
 
-/** As many as `up` takes: each has a port, and a process that starts its tasks. */
+/** The same limit as for `up`. Each agent needs a port and a launch helper process. */
 const maxAgents = 64;
 
-const lastPort = 65_535;
+const maxPort = 65_535;
 
-/** `mesos-local`: a master and some agents in this process. @throws StartError naming the flag */
+/**
+ * Starts `mesos-local`, which runs a master and its agents in this process.
+ * @throws StartError that names the invalid flag
+ */
 export function startLocal(flags: LocalFlags, log: Logger): Promise<Daemon> {
   const cleanup = new Cleanup();
   return cleanup.guard(() => start(flags, log, cleanup));
@@ -26,32 +29,33 @@ async function start(flags: LocalFlags, log: Logger, cleanup: Cleanup): Promise<
   const dir = resolve(flags.work_dir);
   const ip = flags.ip;
   const port = flags.port;
-  if (port < 0 || port + count > lastPort)
+  if (port < 0 || port + count > maxPort)
     throw new StartError(
-      `mesos-local: --port=${port}: expected a number up to ${lastPort - count}, because the agents use the following ports`,
+      `mesos-local: --port=${port}: expected a number up to ${maxPort - count}, because the agents use the following ports`,
     );
-  const ofMaster = daemonFlags(flags, "master", masterFlags, { ip, port: `${port}`, work_dir: `${dir}/master` });
-  const master = await startMaster(await masterOptionsFromFlags(ofMaster, log));
+  const masterSettings = daemonFlags(flags, "master", masterFlags, { ip, port: `${port}`, work_dir: `${dir}/master` });
+  const master = await startMaster(await masterOptionsFromFlags(masterSettings, log));
   cleanup.add(() => master.stop());
-  // By its address: the name that it has for others need not lead back here.
+  // Use the master's IP address, because its advertised hostname may not resolve to this host.
   const address = `${ip === "0.0.0.0" ? "127.0.0.1" : ip}:${new URL(master.url).port}`;
   const failures = [master.failed];
   for (let index = 0; index < count; index++) {
-    const ofAgent = daemonFlags(flags, "agent", agentFlags, {
-      // A cluster for a while is no service of this machine, nobody waits for a herd, and what an agent has may change.
+    const agentSettings = daemonFlags(flags, "agent", agentFlags, {
+      // A temporary cluster is not a system service, has too few agents to need a registration backoff, and its resources may
+      // change between runs.
       systemd_enable_support: "false",
       registration_backoff_factor: "20ms",
       reconfiguration_policy: "any",
       ip,
-      // The system chooses each port where it chooses the master's.
+      // If the OS chooses the master's port, it also chooses the agents' ports.
       port: `${port === 0 ? 0 : port + 1 + index}`,
       master: address,
       work_dir: `${dir}/agents/${index}/work`,
       runtime_dir: `${dir}/agents/${index}/run`,
       fetcher_cache_dir: `${dir}/agents/${index}/fetch`,
     });
-    const options = await agentOptionsFromFlags(ofAgent, log);
-    // Each offers the whole machine, as in the original, but for ports: no two tasks can have the same.
+    const options = await agentOptionsFromFlags(agentSettings, log);
+    // As in Apache Mesos, each agent offers the whole host. Only ports are split, because no two tasks can use the same port.
     const whole = options.info.resources ?? [];
     const resources = agentShare(whole, index, count, new Set(whole.map(({ name }) => name)));
     const agent = await startAgent({ ...options, info: { ...options.info, resources } });
@@ -61,15 +65,15 @@ async function start(flags: LocalFlags, log: Logger, cleanup: Cleanup): Promise<
   return { url: master.url, failed: Promise.race(failures), stop: () => cleanup.run() };
 }
 
-/** The flags of one daemon: what the person gave wins over what is only usual here. */
+/** Builds one daemon's flags. The user's flags override the given defaults. */
 function daemonFlags<Table extends FlagTable>(
   given: Flags,
   daemon: string,
   specs: Table,
-  usual: Readonly<Record<string, string>>,
+  defaults: Readonly<Record<string, string>>,
 ): Flags<Table> {
   const env = {
-    ...Object.fromEntries(Object.entries(usual).map(([name, text]) => [`MESOS_${name.toUpperCase()}`, text])),
+    ...Object.fromEntries(Object.entries(defaults).map(([name, text]) => [`MESOS_${name.toUpperCase()}`, text])),
     ...environmentFrom(given, specs),
   };
   const outcome = parseStoutFlags({ program: `mesos-${daemon}`, specs, argv: [], env, readFile: readTextFile, version: "" });

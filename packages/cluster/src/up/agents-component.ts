@@ -26,7 +26,7 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
   const agents: AgentDaemon[] = [];
   const notes: string[] = noDocker === undefined ? [] : [noDocker];
   const cleanup = new Cleanup();
-  // One after the other: each starts a launch helper, which costs in proportion to the heap.
+  // Start the agents sequentially. Each starts a launch helper, whose cost is proportional to the heap size.
   for (let index = 0; index < options.agents; index++) {
     const flags = readAgentFlags(options, index, noDocker === undefined, start.flags);
     const log = openComponentLog(`mesos-agent-${index + 1}`, flags, start);
@@ -36,11 +36,11 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
     agents.push(agent);
     if (index === 0) notes.push(...flags.warnings, ...(agent.notLimited === undefined ? [] : [agent.notLimited]));
   }
-  // Only now: a second cluster in the same directory has been refused by then.
+  // Write this only after the agents have started, because a second cluster in the same directory has been rejected by then.
   try {
     writeFileSync(flagsFile(options.dir), JSON.stringify(start.flags));
   } catch {
-    // A full disk must not keep agents from coming back; `down` then looks where tasks usually are.
+    // A full disk must not prevent the agents from restarting. `down` then falls back to the default flags.
   }
   return {
     ready: { urls: agents.map((agent) => agent.url), notes },
@@ -53,10 +53,10 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
   };
 }
 
-/** What the agents were started with: `down` has to find their tasks where they are, in another --cgroups_root for one. */
+/** The file with the agents' flags. `down` needs them to find the tasks, for example under a different --cgroups_root. */
 export const flagsFile = (dir: string): string => `${dir}/agent-flags.json`;
 
-/** @param docker whether an engine answers */
+/** @param docker whether a Docker Engine is available */
 export function readAgentFlags(options: UpOptions, index: number, docker: boolean, argv: readonly string[]): AgentServerFlags {
   const env = {
     ...agentService.up.env(placeOf(options, "agent", index)),

@@ -18,8 +18,8 @@ test.each([
     { marathon: ["--http_credentials=u:p"], agent: ["--http_credentials=/f"] },
   ],
   [["--marathon.logging_level=error"], { marathon: ["--logging_level=error"] }],
-])("%j goes to whom has it", (words, expected) => {
-  expect(assignFlags(words)).toEqual({ ...nothing, ...expected });
+])("assigns %j to the daemons that have the flag", (args, expected) => {
+  expect(assignFlags(args)).toEqual({ ...nothing, ...expected });
 });
 
 test.each([
@@ -31,6 +31,6 @@ test.each([
   ["--mastr-port=1", /Did you mean --master-port/],
   ["--marathon.offer_timeout=5secs", /unknown option --marathon\.offer_timeout/],
   ["stray", /unexpected argument "stray"/],
-])("%s is refused with what to do", (word, sentence) => {
-  expect(() => assignFlags([word])).toThrow(sentence);
+])("rejects %s and suggests an alternative", (word, message) => {
+  expect(() => assignFlags([word])).toThrow(message);
 });

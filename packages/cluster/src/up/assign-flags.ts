@@ -34,17 +34,17 @@ const flagPattern = new RegExp(`^--(?:(${services.map(({ name }) => name).join("
 
 /**
  * Passes each flag to every daemon that has it, or to the one daemon that a prefix names, as in `--agent.name`.
- * @param words `--name=value`, `--name value`, `--name`, `--no-name` or `--disable_name`
+ * @param args `--name=value`, `--name value`, `--name`, `--no-name` or `--disable_name`
  * @throws StartError for a flag that no daemon has, or that `up` sets itself
  */
-export function assignFlags(words: readonly string[]): ServiceFlags {
+export function assignFlags(args: readonly string[]): ServiceFlags {
   const assigned = mapServices((): string[] => []);
-  for (let i = 0; i < words.length; i++) {
-    const word = words[i] ?? "";
-    const match = flagPattern.exec(word);
-    if (!match) throw usageError(`unexpected argument "${word}".`);
+  for (let i = 0; i < args.length; i++) {
+    const arg = args[i] ?? "";
+    const match = flagPattern.exec(arg);
+    if (!match) throw usageError(`unexpected argument "${arg}".`);
     const [, prefix, name = "", typed] = match;
-    const next = words[i + 1];
+    const next = args[i + 1];
     const hasNext = typed === undefined && next !== undefined && !next.startsWith("--");
     if (hasNext) i++;
     const value = typed ?? (hasNext ? `=${next}` : "");

@@ -3,21 +3,24 @@ import { request } from "node:http";
 const timeoutMs = 1_000;
 
 /**
- * Whether a Docker Engine answers at a socket. `up` enables Docker only then: nobody asked for it by name.
- * @returns undefined when it does, else what a person should know
+ * Checks whether a Docker Engine responds on a socket. `up` enables Docker only if it does, because the user did not explicitly
+ * request it.
+ * @returns undefined if it does, otherwise a warning for the user
  */
 export async function whyNoDocker(socketPath: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     const without = "commands can run, but Docker containers cannot.";
-    const silent = `Docker Engine is not available: ${without}`;
+    const unavailable = `Docker Engine is not available: ${without}`;
     const ping = request({ socketPath, path: "/_ping", timeout: timeoutMs }, (response) => {
       response.resume();
-      resolve(response.statusCode === 200 ? undefined : silent);
+      resolve(response.statusCode === 200 ? undefined : unavailable);
     });
     ping.on("timeout", () => ping.destroy());
     ping.on("error", ({ code }: NodeJS.ErrnoException) =>
       resolve(
-        code === "EACCES" ? `Permission denied for ${socketPath} (run as root or join the socket's group): ${without}` : silent,
+        code === "EACCES"
+          ? `Permission denied for ${socketPath} (run as root or join the socket's group): ${without}`
+          : unavailable,
       ),
     );
     ping.end();

@@ -11,7 +11,7 @@ writeFileSync(file, "ann a\nmarathon m\n");
 
 const given = { master: [`--credentials=${file}`], agent: ["--authenticate_http_readonly"], marathon: [] };
 
-test("agents check what the master checks, and Marathon is one of them", () => {
+test("agents accept the master's credentials, and Marathon authenticates with one of them", () => {
   expect(shareCredentials(given, dir)).toEqual({
     master: given.master,
     agent: ["--authenticate_http_readonly", `--http_credentials=${file}`],
@@ -19,27 +19,27 @@ test("agents check what the master checks, and Marathon is one of them", () => {
   });
 });
 
-test("Marathon asks people for them where the master does, unless it has others", () => {
+test("Marathon requires the same credentials if the master does, unless it has its own", () => {
   const master = [...given.master, "--authenticate_http_readwrite"];
   expect(shareCredentials({ ...given, master }, dir).marathon[0]).toBe(`--http_credentials_file=${file}`);
   const marathon = ["--http_credentials=u:p", "--disable_mesos_authentication"];
   expect(shareCredentials({ ...given, master, marathon }, dir).marathon).toEqual(marathon);
 });
 
-test("agents that must prove who they are get a secret to do it with, which only the daemons' user can read", () => {
+test("agents that must authenticate get a credential file that only the daemons' user can read", () => {
   const { agent } = shareCredentials({ ...given, master: [...given.master, "--authenticate_agents"] }, dir);
   const path = agent.at(-1)?.replace("--credential=", "") ?? "";
   expect(JSON.parse(readFileSync(path, "utf8"))).toEqual({ principal: "ann", secret: "a" });
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
-test("their own flags win, and without credentials nothing is added", () => {
+test("explicit flags take precedence, and nothing is added without credentials", () => {
   const own = { ...given, agent: ["--http_credentials=/x"], marathon: ["--disable_mesos_authentication"] };
   expect(shareCredentials(own, dir)).toEqual(own);
   const none = { master: [], agent: ["--authenticate_http_readonly"], marathon: [] };
   expect(shareCredentials(none, dir)).toEqual(none);
 });
 
-test("what is wrong with a file is left to the master", () => {
+test("errors in the credentials file are left for the master to report", () => {
   expect(shareCredentials({ ...given, master: ["--credentials=/nowhere"] }, dir).marathon).toEqual([]);
 });

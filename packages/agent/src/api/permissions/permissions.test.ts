@@ -1,7 +1,7 @@
 import type { CalledContainer } from "@mesolite/base";
 import { type AclAction, type Acls, aclActions, Viewer } from "@mesolite/http-api";
 import { describe, expect, it, test } from "vitest";
-import { ask, contextOf, replyOf, requestOf, textOf } from "../../../test/ask.ts";
+import { handleRequest, contextOf, replyOf, requestOf, textOf } from "../../../test/ask.ts";
 import { commandTask, framework, scalar, World } from "../../../test/world.ts";
 import type { ApiContext } from "../context.ts";
 import { attachRefusal } from "./call-refusal.ts";
@@ -43,7 +43,7 @@ function seenBy(principal: string, actions: readonly AclAction[]): ApiContext {
 const headers = { "Content-Type": "application/json" };
 
 function statusOf(context: ApiContext, call: object): string {
-  const answer = ask(requestOf("POST /api/v1", headers, JSON.stringify(call)), context);
+  const answer = handleRequest(requestOf("POST /api/v1", headers, JSON.stringify(call)), context);
   return answer.kind === "reply" && answer.status === 403 ? textOf(answer.body) : "allowed";
 }
 
@@ -185,7 +185,7 @@ test("a nested container without a user runs as the user that was authorized, no
   ofDaemon.containerStarted("d");
   const launch = { ...within("n", ofDaemon.box("d").spec.containerId), command };
   const call = { type: "LAUNCH_NESTED_CONTAINER", launch_nested_container: launch };
-  const answer = ask(requestOf("POST /api/v1", headers, JSON.stringify(call)), contextOf(ofDaemon));
+  const answer = handleRequest(requestOf("POST /api/v1", headers, JSON.stringify(call)), contextOf(ofDaemon));
   expect(answer).toMatchObject({ kind: "launchCalled", spec: { user: "daemon" } });
 });
 

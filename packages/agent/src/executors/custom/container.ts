@@ -9,7 +9,7 @@ import { saveExecutor } from "../../store/executor-checkpoint.ts";
 import { completeExecutor, completeRun } from "../../tasks/completion.ts";
 import { armKillTimer, killTimerId } from "../../tasks/kill-timer.ts";
 import { fitExecutor, resizeExecutor } from "../../tasks/resize-executor.ts";
-import { tellExecutorExited } from "../../updates/exited-executor.ts";
+import { sendExecutorExited } from "../../updates/exited-executor.ts";
 import { report, save } from "../../updates/task-report.ts";
 import type { StatusFields } from "../../updates/task-status.ts";
 import { deliverTasks } from "./deliver.ts";
@@ -85,7 +85,7 @@ export function endExecutor(turn: Turn, executor: ExecutorRecord, exit: Exit, wh
       save(turn, report(turn, { ...run, phase: "ended" }, { state: "TASK_FAILED", source: "SOURCE_AGENT", ...why }));
     if (framework.terminating && run.kind === "hosted") completeRun(turn, run.frameworkId, taskIdOf(run));
   }
-  if (!framework.terminating) tellExecutorExited(turn, executor.frameworkId, executor.executorId, exit);
+  if (!framework.terminating) sendExecutorExited(turn, executor.frameworkId, executor.executorId, exit);
   completeExecutor(turn, ended);
 }
 

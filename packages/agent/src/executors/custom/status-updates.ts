@@ -6,7 +6,7 @@ import { log, send, type Turn } from "../../state/turn.ts";
 import { completeRun } from "../../tasks/completion.ts";
 import { resizeExecutor } from "../../tasks/resize-executor.ts";
 import { save } from "../../updates/task-report.ts";
-import { becauseOfDrain, containerStatus } from "../../updates/task-status.ts";
+import { drainStatusOverride, containerStatus } from "../../updates/task-status.ts";
 import { enqueueUpdate, streamKey, withStatus } from "../../updates/task-updates.ts";
 import { shutDownIfIdle, shutDownCustom } from "./shutdown.ts";
 import { sendToExecutor } from "./tell-executor.ts";
@@ -80,7 +80,7 @@ function updateOf(
   const ours = containerStatus({ ...run, pid, network }, turn.state.hostNetworks);
   const status: TaskStatus = {
     ...reported,
-    ...becauseOfDrain(turn.state, run.frameworkId, reported.state),
+    ...drainStatusOverride(turn.state, run.frameworkId, reported.state),
     agent_id,
     executor_id,
     timestamp,

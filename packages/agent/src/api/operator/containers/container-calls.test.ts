@@ -1,6 +1,6 @@
 import { encodeRecord, encodeUtf8 } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
-import { ask, contextOf, requestOf, textOf } from "../../../../test/ask.ts";
+import { handleRequest, contextOf, requestOf, textOf } from "../../../../test/ask.ts";
 import { commandTask, World } from "../../../../test/world.ts";
 import { ContainerInput } from "./container-input.ts";
 
@@ -14,7 +14,7 @@ function sendCall(type: string, member: (containerId: string) => object, headers
   world.containerStarted("t");
   const { containerId } = world.box("t").spec;
   const body = JSON.stringify({ type, [type.toLowerCase()]: member(containerId) });
-  return { world, containerId, answer: ask(requestOf("POST /api/v1", headers, body), contextOf(world)) };
+  return { world, containerId, answer: handleRequest(requestOf("POST /api/v1", headers, body), contextOf(world)) };
 }
 
 const command = { value: "sleep 1" };
@@ -75,7 +75,7 @@ describe("container calls", () => {
     if (outer.kind !== "launchCalled") throw new Error(outer.kind);
     const called = { find: () => ({ containerId: "web", spec: outer.spec }), running: () => [] };
     const call = { type: "LAUNCH_CONTAINER", launch_container: { ...inside("n", "web"), command } };
-    const inner = ask(requestOf("POST /api/v1", json, JSON.stringify(call)), contextOf(world, { called }));
+    const inner = handleRequest(requestOf("POST /api/v1", json, JSON.stringify(call)), contextOf(world, { called }));
     const sandboxDir = "/var/lib/agent/containers/web/containers/n";
     expect(inner).toMatchObject({ kind: "launchCalled", spec: { parent: "web", frameworkId: "", user: "daemon", sandboxDir } });
   });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ask, contextOf, requestOf } from "../../../../test/ask.ts";
+import { handleRequest, contextOf, requestOf } from "../../../../test/ask.ts";
 import { commandTask, World } from "../../../../test/world.ts";
 import { inputRefusal } from "./executor-rights.ts";
 
@@ -28,7 +28,7 @@ function world() {
   const executor = { frameworkId: "f-1", executorId: "e", containerId };
   const call = (type: string, member?: object) => {
     const body = JSON.stringify({ type, ...(member && { [type.toLowerCase()]: member }) });
-    return ask({ ...requestOf("POST /api/v1", json, body), executor }, contextOf(world, { called }));
+    return handleRequest({ ...requestOf("POST /api/v1", json, body), executor }, contextOf(world, { called }));
   };
   return { call, own: containerId, other: world.box("other").spec.containerId, called, executor, context: contextOf(world) };
 }
@@ -78,7 +78,9 @@ describe("with an executor token", () => {
       status: 403,
       body: expect.stringContaining("GET_STATE is available only to operators"),
     });
-    expect(ask({ ...requestOf("GET /logging/toggle?level=1&duration=5mins"), executor }, context)).toMatchObject({ status: 403 });
+    expect(handleRequest({ ...requestOf("GET /logging/toggle?level=1&duration=5mins"), executor }, context)).toMatchObject({
+      status: 403,
+    });
   });
 
   it("allows input only to the executor's own containers", () => {
