@@ -8,7 +8,7 @@ const logEveryMs = 60_000;
  * Commits, retrying every second and logging once a minute while the disk is full. Nothing that depends on the commit runs
  * meanwhile, so unsaved state is never acknowledged.
  * @param onFull called with the error message after the second failed attempt, and with `undefined` once the commit succeeds
- * @returns true once the commit is durable, or false if `signal` was aborted while waiting for space
+ * @returns true once the commit is durable, or false if `cancel` was aborted while waiting for space
  * @throws any other store error (corrupt, fenced, io), because no progress is possible
  */
 export async function commitUntilDurable(
@@ -16,7 +16,7 @@ export async function commitUntilDurable(
   puts: readonly Put[],
   env: Env,
   log: Log,
-  giveUp: AbortSignal,
+  cancel: AbortSignal,
   onFull: (why: string | undefined) => void = () => {},
 ): Promise<boolean> {
   let waitsSinceMs: number | undefined;
@@ -43,7 +43,7 @@ export async function commitUntilDurable(
           `no space to save state: ${error.message}. Processing is paused without data loss, and resumes when you free disk space`,
         );
       }
-      if (giveUp.aborted || !(await wait(retryMs, giveUp))) return false;
+      if (cancel.aborted || !(await wait(retryMs, cancel))) return false;
     }
   }
 }

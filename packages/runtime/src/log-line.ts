@@ -9,22 +9,25 @@ export interface LogRecord {
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-/** How much a level matters, from 0. */
+/** The numeric rank of each level. */
 export const severity: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 };
 
-/** `12:34:56.789 WARN  what happened key=value`, in colours where a person looks; elsewhere it is kept, and needs a date. */
-export function terminalLine(record: LogRecord, isWatched: boolean): string {
+/**
+ * Formats a line like `12:34:56.789 WARN  message key=value`. A TTY gets colors. Other output is usually stored, so it also gets
+ * the date.
+ */
+export function terminalLine(record: LogRecord, isTty: boolean): string {
   const [date = "", clock = ""] = new Date(record.timeMs).toISOString().split(/[TZ]/);
-  const time = isWatched ? clock : `${date} ${clock}`;
+  const time = isTty ? clock : `${date} ${clock}`;
   const name = record.level.toUpperCase().padEnd(5);
   const colour = { debug: undefined, info: undefined, warn: 33, error: 31 }[record.level];
-  const shown = isWatched && colour !== undefined ? `\u001b[${colour}m${name}\u001b[0m` : name;
+  const shown = isTty && colour !== undefined ? `\u001b[${colour}m${name}\u001b[0m` : name;
   return `${time} ${shown} ${textOf(record)}\n`;
 }
 
 /**
- * glog's form, which log viewers and collectors know: `W0131 12:34:56.789000 4711 mesos-master:0] what happened key=value`. UTC. They expect a
- * source's file and line where the program stands, and no letters but I, W, E and F.
+ * Formats a line in glog's format, in UTC, for log viewers and collectors: `W0131 12:34:56.789000 4711 mesos-master:0] message
+ * key=value`. They expect `file:line`, for which the program name is used, and only the levels I, W, E and F.
  */
 export function glogLine(record: LogRecord, program: string): string {
   const [date = "", time = ""] = new Date(record.timeMs).toISOString().split("T");
@@ -34,7 +37,7 @@ export function glogLine(record: LogRecord, program: string): string {
 
 function textOf({ message, fields: { stack, ...fields } }: LogRecord): string {
   const shown = Object.entries(fields).map(([key, value]) => (value === undefined ? "" : ` ${key}=${fieldText(value)}`));
-  // One line a record: whoever tails or greps sees it whole. Only the stack of a bug may take more.
+  // Keep each record on one line for tail and grep. Only a stack trace may add more lines.
   const line = `${message}${shown.join("")}`.replaceAll("\n", "\\n");
   return escapeControls(typeof stack === "string" ? `${line}\n${stack}` : line);
 }
@@ -44,6 +47,6 @@ function fieldText(value: unknown): string {
   try {
     return JSON.stringify(value) ?? String(value);
   } catch {
-    return JSON.stringify(inspect(value)); // It holds itself, or a bigint: no reason for a log to throw.
+    return JSON.stringify(inspect(value)); // The value is circular or contains a bigint. Logging must not throw.
   }
 }

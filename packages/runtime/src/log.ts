@@ -1,6 +1,6 @@
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
-/** Where a daemon's lines go. `fields` are appended as key=value; keep the sentence readable without them. */
+/** A daemon's log. `fields` are appended as key=value, and the message should be readable without them. */
 export interface Log {
   debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
   info(message: string, fields?: Readonly<Record<string, unknown>>): void;
@@ -8,5 +8,5 @@ export interface Log {
   error(message: string, fields?: Readonly<Record<string, unknown>>): void;
 }
 
-/** A log that keeps nothing: for tests and for tools that print their own results. */
+/** A log that discards everything, for tests and for tools that print their own results. */
 export const silentLog: Log = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };

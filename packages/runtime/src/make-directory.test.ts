@@ -8,13 +8,13 @@ import { makeDirectory } from "./make-directory.ts";
 const dir = mkdtempSync(join(tmpdir(), "mesolite-make-"));
 afterAll(() => rmSync(dir, { recursive: true }));
 
-test("what is missing above it is created too, and what is there is left", () => {
+test("creates missing parents and accepts an existing directory", () => {
   for (let time = 0; time < 2; time++) makeDirectory(join(dir, "a/b/c"));
   expect(statSync(join(dir, "a/b/c")).isDirectory()).toBe(true);
 });
 
-test.each(["/proc/nope", "/proc/nope/below"])("%s, which the kernel denies, is an error and not an endless loop", (path) => {
-  // In a process of its own, for nothing else ends such a loop.
+test.each(["/proc/nope", "/proc/nope/below"])("fails for %s instead of looping forever", (path) => {
+  // Run it in a child process, because an endless synchronous loop can only be stopped by a kill.
   const module = new URL("../dist/make-directory.js", import.meta.url).href;
   const program = `import { makeDirectory } from ${JSON.stringify(module)}; makeDirectory(${JSON.stringify(path)});`;
   const args = ["--input-type=module", "--eval", program];
@@ -22,7 +22,7 @@ test.each(["/proc/nope", "/proc/nope/below"])("%s, which the kernel denies, is a
   expect({ signal, stderr }).toEqual({ signal: null, stderr: expect.stringContaining("ENOENT") });
 });
 
-test("a file in its place is an error", () => {
+test("fails if the path is a file", () => {
   writeFileSync(join(dir, "file"), "");
   expect(() => makeDirectory(join(dir, "file"))).toThrow("is a file");
   expect(() => makeDirectory(join(dir, "file/below"))).toThrow("ENOTDIR");

@@ -2,9 +2,9 @@ import { mkdirSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 
 /**
- * Creates a directory and what is missing above it. Node's own `recursive` goes round for ever where the kernel denies that the parent
- * exists while it does, as below /proc.
- * @throws the error of the file system
+ * Creates a directory and its missing parents. Node's `recursive` option loops forever where the kernel returns ENOENT although
+ * the parent exists, as under /proc.
+ * @throws the file system error
  */
 export function makeDirectory(path: string): void {
   const missing: string[] = [];
@@ -13,7 +13,7 @@ export function makeDirectory(path: string): void {
     try {
       mkdirSync(directory);
     } catch (error) {
-      if ((error as { readonly code?: string }).code !== "EEXIST") throw error; // Somebody else was faster.
+      if ((error as { readonly code?: string }).code !== "EEXIST") throw error; // Another process created it first.
     }
   }
   if (!statSync(path).isDirectory()) throw new Error(`${path} is a file`);

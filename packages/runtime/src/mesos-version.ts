@@ -1,2 +1,2 @@
-/** The version that we report: the last of the originals whose behaviour we keep. */
+/** The version that we report: the latest Apache Mesos version whose behavior we match. */
 export const mesosVersion = "1.12.0";

@@ -1,7 +1,7 @@
 import { randomInt, randomUUID } from "node:crypto";
 import type { Env } from "@mesolite/base";
 
-/** The real world: system clock, monotonic clock, the kernel's random numbers. */
+/** The production environment: the system clock, the monotonic clock and the kernel's random numbers. */
 export function nodeEnv(): Env {
   return {
     now: () => Date.now(),

@@ -17,11 +17,11 @@ test.each([
   ["UTF-8", Buffer.from(text)],
   ["UTF-8 with a byte-order mark", Buffer.from(`\uFEFF${text}`)],
   ["UTF-16, as PowerShell writes it", Buffer.from(`\uFEFF${text}`, "utf16le")],
-])("a file in %s is read", (_encoding, bytes) => {
+])("reads a file in %s", (_encoding, bytes) => {
   expect(readTextFile(fileOf(bytes))).toBe(text);
 });
 
-test("one in an older encoding is refused with the place, not garbled", () => {
+test("rejects a legacy encoding and reports the position", () => {
   const path = fileOf(Buffer.from(`mem:1\n${text}`, "latin1"));
   expect(() => readTextFile(path)).toThrow("line 2, column 6: invalid UTF-8 character");
 });

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { decodeText } from "@mesolite/base";
 
 /**
- * The text of a file that somebody wrote by hand, in UTF-8 or UTF-16, without its byte-order mark.
- * @param file a path, or 0 for the standard input
- * @throws Error when it can't be read, or is in an older encoding: a wrong letter in a password would go unnoticed
+ * Reads a hand-written text file in UTF-8 or UTF-16, and strips its byte-order mark.
+ * @param file a path, or 0 for standard input
+ * @throws Error if the file is unreadable or uses a legacy encoding, which could silently corrupt a password
  */
 export function readTextFile(file: string | 0): string {
   const text = decodeText(readFileSync(file));

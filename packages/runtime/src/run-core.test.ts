@@ -37,7 +37,7 @@ interface Rig {
   readonly done: string[];
   readonly fatal: Error[];
   readonly logged: string[];
-  /** What `onFull` was told. */
+  /** The arguments of the `onFull` calls. */
   readonly full: (string | undefined)[];
 }
 
@@ -74,7 +74,7 @@ function rig(options: RigOptions = {}): Rig {
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance", "Date"] }));
 afterEach(() => void vi.useRealTimers());
 
-test("one commit a batch, and only then the effects, in order", async () => {
+test("commits once per batch, then runs the effects in order", async () => {
   const { runner, done } = rig();
   for (const n of [1, 2, 3]) runner.dispatch({ kind: "save", n });
   expect(done).toEqual([]);
@@ -83,7 +83,7 @@ test("one commit a batch, and only then the effects, in order", async () => {
   expect(runner.stats).toMatchObject({ events: 3, batches: 1, commits: 1, waiting: 0, shed: 0 });
 });
 
-test("timers ring at their time, the later setting of an id counts, cleared ones stay silent", async () => {
+test("timers fire on time, the last setting of an ID wins, and cleared timers do not fire", async () => {
   const { runner, done } = rig();
   runner.dispatch({ kind: "arm", id: "a", inMs: 5_000 });
   runner.dispatch({ kind: "arm", id: "b", inMs: 1_000 });
@@ -114,7 +114,7 @@ test("time follows the monotonic clock, whatever the wall clock does", async () 
   expect(runner.nowMs() - before).toBeLessThan(1_000);
 });
 
-test("a full store: nothing is done meanwhile, one line a minute, and all of it afterwards", async () => {
+test("pauses while the store is full, logs once a minute, and catches up afterwards", async () => {
   let isFull = true;
   const saved: string[] = [];
   const { runner, done, logged, fatal } = rig({
@@ -136,7 +136,7 @@ test("a full store: nothing is done meanwhile, one line a minute, and all of it 
   expect([saved, done, fatal]).toEqual([["k1", "k2"], ["saved 1", "saved 2"], []]);
 });
 
-test("a store that is full for more than a moment is told of once, and once more when all is saved", async () => {
+test("calls onFull once if the store stays full, and again when the commit succeeds", async () => {
   let attemptsLeft = 1;
   const { runner, full } = rig({
     commit: async () => {
@@ -156,7 +156,7 @@ test("a store that is full for more than a moment is told of once, and once more
   expect(full).toEqual(["no space left on device", undefined]);
 });
 
-test("stop gives up on a full store without acting", async () => {
+test("stop abandons a commit to a full store without running its effects", async () => {
   const { runner, done } = rig({ commit: () => Promise.reject(Object.assign(new Error("full"), { fault: "full" })) });
   runner.dispatch({ kind: "save", n: 1 });
   await new Promise((resolve) => setImmediate(resolve));
@@ -164,7 +164,7 @@ test("stop gives up on a full store without acting", async () => {
   expect(done).toEqual([]);
 });
 
-test("a broken store or a broken invariant ends the runner: nothing of the batch is done, later events are refused", async () => {
+test("a store error or invariant violation stops the runner, drops the batch and rejects later events", async () => {
   const store = rig({ commit: () => Promise.reject(new Error("EIO")) });
   store.runner.dispatch({ kind: "save", n: 1 });
   await store.runner.idle();
@@ -180,7 +180,7 @@ test("a broken store or a broken invariant ends the runner: nothing of the batch
   expect(core.runner.dispatch({ kind: "save", n: 2 })).toBe(false);
 });
 
-test("a core that breaks over an event too deep to be shown ends the runner all the same", async () => {
+test("stops the runner even if the failing event is nested too deeply to print", async () => {
   const { runner, fatal, logged } = rig();
   let deep: unknown[] = [];
   for (let level = 0; level < 10_000; level++) deep = [deep];
@@ -192,7 +192,7 @@ test("a core that breaks over an event too deep to be shown ends the runner all 
   ]);
 });
 
-test("a lost leadership is no fault: the runner ends without an ERROR, and says why to whoever drives it", async () => {
+test("lost leadership stops the runner without an ERROR log and reports the reason to the caller", async () => {
   const fenced = Object.assign(new Error("another leads"), { fault: "fenced" });
   const overtaken = rig({ commit: () => Promise.reject(fenced), mayAct: () => true });
   const expired = rig({ commit: () => Promise.reject(new Error("connection lost")), mayAct: () => false });
@@ -204,14 +204,14 @@ test("a lost leadership is no fault: the runner ends without an ERROR, and says 
   }
 });
 
-test("a broken invariant is a fault also in a process that was deposed", async () => {
+test("an invariant violation is logged as an error even after leadership is lost", async () => {
   const { runner, logged } = rig({ mayAct: () => false });
   runner.dispatch({ kind: "break" });
   await runner.idle();
   expect(logged[0]).toContain("2 + 2 = 5");
 });
 
-test("a full inbox sheds what may be shed, never facts", async () => {
+test("a full inbox sheds ordinary events but never facts", async () => {
   const { runner, done } = rig({ inboxBound: 2 });
   const taken = [1, 2, 3].map((n) => runner.dispatch({ kind: "save", n }));
   runner.dispatchFact({ kind: "save", n: 4 });
@@ -221,7 +221,7 @@ test("a full inbox sheds what may be shed, never facts", async () => {
   expect(runner.stats.shed).toBe(1);
 });
 
-test("a lost lease drops the effects and ends the runner", async () => {
+test("a lost lease drops the effects and stops the runner", async () => {
   const { runner, done } = rig({ mayAct: () => false });
   runner.dispatch({ kind: "save", n: 1 });
   await runner.idle();
@@ -229,7 +229,7 @@ test("a lost lease drops the effects and ends the runner", async () => {
   expect(runner.dispatch({ kind: "save", n: 2 })).toBe(false);
 });
 
-test("stop finishes what is in the inbox and takes nothing more", async () => {
+test("stop drains the inbox and accepts no new events", async () => {
   const { runner, done } = rig();
   runner.dispatch({ kind: "save", n: 1 });
   const stopped = runner.stop();
@@ -238,7 +238,7 @@ test("stop finishes what is in the inbox and takes nothing more", async () => {
   expect(done).toEqual(["commit k1", "saved 1"]);
 });
 
-test("a long inbox is taken in batches, with other work of the process in between", async () => {
+test("processes a long inbox in batches and yields between them", async () => {
   vi.useRealTimers();
   const { runner, done } = rig();
   let turns = 0;
@@ -254,7 +254,7 @@ test("a long inbox is taken in batches, with other work of the process in betwee
   expect(turns).toBeGreaterThan(3);
 });
 
-test("what is urgent is done before what waits, in its own order and with a commit of its own", async () => {
+test("processes urgent events first, in order and with their own commit", async () => {
   const { runner, done } = rig({ isUrgent: (event) => event.kind === "save" && event.n > 10 });
   for (const n of [1, 2, 11, 3, 12]) runner.dispatch({ kind: "save", n });
   expect(runner.stats.waiting).toBe(5);
@@ -262,7 +262,7 @@ test("what is urgent is done before what waits, in its own order and with a comm
   expect(done).toEqual(["commit k11 k12", "saved 11", "saved 12", "commit k1 k2 k3", ...[1, 2, 3].map((n) => `saved ${n}`)]);
 });
 
-test("urgent events that never end leave every other batch to those that wait", async () => {
+test("a continuous stream of urgent events leaves every second batch to ordinary events", async () => {
   const committed: string[][] = [];
   const { runner } = rig({
     isUrgent: (event) => event.kind === "save" && event.n > 10,

@@ -20,6 +20,6 @@ export async function openAcceptor({
   ...options
 }: Omit<TlsAcceptorOptions, "tls"> & { readonly tls: Tls | undefined }): Promise<Acceptor> {
   if (!tls?.settings.isEnabled) return { accept: options.enter, close: () => {} };
-  const { SecureDoor } = await import("./tls-acceptor.ts"); // Imported lazily, because most programs never need Node's TLS module.
-  return SecureDoor.open({ tls, ...options });
+  const { TlsAcceptor } = await import("./tls-acceptor.ts"); // Imported lazily, because most programs never need Node's TLS module.
+  return TlsAcceptor.open({ tls, ...options });
 }

@@ -32,7 +32,7 @@ const defaultLimits: HandshakeLimits = { handshakeMs: 30_000, waiting: 10_000 };
 const handshakeRecord = 0x16;
 
 /** Terminates TLS in front of a server, and passes on or rejects plain-text clients. */
-export class SecureDoor {
+export class TlsAcceptor {
   readonly #options: TlsAcceptorOptions;
   readonly #limits: HandshakeLimits;
   readonly #material: FromFiles<TlsMaterial>;
@@ -60,8 +60,8 @@ export class SecureDoor {
   }
 
   /** @throws TlsProblem if the server certificate is missing or unreadable */
-  static async open(options: TlsAcceptorOptions): Promise<SecureDoor> {
-    return new SecureDoor(options, await options.tls.material());
+  static async open(options: TlsAcceptorOptions): Promise<TlsAcceptor> {
+    return new TlsAcceptor(options, await options.tls.material());
   }
 
   /** Takes over a newly accepted connection. */

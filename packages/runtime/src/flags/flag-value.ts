@@ -4,7 +4,7 @@ import type { FlagSpec, FlagType } from "./flag-spec.ts";
 /** A parsed value: milliseconds for durations, bytes for sizes. */
 export type FlagValue = string | boolean | number | readonly string[];
 
-/** Parses the text of one value. The error says what was expected, without the flag's name. */
+/** Parses the text of one value. The error says what was expected, and does not include the flag's name. */
 export function parseFlagValue(type: FlagType, text: string): Result<FlagValue> {
   switch (type) {
     case "string":
@@ -38,7 +38,8 @@ export function parseFlagValue(type: FlagType, text: string): Result<FlagValue> 
 }
 
 /**
- * The text behind a value that names a file: `file://` works for every flag but paths and addresses (they stay what they are), a bare path for `content`.
+ * Replaces a value that names a file with the file's content. `file://` works for all flag types except `path` and `address`, and
+ * `content` flags also accept a bare absolute path.
  * @returns the text, and whether it came from a file
  */
 export function resolveFileValue(

@@ -3,13 +3,13 @@ import type { FlagSpec, FlagTable } from "./flag-spec.ts";
 import { environmentVariables, finishFlags, type FlagsInput, type FlagsOutcome, type RawFlag, refuse } from "./flags.ts";
 import { didYouMean, usageText } from "./usage.ts";
 
-/** Marathon's exit code for a command line that it can't read. */
+/** Marathon's exit code for an invalid command line. */
 const badFlagExit = 112;
 
 /**
- * Flags as Marathon reads them: `--name value`, `--name=value`, `--x` / `--disable_x` for toggles, and MARATHON_NAME in the
- * environment (an empty value is a bare flag; MARATHON_APP… is what Marathon gives its own tasks and is passed over). Java's own
- * options (`-Dk=v`, `--jvm-debug port`), which its start script takes, are passed over.
+ * Parses flags as Marathon does: `--name value`, `--name=value`, `--x` and `--disable_x` for toggles, and MARATHON_NAME in the
+ * environment, where an empty value means a bare flag. It ignores MARATHON_APP… variables, which Marathon sets for its own tasks,
+ * and the Java options that Marathon's start script accepts (`-Dk=v`, `--jvm-debug port`).
  */
 export function parseMarathonFlags<Table extends FlagTable>(input: FlagsInput<Table>): FlagsOutcome<Table> {
   const spellings = spellingsOf(input.specs);
@@ -25,7 +25,7 @@ export function parseMarathonFlags<Table extends FlagTable>(input: FlagsInput<Ta
 interface Spelling {
   readonly spec: FlagSpec;
   readonly spelling: string;
-  /** The text that the bare flag stands for; undefined: it takes a value. */
+  /** The value that the bare flag implies, or undefined if the flag requires a value. */
   readonly bareText: string | undefined;
 }
 
@@ -80,7 +80,7 @@ function readArguments(input: FlagsInput, spellings: ReadonlyMap<string, Spellin
   for (let i = 0; i < input.argv.length; i++) {
     const argument = input.argv[i] as string;
     if (argument.startsWith("-D")) continue; // A Java property.
-    if (argument.trim() === "") continue; // What a script that Windows saved has at the end of each line.
+    if (argument.trim() === "") continue; // A script with Windows line endings passes a stray \r as an argument.
     if (!argument.startsWith("--")) return err(`Unexpected argument "${argument}". See ${input.program} --help`);
     const at = argument.indexOf("=");
     const typedAs = (at === -1 ? argument : argument.slice(0, at)).trim();

@@ -4,9 +4,9 @@ import { environmentVariables, finishFlags, type FlagsInput, type FlagsOutcome, 
 import { didYouMean, usageText } from "./usage.ts";
 
 /**
- * Flags as Mesos's programs read them: `--name=value`, `--name`, `--no-name`, `MESOS_NAME`; the command line wins over the
- * environment. Arguments that don't start with `--` are passed over and `--` ends the flags, as in the original.
- * A refusal's exit code is 1.
+ * Parses flags as Mesos programs do: `--name=value`, `--name`, `--no-name` and `MESOS_NAME`. The command line overrides the
+ * environment. As in Apache Mesos, arguments that do not start with `--` are ignored, and `--` ends the flags. The exit code for
+ * invalid flags is 1.
  */
 export function parseStoutFlags<Table extends FlagTable>(input: FlagsInput<Table>): FlagsOutcome<Table> {
   const spellings = spellingsOf(input.specs);
@@ -76,7 +76,7 @@ function readArguments(input: FlagsInput, spellings: ReadonlyMap<string, FlagSpe
 
 function readArgument(input: FlagsInput, spellings: ReadonlyMap<string, FlagSpec>, argument: string): Result<RawFlag> {
   const at = argument.indexOf("=");
-  const typedAs = (at === -1 ? argument : argument.slice(0, at)).trim(); // A script that Windows saved ends its lines with \r.
+  const typedAs = (at === -1 ? argument : argument.slice(0, at)).trim(); // Trims the \r that a script with Windows line endings leaves.
   const value = at === -1 ? undefined : argument.slice(at + 1);
   const spelling = typedAs.slice(2).toLowerCase();
   const spec = spellings.get(spelling);

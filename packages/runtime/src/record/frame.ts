@@ -3,10 +3,10 @@ import { promisify } from "node:util";
 
 const deflate = promisify(deflateRaw);
 const headBytes = 8;
-/** Recordings are there to be written fast; level 1 already takes them to a tenth. */
+/** Recording favors speed, and level 1 already compresses to a tenth of the size. */
 const options = { level: 1 };
 
-/** Length and CRC-32 of the payload (4 bytes each, little-endian), then the payload, which is never empty. */
+/** Builds a frame: the payload's length and CRC-32 (4 bytes each, little-endian), then the payload, which must not be empty. */
 export function frame(payload: Uint8Array): Buffer {
   const head = Buffer.allocUnsafe(headBytes);
   head.writeUInt32LE(payload.length, 0);
@@ -14,24 +14,24 @@ export function frame(payload: Uint8Array): Buffer {
   return Buffer.concat([head, payload]);
 }
 
-/** Lines as one frame, deflated. */
+/** Deflates lines into one frame. */
 export async function packFrame(lines: readonly string[]): Promise<Buffer> {
   return frame(await deflate(textOf(lines), options));
 }
 
-/** For the moment before the process ends. */
+/** The synchronous variant, for use just before the process exits. */
 export function packFrameSync(lines: readonly string[]): Buffer {
   return frame(deflateRawSync(textOf(lines), options));
 }
 
-/** A frame in the middle of a file is damaged: the message names its offset. */
+/** A frame in the middle of a file is corrupt. The message includes its offset. */
 export class FrameError extends Error {
   override readonly name = "FrameError";
 }
 
 /**
- * The payloads of a file's frames, in order.
- * @returns how many bytes at the end belong to a frame that was not written to its end
+ * Yields the payloads of a file's frames in order.
+ * @returns the number of trailing bytes that belong to an incomplete frame
  * @throws FrameError
  */
 export function* framesOf(file: Uint8Array): Generator<Uint8Array, number, undefined> {
@@ -40,7 +40,7 @@ export function* framesOf(file: Uint8Array): Generator<Uint8Array, number, undef
   while (at + headBytes <= buffer.length) {
     const length = buffer.readUInt32LE(at);
     const end = at + headBytes + length;
-    // File systems leave zeros where a power cut came before the data: no frame is empty.
+    // After a power loss, a file can end in zeros. Valid frames are never empty.
     if (length === 0 || end > buffer.length) break;
     const payload = buffer.subarray(at + headBytes, end);
     if (crc32(payload) !== buffer.readUInt32LE(at + 4)) throw new FrameError(`the frame at byte ${at} is corrupt`);
@@ -51,8 +51,8 @@ export function* framesOf(file: Uint8Array): Generator<Uint8Array, number, undef
 }
 
 /**
- * The lines of a file's frames, in order, until `onLine` returns false.
- * @returns how many bytes at the end belong to a frame that was not written to its end
+ * Passes the lines of a file's frames to `onLine` in order, until it returns false.
+ * @returns the number of trailing bytes that belong to an incomplete frame
  * @throws FrameError
  */
 export function unpackFrames(file: Uint8Array, onLine: (line: string) => boolean): { readonly tornBytes: number } {

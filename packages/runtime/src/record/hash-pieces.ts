@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 
-/** A turn's share of hashing: well below the 30 ms that nothing may hold the event loop. */
+/** The hashing time per event loop turn, well below the 30 ms limit for blocking the loop. */
 const sliceMs = 4;
 
-/** The SHA-256 of a text that comes in pieces, in hexadecimal. Lets the event loop turn while it works. */
+/** Returns the hex SHA-256 of the concatenated pieces, yielding to the event loop while it works. */
 export async function hashPieces(pieces: Iterable<string>): Promise<string> {
   const hash = createHash("sha256");
   let deadlineMs = performance.now() + sliceMs;
@@ -16,7 +16,7 @@ export async function hashPieces(pieces: Iterable<string>): Promise<string> {
   return hash.digest("hex");
 }
 
-/** Like {@link hashPieces}, at once: for programs that do nothing else. */
+/** A synchronous {@link hashPieces}, for programs that have nothing else to do. */
 export function hashPiecesSync(pieces: Iterable<string>): string {
   const hash = createHash("sha256");
   for (const piece of pieces) hash.update(piece);

@@ -28,14 +28,14 @@ class Leaf extends Node {
 const classes = [Node, Leaf];
 const copyOf = <T extends object>(state: T): T => unpackState(packState(state, classes), classes) as T;
 
-test("instances are of their class again, with what only they know; who is the same stays the same", () => {
+test("restores instances with their classes and internal fields, and preserves object identity", () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(5), fc.nat(5))), (links) => {
       const nodes = Array.from({ length: 6 }, (_, i) => (i % 2 === 0 ? new Node(`n${i}`) : new Leaf(`l${i}`)));
       for (const [from, to] of links) nodes[from]?.link(nodes[to] as Node);
       const copy = copyOf({ nodes, byName: new Map(nodes.map((node) => [node.name, node])), all: new Set(nodes) });
       for (const [i, node] of copy.nodes.entries()) {
-        // Not by toEqual, which walks every path of a graph full of circles.
+        // toEqual would walk every path of a graph with many cycles.
         expect(node.links.map(({ name }) => name)).toEqual(nodes[i]?.links.map(({ name }) => name));
         expect(node.name).toBe(nodes[i]?.name);
         expect(node).toBeInstanceOf(i % 2 === 0 ? Node : Leaf);
@@ -47,7 +47,7 @@ test("instances are of their class again, with what only they know; who is the s
   );
 });
 
-test("numbers, bytes, holes and undefined come back as they were", () => {
+test("numbers, bytes, array holes and undefined round-trip", () => {
   const bytes = new Uint8Array([9, 8, 7, 6]).subarray(1, 3);
   const holes: (number | undefined)[] = [];
   holes[3] = 4;
@@ -55,7 +55,7 @@ test("numbers, bytes, holes and undefined come back as they were", () => {
   expect(copyOf(state)).toStrictEqual(state);
 });
 
-test("what is no data, or of no known class, is refused by name", () => {
+test("rejects functions and unregistered classes by name", () => {
   expect(() => packState({ later: () => 1 }, classes)).toThrow("cannot serialize a function in a Object: () => 1");
   expect(() => packState({ when: [new Date(0)] }, classes)).toThrow(
     "cannot serialize a Date: it is not a registered state class",

@@ -3,20 +3,20 @@ import { InvariantError, type StateClass } from "@mesolite/base";
 
 interface Image {
   readonly root: object;
-  /** Instances by the name of their class. What is the same object above is the same object here. */
+  /** The instances by class name. Serialization preserves identity, so these are the same objects as in `root`. */
   readonly instances: ReadonlyMap<string, readonly object[]>;
 }
 
 /**
- * A state as bytes, with all that it refers to: plain data, Maps, Sets, typed arrays and instances of `classes`. Objects that are shared
- * are shared again when it is read. The format is V8's own, which later versions of Node read too.
- * @throws InvariantError naming what else is in it
+ * Serializes a state and everything it references: plain data, Maps, Sets, typed arrays and instances of `classes`. Shared
+ * objects stay shared after unpacking. The format is V8's, which later versions of Node can read too.
+ * @throws InvariantError if the state contains anything else
  */
 export function packState(root: object, classes: readonly StateClass[]): Buffer {
   return serialize({ root, instances: instancesIn(root, classes) } satisfies Image);
 }
 
-/** @throws InvariantError when the bytes hold instances of other classes; Error when they are damaged */
+/** @throws InvariantError if the bytes contain instances of unknown classes, or Error if they are corrupt */
 export function unpackState(bytes: Uint8Array, classes: readonly StateClass[]): object {
   const { root, instances } = deserialize(bytes) as Image;
   const byName = new Map(classes.map((one) => [one.name, one]));

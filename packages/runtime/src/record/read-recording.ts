@@ -1,16 +1,19 @@
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { FrameError, unpackFrames } from "./frame.ts";
-import { isRecording, listFiles, segmentName, snapshotName } from "./recording-folder.ts";
+import { isRecording, listFiles, segmentName, snapshotName } from "./recording-files.ts";
 import { parseLine, type RecordingLine, type SegmentHead } from "./recording-line.ts";
 import { readSnapshotFile, readSnapshotHead, type Snapshot, type SnapshotHead } from "./snapshot-file.ts";
 
-/** A recording can't be read: the sentence names the file and the remedy. */
+/** A recording cannot be read. The message names the file and the remedy. */
 export class RecordingError extends Error {
   override readonly name = "RecordingError";
 }
 
-/** Names of the recordings in a directory, oldest first. @throws RecordingError when there is none */
+/**
+ * Returns the names of the recordings in a directory, oldest first.
+ * @throws RecordingError if there are none
+ */
 export function listRecordings(dir: string): readonly string[] {
   if (!existsSync(dir)) throw new RecordingError(`${dir} does not exist: specify the directory that was passed to --record`);
   const names = readdirSync(dir, { withFileTypes: true })
@@ -25,16 +28,22 @@ export function listRecordings(dir: string): readonly string[] {
 export interface RecordingReader {
   readonly folder: string;
   readonly head: SegmentHead;
-  /** Numbers of the segments at which a replay can begin, oldest first: the very first one, and those with a snapshot. */
+  /** The segments at which a replay can start, oldest first: segment 1 and those with a snapshot. */
   readonly starts: readonly number[];
-  /** The state before a segment; undefined for the very first one. @throws RecordingError when it is damaged */
+  /**
+   * Returns the state before a segment, or undefined for segment 1.
+   * @throws RecordingError if the snapshot is corrupt
+   */
   snapshot(segment: number): Snapshot | undefined;
-  /** Without its image, which may be large. @throws RecordingError when it is damaged */
+  /**
+   * Returns a snapshot's header without its potentially large image.
+   * @throws RecordingError if the snapshot is corrupt
+   */
   snapshotHead(segment: number): SnapshotHead | undefined;
   /**
-   * Gives every line from a segment on to `onLine`, which stops the reading by returning false.
-   * @returns how the recording ends: in good order, or how many bytes at its end were never written whole
-   * @throws RecordingError when it is damaged in the middle, or segments are missing
+   * Passes every line from segment `from` onward to `onLine`, until it returns false.
+   * @returns how the reading ended, and the number of trailing bytes in an incomplete frame
+   * @throws RecordingError if the recording is corrupt in the middle or segments are missing
    */
   read(
     from: number,
@@ -42,7 +51,10 @@ export interface RecordingReader {
   ): { readonly end: "closed" | "stopped" | "cut"; readonly tornBytes: number };
 }
 
-/** Opens the recording in a folder. @throws RecordingError */
+/**
+ * Opens the recording in a directory.
+ * @throws RecordingError
+ */
 export function openRecording(folder: string): RecordingReader {
   if (!existsSync(folder) || !statSync(folder).isDirectory()) throw new RecordingError(`${folder} is not a directory`);
   const { segments, snapshots } = listFiles(folder);

@@ -18,7 +18,7 @@ test("a replay reaches the state that was recorded", async () => {
   expect(replayed.core.sums).toEqual(original.sums);
 });
 
-test("a replay stops at a moment", async () => {
+test("a replay stops at a given time", async () => {
   const { core, close } = record();
   feed(core, 0, 100);
   await close();
@@ -29,7 +29,7 @@ test("a replay stops at a moment", async () => {
   expect(() => replay({ untilMs: 999 })).toThrow("no event at or before");
 });
 
-test("long recordings are cut into segments, each with the state's hash", async () => {
+test("splits long recordings into segments, each with a state hash", async () => {
   const { core, close, flush, original } = record({ bounds: { segmentBytes: 2_000, totalBytes: 1e6, waitingChars: 1e6 } });
   for (let i = 0; i < 10; i++) {
     feed(core, i * 20, i * 20 + 20);
@@ -45,7 +45,7 @@ test("long recordings are cut into segments, each with the state's hash", async 
   expect(() => replay()).toThrow("000003.rec is segment 3, but segment 2 was expected");
 });
 
-test("another state than the recorded one is noticed", async () => {
+test("detects a state that differs from the recorded one", async () => {
   const { core, close, original } = record();
   feed(core, 0, 10);
   original.step({ kind: "add", key: "unseen", bytes: noise(1) }, 5_000);
@@ -53,7 +53,7 @@ test("another state than the recorded one is noticed", async () => {
   expect(replay()).toMatchObject({ compared: 1, differing: [10] });
 });
 
-test("the event that breaks a core is there, without a close", () => {
+test("records the event that crashes the core, even without a close", () => {
   const { core } = record();
   feed(core, 0, 10);
   expect(() => core.step({ kind: "break" }, 2_000)).toThrow("broken");
@@ -62,7 +62,7 @@ test("the event that breaks a core is there, without a close", () => {
   expect(String(replayed.failure)).toContain("broken");
 });
 
-test("an end that was not written whole is left out, damage in the middle is named", async () => {
+test("ignores an incomplete last frame and reports corruption in the middle", async () => {
   const { core, close } = record();
   feed(core, 0, 10);
   await close();
@@ -70,7 +70,7 @@ test("an end that was not written whole is left out, damage in the middle is nam
   const whole = readFileSync(file);
   appendFileSync(file, Buffer.from([200, 0, 0, 0, 1, 2, 3, 4, 5]));
   expect(replay()).toMatchObject({ events: 10, end: "cut" });
-  writeFileSync(file, Buffer.concat([whole, Buffer.alloc(4096)])); // What a power cut leaves where nothing was synced.
+  writeFileSync(file, Buffer.concat([whole, Buffer.alloc(4096)])); // Unsynced data reads as zeros after a power loss.
   expect(replay()).toMatchObject({ events: 10, end: "cut", differing: [] });
   const noLines = Buffer.from([1, 0, 0, 0, 0, 0, 0, 0, 7]);
   noLines.writeUInt32LE(crc32(noLines.subarray(8)), 4);
@@ -85,7 +85,7 @@ test("an end that was not written whole is left out, damage in the middle is nam
   expect(() => replay()).toThrow("has no header");
 });
 
-test("what goes wrong while a line is looked at is no damage of the file", async () => {
+test("does not report an error from onLine as file corruption", async () => {
   const { core, close } = record();
   feed(core, 0, 3);
   await close();
@@ -98,7 +98,7 @@ test("what goes wrong while a line is looked at is no damage of the file", async
   expect(read).toThrow(ours);
 });
 
-test("older recordings make room for this one; nothing else is removed", async () => {
+test("deletes older recordings to free space, and nothing else", async () => {
   const bounds = { segmentBytes: 2_000, totalBytes: 12_000, waitingChars: 1e6 };
   mkdirSync(join(dir, "0-not-a-recording"));
   writeFileSync(join(dir, "0-not-a-recording", "precious"), "x".repeat(50_000));
@@ -115,7 +115,7 @@ test("older recordings make room for this one; nothing else is removed", async (
   await second.close();
 });
 
-test("at the bound a recording without snapshots ends and the core goes on; what is there replays", async () => {
+test("without snapshots, recording stops at the size limit, the core continues, and the recorded part replays", async () => {
   const takeSnapshot = async (): Promise<void> => {
     throw new Error("the disk is full");
   };
@@ -135,7 +135,7 @@ test("at the bound a recording without snapshots ends and the core goes on; what
   expect(replay()).toMatchObject({ end: "cut", differing: [] });
 });
 
-test("a directory without recordings is refused", () => {
+test("rejects a directory without recordings", () => {
   expect(() => listRecordings(dir)).toThrow("contains no recording");
   expect(() => listRecordings(join(dir, "none"))).toThrow("does not exist");
 });

@@ -6,11 +6,11 @@ import type { TakeSnapshot } from "./snapshot-schedule.ts";
 
 export interface RecordCoreOptions<C extends object> {
   readonly core: C;
-  /** What kind of core it is. */
+  /** Describes the type of core. */
   readonly recordable: Recordable<C>;
   readonly version: string;
   readonly dir: string;
-  /** A folder of this name in `dir`; sorts by time. See {@link recordingName}. */
+  /** The name of the recording's directory in `dir`. Names sort by time: see {@link recordingName}. */
   readonly name: string;
   readonly takeSnapshot: TakeSnapshot;
   readonly log: Log;
@@ -18,22 +18,23 @@ export interface RecordCoreOptions<C extends object> {
 }
 
 export interface RecordedCore<Event, Effect> {
-  /** Steps the given core, after having written down what it is given. */
+  /** A wrapper that records each event and then steps the real core. */
   readonly core: Core<Event, Effect>;
-  /** Resolves when all inputs so far are in the file; without it that takes up to 200 ms. */
+  /** Resolves when all inputs so far have been written. Without a flush, that takes up to 200 ms. */
   flush(): Promise<void>;
-  /** Writes the last state's hash and the end. The core goes on unrecorded. */
+  /** Writes the final state hash and the end marker. The core keeps running without being recorded. */
   close(): Promise<void>;
 }
 
-/** Of this moment, and of nobody else: `2026-11-22T17-30-05-123Z-<id>`. */
+/** Returns a unique name that sorts by time: `2026-11-22T17-30-05-123Z-<id>`. */
 export function recordingName(nowMs: number, id: string): string {
   return `${new Date(nowMs).toISOString().replace(/[:.]/g, "-")}-${id.slice(0, 8)}`;
 }
 
 /**
- * Records all inputs of a core from its first event on: with them a fresh core reaches the same state (see `replayCore`). The state's hash
- * is written whenever a segment is full, and at the end. Once there is more than may be kept, the oldest inputs give way to a snapshot. @throws the file system's error when the first file can't be made
+ * Records all inputs of a core from its first event, so that a new core can reach the same state (see `replayCore`). The state
+ * hash is written whenever a segment is full, and at the end. At the size limit, the oldest inputs are replaced by a snapshot.
+ * @throws the file system error if the first file cannot be created
  */
 export function recordCore<Event, Effect, C extends Core<Event, Effect>>(
   options: RecordCoreOptions<C> & { readonly core: Core<Event, Effect> },
@@ -70,7 +71,7 @@ export function recordCore<Event, Effect, C extends Core<Event, Effect>>(
         try {
           return core.step(event, nowMs);
         } catch (error) {
-          writer.flushSync(); // With the event that broke the core: what the recording is most wanted for.
+          writer.flushSync(); // Make sure that the event that crashed the core is saved, because debugging that is the main use of a recording.
           throw error;
         }
       },

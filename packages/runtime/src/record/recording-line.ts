@@ -2,30 +2,30 @@ import { fromTaggedJson, toTaggedJson } from "./tagged-json.ts";
 
 /** One line of a recording. */
 export type RecordingLine =
-  /** First of each segment. */
+  /** The first line of each segment. */
   | { readonly kind: "segment"; readonly head: SegmentHead }
   | { readonly kind: "event"; readonly nowMs: number; readonly event: unknown }
-  /** The state after all events so far is being hashed. */
+  /** Marks the point at which the state is hashed. */
   | { readonly kind: "mark"; readonly events: number }
-  /** What came of the mark at `events`; some lines later, as hashing takes its time. */
+  /** The hash for the mark at `events`. It appears some lines later, because hashing is asynchronous. */
   | { readonly kind: "hash"; readonly events: number; readonly hash: string }
-  /** The last line of a recording that was ended in good order. */
+  /** The last line of a recording that was closed cleanly. */
   | { readonly kind: "end"; readonly why: string };
 
 export interface SegmentHead {
   readonly format: 1;
-  /** Which core: "master". */
+  /** The kind of core, such as "master". */
   readonly core: string;
-  /** Of the program that wrote it. */
+  /** The version of the program that wrote the segment. */
   readonly version: string;
-  /** From 1. */
+  /** The segment number, starting at 1. */
   readonly number: number;
-  /** Events in the segments before. */
+  /** The number of events in earlier segments. */
   readonly eventsBefore: number;
 }
 
 export function formatLine(line: RecordingLine): string {
-  // Events are nearly all of a recording: a list of two is the shortest that is still plain.
+  // Almost all lines are events, so they use the shortest plain form: a two-element array.
   return line.kind === "event" ? toTaggedJson([line.nowMs, line.event]) : toTaggedJson(line);
 }
 
@@ -36,7 +36,7 @@ export function parseLine(text: string): RecordingLine {
   return value as RecordingLine;
 }
 
-/** Whether a formatted line is an event's. */
+/** Whether a formatted line is an event. */
 export function isEventLine(text: string): boolean {
   return text.startsWith("[");
 }

@@ -3,33 +3,39 @@ import { join } from "node:path";
 import type { Log } from "../log.ts";
 import { makeDirectory } from "../make-directory.ts";
 import { packFrame, packFrameSync } from "./frame.ts";
-import { makeRoom } from "./make-room.ts";
-import { segmentName } from "./recording-folder.ts";
+import { pruneRecordings } from "./prune-recordings.ts";
+import { segmentName } from "./recording-files.ts";
 import { formatLine, isEventLine, type RecordingLine, type SegmentHead } from "./recording-line.ts";
 import { SnapshotSchedule, type TakeSnapshot } from "./snapshot-schedule.ts";
 
 export interface RecordingBounds {
-  /** A segment that has reached this size is followed by a new one. */
+  /** A new segment is started when the current one reaches this size. */
   readonly segmentBytes: number;
-  /** All recordings in the directory together; the oldest are removed for it, then what is older than a snapshot of this one. */
+  /**
+   * The limit for all recordings in the directory. The oldest recordings are deleted first, then this one's segments before a
+   * snapshot.
+   */
   readonly totalBytes: number;
-  /** Text that waits to be written, at most: beyond it the disk is too slow, and the recording ends. */
+  /** The limit on text queued for writing. Above it, the disk is considered too slow and the recording stops. */
   readonly waitingChars: number;
 }
 
-const mostSegmentBytes = 16 * 2 ** 20;
+const maxSegmentBytes = 16 * 2 ** 20;
 
-/** Segments are small enough that much is left when the oldest of them go. @param totalBytes 1 GiB if absent */
+/**
+ * Keeps segments small relative to the total, so that deleting the oldest leaves most of the data.
+ * @param totalBytes defaults to 1 GiB
+ */
 export function boundsWithin(totalBytes: number = 2 ** 30): RecordingBounds {
-  return { totalBytes, segmentBytes: Math.min(mostSegmentBytes, totalBytes / 16), waitingChars: 64 * 2 ** 20 };
+  return { totalBytes, segmentBytes: Math.min(maxSegmentBytes, totalBytes / 16), waitingChars: 64 * 2 ** 20 };
 }
 
-/** Lines are gathered for this long, or until there is this much, and written as one frame. */
-const gatherMs = 200;
+/** Lines are batched into one frame for this long, or until they reach `frameChars`. */
+const batchMs = 200;
 const frameChars = 256 * 1024;
 
-export interface RecordingWriterParts {
-  /** The directory of all recordings, and the name of this one in it. */
+export interface RecordingWriterOptions {
+  /** The directory of all recordings. `name` is this recording's subdirectory. */
   readonly dir: string;
   readonly name: string;
   readonly head: Pick<SegmentHead, "core" | "version">;
@@ -39,36 +45,37 @@ export interface RecordingWriterParts {
 }
 
 /**
- * Writes the lines of one recording into `DIR/NAME/000001.rec`, `000002.rec`, … behind the core's back: packed and written while the core
- * goes on; every now and then has a snapshot made, so that the oldest can go. What can't be written ends the recording, never the daemon; what was written before stays a whole beginning.
+ * Compresses and writes one recording's lines to `DIR/NAME/000001.rec`, `000002.rec`, … in the background while the core runs. It
+ * periodically requests a snapshot, so that old segments can be deleted. A write failure stops the recording but never the
+ * daemon, and the data written so far remains a valid prefix.
  */
 export class RecordingWriter {
-  readonly #parts: RecordingWriterParts;
+  readonly #options: RecordingWriterOptions;
   readonly #snapshots: SnapshotSchedule;
   #file = -1;
   #segment = 0;
   #segmentBytes = 0;
-  /** Events in the files. */
+  /** The number of events written to files. */
   #events = 0;
   #waiting: string[] = [];
   #waitingChars = 0;
-  /** The lines that are being packed now. */
+  /** The lines that are currently being compressed. */
   #packing: readonly string[] = [];
   #writing: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isOpen = true;
 
-  /** @throws the file system's error */
-  constructor(parts: RecordingWriterParts) {
-    this.#parts = parts;
-    const { takeSnapshot, log, bounds } = parts;
+  /** @throws the file system error */
+  constructor(options: RecordingWriterOptions) {
+    this.#options = options;
+    const { takeSnapshot, log, bounds } = options;
     this.#snapshots = new SnapshotSchedule({
-      folder: join(parts.dir, parts.name),
+      directory: join(options.dir, options.name),
       takeSnapshot,
       log,
       totalBytes: bounds.totalBytes,
     });
-    makeDirectory(join(parts.dir, parts.name));
+    makeDirectory(join(options.dir, options.name));
     try {
       this.#nextSegment();
     } catch (error) {
@@ -77,52 +84,52 @@ export class RecordingWriter {
     }
   }
 
-  /** False once it has ended, for whatever reason. */
+  /** False once the recording has stopped, for any reason. */
   get isOpen(): boolean {
     return this.#isOpen;
   }
 
-  /** The number of the file that is being written, from 1. */
+  /** The number of the current segment, starting at 1. */
   get segment(): number {
     return this.#segment;
   }
 
   write(line: RecordingLine): void {
     if (!this.#isOpen) return;
-    const { waitingChars } = this.#parts.bounds;
+    const { waitingChars } = this.#options.bounds;
     if (this.#waitingChars > waitingChars)
-      return this.#giveUp(`the disk is too slow: more than ${waitingChars} characters are waiting to be written`);
+      return this.#fail(`the disk is too slow: more than ${waitingChars} characters are waiting to be written`);
     try {
       const text = formatLine(line);
       this.#waiting.push(text);
       this.#waitingChars += text.length;
     } catch (error) {
-      return this.#giveUp(messageOf(error));
+      return this.#fail(messageOf(error));
     }
     if (this.#waitingChars >= frameChars) this.#start();
-    else this.#timer ??= setTimeout(() => this.#start(), gatherMs);
+    else this.#timer ??= setTimeout(() => this.#start(), batchMs);
   }
 
-  /** Writes all lines so far and ends, at once: the process is about to end too. */
+  /** Synchronously writes all pending lines and stops the recording, for use when the process is about to exit. */
   flushSync(): void {
     if (!this.#isOpen) return;
     try {
-      // A frame under way is packed again here; it does not reach the file by its own way, as nothing is open any more.
+      // Include the lines being compressed. The asynchronous path drops its frame once the writer is closed.
       const lines = [...this.#packing, ...this.#waiting];
       if (lines.length > 0) writeSync(this.#file, packFrameSync(lines));
       this.#end();
     } catch (error) {
-      this.#giveUp(messageOf(error));
+      this.#fail(messageOf(error));
     }
   }
 
-  /** Writes all lines so far. */
+  /** Writes all pending lines. */
   async flush(): Promise<void> {
     this.#start();
     while (this.#writing) await this.#writing;
   }
 
-  /** Writes all lines so far and ends. */
+  /** Writes all pending lines and stops the recording. */
   async close(): Promise<void> {
     await this.flush();
     this.flushSync();
@@ -148,24 +155,24 @@ export class RecordingWriter {
         if (!this.#isOpen) return;
         this.#append(frame);
         this.#events += this.#packing.filter(isEventLine).length;
-        if (this.#segmentBytes >= this.#parts.bounds.segmentBytes) this.#nextSegment();
+        if (this.#segmentBytes >= this.#options.bounds.segmentBytes) this.#nextSegment();
       } catch (error) {
-        this.#giveUp(messageOf(error));
+        this.#fail(messageOf(error));
       }
       this.#packing = [];
     }
   }
 
-  /** Into the page cache: some hundred microseconds for what a frame holds, and in order without further ado. */
+  /** A synchronous write to the page cache takes a few hundred microseconds per frame, and keeps the frames in order. */
   #append(frame: Uint8Array): void {
     writeSync(this.#file, frame);
     this.#segmentBytes += frame.length;
   }
 
   #nextSegment(): void {
-    const { dir, name, bounds, head } = this.#parts;
-    if (!makeRoom(dir, name, bounds.totalBytes - bounds.segmentBytes - this.#snapshots.snapshotBytes))
-      return this.#giveUp(
+    const { dir, name, bounds, head } = this.#options;
+    if (!pruneRecordings(dir, name, bounds.totalBytes - bounds.segmentBytes - this.#snapshots.snapshotBytes))
+      return this.#fail(
         `it reached the limit of ${bounds.totalBytes} bytes, and its oldest segments cannot be deleted because no snapshot is ready`,
       );
     if (this.#file >= 0) closeSync(this.#file);
@@ -187,14 +194,14 @@ export class RecordingWriter {
     this.#file = -1;
   }
 
-  #giveUp(why: string): void {
+  #fail(why: string): void {
     if (!this.#isOpen) return;
-    const { dir, name, log } = this.#parts;
+    const { dir, name, log } = this.#options;
     log.error(`the recording ${join(dir, name)} stopped: ${why}; the events recorded so far can still be replayed`);
     try {
       this.#end();
     } catch {
-      // It is the file that can't be written, most likely.
+      // Closing most likely failed for the same reason as the write.
     }
   }
 }

@@ -8,35 +8,41 @@ import type { Snapshot } from "./snapshot-file.ts";
 export interface ReplayOptions<C extends object> {
   readonly recordable: Recordable<C>;
   readonly recording: RecordingReader;
-  /** The segment at which it begins, one of the recording's `starts`; by default the first of them. */
+  /** The segment to start at, which must be one of the recording's `starts`. Defaults to the first. */
   readonly from?: number | undefined;
-  /** The last moment whose events are replayed, in milliseconds since the epoch; by default all are. */
+  /** Events after this time, in milliseconds since the epoch, are not replayed. By default all events are. */
   readonly untilMs?: number | undefined;
-  /** Ends before this segment's first event. */
+  /** Stops before this segment's first event. */
   readonly beforeSegment?: number | undefined;
 }
 
 export interface Replay<C> {
-  /** As it is at the end of the replay. */
+  /** The core's state at the end of the replay. */
   readonly core: C;
-  /** All events of the core's life until then; those before a snapshot were not replayed. */
+  /** The number of events that the core has processed in total, including those before the snapshot, which were not replayed. */
   readonly events: number;
   readonly replayed: number;
-  /** Of the core's first event, of the first that was replayed (or the one before it, at a snapshot), and of the last. */
+  /**
+   * The times of the core's first event, of the first replayed event (or the last one before the snapshot), and of the last
+   * event.
+   */
   readonly firstMs: number;
   readonly fromMs: number;
   readonly lastMs: number;
-  /** How many times the state was compared with what was recorded, and the moments (as counts of events) at which it differed. */
+  /** How often the state was compared with a recorded hash. `differing` lists the event counts at which it differed. */
   readonly compared: number;
   readonly differing: readonly number[];
   /** The state's hash at the end of the replay. */
   readonly hash: string;
-  /** `cut`: the recorder ended without closing (a crash). `stopped`: at `untilMs`. `broken`: the core threw at the last event. */
+  /**
+   * `cut`: the recorder crashed without closing. `stopped`: the replay reached `untilMs`. `broken`: the core threw on the last
+   * event.
+   */
   readonly end: "closed" | "stopped" | "cut" | "broken";
   readonly failure: unknown;
 }
 
-/** What a replay has come to. */
+/** The state of a replay in progress. */
 interface Progress<C> {
   readonly core: C;
   events: number;
@@ -48,8 +54,8 @@ interface Progress<C> {
 }
 
 /**
- * Feeds a recording to a fresh core, or to one that is made from a snapshot.
- * @throws RecordingError when it can't be read, or has no event that would be replayed and no snapshot
+ * Replays a recording into a new core, or into one restored from a snapshot.
+ * @throws RecordingError if the recording is unreadable, or has neither a snapshot nor an event to replay
  */
 export function replayCore<C extends Core<never, unknown>>(options: ReplayOptions<C>): Replay<C> {
   const { recordable, recording, untilMs = Infinity, beforeSegment = Infinity, from = recording.starts[0] ?? 1 } = options;
@@ -96,7 +102,7 @@ function restored<C extends object>({ recordable, recording }: ReplayOptions<C>,
   }
 }
 
-/** False when the core broke. */
+/** Returns false if the core threw. */
 function step<C extends Core<never, unknown>>(
   { upgrade }: Recordable<C>,
   progress: Progress<C>,
@@ -115,7 +121,7 @@ function step<C extends Core<never, unknown>>(
   }
 }
 
-/** Of our state with the recorded one, where both are known. */
+/** Compares the replayed state with the recorded hashes. */
 class Comparison {
   compared = 0;
   readonly differing: number[] = [];
@@ -130,7 +136,7 @@ class Comparison {
     this.#ours.set(events, this.#hashNow());
   }
 
-  /** What was marked before a replay began is not known. */
+  /** Ignores a hash whose mark came before the start of the replay. */
   hash(events: number, recorded: string): void {
     const ours = this.#ours.get(events);
     if (ours !== undefined) this.#note(events, ours === recorded);

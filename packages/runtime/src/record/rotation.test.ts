@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { openRecording } from "./read-recording.ts";
-import { sizeOf } from "./recording-folder.ts";
+import { sizeOf } from "./recording-files.ts";
 import { dir, logged, name, record, replay, useFolder } from "../../test/recorded-sums.ts";
 import { feed, type Sums } from "../../test/sums.ts";
 
@@ -10,7 +10,7 @@ const bounds = { segmentBytes: 2_000, totalBytes: 24_000, waitingChars: 1e6 };
 
 useFolder();
 
-/** A life far longer than what may be kept: a thousand events of 200 bytes. */
+/** Records far more than the size limit allows: a thousand events of 200 bytes. */
 async function recordLong(): Promise<Sums> {
   const { core, original, flush, close } = record({ bounds });
   for (let i = 0; i < 100; i++) {
@@ -23,7 +23,7 @@ async function recordLong(): Promise<Sums> {
   return original;
 }
 
-test("a life longer than what may be kept is recorded to its end, and replays from its oldest snapshot", async () => {
+test("a recording that exceeds the size limit continues to the end and replays from its oldest snapshot", async () => {
   const original = await recordLong();
   const replayed = replay();
   expect(replayed).toMatchObject({ events: 1_000, firstMs: 1_000, lastMs: 1_999, end: "closed", differing: [] });
@@ -34,7 +34,7 @@ test("a life longer than what may be kept is recorded to its end, and replays fr
   expect(readdirSync(join(dir, name))).not.toContain("000001.rec");
 });
 
-test("from each of its snapshots it comes to the same state", async () => {
+test("replays from every snapshot reach the same state", async () => {
   const original = await recordLong();
   const { starts } = openRecording(join(dir, name));
   expect(starts.length).toBeGreaterThan(2);
@@ -46,7 +46,7 @@ test("from each of its snapshots it comes to the same state", async () => {
   }
 });
 
-test("a snapshot that is not of this recording's state is noticed", async () => {
+test("detects a snapshot that does not match the recorded state", async () => {
   await recordLong();
   const [first = 0, second = 0] = openRecording(join(dir, name)).starts;
   const path = (segment: number): string => join(dir, name, `${String(segment).padStart(6, "0")}.snapshot`);
@@ -54,7 +54,7 @@ test("a snapshot that is not of this recording's state is noticed", async () => 
   expect(replay().differing.length).toBeGreaterThan(0);
 });
 
-test("a damaged snapshot is named; what was half removed is left out", async () => {
+test("reports a corrupt snapshot and ignores a partly deleted starting point", async () => {
   await recordLong();
   const { starts } = openRecording(join(dir, name));
   const [first = 0, second = 0] = starts;

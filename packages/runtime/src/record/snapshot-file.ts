@@ -2,23 +2,23 @@ import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeSync } f
 import { join } from "node:path";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { frame, FrameError, framesOf } from "./frame.ts";
-import { snapshotName } from "./recording-folder.ts";
+import { snapshotName } from "./recording-files.ts";
 
-/** Of what moment a snapshot is. */
+/** Identifies the point in the recording that a snapshot captures. */
 export interface SnapshotHead {
   readonly format: 1;
-  /** Which core: "master". */
+  /** The kind of core, such as "master". */
   readonly core: string;
-  /** Of the program that recorded. */
+  /** The version of the program that made the recording. */
   readonly version: string;
-  /** It is the state before this segment's first event. */
+  /** The snapshot is the state before this segment's first event. */
   readonly segment: number;
-  /** Events before it. */
+  /** The number of events before the snapshot. */
   readonly events: number;
-  /** When the recording's first event was, and the last one before the snapshot. */
+  /** The time of the recording's first event. `lastMs` is the time of the last event before the snapshot. */
   readonly firstMs: number;
   readonly lastMs: number;
-  /** Of the state's digest. */
+  /** The hash of the state's digest. */
   readonly hash: string;
 }
 
@@ -28,9 +28,12 @@ export interface Snapshot {
   readonly image: Uint8Array;
 }
 
-/** Writes the file as a whole or not at all. @throws the file system's error */
-export function writeSnapshotFile(folder: string, { head, image }: Snapshot): void {
-  const path = join(folder, snapshotName(head.segment));
+/**
+ * Writes the file atomically.
+ * @throws the file system error
+ */
+export function writeSnapshotFile(directory: string, { head, image }: Snapshot): void {
+  const path = join(directory, snapshotName(head.segment));
   const file = openSync(`${path}.tmp`, "w");
   try {
     writeSync(file, frame(Buffer.from(JSON.stringify(head))));
@@ -42,19 +45,19 @@ export function writeSnapshotFile(folder: string, { head, image }: Snapshot): vo
   renameSync(`${path}.tmp`, path);
 }
 
-/** @throws FrameError or SyntaxError when it is damaged */
-export function readSnapshotHead(folder: string, segment: number): SnapshotHead {
-  return parseHead(snapshotFrames(folder, segment));
+/** @throws FrameError or SyntaxError if the file is corrupt */
+export function readSnapshotHead(directory: string, segment: number): SnapshotHead {
+  return parseHead(snapshotFrames(directory, segment));
 }
 
-/** @throws FrameError or SyntaxError when it is damaged */
-export function readSnapshotFile(folder: string, segment: number): Snapshot {
-  const frames = snapshotFrames(folder, segment);
+/** @throws FrameError or SyntaxError if the file is corrupt */
+export function readSnapshotFile(directory: string, segment: number): Snapshot {
+  const frames = snapshotFrames(directory, segment);
   return { head: parseHead(frames), image: inflateRawSync(nextOf(frames)) };
 }
 
-function snapshotFrames(folder: string, segment: number): ReturnType<typeof framesOf> {
-  return framesOf(readFileSync(join(folder, snapshotName(segment))));
+function snapshotFrames(directory: string, segment: number): ReturnType<typeof framesOf> {
+  return framesOf(readFileSync(join(directory, snapshotName(segment))));
 }
 
 function parseHead(frames: ReturnType<typeof framesOf>): SnapshotHead {
@@ -67,7 +70,7 @@ function nextOf(frames: ReturnType<typeof framesOf>): Uint8Array {
   return value;
 }
 
-/** One call writes 2 GB at most. */
+/** Loops because a single write call handles at most 2 GB. */
 function writeAll(file: number, bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length;) at += writeSync(file, bytes, at);
 }

@@ -1,47 +1,47 @@
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import type { Log } from "../log.ts";
-import { snapshotName } from "./recording-folder.ts";
+import { snapshotName } from "./recording-files.ts";
 
 /**
- * Has the snapshot before a segment written: see `writeSnapshot`, which holds the event loop for as long as a replay takes.
- * @param signal the recording has ended: the snapshot is not wanted any more
+ * Arranges for the snapshot before a segment to be written. See `writeSnapshot`, which blocks the event loop for a whole replay.
+ * @param signal aborted when the recording has stopped and the snapshot is no longer needed
  */
-export type TakeSnapshot = (folder: string, segment: number, signal: AbortSignal) => Promise<void>;
+export type TakeSnapshot = (directory: string, segment: number, signal: AbortSignal) => Promise<void>;
 
-export interface SnapshotScheduleParts {
-  readonly folder: string;
+export interface SnapshotScheduleOptions {
+  readonly directory: string;
   readonly takeSnapshot: TakeSnapshot;
   readonly totalBytes: number;
   readonly log: Log;
 }
 
-/** That much of all that may be kept is removed at a time. */
+/** The fraction of the size limit between snapshots, and therefore the amount that is deleted at a time. */
 const partOfTotal = 1 / 8;
 
-/** Decides before which segments of a recording there are snapshots. One is taken at a time; one that fails is tried again later. */
+/** Decides which segments of a recording get a snapshot. Only one is taken at a time, and a failed one is retried later. */
 export class SnapshotSchedule {
-  readonly #parts: SnapshotScheduleParts;
+  readonly #options: SnapshotScheduleOptions;
   readonly #end = new AbortController();
   #taking: Promise<void> | undefined;
-  /** Recorded since the last snapshot was begun. */
+  /** The bytes recorded since the last snapshot was started. */
   #bytes = 0;
   #snapshotBytes = 0;
 
-  /** Of the last one, 0 before it: about what the next will take. */
+  /** The size of the last snapshot, as an estimate for the next one, or 0 before the first. */
   get snapshotBytes(): number {
     return this.#snapshotBytes;
   }
 
-  constructor(parts: SnapshotScheduleParts) {
-    this.#parts = parts;
+  constructor(options: SnapshotScheduleOptions) {
+    this.#options = options;
   }
 
-  /** @param bytes of the segment before it, which is whole now */
+  /** @param bytes the size of the previous segment, which is now complete */
   segmentBegins(segment: number, bytes: number): void {
     this.#bytes += bytes;
-    // A large state is not written more often than as much has happened.
-    const enough = Math.max(this.#parts.totalBytes * partOfTotal, this.#snapshotBytes);
+    // For a large state, wait until at least as much has been recorded as a snapshot takes.
+    const enough = Math.max(this.#options.totalBytes * partOfTotal, this.#snapshotBytes);
     if (this.#taking || this.#end.signal.aborted || this.#bytes < enough) return;
     this.#bytes = 0;
     this.#taking = this.#take(segment).finally(() => {
@@ -49,25 +49,25 @@ export class SnapshotSchedule {
     });
   }
 
-  /** No snapshot is wanted any more. */
+  /** Cancels the current snapshot and prevents further ones. */
   end(): void {
     this.#end.abort();
   }
 
-  /** Resolves when none is under way. */
+  /** Resolves when no snapshot is in progress. */
   async idle(): Promise<void> {
     await this.#taking;
   }
 
   async #take(segment: number): Promise<void> {
-    const { folder, takeSnapshot, log } = this.#parts;
+    const { directory, takeSnapshot, log } = this.#options;
     try {
-      await takeSnapshot(folder, segment, this.#end.signal);
-      this.#snapshotBytes = statSync(join(folder, snapshotName(segment))).size;
+      await takeSnapshot(directory, segment, this.#end.signal);
+      this.#snapshotBytes = statSync(join(directory, snapshotName(segment))).size;
     } catch (error) {
       if (this.#end.signal.aborted) return;
       log.warn(
-        `failed to create a snapshot of the recording ${folder} before segment ${segment}: ${error instanceof Error ? error.message : String(error)}; ` +
+        `failed to create a snapshot of the recording ${directory} before segment ${segment}: ${error instanceof Error ? error.message : String(error)}; ` +
           "retrying later. Without a snapshot, the recording stops when it reaches --record_max_size",
       );
     }

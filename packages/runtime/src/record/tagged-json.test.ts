@@ -21,27 +21,27 @@ const data = fc.letrec((tie) => ({
   set: fc.array(leaf, { maxLength: 4 }).map((items) => new Set(items)),
 })).any;
 
-test("all data reads back as it was", () => {
+test("all plain data round-trips", () => {
   fc.assert(
     fc.property(data, (value) => {
-      // Vitest's own comparison looks at a member that is called "constructor" as if it were the object's class.
+      // Vitest's own comparison mistakes a property named "constructor" for the object's class.
       expect(isDeepStrictEqual(fromTaggedJson(toTaggedJson(value)), value)).toBe(true);
     }),
   );
 });
 
-test("bytes in the middle of a buffer are only those", () => {
+test("encodes only the bytes of a subarray", () => {
   expect(fromTaggedJson(toTaggedJson(new Uint8Array([1, 2, 3, 4]).subarray(1, 3)))).toStrictEqual(new Uint8Array([2, 3]));
 });
 
-test("members that are undefined are left out, items of lists are not", () => {
+test("omits undefined properties but keeps undefined array items", () => {
   expect(fromTaggedJson(toTaggedJson({ a: undefined, b: [undefined] }))).toStrictEqual({ b: [undefined] });
 });
 
-test.each([[() => 1], [new Date(0)], [Symbol("s")]])("refuses what is no plain data: %s", (value) => {
+test.each([[() => 1], [new Date(0)], [Symbol("s")]])("rejects values that are not plain data: %s", (value) => {
   expect(() => toTaggedJson({ value })).toThrow("cannot record");
 });
 
-test("refuses a tag that it does not know", () => {
+test("rejects an unknown tag", () => {
   expect(() => fromTaggedJson('{"$later":1}')).toThrow("unknown tag $later");
 });

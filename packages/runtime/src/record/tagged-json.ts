@@ -1,12 +1,13 @@
 /**
- * Plain data as JSON that reads back as the same data: bytes, Maps, Sets, bigints and the numbers that JSON lacks are objects with one key
- * that begins with "$"; an object that has such a key itself is written as its entries. Members that are undefined are left out.
+ * Encodes plain data as JSON that round-trips. Bytes, Maps, Sets, bigints and numbers that JSON lacks become objects with a
+ * single key that starts with "$". An object that has such a key itself is written as a list of entries. Undefined properties are
+ * omitted.
  */
 export function toTaggedJson(value: unknown): string {
   return JSON.stringify(tag(value));
 }
 
-/** @throws SyntaxError when the text is no JSON, TypeError when a tag is unknown */
+/** @throws SyntaxError for invalid JSON, or TypeError for an unknown tag */
 export function fromTaggedJson(text: string): unknown {
   return untag(JSON.parse(text) as Json);
 }

@@ -1,0 +1,28 @@
+import { readdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { isRecording, listFiles, removeBefore, sizeOf } from "./recording-files.ts";
+
+/**
+ * Deletes the oldest recordings in a directory until the rest takes at most `maxBytes`. Recording names sort by time. The active
+ * recording, `keep`, is trimmed last, by deleting the segments before one of its snapshots.
+ * @returns false if no snapshot allows enough to be deleted
+ */
+export function pruneRecordings(dir: string, keep: string, maxBytes: number): boolean {
+  const others = readdirSync(dir, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory() && entry.name !== keep && isRecording(join(dir, entry.name)))
+    .map(({ name }) => ({ directory: join(dir, name), bytes: sizeOf(join(dir, name)) }))
+    .sort((a, b) => (a.directory < b.directory ? -1 : 1));
+  const kept = join(dir, keep);
+  let total = others.reduce((sum, { bytes }) => sum + bytes, sizeOf(kept));
+  for (const { directory, bytes } of others) {
+    if (total <= maxBytes) return true;
+    rmSync(directory, { recursive: true });
+    total -= bytes;
+  }
+  for (const segment of listFiles(kept).snapshots) {
+    if (total <= maxBytes) return true;
+    removeBefore(kept, segment);
+    total = sizeOf(kept);
+  }
+  return total <= maxBytes;
+}
