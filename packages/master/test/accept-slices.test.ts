@@ -5,7 +5,7 @@ import type { FakeAgent } from "./kit/fake-agent.ts";
 import type { MasterEffect } from "@mesolite/master";
 import { World } from "./kit/world.ts";
 
-// An ACCEPT that launches very many tasks, cut into slices; here after two tasks.
+// Tests an ACCEPT that launches many tasks and is split into slices, here of two tasks.
 
 function offered(mostPerSlice?: number): { world: World; agent: FakeAgent; framework: FakeScheduler } {
   const world = new World(mostPerSlice === undefined ? {} : { mostPerSlice });
@@ -24,8 +24,8 @@ function finish(world: World): void {
   while (world.fireDue());
 }
 
-describe("an ACCEPT of very many tasks", () => {
-  test("is answered at once and launches its tasks in order, a few a step", () => {
+describe("an ACCEPT with many tasks", () => {
+  test("is answered immediately and launches its tasks in order, a few per step", () => {
     const { world, agent, framework } = offered(2);
     launch(framework, 5);
     expect([...agent.tasks.keys()]).toEqual(["t0", "t1"]);
@@ -38,7 +38,7 @@ describe("an ACCEPT of very many tasks", () => {
     expect(framework.offers.at(-1)?.resources?.[0]?.scalar?.value).toBe(1.5);
   });
 
-  test("does the same as one that is not cut: the same messages and answers in the same order", () => {
+  test("produces the same messages and responses in the same order as an unsliced one", () => {
     const resources = fc.constantFrom("cpus:0.5;mem:32", "cpus:3", "ports:[31000-31001]", "cpus:1;ports:[31001-31003]", "cpus:9");
     const task = fc.record({ id: fc.constantFrom("a", "b", "c", "d", "e"), resources });
     const operation = fc.oneof(fc.array(task, { maxLength: 6 }), fc.constantFrom("RESERVE" as const, "CREATE" as const));
@@ -72,7 +72,7 @@ describe("an ACCEPT of very many tasks", () => {
     );
   });
 
-  test("makes later calls of its framework wait: a KILL finds its task", () => {
+  test("defers its framework's later calls, so that a KILL finds its task", () => {
     const { world, agent, framework } = offered(1);
     launch(framework, 3);
     framework.call({ type: "KILL", kill: { task_id: { value: "t2" } } });
@@ -81,7 +81,7 @@ describe("an ACCEPT of very many tasks", () => {
     expect(world.state.accepting.size).toBe(0);
   });
 
-  test("lets ten thousand calls wait; more are told to try again", () => {
+  test("queues up to 10,000 calls and asks further ones to retry", () => {
     const { world, agent, framework } = offered(1);
     launch(framework, 2);
     const { streamId } = framework;
@@ -94,7 +94,7 @@ describe("an ACCEPT of very many tasks", () => {
     expect([...agent.tasks.keys()]).toEqual(["t0", "t1"]);
   });
 
-  test("another's calls do not wait", () => {
+  test("does not defer other frameworks' calls", () => {
     const { world, framework } = offered(1);
     const other = world.newScheduler({ name: "other" }).subscribe();
     launch(framework, 3);
@@ -102,7 +102,7 @@ describe("an ACCEPT of very many tasks", () => {
     expect(world.state.accepting.size).toBe(1);
   });
 
-  test("goes on when its scheduler has gone, or another life of it has come", () => {
+  test("continues after its scheduler disconnects or resubscribes", () => {
     const { world, agent, framework } = offered(1);
     launch(framework, 3);
     framework.disconnect();
@@ -112,11 +112,11 @@ describe("an ACCEPT of very many tasks", () => {
     expect([...agent.tasks.keys()]).toEqual(["t0", "t1", "t2"]);
   });
 
-  test("ends with its framework; calls that wait are answered", () => {
+  test("stops when its framework is removed, and queued calls get a response", () => {
     const { world, agent, framework } = offered(1);
     launch(framework, 3);
     const reply = framework.call({ type: "TEARDOWN" });
-    expect([reply.status, [...agent.tasks.keys()]]).toEqual([202, []]); // It waited for the last launch.
+    expect([reply.status, [...agent.tasks.keys()]]).toEqual([202, []]); // The TEARDOWN waited for the last launch.
     const again = offered(1);
     launch(again.framework, 3);
     again.world.operate({ type: "TEARDOWN", teardown: { framework_id: { value: again.framework.id ?? "" } } });
@@ -146,11 +146,11 @@ describe("an ACCEPT of very many tasks", () => {
     expect(framework.statuses.slice(-2)).toMatchObject(
       ["t2", "t3"].map((value) => ({ task_id: { value }, state: "TASK_DROPPED", reason })),
     );
-    expect(framework.eventTypes).not.toContain("RESCIND"); // Its framework has had no offer any more.
+    expect(framework.eventTypes).not.toContain("RESCIND"); // The framework had already used the offer, so there is nothing to rescind.
     expect(world.state.offers.size).toBe(0);
   });
 
-  test("goes on when an operator deactivates the agent, sets a weight or a quota, or the offer would have timed out", () => {
+  test("continues after an agent deactivation, a weight or quota change, or the offer timeout", () => {
     const world = new World({ mostPerSlice: 1, offerTimeoutMs: 20 });
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();

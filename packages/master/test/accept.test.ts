@@ -4,7 +4,7 @@ import { resources, taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
 describe("ACCEPT", () => {
-  test("several offers of one agent and role are used together", () => {
+  test("combines several offers of one agent and role", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -26,7 +26,7 @@ describe("ACCEPT", () => {
     ["an unknown offer", (good: string) => ["nope", good], /no longer valid/],
     ["an offer listed twice", (good: string) => [good, good], /listed more than once/],
     ["no offers", () => [], /No offers/],
-  ])("%s loses the tasks and gives the other offers back", (_, ids, sentence) => {
+  ])("with %s loses the tasks and recovers the other offers", (_, ids, expectedMessage) => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -41,14 +41,14 @@ describe("ACCEPT", () => {
       reason: "REASON_INVALID_OFFERS",
     });
     expect(framework.lastStatus.message).toMatch(/^Task launched with invalid offers: /);
-    expect(framework.lastStatus.message).toMatch(sentence);
+    expect(framework.lastStatus.message).toMatch(expectedMessage);
     expect(framework.lastStatus.uuid).toBeUndefined();
     expect(agent.messages("mesos.internal.RunTaskMessage")).toHaveLength(0);
     expect(world.state.counters.byName["tasks_dropped"]).toBe(1);
     expect(world.state.counters.taskReasons.get("task_dropped/source_master/reason_invalid_offers")).toBe(1);
   });
 
-  test("to a framework that is not partition-aware a dropped task is lost", () => {
+  test("reports a dropped task as lost to a framework that is not partition-aware", () => {
     const world = new World();
     world.newAgent().register();
     const framework = world.newScheduler({ capabilities: ["MULTI_ROLE"] }).subscribe();
@@ -62,7 +62,7 @@ describe("ACCEPT", () => {
     expect(world.state.counters.byName["tasks_lost"]).toBe(1);
   });
 
-  test("offers of two agents, or of another framework, cannot be used together", () => {
+  test("rejects offers from two agents or of another framework", () => {
     const world = new World();
     world.newAgent().register();
     world.newAgent().register();
@@ -72,14 +72,14 @@ describe("ACCEPT", () => {
     if (!a || !b) throw new Error("two offers expected");
     one.accept([a, b], [{ type: "LAUNCH", launch: { task_infos: [taskOn(a, "t1")] } }]);
     expect(one.lastStatus.message).toMatch(/different agents/);
-    world.advance(1_000); // They go back, and are made again with the batch.
+    world.advance(1_000); // The offers are recovered and made again in the next batch.
     const two = world.newScheduler({ name: "two" }).subscribe();
     two.launch(one.lastOffer, taskOn(one.lastOffer, "t2"));
     expect(two.lastStatus.message).toMatch(/another framework/);
-    expect(world.state.offers.has(one.lastOffer.id.value)).toBe(true); // Not the thief's to give back.
+    expect(world.state.offers.has(one.lastOffer.id.value)).toBe(true); // Another framework's call does not consume the offer.
   });
 
-  test("operations that cannot be done are answered, and the others of the call are done", () => {
+  test("rejects invalid operations and applies the rest of the call", () => {
     const world = new World();
     world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -115,7 +115,7 @@ describe("an ACCEPT with invalid offers", () => {
     return { world, agents, framework };
   }
 
-  test("is followed by new offers with the batch, not at once: else one mistake becomes 200 runs a second", () => {
+  test("gets new offers only in the next batch, so that a repeated mistake cannot cause 200 runs per second", () => {
     const { world, framework } = twoOffers();
     let calls = 0;
     for (let ms = 0; ms < 3_000; ms++) {
@@ -130,7 +130,7 @@ describe("an ACCEPT with invalid offers", () => {
     expect(calls).toBeLessThan(6);
   });
 
-  test("answers its tasks with a status each, other operations that have an id with OPERATION_ERROR", () => {
+  test("sends a status for each task, and OPERATION_ERROR for other operations with an ID", () => {
     const { framework } = twoOffers();
     const [offer] = framework.offers;
     const bad = { ...must(offer, "an offer"), id: { value: "nope" } };
@@ -154,7 +154,7 @@ describe("an ACCEPT with invalid offers", () => {
   });
 });
 
-test("a LAUNCH has no operation id: with one its tasks are refused", () => {
+test("rejects the tasks of a LAUNCH that has an operation ID", () => {
   const world = new World();
   const agent = world.newAgent().register();
   const framework = world.newScheduler().subscribe();

@@ -2,8 +2,8 @@ import { describe, expect, test, vi } from "vitest";
 import { resources } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
-describe("leaving and changing", () => {
-  test("UnregisterSlaveMessage takes an agent out of everything; a stranger cannot send it", () => {
+describe("agent removal and updates", () => {
+  test("UnregisterSlaveMessage removes an agent completely, and is ignored from another pid", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const other = world.newAgent();
@@ -15,8 +15,8 @@ describe("leaving and changing", () => {
     expect([...world.store.keys()]).toEqual(["registry/migration", "registry/master"]);
   });
 
-  // One by one, giving back what thousands of tasks hold takes a fifth of a second.
-  test("what was held on an agent that goes is dropped as a whole", () => {
+  // Releasing the resources of thousands of tasks one by one takes about 200 ms.
+  test("a removed agent's holdings are dropped in bulk", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -31,17 +31,17 @@ describe("leaving and changing", () => {
     );
     agent.unregister();
     expect(framework.eventTypes.slice(-5)).toEqual(["RESCIND", "UPDATE", "UPDATE", "UPDATE", "FAILURE"]);
-    expect(wasKnown).not.toContain(true); // The allocator has forgotten the agent before.
+    expect(wasKnown).not.toContain(true); // The agent was removed from the allocator first.
   });
 
-  test("one whose address another has taken over goes without that one's link", () => {
+  test("removing an agent does not unlink another agent that took over its address", () => {
     const world = new World();
     const [first, second] = [world.newAgent().register(), world.newAgent().register()];
     world.elect();
     first.reregister();
     first.disconnect();
     const effects = world.collectEffects();
-    // The second one's directory, and with it its id, now lies on the first one's machine.
+    // The second agent's work directory, and with it its ID, has moved to the first agent's machine.
     world.step({
       kind: "messageReceived",
       from: first.pid,
@@ -55,7 +55,7 @@ describe("leaving and changing", () => {
     expect(effects).not.toContainEqual({ kind: "unlink", to: first.pid });
   });
 
-  test("oversubscribed resources come and go, and offers of them with them", () => {
+  test("oversubscribed resources are added and removed together with their offers", () => {
     const world = new World();
     const agent = world.newAgent("cpus:1;mem:128").register();
     const framework = world

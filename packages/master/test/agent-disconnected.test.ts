@@ -3,7 +3,7 @@ import { resources } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
 describe("a disconnected agent", () => {
-  test("gets no offers, is pinged as not connected, and goes on where it was", () => {
+  test("is not offered, is pinged as disconnected, and resumes after reregistering", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -26,7 +26,7 @@ describe("a disconnected agent", () => {
     expect(world.state.tasks.get("m0-0000")?.active.get("t1")?.state).toBe("TASK_RUNNING");
   });
 
-  test("that does not come back in time is unreachable although it answers pings", () => {
+  test("becomes unreachable if it does not reregister in time, even if it answers pings", () => {
     const world = new World();
     const agent = world.newAgent().register();
     agent.disconnect();
@@ -36,7 +36,7 @@ describe("a disconnected agent", () => {
     expect(world.state.unreachableAgents.has("m0-S0")).toBe(true);
   });
 
-  test("is asked about tasks that it does not mention", () => {
+  test("is asked to reconcile tasks missing from its report", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -52,10 +52,10 @@ describe("a disconnected agent", () => {
         statuses: [{ task_id: { value: "t1" }, state: "TASK_STAGING" }],
       },
     ]);
-    expect(world.state.tasks.get("m0-0000")?.active.size).toBe(1); // Until the agent has answered.
+    expect(world.state.tasks.get("m0-0000")?.active.size).toBe(1); // The task stays active until the agent responds.
   });
 
-  test("that forgot an ended task has had its acknowledgement", () => {
+  test("is assumed to have received the acknowledgement of a terminal task that it omits", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -67,7 +67,7 @@ describe("a disconnected agent", () => {
     expect(world.state.tasks.get("m0-0000")?.completed.size).toBe(1);
   });
 
-  test("is told to shut down when it comes back from another machine", () => {
+  test("is shut down when it reregisters from another machine", () => {
     const world = new World();
     const agent = world.newAgent().register();
     agent.reregister({ agent: { ...agent.info, hostname: "moved", id: { value: "m0-S0" } } });
@@ -75,7 +75,7 @@ describe("a disconnected agent", () => {
     expect(world.state.agents.get("m0-S0")?.info.hostname).toBe("host0");
   });
 
-  test("learns of frameworks that ended meanwhile", () => {
+  test("is notified of frameworks that were removed in the meantime", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -83,14 +83,14 @@ describe("a disconnected agent", () => {
     agent.disconnect();
     const lost = new Map(agent.tasks);
     framework.call({ type: "TEARDOWN" });
-    for (const [id, task] of lost) agent.tasks.set(id, task); // The link was broken: it has not heard.
+    for (const [id, task] of lost) agent.tasks.set(id, task); // The agent missed the shutdown because the link was broken.
     const before = agent.messages("mesos.internal.ShutdownFrameworkMessage").length;
     agent.reregister();
     expect(agent.messages("mesos.internal.ShutdownFrameworkMessage")).toHaveLength(before + 1);
     expect(world.state.tasks.get("m0-0000")?.active.size).toBe(0);
   });
 
-  test("with more resources than before has its offers made anew", () => {
+  test("gets new offers when it reregisters with more resources", () => {
     const world = new World();
     const agent = world.newAgent("cpus:1;mem:128").register();
     const framework = world.newScheduler().subscribe();

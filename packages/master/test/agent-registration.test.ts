@@ -10,7 +10,7 @@ function reservations(count: number): Resource[] {
 }
 
 describe("registration", () => {
-  test("admits to the registry, answers with id and ping timeout, links and pings from an observer of its own", () => {
+  test("stores the agent, responds with its ID and ping timeout, links to it and pings it from a dedicated observer", () => {
     const world = new World();
     const effects = world.collectEffects();
     const agent = world.newAgent().register();
@@ -24,20 +24,20 @@ describe("registration", () => {
     expect(agent.pings).toHaveLength(3);
   });
 
-  test("repeated before the answer arrived gets the same answer", () => {
+  test("returns the same response to a retry", () => {
     const world = new World();
     const agent = world.newAgent().register().register();
     expect(agent.messages("mesos.internal.SlaveRegisteredMessage").map((m) => m.agent_id.value)).toEqual(["m0-S0", "m0-S0"]);
     expect(world.state.agents.size).toBe(1);
   });
 
-  test("repeated after a launch that it may not have taken makes it register once more, and tell what it has", () => {
+  test("retried after a launch makes the agent reregister and report its tasks", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const scheduler = world.newScheduler().subscribe();
     world.settle();
     scheduler.launchOne("t");
-    agent.tasks.clear(); // It held nobody for the leader when the answer and the launch arrived.
+    agent.tasks.clear(); // The agent knew no leader when the response and the launch arrived.
     agent.pings.length = 0;
     agent.register();
     expect(agent.messages("mesos.internal.SlaveRegisteredMessage")).toHaveLength(2);
@@ -56,15 +56,15 @@ describe("registration", () => {
       /the agent has \d+ resources, more than the limit of 2000/,
     ],
     ["a checkpointed volume that it does not have", { checkpointed_resources: resources("disk:99999") }, /not part of/],
-  ])("with %s is refused: only the log says so", (_, change, sentence) => {
+  ])("with %s is rejected and only logged", (_, change, expectedMessage) => {
     const world = new World();
     const agent = world.newAgent().register(change);
     expect(agent.received).toEqual([]);
-    expect(world.log.at(-1)).toMatch(sentence);
+    expect(world.log.at(-1)).toMatch(expectedMessage);
     expect(world.state.agents.size).toBe(0);
   });
 
-  test("with more ports in pieces than there are ports is refused, with every second port missing it is not", () => {
+  test("is rejected with too many port ranges, but accepted with every second port missing", () => {
     const world = new World();
     const pieces = (count: number): string => Array.from({ length: count }, (_, i) => `${2 * i}-${2 * i}`).join(",");
     world.newAgent(`cpus:1;ports:[${pieces(50_001)}]`).register();
@@ -73,7 +73,7 @@ describe("registration", () => {
     expect(world.state.agents.size).toBe(1);
   });
 
-  test("with a fault domain is refused by a master that has none", () => {
+  test("with a fault domain is rejected by a master without one", () => {
     const world = new World();
     const agent = world.newAgent();
     agent.register({ agent: { ...agent.info, domain: domainIn("eu") } });
@@ -81,7 +81,7 @@ describe("registration", () => {
     expect(world.log.at(-1)).toMatch(/the agent has a fault domain, but the master has none/);
   });
 
-  test("without a fault domain is refused under --require_agent_domain", () => {
+  test("without a fault domain is rejected under --require_agent_domain", () => {
     const world = new World({ requireAgentDomain: true }, domainIn("eu"));
     const agent = world.newAgent().register();
     expect(agent.received).toEqual([]);
@@ -90,7 +90,7 @@ describe("registration", () => {
     expect(world.state.agents.size).toBe(1);
   });
 
-  test("in the master's region is offered to all, elsewhere only to REGION_AWARE frameworks", () => {
+  test("makes a local agent available to all frameworks and a remote one only to REGION_AWARE ones", () => {
     const world = new World({}, domainIn("eu"));
     const [near, far] = [world.newAgent(), world.newAgent()];
     near.register({ agent: { ...near.info, domain: domainIn("eu") } });
@@ -103,7 +103,7 @@ describe("registration", () => {
     expect(aware.offers.map((offer) => offer.agent_id.value)).toEqual(["m0-S1"]);
   });
 
-  test("checkpointed reservations take the place of plain resources", () => {
+  test("replaces unreserved resources with checkpointed reservations", () => {
     const world = new World();
     const reserved = resources("cpus:1").map((r) => ({
       ...r,
@@ -120,7 +120,7 @@ describe("registration", () => {
   test.each([
     ["exclusive", {}],
     ["shared", { shared: {} }],
-  ])("a checkpointed %s volume takes the place of plain disk", (_, more) => {
+  ])("replaces plain disk with a checkpointed %s volume", (_, more) => {
     const world = new World();
     const reservations = [{ type: "DYNAMIC" as const, role: "web", principal: "p" }];
     const disk = { persistence: { id: "v1", principal: "p" }, volume: { mode: "RW" as const, container_path: "data" } };
@@ -130,7 +130,7 @@ describe("registration", () => {
     expect(total).toEqual([expect.objectContaining({ scalar: { value: 1984 } }), volume]);
   });
 
-  test("anew from the address of a disconnected agent: the old one's tasks are gone once the new one goes by its own id", () => {
+  test("from a disconnected agent's address reports the old tasks gone once the new agent uses its own ID", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -151,14 +151,14 @@ describe("registration", () => {
     expect([...world.state.agents.values()]).toMatchObject([{ id: "m0-S1", connected: true }]);
   });
 
-  test("late, by an agent that was admitted and has disconnected since: it comes back with its tasks", () => {
+  test("that arrives late from a now disconnected agent lets that agent return with its tasks", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
     framework.launchOne("t1");
     agent.update("t1", "TASK_RUNNING");
     agent.disconnect();
-    agent.register(); // An attempt of before it had its id, which was held up on its way.
+    agent.register(); // A delayed attempt from before the agent had its ID.
     agent.id = "m0-S0";
     agent.reregister();
     expect(framework.statuses.map(({ state }) => state)).toEqual(["TASK_RUNNING"]);

@@ -4,7 +4,7 @@ import { type FakeScheduler } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
 describe("an agent that reports a task", () => {
-  /** After a failover the framework has run its task again on another agent before the first one came back. */
+  /** After a failover, the framework relaunched its task on another agent before the first agent reregistered. */
   function doubled(): { world: World; first: FakeAgent; second: FakeAgent; framework: FakeScheduler } {
     const world = new World();
     const first = world.newAgent().register();
@@ -34,13 +34,13 @@ describe("an agent that reports a task", () => {
     expect([...world.state.agents.values()].map(({ used }) => used)).toEqual([[], []]);
   }
 
-  test("that runs on another agent by now has to kill it", () => {
+  test("must kill it if it now runs on another agent", () => {
     const cluster = doubled();
     cluster.first.reregister();
     expectOneLeft(cluster);
   });
 
-  test("that runs on another agent by now has to kill it, also when the agent had been back without it", () => {
+  test("must kill a duplicate even after reregistering once without it", () => {
     const cluster = doubled();
     const { tasksToReport: tasks } = cluster.first;
     cluster.first.reregister({ tasks: [] });
@@ -48,20 +48,20 @@ describe("an agent that reports a task", () => {
     expectOneLeft(cluster);
   });
 
-  test("that is to be killed elsewhere kills its own once", () => {
+  test("gets a single kill for its duplicate when the other copy is being killed", () => {
     const cluster = doubled();
     const { first, second, framework } = cluster;
     framework.call({ type: "KILL", kill: { task_id: { value: "t1" } } });
     first.reregister();
     expect(first.messages("mesos.internal.KillTaskMessage")).toHaveLength(1);
-    const names = first.received.map(({ name }) => name); // Agents take commands once they are acknowledged.
+    const names = first.received.map(({ name }) => name); // Agents accept commands only after their reregistration is acknowledged.
     expect(names.indexOf("mesos.internal.KillTaskMessage")).toBeGreaterThan(
       names.lastIndexOf("mesos.internal.SlaveReregisteredMessage"),
     );
     expect(second.messages("mesos.internal.KillTaskMessage")).toHaveLength(1);
   });
 
-  test("that has ended since does not bring it back: on a new connection later messages may overtake the report", () => {
+  test("does not revive it if it terminated in messages that overtook the report", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -79,7 +79,7 @@ describe("an agent that reports a task", () => {
   test.each([
     ["a returning one", true],
     ["a known one", false],
-  ])("of another agent is not believed: %s", (_, isReturning) => {
+  ])("of another agent is ignored: %s", (_, isReturning) => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();

@@ -4,7 +4,7 @@ import { type FakeScheduler, taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
 describe("an agent that misses five pings", () => {
-  test("is unreachable: registry, frameworks and tasks say so; when it returns its tasks are back", () => {
+  test("is unreachable in the registry and to frameworks, and its tasks are restored when it returns", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -31,7 +31,7 @@ describe("an agent that misses five pings", () => {
     expect([...world.store.keys()].sort()).toEqual(["registry/agents/m0-S0", "registry/master", "registry/migration"]);
   });
 
-  test("of its tasks only the newest --max_unreachable_tasks_per_framework are kept; all were told, and all come back", () => {
+  test("has all tasks reported and restored, although only --max_unreachable_tasks_per_framework are kept", () => {
     const world = new World({ maxUnreachableTasksPerFramework: 3 });
     const launchOn = (framework: FakeScheduler, ...ids: string[]): FakeAgent => {
       const agent = world.newAgent("cpus:2;mem:256").register();
@@ -50,15 +50,15 @@ describe("an agent that misses five pings", () => {
       world.advance(120_000);
     }
     expect(kept()).toEqual(["a2", "b1", "b2"]);
-    expect(world.state.tasks.get(few.id ?? "")?.unreachable.size).toBe(1); // The bound is each framework's own.
-    const told = many.events.filter((event) => event.update?.status.state === "TASK_UNREACHABLE");
-    expect(told.map((event) => event.update?.status.task_id.value)).toEqual(["a1", "a2", "b1", "b2"]);
+    expect(world.state.tasks.get(few.id ?? "")?.unreachable.size).toBe(1); // The limit applies per framework.
+    const reported = many.events.filter((event) => event.update?.status.state === "TASK_UNREACHABLE");
+    expect(reported.map((event) => event.update?.status.task_id.value)).toEqual(["a1", "a2", "b1", "b2"]);
     for (const agent of agents) agent.reregister();
     expect(kept()).toEqual([]);
     expect([...(world.state.tasks.get(many.id ?? "")?.active.keys() ?? [])].sort()).toEqual(["a1", "a2", "b1", "b2"]);
   });
 
-  test("tasks that it lost meanwhile are gone", () => {
+  test("has the tasks that it returns without reported gone", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -71,7 +71,7 @@ describe("an agent that misses five pings", () => {
     expect(world.state.tasks.get("m0-0000")?.unreachable.size).toBe(0);
   });
 
-  test("to a framework that is not partition-aware its tasks are lost, and back when it returns", () => {
+  test("has its tasks reported lost to a framework that is not partition-aware, and restored when it returns", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler({ capabilities: ["MULTI_ROLE"] }).subscribe();
@@ -85,16 +85,16 @@ describe("an agent that misses five pings", () => {
     expect(framework.lastStatus.state).toBe("TASK_RUNNING");
   });
 
-  test("an ended task of it completes: nobody is left to acknowledge to", () => {
+  test("has its terminal tasks completed without an acknowledgement", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
     framework.launchOne("t1");
     agent.update("t1", "TASK_FINISHED");
-    const told = framework.statuses.length;
+    const reported = framework.statuses.length;
     agent.answersPings = false;
     world.advance(120_000);
-    expect(framework.statuses).toHaveLength(told);
+    expect(framework.statuses).toHaveLength(reported);
     expect([...(world.state.tasks.get("m0-0000")?.completed ?? [])].map((t) => t.state)).toEqual(["TASK_FINISHED"]);
   });
 });

@@ -9,11 +9,11 @@ import { type FakeScheduler, taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 import { compare } from "../../../tests/support/json-shape.ts";
 
-// The answers about a state that the core itself has made: an agent, a running task, one that has ended, weights and a quota.
+// Tests responses for a state produced by the core itself: an agent, a running task, a completed task, weights and a quota.
 
 const json = { "Content-Type": "application/json", Accept: "application/json" };
 
-/** A call of the operator API through request, core and back: the status of the answer. */
+/** Sends an operator API call through the HTTP layer and the core, and returns the response status. */
 function operate(world: World, call: master.Call): number {
   const answer = ask(requestOf("POST /api/v1", json, JSON.stringify(call)), contextOf(world.state));
   if (answer.kind !== "event" || answer.event.kind !== "operatorCall") throw new Error(`no event: ${JSON.stringify(answer)}`);
@@ -45,7 +45,7 @@ function newFramework(world: World, name: string): FakeScheduler {
   return world.newScheduler({ name, roles: ["golden"], info }).subscribe();
 }
 
-/** One task running, and one that has ended with its framework. */
+/** Builds a cluster with one running task and one that was killed with its framework. */
 function busyWorld(): World {
   const world = new World();
   world.state.masterInfo = { ...world.state.masterInfo, address: masterInfo.address, capabilities: masterInfo.capabilities };
@@ -73,7 +73,7 @@ function busyWorld(): World {
 const world = busyWorld();
 const context = contextOf(world.state, { allocator: world.master.allocator });
 
-describe("a state made by the core is shown with the members and types of the original", () => {
+describe("a state produced by the core has the same fields and types as in Mesos", () => {
   it.each(Object.entries(v0Shapes))("%s", (line, shape) => {
     expect(compare(textOf(replyOf(requestOf(line), context).body), shape).problems).toEqual([]);
   });
@@ -84,10 +84,10 @@ describe("a state made by the core is shown with the members and types of the or
   });
 });
 
-describe("what it says", () => {
+describe("response content", () => {
   const read = (path: string): unknown => JSON.parse(textOf(replyOf(requestOf(`GET ${path}`), context).body));
 
-  it("is what happened", () => {
+  it("reflects the events", () => {
     expect(read("/state")).toMatchObject({
       activated_slaves: 1,
       slaves: [{ id: "m0-S0", used_resources: { cpus: 0.1, mem: 32 }, attributes: { rack: "r1" } }],
@@ -105,7 +105,7 @@ describe("what it says", () => {
     expect(read("/quota")).toMatchObject({ configs: [{ role: "quotarole", limits: { cpus: { value: 1 } } }] });
   });
 
-  it("adds up in the metrics", () => {
+  it("matches the metrics", () => {
     expect(read("/metrics/snapshot")).toMatchObject({
       "master/tasks_running": 1,
       "master/tasks_killed": 1,
@@ -117,8 +117,8 @@ describe("what it says", () => {
   });
 });
 
-describe("answers that are already under way", () => {
-  it("keep the moment of their request", () => {
+describe("responses in progress", () => {
+  it("keep the state from the time of their request", () => {
     const other = busyWorld();
     const reply = replyOf(requestOf("GET /state"), contextOf(other.state));
     expect(operate(other, { type: "TEARDOWN", teardown: { framework_id: { value: "m0-0000" } } })).toBe(200);
@@ -128,8 +128,8 @@ describe("answers that are already under way", () => {
   });
 });
 
-describe("writes that the core refuses", () => {
-  it("keep the original's status", () => {
+describe("writes that the core rejects", () => {
+  it("return the same status as Mesos", () => {
     expect(operate(world, { type: "TEARDOWN", teardown: { framework_id: { value: "nope" } } })).toBe(400);
     expect(operate(world, { type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id: { value: "nope" } } })).toBe(400);
   });

@@ -2,13 +2,13 @@ import { notFound } from "@mesolite/http-api";
 import { type ApiAnswer, answerRoute, type ApiContext, findRoute } from "../src/api/index.ts";
 import type { ApiRequest, HttpBody, HttpReply } from "@mesolite/http-api";
 
-/** What a shell does: find the route, ask it. */
+/** Finds the route and calls it, as the shell does. */
 export function ask(request: ApiRequest, context: ApiContext): ApiAnswer {
   const found = findRoute(request.path);
   return found === undefined ? notFound() : answerRoute(found, request, context);
 }
 
-/** An answer that must be known at once. */
+/** Returns the reply, and throws if the request is not answered directly. */
 export function replyOf(request: ApiRequest, context: ApiContext): HttpReply {
   const answer = ask(request, context);
   if (answer.kind !== "reply") throw new Error(`expected a reply, got ${answer.kind}`);

@@ -4,27 +4,30 @@ import type { FakeAgent } from "./kit/fake-agent.ts";
 import type { FakeDriver } from "./kit/fake-driver.ts";
 import { World } from "./kit/world.ts";
 
-type Asked = Extract<MasterEffect, { kind: "authenticate" }>;
+type AuthenticateEffect = Extract<MasterEffect, { kind: "authenticate" }>;
 
 const timeoutMs = 15_000;
-const locked: Partial<MasterFlags> = {
+const authRequired: Partial<MasterFlags> = {
   mustAuthenticate: { agents: true, frameworks: true },
   authenticationTimeoutMs: timeoutMs,
 };
 
-/** Whoever speaks for a client: another process at its address. */
-const helperOf = (pid: string): string => pid.replace(/^.*@/, "crammd5-authenticatee(1)@");
+/** The pid that authenticates on a client's behalf: another actor at the same address. */
+const authenticateeOf = (pid: string): string => pid.replace(/^.*@/, "crammd5-authenticatee(1)@");
 
-/** Asks to be authenticated. @returns what the shell is to do; undefined: nothing */
-function begin(world: World, pid: string, from = helperOf(pid)): Asked | undefined {
+/**
+ * Starts an authentication.
+ * @returns the effect for the shell, if any
+ */
+function begin(world: World, pid: string, from = authenticateeOf(pid)): AuthenticateEffect | undefined {
   const message = { name: "mesos.internal.AuthenticateMessage", body: { pid } } as const;
   const effects = world.step({ kind: "messageReceived", from, message });
-  return effects.find((effect): effect is Asked => effect.kind === "authenticate");
+  return effects.find((effect): effect is AuthenticateEffect => effect.kind === "authenticate");
 }
 
-function end(world: World, asked: Asked | undefined, principal?: string): void {
+function end(world: World, exchange: AuthenticateEffect | undefined, principal?: string): void {
   const outcome = principal === undefined ? { problem: "a wrong secret" } : { principal };
-  world.step({ kind: "authenticationEnded", pid: asked?.pid ?? "", number: asked?.number ?? 0, ...outcome });
+  world.step({ kind: "authenticationEnded", pid: exchange?.pid ?? "", number: exchange?.number ?? 0, ...outcome });
 }
 
 function authenticate(world: World, { pid }: FakeAgent | FakeDriver, principal = "p"): void {
@@ -35,8 +38,8 @@ const errorsOf = (driver: FakeDriver): readonly string[] =>
   driver.messages("mesos.internal.FrameworkErrorMessage").map(({ message }) => message);
 
 describe("with --authenticate_agents", () => {
-  test("an agent without a proof is refused, hears why, and may try again with one", () => {
-    const world = new World(locked);
+  test("an unauthenticated agent is rejected with a reason and may retry after authenticating", () => {
+    const world = new World(authRequired);
     const agent = world.newAgent().register();
     expect(agent.id).toBeUndefined();
     expect(world.log).toContain(`Refusing registration of agent at ${agent.pid} because it is not authenticated`);
@@ -53,8 +56,8 @@ describe("with --authenticate_agents", () => {
     expect(agent.messages("mesos.internal.SlaveRegisteredMessage")).toHaveLength(2);
   });
 
-  test("one that registers again needs a new proof after its link has broken", () => {
-    const world = new World(locked);
+  test("an agent must authenticate again to reregister after its link broke", () => {
+    const world = new World(authRequired);
     const agent = world.newAgent();
     authenticate(world, agent);
     agent.register();
@@ -66,8 +69,8 @@ describe("with --authenticate_agents", () => {
     expect(world.state.agents.get(agent.id ?? "")?.connected).toBe(true);
   });
 
-  test("the successor of an agent keeps its own proof when the old one is removed", () => {
-    const world = new World(locked);
+  test("an agent's successor stays authenticated when the old agent is removed", () => {
+    const world = new World(authRequired);
     const agent = world.newAgent();
     authenticate(world, agent);
     agent.register();
@@ -80,15 +83,15 @@ describe("with --authenticate_agents", () => {
     expect(world.state.authenticated.get(agent.pid)).toBe("p");
   });
 
-  test("frameworks need none", () => {
-    const world = new World({ ...locked, mustAuthenticate: { agents: true, frameworks: false } });
+  test("frameworks need not authenticate", () => {
+    const world = new World({ ...authRequired, mustAuthenticate: { agents: true, frameworks: false } });
     expect(world.newDriver().subscribe().id).toBe("m0-0000");
   });
 });
 
 describe("with --authenticate_frameworks", () => {
-  test("a driver without a proof is refused in Mesos's words, and may try again with one", () => {
-    const world = new World(locked);
+  test("an unauthenticated driver is rejected with the Mesos message and may retry after authenticating", () => {
+    const world = new World(authRequired);
     const driver = world.newDriver().subscribe();
     driver.register();
     const refusal = `Framework at ${driver.pid} is not authenticated`;
@@ -97,8 +100,8 @@ describe("with --authenticate_frameworks", () => {
     expect(driver.subscribe().id).toBe("m0-0000");
   });
 
-  test("its principal is the one that was proved", () => {
-    const world = new World(locked);
+  test("a framework's principal must be the authenticated one", () => {
+    const world = new World(authRequired);
     const driver = world.newDriver({ principal: "q" });
     authenticate(world, driver);
     driver.subscribe();
@@ -110,8 +113,8 @@ describe("with --authenticate_frameworks", () => {
     expect(errorsOf(driver)).toHaveLength(1);
   });
 
-  test("who is torn down is forgotten", () => {
-    const world = new World(locked);
+  test("a teardown clears the authentication", () => {
+    const world = new World(authRequired);
     const driver = world.newDriver();
     authenticate(world, driver);
     driver.subscribe();
@@ -119,32 +122,32 @@ describe("with --authenticate_frameworks", () => {
     expect(world.state.authenticated.size).toBe(0);
   });
 
-  test("agents and schedulers on the v1 API need none", () => {
-    const world = new World({ ...locked, mustAuthenticate: { agents: false, frameworks: true } });
+  test("agents and v1 API schedulers need not authenticate", () => {
+    const world = new World({ ...authRequired, mustAuthenticate: { agents: false, frameworks: true } });
     expect(world.newAgent().register().id).toBe("m0-S0");
     expect(world.newScheduler().subscribe().id).toBe("m0-0000");
   });
 });
 
-describe("a registration that comes during an authentication", () => {
-  test("waits for its end", () => {
-    const world = new World(locked);
+describe("a registration during an authentication", () => {
+  test("waits for it to finish", () => {
+    const world = new World(authRequired);
     const [agent, driver] = [world.newAgent(), world.newDriver()];
-    const asked = [begin(world, agent.pid), begin(world, driver.pid)] as const;
+    const exchange = [begin(world, agent.pid), begin(world, driver.pid)] as const;
     agent.register();
     driver.subscribe();
     driver.subscribe();
     expect([agent.received, driver.received]).toEqual([[], []]);
-    for (const one of asked) end(world, one, "p");
+    for (const one of exchange) end(world, one, "p");
     expect([agent.id, driver.heard]).toEqual(["m0-S0", ["FrameworkRegistered"]]);
   });
 
-  test("is refused when that ends without a proof, or never", () => {
-    const world = new World(locked);
+  test("is rejected if the authentication fails or times out", () => {
+    const world = new World(authRequired);
     const drivers = [world.newDriver(), world.newDriver()] as const;
-    const [asked] = drivers.map(({ pid }) => begin(world, pid));
+    const [exchange] = drivers.map(({ pid }) => begin(world, pid));
     for (const driver of drivers) driver.subscribe();
-    end(world, asked);
+    end(world, exchange);
     expect(drivers.map(({ heard }) => heard)).toEqual([["FrameworkError"], []]);
     world.advance(timeoutMs);
     expect(drivers.map(({ heard }) => heard)).toEqual([["FrameworkError"], ["FrameworkError"]]);
@@ -152,7 +155,7 @@ describe("a registration that comes during an authentication", () => {
 });
 
 describe("an authentication", () => {
-  test("is refused without --credentials", () => {
+  test("is rejected without --credentials", () => {
     const world = new World();
     const driver = world.newDriver();
     expect(begin(world, driver.pid, driver.pid)).toBeUndefined();
@@ -161,17 +164,17 @@ describe("an authentication", () => {
     expect(driver.subscribe().id).toBe("m0-0000");
   });
 
-  test("for another machine's pid is refused", () => {
-    const world = new World(locked);
-    const [agent, stranger] = [world.newAgent(), world.newAgent()];
+  test("for another machine's pid is rejected", () => {
+    const world = new World(authRequired);
+    const [agent, otherAgent] = [world.newAgent(), world.newAgent()];
     authenticate(world, agent);
-    expect(begin(world, agent.pid, stranger.pid)).toBeUndefined();
-    expect(begin(world, "nonsense", stranger.pid)).toBeUndefined();
+    expect(begin(world, agent.pid, otherAgent.pid)).toBeUndefined();
+    expect(begin(world, "nonsense", otherAgent.pid)).toBeUndefined();
     expect(agent.register().id).toBe("m0-S0");
   });
 
-  test("ends an earlier one of the same pid, whose outcome does not count any more", () => {
-    const world = new World(locked);
+  test("cancels an earlier one for the same pid and ignores its result", () => {
+    const world = new World(authRequired);
     const agent = world.newAgent();
     authenticate(world, agent);
     const effects = world.collectEffects();
@@ -183,8 +186,8 @@ describe("an authentication", () => {
     expect(world.state.authenticated.get(agent.pid)).toBe("q");
   });
 
-  test("costs nothing when very many are begun and none is finished", () => {
-    const world = new World(locked);
+  test("keeps a limited number of unfinished exchanges", () => {
+    const world = new World(authRequired);
     const effects = world.collectEffects();
     world.crowd(() => {
       for (let i = 0; i < 1_200; i++) begin(world, `slave(${i})@10.9.0.1:5051`);

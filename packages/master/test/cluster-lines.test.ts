@@ -8,12 +8,12 @@ import { World } from "./kit/world.ts";
 
 const parse = (texts: Iterable<string>): ClusterLine[] => [...texts].map((text) => JSON.parse(text) as ClusterLine);
 
-/** All that was told, as one line. */
+/** Merges all lines into one. */
 function whole(world: World): ClusterLine {
   return Object.assign({}, ...parse(clusterLines(snapshotCluster(world.state, seesEverything), world.state))) as ClusterLine;
 }
 
-test("the lines have the whole cluster, what runs before what has ended", () => {
+test("the lines contain the whole cluster, with active tasks before completed ones", () => {
   const world = new World({ cluster: "ours" });
   const agent = world.newAgent("cpus:4;mem:1024;disk:2048").register();
   const scheduler = world.newScheduler().subscribe();
@@ -29,7 +29,7 @@ test("the lines have the whole cluster, what runs before what has ended", () => 
   expect(complete).toBe(true);
 });
 
-test("a large cluster is told in short lines", () => {
+test("a large cluster is split into short lines", () => {
   const state = clusterState();
   const [agent] = state.agents.values();
   for (let i = 0; i < 5_000; i++) state.agents.set(`a${i}`, { ...agent!, id: `a${i}` });
@@ -38,31 +38,31 @@ test("a large cluster is told in short lines", () => {
   expect(parse(lines).reduce((sum, { agents = [] }) => sum + agents.length, 0)).toBe(state.agents.size);
 });
 
-test("what no event tells is told by looking: drains, held offers, quota, agents that are lost", () => {
+test("polling reports what no event does: drains, outstanding offers, quota and lost agents", () => {
   const world = new World();
   const watch = new ClusterWatch(world.state);
-  const look = () => parse(changeLines(watch.look(world.state, world.nowMs), { state: world.state, viewer: seesEverything }));
-  look();
-  expect(look()).toEqual([]);
+  const poll = () => parse(changeLines(watch.look(world.state, world.nowMs), { state: world.state, viewer: seesEverything }));
+  poll();
+  expect(poll()).toEqual([]);
   const agent = world.newAgent().register();
   world.newScheduler().subscribe();
   world.settle();
-  expect(look().flatMap(({ offers = [] }) => offers)).toEqual([]); // It may be answered within the second.
+  expect(poll().flatMap(({ offers = [] }) => offers)).toEqual([]); // An offer is not reported during its first second.
   world.advance(1_000);
-  expect(look().flatMap(({ offers = [] }) => offers)).toHaveLength(1);
+  expect(poll().flatMap(({ offers = [] }) => offers)).toHaveLength(1);
   world.operate({ type: "UPDATE_QUOTA", update_quota: { quota_configs: [{ role: "dev", limits: { cpus: { value: 2 } } }] } });
-  expect(look().find(({ roles }) => roles)?.roles).toEqual([["dev", 1, {}, { cpus: 2 }]]);
+  expect(poll().find(({ roles }) => roles)?.roles).toEqual([["dev", 1, {}, { cpus: 2 }]]);
   const id = [...world.state.agents.keys()][0] as string;
   world.operate({ type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id: { value: id } } });
-  expect(look().flatMap(({ agents = [] }) => agents.map((row) => row[3]))).toEqual(["deactivated"]);
+  expect(poll().flatMap(({ agents = [] }) => agents.map((row) => row[3]))).toEqual(["deactivated"]);
   agent.answersPings = false;
   world.advance(90_000);
-  const last = Object.assign({}, ...look()) as ClusterLine;
+  const last = Object.assign({}, ...poll()) as ClusterLine;
   expect(last.agentsGone).toEqual([id]);
   expect(last.unreachable).toEqual([[id, expect.any(Number), "host0"]]);
 });
 
-test("tasks are told by their events, and only by these", () => {
+test("tasks are reported only through their events", () => {
   const world = new World();
   world.step({ kind: "operatorSubscribed", streamId: "page" });
   const agent = world.newAgent().register();

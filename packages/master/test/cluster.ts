@@ -11,8 +11,8 @@ import {
 } from "../src/state/index.ts";
 import type { ApiContext } from "../src/views/context.ts";
 
-// A cluster like the one that was recorded: one agent with a reservation and a volume, a framework with a command task, one with an
-// executor's tasks, and one that has ended; weights and a quota. Ids and times are made up.
+// A cluster like the recorded one: an agent with a reservation and a volume, a framework with a command task, one with executor
+// tasks, a completed framework, weights and a quota. IDs and times are made up.
 
 export const masterId = "6d1c0d7e-6f0c-4c58-93c3-7d5a0f2a3b10";
 export const agentId = `${masterId}-S0`;
@@ -261,7 +261,7 @@ export const masterInfo = {
   capabilities: [{ type: "AGENT_UPDATE" }, { type: "AGENT_DRAINING" }, { type: "QUOTA_V2" }],
 } as const;
 
-/** A leading master of the given state, two minutes after it started. */
+/** The context of a leading master with the given state, two minutes after it started. */
 export function contextOf(state: MasterState, more: Partial<ApiContext> = {}): ApiContext {
   return {
     viewer: seesEverything,
@@ -299,7 +299,7 @@ export function contextOf(state: MasterState, more: Partial<ApiContext> = {}): A
 
 const encoder = new TextEncoder();
 
-/** A request of one line: `requestOf("GET /tasks?limit=1")`. */
+/** Builds a request from a request line: `requestOf("GET /tasks?limit=1")`. */
 export function requestOf(
   line: string,
   headers: Readonly<Record<string, string>> = {},

@@ -5,8 +5,8 @@ import type { FakeAgent } from "./kit/fake-agent.ts";
 import { type FakeScheduler, resources, taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
-// Whatever happens in whatever order: the world checks after every step that used + offered + free is all that an agent has, by the
-// master's records and by the allocator's (kit/books.ts), and that every call has exactly one reply.
+// Runs random event sequences. After every step the world checks that used + offered + free equals each agent's total, in both
+// the master's records and the allocator (kit/books.ts), and that every call has exactly one reply.
 
 type Pick = number;
 type Command =
@@ -104,7 +104,7 @@ class Actors {
   launched = 0;
   #tasks = 0;
 
-  /** @param mostPerSlice long work is cut after so many, so that what comes next comes between two slices */
+  /** @param mostPerSlice the slice size of long-running work, so that the next command falls between two slices */
   constructor(mostPerSlice?: number) {
     this.world = new World({
       offerTimeoutMs: 60_000,
@@ -241,6 +241,6 @@ describe("resources are conserved", () => {
       }),
       { numRuns: 100 },
     );
-    expect(launched).toBeGreaterThan(100); // The sequences reach what they are to test.
+    expect(launched).toBeGreaterThan(100); // Guards against sequences that never launch anything.
   });
 });

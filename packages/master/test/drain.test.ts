@@ -39,7 +39,7 @@ function configs(agent: FakeAgent): DrainConfig[] {
 }
 
 describe("DRAIN_AGENT", () => {
-  test("tells the agent, offers nothing of it, and ends when the last task's end is acknowledged", () => {
+  test("notifies the agent, stops its offers, and completes when the last terminal update is acknowledged", () => {
     const { world, agent, framework } = running();
     world.advance(6_000);
     expect(world.state.offers.size).toBe(1);
@@ -60,14 +60,14 @@ describe("DRAIN_AGENT", () => {
     expect(world.state.agents.get("m0-S0")?.drain).toBeUndefined();
   });
 
-  test("is over at once on an empty agent", () => {
+  test("completes immediately on an empty agent", () => {
     const world = new World();
     world.newAgent().register();
     expect(drain(world).status).toBe(200);
     expect(world.state.agents.get("m0-S0")?.drain?.state).toBe("DRAINED");
   });
 
-  test("ends a launch that takes several steps: a task that came after the kills would stay", () => {
+  test("cancels a multi-step launch, whose later tasks would escape the kills", () => {
     const world = new World({ mostPerSlice: 1 });
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -81,7 +81,7 @@ describe("DRAIN_AGENT", () => {
     expect(framework.statuses.map(({ state }) => state)).toEqual(["TASK_DROPPED", "TASK_DROPPED"]);
   });
 
-  test("goes on under the next master, which tells the agent again", () => {
+  test("continues under the next master, which notifies the agent again", () => {
     const { world, agent, framework } = running();
     drain(world);
     world.elect();
@@ -95,7 +95,7 @@ describe("DRAIN_AGENT", () => {
     expect(world.state.recoveredAgents.get("m0-S0")).toMatchObject({ deactivated: true, drain: { state: "DRAINED" } });
   });
 
-  test("waits for an agent that is out of reach", () => {
+  test("waits for an unreachable agent", () => {
     const { world, agent, framework } = running();
     agent.answersPings = false;
     world.advance(120_000);
@@ -110,7 +110,7 @@ describe("DRAIN_AGENT", () => {
     expect(world.state.agents.get("m0-S0")?.drain?.state).toBe("DRAINED");
   });
 
-  test("ends also where the framework of the last task is removed", () => {
+  test("completes when the framework of the last task is removed", () => {
     const { world, framework } = running();
     drain(world);
     framework.call({ type: "TEARDOWN" });
@@ -118,7 +118,7 @@ describe("DRAIN_AGENT", () => {
     expect(world.state.agents.get("m0-S0")?.drain?.state).toBe("DRAINED");
   });
 
-  test("with mark_gone the agent is gone when it is empty, and told to shut down", () => {
+  test("with mark_gone marks the agent gone and shuts it down once it is empty", () => {
     const { world, agent, framework } = running();
     drain(world, { mark_gone: true });
     expect(world.state.agents.size).toBe(1);
@@ -129,7 +129,7 @@ describe("DRAIN_AGENT", () => {
     expect([...world.store.keys()].sort()).toEqual(["registry/gone/m0-S0", "registry/master", "registry/migration"]);
   });
 
-  test("can't be taken back, or asked of an agent that can't do it", () => {
+  test("cannot be cancelled, and is rejected for an unknown or incapable agent", () => {
     const { world } = running();
     drain(world);
     expect(reactivate(world)).toMatchObject({ status: 400, body: "Agent is still in the DRAINING state" });
@@ -146,7 +146,7 @@ describe("DRAIN_AGENT", () => {
     expect(drain(old)).toMatchObject({ status: 400, body: "Agent m0-S0 is not capable of draining" });
   });
 
-  test("takes a grace period in nanoseconds, which the original takes for none", () => {
+  test("accepts a grace period in nanoseconds, which Mesos ignores", () => {
     const { world, agent } = running();
     drain(world, { max_grace_period: { nanoseconds: 2e9 } });
     expect(configs(agent)).toEqual([{ max_grace_period: { nanoseconds: 2e9 }, mark_gone: false }]);
@@ -154,7 +154,7 @@ describe("DRAIN_AGENT", () => {
 });
 
 describe("MARK_AGENT_GONE", () => {
-  test("ends the tasks of a registered agent, which never comes back", () => {
+  test("terminates the tasks of a registered agent, which may not return", () => {
     const { world, agent, framework } = running();
     expect(markGone(world).status).toBe(200);
     expect(framework.lastStatus).toMatchObject({
@@ -166,10 +166,10 @@ describe("MARK_AGENT_GONE", () => {
     agent.reregister();
     expect(agent.messages("mesos.internal.ShutdownMessage")).toHaveLength(2);
     expect(world.state.agents.size).toBe(0);
-    expect(markGone(world).status).toBe(200); // Again: it is so already.
+    expect(markGone(world).status).toBe(200); // The call is idempotent.
   });
 
-  test("tells frameworks that nobody need wait for the tasks of an unreachable one", () => {
+  test("reports the tasks of an unreachable agent as gone", () => {
     const { world, agent, framework } = running();
     agent.answersPings = false;
     world.advance(120_000);
@@ -180,7 +180,7 @@ describe("MARK_AGENT_GONE", () => {
     expect(world.state.tasks.get(framework.id ?? "")?.unreachable.size).toBe(0);
   });
 
-  test("is told as a loss to a framework that is not partition-aware", () => {
+  test("reports tasks as lost to a framework that is not partition-aware", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler({ capabilities: [] }).subscribe();
@@ -190,7 +190,7 @@ describe("MARK_AGENT_GONE", () => {
     expect(framework.lastStatus).toMatchObject({ state: "TASK_LOST", reason: "REASON_AGENT_REMOVED" });
   });
 
-  test("counts for one that is awaited after an election; a stranger is refused", () => {
+  test("applies to a recovered agent after an election, and rejects an unknown one", () => {
     const { world } = running();
     world.elect();
     expect(markGone(world).status).toBe(200);

@@ -3,8 +3,8 @@ import { taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
 /**
- * What was heard and said when a framework on libmesos 1.11 ran one task with Apache Mesos's own master and agent, and the master failed
- * over meanwhile. Pings and the agent's own registration are left out.
+ * The messages recorded when a framework on libmesos 1.11 ran one task on an Apache Mesos master and agent, with a master
+ * failover in between. Pings and the agent's registration are omitted.
  */
 const recorded = `
 driver says SUBSCRIBE
@@ -32,13 +32,13 @@ driver hears StatusUpdate
 driver says TEARDOWN
 agent hears ShutdownFramework`;
 
-test("a driver and its agent hear what they heard from the original, in the same order", () => {
+test("a driver and its agent receive the same messages as from Mesos, in the same order", () => {
   const world = new World();
   const agent = world.newAgent().register();
   const driver = world.newDriver({ roles: ["*"], capabilities: [{ type: "MULTI_ROLE" }, { type: "RESERVATION_REFINEMENT" }] });
   const acts: Record<string, () => void> = {
     "driver says SUBSCRIBE": () => void driver.subscribe(),
-    // Without a task it declines.
+    // An ACCEPT without tasks declines the offer.
     "driver says ACCEPT": () =>
       driver.launch(driver.lastOffer, ...(agent.tasks.size === 0 ? [taskOn(driver.lastOffer, "0")] : [])),
     "driver says ACKNOWLEDGE": () => {
@@ -58,7 +58,7 @@ test("a driver and its agent hear what they heard from the original, in the same
   for (const line of recorded.split("\n").filter((one) => one in acts)) {
     const [ofAgent, ofDriver] = [agent.received.length, driver.received.length];
     acts[line]?.();
-    if (line.endsWith("SUBSCRIBE")) world.settle(); // Elsewhere it would show what is offered again sooner than by the original.
+    if (line.endsWith("SUBSCRIBE")) world.settle(); // Settling after other lines would reveal that Mesolite reoffers resources sooner than Mesos.
     const names = (who: string, messages: readonly { readonly name: string }[]): string[] =>
       messages.map(({ name }) => `${who} hears ${name.replace(/^mesos\.internal\.(.*)Message$/, "$1")}`);
     heard.push(line, ...names("agent", agent.received.slice(ofAgent)), ...names("driver", driver.received.slice(ofDriver)));

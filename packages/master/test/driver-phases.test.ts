@@ -5,12 +5,12 @@ import type { FakeDriver } from "./kit/fake-driver.ts";
 import { taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
-// Every message of a scheduler driver meets every state in which its framework may be.
+// Tests every scheduler driver message against every state of its framework.
 
 const id = "m0-0000";
 const framework_id = { value: id };
 
-/** Phase and place of a framework's scheduler: with the driver that speaks, with another one, or on the v1 API. */
+/** The framework's phase and where its scheduler is: at the sending driver, at another driver, or on the v1 API. */
 type Place =
   | "unknown"
   | "recovered"
@@ -41,7 +41,7 @@ interface Scene {
   readonly agent: FakeAgent;
 }
 
-/** A framework with one task, as its driver left it. */
+/** Builds a framework with one task in the given state. */
 function sceneOf(place: Place): Scene {
   const world = new World();
   const agent = world.newAgent().register();
@@ -110,7 +110,7 @@ const comesBack = { subscribes: "here", subscribesByForce: "here", reregisters: 
 const takesOver = { subscribesByForce: "here", reregistersByForce: "here" } as const;
 const isHeard = { tearsDown: "completed", unregisters: "completed", deactivates: "here, inactive" } as const;
 
-/** Messages that are not named change nothing. */
+/** Messages that are not listed change nothing. */
 const table: Record<Place, Partial<Record<Message, Place>>> = {
   unknown: comesBack,
   recovered: comesBack,
@@ -131,7 +131,7 @@ describe.each(Object.keys(table) as Place[])("a framework whose driver is: %s", 
     driver.say(messages[name]);
     const after = table[place][name] ?? place;
     expect(placeOf(world, driver)).toBe(after);
-    // Only the driver that is registered reaches the framework's agents.
+    // Only the registered driver's messages reach the framework's agents.
     if (!place.startsWith("here") && after !== "here") expect(agent.received).toHaveLength(before);
     if (place.startsWith("here") && name === "kills") expect(agent.received.at(-1)?.name).toBe("mesos.internal.KillTaskMessage");
   });

@@ -18,8 +18,8 @@ function launchOne(driver: FakeDriver, name = "t1"): void {
   driver.launch(driver.lastOffer, taskOn(driver.lastOffer, name));
 }
 
-describe("a task by way of a driver", () => {
-  test("goes as it went with the original: the same messages, in the same order", () => {
+describe("a task launched through a driver", () => {
+  test("produces the same messages as Mesos, in the same order", () => {
     const { world, agent } = withAgent();
     const driver = world.newDriver().subscribe();
     launchOne(driver);
@@ -46,7 +46,7 @@ describe("a task by way of a driver", () => {
     expect(world.state.completedFrameworks.has(id)).toBe(true);
   });
 
-  test("goes with each message of drivers before 0.24", () => {
+  test("works with each legacy message of drivers before 0.24", () => {
     const { world, agent } = withAgent();
     const driver = world.newDriver().register();
     world.settle();
@@ -73,7 +73,7 @@ describe("a task by way of a driver", () => {
     const asked = [{ task_id: task.task_id, state: "TASK_RUNNING" } as const];
     driver.say({ name: "mesos.internal.ReconcileTasksMessage", body: { framework_id, statuses: asked } });
     driver.say({ name: "mesos.internal.ReconcileTasksMessage", body: { framework_id } });
-    // What the master says of itself is not to be acknowledged.
+    // Updates that the master generates must not be acknowledged.
     const latest = { pid: "@0.0.0.0:0", update: { status: { state: "TASK_RUNNING", reason: "REASON_RECONCILIATION" } } };
     expect(driver.updates.slice(known)).toMatchObject([latest, latest]);
     driver.say({ name: "mesos.internal.KillTaskMessage", body: { framework_id, task_id: task.task_id } });
@@ -85,7 +85,7 @@ describe("a task by way of a driver", () => {
     expect(world.state.completedFrameworks.has(id)).toBe(true);
   });
 
-  test("a launch of nothing declines, and REVIVE takes that back", () => {
+  test("an empty launch declines the offer, and REVIVE clears the filter", () => {
     const { world } = withAgent();
     const driver = world.newDriver().register();
     world.settle();
@@ -98,7 +98,7 @@ describe("a task by way of a driver", () => {
     expect(driver.heard.filter((name) => name === "ResourceOffers")).toHaveLength(2);
   });
 
-  test("an agent that is lost takes its offers back", () => {
+  test("the offers of a lost agent are rescinded", () => {
     const { world, agent } = withAgent();
     const driver = world.newDriver().subscribe();
     world.settle();
@@ -109,7 +109,7 @@ describe("a task by way of a driver", () => {
 });
 
 describe("a driver that subscribes", () => {
-  test("again, before it has heard the answer, is told the same id", () => {
+  test("again before receiving the response gets the same ID", () => {
     const driver = new World().newDriver().subscribe();
     driver.id = undefined;
     driver.subscribe();
@@ -132,7 +132,7 @@ describe("a driver that subscribes", () => {
     expect(driver.heard.slice(2)).toEqual(["RescindResourceOffer", "FrameworkReregistered", "ResourceOffers"]);
   });
 
-  test("from elsewhere by force takes the framework over; the old driver can't have it back", () => {
+  test("from another pid with force takes over the framework, and the old driver cannot reclaim it", () => {
     const { world, agent } = withAgent();
     const old = world.newDriver().subscribe();
     launchOne(old);
@@ -155,7 +155,7 @@ describe("a driver that subscribes", () => {
     expect(successor.updates).toHaveLength(1);
   });
 
-  test("takes over from a scheduler on the v1 API, and that one from it", () => {
+  test("can take over from a v1 API scheduler, and vice versa", () => {
     const { world, agent } = withAgent();
     const v1 = world.newScheduler({ capabilities: [], roles: ["*"] }).subscribe();
     v1.launchOne("t1");
@@ -174,7 +174,7 @@ describe("a driver that subscribes", () => {
     expect(agent.messages("mesos.internal.UpdateFrameworkMessage").map(({ pid }) => pid)).toEqual([driver.pid, ""]);
   });
 
-  test("at a new master is registered there, with its id, its task and its address", () => {
+  test("to a new master is registered with its ID, task and address", () => {
     const { world, agent } = withAgent();
     const driver = world.newDriver().subscribe();
     launchOne(driver);
@@ -189,7 +189,7 @@ describe("a driver that subscribes", () => {
     expect(driver.updates).toHaveLength(1);
   });
 
-  test("at an address where another framework was registered ends that one's connection", () => {
+  test("at another framework's address disconnects that framework", () => {
     const { world } = withAgent();
     const driver = world.newDriver().subscribe();
     const next = world.newDriver({ name: "next" }, driver.pid);
@@ -208,17 +208,17 @@ describe("a driver that subscribes", () => {
     ["another id in the call", (world) => subscribeAs(world, "y"), /'framework_id' differs/],
     ["an agent's address", (world) => world.newDriver({}, world.newAgent().register().pid).register(), /agent is registered/],
   ];
-  test.each(refusals)("with %s hears why it can't", (_, subscribe, sentence) => {
+  test.each(refusals)("with %s gets an error message", (_, subscribe, expectedMessage) => {
     const world = new World();
     subscribe(world);
     const [driver] = world.drivers.values();
     expect(driver?.heard).toEqual(["FrameworkError"]);
-    expect(driver?.messages("mesos.internal.FrameworkErrorMessage")[0]?.message).toMatch(sentence);
+    expect(driver?.messages("mesos.internal.FrameworkErrorMessage")[0]?.message).toMatch(expectedMessage);
     expect(world.state.frameworks.size).toBe(0);
   });
 });
 
-test("a driver whose link breaks has its failover timeout to come back", () => {
+test("a driver whose link breaks may resubscribe within its failover timeout", () => {
   const { world } = withAgent();
   const driver = world.newDriver().subscribe();
   world.settle();
@@ -233,7 +233,7 @@ test("a driver whose link breaks has its failover timeout to come back", () => {
   expect(driver.messages("mesos.internal.FrameworkErrorMessage")).toEqual([{ message: "Framework has been removed" }]);
 });
 
-test("a driver that lives on when only its link breaks goes on with new offers", () => {
+test("a driver that survives a broken link gets new offers", () => {
   const { world } = withAgent();
   const driver = world.newDriver().subscribe();
   world.settle();
@@ -243,13 +243,13 @@ test("a driver that lives on when only its link breaks goes on with new offers",
   expect(world.state.frameworks.get(id)?.phase).toBe("active");
 });
 
-test("a driver hears that an operator has torn its framework down", () => {
+test("a driver gets an error when an operator tears down its framework", () => {
   const driver = new World().newDriver().subscribe();
   driver.world.operate({ type: "TEARDOWN", teardown: { framework_id } });
   expect(driver.messages("mesos.internal.FrameworkErrorMessage")).toEqual([{ message: "Framework has been removed" }]);
 });
 
-test("a driver that aborts is offered nothing more, and its tasks go on until its process ends", () => {
+test("an aborted driver gets no offers, and its tasks keep running until its process exits", () => {
   const { world, agent } = withAgent();
   const driver = world.newDriver().subscribe();
   launchOne(driver);
@@ -263,7 +263,7 @@ test("a driver that aborts is offered nothing more, and its tasks go on until it
   expect(world.state.completedFrameworks.has(id)).toBe(true);
 });
 
-test("an update that is refused is told as an error", () => {
+test("a rejected framework update is reported as an error", () => {
   const driver = new World().newDriver().subscribe();
   const framework_info = { ...driver.infoWithId, user: "other" };
   driver.call({ type: "UPDATE_FRAMEWORK", update_framework: { framework_info } });

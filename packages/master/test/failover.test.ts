@@ -41,7 +41,7 @@ describe("a newly elected master", () => {
     expect(agent.messages("mesos.internal.ShutdownFrameworkMessage")).toHaveLength(1);
   });
 
-  test("declares agents that do not return unreachable", () => {
+  test("marks agents unreachable that do not reregister", () => {
     const world = new World();
     world.newAgent().register();
     world.elect();
@@ -58,7 +58,7 @@ describe("a newly elected master", () => {
     [0.4, true],
     [0.5, false],
     [1, false],
-  ])("ends when more agents are missing than a limit of %d allows: %s", (recoveryAgentRemovalLimit, ends) => {
+  ])("with a removal limit of %d, exits because too many agents are missing: %s", (recoveryAgentRemovalLimit, ends) => {
     const world = new World({ recoveryAgentRemovalLimit });
     const [one] = [world.newAgent().register(), world.newAgent().register()];
     world.elect();
@@ -69,7 +69,7 @@ describe("a newly elected master", () => {
     expect(world.state.unreachableAgents.size).toBe(ends ? 0 : 1);
   });
 
-  test("readmits an agent that the registry has forgotten, and remembers it", () => {
+  test("readmits and stores an agent that is not in the registry", () => {
     const world = new World();
     const agent = world.newAgent().register();
     world.store.clear();
@@ -79,7 +79,7 @@ describe("a newly elected master", () => {
     expect(world.store.has("registry/agents/m0-S0")).toBe(true);
   });
 
-  test("writes an agent to the registry again only when it returns with something new", () => {
+  test("rewrites an agent's registry entry only if its info changed", () => {
     const world = new World();
     const [same, changed] = [world.newAgent().register(), world.newAgent().register()];
     world.elect();
@@ -91,7 +91,7 @@ describe("a newly elected master", () => {
     expect([...world.store.keys()].filter((key) => key.startsWith("registry/agents/"))).toEqual(["registry/agents/m0-S1"]);
   });
 
-  test("with quotas offers nothing until most agents are back, or ten minutes have passed", () => {
+  test("with quotas pauses offers until most agents are back or ten minutes have passed", () => {
     const world = new World();
     const agents = [0, 1, 2, 3, 4].map(() => world.newAgent().register());
     world.operate({
@@ -109,7 +109,7 @@ describe("a newly elected master", () => {
   });
 });
 
-describe("a pause for quotas", () => {
+describe("the offer pause with quotas", () => {
   function elected(agents: number, back: number, flags: Partial<MasterFlags> = {}) {
     const world = new World(flags);
     const all = Array.from({ length: agents }, () => world.newAgent().register());
@@ -123,7 +123,7 @@ describe("a pause for quotas", () => {
     return { world, framework };
   }
 
-  // The share is rounded down, as in the original: one missing agent of two does not stop a cluster for ten minutes.
+  // The fraction is rounded down, as in Mesos, so that one missing agent out of two does not block a cluster for ten minutes.
   test.each([
     [1, 0, 0.8, true],
     [2, 0, 0.8, false],
@@ -136,14 +136,14 @@ describe("a pause for quotas", () => {
     [5, 4, 0.8, true],
     [2, 0, 0, true],
     [2, 1, 1, false],
-  ])("after an election, of %d agents %d are back, a share of %d is needed: offers go on? %s", (agents, back, factor, goesOn) => {
+  ])("with %d agents, %d reregistered and a recovery factor of %d, offers resume: %s", (agents, back, factor, resumes) => {
     const { world, framework } = elected(agents, back, { allocatorAgentRecoveryFactor: factor });
-    expect(world.master.allocator.isPaused).toBe(!goesOn);
+    expect(world.master.allocator.isPaused).toBe(!resumes);
     world.advance(5_000);
-    expect(framework.offers).toHaveLength(goesOn ? back : 0);
+    expect(framework.offers).toHaveLength(resumes ? back : 0);
   });
 
-  test("ends also with new agents in the place of old ones", () => {
+  test("counts new agents that replace old ones", () => {
     const { world, framework } = elected(4, 1);
     world.newAgent().register();
     world.advance(5_000);
@@ -154,8 +154,8 @@ describe("a pause for quotas", () => {
   });
 });
 
-describe("registry garbage", () => {
-  test("unreachable agents are forgotten after --registry_max_agent_age, and beyond --registry_max_agent_count", () => {
+describe("registry garbage collection", () => {
+  test("removes unreachable agents after --registry_max_agent_age and beyond --registry_max_agent_count", () => {
     const world = new World({ registryMaxAgentAgeMs: 3_600_000, registryMaxAgentCount: 1 });
     const [one, two] = [world.newAgent().register(), world.newAgent().register()];
     one.answersPings = false;

@@ -18,7 +18,7 @@ import { frameworksListParts, slavesParts } from "../views/list-views.ts";
 import { metricsParts, prometheusParts } from "../views/metrics-view.ts";
 import { registryParts } from "../views/registry-view.ts";
 import { rolesParts } from "../views/roles-view.ts";
-import { quotaStatus, seenMaintenance, seenSchedule, seenWeights } from "../views/settings.ts";
+import { quotaStatus, visibleMaintenanceStatus, visibleSchedule, visibleWeights } from "../views/settings.ts";
 import { stateSummaryParts } from "../views/state-summary-view.ts";
 import { stateParts } from "../views/state-view.ts";
 import { tasksParts } from "../views/tasks-view.ts";
@@ -83,7 +83,7 @@ const masterRows: Rows = {
   "/redirect": route("Redirects to the leading master.", redirect, open),
   "/weights": route(
     "Reads or updates role weights.",
-    { GET: jsonView((context) => weightsJson(seenWeights(context))), PUT: v0.updateWeights },
+    { GET: jsonView((context) => weightsJson(visibleWeights(context))), PUT: v0.updateWeights },
     changing,
   ),
   "/quota": route(
@@ -97,12 +97,12 @@ const masterRows: Rows = {
   ),
   "/maintenance/schedule": route(
     "Reads or replaces the maintenance schedule, which says when each machine will be unavailable.",
-    { GET: jsonView((context) => maintenance.Schedule.toJsonText(seenSchedule(context))), POST: v0.updateSchedule },
+    { GET: jsonView((context) => maintenance.Schedule.toJsonText(visibleSchedule(context))), POST: v0.updateSchedule },
     changing,
   ),
   "/maintenance/status": route(
     "Lists machines that are down or scheduled for maintenance.",
-    { GET: jsonView((context) => maintenance.ClusterStatus.toJsonText(seenMaintenance(context))) },
+    { GET: jsonView((context) => maintenance.ClusterStatus.toJsonText(visibleMaintenanceStatus(context))) },
     leading,
   ),
   "/machine/down": post(

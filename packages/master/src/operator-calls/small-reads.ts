@@ -8,7 +8,7 @@ import { records, type Records } from "../views/listing/listing.ts";
 import { metricBatches } from "../views/metrics/metric-batches.ts";
 import { paused } from "../views/paused.ts";
 import { type RoleUsage, roleUsages } from "../views/roles.ts";
-import { quotaStatus, seenMaintenance, seenSchedule, seenWeights } from "../views/settings.ts";
+import { quotaStatus, visibleMaintenanceStatus, visibleSchedule, visibleWeights } from "../views/settings.ts";
 import { type ReadRequest, respond } from "./call.ts";
 
 type Response = Omit<master.Response, "type">;
@@ -28,12 +28,12 @@ export const smallReads = {
   getVersion: small(({ build }) => ({ get_version: { version_info: versionInfo(build) } })),
   getLoggingLevel: small(({ loggingLevel }) => ({ get_logging_level: { level: loggingLevel } })),
   getNoOperations: small(() => ({ get_operations: {} })),
-  getWeights: small((context) => weightsResponse(seenWeights(context))),
+  getWeights: small((context) => weightsResponse(visibleWeights(context))),
   getMaster: small(({ state, startedAtMs }) => ({
     get_master: { master_info: state.masterInfo, start_time: startedAtMs / 1000, elected_time: state.electedAtMs / 1000 },
   })),
-  getMaintenanceStatus: small((context) => ({ get_maintenance_status: { status: seenMaintenance(context) } })),
-  getMaintenanceSchedule: small((context) => ({ get_maintenance_schedule: { schedule: seenSchedule(context) } })),
+  getMaintenanceStatus: small((context) => ({ get_maintenance_status: { status: visibleMaintenanceStatus(context) } })),
+  getMaintenanceSchedule: small((context) => ({ get_maintenance_schedule: { schedule: visibleSchedule(context) } })),
   getQuota: small((context) => ({ get_quota: { status: quotaStatus(context) } })),
 };
 

@@ -5,7 +5,7 @@ import { agentInfoText, visibleAgentInfo } from "../snapshots/agent-message.ts";
 import { drainInfo } from "../state/agent.ts";
 import type { AgentDrain, MasterState } from "../state/index.ts";
 import type { ApiContext } from "./context.ts";
-import { seenSchedule, seenWeights } from "./settings.ts";
+import { visibleSchedule, visibleWeights } from "./settings.ts";
 
 // GET /registrar(1)/registry: the state that the next leader would recover. It has the shape of Mesos's single registry message,
 // although Mesolite stores separate keys. Empty lists are omitted.
@@ -43,14 +43,14 @@ function registryLists(context: ApiContext): readonly RegistryList[] {
   const quotas = [...state.quotas.values()]
     .filter(({ role }) => viewer.may("get_quotas", role))
     .map((config) => () => quota.QuotaConfig.toJsonText(config));
-  const weights = seenWeights(context).map((info) => () => `{"info":${WeightInfo.toJsonText(info)}}`);
+  const weights = visibleWeights(context).map((info) => () => `{"info":${WeightInfo.toJsonText(info)}}`);
   const known = viewer.may("get_maintenance_schedules") ? [...state.machines.values()] : [];
   const machines = known.map(
     ({ id, mode, unavailability }) =>
       () =>
         `{"info":${MachineInfo.toJsonText({ id, mode, unavailability })}}`,
   );
-  const schedule = seenSchedule(context);
+  const schedule = visibleSchedule(context);
   const schedules = schedule.windows ? [() => maintenance.Schedule.toJsonText(schedule)] : [];
   return [
     ['"machines":{"machines":', machines, "}"],

@@ -3,7 +3,7 @@ import { isRevocable, type Quantities, type Resource, reservationRole, roleAnces
 import { seesFramework } from "../permissions/visibility.ts";
 import type { AgentRecord, FrameworkRecord, MasterState } from "../state/index.ts";
 
-/** What one role and the roles below it hold; scalars only, in thousandths. */
+/** The scalar resources of a role and its sub-roles, in thousandths. */
 export interface RoleUsage {
   readonly name: string;
   readonly weight: number;
@@ -13,7 +13,7 @@ export interface RoleUsage {
   readonly offered: Quantities;
   /** Reserved, whether allocated or not. */
   readonly reserved: Quantities;
-  /** What counts against the quota: all reservations, and allocations of unreserved resources. Revocable ones never. */
+  /** The quota consumption: all reservations plus allocated unreserved resources, excluding revocable ones. */
   readonly consumed: Quantities;
 }
 
@@ -27,12 +27,12 @@ interface Tally {
 
 const defaultWeight = 1;
 
-/** As many agents are added up between two pauses as take about a millisecond. */
+/** Summing this many agents between two yields takes about a millisecond. */
 const agentsPerPause = 500;
 
 /**
- * All roles that anything is known of at the call, and their ancestors, by name, as far as somebody may see them. With `--roles`, only those and
- * the default role.
+ * Computes the usage of all known roles and their ancestors that the viewer may see, sorted by name. With `--roles`, only those
+ * roles and the default role are listed.
  */
 export function roleUsages(state: MasterState, viewer: Viewer): Generator<void, RoleUsage[], undefined> {
   const { flags } = state;
@@ -47,8 +47,8 @@ export function roleUsages(state: MasterState, viewer: Viewer): Generator<void, 
     }
     const known = new Set(flags.roles ? ["*", ...flags.roles] : [...tallies.keys(), ...weights.keys(), ...quotaRoles]);
     for (const role of [...known]) for (const ancestor of roleAncestors(role)) known.add(ancestor);
-    const seen = [...known].filter((role) => viewer.may("view_roles", role));
-    return seen.sort().map((name) => roleUsage(name, weights.get(name), tallies.get(name)));
+    const visible = [...known].filter((role) => viewer.may("view_roles", role));
+    return visible.sort().map((name) => roleUsage(name, weights.get(name), tallies.get(name)));
   })();
 }
 
@@ -69,13 +69,13 @@ function roleUsage(name: string, weight: number | undefined, tally: Tally | unde
   return { name, weight: weight ?? defaultWeight, frameworkIds, allocated, offered, reserved, consumed };
 }
 
-/** The role of a framework that is hidden is known all the same. */
+/** A hidden framework's role is still listed. */
 function countFrameworks(frameworks: readonly FrameworkRecord[], viewer: Viewer, tallies: Map<string, Tally>): void {
   for (const { id, info, roles } of frameworks) {
-    const isSeen = seesFramework(viewer, info);
+    const isVisible = seesFramework(viewer, info);
     for (const role of roles) {
       const { frameworkIds } = tallyOf(tallies, role);
-      if (isSeen) frameworkIds.push(id);
+      if (isVisible) frameworkIds.push(id);
     }
   }
 }

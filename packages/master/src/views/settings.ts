@@ -3,19 +3,19 @@ import { seesFrameworkId } from "../permissions/visibility.ts";
 import { maintenanceStatus, scheduleOf } from "../state/maintenance.ts";
 import type { ApiContext } from "./context.ts";
 
-// What operators have set, as far as whoever asks may see it.
+// Views of operator settings, filtered by what the caller may see.
 
-type Asking = Pick<ApiContext, "state" | "viewer">;
+type ViewContext = Pick<ApiContext, "state" | "viewer">;
 
-export function seenWeights({ state, viewer }: Asking): readonly WeightInfo[] {
+export function visibleWeights({ state, viewer }: ViewContext): readonly WeightInfo[] {
   return [...state.weights].filter(([role]) => viewer.may("view_roles", role)).map(([role, weight]) => ({ role, weight }));
 }
 
-export function seenSchedule({ state, viewer }: Asking): maintenance.Schedule {
+export function visibleSchedule({ state, viewer }: ViewContext): maintenance.Schedule {
   return viewer.may("get_maintenance_schedules") ? scheduleOf(state) : {};
 }
 
-export function seenMaintenance({ state, viewer }: Asking): maintenance.ClusterStatus {
+export function visibleMaintenanceStatus({ state, viewer }: ViewContext): maintenance.ClusterStatus {
   if (!viewer.may("get_maintenance_statuses")) return {};
   const status = maintenanceStatus(state);
   if (viewer.seesAll) return status;
@@ -28,7 +28,7 @@ export function seenMaintenance({ state, viewer }: Asking): maintenance.ClusterS
   };
 }
 
-/** Quotas in both of their forms: `infos` is the one before limits existed and shows guarantees only. */
+/** Returns quotas in both formats. `infos` is the legacy format, which has only guarantees. */
 export function quotaStatus({ state, viewer }: Pick<ApiContext, "state" | "viewer">): quota.QuotaStatus {
   const configs = [...state.quotas.values()].filter(({ role }) => viewer.may("get_quotas", role));
   return { infos: configs.map(quotaInfo), configs };

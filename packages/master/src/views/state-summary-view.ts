@@ -6,7 +6,7 @@ import type { ApiContext } from "./context.ts";
 import { agentMembers } from "./json/agent-json.ts";
 import { frameworkSummaryMembers, usedTotals } from "./json/framework-json.ts";
 
-/** The states that the summary counts, in its order. It has no count of the ones that came after it. */
+/** The states that the summary counts, in output order. States added to Mesos after this endpoint are not counted. */
 const countedStates = [
   "TASK_STAGING",
   "TASK_STARTING",
@@ -22,7 +22,7 @@ const countedStates = [
 
 interface Summary {
   readonly counts: Map<TaskState, number>;
-  /** Ids of frameworks on an agent, or of agents of a framework. */
+  /** The framework IDs on an agent, or the agent IDs of a framework. */
   readonly others: Set<string>;
 }
 
@@ -31,7 +31,7 @@ interface Summaries {
   readonly byFramework: Map<string, Summary>;
 }
 
-/** GET /state-summary: what `/state` has without its tasks, which are only counted. Completed frameworks do not count. */
+/** GET /state-summary: like `/state`, but with task counts instead of tasks. Completed frameworks are excluded. */
 export function stateSummaryParts(context: ApiContext): Generator<string, void, undefined> {
   const { agents, frameworks } = snapshotCluster(context.state, context.viewer);
   const cluster = context.flags.get("cluster");
@@ -58,10 +58,10 @@ export function stateSummaryParts(context: ApiContext): Generator<string, void, 
   })();
 }
 
-/** As many tasks are counted between two pauses as take well under a millisecond. */
+/** Counting this many tasks between two yields takes well under a millisecond. */
 const tasksPerPause = 1_000;
 
-/** Yields pauses only. */
+/** Yields only empty chunks, to let other work run. */
 function* countFramework(snapshot: FrameworkSnapshot, summaries: Summaries): Generator<string, void, undefined> {
   const ofFramework = summaryOf(summaries.byFramework, snapshot.framework.id);
   yield "";

@@ -6,7 +6,7 @@ import type { ApiContext } from "./context.ts";
 import { agentInfoMembers, agentMembers, seconds } from "./json/agent-json.ts";
 import { frameworkParts } from "./json/framework-json.ts";
 
-/** GET /state: everything. A generator over a snapshot taken now, so that nothing of it is later than anything else. */
+/** GET /state: the full state. The generator reads a snapshot taken at the call, so the response is consistent. */
 export function stateParts(context: ApiContext): Generator<string, void, undefined> {
   const cluster = snapshotCluster(context.state, context.viewer);
   const head = headMembers(context);
@@ -23,7 +23,7 @@ export function stateParts(context: ApiContext): Generator<string, void, undefin
   })();
 }
 
-/** `[…]` of whole frameworks. */
+/** Yields a JSON array of complete frameworks. */
 export function* frameworksParts(frameworks: readonly FrameworkSnapshot[]): Generator<string, void, undefined> {
   let separator = "[";
   for (const framework of frameworks) {

@@ -6,15 +6,14 @@ import { firstOf } from "./first-of.ts";
 import { taskJson } from "./json/task-json.ts";
 import { paused } from "./paused.ts";
 
-/** As many tasks as one answer has when `limit` does not say otherwise. */
 const defaultLimit = 100;
-/** As many tasks are looked at between two pauses as take about a millisecond when all are wanted. */
+/** Scanning this many tasks between two yields takes about a millisecond if all of them are kept. */
 const tasksPerPause = 2_000;
 
 /**
- * GET /tasks: running, unreachable and completed tasks, newest first (`order=asc`: oldest first) by their first status, `limit` of
- * them from `offset` on; `framework_id` and `task_id` pick. As in the original a limit below zero is none, and one that is no number counts
- * as not given.
+ * GET /tasks: active, unreachable and completed tasks, sorted by their first status, newest first (`order=asc`: oldest first).
+ * `limit` and `offset` paginate, and `framework_id` and `task_id` filter. As in Mesos, a negative limit means unlimited and a
+ * non-numeric one is ignored.
  */
 export function tasksParts(context: ApiContext, query: ReadonlyMap<string, string>): Generator<string, void, undefined> {
   const offset = count(query.get("offset"), 0);
@@ -27,11 +26,11 @@ export function tasksParts(context: ApiContext, query: ReadonlyMap<string, strin
   const taskId = query.get("task_id");
   return (function* () {
     const first = firstOf(offset + limit, before);
-    let looked = 0;
+    let scanned = 0;
     for (const list of lists) {
       for (const task of list) {
         if (taskId === undefined || task.id === taskId) first.add(task);
-        if (++looked % tasksPerPause === 0) yield "";
+        if (++scanned % tasksPerPause === 0) yield "";
       }
     }
     const wanted = yield* paused(first.take(), "");
@@ -54,7 +53,7 @@ function taskLists(context: ApiContext, frameworkId: string | undefined): (reado
   ]);
 }
 
-/** Seconds; a task that no status is known of counts as older than all. */
+/** In seconds. A task without a status sorts as the oldest. */
 function startedAt(task: TaskRecord): number {
   return task.statuses[0]?.timestamp ?? 0;
 }
