@@ -11,7 +11,7 @@ const none = { type: "NONE" };
 const ann = { values: ["ann"] };
 const flagOf = (acls: unknown): string => `--acls=${JSON.stringify(acls)}`;
 
-describe("a master with rules", () => {
+describe("a master with ACLs", () => {
   const dir = mkdtempSync(join(tmpdir(), "mesolite-acls-"));
   let master: Daemon;
   beforeAll(async () => {
@@ -46,16 +46,16 @@ describe("a master with rules", () => {
     ["/files/debug/x", 403, 403],
     ["/logging/toggle?level=3&duration=1secs", 403, 403],
     ["/state", 200, 200],
-  ])("%s answers ann with %d, and bob with %d", async (path, ...statuses) => {
-    const answers = await Promise.all(["ann:pw", "bob:pw"].map((login) => start.ask(master.url + path, login)));
-    expect(answers.map(({ status }) => status)).toEqual(statuses);
+  ])("%s returns %d for ann and %d for bob", async (path, ...statuses) => {
+    const responses = await Promise.all(["ann:pw", "bob:pw"].map((login) => start.ask(master.url + path, login)));
+    expect(responses.map(({ status }) => status)).toEqual(statuses);
   });
 
-  test("says who lacks which right, by the old endpoints and the new", async () => {
+  test("names the principal and the missing permission on both v0 and v1 endpoints", async () => {
     const send = async (login: string, method: string, path: string, body: unknown): Promise<string> => {
       const headers = { Authorization: `Basic ${btoa(login)}`, "Content-Type": "application/json" };
-      const answer = await fetch(master.url + path, { method, headers, body: JSON.stringify(body) });
-      return `${answer.status} ${await answer.text()}`;
+      const response = await fetch(master.url + path, { method, headers, body: JSON.stringify(body) });
+      return `${response.status} ${await response.text()}`;
     };
     const infos = [{ role: "eng/web", weight: 2 }];
     const refusal = "403 UPDATE_WEIGHTS: Principal 'bob' is not authorized for update_weights of 'eng/web'";
@@ -71,15 +71,15 @@ describe("a master with rules", () => {
 test.each([
   ["--acls=rules.json", /^master: --acls=rules\.json: expected JSON, or the absolute path of a JSON file$/],
   ['--acls={"run_task":[]}', /^master: --acls: unknown action "run_task": did you mean run_tasks\?$/],
-])("%s: no start with half of the rules", async (flag, sentence) => {
-  await expect(start.masterOptions([flag])).rejects.toThrow(sentence);
+])("fails to start with the invalid ACLs %s", async (flag, message) => {
+  await expect(start.masterOptions([flag])).rejects.toThrow(message);
   const dir = mkdtempSync(join(tmpdir(), "mesolite-acls-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   const ofAgent = start.agentOptions(dir, "127.0.0.1:1", [flag]);
-  await expect(ofAgent).rejects.toThrow(new RegExp(sentence.source.replace("master", "agent")));
+  await expect(ofAgent).rejects.toThrow(new RegExp(message.source.replace("master", "agent")));
 });
 
-test("rules for somebody who need not prove who he is are warned of", async () => {
+test("warns about ACLs that name principals while authentication is disabled", async () => {
   const lines: string[] = [];
   const log = { ...createLogger({ program: "test", quiet: true }), warn: (line: string) => void lines.push(line) };
   await start.masterOptions([flagOf({ run_tasks: [{ principals: any, users: none }] })], log);

@@ -15,21 +15,21 @@ afterAll(() => rmSync(dir, { recursive: true }));
 const secrets = join(dir, "secrets");
 writeFileSync(secrets, "ann s3cret\n", { mode: 0o600 });
 
-const locked = ["--authenticate_http_readonly", "--authenticate_http_readwrite"];
+const authFlags = ["--authenticate_http_readonly", "--authenticate_http_readwrite"];
 
-describe("a locked master and its locked agent", () => {
+describe("a master and an agent that require authentication", () => {
   let master: Daemon;
   let agent: Daemon;
   beforeAll(async () => {
-    master = await start.master(...locked, "--authenticate_http_frameworks", `--credentials=${secrets}`);
-    agent = await start.agent(join(dir, "agent"), master, ...locked, `--http_credentials=${secrets}`);
+    master = await start.master(...authFlags, "--authenticate_http_frameworks", `--credentials=${secrets}`);
+    agent = await start.agent(join(dir, "agent"), master, ...authFlags, `--http_credentials=${secrets}`);
   });
   afterAll(async () => {
     await agent.stop();
     await master.stop();
   });
 
-  test("the agent finds the master without credentials, and registers", async () => {
+  test("the agent detects the master without credentials, and registers", async () => {
     await vi.waitFor(async () => {
       const { slaves } = (await (await start.ask(`${master.url}/slaves`, "ann:s3cret")).json()) as { slaves: unknown[] };
       expect(slaves).toHaveLength(1);
@@ -53,7 +53,7 @@ describe("a locked master and its locked agent", () => {
     ["agent", "GET", "/slave(1)/state", "mesos-agent-readonly"],
     ["agent", "GET", "/files/browse?path=/", "mesos-agent-readonly"],
     ["agent", "POST", "/api/v1", "mesos-agent-readwrite"],
-  ])("%s: %s %s asks who it is", async (daemon, method, path, realm) => {
+  ])("%s: %s %s requires authentication", async (daemon, method, path, realm) => {
     const url = (daemon === "master" ? master : agent).url + path;
     const refused = [await start.ask(url, undefined, method), await start.ask(url, "ann:S3cret", method)];
     for (const { status, headers } of refused)
@@ -61,12 +61,12 @@ describe("a locked master and its locked agent", () => {
     expect((await start.ask(url, "ann:s3cret", method)).status).not.toBe(401);
   });
 
-  test("what is for everybody stays open", async () => {
+  test("public endpoints need no authentication", async () => {
     for (const path of ["/health", "/version", "/help", "/system/stats.json"])
       expect([(await start.ask(master.url + path)).status, (await start.ask(agent.url + path)).status]).toEqual([200, 200]);
   });
 
-  test("a Marathon that says who it is registers, and reads what agents have", async () => {
+  test("Marathon with credentials registers and can read from agents", async () => {
     const secretFile = join(dir, "of-marathon");
     writeFileSync(secretFile, "s3cret\n", { mode: 0o600 });
     const login = ["--mesos_authentication_principal", "ann", "--mesos_authentication_secret_file", secretFile];
@@ -88,17 +88,17 @@ describe("a locked master and its locked agent", () => {
     expect(frameworks).toMatchObject([{ name: "marathon", principal: "ann" }]);
   });
 
-  test("a page reads an agent's files in the name of whom it asks for", async () => {
+  test("the web UI reads an agent's files with the caller's credentials", async () => {
     const state = (await (await start.ask(`${agent.url}/state`, "ann:s3cret")).json()) as { id: string };
     const url = `${master.url}/agents/${state.id}/files/browse?path=/nowhere`;
     expect((await start.ask(url, "ann:s3cret")).status).toBe(404);
   });
 });
 
-test("a page of a locked master that does not lead, and a program that asks it, get to the leader in their own name", async () => {
+test("the web UI and API clients of a standby master reach the leader with their own credentials", async () => {
   const server = await FakeZooKeeper.start();
   onTestFinished(() => server.stop());
-  const flags = [...locked, `--credentials=${secrets}`, `--zk=zk://${server.connectString}/mesos`];
+  const flags = [...authFlags, `--credentials=${secrets}`, `--zk=zk://${server.connectString}/mesos`];
   const first = await start.master(...flags, "--cluster=ours");
   onTestFinished(() => first.stop());
   const second = await start.master(...flags);
@@ -111,10 +111,10 @@ test("a page of a locked master that does not lead, and a program that asks it, 
   expect(JSON.parse(asked.text)).toMatchObject({ cluster: "ours" });
 });
 
-test("a master that is open shows the question of an agent that is locked, and passes the answer on", async () => {
+test("a master without authentication relays an agent's challenge and the client's credentials", async () => {
   const open = await start.master();
   onTestFinished(() => open.stop());
-  const agent = await start.agent(join(dir, "agent-of-open"), open, ...locked, `--http_credentials=${secrets}`);
+  const agent = await start.agent(join(dir, "agent-of-open"), open, ...authFlags, `--http_credentials=${secrets}`);
   onTestFinished(() => agent.stop());
   const { slaves } = await vi.waitFor(async () => {
     const found = (await (await fetch(`${open.url}/slaves`)).json()) as { slaves: { id: string }[] };
@@ -135,17 +135,17 @@ test.each([
   ],
   [[`--credentials=${dir}`], /^master: --credentials=.*: cannot read the file: EISDIR/],
   [[`--credentials=${secrets}`, "--authenticate_http_readonly", "--http_authenticators=basic,ldap"], /"ldap" is not supported/],
-])("a master with %j does not start half locked", async (argv, sentence) => {
-  await expect(start.masterOptions(argv)).rejects.toThrow(sentence);
+])("a master with %j fails to start instead of running partly unprotected", async (argv, message) => {
+  await expect(start.masterOptions(argv)).rejects.toThrow(message);
 });
 
-test("an agent without credentials names its own flag", async () => {
+test("an agent without credentials names its own flag in the error", async () => {
   await expect(start.agentOptions(join(dir, "none"), "127.0.0.1:1", ["--authenticate_http_readonly"])).rejects.toThrow(
     /^agent: --authenticate_http_readonly: .* --http_credentials=PATH /,
   );
 });
 
-test("an agent that is to ask executors for tokens needs a good key to sign them with", async () => {
+test("executor authentication requires a strong signing key", async () => {
   const lines: string[] = [];
   const listening = { ...createLogger({ program: "test", quiet: true }), warn: (line: string) => void lines.push(line) };
   const withKey = (key: string) => {
@@ -164,7 +164,7 @@ test("an agent that is to ask executors for tokens needs a good key to sign them
   expect(lines).toHaveLength(1);
 });
 
-test("a key is changed while the master runs: tokens of the former one are refused", async () => {
+test("rotating the key at runtime invalidates tokens signed with the old key", async () => {
   const file = join(dir, "token-key");
   const use = (key: string): void => writeFileSync(file, key, { mode: 0o600 });
   const tokenBy = (key: string): string =>
@@ -183,7 +183,7 @@ test("a key is changed while the master runs: tokens of the former one are refus
   await vi.waitFor(async () => expect(await statuses()).toEqual([401, 200]), { timeout: 20_000, interval: 200 });
 });
 
-test("keys without a door that asks for tokens, and keys that are none, are told at the start", async () => {
+test("reports unused and invalid token keys at startup", async () => {
   const lines: string[] = [];
   const listening = { ...createLogger({ program: "test", quiet: true }), warn: (line: string) => void lines.push(line) };
   const file = join(dir, "unused-key");
@@ -205,7 +205,7 @@ test.each([
   ["an old encoding", Buffer.from("ann gehe\xefm\n", "latin1")],
   ["a secret without quotes", Buffer.from('{"credentials": [{"principal": "ann", "secret": geheim}]}')],
   ["a secret of two words", Buffer.from("ann gehe im\n")],
-])("what is wrong with %s is told without a word of it", async (_, content) => {
+])("reports the problem with %s without revealing its contents", async (_, content) => {
   const file = join(dir, "broken");
   writeFileSync(file, content, { mode: 0o600 });
   const refusal = await start.masterOptions([`--credentials=${file}`]).catch((error: Error) => error.message);
@@ -213,7 +213,7 @@ test.each([
   expect(refusal).not.toContain("gehe");
 });
 
-test("secrets that others can read are named in a warning, without a word of them", async () => {
+test("warns about secret files that other users can read, without revealing their contents", async () => {
   const lines: string[] = [];
   const listening = { ...createLogger({ program: "test", quiet: true }), warn: (line: string) => void lines.push(line) };
   await start.masterOptions([`--credentials=${secrets}`], listening);

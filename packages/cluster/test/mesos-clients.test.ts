@@ -18,7 +18,7 @@ async function startCluster(): Promise<{ master: Daemon; agent: Daemon; socketPa
   const socketPath = join(dir, "agent.sock");
   const agent = await start.agent(dir, master, "--http_executor_domain_sockets", `--domain_socket_location=${socketPath}`);
   onTestFinished(() => agent.stop());
-  // The agent drops a launch on an offer that was made while it still repeated its registration.
+  // The agent drops launches on offers that were made while it was still retrying its registration.
   await expect.poll(async () => (await fetch(`${agent.url}/metrics/snapshot`)).json()).toMatchObject({ "slave/registered": 1 });
   return { master, agent, socketPath };
 }

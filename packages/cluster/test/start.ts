@@ -1,4 +1,4 @@
-/** Starts daemons as their programs do, from flags, each with folders of its own and nothing of the machine's. */
+/** Starts daemons from flags as their programs do, each with its own directories and no host-wide state. */
 import { join } from "node:path";
 import { type AgentOptions, agentOptionsFromFlags, startAgent } from "@mesolite/agent-server";
 import { marathonOptionsFromFlags, startMarathon } from "@mesolite/marathon-server";
@@ -36,14 +36,14 @@ export async function master(...argv: readonly string[]): Promise<Daemon> {
   return startMaster(await masterOptions(argv));
 }
 
-/** @param dir that no other agent has */
+/** @param dir a directory that no other agent uses */
 export function agentOptions(
   dir: string,
   of: Daemon | string,
   argv: readonly string[],
   log: Logger = quiet,
 ): Promise<AgentOptions> {
-  const usual = [
+  const defaults = [
     ...["work_dir", "runtime_dir", "fetcher_cache_dir"].map((name) => `--${name}=${join(dir, name)}`),
     `--master=${typeof of === "string" ? of : new URL(of.url).host}`,
     "--containerizers=mesos",
@@ -51,7 +51,10 @@ export function agentOptions(
     "--no-systemd_enable_support",
     "--registration_backoff_factor=1ms",
   ];
-  return agentOptionsFromFlags(given(parseStoutFlags({ ...rest, specs: agentFlags, argv: [...here, ...usual, ...argv] })), log);
+  return agentOptionsFromFlags(
+    given(parseStoutFlags({ ...rest, specs: agentFlags, argv: [...here, ...defaults, ...argv] })),
+    log,
+  );
 }
 
 export async function agent(dir: string, of: Daemon, ...argv: readonly string[]): Promise<Daemon> {
@@ -60,10 +63,10 @@ export async function agent(dir: string, of: Daemon, ...argv: readonly string[])
 
 export function marathonOptions(dir: string, of: Daemon | string, argv: readonly string[]): MarathonOptions {
   const own = { "--hostname": "127.0.0.1", "--http_address": "127.0.0.1", "--http_port": "0", "--data_dir": dir };
-  const usual = Object.entries(own).flatMap((flag) => (argv.includes(flag[0]) ? [] : flag));
+  const defaults = Object.entries(own).flatMap((flag) => (argv.includes(flag[0]) ? [] : flag));
   const address = ["--master", typeof of === "string" ? of : new URL(of.url).host];
   return marathonOptionsFromFlags(
-    given(parseMarathonFlags({ ...rest, specs: marathonFlags, argv: [...address, ...usual, ...argv] })),
+    given(parseMarathonFlags({ ...rest, specs: marathonFlags, argv: [...address, ...defaults, ...argv] })),
     quiet,
   );
 }

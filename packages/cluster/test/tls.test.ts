@@ -1,4 +1,4 @@
-/** Masters and Marathons that speak TLS among themselves. */
+/** Tests TLS between masters and between Marathon instances. */
 import { execFile, execFileSync } from "node:child_process";
 import { join } from "node:path";
 import { type Daemon, LeaderProxy } from "@mesolite/service";
@@ -11,8 +11,8 @@ import { type Lab, openLab, tlsOf } from "../../net/test/lab.ts";
 import { serve } from "../../service/test/servers.ts";
 import * as start from "./start.ts";
 
-/** Gives this process, and so all that a test starts in it, variables of its own. */
-function beWith(variables: Record<string, string>): void {
+/** Sets environment variables for this process, and so for every daemon that the test starts in it. */
+function useEnv(variables: Record<string, string>): void {
   for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
   useClusterTls(undefined);
   onTestFinished(() => {
@@ -27,21 +27,21 @@ async function zookeeper(): Promise<string> {
   return `zk://${server.connectString}`;
 }
 
-test("a page of a master that does not lead, and a program that asks it, get to the leader over TLS", async () => {
-  beWith(openLab().env(["127.0.0.1"]));
+test("the web UI and API clients of a standby master reach the leader over TLS", async () => {
+  useEnv(openLab().env(["127.0.0.1"]));
   const zk = `--zk=${await zookeeper()}/mesos`;
   const first = await start.master(zk, "--cluster=ours");
   onTestFinished(() => first.stop());
   const second = await start.master(zk);
   onTestFinished(() => second.stop());
   expect(second.url).toMatch(/^https:/);
-  // A program follows the redirection, whose address has no scheme.
+  // API clients follow the redirect, whose URL has no scheme.
   await vi.waitFor(async () => expect(JSON.parse((await askUrl(`${second.url}/state`)).text)).toMatchObject({ cluster: "ours" }));
   const page = await get(`${second.url}/state`, { Referer: `${second.url}/` });
   expect(JSON.parse(page)).toMatchObject({ cluster: "ours" });
 });
 
-/** As a browser does, which sends more than our own clients. */
+/** Sends a request with browser headers, which Mesolite's own clients do not send. */
 async function get(url: string, headers: Record<string, string>): Promise<string> {
   const args = Object.entries(headers).flatMap(([name, value]) => ["-H", `${name}: ${value}`]);
   return new Promise((resolve) => void execFile("curl", ["-sSk", ...args, url], (_, out) => resolve(out)));
@@ -79,9 +79,9 @@ test.each([
     200,
     /"elected":true/,
   ],
-])("a standby of Marathon passes requests on over TLS to a leader %s", async (_, ofLeader, ofStandby, status, text) => {
+])("a standby Marathon proxies requests over TLS to a leader %s", async (_, ofLeader, ofStandby, status, text) => {
   const lab = openLab();
-  beWith({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) });
+  useEnv({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) });
   const zk = `${await zookeeper()}/marathon`;
   const [port = 0] = await freePorts(1);
   const leader = await marathonAt("127.0.0.2", port, lab, zk, ...ofLeader);
@@ -95,7 +95,7 @@ test.each([
 
 test("a standby of Marathon sends HTTPS requests to the leader's HTTPS port, although the leader publishes its HTTP port", async () => {
   const lab = openLab();
-  beWith({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) });
+  useEnv({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) });
   const zk = `${await zookeeper()}/marathon`;
   const [leaderPort = 0, standbyPort = 0] = await freePorts(2);
   const leader = await marathonAt("127.0.0.2", leaderPort, lab, zk, "--http_port", "0");
@@ -110,7 +110,7 @@ test("a standby of Marathon sends HTTPS requests to the leader's HTTPS port, alt
 
 test("a standby of Marathon rejects HTTPS requests if the leader has no HTTPS port", async () => {
   const lab = openLab();
-  beWith({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) });
+  useEnv({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) });
   const zk = `${await zookeeper()}/marathon`;
   const leader = await start.marathon(join(lab.folder, "leader"), { url: "http://127.0.0.1:1" } as Daemon, "--zk", zk);
   onTestFinished(() => leader.stop());

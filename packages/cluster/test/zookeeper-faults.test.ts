@@ -1,4 +1,4 @@
-// A master and a Marathon on a ZooKeeper that is slow, or fails while a term begins or ends.
+// Tests a master and a Marathon against a ZooKeeper that is slow, or that fails while a leadership term begins or ends.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

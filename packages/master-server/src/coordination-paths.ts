@@ -1,6 +1,6 @@
 /** The masters' nodes in ZooKeeper, below the path of --zk. */
 export const masterPaths = {
-  /** The path itself: agents, frameworks and the tools of Mesos look for the leader there. */
+  /** The path itself, because that is where agents, frameworks and Mesos tools look for the leader. */
   group: "",
   label: "json.info_",
   state: "registry",

@@ -1,7 +1,10 @@
 import type { DomainInfo, MasterInfo } from "@mesolite/wire";
 
-/** Masters of one cluster stand in one region: their frameworks take its agents for near. Mesos ends such a master too. */
-export function refuseLeader(domain: DomainInfo | undefined, leader: MasterInfo): string | undefined {
+/**
+ * Returns an error if the leader is in a different region. All masters must be in one region, because frameworks treat the agents
+ * of that region as local. An Apache Mesos master also exits in this case.
+ */
+export function leaderRegionError(domain: DomainInfo | undefined, leader: MasterInfo): string | undefined {
   const own = domain?.fault_domain?.region.name;
   const other = leader.domain?.fault_domain?.region.name;
   if (own === undefined || other === undefined || own === other) return undefined;

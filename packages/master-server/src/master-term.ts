@@ -76,7 +76,7 @@ export class MasterTerm implements Term {
     const { node } = parts;
     this.#recorded = record(this.core, parts);
     this.subscribers = new OperatorStreams({
-      tellCore: (event) => this.runner.dispatchFact(event),
+      sendToCore: (event) => this.runner.dispatchFact(event),
       state: () => this.core.state,
       nowMs: () => this.runner.nowMs(),
       viewerOf: viewersOf(parts.flags.acls),

@@ -18,7 +18,7 @@ import {
   systemStats,
 } from "@mesolite/service";
 import { MasterInfo } from "@mesolite/wire";
-import { refuseLeader } from "./fault-domain.ts";
+import { leaderRegionError } from "./fault-domain.ts";
 import { masterHttp } from "./http/master-http.ts";
 import type { MasterOptions } from "./master-options.ts";
 import { masterPaths } from "./coordination-paths.ts";
@@ -61,7 +61,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
       const previous = leader;
       leader = data && readMasterInfo(data);
       if (leader || previous) log.info(leader ? `the leading master is ${leader.pid}` : "no master is the leader");
-      const conflict = leader && refuseLeader(options.domain, leader);
+      const conflict = leader && leaderRegionError(options.domain, leader);
       if (conflict !== undefined) server.exit(`The master stopped: ${conflict}`);
     },
   });

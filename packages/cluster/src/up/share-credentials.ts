@@ -5,36 +5,40 @@ import { readTextFile } from "@mesolite/runtime";
 import type { ServiceFlags } from "./up-options.ts";
 
 /**
- * Who gives the master of `up` --credentials means the whole cluster: agents check the same ones, and so does Marathon where the master asks
- * people for them; agents and Marathon are among those principals. Flags of their own win.
- * @param dir where agents find theirs: their flag names a file that has no other
+ * Applies the master's --credentials to the whole `up` cluster. Agents accept the same credentials, and so does Marathon if the
+ * master requires HTTP authentication. Agents and Marathon authenticate as principals from that file. Explicit flags for them
+ * take precedence.
+ * @param dir the directory for the agents' credential file, which must contain only one credential
  */
 export function shareCredentials(flags: ServiceFlags, dir: string): ServiceFlags {
-  const given = flags.master.findLast((word) => /^--credentials=/i.test(word));
+  const given = flags.master.findLast((arg) => /^--credentials=/i.test(arg));
   if (given === undefined) return flags;
   const path = given.slice(given.indexOf("=") + 1).replace(/^file:\/\//, "");
-  const has = (words: readonly string[], name: RegExp): boolean => words.some((word) => name.test(word));
+  const has = (args: readonly string[], name: RegExp): boolean => args.some((arg) => name.test(arg));
   const login = has(flags.marathon, /^--(disable_)?mesos_authentication/) ? undefined : credentialOf("marathon", path);
-  const asksPeople =
+  const requiresHttpAuth =
     has(flags.master, /^--authenticate_http(_readwrite)?(=true)?$/i) && !has(flags.marathon, /^--http_credentials/);
-  const mustProve = has(flags.master, /^--authenticate_(agents|slaves)\b/i) && !has(flags.agent, /^--credential=/i);
-  const own = mustProve ? credentialOf("agent", path) : undefined;
+  const agentsMustAuthenticate = has(flags.master, /^--authenticate_(agents|slaves)\b/i) && !has(flags.agent, /^--credential=/i);
+  const agentCredential = agentsMustAuthenticate ? credentialOf("agent", path) : undefined;
   return {
     ...flags,
     agent: [
       ...flags.agent,
       ...(has(flags.agent, /^--http_credentials=/i) ? [] : [`--http_credentials=${path}`]),
-      ...(own ? [`--credential=${saved(own, join(dir, "agent-credential.json"))}`] : []),
+      ...(agentCredential ? [`--credential=${saved(agentCredential, join(dir, "agent-credential.json"))}`] : []),
     ],
     marathon: [
       ...flags.marathon,
-      ...(asksPeople ? [`--http_credentials_file=${path}`] : []),
+      ...(requiresHttpAuth ? [`--http_credentials_file=${path}`] : []),
       ...(login ? [`--mesos_authentication_principal=${login.principal}`, `--mesos_authentication_secret=${login.secret}`] : []),
     ],
   };
 }
 
-/** The one of that name, or else the first. None of a file that is no good: the master says what is wrong with it. */
+/**
+ * Returns the credential with that principal name, or else the first. Returns undefined for an invalid file, which the master
+ * reports.
+ */
 function credentialOf(name: string, path: string): Credential | undefined {
   try {
     const credentials = parseCredentials(readTextFile(path));

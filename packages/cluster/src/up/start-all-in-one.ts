@@ -13,24 +13,24 @@ export interface AllInOne {
   readonly urls: Readonly<Record<ServiceName, readonly string[]>>;
   /** Warnings for the terminal, about features that are unavailable and flags that have no effect. */
   readonly notes: readonly string[];
-  /** @returns the number of tasks that keep running; undefined if the agents were down */
+  /** @returns the number of tasks that keep running, or undefined if the agents were down */
   stop(): Promise<number | undefined>;
 }
 
 const program = programBeside(import.meta.url, "up-component-program");
 
 /**
- * Starts master, agents and Marathon on loopback addresses, each with its own store under `dir`.
- * @param tell one line for a person, whenever a part has ended and will start again
+ * Starts the master, the agents and Marathon on loopback addresses, each with its own store under `dir`.
+ * @param notify receives a one-line message for the user whenever a component has exited and will be restarted
  * @throws StartError
  */
-export function startAllInOne(given: UpOptions, tell: (line: string) => void): Promise<AllInOne> {
+export function startAllInOne(given: UpOptions, notify: (line: string) => void): Promise<AllInOne> {
   const options = { ...given, dir: resolve(given.dir) };
   const cleanup = new Cleanup();
-  return cleanup.guard(() => start(options, tell, cleanup));
+  return cleanup.guard(() => start(options, notify, cleanup));
 }
 
-async function start(given: UpOptions, tell: (line: string) => void, cleanup: Cleanup): Promise<AllInOne> {
+async function start(given: UpOptions, notify: (line: string) => void, cleanup: Cleanup): Promise<AllInOne> {
   makeDir("up", "dir", given.dir);
   const options = { ...given, agents: await agentsNeeded(given) };
   const flags = await assign(options.flags, options.dir);
@@ -39,7 +39,13 @@ async function start(given: UpOptions, tell: (line: string) => void, cleanup: Cl
   let runningTasks: number | undefined;
   const supervise = (service: ServiceName, more: Pick<SupervisorOptions<ComponentReady>, "after" | "onReady"> = {}) => {
     const data: ComponentData = { service, options, flags: flags[service] };
-    const supervisor = new Supervisor<ComponentReady>({ name: serviceNamed(service).programs[0], program, data, tell, ...more });
+    const supervisor = new Supervisor<ComponentReady>({
+      name: serviceNamed(service).programs[0],
+      program,
+      data,
+      notify,
+      ...more,
+    });
     started.set(service, supervisor.started);
     cleanup.add(async () => {
       const count = await supervisor.stop();
@@ -64,20 +70,23 @@ async function start(given: UpOptions, tell: (line: string) => void, cleanup: Cl
   };
 }
 
-/** As many as are asked for, and those of before whose tasks go on: nobody would know of these. */
+/**
+ * Returns the requested number of agents, or more if agents from a previous run still have running tasks, which would otherwise
+ * be orphaned.
+ */
 async function agentsNeeded({ dir, agents }: UpOptions): Promise<number> {
-  const folder = (count: number): string => `${dir}/agent-${count}`;
-  if (!existsSync(folder(agents + 1))) return agents;
+  const agentDir = (count: number): string => `${dir}/agent-${count}`;
+  if (!existsSync(agentDir(agents + 1))) return agents;
   const { hasContainersLeft } = await import("@mesolite/containers");
   for (let count = maxUpAgents; count > agents; count--)
-    if (existsSync(folder(count)) && hasContainersLeft(`${dir}/run`, folder(count))) return count;
+    if (existsSync(agentDir(count)) && hasContainersLeft(`${dir}/run`, agentDir(count))) return count;
   return agents;
 }
 
-function moreAgents(asked: UpOptions, { agents }: UpOptions): readonly string[] {
-  return agents === asked.agents
+function moreAgents(requested: UpOptions, { agents }: UpOptions): readonly string[] {
+  return agents === requested.agents
     ? []
-    : [`Started ${agents} agents instead of ${asked.agents}, because tasks from a previous run are still running on them.`];
+    : [`Started ${agents} agents instead of ${requested.agents}, because tasks from a previous run are still running on them.`];
 }
 
 /** The code that reads credentials is loaded only if the user gives flags. */

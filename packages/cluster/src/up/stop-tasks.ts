@@ -8,9 +8,9 @@ import { whyNoDocker } from "./docker-availability.ts";
 import type { UpOptions } from "./up-options.ts";
 
 /**
- * Ends the tasks that a stopped `up` left running: each of its agents is started to clean up what it finds, and ends by itself.
- * @returns how many tasks were ended
- * @throws StartError when the cluster still runs, or there never was one in that directory
+ * Kills the tasks that a stopped `up` left running. Each agent is started in cleanup mode and exits by itself.
+ * @returns the number of killed tasks
+ * @throws StartError if the cluster is still running or the directory has no cluster
  */
 export async function endTasks(given: UpOptions): Promise<number> {
   const options = { ...given, dir: resolve(given.dir) };
@@ -18,7 +18,7 @@ export async function endTasks(given: UpOptions): Promise<number> {
   if (agents === 0) throw new StartError(`down: there is no cluster in ${options.dir}; specify its directory with --dir`);
   const docker = (await whyNoDocker(options.dockerSocket)) === undefined;
   const argv = agentFlagsOf(options.dir);
-  let ended = 0;
+  let killed = 0;
   for (let index = 0; index < agents; index++) {
     const log = createLogger({ program: `mesos-agent-${index + 1}`, logDir: `${options.dir}/log`, quiet: true });
     const flags = readAgentFlags({ ...options, agents }, index, docker, argv);
@@ -28,14 +28,14 @@ export async function endTasks(given: UpOptions): Promise<number> {
       if (!(error instanceof InUseError)) throw error;
       throw new StartError(`down: the cluster in ${options.dir} is still running${error.holder}: stop it first with Ctrl-C`);
     });
-    ended += agent.runningTasks();
+    killed += agent.runningTasks();
     await agent.failed;
     await agent.stop();
   }
-  return ended;
+  return killed;
 }
 
-/** None when they were never written, or a full disk took them. */
+/** Returns no flags if the file was never written or was lost to a full disk. */
 function agentFlagsOf(dir: string): readonly string[] {
   try {
     return JSON.parse(readFileSync(flagsFile(dir), "utf8")) as string[];

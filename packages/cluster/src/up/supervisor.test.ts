@@ -2,7 +2,7 @@ import { StartError } from "@mesolite/service";
 import { afterEach, expect, test } from "vitest";
 import { Supervisor, type SupervisionTiming } from "./supervisor.ts";
 
-/** A part that does what `data` says at each start; the screen's lines are told as they come. */
+/** A component that behaves as `data` specifies at each start. */
 const program = `data:text/javascript,${encodeURIComponent(`
   import { parentPort, workerData } from "node:worker_threads";
   parentPort.on("message", ({ kind, lastExit }) => {
@@ -19,68 +19,68 @@ const program = `data:text/javascript,${encodeURIComponent(`
     if (workerData.throws) throw new Error("planted");
   });`)}`;
 
-const fast: SupervisionTiming = { firstPauseMs: 1, longestPauseMs: 4, goodLifeMs: Infinity, stopLimitMs: 1 };
+const fast: SupervisionTiming = { initialBackoffMs: 1, maxBackoffMs: 4, backoffResetMs: Infinity, stopTimeoutMs: 1 };
 
 const parts: Supervisor<string>[] = [];
 afterEach(async () => {
-  for (const part of parts.splice(0)) await part.stop();
+  for (const component of parts.splice(0)) await component.stop();
 });
 
-/** @returns the part, and what resolves with its first so many starts and lines */
+/** @returns the component, and a promise that resolves after `count` starts and messages */
 function start(data: object, timing: SupervisionTiming, count = 0) {
   const starts: string[] = [];
   const lines: string[] = [];
   let resolve: () => void = () => {};
   const enough = new Promise<void>((settle) => (resolve = settle));
-  const look = (): void => void (lines.length >= count && starts.length >= count && resolve());
-  const part = new Supervisor<string>({
+  const check = (): void => void (lines.length >= count && starts.length >= count && resolve());
+  const component = new Supervisor<string>({
     name: "mesos-master",
     program,
     data,
     timing,
     onReady: (ready) => {
       starts.push(ready);
-      look();
+      check();
     },
-    tell: (line) => {
+    notify: (line) => {
       lines.push(line);
-      look();
+      check();
     },
   });
-  parts.push(part);
-  return { part, starts, lines, enough };
+  parts.push(component);
+  return { component, starts, lines, enough };
 }
 
-test("a part that ends by an exception is started again and again, later each time, and told why it ended", async () => {
+test("restarts a crashing component with increasing backoff, and passes it the reason for the last exit", async () => {
   const { starts, lines, enough } = start({ throws: true }, fast, 5);
   await enough;
   expect(starts.slice(0, 3)).toEqual(["undefined", "mesos-master crashed: planted", "mesos-master crashed: planted"]);
-  const pauses = ["0.001", "0.002", "0.004", "0.004", "0.004"];
+  const delays = ["0.001", "0.002", "0.004", "0.004", "0.004"];
   expect(lines.slice(0, 5)).toEqual(
-    pauses.map((pause) => `mesos-master crashed: planted. Restarting in ${pause} s; tasks keep running`),
+    delays.map((delay) => `mesos-master crashed: planted. Restarting in ${delay} s; tasks keep running`),
   );
 });
 
-test("after a good life the pause is short again", async () => {
-  const { lines, enough } = start({ throws: true }, { ...fast, goodLifeMs: 0 }, 3);
+test("resets the backoff after a sufficiently long run", async () => {
+  const { lines, enough } = start({ throws: true }, { ...fast, backoffResetMs: 0 }, 3);
   await enough;
   expect(lines.slice(0, 3)).toEqual(Array(3).fill(expect.stringContaining("in 0.001 s")));
 });
 
-test("one that can't start at first is not tried again", async () => {
-  const { part, lines } = start({ refuses: true }, fast);
-  const refused = await part.started.catch((error: unknown) => error);
+test("does not retry a component whose first start fails", async () => {
+  const { component, lines } = start({ refuses: true }, fast);
+  const refused = await component.started.catch((error: unknown) => error);
   expect(refused).toEqual(new StartError("the port is taken", 7, "addressInUse"));
   expect(refused).toMatchObject({ exitStatus: 7, code: "addressInUse" });
   expect(lines).toEqual([]);
 });
 
-test("a stop tells how many tasks go on, and does not wait for a part that does not stop", async () => {
-  const willing = start({ stops: true }, { ...fast, stopLimitMs: 60_000 });
-  await willing.part.started;
-  expect(await willing.part.stop()).toBe(3);
+test("stop returns the number of running tasks, and times out on a component that does not stop", async () => {
+  const willing = start({ stops: true }, { ...fast, stopTimeoutMs: 60_000 });
+  await willing.component.started;
+  expect(await willing.component.stop()).toBe(3);
   const unwilling = start({}, fast);
-  await unwilling.part.started;
-  expect(await unwilling.part.stop()).toBeUndefined();
+  await unwilling.component.started;
+  expect(await unwilling.component.stop()).toBeUndefined();
   expect([...willing.lines, ...unwilling.lines]).toEqual([]);
 });

@@ -8,70 +8,73 @@ interface Exit {
   readonly code?: StartErrorCode | undefined;
 }
 
-/** What a part's thread tells its supervisor. */
+/** The messages from a component's thread to its supervisor. */
 export type FromComponent<Ready> =
   | { readonly kind: "ready"; readonly ready: Ready }
-  /** Its last words: it ends now. */
+  /** The reason for the exit, sent just before the thread exits. */
   | ({ readonly kind: "ended" } & Exit)
-  /** It was asked to stop and has. */
+  /** The component has stopped on request. */
   | { readonly kind: "stopped"; readonly runningTasks: number };
 
-/** What it is told. */
+/** The messages from the supervisor to a component's thread. */
 export type ToComponent =
   | { readonly kind: "start"; readonly lastExit: string | undefined }
   | { readonly kind: "masterStarted" }
   | { readonly kind: "stop" };
 
 export interface SupervisorOptions<Ready> {
-  /** As its log is called: `mesos-master`. */
+  /** The name of the component's log, such as `mesos-master`. */
   readonly name: string;
-  /** File URL of the program that runs in the thread; it waits for `start`. */
+  /** The file URL of the thread's program, which waits for the `start` message. */
   readonly program: string;
   readonly data: unknown;
-  /** The first start waits for this; later ones wait for nobody. */
+  /** The first start waits for this promise. Restarts do not. */
   readonly after?: Promise<unknown>;
-  /** Called whenever it runs, again. */
+  /** Called after every successful start, including restarts. */
   readonly onReady?: (ready: Ready) => void;
-  /** One line for a person. */
-  readonly tell: (line: string) => void;
+  /** Shows a one-line message to the user. */
+  readonly notify: (line: string) => void;
   readonly timing?: SupervisionTiming;
 }
 
 export interface SupervisionTiming {
-  /** Before a part that has ended is started again; doubled each time. */
-  readonly firstPauseMs: number;
-  readonly longestPauseMs: number;
-  /** A part that has run for so long has lived well: its next end counts as its first. */
-  readonly goodLifeMs: number;
-  /** A stop that takes longer is not waited for. */
-  readonly stopLimitMs: number;
+  /** The delay before the first restart. It doubles with each further restart. */
+  readonly initialBackoffMs: number;
+  readonly maxBackoffMs: number;
+  /** The backoff is reset if a component has run for this long before it exits. */
+  readonly backoffResetMs: number;
+  /** The thread is terminated if it takes longer than this to stop. */
+  readonly stopTimeoutMs: number;
 }
 
-const usualTiming: SupervisionTiming = {
-  firstPauseMs: 500,
-  longestPauseMs: 30_000,
-  goodLifeMs: 60_000,
-  stopLimitMs: 10_000,
+const defaultTiming: SupervisionTiming = {
+  initialBackoffMs: 500,
+  maxBackoffMs: 30_000,
+  backoffResetMs: 60_000,
+  stopTimeoutMs: 10_000,
 };
 
 /**
- * Of the heap where objects are born; threads take three times as much by default. Three parts with 4 MB each cost 50 MB less than with 16, and
- * collect a little more often.
+ * Limits the young generation of each thread's heap, which is three times as large by default. Three components with 4 MB each
+ * use 50 MB less than with 16 MB, at the cost of slightly more frequent collections.
  */
 const resourceLimits = { maxYoungGenerationSizeMb: 4 };
 
 /**
- * Runs a part of the cluster in a thread of its own, and starts it again when it ends: an exception or a full heap then ends one part and not the
- * cluster. A thread rather than a process: it shares Node itself, some 30 MB a part.
+ * Runs a cluster component in its own thread and restarts it when it exits, so that an exception or a full heap affects only that
+ * component. Threads are used instead of processes because they share the Node runtime, which saves about 30 MB per component.
  */
 export class Supervisor<Ready> {
   readonly #options: SupervisorOptions<Ready>;
   readonly #timing: SupervisionTiming;
   readonly #firstStart: FirstStart<Ready>;
-  /** Settles with the first start. A part that can't start at first is not tried again: a person waits, and reads why. */
+  /**
+   * Settles with the result of the first start. A failed first start is not retried, because the user is waiting and can read the
+   * error.
+   */
   readonly started: Promise<Ready>;
   #worker: Worker | undefined;
-  #pauseMs: number;
+  #backoffMs: number;
   #restart: NodeJS.Timeout | undefined;
   #hasRun = false;
   #readyAtMs: number | undefined;
@@ -80,24 +83,27 @@ export class Supervisor<Ready> {
 
   constructor(options: SupervisorOptions<Ready>) {
     this.#options = options;
-    this.#timing = options.timing ?? usualTiming;
-    this.#pauseMs = this.#timing.firstPauseMs;
+    this.#timing = options.timing ?? defaultTiming;
+    this.#backoffMs = this.#timing.initialBackoffMs;
     this.#firstStart = firstStart();
     this.started = this.#firstStart.settled;
-    this.started.catch(() => {}); // Whoever started several looks at one first.
+    this.started.catch(() => {}); // Avoids an unhandled rejection while the caller is awaiting another supervisor.
     const worker = this.#run();
     void (options.after ?? Promise.resolve()).then(
       () => send(worker, { kind: "start", lastExit: undefined }),
-      () => {}, // Nobody will want this one: it is stopped.
+      () => {}, // The dependency failed, so the caller will stop this component.
     );
   }
 
-  /** Told to the part, also while it starts; nobody hears it while it is away. */
+  /** Sends a message to the component, even while it is starting. The message is dropped if the thread is down. */
   send(message: ToComponent): void {
     if (this.#worker) send(this.#worker, message);
   }
 
-  /** Ends it for good. @returns how many tasks go on; undefined when it can't say */
+  /**
+   * Stops the component permanently.
+   * @returns the number of tasks that keep running, or undefined if it is unknown
+   */
   async stop(): Promise<number | undefined> {
     this.#stopping = true;
     clearTimeout(this.#restart);
@@ -106,9 +112,9 @@ export class Supervisor<Ready> {
     const ended = new Promise((resolve) => worker.once("exit", resolve));
     if (this.#readyAtMs === undefined) void worker.terminate();
     else send(worker, { kind: "stop" });
-    const late = setTimeout(() => void worker.terminate(), this.#timing.stopLimitMs);
+    const stopTimer = setTimeout(() => void worker.terminate(), this.#timing.stopTimeoutMs);
     await ended;
-    clearTimeout(late);
+    clearTimeout(stopTimer);
     return this.#runningTasks;
   }
 
@@ -116,8 +122,8 @@ export class Supervisor<Ready> {
     const worker = new Worker(new URL(this.#options.program), {
       workerData: this.#options.data,
       resourceLimits,
-      // A thread that ends would close every descriptor that it has once opened by number. Sockets have closed theirs by then, and the same
-      // numbers may be another thread's.
+      // Otherwise an exiting thread closes every descriptor number that it has ever opened. Sockets have already closed theirs,
+      // and those numbers may now belong to another thread.
       trackUnmanagedFds: false,
     });
     this.#worker = worker;
@@ -131,7 +137,7 @@ export class Supervisor<Ready> {
       end ??= { why: `${this.#options.name} crashed: ${describe(error)}`, exitStatus: 1 };
     });
     worker.once("exit", (status) => {
-      this.#ended(end ?? { why: `${this.#options.name} exited with status ${status}`, exitStatus: status });
+      this.#onExit(end ?? { why: `${this.#options.name} exited with status ${status}`, exitStatus: status });
     });
     return worker;
   }
@@ -143,18 +149,18 @@ export class Supervisor<Ready> {
     this.#options.onReady?.(ready);
   }
 
-  #ended({ why, exitStatus, code }: Exit): void {
-    const { firstPauseMs, longestPauseMs, goodLifeMs } = this.#timing;
-    const livedMs = this.#readyAtMs === undefined ? 0 : performance.now() - this.#readyAtMs;
+  #onExit({ why, exitStatus, code }: Exit): void {
+    const { initialBackoffMs, maxBackoffMs, backoffResetMs } = this.#timing;
+    const uptimeMs = this.#readyAtMs === undefined ? 0 : performance.now() - this.#readyAtMs;
     this.#worker = undefined;
     this.#readyAtMs = undefined;
     if (this.#stopping) return;
     if (!this.#hasRun) return this.#firstStart.reject(new StartError(why, exitStatus, code));
-    if (livedMs >= goodLifeMs) this.#pauseMs = firstPauseMs;
-    const pauseMs = this.#pauseMs;
-    this.#pauseMs = Math.min(pauseMs * 2, longestPauseMs);
-    this.#options.tell(`${why}. Restarting in ${pauseMs / 1_000} s; tasks keep running`);
-    this.#restart = setTimeout(() => send(this.#run(), { kind: "start", lastExit: why }), pauseMs);
+    if (uptimeMs >= backoffResetMs) this.#backoffMs = initialBackoffMs;
+    const backoffMs = this.#backoffMs;
+    this.#backoffMs = Math.min(backoffMs * 2, maxBackoffMs);
+    this.#options.notify(`${why}. Restarting in ${backoffMs / 1_000} s; tasks keep running`);
+    this.#restart = setTimeout(() => send(this.#run(), { kind: "start", lastExit: why }), backoffMs);
   }
 }
 

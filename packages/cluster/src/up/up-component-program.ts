@@ -1,4 +1,4 @@
-// A worker thread of `mesolite up`. It runs one service when the supervisor says so, and reports why it exits.
+// A worker thread of `mesolite up`. It starts one service on the supervisor's request and reports why it exits.
 import { parentPort, workerData } from "node:worker_threads";
 import { must } from "@mesolite/base";
 import { StartError, type StartErrorCode } from "@mesolite/service";

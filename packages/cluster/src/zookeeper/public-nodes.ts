@@ -4,9 +4,9 @@ import { marathonPaths } from "@mesolite/marathon-server/coordination-paths";
 import { masterPaths } from "@mesolite/master-server/coordination-paths";
 import { isZooKeeperError, parseZooKeeperAddress, permission, ZooKeeper } from "@mesolite/zookeeper";
 
-/** Paths of nodes that a ZooKeeper client without credentials has access to. */
+/** The paths of the nodes that a ZooKeeper client can access without credentials. */
 export interface PublicNodes {
-  /** Nodes of the state only: clients must be able to read the election to find the leader. */
+  /** Lists only state nodes, because clients must be able to read the election nodes to find the leader. */
   readonly readable: readonly string[];
   readonly writable: readonly string[];
 }
@@ -14,9 +14,9 @@ export interface PublicNodes {
 const timeoutMs = 5_000;
 
 /**
- * Reads the ACLs of a daemon's election and of the top of its state. Changes nothing.
- * @param address the daemon's `--zk`; credentials in it are not used
- * @returns an error message if the nodes can't be checked
+ * Reads the ACLs of a daemon's election nodes and top-level state nodes, without changing anything.
+ * @param address the daemon's `--zk`. Credentials in it are not used
+ * @returns an error message if the nodes cannot be checked
  */
 export async function findPublicNodes(
   daemon: "master" | "marathon",
@@ -28,7 +28,7 @@ export async function findPublicNodes(
   const { servers, path: base } = parsed.value;
   const places = daemon === "master" ? masterPaths : marathonPaths;
   const election = places.group === "" ? [base] : [base, `${base}/${places.group}`];
-  // ACLs are not inherited. `writes` stands for Mesolite's nodes, and `apps` for those of the original Marathon.
+  // ACLs are not inherited, so sample the children: `writes` for Mesolite's nodes and `apps` for those of Marathon itself.
   const state = ["", "/writes", "/apps"].map((below) => `${base}/${places.state}${below}`);
   const client = new ZooKeeper({ servers, path: "/", credentials: undefined }, { ...security, requestTimeoutMs: timeoutMs });
   try {
@@ -50,7 +50,7 @@ export async function findPublicNodes(
   }
 }
 
-/** The permission bits of `world:anyone`; undefined if the node does not exist. */
+/** Returns the permission bits of `world:anyone`, or undefined if the node does not exist. */
 async function publicPermissions(client: ZooKeeper, path: string): Promise<number | undefined> {
   try {
     const { acl } = await client.getAcl(path);

@@ -1,3 +1,4 @@
-// What tools need from ZooKeeper: the leading master, and the ACLs of the nodes. A separate entry point, so that they load no daemon's code.
+// The ZooKeeper access that CLI tools need: the leading master and the node ACLs. This is a separate entry point so that the
+// tools load no daemon code.
 export { StartError, watchMasters, coordinationAddress, zookeeperSecurityOfTools } from "@mesolite/service";
 export { findPublicNodes } from "./public-nodes.ts";

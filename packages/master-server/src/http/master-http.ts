@@ -50,15 +50,15 @@ import type { Terminals } from "../terminals/terminals.ts";
 export interface MasterHttpParts {
   readonly context: (principal: string | undefined) => ApiContext;
   readonly newId: () => string;
-  /** The present term of leadership; undefined while this master follows. */
+  /** Returns the current leadership term, or undefined while this master is a standby. */
   readonly term: () => MasterTerm | undefined;
   readonly files: AttachedFiles;
-  /** Fetches a file answer from an agent on a browser's behalf. */
+  /** Proxies a browser's file request to an agent. */
   readonly agentFiles: Handler;
-  /** Of people who look into a task from a browser. */
+  /** The terminal sessions that users open in tasks from the web UI. */
   readonly terminals: Terminals;
   readonly page: Handler;
-  /** Answers what a page asks of a master that does not lead; undefined while this one leads, or nobody does. */
+  /** Returns a proxy that forwards web UI requests to the leader. Undefined if this master leads or there is no leader. */
   readonly leader: () => RequestListener | undefined;
   readonly setLoggingLevel: (level: number, durationMs: number) => void;
   readonly guardOrigin?: Parameters<typeof originGuard>[0] | undefined;
@@ -75,11 +75,11 @@ interface PageRoute {
   readonly method: "GET" | "POST";
   readonly path: string;
   readonly handler: (parts: MasterHttpParts) => Handler;
-  /** Which right whoever asks lacks. */
+  /** Returns a message that names the permission the caller lacks, if any. */
   readonly refusal?: (request: HttpRequest, context: ApiContext) => string | undefined;
 }
 
-/** What the pages ask of this master, and no program: the core's table has none of it. */
+/** Routes that only the web UI uses. They are not in the core's routing table. */
 export const pageRoutes: readonly PageRoute[] = [
   {
     realm: "readonly",
@@ -88,7 +88,7 @@ export const pageRoutes: readonly PageRoute[] = [
     handler: ({ agentFiles }) => agentFiles,
     refusal: ({ params, query }, context) => {
       const [path = "", ...others] = query.getAll("path");
-      if (others.length > 0) throw new HttpError(400, "Only one 'path' parameter is allowed"); // The agent may take another one of them.
+      if (others.length > 0) throw new HttpError(400, "Only one 'path' parameter is allowed"); // The agent might use a different value than the one that is authorized here.
       return agentFilesRefusal(context, params["agentId"] ?? "", path);
     },
   },
@@ -120,7 +120,10 @@ export const pageRoutes: readonly PageRoute[] = [
   },
 ];
 
-/** The master's HTTP surface: finds the row of the core's table, performs what the row answers. No rule lives here. */
+/**
+ * The master's HTTP handler. It looks up the route in the core's table and performs the action that the route returns. All API
+ * logic is in the core.
+ */
 export function masterHttp(parts: MasterHttpParts): RequestListener {
   const guard = guards(
     parts.guardOrigin ? originGuard(parts.guardOrigin) : rejectForeignPage,
@@ -132,31 +135,31 @@ export function masterHttp(parts: MasterHttpParts): RequestListener {
   for (const { realm, method, path, handler, refusal } of pageRoutes) {
     const answer = handler(parts);
     app.within(realm).route(method, path, (request) => {
-      const passedOn = passOn(parts, request);
-      if (passedOn) return passedOn;
-      const sentence = refusal?.(request, parts.context(request.principal));
-      return sentence === undefined ? answer(request) : textAnswer(403, sentence);
+      const proxied = proxyToLeader(parts, request);
+      if (proxied) return proxied;
+      const denial = refusal?.(request, parts.context(request.principal));
+      return denial === undefined ? answer(request) : textAnswer(403, denial);
     });
   }
-  // There is one file, the log.
+  // The master's only file is its log.
   addFilesRoutes(app.within("readonly"), parts.files, (_, principal) => parts.viewerOf(principal).refusal("access_mesos_logs"));
   app.rows(findRoute, answerWith(parts), parts.page);
   return joinSlashes(app.listener);
 }
 
 function answerWith(parts: MasterHttpParts): RowHandler<NonNullable<ReturnType<typeof findRoute>>> {
-  return async (request, path, found, who) => {
-    const passedOn = passOn(parts, request);
-    if (passedOn) return passedOn;
+  return async (request, path, found, identity) => {
+    const proxied = proxyToLeader(parts, request);
+    if (proxied) return proxied;
     const streamId = request.headers["mesos-stream-id"];
     if (typeof streamId === "string") parts.term()?.streams.keepOpen(streamId, request.raw.socket);
-    const asked = await readApiRequest(request, path, parts.newId(), who);
-    return perform(parts, request, answerRoute(found, asked, parts.context(who.principal)), who.principal);
+    const apiRequest = await readApiRequest(request, path, parts.newId(), identity);
+    return perform(parts, request, answerRoute(found, apiRequest, parts.context(identity.principal)), identity.principal);
   };
 }
 
-/** A page shows the cluster, whichever master it comes from: the leader answers it through this one. */
-function passOn({ leader }: MasterHttpParts, { raw, response }: HttpRequest): typeof taken | undefined {
+/** Proxies web UI requests to the leader, so that every master's web UI shows the cluster. */
+function proxyToLeader({ leader }: MasterHttpParts, { raw, response }: HttpRequest): typeof taken | undefined {
   const listener = isFromOwnPage(raw) ? leader() : undefined;
   if (!listener) return undefined;
   listener(raw, response);
@@ -174,9 +177,9 @@ function perform(
       return toAnswer(result);
     case "event":
       if (result.event.kind === "operatorCall") parts.audit?.did(request.raw, result.event.call.type ?? "");
-      return ask(parts, request, [result.event]);
+      return dispatchAndWait(parts, request, [result.event]);
     case "events":
-      return ask(parts, request, result.events);
+      return dispatchAndWait(parts, request, result.events);
     case "subscribe":
       parts.audit?.did(request.raw, `SUBSCRIBE of framework ${result.subscribe.framework_info.name}`);
       return subscribe(parts, request, result);
@@ -186,15 +189,15 @@ function perform(
       parts.setLoggingLevel(result.level, result.durationMs);
       return { status: 200 };
     case "files":
-      throw new HttpError(405, "Method Not Allowed", { Allow: "GET" }); // GET has routes of its own.
+      throw new HttpError(405, "Method Not Allowed", { Allow: "GET" }); // GET requests are served by separate routes.
     case "listFiles":
       return answerListFiles(parts.files, result, master.Response, untilAnswered(request.response));
     case "readFile":
-      return reading(parts, result);
+      return readFileResponse(parts, result);
   }
 }
 
-async function reading(
+async function readFileResponse(
   { files }: MasterHttpParts,
   { path, offset, length, format }: Extract<ApiAnswer, { kind: "readFile" }>,
 ): Promise<Answer> {
@@ -203,17 +206,17 @@ async function reading(
   return inFormat(format, master.Response, { type: "READ_FILE", read_file: slice });
 }
 
-async function ask(
+async function dispatchAndWait(
   { term }: MasterHttpParts,
   { response }: HttpRequest,
   events: readonly Extract<ApiAnswer, { kind: "event" }>["event"][],
 ): Promise<Answer> {
   const leading = term();
   if (!leading) return textAnswer(503, "No leader elected");
-  // A framework's call waits for a full disk: its offers and acknowledgements would be lost with it.
-  const isPatient = events[0]?.kind === "schedulerCall";
+  // A scheduler call waits for a full disk to recover, because failing it would lose offers and acknowledgements.
+  const waitsForDisk = events[0]?.kind === "schedulerCall";
   const requestId = events[0]?.requestId ?? "";
-  return leading.pending.ask(requestId, response, () => events.every((event) => leading.runner.dispatch(event)), isPatient);
+  return leading.pending.ask(requestId, response, () => events.every((event) => leading.runner.dispatch(event)), waitsForDisk);
 }
 
 function subscribeToEvents(

@@ -22,27 +22,33 @@ import type { Log } from "@mesolite/runtime";
 
 type ClusterSnapshot = Extract<MasterEffect, { kind: "sendState" }>["cluster"];
 
-/** So many subscribers are sent the cluster's state at a time: each holds on to the records of the moment at which it subscribed. */
-const mostBeginning = 20;
+/**
+ * The maximum number of subscribers that receive the initial state concurrently. Each retains the records from the moment it
+ * subscribed.
+ */
+const maxConcurrentSnapshots = 20;
 
-/** A large cluster's state is some 100 MB: who needs longer for it than this would never catch up. */
-const beginningMs = 5 * 60_000;
+/** The state of a large cluster is about 100 MB. A subscriber that needs longer than this to read it would never catch up. */
+const snapshotTimeoutMs = 5 * 60_000;
 
-/** How often the web pages hear of what no event tells. */
-const lookMs = 500;
+/** How often the state is polled for changes that the web UI needs but that have no event. */
+const pollIntervalMs = 500;
 
-/** Pages take a stream for dead that is silent for longer than two of these, and proxies between are less patient than operators. */
+/** The web UI treats a stream as dead after two missed heartbeats, and proxies time out sooner than operator API clients. */
 const pageHeartbeatMs = 5_000;
 
 export interface OperatorStreamsParts {
-  readonly tellCore: (event: MasterEvent) => void;
+  readonly sendToCore: (event: MasterEvent) => void;
   readonly state: () => MasterState;
   readonly nowMs: () => number;
   readonly viewerOf: (principal: string | undefined) => Viewer;
   readonly log: Log;
 }
 
-/** Subscribers who see the same hear the same: all, where there are no rules, else those of one principal. */
+/**
+ * A group of subscribers with the same permissions, who receive the same events: all subscribers if there are no ACLs, otherwise
+ * those of one principal.
+ */
 interface Audience {
   readonly viewer: Viewer;
   readonly feeds: Readonly<Record<EventFormat, EventFeed>>;
@@ -60,15 +66,15 @@ type Event = Published["event"];
 const formats = ["json", "protobuf", "lines"] as const satisfies readonly EventFormat[];
 const encoder = new TextEncoder();
 
-/** An event as it is sent: made once for all audiences that see the same of it. */
+/** Caches the encoded frames of an event, so that it is encoded once for all audiences with the same view of it. */
 class Frames {
-  readonly #made = new Map<Event, Partial<Record<EventFormat, Uint8Array>>>();
+  readonly #cache = new Map<Event, Partial<Record<EventFormat, Uint8Array>>>();
 
-  /** @returns undefined for what the web pages are not told as an event */
+  /** @returns undefined for an event that is not sent to the web UI */
   of(event: Event, format: EventFormat): Uint8Array | undefined {
-    const made = this.#made.get(event) ?? {};
-    this.#made.set(event, made);
-    return (made[format] ??= frameOf(event, format));
+    const cached = this.#cache.get(event) ?? {};
+    this.#cache.set(event, cached);
+    return (cached[format] ??= frameOf(event, format));
   }
 }
 
@@ -78,15 +84,15 @@ function frameOf(event: Event, format: EventFormat): Uint8Array | undefined {
   return line === undefined ? undefined : encoder.encode(line);
 }
 
-/** The streams of those who subscribed to the operator API's events. */
+/** The event streams of operator API subscribers. */
 export class OperatorStreams {
   readonly #parts: OperatorStreamsParts;
   readonly #audiences = new Map<Viewer, Audience>();
   readonly #subscribers = new Map<string, Subscriber>();
-  /** Those who are sent the state now, with the end of their time for it. */
-  readonly #beginning = new Map<string, NodeJS.Timeout>();
+  /** The subscribers that are receiving the initial state, with their timeouts. */
+  readonly #sendingSnapshot = new Map<string, NodeJS.Timeout>();
   readonly #waiting = new Set<string>();
-  /** Looks at the state for the web pages, as long as one is open. */
+  /** Polls the state for the web UI while any web UI stream is open. */
   #watch: { readonly cluster: ClusterWatch; readonly timer: NodeJS.Timeout } | undefined;
 
   constructor(parts: OperatorStreamsParts) {
@@ -98,21 +104,21 @@ export class OperatorStreams {
     const reader = audience.feeds[format].open(response, (reason) => {
       if (reason === "slow") this.#parts.log.warn(`Closed event stream ${streamId}: the subscriber reads too slowly`);
       this.#forget(streamId);
-      this.#parts.tellCore({ kind: "operatorStreamClosed", streamId });
+      this.#parts.sendToCore({ kind: "operatorStreamClosed", streamId });
     });
     if (format === "lines") this.#watch ??= this.#beginWatch();
     this.#subscribers.set(streamId, { audience, principal, format, reader });
     this.#waiting.add(streamId);
-    this.#beginNext();
+    this.#startNextSnapshot();
   }
 
-  /** The core's first word to a subscriber. */
+  /** Sends the initial state to a subscriber. */
   begin(streamId: string, cluster: ClusterSnapshot): void {
     const subscriber = this.#subscribers.get(streamId);
     if (!subscriber) return;
     const { format, reader } = subscriber;
     const first = format === "lines" ? this.#firstLines(cluster) : subscribedRecord(cluster, format);
-    reader.begin(first, () => this.#begun(streamId));
+    reader.begin(first, () => this.#onSnapshotSent(streamId));
   }
 
   *#firstLines(cluster: ClusterSnapshot): Generator<string, void, undefined> {
@@ -164,10 +170,10 @@ export class OperatorStreams {
   }
 
   #beginWatch(): { readonly cluster: ClusterWatch; readonly timer: NodeJS.Timeout } {
-    return { cluster: new ClusterWatch(this.#parts.state()), timer: setInterval(() => this.#look(), lookMs) };
+    return { cluster: new ClusterWatch(this.#parts.state()), timer: setInterval(() => this.#poll(), pollIntervalMs) };
   }
 
-  #look(): void {
+  #poll(): void {
     const watching = [...this.#audiences.values()].filter(({ feeds }) => feeds.lines.readers > 0);
     if (watching.length === 0 || !this.#watch) return this.#endWatch();
     const state = this.#parts.state();
@@ -181,27 +187,27 @@ export class OperatorStreams {
     this.#watch = undefined;
   }
 
-  #beginNext(): void {
+  #startNextSnapshot(): void {
     for (const streamId of this.#waiting) {
-      if (this.#beginning.size >= mostBeginning) return;
+      if (this.#sendingSnapshot.size >= maxConcurrentSnapshots) return;
       this.#waiting.delete(streamId);
-      this.#beginning.set(
+      this.#sendingSnapshot.set(
         streamId,
-        setTimeout(() => this.#giveUp(streamId), beginningMs),
+        setTimeout(() => this.#timeOut(streamId), snapshotTimeoutMs),
       );
-      this.#parts.tellCore({ kind: "operatorSubscribed", streamId, principal: this.#subscribers.get(streamId)?.principal });
+      this.#parts.sendToCore({ kind: "operatorSubscribed", streamId, principal: this.#subscribers.get(streamId)?.principal });
     }
   }
 
-  #giveUp(streamId: string): void {
+  #timeOut(streamId: string): void {
     this.#parts.log.warn(`Closed event stream ${streamId}: the subscriber took more than 5 min to read the initial state`);
     this.close(streamId);
-    this.#parts.tellCore({ kind: "operatorStreamClosed", streamId });
+    this.#parts.sendToCore({ kind: "operatorStreamClosed", streamId });
   }
 
-  #begun(streamId: string): void {
-    clearTimeout(this.#beginning.get(streamId));
-    if (this.#beginning.delete(streamId)) this.#beginNext();
+  #onSnapshotSent(streamId: string): void {
+    clearTimeout(this.#sendingSnapshot.get(streamId));
+    if (this.#sendingSnapshot.delete(streamId)) this.#startNextSnapshot();
   }
 
   #forget(streamId: string): void {
@@ -209,6 +215,6 @@ export class OperatorStreams {
     if (audience && formats.every((format) => audience.feeds[format].readers === 0)) this.#audiences.delete(audience.viewer);
     this.#subscribers.delete(streamId);
     this.#waiting.delete(streamId);
-    this.#begun(streamId);
+    this.#onSnapshotSent(streamId);
   }
 }

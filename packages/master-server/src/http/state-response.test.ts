@@ -1,5 +1,5 @@
-// A long answer is one moment's snapshot: it shows every task once, as it was when the request came, whatever becomes of them while a slow
-// client reads.
+// A long response is a consistent snapshot. It shows every task once, as of the request, whatever happens to the tasks while a
+// slow client reads.
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { defaultMasterFlags } from "@mesolite/master";
@@ -27,7 +27,7 @@ const framework = {
   capabilities: [{ type: "MULTI_ROLE" as const }],
 };
 const frameworkId = { value: "framework" };
-/** Of each agent's tasks: every third finishes and is acknowledged, every third only finishes. */
+/** A third of each agent's tasks finish and are acknowledged, a third only finish, and a third keep running. */
 const fates = ["acknowledged", "finished", "runs"] as const;
 
 const closers: (() => Promise<void> | void)[] = [];
@@ -57,7 +57,7 @@ async function startQuietMaster(): Promise<Daemon> {
   return master;
 }
 
-/** Agents on one port that register again with running tasks, and report what the test says. */
+/** Fake agents on one port that reregister with running tasks and send the updates that the test specifies. */
 class Agents {
   readonly #node: LibprocessNode;
   readonly #master: string;
@@ -132,7 +132,7 @@ function fateOf(id: string): (typeof fates)[number] {
 }
 
 const taskResources = resources("cpus:0.1;mem:5").map((resource) => ({ ...resource, allocation_info: { role: "*" } }));
-/** So long that the answer is many times what sockets hold for a client that does not read. */
+/** Makes the response many times larger than the socket buffers of a client that does not read. */
 const labels = { labels: Array.from({ length: 10 }, (_, i) => ({ key: `key${i}`, value: "a long value ".repeat(50) })) };
 
 function runningTask(id: string, agent: number): Task {
@@ -147,7 +147,7 @@ function runningTask(id: string, agent: number): Task {
   };
 }
 
-/** Acknowledges what is to be acknowledged. */
+/** Subscribes a scheduler that acknowledges the tasks whose fate is "acknowledged". */
 async function subscribe(master: string): Promise<{ readonly updates: () => number }> {
   const locator = masterLocator(master, { readFile: () => "" });
   if (!locator.ok) throw new Error(locator.error);
@@ -159,7 +159,7 @@ async function subscribe(master: string): Promise<{ readonly updates: () => numb
       minBackoffMs: 5,
       onEvent: ({ type, update }) => {
         if (type === "SUBSCRIBED") resolve();
-        if (type !== "UPDATE" || update?.status.state !== "TASK_FINISHED") return; // Of running tasks the master tells by itself.
+        if (type !== "UPDATE" || update?.status.state !== "TASK_FINISHED") return; // The master also sends its own updates for running tasks.
         updates++;
         const { task_id, agent_id, uuid } = update.status;
         if (agent_id && uuid && fateOf(task_id.value) === "acknowledged")
@@ -176,7 +176,7 @@ async function subscribe(master: string): Promise<{ readonly updates: () => numb
 
 type Path = "/state" | "GET_STATE";
 
-/** The answer's head and beginning have come; nothing more is read until the test says so. */
+/** Returns once the response headers have arrived, and pauses the body until the test reads it. */
 async function begin(url: string, path: Path): Promise<IncomingMessage> {
   const headers = { Accept: "application/json", "Content-Type": "application/json" };
   const sent = path === "/state" ? request(`${url}/state`) : request(`${url}/api/v1`, { method: "POST", headers });
@@ -192,7 +192,7 @@ interface Shown {
   readonly list: string;
 }
 
-/** Every task of the answer, wherever it stands. */
+/** Returns every task in the response, from all lists. */
 async function tasksOf(response: IncomingMessage, path: Path): Promise<Shown[]> {
   const chunks: Buffer[] = [];
   for await (const chunk of response) chunks.push(chunk as Buffer);
@@ -228,7 +228,7 @@ test.each(["/state", "GET_STATE"] as const)(
     const all = Array.from({ length: agents }, (_, agent) => taskIds(agent).map((id) => ({ id, agent }))).flat();
     const ending = all.filter(({ id }) => fateOf(id) !== "runs");
     for (const { id, agent } of ending) cluster.finish(id, agent);
-    cluster.register(agents); // With tasks that nobody had when the request came.
+    cluster.register(agents); // This agent adds tasks that did not exist at the time of the request.
     const completed = all.filter(({ id }) => fateOf(id) === "acknowledged").length;
     await vi.waitFor(() => expect([scheduler.updates(), cluster.acknowledged]).toEqual([ending.length, completed]));
     expect(slow.complete).toBe(false);
@@ -247,7 +247,7 @@ test.each(["/state", "GET_STATE"] as const)(
   60_000,
 );
 
-/** One line a task, so that a difference can be read. */
+/** One line per task, to keep diffs readable. */
 function sorted(tasks: readonly Shown[]): string[] {
   return tasks.map(({ id, state, list }) => `${id} ${state} ${list}`).sort();
 }
