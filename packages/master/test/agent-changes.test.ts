@@ -63,7 +63,7 @@ describe("agent removal and updates", () => {
       .subscribe();
     const report = (text: string): void => {
       const oversubscribed_resources = resources(text).map((r) => ({ ...r, revocable: {} }));
-      agent.say({
+      agent.sendMessage({
         name: "mesos.internal.UpdateSlaveMessage",
         body: { agent_id: { value: "m0-S0" }, update_oversubscribed_resources: true, oversubscribed_resources },
       });

@@ -139,7 +139,7 @@ describe("a registration during an authentication", () => {
     driver.subscribe();
     expect([agent.received, driver.received]).toEqual([[], []]);
     for (const one of exchange) end(world, one, "p");
-    expect([agent.id, driver.heard]).toEqual(["m0-S0", ["FrameworkRegistered"]]);
+    expect([agent.id, driver.receivedNames]).toEqual(["m0-S0", ["FrameworkRegistered"]]);
   });
 
   test("is rejected if the authentication fails or times out", () => {
@@ -148,9 +148,9 @@ describe("a registration during an authentication", () => {
     const [exchange] = drivers.map(({ pid }) => begin(world, pid));
     for (const driver of drivers) driver.subscribe();
     end(world, exchange);
-    expect(drivers.map(({ heard }) => heard)).toEqual([["FrameworkError"], []]);
+    expect(drivers.map(({ receivedNames }) => receivedNames)).toEqual([["FrameworkError"], []]);
     world.advance(timeoutMs);
-    expect(drivers.map(({ heard }) => heard)).toEqual([["FrameworkError"], ["FrameworkError"]]);
+    expect(drivers.map(({ receivedNames }) => receivedNames)).toEqual([["FrameworkError"], ["FrameworkError"]]);
   });
 });
 
@@ -189,7 +189,7 @@ describe("an authentication", () => {
   test("keeps a limited number of unfinished exchanges", () => {
     const world = new World(authRequired);
     const effects = world.collectEffects();
-    world.crowd(() => {
+    world.inBulk(() => {
       for (let i = 0; i < 1_200; i++) begin(world, `slave(${i})@10.9.0.1:5051`);
     });
     expect(world.state.authenticating.size).toBe(1_000);
@@ -197,7 +197,7 @@ describe("an authentication", () => {
     const agent = world.newAgent();
     authenticate(world, agent);
     expect(agent.register().id).toBe("m0-S0");
-    world.crowd(() => world.advance(timeoutMs));
+    world.inBulk(() => world.advance(timeoutMs));
     expect(world.state.authenticating.size).toBe(0);
     expect(effects.filter(({ kind }) => kind === "endAuthentication")).toHaveLength(1_200);
   });

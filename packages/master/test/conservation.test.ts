@@ -148,7 +148,7 @@ class Actors {
     if (c.kind === "agentLeaves") leave(agent);
     if (c.kind === "agentOversubscribes") {
       const oversubscribed_resources = resources("cpus:1").map((r) => ({ ...r, revocable: {} }));
-      agent.say({
+      agent.sendMessage({
         name: "mesos.internal.UpdateSlaveMessage",
         body: { agent_id, update_oversubscribed_resources: true, oversubscribed_resources },
       });
@@ -163,7 +163,7 @@ class Actors {
       ]);
       if (executor) {
         const ids = { agent_id, framework_id: { value: executor.frameworkId }, executor_id: { value: executor.id } };
-        agent.say({ name: "mesos.internal.ExitedExecutorMessage", body: { ...ids, status: 0 } });
+        agent.sendMessage({ name: "mesos.internal.ExitedExecutorMessage", body: { ...ids, status: 0 } });
       }
     }
     if (c.kind === "deactivate") this.world.operate({ type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id } });

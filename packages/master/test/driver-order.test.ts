@@ -54,14 +54,18 @@ test("a driver and its agent receive the same messages as from Mesos, in the sam
       agent.reregister();
     },
   };
-  const heard: string[] = [""];
+  const receivedNames: string[] = [""];
   for (const line of recorded.split("\n").filter((one) => one in acts)) {
     const [ofAgent, ofDriver] = [agent.received.length, driver.received.length];
     acts[line]?.();
     if (line.endsWith("SUBSCRIBE")) world.settle(); // Settling after other lines would reveal that Mesolite reoffers resources sooner than Mesos.
     const names = (who: string, messages: readonly { readonly name: string }[]): string[] =>
       messages.map(({ name }) => `${who} hears ${name.replace(/^mesos\.internal\.(.*)Message$/, "$1")}`);
-    heard.push(line, ...names("agent", agent.received.slice(ofAgent)), ...names("driver", driver.received.slice(ofDriver)));
+    receivedNames.push(
+      line,
+      ...names("agent", agent.received.slice(ofAgent)),
+      ...names("driver", driver.received.slice(ofDriver)),
+    );
   }
-  expect(heard.join("\n")).toBe(recorded);
+  expect(receivedNames.join("\n")).toBe(recorded);
 });

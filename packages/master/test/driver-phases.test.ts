@@ -51,8 +51,8 @@ function sceneOf(place: Place): Scene {
   if (place === "unknown" || place === "recovered") world.elect();
   if (place === "recovered") agent.reregister();
   if (place === "away") driver.exit();
-  if (place === "here, inactive") driver.say(messages.deactivates);
-  if (place === "completed") driver.say(messages.unregisters);
+  if (place === "here, inactive") driver.sendMessage(messages.deactivates);
+  if (place === "completed") driver.sendMessage(messages.unregisters);
   if (place.startsWith("elsewhere")) {
     const other = world.newDriver();
     other.id = id;
@@ -128,7 +128,7 @@ describe.each(Object.keys(table) as Place[])("a framework whose driver is: %s", 
     const { world, driver, agent } = sceneOf(place);
     expect(placeOf(world, driver)).toBe(place);
     const before = agent.received.length;
-    driver.say(messages[name]);
+    driver.sendMessage(messages[name]);
     const after = table[place][name] ?? place;
     expect(placeOf(world, driver)).toBe(after);
     // Only the registered driver's messages reach the framework's agents.

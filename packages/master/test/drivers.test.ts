@@ -23,7 +23,7 @@ describe("a task launched through a driver", () => {
     const { world, agent } = withAgent();
     const driver = world.newDriver().subscribe();
     launchOne(driver);
-    expect(driver.heard).toEqual(["FrameworkRegistered", "ResourceOffers"]);
+    expect(driver.receivedNames).toEqual(["FrameworkRegistered", "ResourceOffers"]);
     expect(driver.received[0]?.body).toMatchObject({ framework_id, master_info: { id: "m0", pid: "master@127.0.0.1:5050" } });
     expect(driver.received[1]?.body).toMatchObject({ offers: [{ framework_id }], pids: [agent.pid] });
     const [run] = agent.messages("mesos.internal.RunTaskMessage");
@@ -55,33 +55,33 @@ describe("a task launched through a driver", () => {
       command: undefined,
       executor: { executor_id: { value: "e" }, command: { value: "./run" } },
     });
-    driver.say({
+    driver.sendMessage({
       name: "mesos.internal.LaunchTasksMessage",
       body: { framework_id, offer_ids: [offer.id], tasks: [task], filters: {} },
     });
     expect(agent.messages("mesos.internal.RunTaskMessage")).toHaveLength(1);
     const uuid = agent.update("t1", "TASK_RUNNING");
     const about = { framework_id, agent_id: offer.agent_id, task_id: task.task_id };
-    driver.say({ name: "mesos.internal.StatusUpdateAcknowledgementMessage", body: { ...about, uuid } });
+    driver.sendMessage({ name: "mesos.internal.StatusUpdateAcknowledgementMessage", body: { ...about, uuid } });
     expect(agent.messages("mesos.internal.StatusUpdateAcknowledgementMessage")).toEqual([{ ...about, uuid }]);
     const words = { framework_id, agent_id: offer.agent_id, executor_id: { value: "e" }, data: new Uint8Array([1]) };
-    driver.say({ name: "mesos.internal.FrameworkToExecutorMessage", body: words });
+    driver.sendMessage({ name: "mesos.internal.FrameworkToExecutorMessage", body: words });
     expect(agent.messages("mesos.internal.FrameworkToExecutorMessage")).toEqual([words]);
-    agent.say({ name: "mesos.internal.ExecutorToFrameworkMessage", body: words });
+    agent.sendMessage({ name: "mesos.internal.ExecutorToFrameworkMessage", body: words });
     expect(driver.messages("mesos.internal.ExecutorToFrameworkMessage")).toEqual([words]);
     const known = driver.updates.length;
     const asked = [{ task_id: task.task_id, state: "TASK_RUNNING" } as const];
-    driver.say({ name: "mesos.internal.ReconcileTasksMessage", body: { framework_id, statuses: asked } });
-    driver.say({ name: "mesos.internal.ReconcileTasksMessage", body: { framework_id } });
+    driver.sendMessage({ name: "mesos.internal.ReconcileTasksMessage", body: { framework_id, statuses: asked } });
+    driver.sendMessage({ name: "mesos.internal.ReconcileTasksMessage", body: { framework_id } });
     // Updates that the master generates must not be acknowledged.
     const latest = { pid: "@0.0.0.0:0", update: { status: { state: "TASK_RUNNING", reason: "REASON_RECONCILIATION" } } };
     expect(driver.updates.slice(known)).toMatchObject([latest, latest]);
-    driver.say({ name: "mesos.internal.KillTaskMessage", body: { framework_id, task_id: task.task_id } });
+    driver.sendMessage({ name: "mesos.internal.KillTaskMessage", body: { framework_id, task_id: task.task_id } });
     expect(agent.messages("mesos.internal.KillTaskMessage")).toMatchObject([{ task_id: task.task_id }]);
     const exited = { framework_id, agent_id: offer.agent_id, executor_id: { value: "e" }, status: 9 };
-    agent.say({ name: "mesos.internal.ExitedExecutorMessage", body: exited });
+    agent.sendMessage({ name: "mesos.internal.ExitedExecutorMessage", body: exited });
     expect(driver.messages("mesos.internal.ExitedExecutorMessage")).toEqual([exited]);
-    driver.say({ name: "mesos.internal.UnregisterFrameworkMessage", body: { framework_id } });
+    driver.sendMessage({ name: "mesos.internal.UnregisterFrameworkMessage", body: { framework_id } });
     expect(world.state.completedFrameworks.has(id)).toBe(true);
   });
 
@@ -90,12 +90,12 @@ describe("a task launched through a driver", () => {
     const driver = world.newDriver().register();
     world.settle();
     const body = { framework_id, offer_ids: [driver.lastOffer.id], filters: { refuse_seconds: 1000 } };
-    driver.say({ name: "mesos.internal.LaunchTasksMessage", body });
+    driver.sendMessage({ name: "mesos.internal.LaunchTasksMessage", body });
     world.advance(10_000);
-    expect(driver.heard.filter((name) => name === "ResourceOffers")).toHaveLength(1);
-    driver.say({ name: "mesos.internal.ReviveOffersMessage", body: { framework_id } });
+    expect(driver.receivedNames.filter((name) => name === "ResourceOffers")).toHaveLength(1);
+    driver.sendMessage({ name: "mesos.internal.ReviveOffersMessage", body: { framework_id } });
     world.settle();
-    expect(driver.heard.filter((name) => name === "ResourceOffers")).toHaveLength(2);
+    expect(driver.receivedNames.filter((name) => name === "ResourceOffers")).toHaveLength(2);
   });
 
   test("the offers of a lost agent are rescinded", () => {
@@ -103,7 +103,7 @@ describe("a task launched through a driver", () => {
     const driver = world.newDriver().subscribe();
     world.settle();
     agent.unregister();
-    expect(driver.heard.slice(2)).toEqual(["RescindResourceOffer", "LostSlave"]);
+    expect(driver.receivedNames.slice(2)).toEqual(["RescindResourceOffer", "LostSlave"]);
     expect(driver.offers).toEqual([]);
   });
 });
@@ -129,7 +129,7 @@ describe("a driver that subscribes", () => {
     world.settle();
     driver.subscribe();
     world.settle();
-    expect(driver.heard.slice(2)).toEqual(["RescindResourceOffer", "FrameworkReregistered", "ResourceOffers"]);
+    expect(driver.receivedNames.slice(2)).toEqual(["RescindResourceOffer", "FrameworkReregistered", "ResourceOffers"]);
   });
 
   test("from another pid with force takes over the framework, and the old driver cannot reclaim it", () => {
@@ -141,7 +141,7 @@ describe("a driver that subscribes", () => {
     successor.subscribe(true);
     const failedOver = { name: "mesos.internal.FrameworkErrorMessage", body: { message: "Framework failed over" } };
     expect(old.received.at(-1)).toEqual(failedOver);
-    expect(successor.heard).toEqual(["FrameworkRegistered"]);
+    expect(successor.receivedNames).toEqual(["FrameworkRegistered"]);
     expect(agent.messages("mesos.internal.UpdateFrameworkMessage").at(-1)).toMatchObject({ pid: successor.pid });
     old.subscribe();
     old.call({ type: "TEARDOWN" });
@@ -150,7 +150,7 @@ describe("a driver that subscribes", () => {
     expect(old.received.slice(-2)).toEqual([failedOver, failedOver]);
     agent.update("t1", "TASK_RUNNING");
     successor.subscribe();
-    expect(successor.heard.at(-1)).toBe("FrameworkReregistered");
+    expect(successor.receivedNames.at(-1)).toBe("FrameworkReregistered");
     agent.update("t1", "TASK_RUNNING");
     expect(successor.updates).toHaveLength(1);
   });
@@ -162,13 +162,13 @@ describe("a driver that subscribes", () => {
     const driver = world.newDriver();
     driver.id = v1.id;
     driver.subscribe();
-    expect(driver.heard).toEqual(["FrameworkError"]);
+    expect(driver.receivedNames).toEqual(["FrameworkError"]);
     driver.register(true);
     expect(v1.events.at(-1)).toEqual({ type: "ERROR", error: { message: "Framework failed over" } });
     agent.update("t1", "TASK_RUNNING");
     expect(driver.updates).toHaveLength(1);
     v1.subscribe();
-    expect(driver.heard.at(-1)).toBe("FrameworkError");
+    expect(driver.receivedNames.at(-1)).toBe("FrameworkError");
     agent.update("t1", "TASK_RUNNING");
     expect(v1.lastStatus.state).toBe("TASK_RUNNING");
     expect(agent.messages("mesos.internal.UpdateFrameworkMessage").map(({ pid }) => pid)).toEqual([driver.pid, ""]);
@@ -182,7 +182,7 @@ describe("a driver that subscribes", () => {
     agent.reregister();
     driver.received = [];
     driver.subscribe();
-    expect(driver.heard).toEqual(["FrameworkRegistered"]);
+    expect(driver.receivedNames).toEqual(["FrameworkRegistered"]);
     expect(driver.id).toBe(id);
     expect(agent.messages("mesos.internal.UpdateFrameworkMessage").at(-1)).toMatchObject({ pid: driver.pid });
     driver.call({ type: "RECONCILE", reconcile: {} });
@@ -212,7 +212,7 @@ describe("a driver that subscribes", () => {
     const world = new World();
     subscribe(world);
     const [driver] = world.drivers.values();
-    expect(driver?.heard).toEqual(["FrameworkError"]);
+    expect(driver?.receivedNames).toEqual(["FrameworkError"]);
     expect(driver?.messages("mesos.internal.FrameworkErrorMessage")[0]?.message).toMatch(expectedMessage);
     expect(world.state.frameworks.size).toBe(0);
   });
@@ -226,7 +226,7 @@ test("a driver whose link breaks may resubscribe within its failover timeout", (
   expect(world.state.offers.size).toBe(0);
   world.advance(59_000);
   driver.subscribe();
-  expect(driver.heard.at(-1)).toBe("FrameworkReregistered");
+  expect(driver.receivedNames.at(-1)).toBe("FrameworkReregistered");
   driver.exit();
   world.advance(61_000);
   driver.subscribe();
@@ -239,7 +239,7 @@ test("a driver that survives a broken link gets new offers", () => {
   world.settle();
   driver.breakLink();
   world.settle();
-  expect(driver.heard.slice(2)).toEqual(["RescindResourceOffer", "ResourceOffers"]);
+  expect(driver.receivedNames.slice(2)).toEqual(["RescindResourceOffer", "ResourceOffers"]);
   expect(world.state.frameworks.get(id)?.phase).toBe("active");
 });
 
@@ -253,10 +253,10 @@ test("an aborted driver gets no offers, and its tasks keep running until its pro
   const { world, agent } = withAgent();
   const driver = world.newDriver().subscribe();
   launchOne(driver);
-  const before = driver.heard.length;
-  driver.say({ name: "mesos.internal.DeactivateFrameworkMessage", body: { framework_id } });
+  const before = driver.receivedNames.length;
+  driver.sendMessage({ name: "mesos.internal.DeactivateFrameworkMessage", body: { framework_id } });
   world.advance(100_000);
-  expect(driver.heard.slice(before)).toEqual([]);
+  expect(driver.receivedNames.slice(before)).toEqual([]);
   expect([world.state.frameworks.get(id)?.phase, agent.tasks.size]).toEqual(["inactive", 1]);
   driver.exit();
   world.advance(61_000);

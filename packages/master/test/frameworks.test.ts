@@ -30,11 +30,11 @@ describe("SUBSCRIBE", () => {
     ["a failover timeout beyond 292 years", { failover_timeout: 1e10 }, /failover_timeout/],
   ];
 
-  test.each(refusals)("with %s is refused by an ERROR event, and the stream ends", (_, info, sentence) => {
+  test.each(refusals)("with %s is rejected with an ERROR event and the stream is closed", (_, info, expectedMessage) => {
     const world = new World();
     const framework = world.newScheduler({ info }).subscribe();
     expect(framework.events.map((e) => e.type)).toEqual(["ERROR"]);
-    expect(framework.events[0]?.error?.message).toMatch(sentence);
+    expect(framework.events[0]?.error?.message).toMatch(expectedMessage);
     expect(framework.streamId).toBeUndefined();
     expect(world.state.frameworks.size).toBe(0);
   });
@@ -47,7 +47,7 @@ describe("SUBSCRIBE", () => {
     expect(world.newScheduler({ roles: ["db", "*"] }).subscribe().events[0]?.type).toBe("SUBSCRIBED");
   });
 
-  test("again from elsewhere: the old stream hears 'Framework failed over', the new one gets the offers", () => {
+  test("on a new stream sends 'Framework failed over' to the old stream and the offers to the new one", () => {
     const world = new World();
     world.newAgent().register();
     const old = world.newScheduler().subscribe();
@@ -64,7 +64,7 @@ describe("SUBSCRIBE", () => {
     expect(world.state.frameworks.get("m0-0000")).toMatchObject({ phase: "active", registeredAtMs: 1_000_000_000 });
   });
 
-  test("again: user and checkpoint are kept, name and roles change, the principal must not", () => {
+  test("on resubscription keeps user and checkpoint, updates name and roles, and rejects a new principal", () => {
     const world = new World();
     const framework = world.newScheduler({ info: { principal: "p" } }).subscribe();
     framework.info = { ...framework.info, user: "other", checkpoint: false, name: "renamed", roles: ["db"] };
@@ -78,10 +78,10 @@ describe("SUBSCRIBE", () => {
     framework.info = { ...framework.info, principal: "q" };
     framework.subscribe();
     expect(framework.events[0]?.error?.message).toMatch(/principal/);
-    expect(world.state.frameworks.get("m0-0000")?.phase).toBe("active"); // The refusal did not touch the one that is subscribed.
+    expect(world.state.frameworks.get("m0-0000")?.phase).toBe("active"); // The rejection did not affect the subscribed scheduler.
   });
 
-  test("again, with a principal where it had none: its cluster has been locked meanwhile", () => {
+  test("lets a framework gain a principal after authentication is enabled", () => {
     const world = new World();
     const framework = world.newScheduler().subscribe();
     framework.info = { ...framework.info, principal: "p" };
@@ -90,7 +90,7 @@ describe("SUBSCRIBE", () => {
     expect(world.state.frameworks.get("m0-0000")?.info.principal).toBe("p");
   });
 
-  test("again without its principal, which it keeps: its cluster has been opened again", () => {
+  test("keeps a framework's principal when it resubscribes without one after authentication is disabled", () => {
     const world = new World();
     const framework = world.newScheduler({ info: { principal: "p" } }).subscribe();
     const { principal: _, ...info } = framework.info;
@@ -102,7 +102,7 @@ describe("SUBSCRIBE", () => {
     expect(world.state.frameworks.get("m0-0000")?.info.principal).toBe("p");
   });
 
-  test("with an id that nobody knows is accepted: its former master is gone", () => {
+  test("accepts an unknown ID issued by a previous master", () => {
     const world = new World();
     const framework = world.newScheduler();
     framework.id = "old-master-0003";
@@ -110,7 +110,7 @@ describe("SUBSCRIBE", () => {
     expect(framework.events[0]?.subscribed?.framework_id.value).toBe("old-master-0003");
   });
 
-  test("with the id of a completed framework is refused", () => {
+  test("rejects the ID of a completed framework", () => {
     const world = new World();
     const framework = world.newScheduler().subscribe();
     framework.call({ type: "TEARDOWN" });
@@ -119,14 +119,14 @@ describe("SUBSCRIBE", () => {
   });
 });
 
-test("an agent that still has an update for a removed framework is told that it is gone", () => {
+test("a removed framework is shut down on an agent that still sends an update for it", () => {
   const world = new World();
   const agent = world.newAgent().register();
   const framework = world.newScheduler().subscribe();
   framework.launchOne("t1");
   const [task] = agent.tasks.values();
   agent.update("t1", "TASK_FINISHED");
-  agent.tasks.clear(); // It holds nothing but the update that nobody acknowledged.
+  agent.tasks.clear(); // The agent has nothing left but the unacknowledged update.
   framework.call({ type: "TEARDOWN" });
   const before = agent.messages("mesos.internal.ShutdownFrameworkMessage").length;
   if (task) agent.tasks.set("t1", task);
@@ -136,15 +136,15 @@ test("an agent that still has an update for a removed framework is told that it 
   ]);
 });
 
-test("a large framework is removed in slices: at once for all others, and its id stays refused meanwhile", () => {
+test("a large framework disappears immediately, is cleaned up in slices, and its ID is rejected meanwhile", () => {
   const world = new World({ maxCompletedFrameworks: 0 });
-  world.crowd(() => {
+  world.inBulk(() => {
     for (let i = 0; i < 250; i++) world.newAgent("cpus:2;mem:64").register();
   });
   const framework = world.newScheduler().subscribe();
   world.settle();
   expect(framework.offers).toHaveLength(250);
-  world.crowd(() => {
+  world.inBulk(() => {
     for (const offer of framework.offers.slice(0, 220)) framework.launch(offer, taskOn(offer, offer.id.value, "cpus:1;mem:32"));
   });
   framework.call({ type: "TEARDOWN" });
@@ -152,7 +152,7 @@ test("a large framework is removed in slices: at once for all others, and its id
   expect([...world.state.leavingFrameworks]).toEqual([framework.id]);
   framework.subscribe();
   expect(framework.events.map((event) => event.error?.message)).toEqual(["Framework has been removed"]);
-  world.settle(); // From here on every step checks the books again.
+  world.settle(); // From here on every step checks the accounting again.
   expect(world.state.leavingFrameworks.size).toBe(0);
   expect(world.state.completedFrameworks.size).toBe(0);
   expect([...world.state.agents.values()].flatMap((agent) => [...agent.used, ...agent.offered])).toEqual([]);
@@ -161,7 +161,7 @@ test("a large framework is removed in slices: at once for all others, and its id
   expect(next.offers).toHaveLength(250);
 });
 
-test("the tasks of a large framework end in slices, agent by agent, and only the newest are kept", () => {
+test("a large framework's tasks are killed in slices, agent by agent, and only the newest are kept", () => {
   const world = new World({ maxCompletedTasksPerFramework: 1_800 });
   const agents = [1, 2, 3].map(() => world.newAgent("cpus:30;mem:100000").register());
   const framework = world.newScheduler().subscribe();
@@ -183,7 +183,7 @@ test("the tasks of a large framework end in slices, agent by agent, and only the
   expect([...world.state.agents.values()].flatMap((agent) => agent.used)).toEqual([]);
 });
 
-test("an agent that is lost or comes back between the slices of a removal takes part in it once", () => {
+test("an agent that is lost or returns between the slices of a removal is processed once", () => {
   const world = new World();
   const agents = [1, 2, 3].map(() => world.newAgent("cpus:30;mem:100000").register());
   const framework = world.newScheduler().subscribe();
@@ -202,7 +202,7 @@ test("an agent that is lost or comes back between the slices of a removal takes 
   expect(world.state.agents.size).toBe(2);
 });
 
-test("a scheduler that comes back is offered what its former life declined", () => {
+test("a resubscribed scheduler is offered what it previously declined", () => {
   const world = new World();
   world.newAgent().register();
   const framework = world.newScheduler().subscribe();
@@ -213,8 +213,8 @@ test("a scheduler that comes back is offered what its former life declined", () 
   expect(framework.offers).toHaveLength(1);
 });
 
-describe("a scheduler that goes away", () => {
-  test("keeps its tasks until the failover timeout, then everything of it ends", () => {
+describe("a scheduler that disconnects", () => {
+  test("keeps its tasks until the failover timeout and is then removed", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler({ failoverTimeout: 30 }).subscribe();
@@ -235,7 +235,7 @@ describe("a scheduler that goes away", () => {
     expect(world.state.completedFrameworks.get("m0-0000")?.unregisteredAtMs).toBeGreaterThan(0);
   });
 
-  test("misses updates, which the agent repeats; its return stops the timer", () => {
+  test("gets missed updates when the agent retries, and resubscribing stops the timer", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler({ failoverTimeout: 30 }).subscribe();
@@ -252,7 +252,7 @@ describe("a scheduler that goes away", () => {
     expect(world.state.frameworks.get("m0-0000")?.phase).toBe("active");
   });
 
-  test("without a failover timeout it is gone at once", () => {
+  test("is removed immediately without a failover timeout", () => {
     const world = new World();
     const framework = world.newScheduler({ failoverTimeout: 0 }).subscribe();
     framework.disconnect();
@@ -260,7 +260,7 @@ describe("a scheduler that goes away", () => {
     expect(world.state.completedFrameworks.size).toBe(1);
   });
 
-  test("only the newest --max_completed_frameworks are remembered, with their tasks", () => {
+  test("is kept with its tasks only among the newest --max_completed_frameworks", () => {
     const world = new World({ maxCompletedFrameworks: 2 });
     for (let i = 0; i < 4; i++) world.newScheduler().subscribe().call({ type: "TEARDOWN" });
     expect([...world.state.completedFrameworks.keys()]).toEqual(["m0-0002", "m0-0003"]);
@@ -268,8 +268,8 @@ describe("a scheduler that goes away", () => {
   });
 });
 
-describe("calls of others", () => {
-  test("are refused with the documented status", () => {
+describe("calls from the wrong client", () => {
+  test("are rejected with the documented status", () => {
     const world = new World();
     const framework = world.newScheduler().subscribe();
     const revive = { type: "REVIVE" as const };
@@ -299,7 +299,7 @@ describe("calls of others", () => {
 });
 
 describe("UPDATE_FRAMEWORK", () => {
-  test("changes what may change and rescinds the offers of roles that were left", () => {
+  test("updates the mutable fields and rescinds the offers of removed roles", () => {
     const world = new World();
     world.newAgent().register();
     const framework = world.newScheduler().subscribe();

@@ -8,7 +8,7 @@ function start() {
   world.settle();
   const report = (disk_full: boolean): void => {
     agent.answersPings = false;
-    agent.say({ name: "mesos.internal.PongSlaveMessage", body: { disk_full } });
+    agent.sendMessage({ name: "mesos.internal.PongSlaveMessage", body: { disk_full } });
   };
   const isMarked = (): boolean => framework.lastOffer.attributes?.some(({ name }) => name === "mesolite_disk") === true;
   report(true);
@@ -17,7 +17,7 @@ function start() {
   return { world, framework, report, isMarked };
 }
 
-test("offers of an agent with a full disk have an attribute that says so", () => {
+test("offers of an agent with a full disk carry a marker attribute", () => {
   expect(start().isMarked()).toBe(true);
 });
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
-test("long works take turns: each step does one slice of one, and only the next one's timer runs", () => {
+test("jobs take turns: each step runs one slice, and only the next job's timer is set", () => {
   const world = new World({ mostPerSlice: 1 });
   const [a, b] = [world.newScheduler({ name: "a" }).subscribe(), world.newScheduler({ name: "b" }).subscribe()];
   world.settle();
@@ -20,7 +20,7 @@ test("long works take turns: each step does one slice of one, and only the next 
   expect(timers.map((timer) => "id" in timer && timer.id)).toEqual(["job", "job", "job", "job"]);
 });
 
-test("a job that comes anew while it waits keeps its place, with what is to be done now", () => {
+test("a job that is queued again keeps its position and takes the new work", () => {
   const world = new World({ mostPerSlice: 1 });
   world.newAgent("cpus:4;mem:4096").register();
   const framework = world.newScheduler().subscribe();

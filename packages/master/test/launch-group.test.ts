@@ -21,7 +21,7 @@ function launchGroup(framework: FakeScheduler, offer: Offer, tasks: readonly Tas
   framework.accept([offer], [{ type: "LAUNCH_GROUP", launch_group: { executor: by, task_group: { tasks } } }]);
 }
 
-test("a group is one message to the agent, with its executor in each task, and is charged for all of it", () => {
+test("a group is sent as one message with its executor in each task, and is charged in full", () => {
   const { world, agent, framework, offer } = offered();
   launchGroup(framework, offer, [taskOn(offer, "a"), taskOn(offer, "b")]);
   const [run] = agent.messages("mesos.internal.RunTaskGroupMessage");
@@ -42,7 +42,7 @@ test("a group is one message to the agent, with its executor in each task, and i
   expect(agent.messages("mesos.internal.RunTaskGroupMessage").map((message) => message.launch_executor)).toEqual([true, false]);
 });
 
-test("an agent that reported before a launch reached it keeps the executor in the books, as long as its task may run", () => {
+test("the executor is kept while its task may run, if the agent's report predates the launch", () => {
   const { world, agent, framework, offer } = offered();
   const by: ExecutorInfo = { ...executor, type: "CUSTOM", command: { value: "run" } };
   framework.accept(
@@ -84,7 +84,7 @@ const refused: [string, (offer: Offer) => readonly TaskInfo[], ExecutorInfo | un
   ],
 ];
 
-test.each(refused)("%s: none of the group is launched, and each task is answered with why", (_case, tasksOn, by, why) => {
+test.each(refused)("%s: no task of the group is launched, and each gets the reason", (_case, tasksOn, by, why) => {
   const { world, agent, framework, offer } = offered();
   const tasks = tasksOn(offer);
   launchGroup(framework, offer, tasks, by);
@@ -95,17 +95,17 @@ test.each(refused)("%s: none of the group is launched, and each task is answered
   expect(framework.lastStatus.message).toMatch(why);
   expect(world.state.executors.size).toBe(0);
   world.advance(6_000);
-  expect(framework.lastOffer.resources.find((r) => r.name === "cpus")?.scalar?.value).toBe(4); // All of it comes back.
+  expect(framework.lastOffer.resources.find((r) => r.name === "cpus")?.scalar?.value).toBe(4); // All resources are offered again.
 });
 
-test("a group for an agent that has gone is dropped, and may be tried elsewhere", () => {
+test("a group for a disconnected agent is dropped", () => {
   const { agent, framework, offer } = offered();
   agent.disconnect();
   launchGroup(framework, offer, [taskOn(offer, "a"), taskOn(offer, "b")]);
   expect(framework.statuses.map((status) => status.state)).toEqual(["TASK_DROPPED", "TASK_DROPPED"]);
 });
 
-test("files of a group's task, read through the master, need the permission for the user of that task", () => {
+test("reading a group task's files through the master needs permission for that task's user", () => {
   const { world, framework, offer } = offered();
   const tasks = ["ann", "bob"].map((user) => taskOn(offer, user, "cpus:0.5;mem:64", { command: { value: "true", user } }));
   launchGroup(framework, offer, tasks);

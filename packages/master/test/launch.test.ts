@@ -13,10 +13,10 @@ function offered(): { world: World; agent: FakeAgent; framework: FakeScheduler }
 }
 
 describe("LAUNCH", () => {
-  test("sends RunTaskMessage as agents expect it from an HTTP framework, and answers 202", () => {
+  test("sends the RunTaskMessage that agents expect for an HTTP framework, and returns 202", () => {
     const { world, agent, framework } = offered();
     const version = new Uint8Array(16).fill(9);
-    agent.say({
+    agent.sendMessage({
       name: "mesos.internal.UpdateSlaveMessage",
       body: { agent_id: { value: "m0-S0" }, resource_version_uuid: { value: version } },
     });
@@ -48,7 +48,7 @@ describe("LAUNCH", () => {
     expect(framework.lastStatus.message).toMatch(/more resources .*cpus.* than available/);
   });
 
-  test("a custom executor is charged once, told apart from its tasks, and must stay the same", () => {
+  test("a custom executor is charged once, separately from its tasks, and may not change", () => {
     const { world, agent, framework } = offered();
     const executor = { executor_id: { value: "e1" }, command: { value: "run" }, resources: resources("cpus:0.5;mem:64") };
     const { lastOffer: offer } = framework;
@@ -64,12 +64,12 @@ describe("LAUNCH", () => {
     world.advance(6_000);
     expect(framework.lastOffer.executor_ids).toEqual([{ value: "e1" }]);
     const body = { agent_id: { value: "m0-S0" }, framework_id: { value: "m0-0000" }, executor_id: { value: "e1" }, status: 256 };
-    agent.say({ name: "mesos.internal.ExitedExecutorMessage", body });
+    agent.sendMessage({ name: "mesos.internal.ExitedExecutorMessage", body });
     expect(framework.events.at(-1)).toMatchObject({ type: "FAILURE", failure: { executor_id: { value: "e1" }, status: 256 } });
     expect(world.state.executors.size).toBe(0);
   });
 
-  test("a new executor has to fit beside its first task", () => {
+  test("a new executor must fit together with its first task", () => {
     const { world, agent, framework } = offered();
     const executor = { executor_id: { value: "e1" }, command: { value: "run" }, resources: resources("cpus:0.5") };
     const { command: _, ...task } = taskOn(framework.lastOffer, "t", "cpus:4");
@@ -111,17 +111,17 @@ describe("LAUNCH", () => {
     ["a port that was not offered", { resources: resources("cpus:1;ports:[80-80]") }, /more resources/],
   ];
 
-  test.each(refusals)("a task with %s is TASK_ERROR, whatever happens to its siblings", (_, change, sentence) => {
+  test.each(refusals)("a task with %s gets TASK_ERROR without affecting the other tasks", (_, change, expectedMessage) => {
     const { world, agent, framework } = offered();
     const offer = framework.lastOffer;
     framework.launch(offer, taskOn(offer, "bad", undefined, change), taskOn(offer, "good"));
     expect(framework.lastStatus).toMatchObject({ state: "TASK_ERROR", source: "SOURCE_MASTER", reason: "REASON_TASK_INVALID" });
-    expect(framework.lastStatus.message).toMatch(sentence);
+    expect(framework.lastStatus.message).toMatch(expectedMessage);
     expect([...agent.tasks.keys()]).toEqual(["good"]);
     expect(world.state.counters.byName["tasks_error"]).toBe(1);
   });
 
-  test("a refusal does not repeat ports in thousands of pieces", () => {
+  test("an error message truncates thousands of port ranges", () => {
     const world = new World();
     const pieces = Array.from({ length: 3000 }, (_, i) => `${2 * i + 1}-${2 * i + 1}`).join(",");
     world.newAgent(`cpus:1;mem:1024;ports:[${pieces}]`).register();
@@ -132,11 +132,11 @@ describe("LAUNCH", () => {
     expect(framework.lastStatus.message?.length).toBeLessThan(3000);
   });
 
-  // Frameworks older than Mesos 1.0 do not set it.
+  // Frameworks older than Mesos 1.0 do not set the type.
   test.each([
     ["COMMAND", { command: { value: "true" } }],
     ["HTTP", { http: { port: 80 } }],
-  ])("a health check that does not say so is of type %s when that is all it can be", (type, health_check) => {
+  ])("a health check without a type defaults to %s when that is unambiguous", (type, health_check) => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -146,7 +146,7 @@ describe("LAUNCH", () => {
     expect(world.state.tasks.get("m0-0000")?.active.get("t1")?.definition.health_check).toEqual({ ...health_check, type });
   });
 
-  test("an id is free again once its task has ended and is acknowledged", () => {
+  test("a task ID can be reused once its terminal update is acknowledged", () => {
     const { world, agent, framework } = offered();
     framework.launch(framework.lastOffer, taskOn(framework.lastOffer, "t"));
     world.advance(6_000);
@@ -159,7 +159,7 @@ describe("LAUNCH", () => {
     expect(agent.tasks.get("t")?.state).toBe("TASK_STAGING");
   });
 
-  test("agents without RESERVATION_REFINEMENT get tasks in the old form", () => {
+  test("agents without RESERVATION_REFINEMENT get tasks in pre-refinement format", () => {
     const world = new World();
     const agent = world.newAgent().register({ agent_capabilities: [{ type: "MULTI_ROLE" }] });
     const framework = world.newScheduler().subscribe();

@@ -19,7 +19,7 @@ function inverseOffers({ events }: FakeScheduler): readonly InverseOffer[] {
   return events.flatMap((event) => event.inverse_offers?.inverse_offers ?? []);
 }
 
-/** Two agents, on the first of which a framework has a task. */
+/** Two agents and a framework with a task on the first. */
 function cluster() {
   const world = new World();
   const agents = [world.newAgent().register(), world.newAgent().register()] as const;
@@ -35,7 +35,7 @@ function cluster() {
 }
 
 describe("a maintenance schedule", () => {
-  test("shows in offers from then on, asks who has something there, and lasts", () => {
+  test("appears in later offers, triggers inverse offers, and is persisted", () => {
     const { world, framework } = cluster();
     world.advance(2_000);
     expect(schedule(world, { machine_ids: [machine(1)], unavailability }).status).toBe(200);
@@ -53,7 +53,7 @@ describe("a maintenance schedule", () => {
     expect([...world.store.keys()].filter((key) => key.includes("machines"))).toEqual([]);
   });
 
-  test("keeps its order, and writes only what has changed", () => {
+  test("keeps its order and writes only what has changed", () => {
     const world = new World();
     const later = { start: { nanoseconds: 3e18 } };
     schedule(
@@ -73,7 +73,7 @@ describe("a maintenance schedule", () => {
     expect([...world.state.machines.values()].map(({ id }) => id)).toEqual([machine(3), machine(1), machine(4)]);
   });
 
-  test("may name a machine by its host alone", () => {
+  test("may identify a machine by hostname alone", () => {
     const { world, framework } = cluster();
     schedule(world, { machine_ids: [{ hostname: "HOST0" }], unavailability });
     world.advance(2_000);
@@ -92,7 +92,7 @@ describe("a maintenance schedule", () => {
       [{ machine_ids: [machine(1)], unavailability: { ...unavailability, duration: { nanoseconds: -1 } } }],
       "Unavailability 'duration' is negative",
     ],
-  ])("%j is refused", (windows, body) => {
+  ])("%j is rejected", (windows, body) => {
     const world = new World();
     expect(schedule(world, ...windows)).toMatchObject({ status: 400, body });
     expect(world.state.machines.size).toBe(0);
@@ -100,7 +100,7 @@ describe("a maintenance schedule", () => {
 });
 
 describe("an inverse offer", () => {
-  function asked() {
+  function withInverseOffer() {
     const { world, agents, framework } = cluster();
     schedule(world, { machine_ids: [machine(1)], unavailability });
     world.advance(1_000);
@@ -114,25 +114,25 @@ describe("an inverse offer", () => {
     return { world, agents, framework, answer };
   }
 
-  test("is answered for the operator to see, and comes again when its filter is over", () => {
-    const { world, framework, answer } = asked();
+  test("has its response recorded for the operator, and is sent again when the filter expires", () => {
+    const { world, framework, answer } = withInverseOffer();
     expect(answer("DECLINE_INVERSE_OFFERS", 20).status).toBe(202);
-    const said = () => [...(world.state.inverseAsks.get("m0-S0")?.values() ?? [])].map((ask) => ask.answer?.status);
-    expect(said()).toEqual(["DECLINE"]);
+    const responses = () => [...(world.state.inverseAsks.get("m0-S0")?.values() ?? [])].map((ask) => ask.answer?.status);
+    expect(responses()).toEqual(["DECLINE"]);
     world.advance(19_000);
     expect(inverseOffers(framework)).toHaveLength(1);
     world.advance(3_000);
     expect(inverseOffers(framework)).toHaveLength(2);
     answer("ACCEPT_INVERSE_OFFERS", 1000);
-    expect(said()).toEqual(["ACCEPT"]);
+    expect(responses()).toEqual(["ACCEPT"]);
     framework.call({ type: "REVIVE" });
     world.advance(1_000);
     expect(inverseOffers(framework)).toHaveLength(3);
   });
 
-  test("is rescinded when the schedule changes, or the agent is away or takes no tasks", () => {
+  test("is rescinded when the schedule changes or the agent is disconnected or deactivated", () => {
     for (const end of ["schedule", "disconnect", "deactivate"] as const) {
-      const { world, agents, framework } = asked();
+      const { world, agents, framework } = withInverseOffer();
       if (end === "schedule") schedule(world);
       if (end === "disconnect") agents[0].disconnect();
       if (end === "deactivate") world.operate({ type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id: { value: "m0-S0" } } });
@@ -141,8 +141,8 @@ describe("an inverse offer", () => {
     }
   });
 
-  test("ends with its framework's connection, and is made again on the next one", () => {
-    const { world, framework } = asked();
+  test("is rescinded when its framework disconnects and sent again after it resubscribes", () => {
+    const { world, framework } = withInverseOffer();
     framework.disconnect();
     expect(world.state.inverseOffers.size).toBe(0);
     framework.subscribe();
@@ -152,7 +152,7 @@ describe("an inverse offer", () => {
     expect(world.state.inverseAsks.get("m0-S0")?.size).toBe(0);
   });
 
-  test("comes to a driver as a message, which may answer it", () => {
+  test("is sent to a driver, which may respond", () => {
     const world = new World();
     world.newAgent().register();
     const driver = world.newDriver();
@@ -190,7 +190,7 @@ describe("machines that are down", () => {
     expect(world.state.machines.size).toBe(0);
   });
 
-  test("are taken down a slice at a time", () => {
+  test("are taken down in slices", () => {
     const world = new World({ mostPerSlice: 2 });
     for (let i = 0; i < 5; i++) world.newAgent().register();
     schedule(world, { machine_ids: [1, 2, 3, 4, 5].map(machine), unavailability });

@@ -4,11 +4,11 @@ import { describe, expect, test } from "vitest";
 import { taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
-describe("very many offers", () => {
-  /** Fewer offers, and slices of 20 instead of 200, show the same ten times as fast. */
+describe("many offers", () => {
+  /** Using fewer offers and slices of 20 instead of 200 tests the same ten times faster. */
   function offered(agents = 45, flags: Partial<MasterFlags> = { mostPerSlice: 20 }) {
     const world = new World(flags);
-    world.crowd(() => {
+    world.inBulk(() => {
       for (let i = 0; i < agents; i++) world.newAgent("cpus:2;mem:64").register();
     });
     const framework = world.newScheduler({ roles: ["web", "idle"] }).subscribe({ suppressed_roles: ["idle"] });
@@ -19,7 +19,7 @@ describe("very many offers", () => {
 
   const free = (world: World): number => [...world.state.agents.values()].filter((agent) => agent.offered.length === 0).length;
 
-  test("are declined in slices, and cannot be used any more meanwhile", () => {
+  test("are declined in slices and cannot be accepted in the meantime", () => {
     const { world, framework } = offered(450, {});
     const offers = framework.offers;
     framework.call({
@@ -37,7 +37,7 @@ describe("very many offers", () => {
     expect(framework.eventTypes.filter((type) => type === "RESCIND")).toEqual([]);
     expect(world.state.frameworks.get(framework.id ?? "")?.metrics.offersDeclined).toBe(450);
     world.advance(10_000);
-    expect(world.state.offers.size).toBe(0); // Every one of them was refused for an hour.
+    expect(world.state.offers.size).toBe(0); // Every offer was declined for an hour.
   });
 
   type Offered = ReturnType<typeof offered>;
@@ -69,7 +69,7 @@ describe("very many offers", () => {
         updateInfo(all, { suppressed_roles: ["idle"] });
       },
     ],
-  ])("that were declined are made again, all of them, when the framework then %s", (_, forget) => {
+  ])("that were declined are all made again when the framework then %s", (_, forget) => {
     const all = offered();
     declineAll(all);
     forget(all);
@@ -86,7 +86,7 @@ describe("very many offers", () => {
     expect(all.world.state.offers.size).toBe(0);
   });
 
-  test("of somebody else that go back do not delay what a framework declines and revives", () => {
+  test("being recovered from another framework do not delay a framework's decline and revive", () => {
     const { world, framework } = offered();
     framework.call({ type: "SUPPRESS" });
     world.newAgent().register();
@@ -100,7 +100,7 @@ describe("very many offers", () => {
     expect(other.offers.filter((offer) => offer.agent_id.value === agent_id.value)).toHaveLength(2);
   });
 
-  test("that were declined are made again where the agent's attributes then change", () => {
+  test("that were declined are made again when the agent's attributes change", () => {
     const all = offered();
     declineAll(all);
     const last = must([...all.world.agents.values()].at(-1), "an agent");
@@ -110,7 +110,7 @@ describe("very many offers", () => {
     expect([...all.world.state.offers.values()].map((offer) => offer.agentId)).toEqual([last.id]);
   });
 
-  test("are refused, and not rescinded, also where the agent goes before their turn has come", () => {
+  test("stay declined and are not rescinded if the agent is deactivated while they are queued", () => {
     const { world, framework } = offered();
     const last = must(framework.offers.at(-1), "an offer");
     const offer_ids = framework.offers.map((offer) => offer.id);
@@ -124,7 +124,7 @@ describe("very many offers", () => {
     expect(world.state.offers.size).toBe(0);
   });
 
-  test("of several calls go back one after the other", () => {
+  test("from several calls are recovered in order", () => {
     const { world, framework } = offered();
     const ids = framework.offers.map((offer) => offer.id);
     framework.call({ type: "DECLINE", decline: { offer_ids: ids.slice(0, 22), filters: { refuse_seconds: 3600 } } });
@@ -134,7 +134,7 @@ describe("very many offers", () => {
     expect([free(world), world.state.offers.size]).toEqual([45, 0]);
   });
 
-  test("of an ACCEPT that is not valid are used up all the same", () => {
+  test("of an invalid ACCEPT are still consumed", () => {
     const { world, framework } = offered();
     const offers = framework.offers;
     framework.accept(offers, [{ type: "LAUNCH", launch: { task_infos: [taskOn(must(offers[0], "an offer"), "t1")] } }]);
@@ -144,7 +144,7 @@ describe("very many offers", () => {
     expect(free(world)).toBe(45);
   });
 
-  test("are taken back in slices from a framework that changes its roles, which is told of each", () => {
+  test("are rescinded in slices when a framework changes its roles", () => {
     const { world, framework } = offered();
     const framework_info = { ...framework.info, id: { value: framework.id ?? "" }, roles: ["idle"] };
     framework.call({ type: "UPDATE_FRAMEWORK", update_framework: { framework_info, suppressed_roles: ["idle"] } });
@@ -153,7 +153,7 @@ describe("very many offers", () => {
     expect([free(world), framework.eventTypes.filter((type) => type === "RESCIND").length]).toEqual([45, 45]);
   });
 
-  test("of a scheduler whose stream ended go back in slices; the next stream hears nothing of them", () => {
+  test("of a closed stream are recovered in slices without events on the next stream", () => {
     const { world, framework } = offered();
     framework.disconnect();
     expect(free(world)).toBe(20);
@@ -162,15 +162,15 @@ describe("very many offers", () => {
     expect([free(world), framework.eventTypes]).toEqual([45, ["SUBSCRIBED"]]);
   });
 
-  test("are forgotten in slices when a scheduler subscribes anew", () => {
+  test("are recovered in slices when a scheduler resubscribes", () => {
     const { world, framework } = offered();
     framework.subscribe({ suppressed_roles: ["web", "idle"] });
     expect(free(world)).toBe(20);
     world.settle();
-    expect([free(world), framework.eventTypes]).toEqual([45, ["ERROR", "SUBSCRIBED"]]); // The error is the old stream's.
+    expect([free(world), framework.eventTypes]).toEqual([45, ["ERROR", "SUBSCRIBED"]]); // The error belongs to the old stream.
   });
 
-  test("that are on their way back while their agent is lost or their framework removed are gone once", () => {
+  test("queued for recovery are released once when their agent is lost or their framework is removed", () => {
     const { world, framework } = offered();
     framework.call({ type: "DECLINE", decline: { offer_ids: framework.offers.map((offer) => offer.id) } });
     for (const agent of [...world.agents.values()].slice(-10)) agent.unregister();

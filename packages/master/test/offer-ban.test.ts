@@ -4,7 +4,7 @@ import { contextOf, requestOf } from "./cluster.ts";
 import { taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
-/** What /explain says of each agent, and what would help. */
+/** Returns the /explain text and the first suggested change for each agent. */
 function explained({ master, nowMs }: World): readonly (readonly [text: string, change: string])[] {
   const context = contextOf(master.state, { nowMs, allocator: master.allocator });
   const { frameworks } = JSON.parse(textOf(replyOf(requestOf("GET /explain?role=web"), context).body));
@@ -14,7 +14,7 @@ function explained({ master, nowMs }: World): readonly (readonly [text: string, 
   ]);
 }
 
-test("--whitelist: only agents on its hosts are offered, and offers of others are taken back", () => {
+test("--whitelist offers only the listed hosts and rescinds other offers", () => {
   const world = new World();
   const [a, b] = [world.newAgent(undefined, "host-a").register(), world.newAgent(undefined, "host-b").register()];
   const framework = world.newScheduler().subscribe();
@@ -37,7 +37,7 @@ test("--whitelist: only agents on its hosts are offered, and offers of others ar
   expect(offered()).toEqual([a.id, b.id, late.id]);
 });
 
-test("--max_executors_per_agent: an agent with as many is not offered until one has ended; commands do not count", () => {
+test("--max_executors_per_agent stops offers until an executor exits, and ignores command tasks", () => {
   const world = new World({ maxExecutorsPerAgent: 1 });
   const agent = world.newAgent().register();
   const framework = world.newScheduler().subscribe();
@@ -53,7 +53,7 @@ test("--max_executors_per_agent: an agent with as many is not offered until one 
   ]);
   agent.update("t1", "TASK_FINISHED");
   const ids = { agent_id: { value: agent.id ?? "" }, framework_id: { value: framework.id ?? "" } };
-  agent.say({ name: "mesos.internal.ExitedExecutorMessage", body: { ...ids, executor_id: { value: "e" }, status: 0 } });
+  agent.sendMessage({ name: "mesos.internal.ExitedExecutorMessage", body: { ...ids, executor_id: { value: "e" }, status: 0 } });
   world.settle();
   expect(framework.offers.at(-1)).not.toBe(offer);
 });

@@ -3,7 +3,7 @@ import { taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
 describe("offers", () => {
-  test("a new framework gets SUBSCRIBED, a heartbeat at once, and soon one offer with all of an agent", () => {
+  test("a new framework gets SUBSCRIBED, an immediate heartbeat and then an offer for a whole agent", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -27,7 +27,7 @@ describe("offers", () => {
     expect(agent.id).toBe("m0-S0");
   });
 
-  test("a framework without MULTI_ROLE and RESERVATION_REFINEMENT sees the old form of resources", () => {
+  test("a framework without MULTI_ROLE and RESERVATION_REFINEMENT gets resources in the legacy format", () => {
     const world = new World();
     world.newAgent().register();
     const framework = world.newScheduler({ capabilities: [] }).subscribe();
@@ -36,7 +36,7 @@ describe("offers", () => {
     expect(framework.lastOffer.resources?.every((r) => r.allocation_info === undefined && r.role === "*")).toBe(true);
   });
 
-  test("heartbeats come every 15 s until the stream ends", () => {
+  test("heartbeats are sent every 15 s until the stream closes", () => {
     const world = new World();
     const framework = world.newScheduler().subscribe();
     world.advance(45_000);
@@ -46,7 +46,7 @@ describe("offers", () => {
     expect(framework.events.filter((e) => e.type === "HEARTBEAT")).toHaveLength(4);
   });
 
-  test("a declined offer comes back after its filter, not before", () => {
+  test("a declined offer is made again only after its filter expires", () => {
     const world = new World();
     world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -59,7 +59,7 @@ describe("offers", () => {
     expect(world.state.offers.size).toBe(1);
   });
 
-  test("the rest of an accepted offer is back at once when the framework refuses nothing and has used some of it", () => {
+  test("the rest of a partly used offer is offered again immediately with refuse_seconds 0", () => {
     const world = new World();
     world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -77,7 +77,7 @@ describe("offers", () => {
     expect(framework.offers).toHaveLength(before);
   });
 
-  test("REVIVE forgets filters and SUPPRESS stops offers", () => {
+  test("REVIVE clears filters and SUPPRESS stops offers", () => {
     const world = new World();
     world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -96,7 +96,7 @@ describe("offers", () => {
     expect(world.state.frameworks.get("m0-0000")?.suppressedRoles).toEqual(new Set(["web"]));
   });
 
-  test("SUPPRESS and REVIVE that name a role that the framework does not have do nothing, and the log says so", () => {
+  test("SUPPRESS and REVIVE with a role that the framework lacks are ignored and logged", () => {
     const world = new World();
     const framework = world.newScheduler().subscribe();
     framework.call({ type: "SUPPRESS", suppress: { roles: ["web", "wbe"] } });
@@ -111,7 +111,7 @@ describe("offers", () => {
     expect(framework.offers).toHaveLength(1);
   });
 
-  test("--offer_timeout takes offers back", () => {
+  test("--offer_timeout rescinds offers", () => {
     const world = new World({ offerTimeoutMs: 5_000 });
     world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -121,7 +121,7 @@ describe("offers", () => {
     expect(framework.eventTypes).toEqual(["SUBSCRIBED", "OFFERS", "RESCIND", "OFFERS"]);
   });
 
-  test("resources of an ended task are offered again within 20 ms", () => {
+  test("a terminated task's resources are offered again within 20 ms", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -132,11 +132,11 @@ describe("offers", () => {
     const before = framework.offers.length;
     agent.update("t1", "TASK_FINISHED");
     world.advance(20);
-    expect(framework.offers).toHaveLength(before + 1); // More than it refused: the filter does not hold it back.
+    expect(framework.offers).toHaveLength(before + 1); // More is free than the framework declined, so the filter does not apply.
     expect(framework.lastOffer.resources?.find((r) => r.name === "cpus")?.scalar?.value).toBe(4);
   });
 
-  test("offer constraints keep other agents away; a bad regular expression, or a large one, is refused", () => {
+  test("offer constraints exclude other agents, and an invalid or large regular expression is rejected", () => {
     const world = new World();
     world.newAgent(undefined, "wanted").register();
     world.newAgent(undefined, "unwanted").register();

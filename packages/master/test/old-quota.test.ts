@@ -14,7 +14,7 @@ function remove(world: World, role: string): ReturnType<World["operate"]> {
 }
 
 describe("SET_QUOTA and REMOVE_QUOTA", () => {
-  test("guarantee a role what is also its limit, over a failover too, until it is removed", () => {
+  test("set a guarantee and an equal limit that survive a failover until removed", () => {
     const world = new World();
     world.newAgent().register();
     expect(set(world, "db", resources("cpus:2;mem:64")).status).toBe(200);
@@ -26,7 +26,7 @@ describe("SET_QUOTA and REMOVE_QUOTA", () => {
     expect([world.state.quotas.size, remove(world, "db").status]).toEqual([0, 400]);
   });
 
-  test("refuse what the cluster does not have with 409, unless forced", () => {
+  test("return 409 for a guarantee beyond the cluster's capacity, unless forced", () => {
     const world = new World();
     world.newAgent().register();
     expect(set(world, "db", resources("cpus:9"))).toMatchObject({
@@ -45,7 +45,7 @@ describe("SET_QUOTA and REMOVE_QUOTA", () => {
     ["the same twice", "db", [...cpus, ...cpus], /duplicate resource name 'cpus'/],
     ["what is reserved", "db", [{ ...cpu!, reservations: [{ type: "DYNAMIC", role: "db" }] }], /ReservationInfo/],
     ["a nested role", "a/b", cpus, /nested/],
-  ] as const)("refuse %s with 400", (_, role, guarantee, message) => {
+  ] as const)("reject %s with 400", (_, role, guarantee, message) => {
     const world = new World();
     world.newAgent().register();
     set(world, "old", cpus);

@@ -21,8 +21,8 @@ function start(): { world: World; agent: FakeAgent; framework: FakeScheduler } {
   return { world, agent, framework };
 }
 
-/** What is known of operations: ids, or "-", with their states. */
-function books({ state }: World): readonly string[] {
+/** Lists the tracked operations as ID (or "-") and state. */
+function trackedOperations({ state }: World): readonly string[] {
   const operations = [...state.operations.values()].flatMap((ofAgent) => [...ofAgent.values()]);
   expect([...state.operationsByFramework.values()].flatMap((own) => [...own.values()])).toEqual(
     operations.filter(({ framework_id }) => framework_id),
@@ -36,12 +36,12 @@ function nextOffer(world: World, framework: FakeScheduler) {
   return framework.lastOffer;
 }
 
-describe("an operation with an id", () => {
-  test("is answered once the agent has done it, and forgotten when the framework has acknowledged that", () => {
+describe("an operation with an ID", () => {
+  test("is reported once the agent applies it, and removed when the framework acknowledges", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     expect(agent.messages("mesos.internal.ApplyOperationMessage")[0]?.operation_info.id).toEqual({ value: "one" });
-    expect([books(world), framework.operationStatuses]).toEqual([["one PENDING"], []]);
+    expect([trackedOperations(world), framework.operationStatuses]).toEqual([["one PENDING"], []]);
     const { uuid } = agent.endOperation();
     const agent_id = { value: agent.id ?? "" };
     expect(framework.operationStatuses).toEqual([
@@ -50,10 +50,10 @@ describe("an operation with an id", () => {
     expect(agent.messages("mesos.internal.AcknowledgeOperationStatusMessage")).toEqual([]);
     framework.acknowledgeOperation(must(framework.operationStatuses[0], "status"));
     expect(agent.messages("mesos.internal.AcknowledgeOperationStatusMessage")).toMatchObject([{ status_uuid: uuid }]);
-    expect([books(world), agent.open.size]).toEqual([[], 0]);
+    expect([trackedOperations(world), agent.open.size]).toEqual([[], 0]);
   });
 
-  test("is told again as often as its agent repeats it, also to another life of its framework", () => {
+  test("is forwarded on every agent retry, including after the framework resubscribes", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     framework.disconnect();
@@ -63,36 +63,36 @@ describe("an operation with an id", () => {
     agent.endOperation();
     agent.endOperation();
     expect(framework.operationStatuses).toHaveLength(2);
-    expect(books(world)).toEqual(["one FINISHED"]);
+    expect(trackedOperations(world)).toEqual(["one FINISHED"]);
   });
 
-  test("is forgotten when it is over and the agent lists it no more", () => {
+  test("is removed when it is terminal and the agent no longer lists it", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     agent.endOperation();
-    expect(books(world)).toEqual(["one FINISHED"]);
+    expect(trackedOperations(world)).toEqual(["one FINISHED"]);
     const body = { agent_id: { value: agent.id ?? "" } };
-    agent.say({ name: "mesos.internal.UpdateSlaveMessage", body });
-    expect(books(world)).toEqual(["one FINISHED"]);
-    agent.say({ name: "mesos.internal.UpdateSlaveMessage", body: { ...body, operations: { operations: [] } } });
-    expect(books(world)).toEqual([]);
+    agent.sendMessage({ name: "mesos.internal.UpdateSlaveMessage", body });
+    expect(trackedOperations(world)).toEqual(["one FINISHED"]);
+    agent.sendMessage({ name: "mesos.internal.UpdateSlaveMessage", body: { ...body, operations: { operations: [] } } });
+    expect(trackedOperations(world)).toEqual([]);
   });
 
-  test("is not entered anew when its agent repeats what has just been acknowledged", () => {
+  test("is not recorded again when the agent retries an acknowledged status", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     const status = agent.endOperation();
     framework.acknowledgeOperation(must(framework.operationStatuses[0], "status"));
     const { framework_id, operation_uuid } = must(agent.messages("mesos.internal.ApplyOperationMessage")[0], "operation");
-    agent.say({
+    agent.sendMessage({
       name: "mesos.internal.UpdateOperationStatusMessage",
       body: { framework_id, operation_uuid, status, latest_status: status },
     });
-    expect(books(world)).toEqual([]);
+    expect(trackedOperations(world)).toEqual([]);
     expect(agent.messages("mesos.internal.AcknowledgeOperationStatusMessage")).toHaveLength(2);
   });
 
-  test("is not entered anew when its agent comes back and still lists it, as the acknowledgement got lost", () => {
+  test("is not recorded again when the agent missed the acknowledgement and lists it on reregistration", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     const status = agent.endOperation();
@@ -101,15 +101,15 @@ describe("an operation with an id", () => {
     const { framework_id, operation_uuid } = must(agent.messages("mesos.internal.ApplyOperationMessage")[0], "operation");
     agent.disconnect();
     agent.reregister(list);
-    agent.say({
+    agent.sendMessage({
       name: "mesos.internal.UpdateOperationStatusMessage",
       body: { framework_id, operation_uuid, status, latest_status: status },
     });
-    expect(books(world)).toEqual([]);
+    expect(trackedOperations(world)).toEqual([]);
     expect(agent.messages("mesos.internal.AcknowledgeOperationStatusMessage")).toHaveLength(2);
   });
 
-  test("that names an id in use is done like any other, and each answer has its own acknowledgement", () => {
+  test("that is already in use is applied normally, and each status is acknowledged separately", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("same")]);
     agent.endOperation();
@@ -117,10 +117,10 @@ describe("an operation with an id", () => {
     agent.endOperation();
     expect(framework.operationStatuses.map(({ state }) => state)).toEqual(["OPERATION_FINISHED", "OPERATION_FINISHED"]);
     for (const status of framework.operationStatuses) framework.acknowledgeOperation(status);
-    expect([books(world), agent.open.size]).toEqual([[], 0]);
+    expect([trackedOperations(world), agent.open.size]).toEqual([[], 0]);
   });
 
-  test("that can't be done is answered at once, with the reason", () => {
+  test("that is invalid is rejected immediately with the reason", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("greedy", "cpus:40")]);
     expect(framework.operationStatuses).toEqual([
@@ -131,10 +131,10 @@ describe("an operation with an id", () => {
         agent_id: { value: agent.id },
       },
     ]);
-    expect(books(world)).toEqual([]);
+    expect(trackedOperations(world)).toEqual([]);
   });
 
-  test("is not forgotten for an acknowledgement of something else", () => {
+  test("is not removed by an unrelated acknowledgement", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     const { agent_id, operation_id } = agent.endOperation();
@@ -143,11 +143,11 @@ describe("an operation with an id", () => {
       const acknowledge_operation_status = { ...ids, agent_id: agentId };
       expect(framework.call({ type: "ACKNOWLEDGE_OPERATION_STATUS", acknowledge_operation_status }).status).toBe(202);
     }
-    expect(books(world)).toEqual(["one FINISHED"]);
+    expect(trackedOperations(world)).toEqual(["one FINISHED"]);
     expect(world.state.counters.byName.invalid_operation_status_update_acknowledgements).toBe(2);
   });
 
-  test("is refused where nobody would tell how it ended", () => {
+  test("is rejected on an agent without operation feedback", () => {
     const world = new World();
     world.newAgent().register({ agent_capabilities: [{ type: "MULTI_ROLE" }, { type: "RESERVATION_REFINEMENT" }] });
     const framework = world.newScheduler().subscribe();
@@ -156,17 +156,17 @@ describe("an operation with an id", () => {
     expect(framework.operationStatuses[0]?.message).toContain("does not support operation feedback");
   });
 
-  test("ends a scheduler driver, which has no word for the answer", () => {
+  test("aborts a scheduler driver, which does not support feedback", () => {
     const world = new World();
     world.newAgent().register();
     const driver = world.newDriver({ roles: ["web"], capabilities: [{ type: "MULTI_ROLE" }] }).subscribe();
     world.settle();
     driver.call({ type: "ACCEPT", accept: { offer_ids: [driver.lastOffer.id], operations: [reserve("one")] } });
     expect(driver.messages("mesos.internal.FrameworkErrorMessage")[0]?.message).toContain("use the HTTP scheduler API");
-    expect(books(world)).toEqual([]);
+    expect(trackedOperations(world)).toEqual([]);
   });
 
-  test("that the agent could not do is told with its reason, and the agent asked for what it has", () => {
+  test("that fails on the agent is reported with its reason, and the agent must reregister", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     agent.endOperation("one", "OPERATION_FAILED", "no space left");
@@ -178,7 +178,7 @@ describe("an operation with an id", () => {
   });
 });
 
-test("GET_OPERATIONS lists what is not acknowledged yet", () => {
+test("is listed by GET_OPERATIONS until it is acknowledged", () => {
   const { world, agent, framework } = start();
   framework.accept([framework.lastOffer], [reserve("one")]);
   const body = JSON.stringify({ type: "GET_OPERATIONS" });
@@ -196,28 +196,28 @@ test("GET_OPERATIONS lists what is not acknowledged yet", () => {
   expect(read()).toEqual({ type: "GET_OPERATIONS", get_operations: {} });
 });
 
-describe("an operation without an id", () => {
+describe("an operation without an ID", () => {
   test("is acknowledged by the master", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve(undefined)]);
     agent.endOperation();
-    expect([books(world), agent.open.size, framework.operationStatuses]).toEqual([[], 0, []]);
+    expect([trackedOperations(world), agent.open.size, framework.operationStatuses]).toEqual([[], 0, []]);
   });
 
-  test("counts until then: an agent that answers nothing is asked for no more than a thousand", () => {
+  test("counts toward the limit of 1,000 pending operations per agent", () => {
     const { world, agent } = start();
     const resources = reserve(undefined, "cpus:0.001").reserve?.resources;
     const ask = () =>
       world.operate({ type: "RESERVE_RESOURCES", reserve_resources: { agent_id: { value: agent.id ?? "" }, resources } });
-    world.crowd(() => {
+    world.inBulk(() => {
       for (let i = 0; i < 1_000; i++) expect(ask().status).toBe(202);
     });
     expect(ask()).toMatchObject({ status: 409, body: expect.stringContaining("1000 operations on agent") });
   });
 });
 
-describe("operations of an agent that was away", () => {
-  test("are asked for again when they had not reached it", () => {
+describe("operations of an agent that was disconnected", () => {
+  test("are resent if they never reached it", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one"), reserve("two")]);
     const { checkpointed } = must(world.state.agents.get(agent.id ?? ""), "agent");
@@ -229,10 +229,10 @@ describe("operations of an agent that was away", () => {
     expect(again.map(({ operation_info }) => operation_info.id?.value)).toEqual(["one", "two"]);
     expect(again[0]?.resource_version_uuid.uuid.value[0]).toBe(9);
     expect(agent.checkpointed).toEqual(checkpointed);
-    expect(books(world)).toEqual(["one PENDING", "two PENDING"]);
+    expect(trackedOperations(world)).toEqual(["one PENDING", "two PENDING"]);
   });
 
-  test("are dropped, and that is told, when its resources have no room for them any more", () => {
+  test("are reported dropped if they no longer fit its resources", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one", "cpus:3")]);
     agent.disconnect();
@@ -241,29 +241,29 @@ describe("operations of an agent that was away", () => {
     agent.checkpointed = others;
     agent.reregister(agent.list);
     expect(framework.operationStatuses).toMatchObject([{ operation_id: { value: "one" }, state: "OPERATION_DROPPED" }]);
-    expect([books(world), agent.checkpointed]).toEqual([[], others]);
+    expect([trackedOperations(world), agent.checkpointed]).toEqual([[], others]);
   });
 
-  test("are known to a new master, and told to a framework that comes back later", () => {
+  test("are recovered by a new master and reported to a framework that resubscribes later", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     agent.endOperation();
     world.elect();
     agent.reregister(agent.list);
     agent.endOperation();
-    expect(books(world)).toEqual(["one FINISHED"]);
+    expect(trackedOperations(world)).toEqual(["one FINISHED"]);
     framework.subscribe();
     agent.endOperation();
     framework.acknowledgeOperation(must(framework.operationStatuses.at(-1), "status"));
-    expect([books(world), agent.open.size]).toEqual([[], 0]);
+    expect([trackedOperations(world), agent.open.size]).toEqual([[], 0]);
   });
 
-  test("are nobody's when their framework is gone, or does not come back", () => {
+  test("are acknowledged by the master if their framework is removed or never resubscribes", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     framework.call({ type: "TEARDOWN" });
     agent.endOperation();
-    expect([books(world), agent.open.size]).toEqual([[], 0]);
+    expect([trackedOperations(world), agent.open.size]).toEqual([[], 0]);
     const other = world.newScheduler().subscribe();
     world.settle();
     other.accept([other.lastOffer], [reserve("two")]);
@@ -273,10 +273,10 @@ describe("operations of an agent that was away", () => {
     expect(agent.open.size).toBe(1);
     world.advance(world.flags.agentReregisterTimeoutMs);
     agent.endOperation();
-    expect([books(world), agent.open.size]).toEqual([[], 0]);
+    expect([trackedOperations(world), agent.open.size]).toEqual([[], 0]);
   });
 
-  test("have the state of their agent when it does not come back", () => {
+  test("are reported unreachable if the agent does not return", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     agent.answersPings = false;
@@ -284,17 +284,17 @@ describe("operations of an agent that was away", () => {
     expect(framework.operationStatuses).toMatchObject([
       { state: "OPERATION_UNREACHABLE", message: "Agent was marked unreachable" },
     ]);
-    expect(books(world)).toEqual([]);
+    expect(trackedOperations(world)).toEqual([]);
     agent.reregister(agent.list);
     agent.endOperation();
     expect(framework.operationStatuses.at(-1)).toMatchObject({ state: "OPERATION_FINISHED" });
   });
 });
 
-describe("an agent of the original, which lists its operations by UpdateSlaveMessage", () => {
+describe("a Mesos agent, which lists its operations in UpdateSlaveMessage", () => {
   const update = (agent: FakeAgent) => ({ agent_id: { value: agent.id ?? "" }, ...agent.list });
 
-  test("is asked about those that it does not list, and says that it dropped them", () => {
+  test("is asked to reconcile unlisted operations and reports them dropped", () => {
     const { world, agent, framework } = start();
     agent.reregister();
     framework.accept([nextOffer(world, framework)], [reserve("one")]);
@@ -302,28 +302,28 @@ describe("an agent of the original, which lists its operations by UpdateSlaveMes
     agent.open.clear();
     agent.checkpointed = [];
     agent.reregister();
-    agent.say({ name: "mesos.internal.UpdateSlaveMessage", body: update(agent) });
+    agent.sendMessage({ name: "mesos.internal.UpdateSlaveMessage", body: update(agent) });
     expect(agent.messages("mesos.internal.ReconcileOperationsMessage")).toEqual([{ operations: [{ operation_uuid }] }]);
     const agent_id = { value: agent.id ?? "" };
     const body = { agent_id, status: { state: "OPERATION_DROPPED", agent_id } as const, operation_uuid };
-    agent.say({ name: "mesos.internal.UpdateOperationStatusMessage", body });
+    agent.sendMessage({ name: "mesos.internal.UpdateOperationStatusMessage", body });
     expect(framework.operationStatuses).toMatchObject([{ operation_id: { value: "one" }, state: "OPERATION_DROPPED" }]);
-    expect(books(world)).toEqual([]);
+    expect(trackedOperations(world)).toEqual([]);
   });
 
-  test("brings them to a new master", () => {
+  test("reports its operations to a new master", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one")]);
     world.elect();
     agent.reregister();
-    expect(books(world)).toEqual([]);
-    agent.say({ name: "mesos.internal.UpdateSlaveMessage", body: update(agent) });
-    expect(books(world)).toEqual(["one PENDING"]);
+    expect(trackedOperations(world)).toEqual([]);
+    agent.sendMessage({ name: "mesos.internal.UpdateSlaveMessage", body: update(agent) });
+    expect(trackedOperations(world)).toEqual(["one PENDING"]);
   });
 });
 
 describe("RECONCILE_OPERATIONS", () => {
-  test("tells of all that are open, or of those asked for, without a uuid", () => {
+  test("reports all open operations, or the requested ones, without a UUID", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve("one"), reserve(undefined), reserve("two")]);
     agent.endOperation("one");
@@ -352,7 +352,7 @@ describe("RECONCILE_OPERATIONS", () => {
     framework.subscribe();
   });
 
-  test("says that an agent is awaited after a failover", () => {
+  test("reports OPERATION_RECOVERING for a recovered agent after a failover", () => {
     const { world, agent, framework } = start();
     world.elect();
     framework.subscribe();

@@ -7,8 +7,9 @@ import { agentCapabilities, type FakeAgent } from "./kit/fake-agent.ts";
 import { type FakeScheduler, taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
-// Frameworks and operators reserve, create, use and give back in any order, while agents and masters come and go. The world checks the
-// books after every step; here it is seen that no reservation or volume is lost, doubled, or given to another role.
+// Frameworks and operators reserve, create, use and release resources in random order while agents and masters restart. The world
+// checks the accounting after every step. This test also checks that no reservation or volume is lost, duplicated or moved to
+// another role.
 
 const command = fc.record({
   kind: fc.constantFrom("convert", "convert", "convert", "convert", "operate", "finish", "finish", "return", "miss", "elect"),
@@ -21,8 +22,8 @@ const command = fc.record({
 type Command = typeof command extends fc.Arbitrary<infer C> ? C : never;
 
 /**
- * The first agent is of before operations were told one by one. The others hear each. The second is as the original's agents are, which have the
- * last word; the third says with every registration which ones it has done.
+ * The first agent predates individual operations, and the other two receive them. The second behaves like a Mesos agent, which is
+ * authoritative for its resources. The third lists its operations in every registration.
  */
 const kinds = [agentCapabilities.filter((type) => type !== "RESOURCE_PROVIDER"), agentCapabilities, agentCapabilities];
 const listing = 2;
@@ -85,13 +86,13 @@ class Actors {
     });
   }
 
-  /** Counts those that an agent heard of. */
+  /** Counts the operations that reached an agent. */
   count(operation: Offer_Operation, act: () => void): void {
     const type = operation.grow_volume || operation.shrink_volume ? "resize" : operation.type;
-    const heard = (): number => this.agents.reduce((sum, { operations }) => sum + operations, 0);
-    const before = heard();
+    const receivedNames = (): number => this.agents.reduce((sum, { operations }) => sum + operations, 0);
+    const before = receivedNames();
     act();
-    if (heard() > before) this.done.set(type ?? "", (this.done.get(type ?? "") ?? 0) + 1);
+    if (receivedNames() > before) this.done.set(type ?? "", (this.done.get(type ?? "") ?? 0) + 1);
   }
 
   comeBack(agent: FakeAgent, kind: number): void {
@@ -99,7 +100,7 @@ class Actors {
     agent.reregister(introduction(agent, kind));
   }
 
-  /** What an agent of ours is told while its connection breaks it is told again. */
+  /** Drops an operation in transit. The master resends it to a Mesolite agent. */
   miss(agent: FakeAgent, scheduler: FakeScheduler, c: Command): void {
     const { checkpointed } = agent;
     const open = [...agent.open];
@@ -140,7 +141,7 @@ const introduction = (agent: FakeAgent, kind: number) => ({
   ...(kind === listing ? agent.list : {}),
 });
 
-/** What can be done with one of the resources: reserved, made a volume, and back. */
+/** Picks the next operation for one of the resources: reserve it, create a volume, or undo either. */
 function conversionOf(
   resources: Resources,
   what: number,
@@ -151,7 +152,7 @@ function conversionOf(
   const volume = resources.find(({ disk, shared }) => disk?.persistence && !shared);
   if (volume && !share) return { operation: resized(volume, resources) };
   const disks = resources.filter(({ name, reservations }) => name === "disk" && reservations);
-  const pool = what % 2 === 0 && disks.length > 0 ? disks : resources; // Volumes come late: else few would be made and destroyed.
+  const pool = what % 2 === 0 && disks.length > 0 ? disks : resources; // Prefer disks half of the time, or few volumes would be created and destroyed.
   const one = pool[(what >> 1) % (pool.length || 1)];
   if (!one) return {};
   if (one.disk) return { operation: { type: "DESTROY", destroy: { volumes: [one] } } };
@@ -173,7 +174,7 @@ function resized(volume: Resource, resources: Resources): Offer_Operation {
   return { type: "SHRINK_VOLUME", shrink_volume: { volume, subtract: { value: (volume.scalar?.value ?? 0) / 2 } } };
 }
 
-test("no reservation or volume is lost, doubled or given to another role", () => {
+test("no reservation or volume is lost, duplicated or moved to another role", () => {
   const done = new Map<string, number>();
   fc.assert(
     fc.property(fc.array(command, { minLength: 15, maxLength: 30, size: "max" }), (commands) => {
@@ -186,6 +187,6 @@ test("no reservation or volume is lost, doubled or given to another role", () =>
     }),
     { numRuns: 60 },
   );
-  // The sequences reach what they are to test; UNKNOWN stands for operators.
+  // Guards against sequences that miss an operation type. UNKNOWN stands for operator calls.
   expect([...done.keys()].sort()).toEqual(["CREATE", "DESTROY", "RESERVE", "UNKNOWN", "UNRESERVE", "resize"]);
 });

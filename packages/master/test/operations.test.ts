@@ -331,7 +331,10 @@ describe("an agent of the original", () => {
     const operation_uuid = must(asked, "operation").operation_uuid;
     const uuid = { value: new Uint8Array(16).fill(2) };
     const answer = (state: "OPERATION_FINISHED" | "OPERATION_DROPPED") =>
-      agent.say({ name: "mesos.internal.UpdateOperationStatusMessage", body: { status: { state, uuid }, operation_uuid } });
+      agent.sendMessage({
+        name: "mesos.internal.UpdateOperationStatusMessage",
+        body: { status: { state, uuid }, operation_uuid },
+      });
     answer("OPERATION_FINISHED");
     expect(agent.messages("mesos.internal.AcknowledgeOperationStatusMessage")).toEqual([{ status_uuid: uuid, operation_uuid }]);
     expect(agent.pings.at(-1)?.connected).toBe(true);

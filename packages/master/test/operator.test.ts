@@ -209,7 +209,7 @@ describe("UPDATE_QUOTA", () => {
     const world = new World();
     const agent = world.newAgent("cpus:4;mem:1024").register();
     const oversubscribed_resources = resources("cpus:4").map((r) => ({ ...r, revocable: {} }));
-    agent.say({
+    agent.sendMessage({
       name: "mesos.internal.UpdateSlaveMessage",
       body: { agent_id: { value: "m0-S0" }, update_oversubscribed_resources: true, oversubscribed_resources },
     });

@@ -32,9 +32,15 @@ type Version = typeof before;
 const report = (agent: FakeAgent, version: Version) =>
   agent.reregister({ resource_version_uuid: version, executor_infos: [executor] });
 const tellVersion = (agent: FakeAgent, version: Version) =>
-  agent.say({ name: "mesos.internal.UpdateSlaveMessage", body: { agent_id: ids.agent_id, resource_version_uuid: version } });
+  agent.sendMessage({
+    name: "mesos.internal.UpdateSlaveMessage",
+    body: { agent_id: ids.agent_id, resource_version_uuid: version },
+  });
 const tellEnd = (agent: FakeAgent, version: Version) =>
-  agent.say({ name: "mesos.internal.ExitedExecutorMessage", body: { ...ids, status: 256, resource_version_uuid: version } });
+  agent.sendMessage({
+    name: "mesos.internal.ExitedExecutorMessage",
+    body: { ...ids, status: 256, resource_version_uuid: version },
+  });
 
 test("an executor's end that a registration has overtaken is not that of the next one with its id", () => {
   const { world, agent, framework } = start();

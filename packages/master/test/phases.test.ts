@@ -68,8 +68,9 @@ const agentEvents: Record<string, (world: World, agent: FakeAgent) => void> = {
   },
   isAwayForTenMinutes: (world) => world.advance(601_000),
   isDeactivated: (world) => void world.operate({ type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id: { value: agentId } } }),
-  updatesItself: (_, agent) => agent.say({ name: "mesos.internal.UpdateSlaveMessage", body: { agent_id: { value: agentId } } }),
-  answersALatePing: (_, agent) => agent.say({ name: "mesos.internal.PongSlaveMessage", body: {} }),
+  updatesItself: (_, agent) =>
+    agent.sendMessage({ name: "mesos.internal.UpdateSlaveMessage", body: { agent_id: { value: agentId } } }),
+  answersALatePing: (_, agent) => agent.sendMessage({ name: "mesos.internal.PongSlaveMessage", body: {} }),
   masterFails: (world) => world.elect(),
 };
 

@@ -18,7 +18,7 @@ function perStep(world: World, counts: (effect: MasterEffect) => boolean): numbe
 
 test("many agents that do not come back are unreachable slice by slice; one that comes back meanwhile is not", () => {
   const world = new World();
-  const all = world.crowd(() => Array.from({ length: agents }, () => world.newAgent("cpus:2;mem:64").register()));
+  const all = world.inBulk(() => Array.from({ length: agents }, () => world.newAgent("cpus:2;mem:64").register()));
   world.elect();
   const framework = world.newScheduler().subscribe();
   const lost = perStep(world, (effect) => effect.kind === "sendEvent" && effect.event.type === "FAILURE");

@@ -244,7 +244,10 @@ describe("messages between scheduler and executor", () => {
     expect(agent.messages("mesos.internal.FrameworkToExecutorMessage")).toEqual([
       { ...ids, framework_id: { value: "m0-0000" }, data },
     ]);
-    agent.say({ name: "mesos.internal.ExecutorToFrameworkMessage", body: { ...ids, framework_id: { value: "m0-0000" }, data } });
+    agent.sendMessage({
+      name: "mesos.internal.ExecutorToFrameworkMessage",
+      body: { ...ids, framework_id: { value: "m0-0000" }, data },
+    });
     expect(framework.events.at(-1)).toEqual({ type: "MESSAGE", message: { ...ids, data } });
     framework.call({ type: "MESSAGE", message: { ...ids, agent_id: { value: "m0-S9" }, data } });
     expect(world.state.counters.byName["invalid_framework_to_executor_messages"]).toBe(1);

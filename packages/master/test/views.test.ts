@@ -45,7 +45,7 @@ function live(acls: Acls, principal: string | undefined, steps: readonly Step[])
   const happen = (act: () => void): void => {
     const effects = world.collectEffects();
     const from = effects.length;
-    world.crowd(act);
+    world.inBulk(act);
     for (const effect of effects.slice(from)) {
       if (effect.kind === "sendState") {
         const { records } = new RecordDecoder().push(bytesOf(subscribedRecord(effect.cluster, "protobuf")));

@@ -32,7 +32,7 @@ function launchWithNewVolume(framework: FakeScheduler): void {
 
 /** Agents of Mesos and of Mesolite both send this message after each registration. */
 function sendUpdate(agent: FakeAgent): void {
-  agent.say({ name: "mesos.internal.UpdateSlaveMessage", body: { agent_id: { value: agent.id ?? "" }, operations: {} } });
+  agent.sendMessage({ name: "mesos.internal.UpdateSlaveMessage", body: { agent_id: { value: agent.id ?? "" }, operations: {} } });
 }
 
 function probes(agent: FakeAgent): readonly Uint8Array[] {
@@ -45,7 +45,7 @@ function respondToProbe(agent: FakeAgent): void {
   const agent_id = { value: agent.id ?? "" };
   const operation_uuid = { value: must(probes(agent).at(-1), "a probe") };
   const body = { agent_id, operation_uuid, status: { state: "OPERATION_DROPPED", agent_id } } as const;
-  agent.say({ name: "mesos.internal.UpdateOperationStatusMessage", body });
+  agent.sendMessage({ name: "mesos.internal.UpdateOperationStatusMessage", body });
 }
 
 function isMarked({ attributes = [] }: Offer): boolean {
@@ -143,7 +143,7 @@ describe.each(["the same master", "a new master"])("an agent that is downgraded 
       framework.subscribe();
     } else agent.disconnect();
     // The running task holds a volume that the agent no longer reports, so the totals agree again only after the task exits.
-    world.crowd(() => {
+    world.inBulk(() => {
       agent.reregister(firstRelease);
       agent.update("db", "TASK_FINISHED");
     });

@@ -19,8 +19,8 @@ import {
 import { isTerminal, type Resource } from "@mesolite/wire";
 import { roleUsages } from "../../src/views/roles.ts";
 
-/** Throws unless every resource of every agent is exactly one of free, offered, used; and the allocator counts the same. */
-export function checkBooks({ state, allocator }: Master): void {
+/** Throws unless every resource of every agent is exactly one of free, offered or used, and the allocator agrees. */
+export function checkAccounting({ state, allocator }: Master): void {
   const used = new Map<string, Resource[][]>();
   for (const [, { active }] of state.tasks) {
     for (const task of active.values()) {
@@ -45,7 +45,7 @@ export function checkBooks({ state, allocator }: Master): void {
   checkRoles(state, allocator);
 }
 
-/** What the allocator counts against each role's quota is what there is of reservations, tasks, executors and offers. */
+/** Checks that each role's quota charge in the allocator equals its reservations, tasks, executors and offers. */
 function checkRoles(state: Master["state"], allocator: Master["allocator"]): void {
   const usages = roleUsages(state, seesEverything);
   let next = usages.next();
@@ -59,12 +59,12 @@ function checkRoles(state: Master["state"], allocator: Master["allocator"]): voi
   sameQuantities("capacity", allocator.capacity, quantitiesOf(kept));
 }
 
-/** A shared volume is there once, however many use it or are offered it. */
+/** A shared volume counts once, regardless of how many tasks or offers have it. */
 function isFirstCopy(one: Resource, i: number, all: readonly Resource[]): boolean {
   return !isShared(one) || all.findIndex((other) => isSameVolume(one, other)) === i;
 }
 
-/** What the allocator counts as plainly free: unreserved, kept, no volume. */
+/** Whether the allocator treats the resource as plain: unreserved, non-revocable and not a volume. */
 function isPlain(resource: Resource): boolean {
   const { reservations, revocable, disk, provider_id } = resource;
   return [reservations, revocable, disk, provider_id].every((special) => special === undefined);

@@ -21,7 +21,7 @@ import {
   type TaskInfo,
   type TaskState,
 } from "@mesolite/wire";
-import type { Surroundings } from "./surroundings.ts";
+import type { TestEnvironment } from "./surroundings.ts";
 
 type BodyOf<N extends AgentBoundMessage["name"]> = Extract<AgentBoundMessage, { name: N }>["body"];
 
@@ -36,26 +36,26 @@ export const agentCapabilities = [
   "TASK_RESOURCE_LIMITS",
 ] as const;
 
-/** An agent that does what the test says and nothing of its own, except to answer pings while `answersPings`. */
+/** A scripted agent. Its only automatic behavior is to answer pings while `answersPings` is set. */
 export class FakeAgent {
   id: string | undefined;
   answersPings = true;
-  /** Reservations and volumes that it was told to remember. */
+  /** The reservations and volumes that the master told it to checkpoint. */
   checkpointed: readonly Resource[] = [];
-  /** How often it was told what to remember. */
+  /** The number of operations and checkpoint messages that it has applied. */
   operations = 0;
-  /** Those that it was told one by one, until how they ended is acknowledged. */
+  /** Operations received individually, until their terminal status is acknowledged. */
   readonly open = new Map<string, Operation>();
   readonly received: AgentBoundMessage[] = [];
   readonly pings: { readonly from: string | undefined; readonly connected: boolean }[] = [];
-  /** Tasks that it was told to run, as it would report them. */
+  /** The tasks launched on it, as it would report them. */
   readonly tasks = new Map<string, { info: TaskInfo; framework: FrameworkInfo; state: TaskState }>();
-  readonly world: Surroundings;
+  readonly world: TestEnvironment;
   readonly pid: string;
   readonly info: AgentInfo;
   #updates = 0;
 
-  constructor(world: Surroundings, pid: string, hostname: string, resources: string) {
+  constructor(world: TestEnvironment, pid: string, hostname: string, resources: string) {
     this.world = world;
     this.pid = pid;
     const parsed = parseResources(resources);
@@ -71,11 +71,11 @@ export class FakeAgent {
       checkpointed_resources: this.checkpointed,
       ...change,
     };
-    this.say({ name: "mesos.internal.RegisterSlaveMessage", body });
+    this.sendMessage({ name: "mesos.internal.RegisterSlaveMessage", body });
     return this;
   }
 
-  /** Registers again with what it runs. */
+  /** Reregisters with its current tasks. */
   reregister(change: Partial<internal.ReregisterSlaveMessage> = {}): void {
     const body: internal.ReregisterSlaveMessage = {
       agent: { ...this.info, id: { value: this.id ?? "" } },
@@ -86,7 +86,7 @@ export class FakeAgent {
       frameworks: [...new Map([...this.tasks.values()].map(({ framework }) => [framework.id?.value, framework])).values()],
       ...change,
     };
-    this.say({ name: "mesos.internal.ReregisterSlaveMessage", body });
+    this.sendMessage({ name: "mesos.internal.ReregisterSlaveMessage", body });
   }
 
   get tasksToReport(): readonly Task[] {
@@ -94,10 +94,10 @@ export class FakeAgent {
   }
 
   unregister(): void {
-    this.say({ name: "mesos.internal.UnregisterSlaveMessage", body: { agent_id: { value: this.id ?? "" } } });
+    this.sendMessage({ name: "mesos.internal.UnregisterSlaveMessage", body: { agent_id: { value: this.id ?? "" } } });
   }
 
-  say(message: MasterMessage): void {
+  sendMessage(message: MasterMessage): void {
     this.world.step({ kind: "messageReceived", from: this.pid, message });
   }
 
@@ -105,7 +105,7 @@ export class FakeAgent {
     this.world.step({ kind: "linkBroken", pid: this.pid });
   }
 
-  /** Sends an update as an executor's, with a uuid that is returned. */
+  /** Sends an executor's status update and returns its UUID. */
   update(taskId: string, state: TaskState, change: Partial<internal.StatusUpdate> = {}): Uint8Array {
     const task = must(this.tasks.get(taskId), `task ${taskId} on ${this.id}`);
     task.state = state;
@@ -115,7 +115,7 @@ export class FakeAgent {
     const framework_id = must(task.framework.id, "framework id");
     const agent_id = { value: this.id ?? "" };
     const update = { framework_id, agent_id, status, timestamp, uuid, latest_state: state, ...change };
-    this.say({ name: "mesos.internal.StatusUpdateMessage", body: { update, pid: this.pid } });
+    this.sendMessage({ name: "mesos.internal.StatusUpdateMessage", body: { update, pid: this.pid } });
     return uuid;
   }
 
@@ -123,12 +123,15 @@ export class FakeAgent {
     return this.received.filter((message) => message.name === name).map((message) => message.body as BodyOf<N>);
   }
 
-  /** As it would say with every registration, were it one of ours. */
+  /** The operation list that a Mesolite agent includes in every registration. */
   get list(): { readonly operations: internal.UpdateSlaveMessage_Operations } {
     return { operations: { operations: [...this.open.values()] } };
   }
 
-  /** Tells, perhaps again, how the operation with this id ended, or the last one. @returns the status */
+  /**
+   * Sends or resends the terminal status of the operation with this ID, by default the last one.
+   * @returns the status
+   */
   endOperation(id?: string, state: OperationState = "OPERATION_FINISHED", message?: string) {
     const operation = must(
       [...this.open.values()].findLast(({ info }) => id === undefined || info.id?.value === id),
@@ -139,11 +142,11 @@ export class FakeAgent {
     const status = { operation_id: info.id, state, message, uuid, agent_id };
     this.open.set(hexText(operation_uuid.value), { ...operation, latest_status: status, statuses: [status] });
     const body = { framework_id, agent_id, status, latest_status: status, operation_uuid };
-    this.say({ name: "mesos.internal.UpdateOperationStatusMessage", body });
+    this.sendMessage({ name: "mesos.internal.UpdateOperationStatusMessage", body });
     return status;
   }
 
-  /** An operation that does not fit here is one that the master should not have asked for. */
+  /** Throws if the operation does not fit the agent's resources, because the master should not have sent it. */
   apply(operation: Offer_Operation): void {
     this.operations++;
     const conversion = operationConversion(operation);

@@ -1,57 +1,57 @@
 import { must } from "@mesolite/base";
 import type { DriverBoundMessage, DriverMessage } from "@mesolite/master";
 import type { FrameworkInfo, internal, Offer, scheduler, TaskInfo, v0 } from "@mesolite/wire";
-import type { Surroundings } from "./surroundings.ts";
+import type { TestEnvironment } from "./surroundings.ts";
 
 type BodyOf<N extends DriverBoundMessage["name"]> = Extract<DriverBoundMessage, { name: N }>["body"];
 
-/** A scheduler driver that keeps what it hears and says what the test wants. */
+/** A scripted scheduler driver that records the messages it receives. */
 export class FakeDriver {
   id: string | undefined;
   received: DriverBoundMessage[] = [];
   info: FrameworkInfo;
   isAlive = true;
-  readonly world: Surroundings;
+  readonly world: TestEnvironment;
   readonly pid: string;
 
-  constructor(world: Surroundings, pid: string, info: Partial<FrameworkInfo>) {
+  constructor(world: TestEnvironment, pid: string, info: Partial<FrameworkInfo>) {
     this.world = world;
     this.pid = pid;
     this.info = { user: "root", name: "old", failover_timeout: 60, checkpoint: true, ...info };
   }
 
-  say(message: DriverMessage): void {
+  sendMessage(message: DriverMessage): void {
     this.world.step({ kind: "messageReceived", from: this.pid, message });
   }
 
   call(call: v0.SchedulerCall): void {
-    this.say({ name: "mesos.scheduler.Call", body: { framework_id: { value: this.id ?? "" }, ...call } });
+    this.sendMessage({ name: "mesos.scheduler.Call", body: { framework_id: { value: this.id ?? "" }, ...call } });
   }
 
   get infoWithId(): FrameworkInfo {
     return this.id === undefined ? this.info : { ...this.info, id: { value: this.id } };
   }
 
-  /** As drivers do since 0.24. */
+  /** Subscribes with a Call, as drivers do since 0.24. */
   subscribe(force = false, change: Partial<scheduler.Call_Subscribe> = {}): this {
     const framework_id = this.id === undefined ? undefined : { value: this.id };
     this.call({ type: "SUBSCRIBE", framework_id, subscribe: { framework_info: this.infoWithId, force, ...change } });
     return this;
   }
 
-  /** As drivers did before. */
+  /** Subscribes with the legacy messages of drivers before 0.24. */
   register(failover = false): this {
     const framework = this.infoWithId;
-    if (this.id === undefined) this.say({ name: "mesos.internal.RegisterFrameworkMessage", body: { framework } });
-    else this.say({ name: "mesos.internal.ReregisterFrameworkMessage", body: { framework, failover } });
+    if (this.id === undefined) this.sendMessage({ name: "mesos.internal.RegisterFrameworkMessage", body: { framework } });
+    else this.sendMessage({ name: "mesos.internal.ReregisterFrameworkMessage", body: { framework, failover } });
     return this;
   }
 
-  /** Its process ends. */
+  /** Simulates the exit of the driver's process. */
   exit(): void {
     this.isAlive = false;
     this.breakLink();
-    this.isAlive = true; // As the next one at its address.
+    this.isAlive = true; // Stands in for the next process at this address.
   }
 
   breakLink(): void {
@@ -67,8 +67,8 @@ export class FakeDriver {
     return this.received.filter((message) => message.name === name).map((message) => message.body as BodyOf<N>);
   }
 
-  /** Short names of all messages: `ResourceOffers`. */
-  get heard(): readonly string[] {
+  /** The short names of all received messages, such as `ResourceOffers`. */
+  get receivedNames(): readonly string[] {
     return this.received.map(({ name }) => name.replace(/^mesos\.internal\.(.*)Message$/, "$1"));
   }
 

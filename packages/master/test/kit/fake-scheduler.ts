@@ -11,7 +11,7 @@ import type {
   TaskInfo,
   TaskStatus,
 } from "@mesolite/wire";
-import type { Surroundings } from "./surroundings.ts";
+import type { TestEnvironment } from "./surroundings.ts";
 
 export interface SchedulerOptions {
   readonly name?: string;
@@ -19,20 +19,20 @@ export interface SchedulerOptions {
   readonly capabilities?: readonly FrameworkInfo_Capability_Type[];
   readonly failoverTimeout?: number;
   readonly info?: Partial<FrameworkInfo>;
-  /** As whom it is authenticated. */
+  /** The authenticated principal. */
   readonly principal?: string;
 }
 
-/** A scheduler that keeps all events of its current stream and calls when the test says. */
+/** A scripted scheduler that records all events of its current stream. */
 export class FakeScheduler {
   id: string | undefined;
   streamId: string | undefined;
   events: scheduler.Event[] = [];
   info: FrameworkInfo;
   readonly principal: string | undefined;
-  readonly world: Surroundings;
+  readonly world: TestEnvironment;
 
-  constructor(world: Surroundings, options: SchedulerOptions) {
+  constructor(world: TestEnvironment, options: SchedulerOptions) {
     this.world = world;
     const capabilities = options.capabilities ?? [
       "MULTI_ROLE",
@@ -53,7 +53,7 @@ export class FakeScheduler {
     this.principal = options.principal;
   }
 
-  /** Subscribes with a fresh stream, as a newcomer or with the id it has, and returns itself. */
+  /** Subscribes on a new stream, with its ID if it has one, and returns itself. */
   subscribe(change: Partial<scheduler.Call_Subscribe> = {}): this {
     const streamId = this.world.newId("stream");
     this.streamId = streamId;
@@ -102,7 +102,7 @@ export class FakeScheduler {
     return this.events.map((event) => event.type ?? "").filter((type) => type !== "HEARTBEAT");
   }
 
-  /** All offers ever received, and not rescinded, on this stream. */
+  /** All offers received on this stream that have not been rescinded. */
   get offers(): readonly Offer[] {
     const rescinded = new Set(this.events.map((event) => event.rescind?.offer_id.value));
     return this.events.flatMap((event) => event.offers?.offers ?? []).filter((offer) => !rescinded.has(offer.id.value));
@@ -120,7 +120,7 @@ export class FakeScheduler {
     return must(this.statuses.at(-1), "a status");
   }
 
-  /** How its operations ended, as it was told. */
+  /** The operation statuses that it received. */
   get operationStatuses(): readonly OperationStatus[] {
     return this.events.flatMap((event) => event.update_operation_status?.status ?? []);
   }
@@ -152,7 +152,7 @@ export class FakeScheduler {
     });
   }
 
-  /** Waits for an offer and launches one task on it: STAGING on `task.agent_id`. */
+  /** Waits for an offer and launches one task on it. The task is then staging on `task.agent_id`. */
   launchOne(id: string, resources = "cpus:1;mem:128"): TaskInfo {
     this.world.settle();
     const offer = this.lastOffer;

@@ -1,7 +1,7 @@
 import type { MasterEvent, Reply } from "@mesolite/master";
 
-/** What agents, drivers and schedulers of a test need of the world around them. */
-export interface Surroundings {
+/** The part of the test world that fake agents, drivers and schedulers use. */
+export interface TestEnvironment {
   readonly nowMs: number;
   readonly schedulers: Map<string, unknown>;
   newId(prefix: string): string;

@@ -10,21 +10,21 @@ import {
   type Reply,
 } from "@mesolite/master";
 import type { DomainInfo, FrameworkInfo, master, MasterInfo } from "@mesolite/wire";
-import { checkBooks } from "./books.ts";
+import { checkAccounting } from "./books.ts";
 import { FakeAgent } from "./fake-agent.ts";
 import { FakeDriver } from "./fake-driver.ts";
 import { FakeScheduler, type SchedulerOptions } from "./fake-scheduler.ts";
 
 /**
- * A master with a virtual clock, a store that survives it, and scripted agents and schedulers. Every step is followed by a check
- * of the books: what the state says is used and offered, and what the allocator says, must agree.
+ * A master with a virtual clock, a store that survives failovers, and scripted agents and schedulers. After every step it checks
+ * that the state and the allocator agree on used and offered resources.
  */
 export class World {
   master = new Master();
   nowMs = 1_000_000_000;
   readonly store = new Map<string, Uint8Array>();
   readonly log: string[] = [];
-  /** What subscribers of the operator API were told. */
+  /** The events published to operator API subscribers. */
   readonly published: master.Event[] = [];
   exited: string | undefined;
   readonly agents = new Map<string, FakeAgent>();
@@ -37,7 +37,7 @@ export class World {
   #masters = 0;
   #ids = 0;
   #collected: MasterEffect[] | undefined;
-  #isCrowding = false;
+  #isInBulk = false;
 
   constructor(flags: Partial<MasterFlags> = {}, domain?: DomainInfo) {
     this.#domain = domain;
@@ -45,7 +45,7 @@ export class World {
     this.elect();
   }
 
-  /** A new master takes over with what the store holds: at first, and after a failure of the one before. */
+  /** Starts a new master from the store's contents, initially or to simulate a failover. */
   elect(): void {
     this.master = new Master();
     this.#timers.clear();
@@ -69,28 +69,28 @@ export class World {
   step(event: MasterEvent): readonly MasterEffect[] {
     const effects = this.master.step(event, this.nowMs);
     for (const effect of effects) this.#perform(effect);
-    if (!this.#isCrowding) checkBooks(this.master);
+    if (!this.#isInBulk) checkAccounting(this.master);
     this.#collected?.push(...effects);
     return effects;
   }
 
-  /** For very many steps of the same kind, before what a test is about: the books are checked once, after the last of them. */
-  crowd<T>(steps: () => T): T {
-    this.#isCrowding = true;
+  /** Runs many setup steps and checks the accounting only once, at the end. */
+  inBulk<T>(steps: () => T): T {
+    this.#isInBulk = true;
     try {
       return steps();
     } finally {
-      this.#isCrowding = false;
-      checkBooks(this.master);
+      this.#isInBulk = false;
+      checkAccounting(this.master);
     }
   }
 
-  /** All effects from now on. */
+  /** Returns a live list of all effects from now on. */
   collectEffects(): readonly MasterEffect[] {
     return (this.#collected ??= []);
   }
 
-  /** Lets time pass; timers that fall due fire in their order. */
+  /** Advances the clock and fires due timers in order. */
   advance(ms: number): void {
     const untilMs = this.nowMs + ms;
     for (;;) {
@@ -103,7 +103,10 @@ export class World {
     this.nowMs = untilMs;
   }
 
-  /** Fires one timer that is due at this very moment. @returns false when there is none */
+  /**
+   * Fires one timer that is due now.
+   * @returns false if there is none
+   */
   fireDue(): boolean {
     const due = [...this.#timers].find(([, { atMs }]) => atMs <= this.nowMs);
     if (!due) return false;
@@ -112,7 +115,7 @@ export class World {
     return true;
   }
 
-  /** Long enough for urgent allocation runs, too short for the batch. */
+  /** Advances long enough for urgent allocation runs, but not for the batch. */
   settle(): void {
     this.advance(20);
   }
@@ -124,7 +127,7 @@ export class World {
     return agent;
   }
 
-  /** @param pid another one than before for a driver that is started again */
+  /** @param pid defaults to a new pid, as for a restarted driver */
   newDriver(
     info: Partial<FrameworkInfo> = {},
     pid = `scheduler-${this.drivers.size}@10.0.1.${this.drivers.size + 1}:4000`,
@@ -142,7 +145,9 @@ export class World {
     return `${prefix}-${this.#ids++}`;
   }
 
-  /** Feeds an event that asks for a reply and returns it. There must be exactly one, at once or when what it waits for is done. */
+  /**
+   * Sends a request event and returns its reply. There must be exactly one, either immediately or after pending jobs have run.
+   */
   ask(event: Extract<MasterEvent, { requestId: string }>): Reply {
     this.#replies = [];
     this.step(event);
@@ -152,7 +157,7 @@ export class World {
     return reply;
   }
 
-  /** @param principal as whom the operator was authenticated */
+  /** @param principal the operator's authenticated principal */
   operate(call: master.Call, principal?: string): Reply {
     return this.ask({ kind: "operatorCall", requestId: this.newId("r"), call, principal });
   }
