@@ -5,10 +5,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { readTextFile } from "./read-text-file.ts";
 
 function fileOf(bytes: Uint8Array): string {
-  const folder = mkdtempSync(join(tmpdir(), "mesolite-text-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, "f"), bytes);
-  return join(folder, "f");
+  const directory = mkdtempSync(join(tmpdir(), "mesolite-text-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, "f"), bytes);
+  return join(directory, "f");
 }
 
 const text = "rack:é;zone:b\r\n";

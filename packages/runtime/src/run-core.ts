@@ -4,12 +4,12 @@ import type { Log } from "./log.ts";
 import { dumpEvent, StepFailure, stepBatch } from "./step-batch.ts";
 import { TimerHeap } from "./timer-heap.ts";
 
-/** The driver performs these itself; all other kinds need an executor. */
+/** The effect kinds that the driver performs itself. All other kinds need an executor. */
 export type DriverEffectKind = "persist" | "setTimer" | "clearTimer" | "log";
 
 /**
- * One function per effect kind: adding a kind without a function does not compile. An executor starts the work and returns; what
- * comes of it (success or fault) comes back as an event. One that throws is a bug and ends the daemon.
+ * One function per effect kind, so a missing one is a compile error. An executor starts the work and returns, and the outcome
+ * (success or failure) comes back as an event. An executor that throws is a bug and stops the daemon.
  */
 export type Executors<Effect extends { readonly kind: string }> = {
   readonly [K in Exclude<Effect["kind"], DriverEffectKind>]: (effect: Extract<Effect, { readonly kind: K }>) => void;
@@ -17,44 +17,52 @@ export type Executors<Effect extends { readonly kind: string }> = {
 
 export interface RunCoreOptions<Event, Effect extends { readonly kind: string }> {
   readonly core: Core<Event, Effect>;
-  /** Where `persist` effects go; any Store of coordination fits. */
+  /** The target of `persist` effects. Any Store from the coordination package works. */
   readonly store: { commit(puts: readonly Put[]): Promise<void> };
   readonly env: Env;
   readonly executors: Executors<Effect>;
   readonly log: Log;
   /**
-   * The core or the store is broken, or the store is another's now, and nothing more will be done. Called once. What is broken has been
-   * logged; a lost leadership has not: whoever drives this knows what comes next.
+   * Called once when the runner stops because the core or the store failed, or because leadership was lost. Failures have already
+   * been logged. Lost leadership has not, because only the caller knows what happens next.
    */
   readonly onFatal: (error: Error) => void;
   /**
-   * The store has been full for a second, for this reason: whoever can't wait for it is to hear so. Called once more, with `undefined`, when
-   * everything is saved after all.
+   * Called with the reason when the store has been full for a second, so that callers that cannot wait can be notified. Called
+   * again with `undefined` once the commit succeeds.
    */
   readonly onFull?: (why: string | undefined) => void;
-  /** Events waiting at most, default 100,000: some ten messages of each of 10,000 agents. */
+  /** The maximum number of queued events. Default 100,000, which is about ten messages from each of 10,000 agents. */
   readonly inboxBound?: number;
-  /** Called before each batch's effects: false (a lost lease) drops them, and the runner stops. */
+  /**
+   * Called before each batch's effects. If it returns false (the lease was lost), the effects are dropped and the runner stops.
+   */
   readonly mayAct?: () => boolean;
-  /** An event that is taken before those which wait already: it must mean the same before and after each of them. */
+  /** Whether an event may overtake the queued ones. Its meaning must not depend on their order. */
   readonly isUrgent?: (event: Event) => boolean;
 }
 
 export interface CoreRunner<Event> {
   /**
-   * Hands in an event that may be shed under overload (a message, an HTTP request).
-   * @returns false when the inbox is full or the runner has ended: answer 503, or drop the message
+   * Queues an event that may be shed under overload, such as a message or an HTTP request.
+   * @returns false if the inbox is full or the runner has stopped; the caller should respond with 503 or drop the message
    */
   dispatch(event: Event): boolean;
-  /** Hands in a fact that the core can't do without (a link broke, a container exited); only an ended runner refuses it. */
+  /**
+   * Queues an event that the core must not miss, such as a broken link or a container exit. It is only dropped if the runner has
+   * stopped.
+   */
   dispatchFact(event: Event): void;
-  /** The core's clock: milliseconds since the epoch when the runner started, plus monotonic time since. */
+  /** The core's clock: the wall-clock time at which the runner started, plus the monotonic time since then. */
   nowMs(): number;
-  /** Resolves when the inbox is empty and all effects of what was in it are performed. */
+  /** Resolves when the inbox is empty and all resulting effects have been performed. */
   idle(): Promise<void>;
-  /** Like `idle`, but also resolves while a commit waits for a full store: a daemon's start must not wait for that. */
+  /** Like `idle`, but also resolves while a commit is blocked by a full store, which must not block a daemon's startup. */
   idleOrFull(): Promise<void>;
-  /** Takes no more events, finishes those in the inbox, forgets the timers. A commit that waits for a full disk is given up. */
+  /**
+   * Stops accepting events, processes those in the inbox, and drops the timers. A commit that is waiting for disk space is
+   * abandoned.
+   */
   stop(): Promise<void>;
   readonly stats: CoreRunnerStats;
 }
@@ -67,17 +75,20 @@ export interface CoreRunnerStats {
   readonly shed: number;
 }
 
-/** Stepping and acting yield to the event loop after this long: whatever else comes in waits for one slice, at each of its steps. */
+/**
+ * Stepping the core and performing effects yield to the event loop after this long, so other work waits for at most one slice at
+ * each of its steps.
+ */
 const sliceMs = 4;
 
-/** After so many effects what they set off is let run. */
-const effectsPerLook = 16;
+/** Pending microtasks get to run after this many effects. */
+const effectsPerYield = 16;
 
-/** Timers that are due together are fed in portions; the rest comes in the next turn. */
+/** The maximum number of due timers that are dispatched in one turn. The rest follow in the next turn. */
 const timersPerTurn = 5_000;
 
-/** Node's longest timeout; a later deadline is simply looked at again. */
-const longestTimeoutMs = 2 ** 31 - 1;
+/** Node's maximum timeout. For a later deadline, the timer is simply re-armed. */
+const maxTimeoutMs = 2 ** 31 - 1;
 
 /** Drives one core on a real machine. See {@link Core} for the contract and {@link stepBatch} for "persist, then act". */
 export function runCore<Event, Effect extends { readonly kind: string }>(
@@ -91,11 +102,11 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
   readonly #inboxBound: number;
   readonly #epochMs: number;
   readonly #timers = new TimerHeap<Event>();
-  readonly #giveUp = new AbortController();
+  readonly #cancelCommit = new AbortController();
   #inbox: Event[] = [];
   #urgent: Event[] = [];
   #wasUrgent = false;
-  #taken = 0; // Index of the next event in #inbox; shifting a long array would be quadratic.
+  #taken = 0; // The index of the next event in #inbox. Shifting a long array would be quadratic.
   #state: "running" | "stopping" | "ended" = "running";
   #pumping = false;
   #idleWaiters: (() => void)[] = [];
@@ -123,7 +134,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
   }
 
   nowMs(): number {
-    // Whole milliseconds: they end up in messages and in JSON.
+    // Rounded to whole milliseconds, because these times end up in messages and JSON.
     return Math.floor(this.#epochMs + this.#options.env.monotonicMs());
   }
 
@@ -152,7 +163,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
   async stop(): Promise<void> {
     if (this.#state === "running") this.#state = "stopping";
     this.#clearTimeout();
-    this.#giveUp.abort();
+    this.#cancelCommit.abort();
     await this.idle();
     this.#state = "ended";
   }
@@ -161,7 +172,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     (this.#options.isUrgent?.(event) ? this.#urgent : this.#inbox).push(event);
     if (this.#pumping) return;
     this.#pumping = true;
-    // setImmediate rather than a microtask: whatever else this turn of the loop brings joins the same commit.
+    // Use setImmediate rather than a microtask, so that all events from this event loop turn share one commit.
     setImmediate(() => void this.#pump());
   }
 
@@ -182,7 +193,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
 
   async #runBatch(): Promise<void> {
     const deadlineMs = this.#options.env.monotonicMs() + sliceMs;
-    // What urgent events set off would wait for everything else in their batch, so they get one of their own; never two in a row.
+    // Urgent events get their own batch, so that their effects do not wait for other events. Two such batches never run in a row.
     const onlyUrgent = this.#urgent.length > 0 && !this.#wasUrgent;
     this.#wasUrgent = onlyUrgent;
     const next = (): Event | undefined => {
@@ -193,7 +204,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     this.#batches++;
     if (puts.length > 0) {
       const { store, env, log } = this.#options;
-      const durable = await commitUntilDurable(store, puts, env, log, this.#giveUp.signal, (why) => this.#onFull(why));
+      const durable = await commitUntilDurable(store, puts, env, log, this.#cancelCommit.signal, (why) => this.#onFull(why));
       if (!durable) return this.#end();
       this.#commits++;
     }
@@ -232,8 +243,9 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     if (mayAct && !mayAct()) return this.#end();
     for (const [i, effect] of effects.entries()) {
       this.#performOne(effect);
-      // What an effect sets off in promises, an HTTP answer for one, is work of this slice too: it has to come before the clock is read.
-      if (i % effectsPerLook === effectsPerLook - 1) await Promise.resolve();
+      // Let the microtasks that effects trigger, such as HTTP responses, run before the clock is read, so that they count toward
+      // this slice.
+      if (i % effectsPerYield === effectsPerYield - 1) await Promise.resolve();
       if (env.monotonicMs() < deadlineMs) continue;
       await nextTurn();
       if (mayAct && !mayAct()) return this.#end();
@@ -276,7 +288,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     const atMs = this.#timers.nextAtMs();
     if (atMs === undefined || this.#state !== "running") return;
     this.#timeoutAtMs = atMs;
-    const delayMs = Math.min(Math.max(0, atMs - this.nowMs()), longestTimeoutMs);
+    const delayMs = Math.min(Math.max(0, atMs - this.nowMs()), maxTimeoutMs);
     this.#timeout = setTimeout(() => this.#fireTimers(), delayMs);
   }
 
@@ -310,7 +322,10 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     this.#options.onFatal(error);
   }
 
-  /** The store belongs to another leader or is unavailable, or the lease is over. A failure of the core is always a fault. */
+  /**
+   * Whether the error means lost leadership: the store is fenced or unavailable, or the lease has expired. A core failure never
+   * counts.
+   */
   #isDemotion(error: Error): boolean {
     if (error instanceof StepFailure) return false;
     const { fault } = error as { fault?: unknown };

@@ -1,12 +1,12 @@
 import type { Core, Persist, Put } from "@mesolite/base";
 
-/** What a run of events asks for: first make `puts` durable, all together, then perform `effects` in order. */
+/** The output of a sequence of events. First commit `puts` atomically, then perform `effects` in order. */
 export interface Batch<Effect> {
   readonly puts: readonly Put[];
   readonly effects: readonly Effect[];
 }
 
-/** A step threw: the core's state is no longer to be trusted. */
+/** A step threw, so the core's state can no longer be trusted. */
 export class StepFailure extends Error {
   override readonly name = "StepFailure";
   readonly event: unknown;
@@ -23,10 +23,10 @@ export class StepFailure extends Error {
 }
 
 /**
- * Steps a core through events taken from `next` until it has no more (or decides to stop), and gathers what they ask for.
- * The rule "persist, then act" lives here, for the real driver and for the simulator alike: a later write of the same key
- * replaces an earlier one, and every other effect keeps its order.
- * @throws StepFailure when `core.step` throws; nothing of the batch may then be performed
+ * Steps a core through the events from `next` until it returns undefined, and collects the effects. Both the real driver and the
+ * simulator use this to implement "persist, then act". A later write to a key replaces an earlier one, and all other effects keep
+ * their order.
+ * @throws StepFailure if `core.step` throws; no part of the batch may then be performed
  */
 export function stepBatch<Event, Effect extends { readonly kind: string }>(
   core: Core<Event, Effect>,
@@ -61,8 +61,9 @@ function describeEvent(event: unknown): string {
 }
 
 /**
- * A short text of an event for a crash report: bytes as their length, maps as their size, at most 2,000 characters. Never throws: what
- * broke the core may be what cannot be shown either (nested too deep for JSON), and the report must not keep the process from ending.
+ * Summarizes an event for a crash report in at most 2,000 characters, showing only the sizes of bytes and maps. Never throws,
+ * because the event that crashed the core may also be unprintable (nested too deeply for JSON), and the report must not keep the
+ * process from exiting.
  */
 export function dumpEvent(event: unknown): string {
   try {

@@ -21,7 +21,7 @@ test("behaves like a sorted list", () => {
             ...list.filter((timer) => timer.id !== `t${step.set}`),
             { id: `t${step.set}`, atMs: step.atMs, value: `v${i}` },
           ];
-          list.sort((a, b) => a.atMs - b.atMs); // Stable: equal times stay in the order they were set.
+          list.sort((a, b) => a.atMs - b.atMs); // The sort is stable, so equal times stay in the order in which they were set.
         } else if ("clear" in step) {
           heap.clear(`t${step.clear}`);
           list = list.filter((timer) => timer.id !== `t${step.clear}`);

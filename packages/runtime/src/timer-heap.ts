@@ -48,7 +48,10 @@ export class TimerHeap<Value> {
     siftDown(this.#heap, 0);
   }
 
-  /** A core that re-arms one timer at every event, or clears thousands, must not leave them here: half dead is dead enough to rebuild. */
+  /**
+   * Rebuilds the heap when more than half of its entries are stale, which happens if a core re-arms a timer on every event or
+   * clears thousands.
+   */
   #forgetDead(): void {
     if (this.#heap.length <= 64 || this.#heap.length <= 2 * this.#live.size) return;
     // A sorted array is a heap.

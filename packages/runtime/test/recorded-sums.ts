@@ -7,16 +7,16 @@ import { recordCore, type RecordCoreOptions, recordingName } from "../src/record
 import { replayCore } from "../src/record/replay-core.ts";
 import { recordableSums, snapshotHere, Sums, type SumsEvent } from "./sums.ts";
 
-/** The recording that a test makes, unless it says otherwise. */
+/** The default name of a test's recording. */
 export const name = recordingName(0, "0123456789");
-/** Of the present test; removed after it. */
+/** The current test's directory, which is removed after the test. */
 export let dir = "";
-/** What was logged in this test. */
+/** The messages logged during the current test. */
 export let logged: string[] = [];
 const line = (message: string): void => void logged.push(message);
 
-/** To be called once in a file of tests. */
-export function useFolder(): void {
+/** Call once per test file. */
+export function useTempDirectory(): void {
   beforeEach(() => {
     dir = mkdtempSync(join(tmpdir(), "record-"));
     logged = [];

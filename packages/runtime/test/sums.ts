@@ -4,7 +4,7 @@ import { writeSnapshot } from "../src/record/write-snapshot.ts";
 
 export type SumsEvent = { readonly kind: "add"; readonly key: string; readonly bytes: Uint8Array } | { readonly kind: "break" };
 
-/** A core for tests: it keeps sums by key, and when they last changed. */
+/** A test core that keeps a sum and a last-modified time for each key. */
 export class Sums implements Core<SumsEvent, never> {
   readonly sums = new Map<string, { readonly sum: number; readonly atMs: number }>();
 
@@ -26,15 +26,15 @@ export const recordableSums: Recordable<Sums> = {
   digest: (core) => core.digest(),
   classes: [Sums],
 };
-/** In this process. */
-export const snapshotHere: TakeSnapshot = async (folder, segment) => writeSnapshot(folder, segment, recordableSums);
+/** Takes snapshots in this process. */
+export const snapshotHere: TakeSnapshot = async (directory, segment) => writeSnapshot(directory, segment, recordableSums);
 
-/** Bytes that can't be packed well. */
+/** Returns bytes that compress poorly. */
 export function noise(seed: number): Uint8Array {
   return Uint8Array.from({ length: 200 }, (_, i) => Math.imul(seed * 977 + i, 2_654_435_761) >>> 24);
 }
 
-/** The events `from` to `to - 1`, a millisecond apart. */
+/** Steps the core through events `from` to `to - 1`, one millisecond apart. */
 export function feed(core: Core<SumsEvent, never>, from: number, to: number): void {
   for (let i = from; i < to; i++) core.step({ kind: "add", key: `k${i % 7}`, bytes: noise(i) }, 1_000 + i);
 }

@@ -1,4 +1,4 @@
-/** Error numbers that a server answers with (Apache ZooKeeper: KeeperException.Code). */
+/** The server's error numbers (KeeperException.Code in Apache ZooKeeper). */
 const byNumber: ReadonlyMap<number, ServerErrorCode> = new Map([
   [-1, "SystemError"],
   [-2, "RuntimeInconsistency"],
@@ -68,31 +68,31 @@ export type ServerErrorCode =
 
 export type ZooKeeperErrorCode =
   | ServerErrorCode
-  /** A write was sent and its answer never came: it may or may not have happened. Look before doing it again. */
+  /** A write was sent but got no response, so it may or may not have been applied. Check before retrying. */
   | "OutcomeUnknown"
-  /** It was never sent (deadline, or the connection went): it did not happen. */
+  /** The request timed out or lost its connection before it was sent, so it was not applied. */
   | "NotSent"
-  /** The queue of requests, or the table of watches, is full: it did not happen. */
+  /** The request queue or the watch table is full. The request was not applied. */
   | "QueueFull"
-  /** The request, or the server's answer, is over the frame limit. A request so refused did not happen. */
+  /** The request or the response exceeds the frame limit. An oversized request was not applied. */
   | "FrameTooLarge"
-  /** The client was closed: it did not happen. */
+  /** The client was closed. The request was not applied. */
   | "Closed"
-  /** The server answered with an error number that this client does not know. */
+  /** The server returned an error number that this client does not know. */
   | "UnknownServerError";
 
-/** The name of a server's error number; numbers of later versions are "UnknownServerError". */
+/** Maps a server error number to its name, or to "UnknownServerError" for numbers from newer versions. */
 export function errorCodeOf(number: number): ZooKeeperErrorCode {
   return byNumber.get(number) ?? "UnknownServerError";
 }
 
-/** Why a request failed. "ConnectionLoss" is for reads only: asking again is safe. */
+/** A failed request. "ConnectionLoss" is only used for reads, which are safe to retry. */
 export class ZooKeeperError extends Error {
   override readonly name = "ZooKeeperError";
   readonly code: ZooKeeperErrorCode;
-  /** The node concerned, as the caller named it. */
+  /** The affected node, with the path that the caller used. */
   readonly path: string | undefined;
-  /** In a multi: which of its operations was refused, from 0. None of the others happened either. */
+  /** For a multi, the 0-based index of the rejected operation. None of the operations were applied. */
   readonly index: number | undefined;
 
   constructor(code: ZooKeeperErrorCode, message: string, about: { path?: string; index?: number } = {}) {

@@ -4,10 +4,10 @@ import { crc32 } from "node:zlib";
 import { expect, test } from "vitest";
 import { recordingName } from "./record-core.ts";
 import { listRecordings, openRecording, RecordingError } from "./read-recording.ts";
-import { dir, logged, name, record, replay, useFolder } from "../../test/recorded-sums.ts";
+import { dir, logged, name, record, replay, useTempDirectory } from "../../test/recorded-sums.ts";
 import { feed, noise, Sums } from "../../test/sums.ts";
 
-useFolder();
+useTempDirectory();
 
 test("a replay reaches the state that was recorded", async () => {
   const { core, original, close } = record();

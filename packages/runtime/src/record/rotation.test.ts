@@ -3,12 +3,12 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { openRecording } from "./read-recording.ts";
 import { sizeOf } from "./recording-files.ts";
-import { dir, logged, name, record, replay, useFolder } from "../../test/recorded-sums.ts";
+import { dir, logged, name, record, replay, useTempDirectory } from "../../test/recorded-sums.ts";
 import { feed, type Sums } from "../../test/sums.ts";
 
 const bounds = { segmentBytes: 2_000, totalBytes: 24_000, waitingChars: 1e6 };
 
-useFolder();
+useTempDirectory();
 
 /** Records far more than the size limit allows: a thousand events of 200 bytes. */
 async function recordLong(): Promise<Sums> {

@@ -2,21 +2,21 @@ import { type Result, err, ok } from "@mesolite/base";
 import type { ServerAddress } from "../session/server-list.ts";
 import { pathFault } from "./path.ts";
 
-/** Where an ensemble is, and as whom to talk to it. */
+/** The servers of an ensemble, and the credentials to connect with. */
 export interface ZooKeeperAddress {
   readonly servers: readonly ServerAddress[];
-  /** The node below which all paths of the client lie; "/" for none. */
+  /** The chroot for all of the client's paths, or "/" for none. */
   readonly path: string;
-  /** "user:password" of the digest scheme. */
+  /** "user:password" for the digest scheme. */
   readonly credentials: string | undefined;
 }
 
 const defaultPort = 2181;
 
 /**
- * Reads `zk://user:password@host1:port1,host2:port2/path` as Mesos writes it: port 2181, path "/" and no credentials when left out; nothing
- * is percent-decoded, and a password may contain "@" but not "/". The scheme may be left out, as in ZooKeeper's own clients. Errors never
- * repeat the credentials.
+ * Parses `zk://user:password@host1:port1,host2:port2/path` as Mesos does. The defaults are port 2181, path "/" and no
+ * credentials. Nothing is percent-decoded, and a password may contain "@" but not "/". The scheme is optional, as in ZooKeeper's
+ * own clients. Errors never include the credentials.
  */
 export function parseZooKeeperAddress(text: string): Result<ZooKeeperAddress> {
   const rest = text.startsWith("zk://") ? text.slice("zk://".length) : text;

@@ -24,7 +24,7 @@ describe("addresses", () => {
     ["# ours\nzk://a/mesos", "must begin with zk://"],
     ["zk://secret@a", "must be user:password"],
     ["zk://a/../b", 'segment ".."'],
-  ])("%s is refused", (text, why) => {
+  ])("rejects %s", (text, why) => {
     const result = parseZooKeeperAddress(text);
     expect(result).toMatchObject({ ok: false, error: expect.stringContaining(why) });
     expect(JSON.stringify(result)).not.toContain("secret");
@@ -35,7 +35,7 @@ describe("paths", () => {
   const part = fc.stringMatching(/^[a-z-]{1,8}$/);
   const path = fc.array(part).map((parts) => `/${parts.join("/")}`);
 
-  test("what goes out below a chroot comes back as it was", () => {
+  test("paths round-trip through a chroot", () => {
     fc.assert(
       fc.property(path, path, (root, inside) => {
         const chroot = new Chroot(root);
@@ -47,11 +47,11 @@ describe("paths", () => {
     );
   });
 
-  test("a sibling with the same beginning is not below the chroot", () => {
+  test("a sibling with the same prefix is not below the chroot", () => {
     expect(new Chroot("/a").toClient("/ab/c")).toBe("/ab/c");
   });
 
-  test.each(["", "a", "/a/", "//", "/a//b", "/.", "/a/../b", "/\0"])("%j is no path", (text) => {
+  test.each(["", "a", "/a/", "//", "/a//b", "/.", "/a/../b", "/\0"])("%j is not a valid path", (text) => {
     expect(pathFault(text)).toBeDefined();
   });
 });

@@ -15,7 +15,9 @@ export interface ConnectionSettings {
   readonly tls: (() => TlsMaterial) | undefined;
 }
 
-/** One connection to a server: frames in, coalesced writes out. After `drop` the listener hears nothing more. */
+/**
+ * A connection to one server. It splits incoming data into frames and coalesces writes. The listener is not called after `drop`.
+ */
 export class Connection {
   readonly #socket: Socket;
   readonly #listener: ConnectionListener;
@@ -36,13 +38,13 @@ export class Connection {
     this.#socket.on("close", () => this.#dropped || listener.closed(cause));
   }
 
-  /** Everything sent within one turn of the event loop goes out as one write. */
+  /** Everything sent within one tick is combined into one write. */
   send(bytes: Uint8Array): void {
     this.#outgoing.push(bytes);
     if (this.#outgoing.length === 1) process.nextTick(() => this.#flush());
   }
 
-  /** Closes at once; what was not written yet is lost. */
+  /** Closes immediately and discards unwritten data. */
   drop(): void {
     this.#dropped = true;
     this.#socket.destroy();
@@ -76,7 +78,7 @@ function faultOf(error: Error & { readonly code?: string; readonly reason?: stri
   return isAlert ? `the server aborted the TLS handshake and may require a different client certificate: ${reason}` : reason;
 }
 
-/** Files that can't be read now may be there for the next attempt. */
+/** Reports unreadable TLS files as a connection error, because they may be readable on the next attempt. */
 function connectSecurely({ host, port }: ServerAddress, tls: () => TlsMaterial): Socket {
   try {
     const servername = isIP(host) === 0 ? { servername: host } : {};

@@ -1,7 +1,7 @@
 /**
- * Hands answers and watch events to the user in the order of the wire. An answer settles a promise, and the code behind its `await` runs
- * some microtasks later; a watch event calls a function at once. Without care an event would overtake the answer before it, and the answer
- * after it would overtake the event: the user would see new data before being told of the change, which ZooKeeper promises not to happen.
+ * Delivers responses and watch events to the caller in wire order. A response settles a promise, whose continuation runs some
+ * microtasks later, while a watch event calls a function directly. Without this queue they could overtake each other, and the
+ * caller could see new data before the watch event for the change, which ZooKeeper guarantees never happens.
  */
 export class Delivery {
   #queue: { readonly kind: "answer" | "event"; readonly run: () => void }[] = [];

@@ -15,7 +15,7 @@ export interface DriverListener {
   sessionAtRisk(): void;
 }
 
-/** Feeds a session with what its socket and the clock say, and performs its effects. */
+/** Feeds socket and timer events to a session, and performs its effects. */
 export class Driver {
   readonly #session: Session;
   readonly #listener: DriverListener;
@@ -23,7 +23,10 @@ export class Driver {
   readonly #monotonicMs: () => number;
   readonly #delivery = new Delivery();
   #connection: Connection | undefined;
-  /** Events that arrive while effects are performed (a listener that submits): their own effects come after. */
+  /**
+   * Events that arrive while effects are being performed, for example from a listener that submits a request. They are processed
+   * afterwards.
+   */
   #inbox: SessionEvent[] = [];
   #busy = false;
   #timer: NodeJS.Timeout | undefined;
@@ -80,7 +83,7 @@ export class Driver {
         return this.#delivery.event(() => {
           for (const id of effect.ids) this.#listener.watchFired(id, effect.event);
         });
-      // These two are not queued behind answers: they are about time.
+      // These two are time-critical, so they are not queued behind responses.
       case "changeState":
         return this.#listener.stateChanged(effect.state);
       case "reportRisk":
@@ -98,7 +101,7 @@ export class Driver {
     });
   }
 
-  /** Moves the timer only when it would come too late: what moves the deadlines back is every request. */
+  /** Only resets the timer if it would fire too late. Every request postpones the deadlines, and an early wakeup is harmless. */
   #arm(): void {
     const wakeAtMs = this.#session.wakeAtMs();
     if (wakeAtMs === Infinity) {

@@ -6,60 +6,71 @@ import type { SaslLogin } from "../sasl/digest-md5.ts";
 import type { WatchEvent } from "../protocol/watch-event.ts";
 
 export interface ZooKeeperOptions {
-  /** Asked for; the server grants what lies between 2 and 20 of its ticks unless configured otherwise. Default 10 000. */
+  /** The requested timeout. By default, the server clamps it to between 2 and 20 ticks. Default 10,000. */
   readonly sessionTimeoutMs?: number;
-  /** When a request without an answer fails, unless it says so itself. Default: the session timeout asked for. */
+  /** The timeout for requests that do not set their own. Defaults to the requested session timeout. */
   readonly requestTimeoutMs?: number;
-  /** A session of an earlier client to take up, with its ephemeral nodes; its watches are not known here. */
+  /** Resumes an earlier client's session with its ephemeral nodes. That client's watches are not restored. */
   readonly resume?: SessionKey;
-  /** Requests that may wait for an answer. Default 10 000. */
+  /** The maximum number of pending requests. Default 10,000. */
   readonly maxRequests?: number;
   /** Default 64 MiB. */
   readonly maxQueuedBytes?: number;
   /** Maximum requests in flight; a slow server gets fewer. Default 1000, where a server begins to throttle (globalOutstandingLimit). */
   readonly maxInFlight?: number;
-  /** Default 100 000. */
+  /** Default 100,000. */
   readonly maxWatches?: number;
-  /** Set it to the servers' jute.maxbuffer when that is not the default 1 048 575. */
+  /** Set this to the servers' jute.maxbuffer if that differs from the default of 1,048,575. */
   readonly maxRequestBytes?: number;
-  /** A longer answer fails its request with "FrameTooLarge". Default 4 MiB: a list of children may be longer than a request may. */
+  /**
+   * A larger response fails its request with "FrameTooLarge". Default 4 MiB, because a child list can exceed the request limit.
+   */
   readonly maxReplyBytes?: number;
-  /** Proves with SASL's DIGEST-MD5 who this client is: `sasl:USER` in access lists. Servers need a DigestLoginModule in their jaas.conf. */
+  /** Authenticates with SASL DIGEST-MD5, as `sasl:USER` in ACLs. The servers need a DigestLoginModule in their jaas.conf. */
   readonly sasl?: SaslLogin | undefined;
-  /** Speaks TLS, to the servers' secureClientPort. Asked for each connection, so that renewed certificates count; `{}` trusts whom Node does. */
+  /**
+   * Enables TLS, for the servers' secureClientPort. Called for each connection, so that renewed certificates are picked up. `{}`
+   * uses Node's default CAs.
+   */
   readonly tls?: (() => TlsMaterial) | undefined;
-  /** Milliseconds that never go back. Default `performance.now()`. */
+  /** A monotonic clock in milliseconds. Default `performance.now()`. */
   readonly monotonicMs?: () => number;
-  /** For the order in which servers are tried. Default: random. */
+  /** Seeds the order in which servers are tried. Random by default. */
   readonly seed?: number;
 }
 
-/** In PEM. Servers are believed whose certificate one of `ca` has signed, for the host that they were reached by. */
+/** PEM data. A server's certificate must be signed by one of `ca` and match the host used to connect. */
 export type TlsMaterial = Pick<ConnectionOptions, "ca" | "cert" | "key">;
 
 export interface RequestOptions {
-  /** Milliseconds until it fails: "NotSent" if it was not sent by then, else "OutcomeUnknown" (writes) or "ConnectionLoss" (reads). */
+  /**
+   * On timeout, the request fails with "NotSent" if it has not been sent, otherwise with "OutcomeUnknown" (writes) or
+   * "ConnectionLoss" (reads).
+   */
   readonly timeoutMs?: number;
   /**
-   * "wait" (default): while no server is connected it waits for one. "fail": it fails with "NotSent" at once, and whenever the connection is
-   * lost before it is sent: then no later request can be done when an earlier one was lost.
+   * With "wait" (the default), the request waits for a connection. With "fail", it fails with "NotSent" if there is no connection
+   * or the connection is lost before it is sent, which guarantees that it is never applied after an earlier request was lost.
    */
   readonly onConnectionLoss?: "wait" | "fail";
 }
 
 export interface ReadOptions extends RequestOptions {
-  /** Called at most once: at the next change of what was read, or with "lost" when the session ends. Not called if the read fails. */
+  /**
+   * Called at most once: on the next change to the data that was read, or with "lost" when the session ends. Not called if the
+   * read fails.
+   */
   readonly watch?: (event: WatchEvent) => void;
 }
 
 export interface CreateOptions extends RequestOptions {
   /** Default "persistent". */
   readonly mode?: CreateMode;
-  /** Default: everybody may do everything. */
+  /** Defaults to an open ACL, which allows everything. */
   readonly acl?: readonly Acl[];
 }
 
-/** One change of a `multi`. `version` left out: any. */
+/** One change in a `multi`. Without `version`, any version matches. */
 export type ChangeRequest =
   | {
       readonly kind: "create";
@@ -72,7 +83,7 @@ export type ChangeRequest =
   | { readonly kind: "setData"; readonly path: string; readonly data: Uint8Array; readonly version?: number }
   | { readonly kind: "check"; readonly path: string; readonly version?: number };
 
-/** Every option with its default. */
+/** Fills in the default of every option. */
 export function withDefaults(options: ZooKeeperOptions) {
   const sessionTimeoutMs = options.sessionTimeoutMs ?? 10_000;
   return {

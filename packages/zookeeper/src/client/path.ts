@@ -1,8 +1,8 @@
 import { ZooKeeperError } from "../errors.ts";
 
 /**
- * Why `path` is not a node's path, or undefined when it is one: absolute, without empty, "." or ".." parts and without NUL.
- * The server refuses the same with less of a reason.
+ * Returns why `path` is invalid, or undefined if it is valid: absolute, without NUL and without empty, "." or ".." segments. The
+ * server rejects the same paths with a less helpful error.
  */
 export function pathFault(path: string): string | undefined {
   if (!path.startsWith("/")) return "must begin with /";
@@ -13,7 +13,7 @@ export function pathFault(path: string): string | undefined {
   return bad === undefined ? undefined : `must not contain the segment "${bad}"`;
 }
 
-/** Below which node of the server a client lives; "" for the root. Translates paths both ways. */
+/** Translates between a client's paths and the server's paths below the chroot node. */
 export class Chroot {
   readonly #root: string;
 
@@ -24,7 +24,7 @@ export class Chroot {
     this.#root = root === "/" ? "" : root;
   }
 
-  /** @throws ZooKeeperError BadArguments when it is not a path */
+  /** @throws ZooKeeperError BadArguments if the path is invalid */
   toServer(path: string): string {
     const fault = pathFault(path);
     if (fault) throw new ZooKeeperError("BadArguments", `path "${path}" ${fault}`, { path });

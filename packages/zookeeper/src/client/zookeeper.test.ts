@@ -41,7 +41,7 @@ describe("the client against the fake server", () => {
     await expect(zk.delete("/a")).rejects.toMatchObject({ code: "NoNode", path: "/a" });
   });
 
-  test("a multi that is refused leaves nothing behind", async () => {
+  test("a rejected multi changes nothing", async () => {
     await zk.create("/p");
     const work = zk.multi([
       { kind: "create", path: "/p/x" },
@@ -52,7 +52,7 @@ describe("the client against the fake server", () => {
     expect(await zk.getChildren2("/p")).toMatchObject({ children: [], stat: { version: 0, numChildren: 0, cversion: 0 } });
   });
 
-  test("a lost connection: sent writes are unknown, sent reads may be repeated, the rest goes on by itself", async () => {
+  test("after connection loss, sent writes have an unknown outcome, sent reads are retryable, and the session recovers", async () => {
     const session = zk.session;
     const events: string[] = [];
     await zk.exists("/late", { watch: ({ kind, path }) => events.push(`${kind} ${path}`) });
@@ -73,7 +73,7 @@ describe("the client against the fake server", () => {
     expect(events).toEqual(["created /late"]);
   });
 
-  test("expiry ends the client: ephemeral nodes and watches go, risk is reported, requests fail", async () => {
+  test("expiry stops the client: ephemeral nodes and watches are removed, risk is reported, and requests fail", async () => {
     await zk.create("/e", bytes(""), { mode: "ephemeral" });
     const told: string[] = [];
     await zk.getData("/e", { watch: ({ kind }) => told.push(kind) });
@@ -104,7 +104,7 @@ describe("the client against the fake server", () => {
     expect(server.tree.childrenOf("/app")).toEqual([]);
   });
 
-  test("no server: requests fail by their deadline, and nothing was done", async () => {
+  test("without a server, requests fail at their deadline and are not applied", async () => {
     const suspended = until("suspended");
     await server.stop();
     await suspended;
@@ -117,12 +117,12 @@ describe("the client against the fake server", () => {
     expect(await zk.exists("/never")).toBeUndefined();
   });
 
-  test("refused credentials end the client", async () => {
+  test("rejected credentials stop the client", async () => {
     await expect(zk.addAuth("kerberos", bytes("x"))).rejects.toMatchObject({ code: "AuthFailed" });
     expect(zk.state.kind).toBe("authFailed");
   });
 
-  test("a listener that asks from within a change of state is not in the way of what the session sends first", async () => {
+  test("a request from a state listener does not overtake the session's own setup requests", async () => {
     const events: string[] = [];
     await zk.addAuth("digest", bytes("u:p"));
     await zk.exists("/n", { watch: ({ kind }) => events.push(kind) });
@@ -135,14 +135,14 @@ describe("the client against the fake server", () => {
     expect(events).toEqual(["created"]);
   });
 
-  test("bad paths and addresses are refused with their fault", async () => {
+  test("rejects invalid paths and addresses with a reason", async () => {
     await expect(zk.getData("relative")).rejects.toMatchObject({ code: "BadArguments", path: "relative" });
     expect(() => new ZooKeeper("zk://")).toThrow("expected host or host:port");
     expect(() => new ZooKeeper({ servers: [], path: "/", credentials: undefined })).toThrow("at least one server");
   });
 });
 
-test("answers and events are delivered in the order of the wire, each answer's continuation before the next event", async () => {
+test("delivers responses and events in wire order, with each response's continuation before the next event", async () => {
   const delivery = new Delivery();
   const seen: string[] = [];
   const answer = (name: string): void => {

@@ -30,9 +30,9 @@ const noData = new Uint8Array(0);
 const anyVersion = -1;
 
 /**
- * A client with one session. It connects at once and for as long as the session lives; after "expired" or "authFailed" make a new one.
- * Requests are answered in the order in which they were made. Every failure is a {@link ZooKeeperError}; its `code` says whether the request
- * may have happened.
+ * A client with one session. It connects immediately and reconnects as long as the session is alive. After "expired" or
+ * "authFailed", create a new client. Responses arrive in request order. Every failure is a {@link ZooKeeperError}, whose `code`
+ * says whether the request may have been applied.
  */
 export class ZooKeeper {
   readonly #driver: Driver;
@@ -48,8 +48,8 @@ export class ZooKeeper {
   #lastId = 0;
 
   /**
-   * @param address `zk://user:password@host1:port1,host2:port2/path`, or the same in parts
-   * @throws ZooKeeperError BadArguments when the address can't be read
+   * @param address `zk://user:password@host1:port1,host2:port2/path`, or its parsed form
+   * @throws ZooKeeperError BadArguments if the address is invalid
    */
   constructor(address: string | ZooKeeperAddress, options: ZooKeeperOptions = {}) {
     const where = typeof address === "string" ? parsed(address) : address;
@@ -68,7 +68,7 @@ export class ZooKeeper {
       stateChanged: (state) => this.#stateChanged(state),
       sessionAtRisk: () => this.#call(this.#riskListeners, undefined),
     });
-    // Refused credentials end the session, and the state says so: nobody awaits this promise.
+    // The rejection can be ignored, because bad credentials end the session and show up in the state.
     if (where.credentials !== undefined) this.addAuth("digest", new TextEncoder().encode(where.credentials)).catch(() => {});
     this.#driver.feed({ kind: "started" });
   }
@@ -77,32 +77,39 @@ export class ZooKeeper {
     return this.#state;
   }
 
-  /** What another client needs to take the session up; undefined before a server gave one. */
+  /** The key that another client needs to resume the session. Undefined until a server has issued one. */
   get session(): SessionKey | undefined {
     return this.#key;
   }
 
-  /** Why the last connection, or the last attempt at one, failed: for the line that a daemon logs while it waits. */
+  /** Why the last connection or connection attempt failed, for logging during an outage. */
   get lastFault(): string | undefined {
     return this.#driver.lastFault;
   }
 
-  /** Called at every change of the state, at once. @returns a function that ends it */
+  /**
+   * Calls `listener` synchronously on every state change.
+   * @returns a function that unsubscribes
+   */
   onState(listener: (state: SessionState) => void): () => void {
     this.#stateListeners.add(listener);
     return () => void this.#stateListeners.delete(listener);
   }
 
   /**
-   * Called when the session may be gone, before any other client can see that: whoever leads by it must stop at once. Called again if the
-   * session recovers and comes to be at risk again. @returns a function that ends it
+   * Calls `listener` when the session may have expired, before any other client can observe the expiry. A leader must then step
+   * down immediately. It is called again if the session recovers and is later at risk again.
+   * @returns a function that unsubscribes
    */
   onSessionAtRisk(listener: () => void): () => void {
     this.#riskListeners.add(listener);
     return () => void this.#riskListeners.delete(listener);
   }
 
-  /** Milliseconds for which the session is surely alive, by the monotonic clock; 0: it may be gone. To be asked right before acting. */
+  /**
+   * Returns how long the session is guaranteed to stay alive by the monotonic clock, or 0 if it may have expired. Check it right
+   * before acting.
+   */
   safeForMs(): number {
     return this.#driver.safeForMs();
   }
@@ -112,7 +119,7 @@ export class ZooKeeper {
     return this.#driver.requestWindow();
   }
 
-  /** Resolves when a server has confirmed the session; rejects when it ends, or when `timeoutMs` have passed. */
+  /** Resolves when a server has confirmed the session. Rejects if the session ends or after `timeoutMs`. */
   connected(timeoutMs: number = this.#requestTimeoutMs): Promise<void> {
     return new Promise((resolve, reject) => {
       let stop = (): void => {};
@@ -121,7 +128,7 @@ export class ZooKeeper {
         const why = this.lastFault === undefined ? "" : `; last error: ${this.lastFault}`;
         reject(new ZooKeeperError("NotSent", `Could not connect to any ZooKeeper server within ${timeoutMs} ms${why}`));
       }, timeoutMs);
-      const look = (state: SessionState): void => {
+      const check = (state: SessionState): void => {
         if (state.kind === "connecting" || state.kind === "suspended") return;
         clearTimeout(timer);
         stop();
@@ -129,26 +136,26 @@ export class ZooKeeper {
         const codes = { expired: "SessionExpired", authFailed: "AuthFailed", closed: "Closed" } as const;
         reject(new ZooKeeperError(codes[state.kind], `The ZooKeeper session is ${state.kind}`));
       };
-      stop = this.onState(look);
-      look(this.#state);
+      stop = this.onState(check);
+      check(this.#state);
     });
   }
 
-  /** @returns the node's path, with its number when it is sequential */
+  /** @returns the node's path, including the sequence number of a sequential node */
   async create(path: string, data: Uint8Array = noData, options: CreateOptions = {}): Promise<string> {
     const { mode = "persistent", acl = openAcl } = options;
-    // A sequential node may be named by its parent's path and a slash: its number is its whole name.
+    // The path of a sequential node may end in a slash, in which case the sequence number is its whole name.
     const operation = { kind: "create", path: this.#sequentialPath(path, mode), data, acl, mode } as const;
     return this.#chroot.toClient(await this.#submit(operation, options));
   }
 
-  /** Creates the node and all that is missing above it (the client's own root included); nodes that are there stay as they are. */
+  /** Creates the node and any missing ancestors, including the chroot. Existing nodes are left unchanged. */
   async ensurePath(path: string, options: Pick<CreateOptions, "acl" | "timeoutMs" | "onConnectionLoss"> = {}): Promise<void> {
     const parts = this.#chroot.toServer(path).split("/").slice(1);
     for (let depth = 1; depth <= parts.length; depth++) {
       const ancestor = `/${parts.slice(0, depth).join("/")}`;
       if (ancestor === "/") continue;
-      // Looked for first: who may not create above may still be allowed to use what is there.
+      // Check first, because a client may be allowed to use an existing node without having permission to create it.
       if (await this.#submit({ kind: "exists", path: ancestor, watch: false }, options)) continue;
       const operation = {
         kind: "create",
@@ -167,7 +174,7 @@ export class ZooKeeper {
     await this.#submit({ kind: "delete", path: this.#chroot.toServer(path), version }, options);
   }
 
-  /** @returns undefined when there is no such node; a watch then tells of its creation */
+  /** @returns undefined if the node does not exist, in which case a watch fires on its creation */
   async exists(path: string, options: ReadOptions = {}): Promise<Stat | undefined> {
     return this.#submit({ kind: "exists", path: this.#chroot.toServer(path), watch: !!options.watch }, options);
   }
@@ -180,7 +187,7 @@ export class ZooKeeper {
     return this.#submit({ kind: "setData", path: this.#chroot.toServer(path), data, version }, options);
   }
 
-  /** @returns the children's names (not paths), in no order */
+  /** @returns the children's names (not paths), in no particular order */
   async getChildren(path: string, options: ReadOptions = {}): Promise<readonly string[]> {
     return this.#submit({ kind: "getChildren", path: this.#chroot.toServer(path), watch: !!options.watch }, options);
   }
@@ -193,24 +200,27 @@ export class ZooKeeper {
     return this.#submit({ kind: "getAcl", path: this.#chroot.toServer(path) }, options);
   }
 
-  /** @param version of the list (`aversion`), not of the data */
+  /** @param version the ACL's version (`aversion`), not the data's */
   async setAcl(path: string, acl: readonly Acl[], version = anyVersion, options: RequestOptions = {}): Promise<Stat> {
     return this.#submit({ kind: "setAcl", path: this.#chroot.toServer(path), acl, version }, options);
   }
 
-  /** After it, reads of this client see everything that was committed before it. */
+  /** Once this resolves, this client's reads see everything that was committed before the call. */
   async sync(path = "/", options: RequestOptions = {}): Promise<void> {
     await this.#submit({ kind: "sync", path: this.#chroot.toServer(path) }, options);
   }
 
-  /** All of it or nothing. A refusal has the `index` of the change that was refused, and its reason as `code`. */
+  /** Applies the changes atomically. On failure, the error has the `index` of the rejected change and the reason in `code`. */
   async multi(changes: readonly ChangeRequest[], options: RequestOptions = {}): Promise<readonly ChangeResult[]> {
     if (changes.length === 0) return [];
     const results = await this.#submit({ kind: "multi", changes: changes.map((change) => this.#toServer(change)) }, options);
     return results.map((result) => (result.kind === "create" ? { ...result, path: this.#chroot.toClient(result.path) } : result));
   }
 
-  /** Adds an identity for the rest of the session. Scheme "digest": `user:password` as UTF-8. Refused credentials end the session. */
+  /**
+   * Adds an identity for the rest of the session. For the "digest" scheme, `auth` is `user:password` in UTF-8. Rejected
+   * credentials end the session.
+   */
   addAuth(scheme: string, auth: Uint8Array): Promise<void> {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
@@ -219,12 +229,12 @@ export class ZooKeeper {
     });
   }
 
-  /** Ends the session (its ephemeral nodes go at once, if a server is connected) and the client. Never rejects. */
+  /** Closes the session and the client. If a server is connected, the ephemeral nodes are deleted immediately. Never rejects. */
   async close(): Promise<void> {
     await this.#finish(true);
   }
 
-  /** Ends the client and leaves the session: for `resume` by another client before it expires. */
+  /** Closes the client but keeps the session, so that another client can `resume` it before it expires. */
   async detach(): Promise<SessionKey | undefined> {
     await this.#finish(false);
     return this.#key;
@@ -250,7 +260,7 @@ export class ZooKeeper {
     const deadlineMs = this.#monotonicMs() + (options.timeoutMs ?? this.#requestTimeoutMs);
     const request = { id, operation, watchId, deadlineMs, onConnectionLoss: options.onConnectionLoss ?? "wait" } as const;
     return new Promise<Answers[K]>((resolve, reject) => {
-      // The session decodes the answer by the operation's kind: the two types belong together.
+      // The cast is safe because the session decodes the response according to the operation's kind.
       this.#waiting.set(id, { resolve: resolve as (answer: Answer) => void, reject, watchId });
       this.#driver.feed({ kind: "submitted", request });
     });

@@ -16,7 +16,7 @@ const value = fc.oneof(
 );
 
 describe("jute", () => {
-  test("what is written is read again, whatever stands before and behind it", () => {
+  test("any sequence of values round-trips", () => {
     fc.assert(
       fc.property(fc.array(value, { maxLength: 20 }), (values) => {
         const writer = new JuteWriter(1);
@@ -38,7 +38,7 @@ describe("jute", () => {
     );
   });
 
-  test("bytes of the wire: big-endian, lengths in bytes, -1 is null", () => {
+  test("the wire format is big-endian, with lengths in bytes and -1 for null", () => {
     const writer = new JuteWriter();
     writer.int(-2);
     writer.long(258n);
@@ -48,7 +48,7 @@ describe("jute", () => {
     expect([nulls.text(), nulls.buffer(), nulls.list(() => 1)]).toEqual(["", new Uint8Array(0), []]);
   });
 
-  test("any bytes give values or a JuteError, never anything past the end", () => {
+  test("arbitrary bytes yield values or a JuteError, and are never read past the end", () => {
     const reads = fc.array(fc.constantFrom("int", "long", "bool", "text", "buffer", "list"), { maxLength: 8 });
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), reads, (bytes, kinds) => {
@@ -74,7 +74,7 @@ describe("frames", () => {
     return Buffer.concat([length, body]);
   };
 
-  test("however the stream is cut, the frames are the same; those over the limit leave their first 16 bytes", () => {
+  test("yields the same frames however the stream is split, and keeps the first 16 bytes of oversized ones", () => {
     const limit = 30;
     const bodies = fc.array(fc.uint8Array({ maxLength: 60 }), { maxLength: 8 });
     fc.assert(
@@ -98,7 +98,7 @@ describe("frames", () => {
     );
   });
 
-  test("a negative length is no frame of this protocol", () => {
+  test("rejects a negative frame length", () => {
     expect(() => new FrameSplitter(10).push(new Uint8Array(4).fill(255))).toThrow(JuteError);
   });
 });

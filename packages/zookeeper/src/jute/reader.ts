@@ -1,9 +1,9 @@
-/** What a peer sent can't be read as the record that was expected. The connection is useless after it. */
+/** Data from the peer cannot be parsed as the expected record. The connection is unusable afterwards. */
 export class JuteError extends Error {
   override readonly name = "JuteError";
 }
 
-/** Reads jute; see `JuteWriter`. Never reads past the end of its bytes: throws {@link JuteError}. */
+/** Reads jute (see `JuteWriter`). Throws {@link JuteError} instead of reading past the end. */
 export class JuteReader {
   readonly #bytes: Buffer;
   #at = 0;
@@ -28,14 +28,14 @@ export class JuteReader {
     return this.#bytes[this.#take(1, "a boolean")] !== 0;
   }
 
-  /** A string; null reads as "". */
+  /** Reads a string. Null is returned as "". */
   text(): string {
     const length = this.#length("a string");
     const at = this.#take(length, "a string");
     return this.#bytes.toString("utf8", at, at + length);
   }
 
-  /** A copy of a byte buffer; null reads as empty (a node made without data has null). */
+  /** Reads a copy of a byte buffer. Null, which is the data of a node created without any, is returned as empty. */
   buffer(): Uint8Array {
     const length = this.#length("a buffer");
     const at = this.#take(length, "a buffer");
@@ -44,7 +44,7 @@ export class JuteReader {
 
   list<T>(read: () => T): T[] {
     const count = this.#length("a vector");
-    // Each element takes at least a byte: a count that cannot be true must not make us allocate.
+    // Each element takes at least one byte, so reject an impossible count before allocating.
     if (count > this.remaining)
       throw new JuteError(`a vector of ${count} elements does not fit in the remaining ${this.remaining} bytes`);
     const items: T[] = [];

@@ -1,6 +1,6 @@
 /**
- * Writes jute, ZooKeeper's record format: big-endian integers, strings and buffers with a length in front, vectors with a count.
- * A length or count of -1 means null.
+ * Writes jute, ZooKeeper's record format: big-endian integers, length-prefixed strings and buffers, and count-prefixed vectors. A
+ * length or count of -1 means null.
  */
 export class JuteWriter {
   #bytes: Buffer;
@@ -43,7 +43,7 @@ export class JuteWriter {
     for (const item of items) write(item);
   }
 
-  /** What was written so far; the writer must not be used afterwards. */
+  /** Returns the written bytes. The writer must not be used afterwards. */
   finish(): Buffer {
     return this.#bytes.subarray(0, this.#length);
   }

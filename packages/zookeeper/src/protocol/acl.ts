@@ -3,21 +3,24 @@ import type { JuteReader } from "../jute/reader.ts";
 import type { JuteWriter } from "../jute/writer.ts";
 import { permission } from "./numbers.ts";
 
-/** Who may do what with one node; lists are not inherited by children. */
+/** One entry in a node's ACL. Children do not inherit ACLs. */
 export interface Acl {
-  /** Sum of `permission` bits. */
+  /** A bit mask of `permission` values. */
   readonly permissions: number;
   /** "world", "digest", "auth", "ip", … */
   readonly scheme: string;
-  /** world: "anyone"; digest: "user:base64(sha1(user:password))"; auth: "" (whoever this connection is authenticated as). */
+  /**
+   * "anyone" for world, "user:base64(sha1(user:password))" for digest, and "" for auth, which means the connection's
+   * authenticated identities.
+   */
   readonly id: string;
 }
 
-/** Everybody may do everything. */
+/** Allows all clients to do everything. */
 export const openAcl: readonly Acl[] = [{ permissions: permission.all, scheme: "world", id: "anyone" }];
-/** Everybody may read. */
+/** Allows all clients to read. */
 export const readAcl: readonly Acl[] = [{ permissions: permission.read, scheme: "world", id: "anyone" }];
-/** Whoever this connection is authenticated as may do everything; needs an `addAuth` before. */
+/** Grants all permissions to the connection's authenticated identities. The client must have authenticated first. */
 export const creatorAcl: readonly Acl[] = [{ permissions: permission.all, scheme: "auth", id: "" }];
 
 /** An entry for a user of the digest scheme. */

@@ -8,7 +8,7 @@ import { readStat } from "./stat.ts";
 
 export interface ReplyHeader {
   readonly xid: number;
-  /** The server's last transaction; 0 or less when it tells none. */
+  /** The server's latest transaction ID, or 0 or less if the reply has none. */
   readonly zxid: bigint;
   /** 0, or an error number. */
   readonly err: number;
@@ -19,17 +19,17 @@ export function readReplyHeader(reader: JuteReader): ReplyHeader {
 }
 
 const noNode = -101;
-/** Written for the changes of a multi that would have succeeded, had another not failed. */
+/** The error reported for the changes of a multi that only failed because another change did. */
 const runtimeInconsistency = -2;
 
 /**
- * Reads what follows a reply's header.
- * @returns the answer, or the error that the server gave
- * @throws JuteError when the bytes are not an answer to `operation`
+ * Decodes the body that follows a reply header.
+ * @returns the result, or the server's error
+ * @throws JuteError if the bytes are not a valid response to `operation`
  */
 export function decodeAnswer(operation: Operation, err: number, reader: JuteReader): Answer | ZooKeeperError {
   if (operation.kind === "exists" && err === noNode) return undefined;
-  // A refused multi says in its body which change was refused, whatever its header says.
+  // The body of a failed multi identifies the rejected change, regardless of the header's error.
   if (operation.kind === "multi" && reader.remaining > 0) return decodeMulti(operation, reader);
   if (err !== 0) return serverError(err, operation.kind, pathOf(operation));
   return decodeBody(operation, reader);
@@ -52,7 +52,7 @@ function decodeBody(operation: Operation, reader: JuteReader): Answer {
     case "getAcl":
       return { acl: readAclList(reader), stat: readStat(reader) };
     case "delete":
-    case "sync": // It repeats the path.
+    case "sync": // The body only repeats the path.
     case "closeSession":
       return undefined;
     case "multi":

@@ -4,7 +4,7 @@ import { writeAcl } from "./acl.ts";
 import { createFlags, opCode, specialXid } from "./numbers.ts";
 import type { Change, Operation } from "./operation.ts";
 
-/** A whole frame with its length. Its xid is 0: {@link stampXid} puts it in when the request is sent. */
+/** Encodes a complete frame, including its length. The xid is 0 until {@link stampXid} sets it when the request is sent. */
 export function encodeRequest(operation: Operation): Buffer {
   return frame(0, opCode[operation.kind], sizeHint(operation), (writer) => writeBody(writer, operation));
 }
@@ -13,7 +13,7 @@ export function stampXid(request: Buffer, xid: number): void {
   request.writeInt32BE(xid, 4);
 }
 
-/** The largest frame of an empty node with this path leaves so much for everything but data. */
+/** Estimates the frame size for the initial buffer, with an allowance for everything other than the path and data. */
 function sizeHint(operation: Operation): number {
   if (operation.kind === "create" || operation.kind === "setData") return 128 + operation.path.length + operation.data.length;
   return operation.kind === "multi" ? 128 * operation.changes.length + 64 : 64;
@@ -91,12 +91,12 @@ export function encodeAuth(scheme: string, auth: Uint8Array): Buffer {
   });
 }
 
-/** Paths to watch again after a reconnect; the server tells at once what changed since `sinceZxid`. */
-/** A step of a SASL login. It comes before all requests, so that its xid is free. */
+/** Encodes one step of a SASL login. The login precedes all requests, so its xid cannot collide with theirs. */
 export function encodeSasl(token: Uint8Array): Buffer {
   return frame(0, opCode.sasl, 64 + token.length, (writer) => writer.buffer(token));
 }
 
+/** The watches to restore after a reconnect. The server immediately fires those whose nodes changed since `sinceZxid`. */
 export interface WatchedPaths {
   readonly data: readonly string[];
   readonly exist: readonly string[];
@@ -119,7 +119,7 @@ function frame(xid: number, type: number, capacityBytes: number, write: (writer:
   return withLength(writer.finish());
 }
 
-/** Puts the length into the four bytes left free for it. */
+/** Writes the length into the first four bytes, which are reserved for it. */
 export function withLength(bytes: Buffer): Buffer {
   bytes.writeInt32BE(bytes.length - 4, 0);
   return bytes;

@@ -2,7 +2,7 @@ import { JuteReader } from "../jute/reader.ts";
 import { JuteWriter } from "../jute/writer.ts";
 import { withLength } from "./encode-request.ts";
 
-/** A session as the server knows it: with these two, any client may take it up again until it expires. */
+/** The credentials of a session. Any client that has them can resume the session until it expires. */
 export interface SessionKey {
   readonly id: bigint;
   /** 16 bytes. */
@@ -12,32 +12,32 @@ export interface SessionKey {
 export const noSession: SessionKey = { id: 0n, password: new Uint8Array(16) };
 
 export interface ConnectRequest {
-  /** A server that has not seen this transaction yet refuses the connection, so that a client never goes back in time. */
+  /** A server that has not yet seen this transaction rejects the connection, so that a client never sees older state. */
   readonly lastZxid: bigint;
   readonly timeoutMs: number;
   readonly session: SessionKey;
 }
 
 export interface ConnectReply {
-  /** The session's timeout as the server grants it; 0 or less: the session has expired. */
+  /** The negotiated session timeout. 0 or less means that the session has expired. */
   readonly timeoutMs: number;
   readonly session: SessionKey;
 }
 
-/** The first frame of a connection. It has no header. */
+/** Encodes the first frame of a connection, which has no request header. */
 export function encodeConnectRequest(request: ConnectRequest): Buffer {
   const writer = new JuteWriter(64);
   writer.int(0);
-  writer.int(0); // protocol version
+  writer.int(0); // The protocol version.
   writer.long(request.lastZxid);
   writer.int(request.timeoutMs);
   writer.long(request.session.id);
   writer.buffer(request.session.password);
-  writer.bool(false); // Not content with a server that has lost its quorum.
+  writer.bool(false); // readOnly: do not accept a server that has lost its quorum.
   return withLength(writer.finish());
 }
 
-/** The server's first frame. Servers before 3.4 leave the last field (read-only) out; it is not read. */
+/** Decodes the server's first frame. The last field (read-only) is ignored, because servers before 3.4 omit it. */
 export function decodeConnectReply(frame: Uint8Array): ConnectReply {
   const reader = new JuteReader(frame);
   reader.int();

@@ -1,4 +1,4 @@
-/** Numbers of ZooKeeper's client protocol (Apache ZooKeeper: ZooDefs.OpCode, ClientCnxn, Watcher.Event, CreateMode). */
+/** Constants of ZooKeeper's client protocol (ZooDefs.OpCode, ClientCnxn, Watcher.Event and CreateMode in Apache ZooKeeper). */
 
 export const opCode = {
   notification: 0,
@@ -22,13 +22,13 @@ export const opCode = {
   error: -1,
 } as const;
 
-/** Transaction ids of packets that answer no queued request. */
+/** The xids of packets that do not belong to a queued request. */
 export const specialXid = { notification: -1, ping: -2, auth: -4, setWatches: -8 } as const;
 
 export const createFlags = { persistent: 0, ephemeral: 1, persistentSequential: 2, ephemeralSequential: 3 } as const;
 export type CreateMode = keyof typeof createFlags;
 
-/** `jute.maxbuffer` of a server that was not configured otherwise: a longer request makes it close the connection. */
+/** The server's default `jute.maxbuffer`. A larger request makes the server close the connection. */
 export const serverFrameLimitBytes = 0xfffff;
 
 export const permission = { read: 1, write: 2, create: 4, delete: 8, admin: 16, all: 31 } as const;

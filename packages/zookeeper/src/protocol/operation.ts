@@ -2,7 +2,7 @@ import type { Acl } from "./acl.ts";
 import type { CreateMode } from "./numbers.ts";
 import type { Stat } from "./stat.ts";
 
-/** One change of a multi. All paths are absolute, as the server knows them. `version` -1 means any. */
+/** One change in a multi. Paths are absolute server paths. A `version` of -1 matches any version. */
 export type Change =
   | {
       readonly kind: "create";
@@ -13,10 +13,10 @@ export type Change =
     }
   | { readonly kind: "delete"; readonly path: string; readonly version: number }
   | { readonly kind: "setData"; readonly path: string; readonly data: Uint8Array; readonly version: number }
-  /** Changes nothing; refuses the whole multi unless the node exists with this version. */
+  /** Changes nothing, but fails the whole multi unless the node exists with this version. */
   | { readonly kind: "check"; readonly path: string; readonly version: number };
 
-/** One request. `watch` asks the server to tell the next change of what was read. */
+/** One request. `watch` asks the server to report the next change to the data that was read. */
 export type Operation =
   | Exclude<Change, { kind: "check" }>
   | { readonly kind: "exists"; readonly path: string; readonly watch: boolean }
@@ -29,20 +29,20 @@ export type Operation =
   | { readonly kind: "multi"; readonly changes: readonly Change[] }
   | { readonly kind: "closeSession" };
 
-/** What one change of a successful multi answered. */
+/** The result of one change in a successful multi. */
 export type ChangeResult =
   | { readonly kind: "create"; readonly path: string }
   | { readonly kind: "delete" }
   | { readonly kind: "setData"; readonly stat: Stat }
   | { readonly kind: "check" };
 
-/** The answer to each kind of operation. */
+/** The result type of each kind of operation. */
 export interface Answers {
-  /** The node's path: with its number when it is sequential. */
+  /** The node's path, including the sequence number of a sequential node. */
   readonly create: string;
   readonly delete: undefined;
   readonly setData: Stat;
-  /** Undefined: no such node. */
+  /** Undefined if the node does not exist. */
   readonly exists: Stat | undefined;
   readonly getData: { readonly data: Uint8Array; readonly stat: Stat };
   readonly getChildren: readonly string[];
@@ -58,12 +58,12 @@ export type Answer = Answers[keyof Answers];
 
 const reads: ReadonlySet<Operation["kind"]> = new Set(["exists", "getData", "getChildren", "getChildren2", "getAcl", "sync"]);
 
-/** A read changes nothing: when its answer is lost it may simply be asked again. */
+/** Whether the operation changes nothing, so that it can be retried if its response is lost. */
 export function isRead(operation: Operation): boolean {
   return reads.has(operation.kind);
 }
 
-/** The node that an error about this operation names. */
+/** The path to report in an error about this operation. */
 export function pathOf(operation: Operation): string | undefined {
   return "path" in operation ? operation.path : undefined;
 }
