@@ -36,7 +36,7 @@ test.each([
   ["ann", { ...usual, expires: "8" }, /^--expires=8: expected a positive duration, such as 8h/],
   ["ann", { ...usual, expires: "-1h" }, /^--expires=-1h: expected/],
   ["ann", { ...usual, key: "/nowhere" }, /^--key=\/nowhere: cannot read the file: ENOENT/],
-  ["ann", { ...usual, key: "/dev/null" }, /^--key=\/dev\/null: the file is empty\. `head -c 32/],
+  ["ann", { ...usual, key: "/dev/null" }, /^--key=\/dev\/null: the file is empty\. Generate a secret with `head -c 32/],
 ])("no token for %j with %j", (principal, options, sentence) => {
   expect(() => makeToken(principal, options, nowMs)).toThrow(sentence);
 });
