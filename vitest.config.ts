@@ -37,7 +37,7 @@ const needTheMachine = [
   "tests/chaos/chaos.cluster.test.ts",
   "tests/cluster/{fairness.cluster,isolation.cgroup,neighbours.cgroup}.test.ts",
   "tests/network/{bandwidth.cgroup,docker-bandwidth.docker}.test.ts",
-  "packages/containers/test/{walls.cgroup,process-survival.cgroup,docker-walls.docker,docker-engine-crash.docker}.test.ts",
+  "packages/containers/test/{limits.cgroup,process-survival.cgroup,docker-limits.docker,docker-engine-crash.docker}.test.ts",
 ];
 
 const tags = [{ name: "slow", description: "Run by `npm run test:slow` instead of `npm test`." }];

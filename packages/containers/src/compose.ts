@@ -15,7 +15,7 @@ import type {
   ContainerSignal,
   LaunchOutcome,
   LaunchProgress,
-} from "./port.ts";
+} from "./containerizer.ts";
 
 type Backends = Readonly<Partial<Record<ContainerSpec["containerizer"], Containerizer>>>;
 

@@ -12,7 +12,7 @@ import { startRegistry } from "../../../tests/docker/registry.ts";
 import { engineSocket as socket, onMachineWith } from "../../../tests/support/needs.ts";
 import type { DockerContainerizer } from "../src/docker/docker-containerizer.ts";
 import type { InspectResponse } from "../src/docker/engine.ts";
-import type { LaunchOutcome } from "../src/port.ts";
+import type { LaunchOutcome } from "../src/containerizer.ts";
 import { dockerWorld, type DockerWorld, shellImage } from "./docker-world.ts";
 
 let world: DockerWorld;
@@ -111,26 +111,26 @@ test("the container has the name, limits, labels and options of its spec", async
   ];
   const spec = world.command("sleep 3600", { cpus: 0.5, memMiB: 48 }, { parameters });
   const started = await start(spec);
-  const answer = JSON.parse(new TextDecoder().decode(started.data))[0] as InspectResponse & {
+  const inspected = JSON.parse(new TextDecoder().decode(started.data))[0] as InspectResponse & {
     Config: Record<string, unknown>;
     HostConfig: Record<string, unknown>;
   };
-  expect(answer.Name).toBe(`/mesos-${spec.containerId}`);
-  expect(answer.HostConfig).toMatchObject({
+  expect(inspected.Name).toBe(`/mesos-${spec.containerId}`);
+  expect(inspected.HostConfig).toMatchObject({
     CpuShares: 512,
     Memory: 48 * 2 ** 20,
     CapDrop: ["CHOWN"],
     ExtraHosts: ["db:10.1.2.3"],
     NetworkMode: "none",
   });
-  expect(answer.HostConfig["Ulimits"]).toEqual([{ Name: "nofile", Soft: 100, Hard: 200 }]);
-  expect(answer.HostConfig["Binds"]).toEqual([`${spec.sandboxDir}:/mnt/mesos/sandbox`, `${world.directory}:/world:ro`]);
-  expect(answer.Config).toMatchObject({
+  expect(inspected.HostConfig["Ulimits"]).toEqual([{ Name: "nofile", Soft: 100, Hard: 200 }]);
+  expect(inspected.HostConfig["Binds"]).toEqual([`${spec.sandboxDir}:/mnt/mesos/sandbox`, `${world.directory}:/world:ro`]);
+  expect(inspected.Config).toMatchObject({
     WorkingDir: "/tmp",
     Labels: { team: "blue", "mesolite.container_id": spec.containerId },
   });
-  expect(answer.Config["Env"]).toEqual(expect.arrayContaining(["FROM=parameter"]));
-  expect(started.pid).toBe(answer.State.Pid);
+  expect(inspected.Config["Env"]).toEqual(expect.arrayContaining(["FROM=parameter"]));
+  expect(started.pid).toBe(inspected.State.Pid);
   const usage = await containerizer.usage(spec.containerId);
   expect(usage).toMatchObject({ memLimitBytes: 48 * 2 ** 20, cpusUserSecs: expect.any(Number) });
   await containerizer.destroy(spec.containerId);
@@ -369,7 +369,7 @@ test("adopts containers with legacy names, and ignores those of other agents", a
     "--name",
     `mesos-${foreign.containerId}`,
     "--label",
-    "mesolite.owner=somebody",
+    "mesolite.owner=another-agent",
     shellImage,
     "sleep",
     "3600",

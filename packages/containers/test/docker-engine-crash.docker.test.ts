@@ -18,13 +18,13 @@ test("after an engine crash, containers keep running, their output is complete a
   });
   const world = dockerWorld(engine.socket);
   try {
-    const maker = await world.make();
-    await maker.recover([]);
+    const containerizer = await world.make();
+    await containerizer.recover([]);
     const exits = new Map<string, Exit>();
-    maker.onExit(({ containerId, exit }) => exits.set(containerId, exit));
+    containerizer.onExit(({ containerId, exit }) => exits.set(containerId, exit));
     const counter = world.command("i=0; while [ $i -lt 300 ]; do echo $i; i=$((i+1)); sleep 0.01; done; exit 6");
     const brief = world.command("sleep 0.7; exit 5");
-    for (const spec of [counter, brief]) expect((await maker.launch(spec, 1)).kind).toBe("started");
+    for (const spec of [counter, brief]) expect((await containerizer.launch(spec, 1)).kind).toBe("started");
     await sleep(500);
     await engine.crash();
     for (let waitedMs = 0; exits.size < 2 && waitedMs < 20_000; waitedMs += 50) await sleep(50);
@@ -36,8 +36,8 @@ test("after an engine crash, containers keep running, their output is complete a
     expect(readFileSync(`${counter.sandboxDir}/stderr`, "utf8")).toMatch(
       /^mesolite: output from .* was recovered from the Docker/,
     );
-    for (const spec of [counter, brief]) await maker.destroy(spec.containerId);
-    await maker.close();
+    for (const spec of [counter, brief]) await containerizer.destroy(spec.containerId);
+    await containerizer.close();
   } finally {
     world.remove();
     await engine.stop();
@@ -54,17 +54,17 @@ test("a renamed container is still killed and removed", async (context) => {
   });
   const world = dockerWorld(engine.socket);
   try {
-    const maker = await world.make();
+    const containerizer = await world.make();
     const exits: Exit[] = [];
-    maker.onExit(({ exit }) => exits.push(exit));
+    containerizer.onExit(({ exit }) => exits.push(exit));
     const spec = world.command("sleep 3600");
-    expect((await maker.launch(spec, 1)).kind).toBe("started");
+    expect((await containerizer.launch(spec, 1)).kind).toBe("started");
     docker(engine.socket, "rename", `mesos-${spec.containerId}`, "mine");
-    await maker.kill(spec.containerId, "SIGKILL");
+    await containerizer.kill(spec.containerId, "SIGKILL");
     for (let waitedMs = 0; exits.length === 0 && waitedMs < 5_000; waitedMs += 50) await sleep(50);
     expect(exits).toEqual([{ kind: "exited", code: 137 }]);
-    await maker.destroy(spec.containerId);
-    await maker.close();
+    await containerizer.destroy(spec.containerId);
+    await containerizer.close();
     expect(docker(engine.socket, "ps", "-a", "--format", "{{.Names}}", "--filter", "name=mine")).toBe("");
   } finally {
     world.remove();

@@ -75,7 +75,7 @@ export function dockerWorld(socketPath = engineSocket): DockerWorld {
     command,
     names,
     hasSandboxes: true,
-    patienceMs: 50_000,
+    stepTimeoutMs: 50_000,
     async make(overrides = {}, more = []) {
       const launching = startLaunching({
         ...base,

@@ -11,7 +11,7 @@ import { type PrivateDockerd, startPrivateDockerd } from "../../../tests/docker/
 import { onMachineWith } from "../../../tests/support/needs.ts";
 import type { Isolator } from "../src/isolators/isolator.ts";
 import type { LaunchPlan } from "../src/launch-plan.ts";
-import type { Containerizer } from "../src/port.ts";
+import type { Containerizer } from "../src/containerizer.ts";
 import { type DockerWorld, dockerWorld } from "./docker-world.ts";
 import { type ProcessWorld, processWorld } from "./process-world.ts";
 import { runToExit } from "./run-to-exit.ts";

@@ -4,7 +4,7 @@ import type { ContainerSpec, RecoveredContainer } from "@mesolite/base";
 import { onMachineWith } from "../../../tests/support/needs.ts";
 import type { Cgroups } from "../src/cgroup/cgroups.ts";
 import { selectCgroups } from "../src/cgroup/select-cgroups.ts";
-import type { ContainerExited, Containerizer } from "../src/port.ts";
+import type { ContainerExited, Containerizer } from "../src/containerizer.ts";
 import { findRunningWith } from "../src/process/process-table.ts";
 import { processWorld, type ProcessWorld, removeCgroupRoot } from "./process-world.ts";
 

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import type { ContainerSpec } from "@mesolite/base";
-import type { ContainerExited } from "../src/port.ts";
+import type { ContainerExited } from "../src/containerizer.ts";
 import { findRunningWith } from "../src/process/process-table.ts";
 import { processWorld, type ProcessWorld } from "./process-world.ts";
 

@@ -62,7 +62,7 @@ export function processWorld(overrides: Partial<ProcessWorldOptions> = {}): Proc
     log,
     command,
     hasSandboxes: true,
-    patienceMs: 50_000,
+    stepTimeoutMs: 50_000,
     make: async (more = []) => {
       const launching = startLaunching(options);
       const isolators = [...chooseIsolators(options.isolation, { ...options, runner: launching.runner }), ...more];

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { ContainerSpec } from "@mesolite/base";
-import type { Containerizer } from "../src/port.ts";
+import type { Containerizer } from "../src/containerizer.ts";
 
 /** Launches a container. @throws with the message of a failed launch */
 export async function launched(containerizer: Containerizer, spec: ContainerSpec): Promise<ContainerSpec> {

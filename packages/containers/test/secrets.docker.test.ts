@@ -6,8 +6,8 @@ import { docker, dockerBeside } from "../../../tests/docker/image.ts";
 import { startRegistry } from "../../../tests/docker/registry.ts";
 import { engineSocket as socket, onMachineWith } from "../../../tests/support/needs.ts";
 import type { DockerContainerizer } from "../src/docker/docker-containerizer.ts";
-import type { Containerizer } from "../src/port.ts";
-import { withDecryptedSecrets } from "../src/secrets/open-secrets.ts";
+import type { Containerizer } from "../src/containerizer.ts";
+import { withDecryptedSecrets } from "../src/secrets/decrypt-secrets.ts";
 import { dockerWorld, type DockerWorld, shellImage } from "./docker-world.ts";
 
 let world: DockerWorld;
@@ -52,9 +52,9 @@ const encrypted = (text: string): string => secretPrefix + Buffer.from(text).rev
 async function run(spec: ContainerSpec): Promise<string> {
   const outcome = await containerizer.launch(spec, 1);
   if (outcome.kind === "failed") throw new Error(outcome.message);
-  const told = Buffer.from(outcome.data ?? []).toString();
-  expect(told).toContain(spec.containerId);
-  expect(told).not.toContain("hunter2");
+  const reported = Buffer.from(outcome.data ?? []).toString();
+  expect(reported).toContain(spec.containerId);
+  expect(reported).not.toContain("hunter2");
   await expect.poll(() => exited.has(spec.containerId)).toBe(true);
   return readFileSync(`${spec.sandboxDir}/stdout`, "utf8");
 }

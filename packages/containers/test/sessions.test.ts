@@ -31,9 +31,9 @@ test("a session ends with its container, even without cgroups", async () => {
     terminal,
   });
   if (!opened.ok) throw new Error(opened.error);
-  let said = "";
-  for await (const { bytes } of opened.value.output) said += Buffer.from(bytes).toString();
-  expect(said).toBe("here\r\n");
+  let output = "";
+  for await (const { bytes } of opened.value.output) output += Buffer.from(bytes).toString();
+  expect(output).toBe("here\r\n");
   expect(await opened.value.ended).toBe(137);
   expect(await findRunningWith(first)).toEqual([]);
   await containerizer.destroy(container.containerId);

@@ -41,12 +41,12 @@ test("an exit that could not be processed is reported once resources are availab
   expect(exits).toEqual([]);
   expect(world.log).toHaveLength(1);
   short = false;
-  for (let waitedMs = 0; waitedMs < world.patienceMs && exits.length === 0; waitedMs += 50) await sleep(50);
+  for (let waitedMs = 0; waitedMs < world.stepTimeoutMs && exits.length === 0; waitedMs += 50) await sleep(50);
   expect(exits).toEqual([{ kind: "exited", code: 0 }]);
   if (outcome.kind !== "started") throw new Error(outcome.message);
   expect(isSupervisor({ containerId: lasting.containerId, pid: outcome.pid ?? 0 })).toBe(true);
   await containerizer.kill(lasting.containerId, "SIGKILL");
-  for (let waitedMs = 0; waitedMs < world.patienceMs && exits.length === 1; waitedMs += 50) await sleep(50);
+  for (let waitedMs = 0; waitedMs < world.stepTimeoutMs && exits.length === 1; waitedMs += 50) await sleep(50);
   expect(exits).toHaveLength(2);
   for (const spec of [lasting, ending]) await containerizer.destroy(spec.containerId);
   await containerizer.close();

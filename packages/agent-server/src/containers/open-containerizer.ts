@@ -82,7 +82,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     await composeContainerizers(backends).close();
     disk?.close();
     await launching.close();
-    if (shares?.isUnused) await releaseLink(shares.place);
+    if (shares?.isUnused) await releaseLink(shares.options);
     throw new StartError(`agent: ${error instanceof Error ? error.message : String(error)}`);
   }
   const all = shares ? shareLink(composeContainerizers(backends), shares) : composeContainerizers(backends);
@@ -142,7 +142,7 @@ async function restoreLinkOnError<T>(shares: LinkShares | undefined, choose: () 
   try {
     return choose();
   } catch (error) {
-    if (shares?.isUnused) await releaseLink(shares.place);
+    if (shares?.isUnused) await releaseLink(shares.options);
     throw error;
   }
 }

@@ -77,9 +77,9 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
 async function agentsNeeded({ dir, agents }: UpOptions): Promise<number> {
   const agentDir = (count: number): string => `${dir}/agent-${count}`;
   if (!existsSync(agentDir(agents + 1))) return agents;
-  const { hasContainersLeft } = await import("@mesolite/containers");
+  const { hasLeftoverContainers } = await import("@mesolite/containers");
   for (let count = maxUpAgents; count > agents; count--)
-    if (existsSync(agentDir(count)) && hasContainersLeft(`${dir}/run`, agentDir(count))) return count;
+    if (existsSync(agentDir(count)) && hasLeftoverContainers(`${dir}/run`, agentDir(count))) return count;
   return agents;
 }
 

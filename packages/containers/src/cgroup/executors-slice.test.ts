@@ -5,16 +5,16 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { processWorld } from "../../test/process-world.ts";
 import { executorsSlice } from "./executors-slice.ts";
 
-let place = "";
-beforeEach(() => void (place = mkdtempSync(join(tmpdir(), "slice-"))));
-afterEach(() => rmSync(place, { recursive: true }));
+let directory = "";
+beforeEach(() => void (directory = mkdtempSync(join(tmpdir(), "slice-"))));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Creates a fake systemd host with the given cgroup files. */
 function machine(...files: readonly string[]) {
   const calls: string[] = [];
-  for (const file of ["run/x", ...files]) mkdirSync(join(place, file, ".."), { recursive: true });
-  for (const file of files) writeFileSync(join(place, file), "");
-  const places = { runtimeDirectory: `${place}/run`, hierarchy: `${place}/cgroup` };
+  for (const file of ["run/x", ...files]) mkdirSync(join(directory, file, ".."), { recursive: true });
+  for (const file of files) writeFileSync(join(directory, file), "");
+  const places = { runtimeDirectory: `${directory}/run`, hierarchy: `${directory}/cgroup` };
   return { calls, places: { ...places, systemctl: (args: readonly string[]) => void calls.push(args.join(" ")) } };
 }
 
@@ -24,18 +24,18 @@ test.each([
   ["v2", ["cgroup/cgroup.controllers"], [""]],
 ])("with cgroup %s, tasks get their own slice", (_, files, roots) => {
   const { calls, places } = machine(...files);
-  const joined = roots.map((root) => `${place}/cgroup/${root}mesos_executors.slice/cgroup.procs`);
+  const joined = roots.map((root) => `${directory}/cgroup/${root}mesos_executors.slice/cgroup.procs`);
   expect(executorsSlice(places)).toEqual({ ok: true, value: joined });
   expect(calls).toEqual(["daemon-reload", "start mesos_executors.slice"]);
-  expect(existsSync(`${place}/run/mesos_executors.slice`)).toBe(true);
+  expect(existsSync(`${directory}/run/mesos_executors.slice`)).toBe(true);
 });
 
 test("keeps the operator's unit file, succeeds without systemd, and fails if systemctl fails", () => {
   const { places, calls } = machine("cgroup/systemd/cgroup.procs", "run/mesos_executors.slice");
   executorsSlice(places);
-  expect(readFileSync(`${place}/run/mesos_executors.slice`, "utf8")).toBe("");
+  expect(readFileSync(`${directory}/run/mesos_executors.slice`, "utf8")).toBe("");
   calls.length = 0;
-  expect(executorsSlice({ ...places, runtimeDirectory: `${place}/none` })).toEqual({ ok: true, value: [] });
+  expect(executorsSlice({ ...places, runtimeDirectory: `${directory}/none` })).toEqual({ ok: true, value: [] });
   expect(calls).toEqual([]);
   const systemctl = (): never => {
     throw new Error("Access denied\n");
@@ -44,8 +44,8 @@ test("keeps the operator's unit file, succeeds without systemd, and fails if sys
 });
 
 test("a task's processes start in the slice, and a slice that cannot be joined does not fail the task", async () => {
-  const slice = `${place}/procs`;
-  const world = processWorld({ switchUser: false, outlivingCgroups: [`${place}/gone/cgroup.procs`, slice] });
+  const slice = `${directory}/procs`;
+  const world = processWorld({ switchUser: false, outlivingCgroups: [`${directory}/gone/cgroup.procs`, slice] });
   const containerizer = await world.make();
   try {
     const spec = world.command("cat $SLICE", { environment: { SLICE: slice } });

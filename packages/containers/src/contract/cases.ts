@@ -5,7 +5,7 @@
 import { deepStrictEqual, ok, strictEqual } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import type { ContainerSpec } from "@mesolite/base";
-import type { ContainerExited, Containerizer, LaunchOutcome } from "../port.ts";
+import type { ContainerExited, Containerizer, LaunchOutcome } from "../containerizer.ts";
 
 /** What a container's command does. */
 export type Behaviour =
@@ -24,7 +24,7 @@ export interface ContractHarness {
   /** Whether sandboxes are real directories on this host. */
   readonly hasSandboxes: boolean;
   /** The timeout for a single step. */
-  readonly patienceMs: number;
+  readonly stepTimeoutMs: number;
 }
 
 export interface ContractCase {
@@ -38,14 +38,14 @@ class Subject {
   readonly exits: ContainerExited[] = [];
   readonly #timeoutMs: number;
 
-  constructor(containerizer: Containerizer, patienceMs: number) {
+  constructor(containerizer: Containerizer, stepTimeoutMs: number) {
     this.containerizer = containerizer;
-    this.#timeoutMs = patienceMs;
+    this.#timeoutMs = stepTimeoutMs;
     containerizer.onExit((exited) => this.exits.push(exited));
   }
 
   static async fresh(harness: ContractHarness): Promise<Subject> {
-    const subject = new Subject(await harness.make(), harness.patienceMs);
+    const subject = new Subject(await harness.make(), harness.stepTimeoutMs);
     await subject.containerizer.recover([]);
     return subject;
   }
@@ -95,7 +95,7 @@ function assertKilledBy(exited: ContainerExited, signal: number): void {
 
 export const containerizerContract: readonly ContractCase[] = [
   {
-    name: "reports the exit code, once, after the launch resolved",
+    name: "reports the exit code once, after the launch has resolved",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const specs = [0, 3].map((code) => harness.spec({ kind: "exit", code, afterMs: 0 }));
@@ -112,7 +112,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "SIGTERM ends a command that does not mind it",
+    name: "SIGTERM stops a command that does not ignore it",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
@@ -123,7 +123,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "a command that does not mind a signal ends by it, and one that has ended hears none",
+    name: "delivers a signal to a running command, and fails for an exited one",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
@@ -137,7 +137,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "a stubborn command survives SIGTERM and not SIGKILL",
+    name: "SIGKILL stops a command that ignores SIGTERM",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "stubborn" });
@@ -152,7 +152,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "a launch that fails says why and reports no exit",
+    name: "a failed launch has an error message and reports no exit",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "unstartable" });
@@ -165,7 +165,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "a second launch of a running id is refused and disturbs nothing",
+    name: "rejects a second launch of a running id without affecting the first",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
@@ -177,7 +177,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "unknown containers are killed and destroyed without complaint, and have no usage",
+    name: "kill and destroy ignore unknown containers, which have no usage",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
@@ -188,7 +188,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "usage has a time, and is undefined after the exit",
+    name: "usage has a timestamp, and is undefined after the exit",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
@@ -212,13 +212,13 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "a container outlives its maker, and the next maker reports its exit",
+    name: "a container outlives its containerizer, and the next one reports its exit",
     async run(harness) {
       const first = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
       await first.start(spec);
       await first.containerizer.close();
-      const second = new Subject(await harness.make(), harness.patienceMs);
+      const second = new Subject(await harness.make(), harness.stepTimeoutMs);
       strictEqual((await second.containerizer.recover([spec])).get(spec.containerId)?.kind, "running");
       await second.containerizer.kill(spec.containerId, "SIGTERM");
       assertKilledBy(await second.exitOf(spec), 15);
@@ -227,14 +227,14 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "an exit that nobody watched is found by recovery",
+    name: "recovery finds an exit that happened while the agent was down",
     async run(harness) {
       const first = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "exit", code: 5, afterMs: 300 });
       await first.start(spec);
       await first.containerizer.close();
       await pause(1000);
-      const second = new Subject(await harness.make(), harness.patienceMs);
+      const second = new Subject(await harness.make(), harness.stepTimeoutMs);
       deepStrictEqual((await second.containerizer.recover([spec])).get(spec.containerId), {
         kind: "exited",
         exit: { kind: "exited", code: 5 },
@@ -244,9 +244,9 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "recovery of a container never launched does not invent one",
+    name: "recovery does not report a container that was never launched as running",
     async run(harness) {
-      const subject = new Subject(await harness.make(), harness.patienceMs);
+      const subject = new Subject(await harness.make(), harness.stepTimeoutMs);
       const spec = harness.spec({ kind: "forever" });
       const recovered = (await subject.containerizer.recover([spec])).get(spec.containerId)?.kind;
       ok(recovered === "neverStarted" || recovered === "gone", recovered);
@@ -254,7 +254,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "recovery ends the containers that the agent does not remember",
+    name: "recovery kills orphaned containers",
     async run(harness) {
       const first = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
@@ -262,14 +262,14 @@ export const containerizerContract: readonly ContractCase[] = [
       await first.containerizer.close();
       const second = await Subject.fresh(harness);
       await second.containerizer.close();
-      const third = new Subject(await harness.make(), harness.patienceMs);
+      const third = new Subject(await harness.make(), harness.stepTimeoutMs);
       const recovered = (await third.containerizer.recover([spec])).get(spec.containerId)?.kind;
       ok(recovered === "gone" || recovered === "neverStarted", recovered);
       await third.end(spec);
     },
   },
   {
-    name: "a container without a command holds nested ones, each with an exit of its own, until it is killed",
+    name: "a container without a command runs until it is killed, and its nested containers exit separately",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const [group, brief, lasting] = groupOf(harness, { kind: "exit", code: 3, afterMs: 0 }, { kind: "forever" });
@@ -288,7 +288,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "a container without a command ends at once when nothing is nested in it",
+    name: "a container without a command or nested containers exits immediately when killed",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const [group] = groupOf(harness);
@@ -300,7 +300,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "what is nested ends with the container around it",
+    name: "nested containers are killed when their parent exits",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const outer = harness.spec({ kind: "forever" });
@@ -317,14 +317,14 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "nested containers and what holds them outlive their maker",
+    name: "nested containers and their parent outlive their containerizer",
     async run(harness) {
       const first = await Subject.fresh(harness);
       const [group, one, other] = groupOf(harness, { kind: "forever" }, { kind: "exit", code: 4, afterMs: 0 });
       for (const spec of [group, one!, other!]) await first.start(spec);
       await first.exitOf(other!);
       await first.containerizer.close();
-      const second = new Subject(await harness.make(), harness.patienceMs);
+      const second = new Subject(await harness.make(), harness.stepTimeoutMs);
       const found = await second.containerizer.recover([one!, other!, group]);
       strictEqual(found.get(group.containerId)?.kind, "running");
       strictEqual(found.get(one!.containerId)?.kind, "running");
@@ -333,14 +333,14 @@ export const containerizerContract: readonly ContractCase[] = [
       assertKilledBy(await second.exitOf(one!), 9);
       assertKilledBy(await second.exitOf(group), 9);
       await second.containerizer.close();
-      const third = new Subject(await harness.make(), harness.patienceMs);
+      const third = new Subject(await harness.make(), harness.stepTimeoutMs);
       for (const { kind } of (await third.containerizer.recover([group, one!])).values())
         ok(kind === "gone" || kind === "neverStarted", kind);
       await third.end(group, one!);
     },
   },
   {
-    name: "what a running container may use can change",
+    name: "updates the resource limits of a running container",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
@@ -357,7 +357,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "what a command check writes is kept in the sandbox where that is asked for",
+    name: "keeps a command check's output in the sandbox on request",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
@@ -365,7 +365,7 @@ export const containerizerContract: readonly ContractCase[] = [
       const command = { kind: "shell", value: "echo leaving; echo sadly >&2; exit 3" } as const;
       const probe = { kind: "command", command, environment: {}, sandboxDir: spec.sandboxDir } as const;
       for (const keepsOutput of [true, false]) {
-        const result = await subject.containerizer.runProbe(spec.containerId, { ...probe, keepsOutput }, harness.patienceMs);
+        const result = await subject.containerizer.runProbe(spec.containerId, { ...probe, keepsOutput }, harness.stepTimeoutMs);
         strictEqual(result.kind === "command" && result.exitCode, 3);
       }
       if (harness.hasSandboxes) {
@@ -376,7 +376,7 @@ export const containerizerContract: readonly ContractCase[] = [
     },
   },
   {
-    name: "a command check gives its exit code, and fails when it takes too long",
+    name: "a command check returns its exit code, and fails on timeout",
     async run(harness) {
       const subject = await Subject.fresh(harness);
       const spec = harness.spec({ kind: "forever" });
@@ -387,12 +387,12 @@ export const containerizerContract: readonly ContractCase[] = [
           { kind: "command", command: { kind: "shell", value }, environment: {}, sandboxDir: spec.sandboxDir },
           timeoutMs,
         );
-      deepStrictEqual(await check("exit 0", harness.patienceMs), { kind: "command", exitCode: 0 });
-      const bad = await check("exit 7", harness.patienceMs);
+      deepStrictEqual(await check("exit 0", harness.stepTimeoutMs), { kind: "command", exitCode: 0 });
+      const bad = await check("exit 7", harness.stepTimeoutMs);
       deepStrictEqual({ ...bad, message: undefined }, { kind: "command", exitCode: 7, message: undefined });
       strictEqual((await check("sleep 3600", 300)).kind, "failed");
       // No timeout, a timeout with fractional milliseconds, and timeouts beyond the maximum timer delay.
-      for (const timeoutMs of [0, harness.patienceMs + 0.5, 30 * 24 * 3_600_000, 1e12])
+      for (const timeoutMs of [0, harness.stepTimeoutMs + 0.5, 30 * 24 * 3_600_000, 1e12])
         deepStrictEqual(await check("sleep 0.1", timeoutMs), { kind: "command", exitCode: 0 }, `a timeout of ${timeoutMs} ms`);
       strictEqual(subject.exits.length, 0);
       await subject.end(spec);

@@ -111,8 +111,9 @@ function addBind({ HostConfig }: ContainerBody, bind: { source: string; target: 
 export function sourceOf(hostPath: string, volumes: readonly ContainerVolume[], sandboxDir: string): string {
   const path = resolve(sandboxDir, hostPath);
   for (const { isPersistent, containerPath, hostPath: home } of volumes) {
-    const place = resolve(sandboxDir, containerPath);
-    if (isPersistent && home !== undefined && `${path}/`.startsWith(`${place}/`)) return `${home}${path.slice(place.length)}`;
+    const mountPoint = resolve(sandboxDir, containerPath);
+    if (isPersistent && home !== undefined && `${path}/`.startsWith(`${mountPoint}/`))
+      return `${home}${path.slice(mountPoint.length)}`;
   }
   return path;
 }

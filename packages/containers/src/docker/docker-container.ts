@@ -1,6 +1,6 @@
 /** The Docker containerizer's in-memory state for one container. */
 import { type ContainerSpec, dockerContainerName } from "@mesolite/base";
-import type { ContainerSignal } from "../port.ts";
+import type { ContainerSignal } from "../containerizer.ts";
 import type { InspectResponse } from "./engine.ts";
 
 export interface DockerContainer {

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
 import { nginxContainer } from "../../test/nginx.ts";
-import type { ContainerExited } from "../port.ts";
+import type { ContainerExited } from "../containerizer.ts";
 import { startLaunching } from "../process/launching.ts";
 import { DockerContainerizer } from "./docker-containerizer.ts";
 
@@ -38,11 +38,11 @@ const server = createServer((request, response) => {
   const removal = request.method === "DELETE";
   if (engine.dieAt.test(call)) engine.down = true;
   if (engine.down) request.socket.destroy();
-  else if (!engine.hangAt.test(call)) answer(request, response);
+  else if (!engine.hangAt.test(call)) respond(request, response);
   if (removal) engine.removals++;
 });
 
-function answer(request: IncomingMessage, response: ServerResponse): void {
+function respond(request: IncomingMessage, response: ServerResponse): void {
   const url = new URL(request.url ?? "", "http://engine");
   const name = url.searchParams.get("name") ?? /\/containers\/([^/]+)/.exec(url.pathname)?.[1] ?? "";
   const reply = (status: number, body: unknown) => void response.writeHead(status).end(JSON.stringify(body));

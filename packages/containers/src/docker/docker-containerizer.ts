@@ -24,8 +24,8 @@ import type {
   ContainerSignal,
   LaunchOutcome,
   LaunchProgress,
-} from "../port.ts";
-import { ContainerEvents } from "../container-news.ts";
+} from "../containerizer.ts";
+import { ContainerEvents } from "../container-events.ts";
 import { within } from "../deadline.ts";
 import { type Isolator, measureUsage, updateLimits } from "../isolators/isolator.ts";
 import type { TaskLogs } from "../logs/task-logs.ts";
@@ -40,7 +40,7 @@ import { DockerFiles } from "./docker-files.ts";
 import { DockerIsolation } from "./docker-isolation.ts";
 import { type DockerLaunchDependencies, launchDocker } from "./docker-launch.ts";
 import { probeByExec } from "./docker-probe.ts";
-import { isGoneOrExited, memoryLimitationOf, signalContainer, waitForExit } from "./docker-end.ts";
+import { isGoneOrExited, memoryLimitationOf, signalContainer, waitForExit } from "./docker-exit.ts";
 import { inspect } from "./docker-recovery.ts";
 import { openDockerSession, openDockerTerminal } from "./docker-session.ts";
 import { type StatsResponse, usageFrom, withNested } from "./docker-usage.ts";

@@ -1,7 +1,7 @@
 /** Calls the isolators for running Docker containers, and polls them for exceeded limits and throttling. */
 import type { ContainerSpec, Limitation } from "@mesolite/base";
 import { type Isolator, notifyStarted, recoverLimits, type RunningContainer } from "../isolators/isolator.ts";
-import type { ContainerThrottled } from "../port.ts";
+import type { ContainerThrottled } from "../containerizer.ts";
 import type { DockerContainer } from "./docker-container.ts";
 import type { Engine } from "./engine.ts";
 

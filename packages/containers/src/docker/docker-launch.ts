@@ -5,7 +5,7 @@ import { promisify } from "node:util";
 import { type ContainerSpec, err, ok, oneLine, type Result } from "@mesolite/base";
 import { unlessAborted, within } from "../deadline.ts";
 import { type Isolator, planLaunch } from "../isolators/isolator.ts";
-import type { LaunchOutcome, LaunchProgress } from "../port.ts";
+import type { LaunchOutcome, LaunchProgress } from "../containerizer.ts";
 import type { Launching } from "../process/launching.ts";
 import { systemPath } from "../process/system-program.ts";
 import { engineUser, sandboxUser } from "../process/system-user.ts";

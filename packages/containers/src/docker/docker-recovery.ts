@@ -15,7 +15,7 @@ interface ListEntry {
 export interface KnownContainer {
   readonly containerId: string;
   readonly name: string;
-  readonly answer: InspectResponse;
+  readonly inspected: InspectResponse;
 }
 
 /**
@@ -34,8 +34,8 @@ export async function listMesosContainers(engine: Engine, ownerTag: string): Pro
     const name = entry.Names.find((one) => parseContainerName(one));
     const parsed = name === undefined ? undefined : parseContainerName(name);
     if (name === undefined || !parsed || parsed.isExecutor || (entry.Labels[ownerLabel] ?? ownerTag) !== ownerTag) continue;
-    const answer = await inspect(engine, entry.Id);
-    if (answer) found.set(parsed.containerId, { containerId: parsed.containerId, name: name.replace(/^\//, ""), answer });
+    const inspected = await inspect(engine, entry.Id);
+    if (inspected) found.set(parsed.containerId, { containerId: parsed.containerId, name: name.replace(/^\//, ""), inspected });
   }
   return found;
 }
@@ -44,10 +44,10 @@ export async function listMesosContainers(engine: Engine, ownerTag: string): Pro
 export async function inspect(engine: Engine, container: string, signal?: AbortSignal): Promise<InspectResponse | undefined> {
   try {
     const call = { method: "GET", path: `/containers/${container}/json`, ...(signal && { signal }) } as const;
-    const answer = await engine.call<Partial<InspectResponse> | undefined>(call);
-    if (!answer?.State || !answer.Config || !answer.HostConfig || !answer.NetworkSettings)
+    const inspected = await engine.call<Partial<InspectResponse> | undefined>(call);
+    if (!inspected?.State || !inspected.Config || !inspected.HostConfig || !inspected.NetworkSettings)
       throw new EngineError("the Docker Engine's inspect response does not contain the container's state", undefined);
-    return answer as InspectResponse;
+    return inspected as InspectResponse;
   } catch (error) {
     if (error instanceof EngineError && error.status === 404) return undefined;
     throw error;

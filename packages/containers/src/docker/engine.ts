@@ -107,11 +107,11 @@ export class Engine {
   }
 
   async #sendUpgrade(call: EngineCall): Promise<Duplex> {
-    const { socket, answer: response } = await new Promise<{ socket?: Duplex; answer: IncomingMessage }>((resolve, reject) => {
-      const sent = this.#request(call, reject).on("response", (response) => resolve({ answer: response }));
+    const { socket, response } = await new Promise<{ socket?: Duplex; response: IncomingMessage }>((resolve, reject) => {
+      const sent = this.#request(call, reject).on("response", (response) => resolve({ response }));
       sent.on("upgrade", (response, socket: Duplex, head: Buffer) => {
         if (head.length > 0) socket.unshift(head);
-        resolve({ answer: response, socket });
+        resolve({ response, socket });
       });
     });
     if (socket) return socket;

@@ -2,7 +2,7 @@
 import type { ContainerSpec, RecoveredContainer } from "@mesolite/base";
 import { sandboxUser } from "../process/system-user.ts";
 import { type DockerContainer, updateFromInspect, newDockerContainer } from "./docker-container.ts";
-import { memoryLimitationOf, signalContainer } from "./docker-end.ts";
+import { memoryLimitationOf, signalContainer } from "./docker-exit.ts";
 import type { DockerLaunchDependencies } from "./docker-launch.ts";
 import { classifyMissing, inspect, type KnownContainer, listMesosContainers, removeIfNotStarted } from "./docker-recovery.ts";
 import type { RemoveLater } from "./remove-later.ts";
@@ -46,25 +46,25 @@ async function recoverOne(
   if (!known) return { kind: classifyMissing(spec, files) };
   const container = newDockerContainer(spec, spec.parent === undefined ? undefined : containers.get(spec.parent), known.name);
   container.plannedAddresses = files.readAddresses(spec.containerId);
-  updateFromInspect(container, known.answer);
+  updateFromInspect(container, known.inspected);
   files.create(spec.containerId);
-  const { Running, Status } = known.answer.State;
+  const { Running, Status } = known.inspected.State;
   if (!Running && Status === "created" && (await removeIfNotStarted(engine, known))) return { kind: "neverStarted" };
   const wasRunning = Running || Status === "restarting";
   // A start request of the previous agent process may have taken effect since the containers were listed.
-  const answer = wasRunning ? known.answer : await inspect(engine, container.name);
-  if (!answer) return { kind: "gone" };
+  const inspected = wasRunning ? known.inspected : await inspect(engine, container.name);
+  if (!inspected) return { kind: "gone" };
   await adoptOutput(spec, container, parts);
   containers.set(spec.containerId, container);
-  if (wasRunning || answer.State.Running) {
-    updateFromInspect(container, answer);
+  if (wasRunning || inspected.State.Running) {
+    updateFromInspect(container, inspected);
     await parts.adopt(spec, container);
-    return { kind: "running", ...(answer.State.Pid > 0 && { pid: answer.State.Pid }) };
+    return { kind: "running", ...(inspected.State.Pid > 0 && { pid: inspected.State.Pid }) };
   }
   container.phase = "ended";
   await parts.launching.logs.flush(spec.containerId);
-  const limitation = memoryLimitationOf(answer);
-  return { kind: "exited", exit: { kind: "exited", code: answer.State.ExitCode }, ...(limitation && { limitation }) };
+  const limitation = memoryLimitationOf(inspected);
+  return { kind: "exited", exit: { kind: "exited", code: inspected.State.ExitCode }, ...(limitation && { limitation }) };
 }
 
 /** Hands the output of a container started by an earlier release or by Apache Mesos over to the log writer. */
@@ -86,13 +86,13 @@ async function adoptOutput(spec: ContainerSpec, container: DockerContainer, part
   }
 }
 
-async function removeOrphan({ containerId, name, answer }: KnownContainer, parts: RecoveryDependencies): Promise<void> {
-  if (answer.State.Running) {
+async function removeOrphan({ containerId, name, inspected }: KnownContainer, parts: RecoveryDependencies): Promise<void> {
+  if (inspected.State.Running) {
     if (!parts.killOrphans) return;
     parts.log(`Docker container ${name} is unknown to this agent; killing it (--docker_kill_orphans)`);
     await signalContainer(parts.engine, name, "SIGKILL").catch(() => undefined);
   }
   await parts.release(containerId);
-  const endedMs = answer.State.Running ? Date.now() : Date.parse(answer.State.FinishedAt);
+  const endedMs = inspected.State.Running ? Date.now() : Date.parse(inspected.State.FinishedAt);
   await parts.removeLater.add(name, Number.isFinite(endedMs) && endedMs > 0 ? endedMs : Date.now());
 }

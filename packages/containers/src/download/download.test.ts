@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { download, type DownloadOptions, CacheFullError } from "./download.ts";
-import { describeFetchError } from "./sentence-of.ts";
+import { describeFetchError } from "./fetch-error.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "mesolite-download-"));
 const connections = new Set<Socket>();

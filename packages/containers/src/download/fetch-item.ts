@@ -3,7 +3,7 @@ import { constants, type Stats } from "node:fs";
 import { chmod, copyFile, mkdir, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import { download, type DownloadOptions } from "./download.ts";
-import type { FetchItem } from "./fetch-talk.ts";
+import type { FetchItem } from "./fetch-protocol.ts";
 import { guardDisk } from "./guard-disk.ts";
 import { callTool } from "./call-tool.ts";
 import { gunzip, unpack } from "./unpack.ts";

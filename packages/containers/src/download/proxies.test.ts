@@ -5,9 +5,9 @@ import { connect, type AddressInfo, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { httpRequest } from "./http-answer.ts";
+import { httpRequest } from "./http-request.ts";
 import { fetchProxies, proxyOf } from "./proxies.ts";
-import { describeFetchError } from "./sentence-of.ts";
+import { describeFetchError } from "./fetch-error.ts";
 
 const chosen = (variables: Readonly<Record<string, string>>, url: string) => {
   const warnings: string[] = [];

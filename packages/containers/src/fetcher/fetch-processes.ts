@@ -17,9 +17,9 @@ import {
   type FetchWork,
   maxErrorLength,
   onLines,
-} from "../download/fetch-talk.ts";
-import { Slots } from "./places.ts";
-import { describeFetchError } from "../download/sentence-of.ts";
+} from "../download/fetch-protocol.ts";
+import { Slots } from "./slots.ts";
+import { describeFetchError } from "../download/fetch-error.ts";
 
 export type FetchOutcome =
   | { readonly kind: "done"; readonly bytes: number }

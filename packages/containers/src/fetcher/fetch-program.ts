@@ -17,8 +17,8 @@ import {
   type FetchWork,
   maxErrorLength,
   onLines,
-} from "../download/fetch-talk.ts";
-import { describeFetchError } from "../download/sentence-of.ts";
+} from "../download/fetch-protocol.ts";
+import { describeFetchError } from "../download/fetch-error.ts";
 
 const [socketPath = "", id = ""] = process.argv.slice(2);
 const agent = connect(socketPath);

@@ -13,9 +13,9 @@ import type { Sandbox } from "../sandbox/create-sandbox.ts";
 import { type CachedFile, type CacheOutcome, FetchCache, type CacheFill } from "./fetch-cache.ts";
 import { planFetch } from "./fetch-plan.ts";
 import { type FetchOutcome, FetchProcesses } from "./fetch-processes.ts";
-import type { FetchItem, FetchWork } from "../download/fetch-talk.ts";
+import type { FetchItem, FetchWork } from "../download/fetch-protocol.ts";
 import { fetchProxies } from "../download/proxies.ts";
-import { describeFetchError } from "../download/sentence-of.ts";
+import { describeFetchError } from "../download/fetch-error.ts";
 
 export interface FetcherOptions {
   /** Holds the socket that fetcher processes connect to. */

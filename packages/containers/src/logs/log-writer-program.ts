@@ -6,7 +6,7 @@
  */
 import { openSync, rmSync } from "node:fs";
 import { createServer, type Socket } from "node:net";
-import { onLines } from "../download/fetch-talk.ts";
+import { onLines } from "../download/fetch-protocol.ts";
 import { LogWriter } from "./log-writer.ts";
 import { heartbeatIntervalMs, maxMessageLength, socketName, type WriterMessage, type WriterRequest } from "./writer-protocol.ts";
 

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { err, ok, oneLine, programBeside, type Result } from "@mesolite/base";
 import { systemPath } from "../process/system-program.ts";
-import { onLines } from "../download/fetch-talk.ts";
+import { onLines } from "../download/fetch-protocol.ts";
 import { findRunningWith } from "../process/process-table.ts";
 import {
   heartbeatIntervalMs,
@@ -164,9 +164,9 @@ export class WriterConnection {
       if (text !== this.#lastDiagnostic) log(`log writer: ${oneLine(text, 1000)}`);
       this.#lastDiagnostic = text;
     };
-    const words = ["-f", "/bin/sh", "-c", restartLoop, "mesolite-log-writer", directory, process.execPath, program];
+    const args = ["-f", "/bin/sh", "-c", restartLoop, "mesolite-log-writer", directory, process.execPath, program];
     try {
-      const child = spawn("setsid", [...words, ...outlivingCgroups], {
+      const child = spawn("setsid", [...args, ...outlivingCgroups], {
         stdio: ["ignore", "ignore", "pipe"],
         env: { PATH: systemPath() },
         cwd: "/",

@@ -15,7 +15,7 @@ import {
   type Result,
   type SessionSpec,
 } from "@mesolite/base";
-import type { Containerizer, ContainerExited } from "../port.ts";
+import type { Containerizer, ContainerExited } from "../containerizer.ts";
 import type { LaunchingOptions } from "../process/launching.ts";
 import { ownerTag } from "../process/script-runner.ts";
 import type { Session, SessionOutput } from "../sessions/session.ts";

@@ -14,14 +14,14 @@ const reservedBytes = 4096;
  * @param carrierBytes the length of the temporary name that each variable has during the user switch, or 0
  */
 export function execLimitProblem(
-  words: readonly string[],
+  args: readonly string[],
   environment: Environment,
   carrierBytes: number,
   maxTotalBytes = totalLimitBytes(),
 ): string | undefined {
   let totalBytes = 0;
-  for (const word of words) {
-    const bytes = Buffer.byteLength(word);
+  for (const arg of args) {
+    const bytes = Buffer.byteLength(arg);
     if (bytes >= maxStringBytes) return `the command or one of its arguments has ${bytes} bytes; ${tooLong}`;
     totalBytes += bytes + stringOverheadBytes;
   }

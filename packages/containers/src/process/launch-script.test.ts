@@ -5,19 +5,19 @@ import { commandText, environmentText, unrunnable } from "./launch-script.ts";
 import { systemProgram } from "./system-program.ts";
 
 const shell = { kind: "shell", value: "echo hi" } as const;
-const place = { cwd: "/s", stdout: "/s/stdout", stderr: "/s/stderr" };
+const paths = { cwd: "/s", stdout: "/s/stdout", stderr: "/s/stderr" };
 const user = { name: "u", uid: 7, gid: 8, groups: [8, 9] };
 
 describe("commandText", () => {
   test("switches to numeric ids before the command, running setpriv by absolute path", () => {
-    const text = commandText({ command: shell, environment: {}, ...place, user });
+    const text = commandText({ command: shell, environment: {}, ...paths, user });
     expect(text).toContain("exec /usr/bin/setpriv --reuid=7 --regid=8 --groups=8,9 -- /bin/sh -c '");
     expect(text.endsWith(`exec "$@"' /bin/sh PATH /bin/sh -c 'echo hi'`)).toBe(true);
   });
 
   test("opens no task file and exports no task variable before switching users", () => {
     const environment = { LD_PRELOAD: "/s/x.so", "x.y": "2", mesolite_env_0: "3" };
-    const text = commandText({ command: shell, environment, ...place, user });
+    const text = commandText({ command: shell, environment, ...paths, user });
     const asAgent = text.slice(0, text.indexOf("setpriv"));
     expect(asAgent).not.toMatch(/LD_PRELOAD|x\.y|stdout|stderr/);
     expect(asAgent).toContain("mesolite_env_1='/s/x.so'");
@@ -27,7 +27,7 @@ describe("commandText", () => {
   });
 
   test.each([undefined, user])("keeps secrets out of the stored script and out of arguments", (as) => {
-    const text = { command: shell, environment: { A: "hunter2" }, secretVariables: ["A"], ...place, user: as };
+    const text = { command: shell, environment: { A: "hunter2" }, secretVariables: ["A"], ...paths, user: as };
     expect(environmentText(text)).toContain("='hunter2'");
     const script = commandText({ ...text, environmentFile: "/run/e" });
     expect(script).not.toContain("hunter2");
@@ -40,7 +40,7 @@ describe("commandText", () => {
     const text = commandText({
       command: shell,
       environment: { A: "1", IFS: ",", "x.y": "2", BASH_ENV: "/x" },
-      ...place,
+      ...paths,
       user: undefined,
     });
     expect(text).toMatch(/^export PATH='[^']+' A='1'$/m);
@@ -48,7 +48,7 @@ describe("commandText", () => {
   });
 
   test("runs the `last` line after changing directory", () => {
-    const lines = commandText({ command: shell, environment: {}, ...place, user: undefined }, "echo last").split("\n");
+    const lines = commandText({ command: shell, environment: {}, ...paths, user: undefined }, "echo last").split("\n");
     expect(lines.slice(1, 3)).toEqual(["cd '/s' || exit 126", "echo last"]);
   });
 });

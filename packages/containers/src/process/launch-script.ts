@@ -11,8 +11,8 @@ import type { LogPipes } from "../logs/writer-protocol.ts";
 import type { SystemUser } from "./system-user.ts";
 import type { ProcessPlan } from "./apply-plan.ts";
 import { execLimitProblem } from "./exec-limits.ts";
-import { linuxArgs } from "./linux-words.ts";
-import { inNamespaces } from "./own-place.ts";
+import { linuxArgs } from "./linux-args.ts";
+import { inNamespaces } from "./namespaces.ts";
 import { shellQuote, shellWord } from "./shell-quote.ts";
 import { systemProgram } from "./system-program.ts";
 
@@ -292,8 +292,8 @@ const shellNames = new Set([
 
 /** Returns the reason why the system could not run this command, or undefined. */
 export function unrunnable(text: Pick<CommandText, "command" | "environment" | "secretVariables" | "user">): string | undefined {
-  const words = text.command.kind === "shell" ? [text.command.value] : [text.command.file, ...text.command.argv];
-  if (words.some((word) => word.includes("\0")))
+  const args = text.command.kind === "shell" ? [text.command.value] : [text.command.file, ...text.command.argv];
+  if (args.some((word) => word.includes("\0")))
     return "the command contains a NUL character, which cannot be passed to a program";
   // Variables with other names are passed as arguments, which any user can read.
   const visible = text.secretVariables?.find((name) => !isPlainName(name) || name === "SHELL");
@@ -304,5 +304,5 @@ export function unrunnable(text: Pick<CommandText, "command" | "environment" | "
     if (value.includes("\0")) return `the value of environment variable ${name} contains a NUL character`;
   }
   const carrierBytes = text.user ? `${carrierPrefix}${Object.keys(text.environment).length}`.length : 0;
-  return execLimitProblem(words, text.environment, carrierBytes);
+  return execLimitProblem(args, text.environment, carrierBytes);
 }

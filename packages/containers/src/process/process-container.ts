@@ -1,8 +1,8 @@
 /** The process containerizer's in-memory state for one container. */
 import type { ContainerSpec, LinuxSettings, Limitation } from "@mesolite/base";
-import type { ContainerSignal } from "../port.ts";
+import type { ContainerSignal } from "../containerizer.ts";
 import type { ProcessPlan } from "./apply-plan.ts";
-import { readOnlyDirectories } from "./own-place.ts";
+import { readOnlyDirectories } from "./namespaces.ts";
 import type { SystemUser } from "./system-user.ts";
 
 export interface ProcessContainer {

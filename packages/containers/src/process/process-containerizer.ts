@@ -20,7 +20,7 @@ import {
 } from "@mesolite/base";
 import { changeLimits } from "../cgroup/cgroup-limits.ts";
 import type { Cgroups } from "../cgroup/cgroups.ts";
-import { ContainerEvents } from "../container-news.ts";
+import { ContainerEvents } from "../container-events.ts";
 import { type Isolator, measureUsage, notifyStarted, recoverLimits, updateLimits } from "../isolators/isolator.ts";
 import type {
   ContainerExited,
@@ -29,7 +29,7 @@ import type {
   ContainerSignal,
   LaunchOutcome,
   LaunchProgress,
-} from "../port.ts";
+} from "../containerizer.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import { OpenSessions } from "../sessions/open-sessions.ts";
 import { openProcessSession } from "../sessions/process-session.ts";
@@ -47,7 +47,7 @@ import { exitReported, newProcessContainer, type ProcessContainer } from "./proc
 import { type LaunchDependencies, launchProcess } from "./process-launch.ts";
 import { type Found, findContainer } from "./process-recovery.ts";
 import { killProcesses, release, removeState, type CleanupDependencies } from "./release-container.ts";
-import { ContainerMonitor } from "./rounds.ts";
+import { ContainerMonitor } from "./container-monitor.ts";
 import { type ScriptRunner, signalProcess } from "./script-runner.ts";
 import { taskUser } from "./system-user.ts";
 

@@ -6,7 +6,7 @@ import type { Fetcher } from "../fetcher/fetcher.ts";
 import { type Isolator, planLaunch } from "../isolators/isolator.ts";
 import type { LogRotation } from "../logs/log-rotation.ts";
 import type { TaskLogs } from "../logs/task-logs.ts";
-import type { LaunchProgress } from "../port.ts";
+import type { LaunchProgress } from "../containerizer.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import { createSandbox, openLogs, type Sandbox } from "../sandbox/create-sandbox.ts";
 import { onTerminal } from "../sessions/on-terminal.ts";

@@ -13,7 +13,7 @@ import { type CommandText, commandText, environmentText } from "./launch-script.
 import { type EventPipe, openEventPipe } from "./event-pipe.ts";
 import { LaunchHelper } from "./launch-helper.ts";
 import { findRunningWith, processTree, readProcessTable } from "./process-table.ts";
-import { inNamespaces } from "./own-place.ts";
+import { inNamespaces } from "./namespaces.ts";
 import { shellQuote } from "./shell-quote.ts";
 
 export interface Tool extends CommandText {

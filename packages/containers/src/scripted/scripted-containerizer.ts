@@ -2,7 +2,7 @@
  * Implements `Containerizer` on top of a {@link ScriptedHost}. Creating a second one on the same host simulates an agent restart.
  */
 import { type CheckProbe, type CheckResult, type ContainerResources, type ContainerSpec, err, ok } from "@mesolite/base";
-import type { ContainerExited, Containerizer, ContainerSignal, LaunchOutcome } from "../port.ts";
+import type { ContainerExited, Containerizer, ContainerSignal, LaunchOutcome } from "../containerizer.ts";
 import type { ScriptedHost } from "./scripted-containers.ts";
 
 export function scriptedContainerizer(host: ScriptedHost): Containerizer {

@@ -13,7 +13,7 @@ import type {
   Exit,
   RecoveredContainer,
 } from "@mesolite/base";
-import type { ContainerExited, ContainerSignal, LaunchOutcome } from "../port.ts";
+import type { ContainerExited, ContainerSignal, LaunchOutcome } from "../containerizer.ts";
 import { timerLimit } from "../deadline.ts";
 import { type Script, scriptOf } from "./script.ts";
 

@@ -44,7 +44,7 @@ describe("the contract", () => {
     make: async () => scriptedContainerizer(host),
     spec: (behaviour: Behaviour) => spec(scripts[behaviour.kind](behaviour)),
     hasSandboxes: false,
-    patienceMs: 5000,
+    stepTimeoutMs: 5000,
   };
   test.each(containerizerContract.map((one) => [one.name, one] as const))("%s", async (_name, one) => one.run(harness));
 });

@@ -24,7 +24,7 @@ import type { SystemUser } from "../process/system-user.ts";
 import { mergedOutput } from "./merged-output.ts";
 import { onTerminal } from "./on-terminal.ts";
 import type { ResizeQueue } from "./resize-queue.ts";
-import { runAsAgent } from "./run-own.ts";
+import { runAsAgent } from "./run-as-agent.ts";
 import type { Session } from "./session.ts";
 import { terminalWindow } from "./terminal-window.ts";
 import { writeTo } from "./write-to.ts";

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { processTree, readProcessTable } from "../process/process-table.ts";
 import type { ScriptRunner } from "../process/script-runner.ts";
 import { ResizeQueue } from "./resize-queue.ts";
-import { runAsAgent } from "./run-own.ts";
+import { runAsAgent } from "./run-as-agent.ts";
 
 /**
  * Sets the size of the terminal that `script` provides within a process tree.

@@ -22,7 +22,7 @@ import {
   removeAddressText,
   removeClassText,
 } from "./rules.ts";
-import { type LinkOptions, nftRoot, reinstall, type ManagedLink } from "./take-link.ts";
+import { type LinkOptions, nftRoot, reinstall, type ManagedLink } from "./acquire-link.ts";
 import { run } from "./tools.ts";
 
 export interface LinkRules {

@@ -5,7 +5,7 @@
 import { readFileSync, readlinkSync } from "node:fs";
 import { readKernelFile } from "./interfaces.ts";
 import { classOf, type Mark } from "./rules.ts";
-import { groupName, joinNetCls } from "./take-link.ts";
+import { groupName, joinNetCls } from "./acquire-link.ts";
 
 export interface CgroupLocation {
   readonly hierarchy: string;

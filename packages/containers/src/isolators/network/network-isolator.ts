@@ -13,7 +13,7 @@ import type { Isolator } from "../isolator.ts";
 import type { LinkShares, LinkUsage } from "./link-shares.ts";
 import { marksOfProcess } from "./marks-of-process.ts";
 import { classOf, type Mark } from "./rules.ts";
-import { groupName, joinNetCls } from "./take-link.ts";
+import { groupName, joinNetCls } from "./acquire-link.ts";
 
 const classDelayMs = 1000;
 

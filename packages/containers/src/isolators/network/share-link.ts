@@ -1,6 +1,6 @@
-import type { Containerizer } from "../../port.ts";
+import type { Containerizer } from "../../containerizer.ts";
 import type { LinkShares } from "./link-shares.ts";
-import { releaseLink } from "./take-link.ts";
+import { releaseLink } from "./acquire-link.ts";
 
 /**
  * Starts bandwidth sharing once all containers have been recovered. On close, restores the link's default qdisc if no container

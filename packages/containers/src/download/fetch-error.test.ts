@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { reasonIn } from "./call-tool.ts";
-import { describeFetchError } from "./sentence-of.ts";
+import { describeFetchError } from "./fetch-error.ts";
 
 const failed = (code: string, message: string) => Object.assign(new Error(message), { code });
 

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { Slots } from "./places.ts";
+import { Slots } from "./slots.ts";
 
 afterEach(() => vi.useRealTimers());
 

@@ -1,6 +1,6 @@
 import { tmpdir } from "node:os";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { rulesProblem, acquireLink } from "./take-link.ts";
+import { rulesProblem, acquireLink } from "./acquire-link.ts";
 
 test("fails before changing anything if the agent is not root", async () => {
   const uid = vi.spyOn(process, "getuid").mockReturnValue(1000);

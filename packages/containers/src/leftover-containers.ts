@@ -3,6 +3,6 @@ import { ContainerFiles } from "./process/container-files.ts";
 import { ownerTag } from "./process/script-runner.ts";
 
 /** Whether a stopped agent has left containers on this host whose exit it has not seen. */
-export function hasContainersLeft(runtimeDir: string, owner: string): boolean {
+export function hasLeftoverContainers(runtimeDir: string, owner: string): boolean {
   return new ContainerFiles(runtimeDir, owner).list().length + new DockerFiles(runtimeDir, ownerTag(owner)).list().length > 0;
 }

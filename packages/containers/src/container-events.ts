@@ -1,4 +1,4 @@
-import type { ContainerExited, ContainerThrottled } from "./port.ts";
+import type { ContainerExited, ContainerThrottled } from "./containerizer.ts";
 
 /** Notifies listeners when a containerizer's containers exit or are throttled. */
 export class ContainerEvents {

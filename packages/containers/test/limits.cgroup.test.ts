@@ -6,10 +6,10 @@ import { onMachineWith } from "../../../tests/support/needs.ts";
 import type { Cgroups } from "../src/cgroup/cgroups.ts";
 import { selectCgroups } from "../src/cgroup/select-cgroups.ts";
 import { DiskWatch } from "../src/isolators/disk/disk-watch.ts";
-import type { ContainerExited, ContainerThrottled, Containerizer } from "../src/port.ts";
+import type { ContainerExited, ContainerThrottled, Containerizer } from "../src/containerizer.ts";
 import { processWorld, type ProcessWorld, removeCgroupRoot } from "./process-world.ts";
 
-const root = "mesolite-test-walls";
+const root = "mesolite-test-limits";
 let cgroups: Cgroups;
 let disk: DiskWatch;
 let world: ProcessWorld;

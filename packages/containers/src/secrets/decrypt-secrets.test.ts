@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { type ContainerSpec, secretPrefix } from "@mesolite/base";
 import { expect, onTestFinished, test } from "vitest";
 import { nginxContainer } from "../../test/nginx.ts";
-import type { Containerizer } from "../port.ts";
-import { withDecryptedSecrets } from "./open-secrets.ts";
+import type { Containerizer } from "../containerizer.ts";
+import { withDecryptedSecrets } from "./decrypt-secrets.ts";
 
 const encrypted = (value: string | Uint8Array): string => secretPrefix + Buffer.from(value).reverse().toString("base64");
 const spec: ContainerSpec = { ...nginxContainer, containerizer: "mesos", docker: undefined };

@@ -8,7 +8,7 @@ import {
   secretPrefix,
   type WithSecrets,
 } from "@mesolite/base";
-import type { Containerizer } from "../port.ts";
+import type { Containerizer } from "../containerizer.ts";
 import { taskUser } from "../process/system-user.ts";
 import { SecretFiles } from "./secret-files.ts";
 
