@@ -14,7 +14,7 @@ test("addresses for events are kept over restarts until they are taken back", ()
   expect(c.http("GET", "/v2/eventSubscriptions").json).toEqual({ callbackUrls: [] });
 });
 
-test("what must start with http:// is refused, and so is everything where nobody asked for callbacks", () => {
+test("what is no address is refused, and so is everything where nobody asked for callbacks", () => {
   const c = cluster(1, { takesCallbacks: true });
   for (const strange of ["", "ftp://x/", "http://", "listener:9000", "http://a b/"]) {
     const refused = c.http("POST", `/v2/eventSubscriptions?callbackUrl=${strange}`);
