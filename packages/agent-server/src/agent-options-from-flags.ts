@@ -17,11 +17,11 @@ import {
   locksFromFlags,
   makeDir,
   missingEncryption,
-  openDoorsNote,
+  exposureWarning,
   operatorTokens,
   StartError,
-  unlocked,
-  wantsTls,
+  disabledAuthFlags,
+  requiresTls,
   zookeeperSecurity,
 } from "@mesolite/service";
 import type { AgentInfo } from "@mesolite/wire";
@@ -57,8 +57,8 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
   makeDir("agent", "runtime_dir", runtimeDir);
   makeDir("agent", "fetcher_cache_dir", flags.fetcher_cache_dir);
   const address = await hostAddress(flags, "agent", masterHost);
-  const open = unlocked(flags, ["authenticate_http_readwrite", "authenticate_http_readonly"]);
-  const exposureMessage = openDoorsNote("agent", address.ip, address.port, open, missingEncryption("agent"));
+  const open = disabledAuthFlags(flags, ["authenticate_http_readwrite", "authenticate_http_readonly"]);
+  const exposureMessage = exposureWarning("agent", address.ip, address.port, open, missingEncryption("agent"));
   const info = infoOf(flags, address, workDir);
   const credential = credentialFlag("agent", "credential", flags, log);
   const httpCredentials = credentialsFlag("agent", "http_credentials", flags, log);
@@ -78,7 +78,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     core: {
       ...configOf(flags, workDir),
       domainSocket: domainSocketOf(flags, runtimeDir),
-      wantsTls: wantsTls("agent"),
+      wantsTls: requiresTls("agent"),
       ...(credential && { authentication: authenticationOf(flags, log) }),
     },
     credential,

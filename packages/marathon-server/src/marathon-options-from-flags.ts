@@ -11,7 +11,7 @@ import {
   credentialsFlag,
   isCoordinationUrl,
   makeDir,
-  openDoorsNote,
+  exposureWarning,
   openSecrets,
   operatorTokens,
   ownSecretKey,
@@ -48,7 +48,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
   const credentials = credentialsOf(flags, log);
   const [address, first] = https?.isOnly ? [https.address, https.port] : [httpAddress, port];
   const missingTls = https?.isOnly ? undefined : https ? "--disable_http" : "--ssl_keystore_path";
-  const strangers = openDoorsNote("marathon", address, first, credentials ? [] : ["http_credentials"], missingTls);
+  const strangers = exposureWarning("marathon", address, first, credentials ? [] : ["http_credentials"], missingTls);
   const secrets = secretsOf(flags, zk === undefined ? dataDir : undefined, log);
   const options: MarathonOptions = {
     auditLog: flags.audit_log,

@@ -13,18 +13,21 @@ import {
   makeDir,
   missingCredentials,
   missingEncryption,
-  openDoorsNote,
+  exposureWarning,
   operatorTokens,
   pagesDir,
   StartError,
-  unlocked,
+  disabledAuthFlags,
   zookeeperSecurity,
 } from "@mesolite/service";
 import { RateLimits } from "@mesolite/wire";
 import type { MasterOptions } from "./master-options.ts";
 import type { MasterServerFlags } from "./flags.ts";
 
-/** What `mesos-master`'s flags mean. @throws StartError naming the flag */
+/**
+ * Converts the flags of `mesos-master` to options.
+ * @throws StartError that names the invalid flag
+ */
 export async function masterOptionsFromFlags(flags: MasterServerFlags, log: Logger): Promise<MasterOptions> {
   const registry = flags.registry === "in_memory" ? "in_memory" : "durable";
   const workDir = flags.work_dir;
@@ -42,7 +45,13 @@ export async function masterOptionsFromFlags(flags: MasterServerFlags, log: Logg
   const locks = locksFromFlags("master", flags, credentials, operatorTokens("master", flags, log), log);
   const acls = aclsFlag("master", flags, log);
   const address = await hostAddress(flags, "master");
-  const strangers = openDoorsNote("master", address.ip, address.port, unlocked(flags, lockFlags), missingEncryption("master"));
+  const exposureMessage = exposureWarning(
+    "master",
+    address.ip,
+    address.port,
+    disabledAuthFlags(flags, authenticationFlags),
+    missingEncryption("master"),
+  );
   const options: MasterOptions = {
     ...address,
     domain: domainFlag("master", flags.domain),
@@ -69,12 +78,12 @@ export async function masterOptionsFromFlags(flags: MasterServerFlags, log: Logg
     pagesDir: pagesDir(flags.webui_dir),
     log,
   };
-  if (strangers !== undefined) log.warn(strangers);
+  if (exposureMessage !== undefined) log.warn(exposureMessage);
   return options;
 }
 
-/** Each keeps strangers out of one door. */
-const lockFlags = [
+/** Each of these flags requires authentication on one interface. */
+const authenticationFlags = [
   "authenticate_agents",
   "authenticate_frameworks",
   "authenticate_http_frameworks",
@@ -112,7 +121,7 @@ function coreFlags(flags: MasterServerFlags): MasterFlags {
     registryMaxAgentCount: flags.registry_max_agent_count,
     allocatorRecoveryTimeoutMs: flags.allocator_recovery_timeout,
     allocatorAgentRecoveryFactor: flags.allocator_agent_recovery_factor,
-    ...drawnOrderOf(flags),
+    ...randomSortersOf(flags),
     ...(agentRemovalIntervalMs === undefined ? {} : { agentRemovalIntervalMs }),
     ...(maxExecutorsPerAgent === undefined ? {} : { maxExecutorsPerAgent }),
     ...rateLimitsOf(flags.rate_limits),
@@ -121,14 +130,14 @@ function coreFlags(flags: MasterServerFlags): MasterFlags {
   };
 }
 
-/** Read by the core once it is elected: too late for whoever started it. */
+/** Validates the value at startup. The core parses it only after an election, which is too late to tell the operator. */
 function minAllocatable(text: string): string {
   const parsed = parseMinAllocatable(text);
   if (!parsed.ok) throw new StartError(`master: --min_allocatable_resources=${text}: ${parsed.error}`);
   return text;
 }
 
-function drawnOrderOf(flags: MasterServerFlags): Pick<MasterFlags, "drawnOrder"> {
+function randomSortersOf(flags: MasterServerFlags): Pick<MasterFlags, "drawnOrder"> {
   const [roles, frameworks] = [flags.role_sorter === "random", flags.framework_sorter === "random"];
   return roles || frameworks ? { drawnOrder: { roles, frameworks } } : {};
 }
@@ -138,14 +147,17 @@ function rateLimitsOf(text: string | undefined): Pick<MasterFlags, "rateLimits">
   const rateLimits = jsonFlag("master", "rate_limits", text, RateLimits, '{"limits":[{"principal":"etl","qps":50}]}');
   const { limits = [], aggregate_default_qps } = rateLimits;
   const principals = limits.map(({ principal }) => principal);
-  const twice = principals.find((principal, i) => principals.indexOf(principal) !== i);
-  if (twice !== undefined) throw new StartError(`master: --rate_limits: principal '${twice}' has two limits`);
+  const duplicate = principals.find((principal, i) => principals.indexOf(principal) !== i);
+  if (duplicate !== undefined) throw new StartError(`master: --rate_limits: principal '${duplicate}' has two limits`);
   const wrong = [...limits.map(({ qps }) => qps), aggregate_default_qps].find((qps) => qps !== undefined && !(qps > 0));
   if (wrong !== undefined) throw new StartError(`master: --rate_limits: ${wrong} messages per second: expected more than 0`);
   return { rateLimits };
 }
 
-/** Of agents and scheduler drivers, over libprocess. The core knows no secrets: what it is told is recorded. */
+/**
+ * Returns the settings for authenticating agents and scheduler drivers over libprocess. They contain no secrets, because the
+ * core's inputs are recorded.
+ */
 function authenticationOf(
   flags: MasterServerFlags,
   hasCredentials: boolean,

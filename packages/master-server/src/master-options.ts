@@ -4,45 +4,48 @@ import type { Logger } from "@mesolite/runtime";
 import type { CoordinationOptions } from "@mesolite/service";
 import type { DomainInfo } from "@mesolite/wire";
 
-/** Everything that a master needs to start; made from flags by `masterOptions`, or by hand in tests and `up`. */
+/** The options for starting a master. `masterOptionsFromFlags` builds them from flags; tests can build them directly. */
 export interface MasterOptions {
-  /** What to listen on; may be an any-address. Port 0 takes a free one. */
+  /** The address to listen on, which may be a wildcard address. Port 0 picks a free port. */
   readonly ip: string;
   readonly port: number;
-  /** What others are told; never an any-address. */
+  /** The address that is advertised to agents and frameworks. It is never a wildcard address. */
   readonly advertiseIp: string;
   readonly advertisePort?: number | undefined;
   readonly hostname: string;
-  /** Where the master is; agents elsewhere are offered to REGION_AWARE frameworks only. */
+  /** The master's fault domain. Agents in other regions are offered only to REGION_AWARE frameworks. */
   readonly domain?: DomainInfo | undefined;
   /** Absent only with an in-memory registry. */
   readonly workDir?: string | undefined;
-  /** Where each term's inputs are recorded; absent: they are not. */
+  /** The directory in which each term's input events are recorded. If absent, nothing is recorded. */
   readonly recordDir?: string | undefined;
-  /** All recordings together; default 1 GiB. */
+  /** The maximum total size of all recordings. Defaults to 1 GiB. */
   readonly recordMaxBytes?: number | undefined;
   readonly registry: "durable" | "in_memory";
-  /** Several masters share an ensemble, which also holds the registry (unless that is in memory). */
+  /** The ZooKeeper ensemble that the masters share. It also holds the registry, unless that is in memory. */
   readonly zookeeper?: CoordinationOptions | undefined;
   readonly logDir?: string | undefined;
-  /** Shown as `/master/log` instead of the file that this daemon writes. */
+  /** A file to serve as `/master/log` instead of the daemon's own log file. */
   readonly externalLogFile?: string | undefined;
   readonly core: MasterFlags;
-  /** Of agents and scheduler drivers that authenticate. */
+  /** The credentials that agents and scheduler drivers may authenticate with. */
   readonly credentials?: Credentials | undefined;
-  /** A file of host names; absent or "*": all agents are offered. */
+  /** The path of a file of agent hostnames. If absent or "*", all agents are offered. */
   readonly whitelist?: string | undefined;
-  /** Which realms ask for a principal and its secret; absent: none. */
+  /** The HTTP authentication settings. If absent, no realm requires authentication. */
   readonly locks?: Locks | undefined;
-  /** A file for who changed what, and who was refused. */
+  /** The path of the audit log, which records changes and denied requests. */
   readonly auditLog?: string | undefined;
-  /** Paths that are answered with 403. */
+  /** Paths for which the master returns 403. */
   readonly disabledEndpoints?: readonly string[] | undefined;
   /** Effective flags as text, for /flags and /state. */
   readonly flagTexts: ReadonlyMap<string, string>;
-  /** The folder of the built web pages. */
+  /** The directory of the built web UI. */
   readonly pagesDir: string;
-  /** Refuses foreign Host and Origin headers; for `up`, where a web page must not run commands on the laptop. */
+  /**
+   * Rejects requests with a foreign Host or Origin header. `up` sets this so that a web page cannot run commands on the user's
+   * machine.
+   */
   readonly guardOrigin?: { readonly hosts: readonly string[]; readonly ports: () => readonly number[] } | undefined;
   readonly log: Logger;
 }

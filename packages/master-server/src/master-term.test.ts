@@ -14,7 +14,7 @@ afterEach(async () => {
   cleanups = [];
 });
 
-/** A node on a free port, which collects what breaks. */
+/** Opens a node on a free port that records its broken links in `broken`. */
 async function nodeOf(broken: string[] = []): Promise<LibprocessNode> {
   const node = await openLibprocessNode({
     host: "127.0.0.1",
@@ -27,24 +27,24 @@ async function nodeOf(broken: string[] = []): Promise<LibprocessNode> {
   return node;
 }
 
-/** @param told gets errors and the reasons for which it ends */
-async function begin(node: LibprocessNode, told: string[], recordDir?: string): Promise<MasterTerm> {
+/** @param messages collects errors and exit reasons */
+async function begin(node: LibprocessNode, messages: string[], recordDir?: string): Promise<MasterTerm> {
   const term = await MasterTerm.begin({
     store: memoryStore(),
     mayAct: () => true,
-    onBroken: (error) => told.push(error.message),
+    onBroken: (error) => messages.push(error.message),
     node,
     masterInfo: { id: "m1", ip: 0, port: 5050, pid: node.pid("master"), hostname: "m1" },
     flags: defaultMasterFlags,
     recordDir,
-    log: { ...silentLog, error: (message) => told.push(message) },
-    ofPeers: new ThrottledLog(() => {}),
-    onExit: (message) => told.push(message),
+    log: { ...silentLog, error: (message) => messages.push(message) },
+    peerLog: new ThrottledLog(() => {}),
+    onExit: (message) => messages.push(message),
   });
   return term;
 }
 
-test("a recording that can't begin is told of, and the term begins", async () => {
+test("logs a recording that fails to start, and begins the term anyway", async () => {
   const dir = mkdtempSync(join(tmpdir(), "mesolite-term-"));
   cleanups.push(() => rmSync(dir, { recursive: true }));
   const notADirectory = join(dir, "file");
@@ -58,7 +58,7 @@ test("a recording that can't begin is told of, and the term begins", async () =>
   expect(term.core.state.masterInfo?.id).toBe("m1");
 });
 
-test("connections end with the term: what was sent to it can't reach the next one", async () => {
+test("closes connections at the end of a term, so that their messages cannot reach the next term", async () => {
   const broken: string[] = [];
   const [master, agent] = [await nodeOf(), await nodeOf(broken)];
   const term = await begin(master, []);

@@ -42,32 +42,32 @@ export interface MasterTermParts extends TermStart {
   readonly node: LibprocessNode;
   readonly masterInfo: MasterInfo;
   readonly flags: MasterFlags;
-  /** Of agents and scheduler drivers that authenticate. */
+  /** The credentials that agents and scheduler drivers may authenticate with. */
   readonly credentials?: Credentials | undefined;
-  /** A file of host names; absent or "*": all agents are offered. */
+  /** The path of a file of agent hostnames. If absent or "*", all agents are offered. */
   readonly whitelist?: string | undefined;
-  /** Where the term's inputs are recorded. */
+  /** The directory in which the term's input events are recorded. */
   readonly recordDir?: string | undefined;
   readonly recordMaxBytes?: number | undefined;
   readonly log: Log;
-  /** For lines about peers, which may cause as many as they like. */
-  readonly ofPeers: ThrottledLog;
-  /** The core says that this process must end. */
+  /** A rate-limited log for messages about peers, which could otherwise flood the log. */
+  readonly peerLog: ThrottledLog;
+  /** Called when the core requests that the process exit. */
   readonly onExit: (message: string) => void;
 }
 
-/** One term of leadership: a core, what drives it, and the streams of the frameworks that are subscribed to it. */
+/** One term of leadership: a core, its runner, and the event streams of the subscribed frameworks. */
 export class MasterTerm implements Term {
   readonly core = new Master();
   readonly pending = new PendingReplies();
   readonly streams = new EventStreams(scheduler.Event);
-  /** Of the operator API's events. */
+  /** The subscribers to operator API events. */
   readonly subscribers: OperatorStreams;
   readonly runner: CoreRunner<MasterEvent>;
   readonly #authentication: AuthenticationServer;
   readonly #meters: MasterMeters;
   readonly #parts: MasterTermParts;
-  #endWhitelist: (() => void) | undefined;
+  #stopWhitelistWatch: (() => void) | undefined;
   readonly #recorded: RecordedCore<MasterEvent, MasterEffect> | undefined;
 
   private constructor(parts: MasterTermParts, meters: MasterMeters) {
@@ -84,7 +84,7 @@ export class MasterTerm implements Term {
     });
     this.#authentication = new AuthenticationServer({
       secrets: { credentials: parts.credentials ?? new Map(), hmacMd5 },
-      newChallenge: () => new TextEncoder().encode(`<${randomUUID()}.${Date.now()}@mesolite>`), // Of the form that Cyrus SASL gives it.
+      newChallenge: () => new TextEncoder().encode(`<${randomUUID()}.${Date.now()}@mesolite>`), // The same format as Cyrus SASL.
       send: (from, to, message) => node.send(from, to, message.name, encodeInternal(message)),
       ended: (outcome) => this.runner.dispatchFact({ kind: "authenticationEnded", ...outcome }),
     });
@@ -100,7 +100,7 @@ export class MasterTerm implements Term {
         send: ({ to, from = "master", message }) => node.send(from, to, message.name, encodeInternal(message)),
         link: ({ to }) => node.link(to),
         unlink: ({ to }) => node.unlink(to),
-        authenticate: (asked) => this.#authentication.begin(asked),
+        authenticate: (request) => this.#authentication.begin(request),
         endAuthentication: ({ number }) => this.#authentication.end(number),
         reply: ({ requestId, ...reply }) => this.pending.settle(requestId, reply),
         sendEvent: ({ streamId, event }) => this.streams.send(streamId, event),
@@ -110,13 +110,13 @@ export class MasterTerm implements Term {
         },
         sendState: ({ streamId, cluster }) => this.subscribers.begin(streamId, cluster),
         publish: (published) => this.subscribers.publish(published),
-        logPeer: ({ pid, message }) => parts.ofPeers.tell(hostOfPid(pid), message),
+        logPeer: ({ pid, message }) => parts.peerLog.tell(hostOfPid(pid), message),
         exit: ({ message }) => parts.onExit(message),
       },
     });
   }
 
-  /** Reads the registry and hands it to a fresh core. Resolves when the core has taken it in. */
+  /** Loads the registry and passes it to a new core. Resolves when the core has processed it. */
   static async begin(parts: MasterTermParts): Promise<MasterTerm> {
     const meters = new MasterMeters();
     const store = meters.store(parts.store);
@@ -126,36 +126,36 @@ export class MasterTerm implements Term {
     term.runner.dispatchFact({ kind: "started", seed, recovered, masterInfo: parts.masterInfo, flags: parts.flags });
     await term.#watchWhitelist();
     await term.runner.idleOrFull();
-    parts.log.info("Elected as the leading master!"); // Word for word Mesos's: scripts look for it.
+    parts.log.info("Elected as the leading master!"); // Scripts match on this exact Mesos wording.
     parts.log.info(`master ${parts.masterInfo.id} leads at ${parts.masterInfo.pid}`);
     return term;
   }
 
-  /** Before the first agent registers. */
+  /** Must run before the first agent registers. */
   async #watchWhitelist(): Promise<void> {
     const { whitelist: path = "*", log } = this.#parts;
     if (path === "*") return;
-    const tell = (hosts: readonly string[]): void => this.runner.dispatchFact({ kind: "whitelistRead", hosts });
-    this.#endWhitelist = await watchWhitelist(path, tell, log);
+    const onHosts = (hosts: readonly string[]): void => this.runner.dispatchFact({ kind: "whitelistRead", hosts });
+    this.#stopWhitelistWatch = await watchWhitelist(path, onHosts, log);
   }
 
-  /** What somebody says who is being authenticated. */
-  hearProof(message: LibprocessMessage): void {
+  /** Handles a message from a peer that is authenticating. */
+  onAuthenticationMessage(message: LibprocessMessage): void {
     const read = readAuthenticatee(message);
     if (read) this.#authentication.hear(message.from, message.to, read);
   }
 
-  /** Of this moment. */
+  /** Returns the current metric values. */
   metrics(): MetricSources {
     return this.#meters.sources(this.core, this.runner.stats, this.#parts.node.stats);
   }
 
-  /** The core is discarded; whoever was connected to it finds the next leader. */
+  /** Discards the core and closes its connections, so that clients look for the next leader. */
   async end(): Promise<void> {
-    this.#endWhitelist?.();
+    this.#stopWhitelistWatch?.();
     this.streams.closeAll();
     this.subscribers.closeAll();
-    // This process may lead again: what peers told this term must not be heard as news by the next one.
+    // This process may lead again, and messages that peers sent to this term must not reach the next one.
     this.#parts.node.disconnect();
     this.pending.abandon();
     await this.runner.stop();
@@ -163,7 +163,10 @@ export class MasterTerm implements Term {
   }
 }
 
-/** A master without its recording is worth more than none: what stands in the way is told, and the term begins. */
+/**
+ * Starts recording the core's events. If that fails, the error is logged and the term begins anyway, because a master without a
+ * recording is better than none.
+ */
 function record(
   core: Master,
   { recordDir: dir, recordMaxBytes: totalBytes, masterInfo, log }: MasterTermParts,

@@ -22,7 +22,7 @@ function optionsOf(...flags: readonly string[]): Promise<MasterOptions> {
   return masterOptionsFromFlags(outcome.flags, createLogger({ program: "mesos-master", logDir: dir, quiet: true }));
 }
 
-test("--external_log_file is shown as the master's log", async () => {
+test("serves --external_log_file as the master's log", async () => {
   writeFileSync(join(dir, "supervisor.log"), "from the supervisor\n");
   const master = await startMaster(await optionsOf(`--external_log_file=${dir}/supervisor.log`));
   const port = new URL(master.url).port;
@@ -31,7 +31,7 @@ test("--external_log_file is shown as the master's log", async () => {
   expect(await answer.json()).toEqual({ offset: 0, data: "from the supervisor\n" });
 });
 
-test("the log has the master's address, and Mesos's sentence for a leader, which scripts look for", async () => {
+test("logs the master's address, and the Mesos election message that scripts match on", async () => {
   const master = await startMaster(await optionsOf());
   await master.stop();
   const log = readFileSync(join(dir, "mesos-master.INFO"), "utf8");
@@ -39,10 +39,10 @@ test("the log has the master's address, and Mesos's sentence for a leader, which
   expect(log).toContain("] Elected as the leading master!\n");
 });
 
-test("a ZooKeeper that refuses is one sentence that names the flag", async () => {
+test("reports a ZooKeeper error as one message that names the flag", async () => {
   const server = await FakeZooKeeper.start();
   const client = new ZooKeeper(`zk://${server.connectString}`);
-  await client.create("/leaf", new Uint8Array(), { mode: "ephemeral" }); // Such a node may have no children.
+  await client.create("/leaf", new Uint8Array(), { mode: "ephemeral" }); // An ephemeral node cannot have children.
   const refusal = await startMaster(await optionsOf(`--zk=zk://${server.connectString}/leaf`)).catch((error: unknown) => error);
   await client.close();
   await server.stop();
@@ -50,7 +50,7 @@ test("a ZooKeeper that refuses is one sentence that names the flag", async () =>
   expect((refusal as StartError).message).toMatch(/^master: --zk: cannot join the leader election in \/leaf: /);
 });
 
-test("a page of a master that does not lead shows the leader's data, and programs are sent to the leader", async () => {
+test("a standby's web UI shows the leader's data, and API clients are redirected to the leader", async () => {
   const server = await FakeZooKeeper.start();
   const zk = `--zk=zk://${server.connectString}/mesos`;
   const first = await startMaster(await optionsOf(zk, "--cluster=ours"));
@@ -68,7 +68,7 @@ test("a page of a master that does not lead shows the leader's data, and program
   }
 });
 
-test("/metrics/snapshot has what the registrar and the allocation runs of the original tell", async () => {
+test("/metrics/snapshot has the registrar and allocation metrics of Apache Mesos", async () => {
   const startMs = Date.now();
   const master = await startMaster(await optionsOf());
   let metrics: Readonly<Record<string, number>> = {};
@@ -82,7 +82,7 @@ test("/metrics/snapshot has what the registrar and the allocation runs of the or
   expect(metrics["master/uptime_secs"]).toBeLessThanOrEqual((Date.now() - startMs) / 1000);
 });
 
-test("a master that is announced as the leader, but has no term yet, recovers: it must not redirect to itself", () => {
+test("a master that is announced as the leader but has no term yet is recovering, and does not redirect to itself", () => {
   const leader = { id: "m", ip: 1, port: 5050, pid: "master@127.0.0.1:5050" };
   expect(roleOf(false, leader, () => "master@127.0.0.1:5050")).toBe("recovering");
   expect(roleOf(false, leader, () => "master@127.0.0.2:5050")).toBe("following");
@@ -93,7 +93,7 @@ test("a master that is announced as the leader, but has no term yet, recovers: i
   expect(roleOf(false, undefined, notListening)).toBe("following");
 });
 
-test("the pages' stream begins with the cluster and goes on with what changes, also through a master that does not lead", async () => {
+test("the web UI stream sends the cluster state and then changes, also through a standby", async () => {
   const server = await FakeZooKeeper.start();
   const zk = `--zk=zk://${server.connectString}/mesos`;
   const first = await startMaster(await optionsOf(zk, "--cluster=ours"));

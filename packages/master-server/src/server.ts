@@ -23,14 +23,14 @@ import { masterHttp } from "./http/master-http.ts";
 import type { MasterOptions } from "./master-options.ts";
 import { masterPaths } from "./coordination-paths.ts";
 import { MasterTerm } from "./master-term.ts";
-import { type TaskPlace, Terminals } from "./terminals/terminals.ts";
+import { type TaskLocation, Terminals } from "./terminals/terminals.ts";
 
 const messageNames: ReadonlySet<string> = new Set(masterMessageNames);
-/** What a master that does not lead answers from. */
-const nothingKnown = new Master();
-const nothingMeasured = { gauges: new Map(), timersMs: new Map() };
+/** The empty state from which a standby master serves requests. */
+const emptyMaster = new Master();
+const emptyMetrics = { gauges: new Map(), timersMs: new Map() };
 
-/** Marathon's defaults for the same. */
+/** The same defaults as Marathon's leader proxy. */
 const proxyTimeouts = { connectTimeoutMs: 5_000, readTimeoutMs: 10_000 };
 
 /** Starts a master, which contends for leadership and runs its core while it leads. @throws StartError */
@@ -66,7 +66,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     },
   });
   const term = () => leadership.term;
-  const core = (): Master => term()?.core ?? nothingKnown;
+  const core = (): Master => term()?.core ?? emptyMaster;
   const proxy = (): LeaderProxy =>
     (standby ??= new LeaderProxy({
       self: hostPortOf(node.pid("master")),
@@ -78,7 +78,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
   const isFollowing = (): boolean =>
     leader !== undefined && roleOf(term() !== undefined, leader, () => node.pid("master")) === "following";
   server.onStop(() => standby?.close());
-  const terminals = new Terminals((frameworkId, taskId) => placeOf(core(), frameworkId, taskId));
+  const terminals = new Terminals((frameworkId, taskId) => locateTask(core(), frameworkId, taskId));
   server.onStop(() => terminals.closeAll());
   const viewerOf = viewersOf(options.core.acls);
   const listener = masterHttp({
@@ -94,7 +94,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
       system: systemStats,
       allocator: core().allocator,
       startedAtMs,
-      metrics: term()?.metrics() ?? nothingMeasured,
+      metrics: term()?.metrics() ?? emptyMetrics,
       loggingLevel: logging.level,
       initialLoggingLevel: 0,
     }),
@@ -119,7 +119,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     messageNames,
     onMessage: (from, message) => void term()?.runner.dispatch({ kind: "messageReceived", from, message }),
     isAuthenticationProcess: isAuthenticationSession,
-    onAuthenticationMessage: (message) => term()?.hearProof(message),
+    onAuthenticationMessage: (message) => term()?.onAuthenticationMessage(message),
     onLinkBroken: (pid) => term()?.runner.dispatchFact({ kind: "linkBroken", pid }),
   });
   const url = clusterUrl(`${options.hostname}:${options.advertisePort ?? node.port}`);
@@ -144,7 +144,7 @@ function candidacy(options: MasterOptions, server: ServerContext, node: Libproce
         recordDir: options.recordDir,
         recordMaxBytes: options.recordMaxBytes,
         log: options.log,
-        ofPeers: server.peerLog,
+        peerLog: server.peerLog,
         onExit: server.exit,
       }),
   };
@@ -172,16 +172,18 @@ function infoOf({ advertiseIp, advertisePort, hostname, domain }: MasterOptions,
   };
 }
 
-/** The four bytes of an IPv4 address in network order, read as a little-endian number: what MasterInfo.ip has held since ever. */
+/**
+ * Returns an IPv4 address as MasterInfo.ip has always held it: the four bytes in network order, read as a little-endian number.
+ */
 function networkOrder(ip: string): number {
   const [a = 0, b = 0, c = 0, d = 0] = ip.split(".").map(Number);
   return (((d << 24) >>> 0) + (c << 16) + (b << 8) + a) >>> 0;
 }
 
-/** @param ownPid asked only when somebody leads: before that this master may not listen yet */
+/** @param ownPid called only if there is a leader, because before that this master may not be listening yet */
 export function roleOf(hasTerm: boolean, leader: MasterInfo | undefined, ownPid: () => string): ApiContext["role"] {
   if (hasTerm) return "leading";
-  // Elected, and still reading the registry; or deposed, with its own announcement still there. To redirect would be a loop.
+  // This master is either elected and still loading the registry, or deposed but still announced. A redirect would loop.
   return leader !== undefined && leader.pid === ownPid() ? "recovering" : "following";
 }
 
@@ -194,8 +196,8 @@ function agentAddress(core: Master, agentId: string): string | undefined {
   return agent && hostPortOf(agent.pid);
 }
 
-/** The container of a task that runs, and its agent's address. */
-function placeOf(core: Master, frameworkId: string, taskId: string): TaskPlace | undefined {
+/** Returns the container of a running task and the address of its agent. */
+function locateTask(core: Master, frameworkId: string, taskId: string): TaskLocation | undefined {
   const task = core.state.tasks.get(frameworkId)?.active.get(taskId);
   const container = task?.statuses.findLast((status) => status.container_status?.container_id)?.container_status?.container_id;
   const address = task && agentAddress(core, task.agentId);

@@ -4,17 +4,17 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { watchWhitelist } from "./watch-whitelist.ts";
 
-test("the hosts are told at the start and whenever the file has changed; one that can't be read changes nothing", async () => {
+test("reports the hosts at startup and on every change, and keeps them if the file is unreadable", async () => {
   const dir = mkdtempSync(join(tmpdir(), "mesolite-whitelist-"));
   onTestFinished(() => rmSync(dir, { recursive: true }));
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   const path = join(dir, "hosts");
-  const told: (readonly string[])[] = [];
+  const reported: (readonly string[])[] = [];
   const errors: string[] = [];
   const log = { debug: () => {}, info: () => {}, warn: () => {}, error: (message: string) => void errors.push(message) };
-  const end = await watchWhitelist(path, (hosts) => void told.push(hosts), log);
-  expect([told, errors.length]).toEqual([[], 1]);
+  const end = await watchWhitelist(path, (hosts) => void reported.push(hosts), log);
+  expect([reported, errors.length]).toEqual([[], 1]);
   expect(errors[0]).toMatch(/^--whitelist: ENOENT.*; offering all agents until the file can be read$/);
   const look = async (): Promise<void> => {
     await vi.advanceTimersByTimeAsync(5_000);
@@ -23,17 +23,17 @@ test("the hosts are told at the start and whenever the file has changed; one tha
   writeFileSync(path, "a\r\n\n b \na\n");
   await look();
   await look();
-  expect(told).toEqual([["a", "b"]]);
+  expect(reported).toEqual([["a", "b"]]);
   rmSync(path);
   await look();
   await look();
-  expect([told.length, errors.length]).toEqual([1, 2]);
+  expect([reported.length, errors.length]).toEqual([1, 2]);
   writeFileSync(path, "c\rd\r");
   await look();
-  expect(told.at(-1)).toEqual(["c", "d"]);
+  expect(reported.at(-1)).toEqual(["c", "d"]);
   writeFileSync(path, "");
   await look();
-  expect(told.at(-1)).toEqual([]);
+  expect(reported.at(-1)).toEqual([]);
   end();
   expect(vi.getTimerCount()).toBe(0);
 });

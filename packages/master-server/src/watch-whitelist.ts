@@ -2,25 +2,26 @@ import { readFile } from "node:fs/promises";
 import { decodeText, splitLines } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 
-/** Mesos's WHITELIST_WATCH_INTERVAL. */
-const lookMs = 5_000;
+/** WHITELIST_WATCH_INTERVAL in Apache Mesos. */
+const pollIntervalMs = 5_000;
 
 /**
- * Reads the hosts in the file of --whitelist, one a line, now and every 5 s, and tells them when they are others than before. While the file can't be
- * read what was known holds; at first that is that all agents are offered, as in the original.
- * @returns what ends it, once the file has been read for the first time
+ * Reads the --whitelist file, which has one host per line, now and every 5 s, and reports the hosts when the file changes. While
+ * the file is unreadable, the previous list applies. Before the first successful read, all agents are offered, as in Apache
+ * Mesos.
+ * @returns a function that stops the watch. The promise resolves after the first read attempt
  */
-export async function watchWhitelist(path: string, tell: (hosts: readonly string[]) => void, log: Log): Promise<() => void> {
+export async function watchWhitelist(path: string, onChange: (hosts: readonly string[]) => void, log: Log): Promise<() => void> {
   let known: string | undefined;
   let problem: string | undefined;
   let timer: NodeJS.Timeout | undefined;
-  let isOver = false;
-  const look = async (): Promise<void> => {
+  let isStopped = false;
+  const poll = async (): Promise<void> => {
     try {
       const decoded = decodeText(await readFile(path));
       if (!decoded.ok) throw new Error(decoded.error);
       const text = decoded.value;
-      if (text !== known && !isOver) tell(hostsIn(text));
+      if (text !== known && !isStopped) onChange(hostsIn(text));
       known = text;
       problem = undefined;
     } catch (error) {
@@ -29,11 +30,11 @@ export async function watchWhitelist(path: string, tell: (hosts: readonly string
       if (message !== problem) log.error(`--whitelist: ${message}; ${meanwhile} until the file can be read`);
       problem = message;
     }
-    if (!isOver) timer = setTimeout(() => void look(), lookMs);
+    if (!isStopped) timer = setTimeout(() => void poll(), pollIntervalMs);
   };
-  await look();
+  await poll();
   return () => {
-    isOver = true;
+    isStopped = true;
     clearTimeout(timer);
   };
 }

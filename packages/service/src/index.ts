@@ -1,11 +1,11 @@
 export type { AuditLog } from "./audit/audit-log.ts";
 export { endpointRule } from "./auth/endpoint-rules.ts";
-export { openDoorsNote, unlocked } from "./auth/exposure-warning.ts";
+export { exposureWarning, disabledAuthFlags } from "./auth/exposure-warning.ts";
 export { disabledEndpoints, firewall, guards } from "./auth/firewall.ts";
 export { guardedApp, type RowHandler } from "./auth/guarded-app.ts";
 export { HttpAuthenticator } from "./auth/http-authenticator.ts";
 export { operatorTokens } from "./auth/operator-tokens.ts";
-export { missingEncryption, orStartError, wantsTls } from "./auth/tls.ts";
+export { missingEncryption, orStartError, requiresTls } from "./auth/tls.ts";
 export { withoutCredentials } from "./coordination/address.ts";
 export { coordinationAddress, firstServer, isCoordinationUrl, watchMasters } from "./coordination/backends.ts";
 export type { CoordinationOptions, Coordinator, ReadNodes } from "./coordination/coordinator.ts";

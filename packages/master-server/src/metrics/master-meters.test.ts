@@ -5,7 +5,7 @@ import { MasterMeters } from "./master-meters.ts";
 const runner = { waiting: 7, events: 0, batches: 0, commits: 0, shed: 2 };
 const node = { sent: 0, received: 0, dropped: 3, peers: 0 };
 
-test("the registry's size and times are those of the store", async () => {
+test("reports the registry's size and latencies from the store", async () => {
   const master = new Master();
   const meters = new MasterMeters();
   let finish = (): void => {};
@@ -31,16 +31,16 @@ test("the registry's size and times are those of the store", async () => {
   expect(meters.sources(master, runner, node).timersMs.get("registrar/state_store_ms")).toHaveLength(1);
 });
 
-test("what was dropped before the core or behind it counts as dropped messages", () => {
+test("counts messages dropped by the node, the runner and the core as dropped messages", () => {
   const { gauges } = new MasterMeters().sources(new Master(), runner, node);
   expect([gauges.get("master/dropped_messages"), gauges.get("master/event_queue_messages")]).toEqual([5, 7]);
 });
 
-test("the slices of one allocation run count as one", () => {
+test("counts the slices of one allocation run as a single run", () => {
   const master = new Master();
   const meters = new MasterMeters();
-  let underWay = true;
-  Object.defineProperty(master.allocator, "isRoundUnderWay", { get: () => underWay });
+  let inProgress = true;
+  Object.defineProperty(master.allocator, "isRoundUnderWay", { get: () => inProgress });
   const core = meters.core(master, { step: () => [] });
   const samples = (name: string): number =>
     meters.sources(master, runner, node).timersMs.get(`allocator/mesos/${name}`)?.length ?? 0;
@@ -49,7 +49,7 @@ test("the slices of one allocation run count as one", () => {
   master.state.allocationScheduled = false;
   core.step({ kind: "allocationDue", batch: false }, 0);
   expect([samples("allocation_run_ms"), samples("allocation_run_latency_ms")]).toEqual([0, 1]);
-  underWay = false;
+  inProgress = false;
   core.step({ kind: "jobDue", job: { kind: "allocate" } }, 0);
   expect([samples("allocation_run_ms"), samples("allocation_run_latency_ms")]).toEqual([1, 1]);
 });

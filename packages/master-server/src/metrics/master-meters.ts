@@ -4,10 +4,10 @@ import type { Master, MasterEffect, MasterEvent, MetricSources } from "@mesolite
 import type { LibprocessStats } from "@mesolite/net";
 import type { CoreRunnerStats } from "@mesolite/runtime";
 
-/** As many durations of a kind as the original keeps for its percentiles. */
-const keptSamples = 1_000;
+/** The number of samples kept per timer for percentiles, as in Apache Mesos. */
+const maxSamples = 1_000;
 
-/** What `/metrics/snapshot` tells of a term besides the core's state: how its store and its allocation runs do. */
+/** Measures a term's store and allocation runs for `/metrics/snapshot`. All other metrics come from the core's state. */
 export class MasterMeters {
   #fetchMs: number | undefined;
   #storesMs: number[] = [];
@@ -19,14 +19,14 @@ export class MasterMeters {
   #wantedAtMs: number | undefined;
   #runMs = 0;
 
-  /** The same store, measured. */
+  /** Wraps a store with measurements. */
   store(store: Store): Store {
     return {
       load: async () => {
         const startMs = performance.now();
         const contents = await store.load();
         this.#fetchMs = performance.now() - startMs;
-        for (const [key, value] of contents) this.#hold(key, value);
+        for (const [key, value] of contents) this.#trackSize(key, value);
         return contents;
       },
       commit: async (puts) => {
@@ -37,21 +37,21 @@ export class MasterMeters {
         } finally {
           this.#queued -= puts.length;
         }
-        keep(this.#storesMs, performance.now() - startMs);
-        for (const { key, value } of puts) this.#hold(key, value);
+        addSample(this.#storesMs, performance.now() - startMs);
+        for (const { key, value } of puts) this.#trackSize(key, value);
       },
       close: () => store.close(),
     };
   }
 
-  /** The same core, with a look at the clock around allocation runs. A run's duration includes the making of its offers. */
+  /** Wraps a core to time its allocation runs. A run's duration includes creating its offers. */
   core(master: Master, core: Core<MasterEvent, MasterEffect>): Core<MasterEvent, MasterEffect> {
     return {
       step: (event, nowMs) => {
         const isSlice = event.kind === "allocationDue" || (event.kind === "jobDue" && event.job.kind === "allocate");
         const startMs = isSlice ? performance.now() : 0;
         if (isSlice && this.#wantedAtMs !== undefined) {
-          keep(this.#latenciesMs, startMs - this.#wantedAtMs);
+          addSample(this.#latenciesMs, startMs - this.#wantedAtMs);
           this.#wantedAtMs = undefined;
         }
         const effects = core.step(event, nowMs);
@@ -64,12 +64,13 @@ export class MasterMeters {
 
   sources(master: Master, runner: CoreRunnerStats, node: LibprocessStats): MetricSources {
     const gauges = new Map([
-      // Messages, timers and HTTP calls wait for the core in one line.
+      // Messages, timers and HTTP calls share one queue.
       ["master/event_queue_messages", runner.waiting],
       ["master/dropped_messages", master.state.counters.byName.dropped_messages + runner.shed + node.dropped],
       ["registrar/queued_operations", this.#queued],
       ["registrar/registry_size_bytes", this.#registryBytes],
-      // A term begins when it has read the registry, of which there is one: copies are the disk's or ZooKeeper's business.
+      // A term begins only after the registry is recovered. There is one registry, because replication is left to the disk or
+      // ZooKeeper.
       ["registrar/log/recovered", 1],
       ["registrar/log/ensemble_size", 1],
     ]);
@@ -82,15 +83,15 @@ export class MasterMeters {
     return { gauges, timersMs };
   }
 
-  /** A run may be cut into slices, between which other events have their turn. */
-  #addSlice(ms: number, goesOn: boolean): void {
+  /** An allocation run may be split into slices, with other events processed in between. */
+  #addSlice(ms: number, continues: boolean): void {
     this.#runMs += ms;
-    if (goesOn) return;
-    keep(this.#runsMs, this.#runMs);
+    if (continues) return;
+    addSample(this.#runsMs, this.#runMs);
     this.#runMs = 0;
   }
 
-  #hold(key: string, value: Uint8Array | undefined): void {
+  #trackSize(key: string, value: Uint8Array | undefined): void {
     const bytes = value?.length ?? 0;
     this.#registryBytes += bytes - (this.#valueBytes.get(key) ?? 0);
     if (value === undefined) this.#valueBytes.delete(key);
@@ -98,7 +99,7 @@ export class MasterMeters {
   }
 }
 
-function keep(samples: number[], ms: number): void {
+function addSample(samples: number[], ms: number): void {
   samples.push(ms);
-  if (samples.length > keptSamples) samples.shift();
+  if (samples.length > maxSamples) samples.shift();
 }

@@ -8,13 +8,16 @@ import { snapshotName, type TakeSnapshot } from "@mesolite/runtime";
 
 const program = fileURLToPath(programBeside(import.meta.url, "snapshot-program"));
 
-/** Writes the snapshot in a process of its own, which ends with the recording. @throws Error with what the process said */
-export const snapshotInChild: TakeSnapshot = async (folder, segment, signal) => {
+/**
+ * Writes the snapshot in a child process, which is killed when the recording stops.
+ * @throws Error with the child's stderr
+ */
+export const snapshotInChild: TakeSnapshot = async (directory, segment, signal) => {
   try {
-    await promisify(execFile)(process.execPath, [program, folder, String(segment)], { signal });
+    await promisify(execFile)(process.execPath, [program, directory, String(segment)], { signal });
   } catch (error) {
-    await rm(join(folder, `${snapshotName(segment)}.tmp`), { force: true });
-    const said = (error as { readonly stderr?: string }).stderr?.trim() ?? "";
-    throw said === "" ? error : new Error(said.slice(-1_000), { cause: error });
+    await rm(join(directory, `${snapshotName(segment)}.tmp`), { force: true });
+    const stderr = (error as { readonly stderr?: string }).stderr?.trim() ?? "";
+    throw stderr === "" ? error : new Error(stderr.slice(-1_000), { cause: error });
   }
 };

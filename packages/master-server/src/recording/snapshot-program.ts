@@ -1,5 +1,5 @@
-// node snapshot-program.js FOLDER SEGMENT: writes the snapshot of a master's recording before a segment. A process of its own, and a polite one:
-// a replay of many events takes its time, and the master has better to do.
+// Usage: node snapshot-program.js DIRECTORY SEGMENT. Writes the snapshot that precedes a segment of a master's recording. It runs
+// as a separate low-priority process, because replaying many events is slow and must not delay the master.
 import { setPriority } from "node:os";
 import { recordedMaster } from "@mesolite/master";
 import { writeSnapshot } from "@mesolite/runtime";

@@ -12,43 +12,46 @@ import {
 } from "@mesolite/wire";
 
 /**
- * A master passes secrets on from frameworks to agents, and its core, with all that is recorded of it, has them only as this process has closed
- * them.
+ * Encrypts the secrets that a master passes from frameworks to agents, with a key that only this process has. The core and its
+ * recordings never see the plaintext.
  */
 export function encryptSecrets(core: Core<MasterEvent, MasterEffect>): Core<MasterEvent, MasterEffect> {
   const box = SecretBox.ofThisProcess();
-  const close: SecretChange = (secret) => (secret.value ? { ...secret, value: { data: box.close(secret.value.data) } } : secret);
-  const open: SecretChange = (secret) => {
+  const encrypt: SecretChange = (secret) =>
+    secret.value ? { ...secret, value: { data: box.close(secret.value.data) } } : secret;
+  const decrypt: SecretChange = (secret) => {
     const data = secret.value && box.open(secret.value.data);
     return data ? { ...secret, value: { data } } : secret;
   };
   return {
     step: (event, nowMs) => {
-      const effects = core.step(closedEvent(event, close), nowMs);
-      return effects.some(isLaunch) ? effects.map((effect) => (isLaunch(effect) ? openedLaunch(effect, open) : effect)) : effects;
+      const effects = core.step(encryptEvent(event, encrypt), nowMs);
+      return effects.some(isLaunch)
+        ? effects.map((effect) => (isLaunch(effect) ? decryptLaunch(effect, decrypt) : effect))
+        : effects;
     },
   };
 }
 
-function closedEvent(event: MasterEvent, close: SecretChange): MasterEvent {
-  if (event.kind === "schedulerCall") return { ...event, call: closedCall(event.call, close) };
-  return event.kind === "messageReceived" ? { ...event, message: closedMessage(event.message, close) } : event;
+function encryptEvent(event: MasterEvent, encrypt: SecretChange): MasterEvent {
+  if (event.kind === "schedulerCall") return { ...event, call: encryptCall(event.call, encrypt) };
+  return event.kind === "messageReceived" ? { ...event, message: encryptMessage(event.message, encrypt) } : event;
 }
 
-function closedCall<Call extends Pick<scheduler.Call, "accept">>(call: Call, close: SecretChange): Call {
+function encryptCall<Call extends Pick<scheduler.Call, "accept">>(call: Call, encrypt: SecretChange): Call {
   const { accept } = call;
   if (!accept?.operations) return call;
-  return { ...call, accept: { ...accept, operations: withOperationSecrets(accept.operations, close) } };
+  return { ...call, accept: { ...accept, operations: withOperationSecrets(accept.operations, encrypt) } };
 }
 
-function closedMessage(message: MasterMessage, close: SecretChange): MasterMessage {
+function encryptMessage(message: MasterMessage, encrypt: SecretChange): MasterMessage {
   switch (message.name) {
     case "mesos.scheduler.Call":
-      return { ...message, body: closedCall(message.body, close) };
+      return { ...message, body: encryptCall(message.body, encrypt) };
     case "mesos.internal.LaunchTasksMessage":
-      return { ...message, body: { ...message.body, tasks: withTasksSecrets(message.body.tasks, close) } };
+      return { ...message, body: { ...message.body, tasks: withTasksSecrets(message.body.tasks, encrypt) } };
     case "mesos.internal.ReregisterSlaveMessage": {
-      // Agents of the original tell the values, too. What runs already is given to nobody again.
+      // Apache Mesos agents include secret values. They are dropped, because running tasks are never launched again.
       const { tasks, executor_infos, completed_frameworks } = message.body;
       const body = {
         ...message.body,
@@ -76,16 +79,16 @@ function isLaunch(effect: MasterEffect): effect is Launch {
   return name === "mesos.internal.RunTaskMessage" || name === "mesos.internal.RunTaskGroupMessage";
 }
 
-function openedLaunch(effect: Launch, open: SecretChange): MasterEffect {
+function decryptLaunch(effect: Launch, decrypt: SecretChange): MasterEffect {
   const { message } = effect;
   if (message.name === "mesos.internal.RunTaskMessage") {
-    const task = withTaskSecrets(message.body.task, open);
+    const task = withTaskSecrets(message.body.task, decrypt);
     return { ...effect, message: { ...message, body: { ...message.body, task } } };
   }
   const { executor, task_group } = message.body;
-  const opened = {
-    executor: withExecutorSecrets(executor, open),
-    task_group: { ...task_group, tasks: withTasksSecrets(task_group.tasks, open) },
+  const decrypted = {
+    executor: withExecutorSecrets(executor, decrypt),
+    task_group: { ...task_group, tasks: withTasksSecrets(task_group.tasks, decrypt) },
   };
-  return { ...effect, message: { ...message, body: { ...message.body, ...opened } } };
+  return { ...effect, message: { ...message, body: { ...message.body, ...decrypted } } };
 }

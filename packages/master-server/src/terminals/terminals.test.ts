@@ -5,8 +5,8 @@ import type { HttpRequest } from "@mesolite/net";
 import { expect, onTestFinished, test } from "vitest";
 import { Terminals } from "./terminals.ts";
 
-test("terminals whose agents have yet to answer count, too", async () => {
-  const agent = createServer(() => {}); // It never answers.
+test("counts terminals that are still waiting for their agent toward the limit", async () => {
+  const agent = createServer(() => {}); // This agent never responds.
   agent.listen(0, "127.0.0.1");
   await once(agent, "listening");
   const address = `127.0.0.1:${(agent.address() as AddressInfo).port}`;

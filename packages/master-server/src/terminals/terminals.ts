@@ -12,54 +12,54 @@ import {
 } from "@mesolite/net";
 import type { ContainerID } from "@mesolite/wire";
 
-export interface TaskPlace {
+export interface TaskLocation {
   readonly container: ContainerID;
-  /** `host:port` of its agent. */
+  /** The `host:port` of the task's agent. */
   readonly address: string;
 }
 
-/** As many as an agent has at a time. */
-const mostOpen = 100;
-/** What somebody types or pastes at once. */
-const mostTypedBytes = 1_048_576;
+/** The same as an agent's session limit. */
+const maxOpen = 100;
+/** The size limit for one request with typed or pasted input. */
+const maxInputBytes = 1_048_576;
 
 /**
- * Terminals into tasks, for browsers: these can't send a stream as ATTACH_CONTAINER_INPUT wants it, and need no route to agents. `POST /terminals` answers with
- * what the terminal says, as long as it is open; `POST /terminals/ID` is what is typed. Whether a command may run there is the agent's decision, as for
- * `mesolite exec`.
+ * Terminal sessions in tasks for the web UI. The master relays them because browsers cannot send the streaming request that
+ * ATTACH_CONTAINER_INPUT requires, and so that they need no route to agents. `POST /terminals` streams the terminal's output
+ * while it is open, and `POST /terminals/ID` sends input. The agent decides whether the command may run, as for `mesolite exec`.
  */
 export class Terminals {
-  readonly #placeOf: (frameworkId: string, taskId: string) => TaskPlace | undefined;
+  readonly #locateTask: (frameworkId: string, taskId: string) => TaskLocation | undefined;
   readonly #open = new Map<string, RemoteSession>();
-  /** With those whose agents have yet to answer. */
+  /** Includes terminals whose agent has not responded yet. */
   #count = 0;
 
-  constructor(placeOf: (frameworkId: string, taskId: string) => TaskPlace | undefined) {
-    this.#placeOf = placeOf;
+  constructor(locateTask: (frameworkId: string, taskId: string) => TaskLocation | undefined) {
+    this.#locateTask = locateTask;
   }
 
   async open(request: HttpRequest): Promise<typeof taken> {
     const { query } = request;
-    const place = this.#placeOf(query.get("framework_id") ?? "", query.get("task_id") ?? "");
-    if (!place) throw new HttpError(404, "This task is not running");
-    if (this.#count >= mostOpen) throw new HttpError(503, `The limit of ${mostOpen} open terminals is reached: close one first`);
+    const location = this.#locateTask(query.get("framework_id") ?? "", query.get("task_id") ?? "");
+    if (!location) throw new HttpError(404, "This task is not running");
+    if (this.#count >= maxOpen) throw new HttpError(503, `The limit of ${maxOpen} open terminals is reached: close one first`);
     this.#count++;
     try {
-      return await this.#serve(place, request);
+      return await this.#serve(location, request);
     } finally {
       this.#count--;
     }
   }
 
-  async #serve(place: TaskPlace, { query, response, headers }: HttpRequest): Promise<typeof taken> {
+  async #serve(location: TaskLocation, { query, response, headers }: HttpRequest): Promise<typeof taken> {
     const id = randomUUID();
-    const opened = await openRemoteSession(clusterUrl(place.address), id, place.container, {
-      // The best shell that is there.
+    const opened = await openRemoteSession(clusterUrl(location.address), id, location.container, {
+      // Use bash if it is available, and sh otherwise.
       command: {
         shell: false,
         value: "sh",
         arguments: ["sh", "-c", "command -v bash >/dev/null && exec bash; exec sh"],
-        // Sandboxes have long paths: of the prompt's only the end is shown.
+        // Sandbox paths are long, so the prompt shows only the last component.
         environment: {
           variables: Object.entries({ TERM: "xterm-256color", PROMPT_DIRTRIM: "1" }).map(([name, value]) => ({ name, value })),
         },
@@ -67,7 +67,7 @@ export class Terminals {
       terminal: sizeIn(query) ?? { columns: 80, rows: 24 },
       authorization: headers.authorization,
     });
-    if (!opened.ok) throw refusalOf(place, opened.error);
+    if (!opened.ok) throw httpErrorOf(location, opened.error);
     const session = opened.value;
     this.#open.set(id, session);
     response.once("close", () => session.close());
@@ -77,7 +77,7 @@ export class Terminals {
     try {
       await pipeline(bytesOf(session), response);
     } catch {
-      // The page has left, or sees that the connection broke: the answer has no end then.
+      // Either the browser has disconnected, or it detects the failure from the truncated response.
     } finally {
       session.close();
       this.#open.delete(id);
@@ -90,7 +90,7 @@ export class Terminals {
     if (!session) throw new HttpError(404, "This terminal is closed");
     const size = sizeIn(query);
     if (size) session.resize(size);
-    await session.write(await readBody(mostTypedBytes));
+    await session.write(await readBody(maxInputBytes));
     return { status: 204 };
   }
 
@@ -99,12 +99,14 @@ export class Terminals {
   }
 }
 
-/** An agent's question for a password reaches the browser: it may have others than this master. */
-function refusalOf({ address }: TaskPlace, problem: SessionProblem): HttpError {
-  const isLocked = problem.kind === "refused" && problem.status === 401;
-  const sentence = `Failed to open a terminal on the agent at ${address}: ${problem.message}`;
-  if (!isLocked) return new HttpError(502, sentence);
-  return new HttpError(401, sentence, { "WWW-Authenticate": 'Basic realm="mesos-agent-readwrite"' });
+/**
+ * Passes an agent's authentication challenge on to the browser, because the agent may have different credentials from the master.
+ */
+function httpErrorOf({ address }: TaskLocation, problem: SessionProblem): HttpError {
+  const needsAuthentication = problem.kind === "refused" && problem.status === 401;
+  const message = `Failed to open a terminal on the agent at ${address}: ${problem.message}`;
+  if (!needsAuthentication) return new HttpError(502, message);
+  return new HttpError(401, message, { "WWW-Authenticate": 'Basic realm="mesos-agent-readwrite"' });
 }
 
 async function* bytesOf({ output }: RemoteSession): AsyncGenerator<Uint8Array> {

@@ -12,7 +12,7 @@ function scratch(): string {
   return dir;
 }
 
-/** The log of a server whose answer's status is the last part of the path. */
+/** Starts an audited server that responds with the status given by the last segment of the path. */
 async function serve(audit: AuditLog, did?: string): Promise<string> {
   const inner: RequestListener = (request, response) => {
     if (request.headers.authorization !== undefined) audit.entered(request, "ann");
@@ -31,7 +31,7 @@ const linesOf = (path: string): unknown[] =>
     .filter((line) => line !== "")
     .map((line) => JSON.parse(line) as unknown);
 
-test("changes and refusals are told, reads are not; no query, header or body is", async () => {
+test("logs changes and denials but not reads, and never a query, header or body", async () => {
   const path = join(scratch(), "audit.log");
   const audit = new AuditLog("master", path, () => {});
   const url = await serve(audit);
@@ -54,21 +54,21 @@ test("changes and refusals are told, reads are not; no query, header or body is"
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
-test("a call has its name", async () => {
+test("logs an API call by its name", async () => {
   const path = join(scratch(), "audit.log");
   const url = await serve(new AuditLog("agent", path, () => {}), "KILL_CONTAINER c");
   await fetch(`${url}/api/v1/200`, { method: "POST" });
   await expect.poll(() => linesOf(path)).toMatchObject([{ at: "agent", did: "KILL_CONTAINER c", status: 200 }]);
 });
 
-test("keys typed in a terminal are not told, but who is refused there", async () => {
+test("logs denied terminal input but not accepted keystrokes", async () => {
   const path = join(scratch(), "audit.log");
   const url = await serve(new AuditLog("master", path, () => {}));
   for (const address of ["/terminals/200", "/terminals/403"]) await (await fetch(url + address, { method: "POST" })).text();
   await expect.poll(() => linesOf(path)).toMatchObject([{ did: "POST /terminals/403", status: 403 }]);
 });
 
-test("a long name is cut", async () => {
+test("truncates a long name", async () => {
   const path = join(scratch(), "audit.log");
   const url = await serve(new AuditLog("master", path, () => {}), `SUBSCRIBE ${"x".repeat(100_000)}`);
   await fetch(`${url}/api/v1/200`, { method: "POST" });
@@ -76,7 +76,7 @@ test("a long name is cut", async () => {
   expect(readFileSync(path, "utf8").length).toBeLessThan(1000);
 });
 
-test("a file that is full makes room for the next, and the oldest goes", async () => {
+test("rotates a full file and deletes the oldest", async () => {
   const dir = scratch();
   const path = join(dir, "audit.log");
   const url = await serve(new AuditLog("marathon", path, () => {}, 50));
@@ -86,7 +86,7 @@ test("a file that is full makes room for the next, and the oldest goes", async (
   expect(linesOf(`${path}.5`)).toMatchObject([{ did: "DELETE /3/200" }]);
 });
 
-test("a file that can't be written ends the start", () => {
+test("fails to start if the file is not writable", () => {
   expect(() => new AuditLog("master", "/proc/nope/audit.log", () => {})).toThrow(
     /^master: --audit_log=.*cannot write to the file/,
   );

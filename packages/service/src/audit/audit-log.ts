@@ -4,13 +4,13 @@ import { AppendedFile, type Log } from "@mesolite/runtime";
 import type { Cleanup } from "../lifecycle/cleanup.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 
-/** What was done is cut there: whoever is refused may send any path, and a framework any name. */
-const mostChars = 500;
+/** The action is truncated to this length, because a denied client can send any path and a framework any name. */
+const maxActionLength = 500;
 
-/** A POST that changes nothing by itself: each key typed in a page's terminal. Its opening is told. */
-const typing = /^\/terminals\/./;
+/** Matches the POST for each keystroke in a web UI terminal. Only the opening of the terminal is logged. */
+const terminalInput = /^\/terminals\/./;
 
-/** @param path of --audit_log; undefined: nothing is kept */
+/** @param path the value of --audit_log, or undefined to disable the audit log */
 export function openAuditLog(program: string, path: string | undefined, log: Log, cleanup: Cleanup): AuditLog | undefined {
   if (path === undefined) return undefined;
   const audit = new AuditLog(program, path, (line) => log.error(line));
@@ -24,22 +24,22 @@ interface Entry {
 }
 
 /**
- * `--audit_log`: who changed what over HTTP, and who was refused, a line of JSON each. No query, header or body is in it, for they may have
- * secrets. Calls of the v1 APIs are told by their names; those that only read are not told.
+ * Implements `--audit_log`, which records each HTTP change and each denied request as one line of JSON. Queries, headers and
+ * bodies are omitted because they may contain secrets. v1 API calls are logged by name, and read-only calls are not logged.
  */
 export class AuditLog {
   readonly #program: string;
   readonly #path: string;
-  readonly #complain: (line: string) => void;
+  readonly #logError: (line: string) => void;
   readonly #entries = new WeakMap<IncomingMessage, Entry>();
   readonly #file: AppendedFile;
   #isBroken = false;
 
-  /** @throws StartError when the file can't be written */
-  constructor(program: string, path: string, complain: (line: string) => void, maxBytes?: number) {
+  /** @throws StartError if the file is not writable */
+  constructor(program: string, path: string, logError: (line: string) => void, maxBytes?: number) {
     this.#program = program;
     this.#path = path;
-    this.#complain = complain;
+    this.#logError = logError;
     try {
       this.#file = new AppendedFile(path, { mode: 0o600, ...(maxBytes !== undefined && { maxBytes }) });
     } catch (error) {
@@ -47,22 +47,23 @@ export class AuditLog {
     }
   }
 
-  /** Writes a line for each request when it has been answered, where there is something to tell. */
+  /** Wraps a listener to write a line for each auditable request when its response has finished. */
   listener(inner: RequestListener): RequestListener {
     return (request, response) => {
-      // A framework's subscription is answered for days. Whose it was nobody knows any more when the connection is gone.
-      const came = { time: new Date().toISOString(), at: this.#program, from: clientAddress(request) };
-      response.once("close", () => this.#tell(request, came, response.statusCode));
+      // Capture these now. A subscription can last for days, and the client's address is unavailable once the connection has
+      // closed.
+      const origin = { time: new Date().toISOString(), at: this.#program, from: clientAddress(request) };
+      response.once("close", () => this.#record(request, origin, response.statusCode));
       inner(request, response);
     };
   }
 
-  /** @param principal who proved to be that one */
+  /** Records the authenticated principal of a request. */
   entered(request: IncomingMessage, principal: string): void {
     this.#entryOf(request).by = principal;
   }
 
-  /** @param call the name of a change, where the path does not tell it */
+  /** Records the name of a change that the request's path does not identify. */
   did(request: IncomingMessage, call: string): void {
     this.#entryOf(request).did = call;
   }
@@ -77,16 +78,16 @@ export class AuditLog {
     return entry;
   }
 
-  #tell(request: IncomingMessage, came: object, status: number): void {
+  #record(request: IncomingMessage, origin: object, status: number): void {
     const { by, did } = this.#entries.get(request) ?? {};
     const { method = "", url = "" } = request;
     const path = url.split("?", 1)[0] ?? "";
     const isRefused = status === 401 || status === 403 || status === 429;
-    const isRead = /^(GET|HEAD|OPTIONS)$/.test(method) || /\/api\/v1(\/|$)/.test(path) || typing.test(path);
+    const isRead = /^(GET|HEAD|OPTIONS)$/.test(method) || /\/api\/v1(\/|$)/.test(path) || terminalInput.test(path);
     const isChange = did !== undefined || !isRead;
     if (!isRefused && !isChange) return;
     const what = did ?? `${method} ${path}`;
-    this.#write(`${JSON.stringify({ ...came, by, did: what.slice(0, mostChars), status })}\n`);
+    this.#write(`${JSON.stringify({ ...origin, by, did: what.slice(0, maxActionLength), status })}\n`);
   }
 
   #write(line: string): void {
@@ -95,7 +96,7 @@ export class AuditLog {
       this.#isBroken = false;
     } catch (error) {
       if (!this.#isBroken)
-        this.#complain(`--audit_log=${this.#path}: write failed, so entries are being lost: ${(error as Error).message}`);
+        this.#logError(`--audit_log=${this.#path}: write failed, so entries are being lost: ${(error as Error).message}`);
       this.#isBroken = true;
     }
   }

@@ -1,10 +1,15 @@
 import { aclPaths, type Acls, nearestRoute, refusalText, type RouteTable } from "@mesolite/http-api";
 import { type Answer, textAnswer } from "@mesolite/net";
 
-/** Refuses a request that got past the authenticator. @param path decoded, without query */
+/**
+ * Authorizes an authenticated request, and returns an error response if it is denied.
+ * @param path the decoded path, without the query
+ */
 export type EndpointRule = (path: string, principal: string | undefined) => Answer | undefined;
 
-/** Obeys the rules of `get_endpoints`, under each spelling of an endpoint. Metrics are the same for every program that reads them. */
+/**
+ * Enforces the `get_endpoints` ACLs for every alias of an endpoint. The Prometheus endpoint shares the ACL of /metrics/snapshot.
+ */
 export function endpointRule(acls: Acls | undefined, routes: RouteTable<never, unknown>): EndpointRule | undefined {
   if (acls === undefined) return undefined;
   const named = new Map(aclPaths.map((path) => [routes.get(path), path]));

@@ -1,6 +1,6 @@
 import { isIP } from "node:net";
 
-/** What a daemon that is not locked lets everybody do who reaches it. */
+/** What any client can do on a daemon that does not require authentication. */
 const risk = {
   master: "can run commands on the agents",
   agent: "can read task output and run commands in tasks",
@@ -8,36 +8,37 @@ const risk = {
 } as const;
 
 /**
- * The one line of a daemon that listens beyond this machine and lets strangers in, or read along; undefined where it does not. It is logged once
- * all flags are read: where one is wrong, that comes first.
- * @param address undefined: all addresses of the machine
- * @param open flags that would lock it, as far as they are not set
- * @param plain what would encrypt everything; undefined: it is
+ * Returns the warning for a daemon that listens on a non-loopback address without authentication or without TLS, and undefined
+ * otherwise. Log it after all flags are parsed, so that flag errors come first.
+ * @param address undefined means all addresses of the host
+ * @param disabledFlags the authentication flags that are not enabled
+ * @param tlsSetting the setting that would enable TLS, or undefined if TLS is enabled
  */
-export function openDoorsNote(
+export function exposureWarning(
   program: keyof typeof risk,
   address: string | undefined,
   port: number,
-  open: readonly string[],
-  plain: string | undefined,
+  disabledFlags: readonly string[],
+  tlsSetting: string | undefined,
 ): string | undefined {
-  if (address !== undefined && isOfThisMachine(address)) return undefined;
-  const flags = open.map((name) => `--${name}`).join(", ");
+  if (address !== undefined && isLoopback(address)) return undefined;
+  const flags = disabledFlags.map((name) => `--${name}`).join(", ");
   const where = `${address !== undefined && isIP(address) === 6 ? `[${address}]` : (address ?? "0.0.0.0")}:${port}`;
-  const secrecy = plain && `TLS is disabled (${plain})`;
-  if (open.length === 0) return secrecy && `Traffic to ${where}, including passwords, can be read on the network: ${secrecy}`;
-  const reasons = [`authentication is disabled (${flags})`, secrecy].filter((reason) => reason !== undefined);
+  const tlsProblem = tlsSetting && `TLS is disabled (${tlsSetting})`;
+  if (disabledFlags.length === 0)
+    return tlsProblem && `Traffic to ${where}, including passwords, can be read on the network: ${tlsProblem}`;
+  const reasons = [`authentication is disabled (${flags})`, tlsProblem].filter((reason) => reason !== undefined);
   return `Any client that can reach ${where} ${risk[program]}: ${reasons.join(", and ")}`;
 }
 
-/** Those of the flags that are off. */
-export function unlocked<Name extends string>(
+/** Returns those of the named flags that are disabled. */
+export function disabledAuthFlags<Name extends string>(
   flags: Readonly<Record<NoInfer<Name>, boolean>>,
   names: readonly Name[],
 ): readonly string[] {
   return names.filter((name) => !flags[name]);
 }
 
-function isOfThisMachine(address: string): boolean {
+function isLoopback(address: string): boolean {
   return /^(127\.|::1$|localhost$)/.test(address);
 }

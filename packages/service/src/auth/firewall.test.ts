@@ -20,24 +20,24 @@ test.each([
   ["/%73tate", 403],
   ["/state-summary", 200],
   ["/", 200],
-])("with /master/state disabled %s is answered with %i", (url, status) => {
+])("with /master/state disabled, %s returns %i", (url, status) => {
   expect(statusOf(url, "/master/state")).toBe(status);
 });
 
-test("an endpoint below another one stays", () => {
+test("does not disable a separate endpoint below a disabled one", () => {
   expect(statusOf("/api/v1/scheduler", "/master/api/v1")).toBe(200);
   expect(statusOf("/api/v1", "/master/api/v1")).toBe(403);
   expect(statusOf("/quota/web", "/quota")).toBe(403);
 });
 
-test("the answer names the endpoint, and the first guard that refuses is the one that answers", () => {
+test("the response names the endpoint, and the first guard that rejects provides it", () => {
   const [open, closed] = [firewall([], routes), firewall(["/state"], routes)];
   const guard = guards(undefined, open, closed);
   expect(guard({ url: "/state" } as IncomingMessage)).toMatchObject({ status: 403, body: "Endpoint '/state' is disabled" });
   expect(guard({ url: "/slaves" } as IncomingMessage)).toBeUndefined();
 });
 
-test("a path that is no endpoint gets a warning, and what is no JSON a sentence", () => {
+test("warns about a path that is not an endpoint, and rejects invalid JSON", () => {
   const warn = vi.spyOn(log, "warn").mockImplementation(() => {});
   disabledEndpoints("master", rules("/stat"), routes, log);
   expect(warn).toHaveBeenCalledWith("--firewall_rules: /stat is not an endpoint of the master; /help lists the endpoints");

@@ -8,7 +8,11 @@ import { jsonFlag } from "../flags/json-flag.ts";
 
 const example = '{"disabled_endpoints":{"paths":["/master/state","/files/read"]}}';
 
-/** The paths that --firewall_rules disables. One that is no endpoint gets a warning: it would protect nothing. @throws StartError */
+/**
+ * Returns the paths that --firewall_rules disables. A path that is not an endpoint gets a warning, because it would protect
+ * nothing.
+ * @throws StartError
+ */
 export function disabledEndpoints(
   program: "master" | "agent",
   text: string | undefined,
@@ -25,7 +29,7 @@ export function disabledEndpoints(
 
 type Guard = (request: IncomingMessage) => Answer | undefined;
 
-/** The first that refuses a request answers it. */
+/** Combines guards. The first one that rejects a request provides the response. */
 export function guards(...all: readonly (Guard | undefined)[]): Guard {
   return (request) => {
     for (const guard of all) {
@@ -37,8 +41,8 @@ export function guards(...all: readonly (Guard | undefined)[]): Guard {
 }
 
 /**
- * Refuses requests for disabled endpoints, under each of their spellings: the original takes a path as it is written, and answers what was meant
- * to be closed at its `.json`, or with something behind it.
+ * Rejects requests for disabled endpoints under all their aliases. Apache Mesos matches paths literally, so it still serves a
+ * disabled endpoint with `.json` or extra segments appended.
  */
 export function firewall(paths: readonly string[], routes: RouteTable<never, unknown>): Guard {
   const endpointAt = (path: string): unknown => nearestRoute(routes, path)?.route ?? path;

@@ -18,21 +18,23 @@ interface Row {
   readonly route: { readonly realm: Realm };
 }
 
-/** @param path decoded, without query */
+/** @param path the decoded path, without the query */
 export type RowHandler<Found> = (
   request: HttpRequest,
   path: string,
   found: Found,
-  who: Caller,
+  caller: Caller,
 ) => Answer | typeof taken | Promise<Answer | typeof taken>;
 
-/** The HTTP side of master and agent: there is no way to a handler but past the authenticator, so that each has a realm. */
+/**
+ * The HTTP app of the master and the agent. Every handler belongs to a realm and can be reached only through the authenticator.
+ */
 export interface GuardedApp {
   /** Routes that belong to one realm. */
   readonly within: (realm: Realm) => Pick<HttpApp, "route">;
   /**
-   * All paths that have no route of their own: rows of a table, each within its own realm.
-   * @param pages answers what is in no row: files that anybody may see
+   * Handles all paths without a route of their own by looking them up in a routing table, whose entries each have a realm.
+   * @param pages serves the paths that are not in the table, which are public files
    */
   readonly rows: <Found extends Row>(
     find: (path: string) => Found | undefined,
@@ -42,7 +44,7 @@ export interface GuardedApp {
   readonly listener: RequestListener;
 }
 
-/** @param rule refuses some of those whom the authenticator lets in */
+/** @param rule authorizes the requests that the authenticator accepts */
 export function guardedApp(options: HttpAppOptions, authenticator: HttpAuthenticator, rule?: EndpointRule): GuardedApp {
   const app = createHttpApp(options);
   const enter = (request: HttpRequest, realm: Realm): Entry => {
@@ -63,8 +65,8 @@ export function guardedApp(options: HttpAppOptions, authenticator: HttpAuthentic
         const path = decodePath(request.path);
         const found = find(path);
         if (found === undefined) return pages(request);
-        const { refusal, ...who } = enter(request, found.route.realm);
-        return refusal ?? handler(request, path, found, who);
+        const { refusal, ...caller } = enter(request, found.route.realm);
+        return refusal ?? handler(request, path, found, caller);
       }),
     listener: (request, response) => {
       useLastHeaderLines(request);

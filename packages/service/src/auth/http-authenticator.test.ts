@@ -16,32 +16,32 @@ const locks: Locks = {
   ),
 };
 
-function asking(login?: string, remoteAddress = "10.0.0.1"): IncomingMessage {
+function requestWith(login?: string, remoteAddress = "10.0.0.1"): IncomingMessage {
   const authorization = login === undefined ? undefined : `Basic ${Buffer.from(login).toString("base64")}`;
   return { headers: { authorization }, socket: { remoteAddress } } as IncomingMessage;
 }
 
-test("who is let in is known by name; everybody else is told which realm it is", () => {
+test("returns the principal of an authenticated client, and challenges others with the realm", () => {
   const authenticator = new HttpAuthenticator(locks, silentLog);
-  expect(authenticator.enter(asking("ann:right"), "readonly")).toEqual({ principal: "ann" });
-  expect(authenticator.enter(asking(), "readwrite")).toEqual({});
+  expect(authenticator.enter(requestWith("ann:right"), "readonly")).toEqual({ principal: "ann" });
+  expect(authenticator.enter(requestWith(), "readwrite")).toEqual({});
   for (const login of [undefined, "ann:wrong"])
-    expect(authenticator.enter(asking(login), "readonly").refusal).toMatchObject({
+    expect(authenticator.enter(requestWith(login), "readonly").refusal).toMatchObject({
       status: 401,
       headers: { "WWW-Authenticate": 'Basic realm="mesos-agent-readonly"' },
     });
-  expect(new HttpAuthenticator(undefined, silentLog).enter(asking("ann:wrong"), "readonly")).toEqual({});
+  expect(new HttpAuthenticator(undefined, silentLog).enter(requestWith("ann:wrong"), "readonly")).toEqual({});
 });
 
-test("who guesses has to wait, also with the right password; others have not, and the log names no password", () => {
+test("throttles a guessing client even for the right password, spares other clients, and logs no passwords", () => {
   let nowMs = 0;
   const lines: string[] = [];
   const authenticator = new HttpAuthenticator(locks, { ...silentLog, warn: (line) => lines.push(line) }, undefined, () => nowMs);
   const statuses = (login: string, times: number, address?: string) =>
-    Array.from({ length: times }, () => authenticator.enter(asking(login, address), "readonly").refusal?.status);
+    Array.from({ length: times }, () => authenticator.enter(requestWith(login, address), "readonly").refusal?.status);
   expect(statuses("ann:guess", 12)).toEqual([...Array<number>(10).fill(401), 429, 429]);
   const waiting = { refusal: { status: 429, headers: { "Retry-After": "1" } } };
-  expect(authenticator.enter(asking("ann:right"), "readonly")).toMatchObject(waiting);
+  expect(authenticator.enter(requestWith("ann:right"), "readonly")).toMatchObject(waiting);
   expect(statuses("marathon:right", 1)).toEqual([undefined]);
   expect(statuses("ann:right", 1, "10.0.0.2")).toEqual([undefined]);
   nowMs = 1_000;
@@ -49,17 +49,17 @@ test("who guesses has to wait, also with the right password; others have not, an
   expect(lines).toEqual(['Throttling 10.0.0.1 after repeated failed logins as "ann"']);
 });
 
-test("a token is good while somebody guesses its owner's password, and a bad one slows nobody down", () => {
+test("accepts a token while its owner's password is being guessed, and does not throttle bad tokens", () => {
   const lines: string[] = [];
   const principalOf = (token: string) => (token === "good" ? ok("ann") : err("has expired"));
   const log = { ...silentLog, warn: (line: string) => void lines.push(line) };
   const authenticator = new HttpAuthenticator({ ...locks, principalOf, refusal: refusalsOf("agent", true) }, log);
-  const showing = (authorization: string) =>
-    authenticator.enter({ ...asking(), headers: { authorization } } as IncomingMessage, "readonly");
-  const statuses = Array.from({ length: 12 }, () => authenticator.enter(asking("ann:guess"), "readonly").refusal?.status);
+  const authenticateWith = (authorization: string) =>
+    authenticator.enter({ ...requestWith(), headers: { authorization } } as IncomingMessage, "readonly");
+  const statuses = Array.from({ length: 12 }, () => authenticator.enter(requestWith("ann:guess"), "readonly").refusal?.status);
   expect(statuses).toContain(429);
-  expect(showing("Bearer good")).toEqual({ principal: "ann" });
-  for (let i = 0; i < 20; i++) expect(showing("Bearer secret-of-ann").refusal?.status).toBe(401);
+  expect(authenticateWith("Bearer good")).toEqual({ principal: "ann" });
+  for (let i = 0; i < 20; i++) expect(authenticateWith("Bearer secret-of-ann").refusal?.status).toBe(401);
   expect(lines.at(-1)).toBe("Rejected a token from 10.0.0.1: the token has expired");
   expect(lines.join()).not.toContain("secret-of-ann");
 });

@@ -7,21 +7,21 @@ import type { AuditLog } from "../audit/audit-log.ts";
 import { toAnswer } from "../http/table-responses.ts";
 import { ThrottledLog } from "../logging/throttled-log.ts";
 
-/** Who asks: one of both, or nobody knows, where nobody has to say. */
+/** The identity of a client: a principal, an executor, or neither if authentication is not required. */
 export interface Caller {
   readonly principal?: string | undefined;
-  /** Whose token was shown. */
+  /** The executor whose token was presented. */
   readonly executor?: ExecutorIdentity | undefined;
 }
 
 export interface Entry extends Caller {
-  /** Who is not let in gets this. */
+  /** The error response, if the request is rejected. */
   readonly refusal?: Answer;
 }
 
-const open: Entry = {};
+const anonymous: Entry = {};
 
-/** Lets requests in to the realms of a daemon. */
+/** Authenticates requests to the realms of a daemon. */
 export class HttpAuthenticator {
   readonly #locks: Locks | undefined;
   readonly #guesses = new GuessLimit();
@@ -29,7 +29,7 @@ export class HttpAuthenticator {
   readonly #audit: AuditLog | undefined;
   readonly #nowMs: () => number;
 
-  /** @param locks absent: everything is open */
+  /** @param locks the authentication settings. If absent, no realm requires authentication */
   constructor(locks: Locks | undefined, log: Log, audit?: AuditLog, nowMs = () => performance.now()) {
     this.#locks = locks;
     this.#audit = audit;
@@ -38,24 +38,24 @@ export class HttpAuthenticator {
   }
 
   enter(request: IncomingMessage, realm: Realm): Entry {
-    const entry = this.#judge(request, realm);
+    const entry = this.#authenticate(request, realm);
     const { principal, executor } = entry;
     const name = executor ? `executor ${executor.executorId} of ${executor.frameworkId}` : principal;
     if (name !== undefined) this.#audit?.entered(request, name);
     return entry;
   }
 
-  #judge(request: IncomingMessage, realm: Realm): Entry {
+  #authenticate(request: IncomingMessage, realm: Realm): Entry {
     const locks = this.#locks;
-    if (locks === undefined) return open;
+    if (locks === undefined) return anonymous;
     const admission = admit(locks, realm, request.headers.authorization);
     if (admission.kind === "refused") return { refusal: this.#refuse(request, admission, locks, realm) };
     if ("executor" in admission) return { executor: admission.executor };
-    if (!("principal" in admission)) return open;
+    if (!("principal" in admission)) return anonymous;
     const { principal, by } = admission;
-    if (by === "token" || this.#guesses.isQuiet) return { principal }; // As good as always.
+    if (by === "token" || this.#guesses.isQuiet) return { principal }; // The common case.
     const address = clientAddress(request);
-    // Also for the right password: or guessing would go on as fast.
+    // The delay also applies to the right password, because otherwise it would not slow down guessing.
     const pauseMs = this.#guesses.pauseMs(address, principal, this.#nowMs());
     if (pauseMs > 0) return { refusal: tooMany(pauseMs) };
     this.#guesses.guessedRight(address, principal);
@@ -66,7 +66,7 @@ export class HttpAuthenticator {
     const { named, problem } = refused;
     const address = clientAddress(request);
     if (problem !== undefined) {
-      // Nobody guesses a key by asking: there is no need to slow anybody down.
+      // A signing key cannot be guessed online, so bad tokens are not throttled.
       this.#log.tell(address, `Rejected a token from ${address}: the token ${problem}`);
     } else if (named !== undefined) {
       const pauseMs = this.#guesses.pauseMs(address, named, this.#nowMs());

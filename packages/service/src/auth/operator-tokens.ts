@@ -9,7 +9,11 @@ import { StartError } from "../lifecycle/daemon.ts";
 
 const flag = "http_token_keys";
 
-/** Whose principal's a token is, by the keys of `--http_token_keys`, which may change while this program runs. @throws StartError without a word of a key */
+/**
+ * Returns a function that maps a token to its principal. It verifies tokens with the keys in `--http_token_keys`, which may
+ * change at runtime.
+ * @throws StartError, which never contains a key
+ */
 export function operatorTokens(
   program: "master" | "agent" | "marathon",
   flags: FlagValues<typeof tokenFlags>,
@@ -18,41 +22,41 @@ export function operatorTokens(
 ): Locks["principalOf"] {
   const path = flags[flag]?.replace(/^file:\/\//, "");
   if (path === undefined) return undefined;
-  const wrong = (problem: string): Error => new StartError(`${program}: --${flag}=${path}: ${problem}`, exitStatus);
-  const keys = new FromFiles({ files: [path], make: () => readKeys(path, wrong), log });
+  const flagError = (problem: string): Error => new StartError(`${program}: --${flag}=${path}: ${problem}`, exitStatus);
+  const keys = new FromFiles({ files: [path], make: () => readKeys(path, flagError), log });
   if (!isPublic(keys.current) && canOthersRead(path)) log.warn(openSecrets(flag, path));
   const audience = flags.http_token_audience;
-  return forAMoment((token) => readOperatorToken(token, keys.current, audience, Date.now() / 1000));
+  return withTokenCache((token) => readOperatorToken(token, keys.current, audience, Date.now() / 1000));
 }
 
-/** A signature takes as much time as a small answer, and a page or a script asks again and again. */
-const momentMs = 1_000;
-/** Some MB of tokens. With more in a moment each is looked at anew. */
-const mostRemembered = 1_000;
+/** Verifying a signature costs as much as a small response, and the web UI and scripts send the same token repeatedly. */
+const cacheTtlMs = 1_000;
+/** Limits the cache to a few MB. The cache is cleared when it is full. */
+const maxCachedTokens = 1_000;
 
-/** Takes a good token for good once more until the moment is over. Bad ones are looked at each time. */
-export function forAMoment(read: (token: string) => Result<string>, nowMs = () => performance.now()): typeof read {
-  const good = new Map<string, Result<string>>();
+/** Caches valid tokens for up to `cacheTtlMs`. Invalid tokens are verified every time. */
+export function withTokenCache(read: (token: string) => Result<string>, nowMs = () => performance.now()): typeof read {
+  const cache = new Map<string, Result<string>>();
   let beganMs = nowMs();
   return (token) => {
-    if (nowMs() - beganMs >= momentMs || good.size >= mostRemembered) {
-      good.clear();
+    if (nowMs() - beganMs >= cacheTtlMs || cache.size >= maxCachedTokens) {
+      cache.clear();
       beganMs = nowMs();
     }
-    const found = good.get(token) ?? read(token);
-    if (found.ok) good.set(token, found);
+    const found = cache.get(token) ?? read(token);
+    if (found.ok) cache.set(token, found);
     return found;
   };
 }
 
-function readKeys(path: string, wrong: (problem: string) => Error): KnownSigners {
+function readKeys(path: string, flagError: (problem: string) => Error): KnownSigners {
   let file: Buffer;
   try {
     file = readFileSync(path);
   } catch (error) {
-    throw wrong(`cannot read the file: ${(error as Error).message}`);
+    throw flagError(`cannot read the file: ${(error as Error).message}`);
   }
   const keys = parseTokenKeys(file);
-  if (!keys.ok) throw wrong(keys.error);
+  if (!keys.ok) throw flagError(keys.error);
   return keys.value;
 }

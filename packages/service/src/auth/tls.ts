@@ -5,16 +5,16 @@ import { StartError } from "../lifecycle/daemon.ts";
 export interface DaemonTlsOptions {
   readonly program: string;
   readonly log: Log;
-  /** Whether agents, masters or frameworks connect to it by libprocess. */
+  /** Whether agents, masters or frameworks connect to the daemon over libprocess. */
   readonly listens: boolean;
-  /** Whether its flags say that the cluster speaks TLS. */
+  /** Whether the daemon's flags enable TLS for the cluster. */
   readonly isEnabled?: boolean;
   readonly exitStatus?: number | undefined;
 }
 
 /**
- * How a daemon speaks with the others of its cluster. Certificates are read now, so that a mistake ends the start.
- * @throws StartError naming the variable or file
+ * Sets up TLS for a daemon's connections within the cluster. Certificates are read now, so that a mistake fails the start.
+ * @throws StartError that names the variable or file
  */
 export async function openTls({ program, log, exitStatus, ...options }: DaemonTlsOptions): Promise<Tls> {
   const tls = await orStartError(program, exitStatus, () => openClusterTls({ ...options, log }));
@@ -28,13 +28,19 @@ export async function openTls({ program, log, exitStatus, ...options }: DaemonTl
   return tls;
 }
 
-/** What would encrypt what passes the ports of master and agent; undefined: it is. @throws StartError */
+/**
+ * Returns the variable that would enable TLS on the master and agent ports, or undefined if TLS is enabled.
+ * @throws StartError
+ */
 export function missingEncryption(program: string): string | undefined {
   return settingsOf(program).isEnabled ? undefined : "LIBPROCESS_SSL_ENABLED";
 }
 
-/** Whether these ports take nobody without TLS. @throws StartError */
-export function wantsTls(program: string): boolean {
+/**
+ * Whether the master and agent ports require TLS from all clients.
+ * @throws StartError
+ */
+export function requiresTls(program: string): boolean {
   const { isEnabled, supportsDowngrade } = settingsOf(program);
   return isEnabled && !supportsDowngrade;
 }

@@ -6,7 +6,7 @@ import type { LeaderWatch } from "@mesolite/net";
 export interface Coordinator {
   readonly election: Election;
   readonly membership: Membership;
-  /** Called once in each term, after the election was won. */
+  /** Called once per term, after the election has been won. */
   openStore(): Promise<Store>;
   /** With ZooKeeper: reads other programs' nodes, in the session of the election. */
   readonly readNodes?: ReadNodes;
@@ -41,7 +41,8 @@ export interface CoordinationBackend {
   readonly scheme: string;
   /**
    * Validates an address.
-   * @returns the host of the first server; or an error without credentials that continues the flag's name, so it starts with `:` or `=`
+   * @returns the host of the first server, or an error without credentials. The error is appended to the flag's name, so it
+   * starts with `:` or `=`
    */
   parseAddress(address: string): Result<{ readonly firstHost: string | undefined }>;
   /** The store must reject writes of a daemon that is not the leader. */

@@ -23,7 +23,7 @@ async function standbyOf(
   return `http://${await serve(proxy.listener)}`;
 }
 
-test("requests go to the leader with the way they came", async () => {
+test("forwards requests to the leader with the via and forwarded-for headers", async () => {
   const leader = await serve((request, response) => {
     const { "x-marathon-via": via, "x-forwarded-for": clients } = request.headers;
     request.resume().on("end", () => response.end(`${request.method} ${request.url} via ${String(via)} for ${String(clients)}`));
@@ -38,12 +38,12 @@ test("requests go to the leader with the way they came", async () => {
       })
     ).text();
   expect(await text("")).toBe("PUT /v2/apps?x=1 via 1.1 m1:8080 for c, 127.0.0.1");
-  // Another Marathon, whose name only ends like this one's.
+  // A different Marathon, whose name merely ends with this one's.
   expect(await text("1.1 web-m1:8080")).toBe("PUT /v2/apps?x=1 via 1.1 web-m1:8080, 1.1 m1:8080 for c, 127.0.0.1");
   expect(await text("1.1 m2:8080, 1.1 m1:8080")).toBe('{"message":"Detected proxying loop.","code":"badGateway"}');
 });
 
-test("an event stream is for programs to follow to the leader, and comes through to a page, whose browser would not", async () => {
+test("redirects an API client's event stream to the leader, but proxies it for the web UI", async () => {
   const leader = await serve((_request, response) => response.end("event: x"));
   const standby = await standbyOf(leader);
   const ask = (headers: Record<string, string>) => fetch(`${standby}/v2/events`, { headers, redirect: "manual" });
@@ -52,7 +52,7 @@ test("an event stream is for programs to follow to the leader, and comes through
   expect(await (await ask({ Referer: `${standby}/ui/` })).text()).toBe("event: x");
 });
 
-test("a client that leaves in the middle of an answer leaves the leader too", async () => {
+test("closes the request to the leader when the client disconnects mid-response", async () => {
   let left: Promise<unknown> | undefined;
   const leader = await serve((_request, response) => {
     left = once(response, "close");
@@ -65,7 +65,7 @@ test("a client that leaves in the middle of an answer leaves the leader too", as
   await left;
 });
 
-test("a leader that breaks off breaks the answer off", async () => {
+test("aborts the response when the leader disconnects", async () => {
   const leader = await serve((_request, response) => {
     response.writeHead(200).write("first", () => response.destroy());
   });
@@ -73,25 +73,28 @@ test("a leader that breaks off breaks the answer off", async () => {
 });
 
 test.each([undefined, "m1:8080"])(
-  "what comes just before this one leads is answered by itself (known leader: %s)",
+  "serves a request itself if it becomes the leader while the request waits (known leader: %s)",
   async (leader) => {
-    let looks = 0;
-    const standby = await standbyOf(leader, () => (++looks < 3 ? undefined : (_, response) => void response.end("mine")));
+    let polls = 0;
+    const standby = await standbyOf(leader, () => (++polls < 3 ? undefined : (_, response) => void response.end("mine")));
     const answer = await fetch(`${standby}/v2/apps`, { method: "POST", body: "{}" });
     expect(await answer.text()).toBe("mine");
   },
 );
 
-test.each(Object.entries(badAnswers))("a leader that %s: a sentence, or an answer that breaks off", async (_name, behaviour) => {
-  const port = await uglyServer(() => behaviour);
-  const standby = await standbyOf(`127.0.0.1:${port}`, undefined, 300);
-  // An answer without end is passed on for as long as its reader wants it.
-  const answer = await fetch(`${standby}/v2/apps`, { signal: AbortSignal.timeout(4_000) });
-  if (answer.status === 200) await expect(answer.text()).rejects.toThrow();
-  else
-    expect(await answer.json()).toEqual({
-      message: expect.stringMatching(/^Failed to forward the request to the leader: ./) as string,
-      code: "internalError",
-    });
-  expect((await fetch(`${standby}/v2/events`, { redirect: "manual" })).status).toBe(302); // It goes on.
-});
+test.each(Object.entries(badAnswers))(
+  "returns an error or aborts the response for a leader that %s",
+  async (_name, behaviour) => {
+    const port = await uglyServer(() => behaviour);
+    const standby = await standbyOf(`127.0.0.1:${port}`, undefined, 300);
+    // An endless response is forwarded for as long as the client reads it.
+    const answer = await fetch(`${standby}/v2/apps`, { signal: AbortSignal.timeout(4_000) });
+    if (answer.status === 200) await expect(answer.text()).rejects.toThrow();
+    else
+      expect(await answer.json()).toEqual({
+        message: expect.stringMatching(/^Failed to forward the request to the leader: ./) as string,
+        code: "internalError",
+      });
+    expect((await fetch(`${standby}/v2/events`, { redirect: "manual" })).status).toBe(302); // The standby still works.
+  },
+);

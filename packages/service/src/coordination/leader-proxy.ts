@@ -6,25 +6,28 @@ import { clientAddress, clusterTls, isTlsProblem, type Tls, undiciConnection } f
 import type { Agent } from "undici";
 
 export interface LeaderProxyParts {
-  /** `host:port` of this daemon. */
+  /** The `host:port` of this daemon. */
   readonly self: string;
-  /** `host:port` of the leader; undefined while nobody leads. */
+  /** Returns the `host:port` of the leader, or undefined while there is none. */
   readonly leader: () => string | undefined;
   /** Returns the base URL of the leader at `host:port`. For a request that arrived over TLS it must be an HTTPS URL. */
   readonly urlOf: (leader: string, isEncrypted: boolean) => string | Promise<string>;
-  /** What is shown to the leader, and wanted of it; default: as for all of this process. */
+  /** The TLS settings for connections to the leader. Defaults to those of the process. */
   readonly tls?: Tls | undefined;
-  /** What answers requests since this daemon leads; undefined while it does not. */
+  /** Returns this daemon's own request handler if it is the leader, and undefined otherwise. */
   readonly own: () => RequestListener | undefined;
   readonly connectTimeoutMs: number;
   readonly readTimeoutMs: number;
 }
 
-/** How long a standby waits for a leader to appear, as the original; looks come soon at first, since elections rarely take long. */
-const patienceMs = 2_500;
-const firstLookMs = 10;
-const mostBetweenLooksMs = 250;
-/** Headers of one connection, which are not passed on. */
+/**
+ * How long a standby waits for a leader to appear, as in Marathon. Polling is frequent at first, because elections are usually
+ * quick.
+ */
+const leaderTimeoutMs = 2_500;
+const initialPollMs = 10;
+const maxPollMs = 250;
+/** Hop-by-hop headers, which are not forwarded. */
 const hopByHop = new Set([
   "connection",
   "keep-alive",
@@ -38,20 +41,23 @@ const hopByHop = new Set([
 ]);
 
 /**
- * Whether a page of this very server asks, which can't follow a redirect: browsers keep pages from other servers. Its browser says so in
- * all requests, those of event streams included.
+ * Whether the request comes from this server's own web UI, which cannot follow a redirect to another origin. Browsers send the
+ * Referer header with all requests, including event streams.
  */
 export function isFromOwnPage({ headers }: IncomingMessage): boolean {
   const { referer, host } = headers;
   return referer !== undefined && URL.canParse(referer) && new URL(referer).host === host;
 }
 
-/** A standby passes every request on to the leader, so that any of them may be asked. Event streams of programs are redirected instead. */
+/**
+ * Forwards every request from a standby to the leader, so that clients can use any instance. Event streams of API clients are
+ * redirected instead.
+ */
 export class LeaderProxy {
   readonly #parts: LeaderProxyParts;
   /** One for requests that arrived over TLS (`true`) and one for the others. Created on first use: most daemons never forward a request. */
   readonly #agents = new Map<boolean, Promise<Agent>>();
-  /** This daemon's place on the way of a request. */
+  /** This daemon's entry in the X-Marathon-Via header. */
   readonly #hop: string;
 
   constructor(parts: LeaderProxyParts) {
@@ -60,7 +66,7 @@ export class LeaderProxy {
   }
 
   readonly listener: RequestListener = (incoming, response) => {
-    this.#pass(incoming, response).catch((error: unknown) => {
+    this.#forward(incoming, response).catch((error: unknown) => {
       const { code } = error as { code?: unknown };
       if (code === "ECONNREFUSED" || code === "ETIMEDOUT") return refuse(response, 502, "Connection to leader refused.");
       if (isTlsProblem(error))
@@ -89,7 +95,7 @@ export class LeaderProxy {
     });
   }
 
-  async #pass(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #forward(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     const { urlOf } = this.#parts;
     const via = String(incoming.headers["x-marathon-via"] ?? "");
     if (via.split(",").some((hop) => hop.trim() === this.#hop)) return refuse(response, 502, "Detected proxying loop.");
@@ -100,13 +106,13 @@ export class LeaderProxy {
     const origin = await urlOf(leader, isEncrypted);
     const url = incoming.url ?? "/";
     const isEvents = url === "/v2/events" || url.startsWith("/v2/events?");
-    const isStream = isEvents || url.startsWith("/terminals?"); // Either may be silent for as long as it likes.
+    const isStream = isEvents || url.startsWith("/terminals?"); // Both can be idle indefinitely.
     if (isEvents && !isFromOwnPage(incoming)) {
       return void response.writeHead(302, { Location: `${origin}${url}` }).end();
     }
     const hasBody = incoming.method !== "GET" && incoming.method !== "HEAD";
     const dispatcher = await this.#agentFor(isEncrypted);
-    const answer = await dispatcher.request({
+    const upstream = await dispatcher.request({
       origin,
       path: url,
       method: (incoming.method ?? "GET") as "GET",
@@ -114,22 +120,23 @@ export class LeaderProxy {
       body: hasBody ? incoming : null,
       ...(isStream ? { bodyTimeout: 0 } : {}),
     });
-    const headers = Object.entries(answer.headers).filter(([name, value]) => value !== undefined && !hopByHop.has(name));
-    response.writeHead(answer.statusCode, Object.fromEntries(headers) as Record<string, string | string[]>);
-    response.flushHeaders(); // An answer that breaks off at once has a status all the same.
-    // Either side may end early, and takes the other one with it.
-    pipeline(answer.body, response, () => {});
+    const headers = Object.entries(upstream.headers).filter(([name, value]) => value !== undefined && !hopByHop.has(name));
+    response.writeHead(upstream.statusCode, Object.fromEntries(headers) as Record<string, string | string[]>);
+    response.flushHeaders(); // Ensures that the client gets the status even if the body fails immediately.
+    // If either side closes early, the other is closed too.
+    pipeline(upstream.body, response, () => {});
   }
 
   /**
-   * Waits for a leader. It may be this daemon, which then answers itself; what only the store says of it is data of an earlier life.
+   * Waits for a leader. If this daemon becomes the leader, returns its own handler. A leader record that names this daemon while
+   * it does not lead is stale, and is ignored.
    */
   async #findLeader(): Promise<string | RequestListener | undefined> {
     const { self, leader, own } = this.#parts;
-    for (let waitedMs = 0, waitMs = firstLookMs; ; waitMs = Math.min(2 * waitMs, mostBetweenLooksMs)) {
+    for (let waitedMs = 0, waitMs = initialPollMs; ; waitMs = Math.min(2 * waitMs, maxPollMs)) {
       const found = own() ?? leader();
       if (found !== undefined && found !== self) return found;
-      if (waitedMs >= patienceMs) return undefined;
+      if (waitedMs >= leaderTimeoutMs) return undefined;
       await sleep(waitMs);
       waitedMs += waitMs;
     }
@@ -141,7 +148,7 @@ export class LeaderProxy {
     );
     return {
       ...(Object.fromEntries(kept) as Record<string, string | string[]>),
-      // In small letters as they came: these replace what came, and are not sent beside it.
+      // Lowercase like the incoming names, so that these replace the incoming headers instead of duplicating them.
       host: leader,
       "x-marathon-via": via === "" ? this.#hop : `${via}, ${this.#hop}`,
       "x-forwarded-for": [incoming.headers["x-forwarded-for"], clientAddress(incoming)]
