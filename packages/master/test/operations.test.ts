@@ -31,7 +31,7 @@ const shrink = (volume: Resource, by: number): Offer_Operation => ({
 });
 const destroy = (...volumes: Resources): Offer_Operation => ({ type: "DESTROY", destroy: { volumes } });
 
-/** Agents of Mesolite take over all that the master has; those of the original hear each operation. */
+/** An agent without RESOURCE_PROVIDER receives the full set of checkpointed resources instead of individual operations. */
 const plain = {
   agent_capabilities: (["MULTI_ROLE", "HIERARCHICAL_ROLE", "RESERVATION_REFINEMENT", "RESIZE_VOLUME"] as const).map((type) => ({
     type,
@@ -54,17 +54,17 @@ function totalOf(world: World): string {
     .join("; ");
 }
 
-/** What the agent was told last to remember. */
-function toldTo(agent: FakeAgent): Resources | undefined {
+/** Returns the resources that the agent was last told to checkpoint. */
+function lastCheckpointed(agent: FakeAgent): Resources | undefined {
   return agent.messages("mesos.internal.CheckpointResourcesMessage").at(-1)?.resources;
 }
 
-/** What was refused since the last call. */
-function refusals(world: World): string[] {
+/** Returns the rejections logged since the last call. */
+function rejections(world: World): string[] {
   return world.log.splice(0).flatMap((line) => / rejected: (.*)/.exec(line)?.[1] ?? []);
 }
 
-/** The last offer, after those that were answered have come back. */
+/** Revives offers and returns the next one. */
 function nextOffer(world: World, framework: FakeScheduler): Offer {
   framework.call({ type: "REVIVE" });
   world.settle();
@@ -72,7 +72,7 @@ function nextOffer(world: World, framework: FakeScheduler): Offer {
 }
 
 describe("operations of a framework", () => {
-  test("a task runs on what the operations before it in the same ACCEPT have made", () => {
+  test("a task can use the results of earlier operations in the same ACCEPT", () => {
     const { world, agent, framework } = start();
     const offer = framework.lastOffer;
     const task = taskOn(offer, "db", "", { resources: [...reserved("cpus:1;mem:128"), volume("data")] });
@@ -84,9 +84,9 @@ describe("operations of a framework", () => {
         { type: "LAUNCH", launch: { task_infos: [task] } },
       ],
     );
-    expect(refusals(world)).toEqual([]);
+    expect(rejections(world)).toEqual([]);
     expect(framework.statuses).toEqual([]);
-    expect(toldTo(agent)?.map(({ disk, name }) => disk?.persistence?.id ?? name)).toEqual(["cpus", "mem", "data"]);
+    expect(lastCheckpointed(agent)?.map(({ disk, name }) => disk?.persistence?.id ?? name)).toEqual(["cpus", "mem", "data"]);
     const order = agent.received.map(({ name }) => name);
     expect(order.indexOf("mesos.internal.CheckpointResourcesMessage")).toBeLessThan(
       order.indexOf("mesos.internal.RunTaskMessage"),
@@ -97,15 +97,15 @@ describe("operations of a framework", () => {
     expect(again.resources?.find(({ disk }) => disk?.persistence?.id === "data")).toBeDefined();
   });
 
-  test("what is undone leaves nothing behind", () => {
+  test("undoing the operations restores the original resources", () => {
     const { world, agent, framework } = start();
     const before = totalOf(world);
     framework.accept([framework.lastOffer], [reserve(...reserved("cpus:1;disk:100")), create(volume("data"))]);
     expect(totalOf(world)).not.toBe(before);
     framework.accept([nextOffer(world, framework)], [destroy(volume("data")), unreserve(...reserved("cpus:1;disk:100"))]);
-    expect(refusals(world)).toEqual([]);
+    expect(rejections(world)).toEqual([]);
     expect(totalOf(world)).toBe(before);
-    expect(toldTo(agent)).toEqual([]);
+    expect(lastCheckpointed(agent)).toEqual([]);
   });
 
   test("reserved resources are offered to their role only", () => {
@@ -120,7 +120,7 @@ describe("operations of a framework", () => {
     expect(framework.lastOffer.resources?.map(reservationRole)).toEqual(["web"]);
   });
 
-  test("a volume grows and shrinks within the reservation around it, and a task finds it resized", () => {
+  test("a volume grows and shrinks within its reservation, and a task gets the new size", () => {
     const { world, agent, framework } = start();
     const offer = framework.lastOffer;
     const task = taskOn(offer, "db", "", { resources: [...resources("cpus:1"), volume("data", 170)] });
@@ -134,10 +134,10 @@ describe("operations of a framework", () => {
         { type: "LAUNCH", launch: { task_infos: [task] } },
       ],
     );
-    expect(refusals(world)).toEqual([]);
+    expect(rejections(world)).toEqual([]);
     expect([...agent.tasks.keys()]).toEqual(["db"]);
     expect(
-      toldTo(agent)
+      lastCheckpointed(agent)
         ?.map(({ disk, scalar }) => [disk?.persistence?.id, scalar?.value])
         .sort(),
     ).toEqual([
@@ -145,19 +145,19 @@ describe("operations of a framework", () => {
       ["data", 170],
     ]);
     framework.accept([nextOffer(world, framework)], [grow(volume("data", 170), 10)]);
-    expect(refusals(world)).toEqual([expect.stringContaining("is not contained in")]); // Its task has it.
+    expect(rejections(world)).toEqual([expect.stringContaining("is not contained in")]); // The volume is in use by its task.
   });
 
-  test("an agent that cannot resize volumes is not asked to", () => {
+  test("resizing is rejected on an agent without the capability", () => {
     const world = new World();
     world.newAgent().register({ agent_capabilities: plain.agent_capabilities.slice(0, 3) });
     const framework = world.newScheduler({ info: { principal: ops } }).subscribe();
     world.settle();
     framework.accept([framework.lastOffer], [reserve(...reserved("disk:9")), create(volume("v", 5)), shrink(volume("v", 5), 1)]);
-    expect(refusals(world)).toEqual([expect.stringContaining("cannot resize volumes")]);
+    expect(rejections(world)).toEqual([expect.stringContaining("cannot resize volumes")]);
   });
 
-  test("a shared volume is offered while a task uses it, and not destroyed then", () => {
+  test("a shared volume in use is still offered but cannot be destroyed", () => {
     const { world, agent, framework } = start({
       capabilities: ["MULTI_ROLE", "RESERVATION_REFINEMENT", "SHARED_RESOURCES"],
     });
@@ -170,14 +170,14 @@ describe("operations of a framework", () => {
     );
     const again = nextOffer(world, framework);
     framework.accept([again], [destroy(shared)]);
-    expect(refusals(world)).toEqual(["volume 'data' is in use by a task"]);
+    expect(rejections(world)).toEqual(["volume 'data' is in use by a task"]);
     agent.update("one", "TASK_FINISHED");
     framework.accept([nextOffer(world, framework)], [destroy(shared)]);
-    expect(refusals(world)).toEqual([]);
-    expect(toldTo(agent)?.map(({ disk }) => disk)).toEqual([undefined]);
+    expect(rejections(world)).toEqual([]);
+    expect(lastCheckpointed(agent)?.map(({ disk }) => disk)).toEqual([undefined]);
   });
 
-  test("two tasks of one ACCEPT share a volume, also when it takes several steps", () => {
+  test("tasks of one ACCEPT share a volume, even across several steps", () => {
     const { world, agent, framework } = start({
       capabilities: ["MULTI_ROLE", "RESERVATION_REFINEMENT", "SHARED_RESOURCES"],
     });
@@ -192,11 +192,11 @@ describe("operations of a framework", () => {
     framework.accept([offer], [reserve(...reserved("disk:100")), create(shared), launchAll(offer, 2, "a")]);
     expect([...agent.tasks.keys()]).toEqual(["a0", "a1"]);
     const again = nextOffer(world, framework);
-    framework.accept([again], [launchAll(again, 250, "b")]); // 200 are launched in one step.
+    framework.accept([again], [launchAll(again, 250, "b")]); // One step launches 200 tasks.
     world.settle();
     expect([framework.statuses, agent.tasks.size]).toEqual([[], 252]);
     framework.accept([nextOffer(world, framework)], [destroy(shared)]);
-    expect(refusals(world)).toEqual(["volume 'data' is in use by a task"]);
+    expect(rejections(world)).toEqual(["volume 'data' is in use by a task"]);
   });
 
   test.each<[string, readonly Offer_Operation[], string]>([
@@ -255,15 +255,15 @@ describe("operations of a framework", () => {
       [reserve(...reserved("disk:100")), create(volume("v")), shrink(volume("v"), 100)],
       "cannot shrink to zero: destroy it instead",
     ],
-  ])("are refused %s, and nothing is lost", (_, operations, sentence) => {
+  ])("are rejected %s without losing resources", (_, operations, expectedMessage) => {
     const { world, framework } = start();
     framework.accept([framework.lastOffer], operations);
-    expect(refusals(world)).toEqual([expect.stringContaining(sentence)]);
+    expect(rejections(world)).toEqual([expect.stringContaining(expectedMessage)]);
     const offer = nextOffer(world, framework);
     expect(resources("cpus:4;mem:1024;disk:2048").map(({ name }) => sum(offer.resources, name))).toEqual([4, 1024, 2048]);
   });
 
-  test("a task whose volume would lie outside of its sandbox is an error", () => {
+  test("a task with a volume path outside its sandbox is rejected", () => {
     const { framework } = start();
     const bad = volume("v", 100, { disk: { persistence: { id: "v" }, volume: { mode: "RW", container_path: "../x" } } });
     const offer = framework.lastOffer;
@@ -280,55 +280,55 @@ function sum(all: Resources = [], name: string): number {
   return all.filter((one) => one.name === name).reduce((total, one) => total + (one.scalar?.value ?? 0), 0);
 }
 
-describe("an agent that registers again", () => {
-  test("keeps what it was told, also when it had not heard of it", () => {
+describe("an agent that reregisters", () => {
+  test("is sent the checkpointed resources that it missed", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve(...reserved("cpus:1"))]);
     agent.disconnect();
     agent.received.length = 0;
     agent.reregister({ ...plain, checkpointed_resources: [] });
-    expect(toldTo(agent)).toEqual(reserved("cpus:1"));
+    expect(lastCheckpointed(agent)).toEqual(reserved("cpus:1"));
     expect(totalOf(world)).toContain("(DYNAMIC,web,ops)");
     agent.received.length = 0;
     agent.reregister({ ...plain, checkpointed_resources: reserved("cpus:1") });
-    expect(toldTo(agent)).toBeUndefined();
+    expect(lastCheckpointed(agent)).toBeUndefined();
   });
 
-  test("has the last word when it has something that this master never knew: its data would be destroyed", () => {
+  test("keeps resources that this master never knew of, so that their data is not destroyed", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve(...reserved("cpus:1"))]);
     const others = [...reserved("disk:50"), volume("kept", 50)];
     agent.received.length = 0;
     agent.reregister({ ...plain, checkpointed_resources: others });
-    expect(toldTo(agent)).toBeUndefined();
+    expect(lastCheckpointed(agent)).toBeUndefined();
     expect(world.state.agents.get(agent.id ?? "")?.checkpointed).toEqual(others);
   });
 
-  test("brings its reservations to a new master", () => {
+  test("reports its reservations to a new master", () => {
     const { world, agent, framework } = start();
     framework.accept([framework.lastOffer], [reserve(...reserved("disk:100")), create(volume("data"))]);
-    const told = toldTo(agent);
+    const checkpointed = lastCheckpointed(agent);
     world.elect();
-    agent.reregister({ ...plain, checkpointed_resources: told });
-    expect(world.state.agents.get(agent.id ?? "")?.checkpointed).toEqual(told);
+    agent.reregister({ ...plain, checkpointed_resources: checkpointed });
+    expect(world.state.agents.get(agent.id ?? "")?.checkpointed).toEqual(checkpointed);
   });
 });
 
-describe("an agent of the original", () => {
-  test("is told each operation, and its answers are acknowledged", () => {
+describe("a Mesos agent", () => {
+  test("receives each operation, and its status updates are acknowledged", () => {
     const world = new World();
     const agent = world.newAgent().register({ resource_version_uuid: { value: new Uint8Array(16).fill(1) } });
     const framework = world.newScheduler({ info: { principal: ops } }).subscribe();
     world.settle();
     framework.accept([framework.lastOffer], [reserve(...reserved("cpus:1"))]);
-    const [asked] = agent.messages("mesos.internal.ApplyOperationMessage");
+    const [applied] = agent.messages("mesos.internal.ApplyOperationMessage");
     const allocation_info = { role: "web" };
-    expect(asked).toMatchObject({
+    expect(applied).toMatchObject({
       framework_id: { value: framework.id },
       operation_info: reserve(...reserved("cpus:1").map((one) => ({ ...one, allocation_info }))),
       resource_version_uuid: { uuid: { value: new Uint8Array(16).fill(1) } },
     });
-    const operation_uuid = must(asked, "operation").operation_uuid;
+    const operation_uuid = must(applied, "operation").operation_uuid;
     const uuid = { value: new Uint8Array(16).fill(2) };
     const answer = (state: "OPERATION_FINISHED" | "OPERATION_DROPPED") =>
       agent.sendMessage({
@@ -348,7 +348,7 @@ describe("an agent of the original", () => {
 describe("operators", () => {
   const on = ({ id = "" }: FakeAgent) => ({ agent_id: { value: id } });
 
-  test("reserve, create, destroy and unreserve what is free or only offered", () => {
+  test("reserve, create, destroy and unreserve resources that are free or only offered", () => {
     const { world, agent, framework } = start();
     const before = totalOf(world);
     const offered = framework.lastOffer;
@@ -365,16 +365,16 @@ describe("operators", () => {
       202,
     );
     expect(totalOf(world)).toBe(before);
-    expect(toldTo(agent)).toEqual([]);
+    expect(lastCheckpointed(agent)).toEqual([]);
   });
 
-  test("move a reservation from one role to another at once: nobody else is offered it meanwhile", () => {
+  test("move a reservation to another role atomically, without it being offered in between", () => {
     const { world, agent } = start();
     const reserve_resources = { ...on(agent), resources: reserved("cpus:4", "db") };
     expect(world.operate({ type: "RESERVE_RESOURCES", reserve_resources }).status).toBe(202);
     const moved = { ...on(agent), source: reserved("cpus:4", "db"), resources: reserved("cpus:4", "web") };
     expect(world.operate({ type: "RESERVE_RESOURCES", reserve_resources: moved }).status).toBe(202);
-    expect(toldTo(agent)).toEqual(reserved("cpus:4", "web"));
+    expect(lastCheckpointed(agent)).toEqual(reserved("cpus:4", "web"));
     expect(world.operate({ type: "RESERVE_RESOURCES", reserve_resources: moved })).toMatchObject({ status: 409 });
     const more = { ...on(agent), source: reserved("cpus:1", "web"), resources: reserved("cpus:2", "db") };
     expect(world.operate({ type: "RESERVE_RESOURCES", reserve_resources: more })).toMatchObject({ status: 400 });
@@ -400,7 +400,7 @@ describe("operators", () => {
     });
   });
 
-  test("get 409 for what a task uses, and offers stay; 400 for what can't be", () => {
+  test("get 409 for resources in use, without offers being rescinded, and 400 for invalid requests", () => {
     const { world, agent, framework } = start();
     framework.launch(framework.lastOffer, taskOn(framework.lastOffer, "t", "cpus:2;mem:128"));
     const offer = nextOffer(world, framework);
@@ -415,7 +415,7 @@ describe("operators", () => {
     expect(ask(reserved("cpus:1"))).toMatchObject({ status: 409 });
   });
 
-  test("do not destroy a volume that a task uses", () => {
+  test("cannot destroy a volume that a task uses", () => {
     const { world, agent, framework } = start();
     const offer = framework.lastOffer;
     const task = taskOn(offer, "t", "", { resources: [...resources("cpus:1"), volume("data")] });
@@ -443,7 +443,7 @@ describe("the filter of an ACCEPT", () => {
     const offer = nextOffer(world, framework);
     framework.accept([offer], operations, 3_600);
     world.advance(2_000);
-    expect(refusals(world)).toEqual([]);
+    expect(rejections(world)).toEqual([]);
     expect(framework.lastOffer.id).not.toEqual(offer.id);
   });
 
@@ -465,6 +465,6 @@ describe("the filter of an ACCEPT", () => {
     const task = taskOn(offer, "t", undefined, { resources: own });
     framework.accept([offer], [reserve(...own), { type: "LAUNCH", launch: { task_infos: [task] } }], 3_600);
     world.advance(60_000);
-    expect([refusals(world), framework.statuses, framework.offers]).toEqual([[], [], [offer]]);
+    expect([rejections(world), framework.statuses, framework.offers]).toEqual([[], [], [offer]]);
   });
 });

@@ -13,8 +13,8 @@ function subscribe(world: World, streamId = "operator"): void {
   world.step({ kind: "operatorSubscribed", streamId });
 }
 
-/** The types of what was published, with what matters of each. */
-function told({ published }: World): readonly string[] {
+/** Returns and clears a summary of each published event. */
+function publishedEvents({ published }: World): readonly string[] {
   return published.splice(0).map(({ type, task_updated, framework_updated }) => {
     if (task_updated) return `${type} ${task_updated.state}`;
     const { active, connected } = framework_updated?.framework ?? {};
@@ -22,8 +22,8 @@ function told({ published }: World): readonly string[] {
   });
 }
 
-describe("whoever subscribed to the operator API's events", () => {
-  test("hears of agents, frameworks and tasks in the order in which they come and go", () => {
+describe("an operator API subscriber", () => {
+  test("receives agent, framework and task events in order", () => {
     const world = new World();
     subscribe(world);
     const agent = world.newAgent().register();
@@ -32,7 +32,7 @@ describe("whoever subscribed to the operator API's events", () => {
     agent.update("t1", "TASK_RUNNING");
     agent.update("t1", "TASK_FINISHED");
     scheduler.acknowledge(scheduler.lastStatus);
-    expect(told(world)).toEqual([
+    expect(publishedEvents(world)).toEqual([
       "AGENT_ADDED",
       "FRAMEWORK_ADDED",
       "TASK_ADDED",
@@ -42,20 +42,20 @@ describe("whoever subscribed to the operator API's events", () => {
     scheduler.disconnect();
     scheduler.subscribe();
     scheduler.call({ type: "TEARDOWN" });
-    expect(told(world)).toEqual(["FRAMEWORK_UPDATED", "FRAMEWORK_UPDATED active connected", "FRAMEWORK_REMOVED"]);
+    expect(publishedEvents(world)).toEqual(["FRAMEWORK_UPDATED", "FRAMEWORK_UPDATED active connected", "FRAMEWORK_REMOVED"]);
   });
 
-  test("hears the end of a removed framework's tasks before its own", () => {
+  test("receives a removed framework's terminal task updates before its removal", () => {
     const world = new World();
     world.newAgent().register();
     const scheduler = world.newScheduler().subscribe();
     scheduler.launchOne("t1");
     subscribe(world);
     scheduler.call({ type: "TEARDOWN" });
-    expect(told(world)).toEqual(["TASK_UPDATED TASK_KILLED", "FRAMEWORK_REMOVED"]);
+    expect(publishedEvents(world)).toEqual(["TASK_UPDATED TASK_KILLED", "FRAMEWORK_REMOVED"]);
   });
 
-  test("hears that an agent is unreachable, and that it is back with its tasks", () => {
+  test("is notified when an agent becomes unreachable and when it returns with its tasks", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const scheduler = world.newScheduler({ failoverTimeout: 3_600 }).subscribe();
@@ -64,27 +64,27 @@ describe("whoever subscribed to the operator API's events", () => {
     subscribe(world);
     agent.answersPings = false;
     world.advance(90_000);
-    expect(told(world)).toEqual(["TASK_UPDATED TASK_UNREACHABLE", "AGENT_REMOVED"]);
+    expect(publishedEvents(world)).toEqual(["TASK_UPDATED TASK_UNREACHABLE", "AGENT_REMOVED"]);
     agent.answersPings = true;
     agent.reregister();
-    expect(told(world)).toEqual(["TASK_ADDED", "AGENT_ADDED"]);
+    expect(publishedEvents(world)).toEqual(["TASK_ADDED", "AGENT_ADDED"]);
   });
 
-  test("hears no update twice, but every result of a health check", () => {
+  test("receives no duplicate updates, but every health check result", () => {
     const world = new World();
     subscribe(world);
     const agent = world.newAgent().register();
     world.newScheduler().subscribe().launchOne("t1");
-    told(world);
+    publishedEvents(world);
     agent.update("t1", "TASK_RUNNING");
     agent.update("t1", "TASK_RUNNING");
-    expect(told(world)).toEqual(["TASK_UPDATED TASK_RUNNING"]);
+    expect(publishedEvents(world)).toEqual(["TASK_UPDATED TASK_RUNNING"]);
     const status = { task_id: { value: "t1" }, state: "TASK_RUNNING", healthy: true } as const;
     agent.update("t1", "TASK_RUNNING", { status: { ...status, reason: "REASON_TASK_HEALTH_CHECK_STATUS_UPDATED" } });
-    expect(told(world)).toEqual(["TASK_UPDATED TASK_RUNNING"]);
+    expect(publishedEvents(world)).toEqual(["TASK_UPDATED TASK_RUNNING"]);
   });
 
-  test("is not the oldest of more than the flag allows: that one's stream is closed", () => {
+  test("is disconnected if it is the oldest when the subscriber limit is exceeded", () => {
     const world = new World({ maxOperatorEventStreamSubscribers: 2 });
     const effects = world.collectEffects();
     for (const streamId of ["a", "b", "c"]) subscribe(world, streamId);
@@ -96,7 +96,7 @@ describe("whoever subscribed to the operator API's events", () => {
   });
 });
 
-test("nothing is made while nobody listens", () => {
+test("no events are built without subscribers", () => {
   const world = new World();
   const agent = world.newAgent().register();
   const scheduler = world.newScheduler().subscribe();
@@ -116,10 +116,10 @@ describe("the first record", () => {
     return records[0] as Uint8Array;
   };
 
-  test("has what GET_STATE says, in both formats", () => {
+  test("matches GET_STATE in both formats", () => {
     const headers = { "Content-Type": "application/json", Accept: "application/json" };
-    const asked = replyOf(requestOf("POST /api/v1", headers, '{"type":"GET_STATE"}'), contextOf(state));
-    const { get_state } = JSON.parse(textOf(asked.body)) as { get_state: unknown };
+    const response = replyOf(requestOf("POST /api/v1", headers, '{"type":"GET_STATE"}'), contextOf(state));
+    const { get_state } = JSON.parse(textOf(response.body)) as { get_state: unknown };
     const event = JSON.parse(decodeUtf8(read("json"))) as unknown;
     expect(event).toEqual({ type: "SUBSCRIBED", subscribed: { get_state, heartbeat_interval_seconds: 15 } });
     const binary = master.Event.decode(read("protobuf"));
@@ -129,19 +129,19 @@ describe("the first record", () => {
     expect(binary.subscribed?.heartbeat_interval_seconds).toBe(15);
   });
 
-  test("of a large cluster is made in small slices, and held by nobody", () => {
+  test("of a large cluster is generated in small slices without buffering", () => {
     const large = clusterState();
     const [agent] = large.agents.values();
     for (let i = 0; i < 1_000; i++) large.agents.set(`a${i}`, { ...agent!, id: `a${i}` });
     for (const format of ["json", "protobuf"] as const) {
       const sizes = [...subscribedRecord(snapshotCluster(large, seesEverything), format)].map((piece) => piece.length);
-      expect(sizes.findIndex((size) => size > 0)).toBeGreaterThan(9); // Pauses, while it is measured.
+      expect(sizes.findIndex((size) => size > 0)).toBeGreaterThan(9); // Empty chunks are yielded while the record is measured.
       expect(Math.max(...sizes)).toBeLessThan(100_000);
     }
   });
 });
 
-test("events have the members and types of the original's", () => {
+test("events have the same fields and types as in Mesos", () => {
   const world = new World();
   const agent = world.newAgent().register();
   subscribe(world);

@@ -6,7 +6,7 @@ import { resources } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
 describe("DEACTIVATE_AGENT and REACTIVATE_AGENT", () => {
-  test("stop and resume offers of an agent whose tasks go on, across both their restarts", () => {
+  test("stop and resume offers without affecting tasks, across agent and master restarts", () => {
     const world = new World();
     const agent = world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -32,7 +32,7 @@ describe("DEACTIVATE_AGENT and REACTIVATE_AGENT", () => {
     expect(world.state.offers.size).toBe(1);
   });
 
-  test("of an agent that is awaited or unreachable are remembered; of a stranger refused", () => {
+  test("are stored for a recovered or unreachable agent and rejected for an unknown one", () => {
     const world = new World();
     const agent = world.newAgent().register();
     world.elect();
@@ -56,7 +56,7 @@ describe("DEACTIVATE_AGENT and REACTIVATE_AGENT", () => {
 });
 
 describe("UPDATE_WEIGHTS", () => {
-  test("lasts, and takes back the offers of before", () => {
+  test("is persisted and rescinds outstanding offers", () => {
     const world = new World({ weights: { web: 2, db: 3 } });
     world.newAgent().register();
     const framework = world.newScheduler().subscribe();
@@ -69,7 +69,7 @@ describe("UPDATE_WEIGHTS", () => {
     expect(Object.fromEntries(world.state.weights)).toEqual({ web: 5, db: 3 });
   });
 
-  test.each([[{ role: "a b", weight: 1 }], [{ role: "a", weight: 0 }], [{ role: "a", weight: -1 }]])("%j is refused", (info) => {
+  test.each([[{ role: "a b", weight: 1 }], [{ role: "a", weight: 0 }], [{ role: "a", weight: -1 }]])("%j is rejected", (info) => {
     const world = new World();
     expect(
       world.operate({ type: "UPDATE_WEIGHTS", update_weights: { weight_infos: [{ role: "good", weight: 2 }, info] } }).status,
@@ -79,7 +79,7 @@ describe("UPDATE_WEIGHTS", () => {
 });
 
 describe("--weights", () => {
-  test("are stored by the first master, and count no more once the registry has weights", () => {
+  test("are stored by the first master and ignored once the registry has weights", () => {
     const world = new World({ weights: { web: 2 } });
     expect([...world.store.keys()]).toContain("registry/weights/web");
     const flags = { ...world.flags, weights: { db: 3 } };
@@ -92,14 +92,14 @@ describe("--weights", () => {
   });
 });
 
-test("the weight of a role that --roles does not name is refused", () => {
+test("a weight for a role outside --roles is rejected", () => {
   const world = new World({ roles: ["web"] });
   const weigh = (role: string): number =>
     world.operate({ type: "UPDATE_WEIGHTS", update_weights: { weight_infos: [{ role, weight: 2 }] } }).status;
   expect([weigh("web"), weigh("*"), weigh("db")]).toEqual([200, 200, 400]);
 });
 
-test("the default role is listed also under --roles", () => {
+test("the default role is listed even with --roles", () => {
   const usages = roleUsages(new World({ roles: ["web"] }).state, seesEverything);
   let next = usages.next();
   while (next.done !== true) next = usages.next();
@@ -110,7 +110,7 @@ describe("UPDATE_QUOTA", () => {
   const set = (world: World, update_quota: master.Call_UpdateQuota): number =>
     world.operate({ type: "UPDATE_QUOTA", update_quota }).status;
 
-  test("lasts, limits what a role is offered, and is removed by an empty config", () => {
+  test("is persisted, limits a role's offers, and is removed by an empty config", () => {
     const world = new World();
     world.newAgent("cpus:4;mem:1024").register();
     const framework = world.newScheduler().subscribe();
@@ -125,7 +125,7 @@ describe("UPDATE_QUOTA", () => {
     expect(world.state.quotas.size).toBe(0);
   });
 
-  test("a guarantee takes offers back from others until it can be kept", () => {
+  test("rescinds other roles' offers until a guarantee can be met", () => {
     const world = new World();
     for (let i = 0; i < 3; i++) world.newAgent("cpus:4;mem:1024").register();
     const framework = world.newScheduler().subscribe();
@@ -134,7 +134,7 @@ describe("UPDATE_QUOTA", () => {
     expect(framework.events.filter((e) => e.type === "RESCIND")).toHaveLength(2);
   });
 
-  test("takes back no more offers of a limited role than it has to, and none when it changes nothing", () => {
+  test("rescinds only as many offers as a limit requires, and none if nothing changes", () => {
     const world = new World();
     for (let i = 0; i < 3; i++) world.newAgent("cpus:4;mem:1024").register();
     const framework = world.newScheduler().subscribe();
@@ -148,7 +148,7 @@ describe("UPDATE_QUOTA", () => {
     expect([rescinded(), world.state.offers.size]).toEqual([1, offers]);
   });
 
-  test("a guarantee that the role has already takes nothing back from others", () => {
+  test("rescinds nothing for a guarantee that is already met", () => {
     const world = new World();
     const [one, two] = [world.newAgent("cpus:4;mem:1024").register(), world.newAgent("cpus:4;mem:1024")];
     const db = world.newScheduler({ name: "db", roles: ["db"] }).subscribe();
@@ -163,7 +163,7 @@ describe("UPDATE_QUOTA", () => {
     expect(web.eventTypes).not.toContain("RESCIND");
   });
 
-  test("a limit below what the role has already is refused, unless forced", () => {
+  test("rejects a limit below the role's consumption, unless forced", () => {
     const world = new World();
     world.newAgent("cpus:4;mem:1024").register();
     world.newScheduler().subscribe().launchOne("t1", "cpus:3;mem:128");
@@ -176,7 +176,7 @@ describe("UPDATE_QUOTA", () => {
     expect(set(world, { quota_configs, force: true })).toBe(200);
   });
 
-  test("the default role can have one", () => {
+  test("accepts a quota for the default role", () => {
     const world = new World({ roles: ["web"] });
     expect(set(world, { quota_configs: [{ role: "*", limits: { cpus: { value: 1 } } }] })).toBe(200);
     world.newAgent("cpus:4;mem:1024").register();
@@ -185,7 +185,7 @@ describe("UPDATE_QUOTA", () => {
     expect(framework.lastOffer.resources?.find((r) => r.name === "cpus")?.scalar?.value).toBe(1);
   });
 
-  test("guarantees of nothing are no quota, limits of nothing are", () => {
+  test("treats a zero guarantee as no quota, but a zero limit as a quota", () => {
     const world = new World();
     expect(set(world, { quota_configs: [{ role: "web", guarantees: { cpus: { value: 0 } } }] })).toBe(200);
     expect([...world.state.quotas.keys(), ...world.store.keys()]).toEqual(["registry/migration", "registry/master"]);
@@ -193,7 +193,7 @@ describe("UPDATE_QUOTA", () => {
     expect([...world.state.quotas.keys()]).toEqual(["web"]);
   });
 
-  test("what the cluster does not have is refused with both amounts, unless forced", () => {
+  test("rejects guarantees beyond the cluster's capacity with both amounts, unless forced", () => {
     const world = new World();
     world.newAgent("cpus:4;mem:1024").register();
     const quota_configs = [{ role: "web", guarantees: { cpus: { value: 5 } } }];
@@ -205,7 +205,7 @@ describe("UPDATE_QUOTA", () => {
     expect(set(world, { quota_configs, force: true })).toBe(200);
   });
 
-  test("oversubscribed resources cannot be guaranteed", () => {
+  test("does not count oversubscribed resources toward guarantees", () => {
     const world = new World();
     const agent = world.newAgent("cpus:4;mem:1024").register();
     const oversubscribed_resources = resources("cpus:4").map((r) => ({ ...r, revocable: {} }));
@@ -217,7 +217,7 @@ describe("UPDATE_QUOTA", () => {
     expect(set(world, { quota_configs: [{ role: "web", guarantees: { cpus: { value: 5 } } }] })).toBe(400);
   });
 
-  test("a role that --roles does not name gets none", () => {
+  test("rejects a role outside --roles", () => {
     const world = new World({ roles: ["web"] });
     expect(set(world, { quota_configs: [{ role: "web", limits: { cpus: { value: 1 } } }] })).toBe(200);
     expect(set(world, { quota_configs: [{ role: "db", limits: { cpus: { value: 1 } } }] })).toBe(400);
@@ -233,13 +233,13 @@ describe("UPDATE_QUOTA", () => {
     [[{ role: "a", guarantees: { cpus: { value: 2 } }, limits: { cpus: { value: 1 } } }]],
     [[{ role: "a", limits: { cpus: { value: -1 } } }]],
     [[{ role: "a" }, { role: "a" }]],
-  ])("%j is refused", (quota_configs) => {
+  ])("%j is rejected", (quota_configs) => {
     expect(set(new World(), { quota_configs })).toBe(400);
   });
 });
 
 describe("other calls", () => {
-  test("TEARDOWN ends a framework and its stream; an unknown one is refused", () => {
+  test("TEARDOWN removes a framework and closes its stream, and rejects an unknown one", () => {
     const world = new World();
     const framework = world.newScheduler().subscribe();
     expect(world.operate({ type: "TEARDOWN", teardown: { framework_id: { value: "nope" } } })).toMatchObject({
@@ -251,7 +251,7 @@ describe("other calls", () => {
     expect(world.state.completedFrameworks.size).toBe(1);
   });
 
-  test("what later versions do is 501, what is incomplete 400", () => {
+  test("an unknown call returns 501 and an incomplete one 400", () => {
     const world = new World();
     expect(world.operate({ type: "UNKNOWN" }).status).toBe(501);
     expect(world.operate({ type: "TEARDOWN" })).toMatchObject({

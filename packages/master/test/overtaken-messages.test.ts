@@ -1,4 +1,5 @@
-// What an agent has sent on a connection that broke may arrive after what it sent on the next one. Its resource versions tell the order.
+// A message that an agent sent on a broken connection may arrive after messages on the next one. Resource versions give the
+// order.
 import { Random } from "@mesolite/base";
 import { firstResourceVersion, nextResourceVersion } from "@mesolite/resources";
 import { expect, test } from "vitest";
@@ -31,43 +32,43 @@ type Version = typeof before;
 
 const report = (agent: FakeAgent, version: Version) =>
   agent.reregister({ resource_version_uuid: version, executor_infos: [executor] });
-const tellVersion = (agent: FakeAgent, version: Version) =>
+const sendVersion = (agent: FakeAgent, version: Version) =>
   agent.sendMessage({
     name: "mesos.internal.UpdateSlaveMessage",
     body: { agent_id: ids.agent_id, resource_version_uuid: version },
   });
-const tellEnd = (agent: FakeAgent, version: Version) =>
+const sendExit = (agent: FakeAgent, version: Version) =>
   agent.sendMessage({
     name: "mesos.internal.ExitedExecutorMessage",
     body: { ...ids, status: 256, resource_version_uuid: version },
   });
 
-test("an executor's end that a registration has overtaken is not that of the next one with its id", () => {
+test("a stale executor exit does not remove a later executor with the same ID", () => {
   const { world, agent, framework } = start();
   agent.reregister({ resource_version_uuid: before });
   agent.reregister({ resource_version_uuid: after });
   world.advance(6_000);
   const { command: _, ...task } = taskOn(framework.lastOffer, "t", "cpus:0.5;mem:64");
   framework.launch(framework.lastOffer, { ...task, executor });
-  tellEnd(agent, before);
+  sendExit(agent, before);
   expect(world.state.executors.get("m0-S0")?.get("m0-0000")?.has("e1")).toBe(true);
-  // What the agent sent before may come last: it is not where the agent is.
-  tellVersion(agent, before);
-  tellEnd(agent, after);
+  // An older version that arrives last must not replace the agent's current version.
+  sendVersion(agent, before);
+  sendExit(agent, after);
   expect(world.state.executors.size).toBe(0);
 });
 
 test.each<[string, (agent: FakeAgent) => void]>([
   ["a later report", (agent) => agent.reregister({ resource_version_uuid: latest })],
-  ["the executor's end", (agent) => tellEnd(agent, after)],
+  ["the executor's end", (agent) => sendExit(agent, after)],
   [
     "the agent's version and the executor's end",
     (agent) => {
-      tellVersion(agent, after);
-      tellEnd(agent, after);
+      sendVersion(agent, after);
+      sendExit(agent, after);
     },
   ],
-])("an executor that has ended does not come back by a report that %s has overtaken", (_, overtake) => {
+])("an exited executor is not revived by a report that %s has overtaken", (_, overtake) => {
   const { world, agent } = start();
   report(agent, before);
   expect(world.state.executors.size).toBe(1);
@@ -76,15 +77,15 @@ test.each<[string, (agent: FakeAgent) => void]>([
   expect([world.state.executors.size, world.state.agents.get("m0-S0")?.used]).toEqual([0, []]);
 });
 
-test("the next report counts again", () => {
+test("a newer report is applied", () => {
   const { world, agent } = start();
   report(agent, before);
-  tellEnd(agent, after);
+  sendExit(agent, after);
   report(agent, latest);
   expect(world.state.executors.size).toBe(1);
 });
 
-test("an agent of Mesos has one version for all its reports, and each of them counts", () => {
+test("every report of a Mesos agent is applied, although they share one version", () => {
   const { world, agent } = start();
   const version = uuidOf(new Random(1).uuid());
   agent.reregister({ resource_version_uuid: version });

@@ -4,7 +4,7 @@ import type { FakeAgent } from "./kit/fake-agent.ts";
 import type { FakeScheduler } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
-// Every phase of an agent, and of a framework, meets everything that can happen to it.
+// Tests every agent phase and framework phase against every event.
 
 type AgentPhase = "unknown" | "connected" | "disconnected" | "recovered" | "unreachable" | "gone";
 const agentId = "m0-S0";
@@ -16,11 +16,11 @@ function agentPhase({ state }: World, id: string): AgentPhase {
   if (state.recoveredAgents.has(id)) phases.push("recovered");
   if (state.unreachableAgents.has(id)) phases.push("unreachable");
   if (state.goneAgents.has(id)) phases.push("gone");
-  expect(phases.length).toBeLessThanOrEqual(1); // Never in two collections.
+  expect(phases.length).toBeLessThanOrEqual(1); // An agent is never in two collections.
   return phases[0] ?? "unknown";
 }
 
-/** What the registry says must be what a next master would recover. */
+/** Returns the agent's phase in the registry, which is what the next master would recover. */
 function registryPhase(world: World, id: string): string {
   const kinds = ["agents", "unreachable", "gone"].filter((kind) => world.store.has(`registry/${kind}/${id}`));
   expect(kinds.length).toBeLessThanOrEqual(1);
@@ -94,7 +94,7 @@ const agentTable: Record<AgentPhase, Record<keyof typeof agentEvents, AgentPhase
   gone: row("gone", {}),
 };
 
-/** Events that are not named leave the phase as it is. */
+/** Events that are not listed leave the phase unchanged. */
 function row<P extends string>(stays: P, changes: Record<string, P>): Record<string, P> {
   return new Proxy(changes, { get: (target, name: string) => target[name] ?? stays });
 }
@@ -110,7 +110,7 @@ describe.each(Object.keys(agentTable) as AgentPhase[])("an agent that is %s", (p
   });
 });
 
-test("an agent that is gone is told to shut down", () => {
+test("an agent that is gone is shut down", () => {
   const { agent } = agentIn("gone");
   agent.reregister();
   expect(agent.messages("mesos.internal.ShutdownMessage")).toEqual([{ message: "Agent has been marked gone" }]);
@@ -167,7 +167,7 @@ const frameworkTable: Record<FrameworkPhase, Record<keyof typeof frameworkEvents
     isAwayForAMinute: "completed",
     masterFails: "unknown",
   }),
-  // It has at least the ten minutes that agents have.
+  // A recovered framework has at least the ten minutes that agents have to reregister.
   recovered: row("recovered", { subscribes: "active", isTornDown: "completed", masterFails: "unknown" }),
   completed: row("completed", { masterFails: "unknown" }),
 };

@@ -4,7 +4,7 @@ import { contextOf, requestOf } from "./cluster.ts";
 import type { FakeDriver } from "./kit/fake-driver.ts";
 import { World } from "./kit/world.ts";
 
-/** REVIVE calls that the master has handled. */
+/** Returns the number of REVIVE calls that the master has handled. */
 function revived({ state }: World): number {
   return state.counters.byName.messages_revive_offers;
 }
@@ -14,7 +14,7 @@ function revive(driver: FakeDriver, times: number): void {
 }
 
 describe("--rate_limits", () => {
-  test("lets a principal's drivers say so much a second; the rest waits in its order", () => {
+  test("limits a principal's messages per second and queues the rest in order", () => {
     const world = new World({ rateLimits: { limits: [{ principal: "slow", qps: 2 }, { principal: "free" }] } });
     const slow = world.newDriver({ principal: "slow" }).subscribe();
     const free = world.newDriver({ principal: "free" }).subscribe();
@@ -23,7 +23,7 @@ describe("--rate_limits", () => {
     world.advance(1_000);
     expect(revived(world)).toBe(3);
     slow.exit();
-    expect(world.state.frameworks.get(slow.id ?? "")?.phase).toBe("active"); // It is heard out first.
+    expect(world.state.frameworks.get(slow.id ?? "")?.phase).toBe("active"); // The queued messages are handled before the link break.
     world.advance(1_000);
     expect(revived(world)).toBe(4);
     expect(world.state.frameworks.get(slow.id ?? "")?.connection).toMatchObject({ mendedAtMs: expect.any(Number) });
@@ -31,7 +31,7 @@ describe("--rate_limits", () => {
     expect(revived(world)).toBe(14);
   });
 
-  test("refuses what exceeds the capacity: the driver aborts", () => {
+  test("rejects messages beyond the capacity, which aborts the driver", () => {
     const world = new World({ rateLimits: { aggregate_default_qps: 1, aggregate_default_capacity: 2 } });
     const driver = world.newDriver().subscribe();
     revive(driver, 4);
@@ -42,7 +42,7 @@ describe("--rate_limits", () => {
     expect(revived(world)).toBe(3);
   });
 
-  test("keeps to high rates as well, and does not hold for schedulers on the v1 API", () => {
+  test("enforces high rates too, and does not apply to v1 API schedulers", () => {
     const world = new World({ rateLimits: { aggregate_default_qps: 4_000 } });
     const driver = world.newDriver().subscribe();
     revive(driver, 1_000);
@@ -55,7 +55,7 @@ describe("--rate_limits", () => {
     expect(revived(world)).toBe(before + 5);
   });
 
-  test("shows in /explain and in the metrics", () => {
+  test("is reported in /explain and in the metrics", () => {
     const world = new World({ rateLimits: { limits: [{ principal: "slow", qps: 1 }] } });
     const driver = world.newDriver({ principal: "slow", role: "web" }).subscribe();
     revive(driver, 3);

@@ -4,7 +4,7 @@ import { World } from "./kit/world.ts";
 
 const agents = 450;
 
-/** How many effects that `counts` each step has from now on. */
+/** Records, for each step from now on, the number of effects that match `counts`. */
 function perStep(world: World, counts: (effect: MasterEffect) => boolean): number[] {
   const steps: number[] = [];
   const step = world.step.bind(world);
@@ -16,7 +16,7 @@ function perStep(world: World, counts: (effect: MasterEffect) => boolean): numbe
   return steps;
 }
 
-test("many agents that do not come back are unreachable slice by slice; one that comes back meanwhile is not", () => {
+test("many missing agents are marked unreachable in slices, except one that reregisters in between", () => {
   const world = new World();
   const all = world.inBulk(() => Array.from({ length: agents }, () => world.newAgent("cpus:2;mem:64").register()));
   world.elect();

@@ -6,7 +6,7 @@ import { World } from "./kit/world.ts";
 
 const flags = { agentRemovalIntervalMs: 600_000 };
 
-/** Agents that stop answering at the same time. */
+/** Registers agents that stop answering pings at the same time. */
 function silent(world: World, count: number): readonly FakeAgent[] {
   const agents = Array.from({ length: count }, () => world.newAgent().register());
   for (const agent of agents) agent.answersPings = false;
@@ -14,7 +14,7 @@ function silent(world: World, count: number): readonly FakeAgent[] {
 }
 
 describe("--agent_removal_rate_limit=1/10mins", () => {
-  test("declares silent agents unreachable one after the other", () => {
+  test("marks unresponsive agents unreachable one at a time", () => {
     const world = new World(flags);
     silent(world, 3);
     world.advance(90_000);
@@ -27,7 +27,7 @@ describe("--agent_removal_rate_limit=1/10mins", () => {
     expect([counts.slave_unreachable_scheduled, counts.slave_unreachable_completed]).toEqual([3, 2]);
   });
 
-  test("forgets about one that answers before its turn", () => {
+  test("cancels the removal of an agent that responds in time", () => {
     const world = new World(flags);
     const [, second] = silent(world, 2);
     world.advance(90_000);
@@ -39,7 +39,7 @@ describe("--agent_removal_rate_limit=1/10mins", () => {
     expect(world.state.counters.byName.slave_unreachable_canceled).toBe(1);
   });
 
-  test("holds for agents that stay away after their link broke, and forgets about one that comes back", () => {
+  test("applies to disconnected agents, and is cancelled when one reregisters", () => {
     const world = new World(flags);
     const agents = Array.from({ length: 3 }, () => world.newAgent().register());
     for (const agent of agents) agent.disconnect();
@@ -50,7 +50,7 @@ describe("--agent_removal_rate_limit=1/10mins", () => {
     expect([...world.state.agents.keys()]).toEqual([agents[1]!.id]);
   });
 
-  test("holds for agents of the registry that do not come back to a new master", () => {
+  test("applies to agents in the registry that do not reregister with a new master", () => {
     const world = new World(flags);
     const agents = Array.from({ length: 3 }, () => world.newAgent().register());
     world.elect();
@@ -62,7 +62,7 @@ describe("--agent_removal_rate_limit=1/10mins", () => {
     expect([world.state.agents.size, world.state.unreachableAgents.size]).toEqual([1, 2]);
   });
 
-  test("is what /explain says of a lost agent whose tasks still count", () => {
+  test("is reported by /explain for a lost agent whose tasks still count", () => {
     const world = new World(flags);
     silent(world, 2);
     world.newScheduler().subscribe();

@@ -5,7 +5,10 @@ import { describe, expect, it, test } from "vitest";
 import { resources, taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
-/** Who may do what, each rule as `ann,bob: x,y`; ANY and NONE as in a file. What has no rule is forbidden. */
+/**
+ * Builds a world with ACLs. Each rule is written `ann,bob: x,y`, with ANY and NONE as in an ACL file. Actions without a rule are
+ * denied.
+ */
 function worldWith(rules: { readonly [A in AclAction]?: string }): World {
   const entity = (text: string): AclRule["objects"] => (text === "ANY" || text === "NONE" ? text : text.split(","));
   const parsed = Object.entries(rules).map(([action, text]) => {
@@ -30,7 +33,7 @@ describe("a framework", () => {
     expect(scheduler.streamId === undefined).toBe(error !== undefined);
   });
 
-  it("is believed who it says it is where it need not prove that, whichever door it comes by", () => {
+  it("is authorized as its declared principal when authentication is not required, over HTTP or a driver", () => {
     const world = worldWith(frameworks);
     expect(world.newScheduler({ info: { principal: "ann" } }).subscribe().streamId).toBeDefined();
     world.newDriver({ principal: "ann", role: "web" }).register();
@@ -39,7 +42,7 @@ describe("a framework", () => {
     expect(world.newScheduler({}).subscribe().events).toEqual([{ type: "ERROR", error: { message: refusal } }]);
   });
 
-  it("can't change to a role that it could not have had at first", () => {
+  it("cannot update to a role that it could not subscribe to", () => {
     const world = worldWith(frameworks);
     const scheduler = world.newScheduler({ principal: "ann" }).subscribe();
     const update = (...roles: string[]): number =>
@@ -67,7 +70,7 @@ describe("a task", () => {
     ["its executor's user", "web", executor("root"), "root"],
     ["its framework's user, where its own is empty", "root", as(""), "root"],
     ["the agent's user, where nobody names one", "", as(""), "root"],
-  ])("needs a right for %s (framework: %s, task: %j)", (_, user, change, forbidden) => {
+  ])("needs permission for %s (framework: %s, task: %j)", (_, user, change, forbidden) => {
     const world = worldWith({ ...frameworks, run_tasks: "ann: web" });
     world.newAgent().register();
     const scheduler = world.newScheduler({ principal: "ann", info: { user } }).subscribe();
@@ -81,7 +84,7 @@ describe("a task", () => {
     expect(scheduler.statuses).toMatchObject(forbidden === undefined ? [] : [refusal]);
   });
 
-  it("that is forbidden takes its whole group with it", () => {
+  it("that is denied fails its whole group", () => {
     const world = worldWith({ ...frameworks, run_tasks: "ann: web" });
     world.newAgent().register();
     const scheduler = world.newScheduler({ principal: "ann", info: { user: "web" } }).subscribe();
@@ -113,16 +116,16 @@ describe("reservations and volumes", () => {
   const reserveDisk = { agent_id, resources: reserved("disk:64", ["web", "ops"]) };
   const created: master.Call = { type: "CREATE_VOLUMES", create_volumes: { agent_id, volumes: [volume("ops", "ops")] } };
 
-  it("take a right for the role, and to undo them one for who made them", () => {
+  it("need permission for the role, and undoing them needs permission for their creator", () => {
     const world = worldWith({ ...all, unreserve_resources: "ann: ann", destroy_volumes: "ops: ops" });
     world.newAgent().register();
-    const call = (asked: master.Call, ...principals: (string | undefined)[]): readonly number[] =>
-      principals.map((principal) => world.operate(asked, principal).status);
+    const call = (request: master.Call, ...principals: (string | undefined)[]): readonly number[] =>
+      principals.map((principal) => world.operate(request, principal).status);
     expect(call({ type: "RESERVE_RESOURCES", reserve_resources: reserveDisk }, undefined, "bob", "ann", "ops")).toEqual([
       403,
       403,
       400,
-      202, // Nobody reserves in another one's name.
+      202, // A principal cannot reserve in another principal's name.
     ]);
     expect(call(created, "bob", "ops")).toEqual([403, 202]);
     const [addition] = reserved("disk:1", ["web", "ops"]);
@@ -136,7 +139,7 @@ describe("reservations and volumes", () => {
     expect(call({ type: "UNRESERVE_RESOURCES", unreserve_resources: reserveDisk }, "ops", "ann")).toEqual([403, 403]);
   });
 
-  it("belong to whom the agent names, not to whom the call does", () => {
+  it("are authorized by the creator recorded on the agent, not the one in the call", () => {
     const world = worldWith({ ...all, destroy_volumes: "bob: bob" });
     world.newAgent().register();
     world.operate({ type: "RESERVE_RESOURCES", reserve_resources: reserveDisk }, "ops");
@@ -148,7 +151,7 @@ describe("reservations and volumes", () => {
     });
   });
 
-  it("that are moved to another role are given up and made", () => {
+  it("need permission to unreserve and to reserve when they move to another role", () => {
     const move = { agent_id, source: reserveDisk.resources, resources: reserved("disk:64", ["db", "ops"]) };
     const statusWith = (rules: Parameters<typeof worldWith>[0]): number => {
       const world = worldWith({ ...all, ...rules });
@@ -161,7 +164,7 @@ describe("reservations and volumes", () => {
     expect(statusWith({ reserve_resources: "ops: web,db", unreserve_resources: "ops: ops" })).toBe(202);
   });
 
-  it("of a framework are refused with its offer unused", () => {
+  it("requested by a framework are denied without using the offer", () => {
     const world = worldWith({ ...frameworks, reserve_resources: "ann: eng/%" });
     world.newAgent().register();
     const scheduler = world.newScheduler({ principal: "ann" }).subscribe();
@@ -198,12 +201,12 @@ describe("an operator", () => {
     ["stop_maintenances", { type: "STOP_MAINTENANCE", stop_maintenance: { machines: [machine] } }],
     ["update_quotas", { type: "REMOVE_QUOTA", remove_quota: { role: "web" } }],
     ["update_quotas", { type: "SET_QUOTA", set_quota: { quota_request: { role: "web" } } }],
-  ])("who has %s is heard", (action, call) => {
+  ])("with %s is authorized", (action, call) => {
     const world = worldWith({ [action]: `ann: ${action === "update_quotas" ? "web" : "ANY"}` });
-    expect(["bob", "ann"].map((principal) => world.operate(call, principal).status)).toEqual([403, 400]); // There is nothing to do.
+    expect(["bob", "ann"].map((principal) => world.operate(call, principal).status)).toEqual([403, 400]); // The call is authorized but has nothing to act on.
   });
 
-  it("needs one right more to drain an agent for good", () => {
+  it("needs an additional permission to drain an agent with mark_gone", () => {
     const world = worldWith({ ...agents, drain_agents: "ann: ANY" });
     world.newAgent().register();
     const drain = (mark_gone: boolean): number =>
@@ -211,7 +214,7 @@ describe("an operator", () => {
     expect([drain(true), drain(false)]).toEqual([403, 200]);
   });
 
-  it("tears down the frameworks of those whom the rules name", () => {
+  it("may tear down only the frameworks of the principals in the rules", () => {
     const world = worldWith({ register_frameworks: "ANY: ANY", teardown_frameworks: "ops: ann" });
     const ids = ["ann", "bob"].map((principal) => world.newScheduler({ principal }).subscribe().id ?? "");
     const teardown = (value: string): number =>
@@ -220,7 +223,7 @@ describe("an operator", () => {
   });
 });
 
-test("an agent is nobody: it needs rules for ANY, also for the reservations that it brings", () => {
+test("an unauthenticated agent needs rules for ANY, including for its static reservations", () => {
   const countWith = (rules: Parameters<typeof worldWith>[0], text = "cpus:1"): number => {
     const world = worldWith(rules);
     world.newAgent(text).register();

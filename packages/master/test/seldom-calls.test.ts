@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
-test("SHUTDOWN goes to the executor's agent; of an executor that is not known nobody hears", () => {
+test("SHUTDOWN is sent to the executor's agent and ignored for an unknown executor", () => {
   const world = new World();
   const agent = world.newAgent().register();
   const framework = world.newScheduler().subscribe();
@@ -17,7 +17,7 @@ test("SHUTDOWN goes to the executor's agent; of an executor that is not known no
   ]);
 });
 
-test("answers to inverse offers, of which there are none, are taken and change nothing", () => {
+test("responses to unknown inverse offers are accepted and change nothing", () => {
   const world = new World();
   const framework = world.newScheduler().subscribe();
   const ids = { inverse_offer_ids: [{ value: "none" }] };

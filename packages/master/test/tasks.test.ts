@@ -17,7 +17,7 @@ function running(options: Parameters<World["newScheduler"]>[0] = {}): {
 }
 
 describe("status updates", () => {
-  test("go to the scheduler with agent, time and uuid; the acknowledgement goes back; the last one completes the task", () => {
+  test("are forwarded with agent, time and UUID, and acknowledging the last one completes the task", () => {
     const { world, agent, framework } = running();
     const uuid = agent.update("t1", "TASK_FINISHED");
     expect(framework.lastStatus).toMatchObject({
@@ -27,7 +27,7 @@ describe("status updates", () => {
       timestamp: world.nowMs / 1000,
     });
     const tasks = world.state.tasks.get("m0-0000");
-    expect(tasks?.active.get("t1")?.state).toBe("TASK_FINISHED"); // Until it is acknowledged.
+    expect(tasks?.active.get("t1")?.state).toBe("TASK_FINISHED"); // The task stays active until the update is acknowledged.
     expect(framework.acknowledge(framework.lastStatus).status).toBe(202);
     expect(agent.messages("mesos.internal.StatusUpdateAcknowledgementMessage").at(-1)).toEqual({
       agent_id: { value: "m0-S0" },
@@ -49,16 +49,16 @@ describe("status updates", () => {
     expect(world.state.tasks.get("m0-0000")?.active.has("t1")).toBe(false);
   });
 
-  test("an earlier update that comes again does not hide the final one: its acknowledgement completes the task", () => {
+  test("a duplicate earlier update does not prevent the final acknowledgement from completing the task", () => {
     const { world, agent, framework } = running();
     agent.update("t1", "TASK_FAILED");
     const last = framework.lastStatus;
-    agent.update("t1", "TASK_RUNNING"); // It was on its way for longer, by an older connection.
+    agent.update("t1", "TASK_RUNNING"); // A delayed duplicate from an older connection.
     framework.acknowledge(last);
     expect(world.state.tasks.get("m0-0000")?.active.has("t1")).toBe(false);
   });
 
-  test("latest_state runs ahead: resources are free while the scheduler still hears of RUNNING", () => {
+  test("a terminal latest_state frees resources while the scheduler still receives RUNNING", () => {
     const { world, agent, framework } = running();
     agent.update("t1", "TASK_RUNNING", { latest_state: "TASK_FINISHED" });
     expect(framework.lastStatus.state).toBe("TASK_RUNNING");
@@ -72,13 +72,13 @@ describe("status updates", () => {
     expect(world.state.counters.byName["tasks_finished"]).toBe(1);
   });
 
-  test("without a uuid an end needs no acknowledgement", () => {
+  test("a terminal update without a UUID needs no acknowledgement", () => {
     const { world, agent } = running();
     agent.update("t1", "TASK_FAILED", { uuid: undefined });
     expect(world.state.tasks.get("m0-0000")?.active.size).toBe(0);
   });
 
-  test("of consecutive statuses of one state the newest is kept, without its data", () => {
+  test("only the newest consecutive status of a state is kept, without its data", () => {
     const { world, agent } = running();
     const status = { task_id: { value: "t1" }, state: "TASK_RUNNING" as const, healthy: true, data: new Uint8Array(9) };
     agent.update("t1", "TASK_RUNNING", { status });
@@ -94,20 +94,20 @@ describe("status updates", () => {
     expect(framework.lastStatus.state).toBe("TASK_LOST");
   });
 
-  test("updates of unknown agents, frameworks and tasks are counted and change nothing", () => {
+  test("updates for unknown agents, frameworks and tasks are counted and change nothing", () => {
     const { world, agent, framework } = running();
     const valid = world.state.counters.byName["valid_status_updates"];
     agent.update("t1", "TASK_FAILED", { agent_id: { value: "m0-S9" } });
     agent.update("t1", "TASK_FAILED", { framework_id: { value: "nobody" } });
     const before = framework.statuses.length;
     agent.update("t1", "TASK_FAILED", { status: { task_id: { value: "t9" }, state: "TASK_FAILED" } });
-    expect(framework.statuses).toHaveLength(before + 1); // Told all the same: the scheduler has to acknowledge it.
+    expect(framework.statuses).toHaveLength(before + 1); // The update is still forwarded, because the scheduler has to acknowledge it.
     expect(world.state.counters.byName["invalid_status_updates"]).toBe(3);
     expect(world.state.counters.byName["valid_status_updates"]).toBe(valid);
     expect(world.state.tasks.get("m0-0000")?.active.get("t1")?.state).toBe("TASK_RUNNING");
   });
 
-  test("acknowledgements for agents that are away are dropped and counted", () => {
+  test("acknowledgements for disconnected agents are dropped and counted", () => {
     const { world, agent, framework } = running();
     agent.disconnect();
     framework.acknowledge(framework.lastStatus);
@@ -126,7 +126,7 @@ describe("KILL", () => {
     ]);
   });
 
-  test("for an agent that is away it is sent when the agent is back, and acknowledged", () => {
+  test("for a disconnected agent is sent after its reregistration is acknowledged", () => {
     const { agent, framework } = running();
     agent.disconnect();
     framework.call({ type: "KILL", kill: { task_id: { value: "t1" } } });
@@ -139,7 +139,7 @@ describe("KILL", () => {
     ]);
   });
 
-  test("for an agent that is given up before it is back it is sent all the same", () => {
+  test("is still sent if the agent becomes unreachable before it returns", () => {
     const { world, agent, framework } = running();
     agent.disconnect();
     framework.call({ type: "KILL", kill: { task_id: { value: "t1" } } });
@@ -149,7 +149,7 @@ describe("KILL", () => {
     expect(agent.messages("mesos.internal.KillTaskMessage")).toMatchObject([{ task_id: { value: "t1" } }]);
   });
 
-  test("of an unknown task answers with what is known; with another agent's id it is ignored", () => {
+  test("reconciles an unknown task, and is ignored with the wrong agent ID", () => {
     const { agent, framework } = running();
     framework.call({ type: "KILL", kill: { task_id: { value: "t9" }, agent_id: { value: "m0-S0" } } });
     expect(framework.lastStatus).toMatchObject({ state: "TASK_GONE", reason: "REASON_RECONCILIATION" });
@@ -164,7 +164,7 @@ describe("RECONCILE", () => {
     framework.call({ type: "RECONCILE", reconcile: { tasks: [{ task_id: { value: task }, agent_id }] } });
   };
 
-  test("with no tasks tells all active ones, as they were last told", () => {
+  test("without tasks reports the last forwarded state of all active tasks", () => {
     const { agent, framework } = running();
     agent.update("t1", "TASK_RUNNING", { latest_state: "TASK_FINISHED" });
     framework.call({ type: "RECONCILE", reconcile: {} });
@@ -177,7 +177,7 @@ describe("RECONCILE", () => {
     expect(framework.lastStatus.uuid).toBeUndefined();
   });
 
-  test("of very many tasks is told in slices, each task once", () => {
+  test("of many tasks is answered in slices, once per task", () => {
     const world = new World();
     world.newAgent("cpus:30;mem:100000").register();
     const framework = world.newScheduler().subscribe();
@@ -191,7 +191,7 @@ describe("RECONCILE", () => {
     expect(framework.statuses).toHaveLength(2_500);
   });
 
-  test("that names very many tasks is answered in slices, each question of each call once", () => {
+  test("that lists many tasks is answered in slices, once per entry of each call", () => {
     const { world, framework } = running();
     const before = framework.statuses.length;
     const questions = (prefix: string): { task_id: { value: string } }[] =>
@@ -206,7 +206,7 @@ describe("RECONCILE", () => {
     expect(new Set(told).size).toBe(3_201);
   });
 
-  test("tells unknown tasks apart by what is known of their agent", () => {
+  test("derives an unknown task's state from the state of its agent", () => {
     const { world, agent, framework } = running();
     ask(framework, "t9", "m0-S0");
     expect(framework.lastStatus.state).toBe("TASK_GONE");
@@ -223,7 +223,7 @@ describe("RECONCILE", () => {
     expect(framework.lastStatus.state).toBe("TASK_UNREACHABLE");
   });
 
-  test("stays silent while agents of the registry are awaited", () => {
+  test("gets no response while agents in the registry have yet to reregister", () => {
     const { world, framework } = running();
     world.elect();
     framework.subscribe();
@@ -236,7 +236,7 @@ describe("RECONCILE", () => {
 });
 
 describe("messages between scheduler and executor", () => {
-  test("pass in both directions, and are counted when they cannot", () => {
+  test("are forwarded in both directions, and counted when undeliverable", () => {
     const { world, agent, framework } = running();
     const data = new Uint8Array([1, 2]);
     const ids = { agent_id: { value: "m0-S0" }, executor_id: { value: "e1" } };

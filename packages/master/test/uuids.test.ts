@@ -1,4 +1,4 @@
-// Mesos accepts only UUIDs of versions 1 to 5. An agent of Mesos aborts when it receives any other.
+// Mesos accepts only UUIDs of versions 1 to 5. A Mesos agent aborts when it receives any other.
 import { hexText } from "@mesolite/base";
 import type { Offer_Operation } from "@mesolite/wire";
 import { expect, test } from "vitest";

@@ -14,8 +14,8 @@ import fc from "fast-check";
 
 const headers = { "Content-Type": "application/json", Accept: "application/json" };
 
-/** What a master answers in this context. */
-function answersOf(context: ApiContext, principal?: string) {
+/** Returns helpers that send requests to a master in this context. */
+function clientOf(context: ApiContext, principal?: string) {
   const send = (call: object) => {
     const { status, body } = replyOf({ ...requestOf("POST /api/v1", headers, JSON.stringify(call)), principal }, context);
     return { status, text: textOf(body) };
@@ -33,11 +33,11 @@ const users = ["root", "alice", "bob"] as const;
 interface Step {
   readonly kind: "launch" | "finish" | "tearDown" | "lose" | "come";
   readonly scheduler: number;
-  /** Whom its task names. */
+  /** The user that its task specifies. */
   readonly user: string | undefined;
 }
 
-/** A cluster that `steps` happen to, and what whoever subscribed at its beginning was told. */
+/** Runs `steps` on a cluster and records the events that a subscriber receives from the start. */
 function live(acls: Acls, principal: string | undefined, steps: readonly Step[]) {
   const world = new World({ acls, maxCompletedFrameworks: 50, maxCompletedTasksPerFramework: 50 });
   const viewer = new Viewer(acls, principal);
@@ -97,7 +97,7 @@ interface Seen {
   readonly tasks: readonly string[];
 }
 
-/** By the rules alone, one by one. */
+/** Computes the expected visibility directly from the rules. */
 function expected({ state }: World, acls: Acls, principal: string | undefined): Seen {
   const may = (action: AclAction, object: string): boolean => decide(acls, { principal, action, object }).isAllowed;
   const all = [...state.frameworks.values(), ...[...state.completedFrameworks.values()].map(({ framework }) => framework)];
@@ -148,9 +148,9 @@ function ofLines(text: string): Seen {
   };
 }
 
-/** All that a subscriber was told of, ended or not. */
+/** Collects everything that a subscriber was sent, whether completed or not. */
 function ofEvents(events: readonly master.Event[]): Seen {
-  const told = events.map(({ subscribed, framework_added, framework_updated, task_added, task_updated }) => {
+  const received = events.map(({ subscribed, framework_added, framework_updated, task_added, task_updated }) => {
     const state = ofGetState(subscribed?.get_state ?? {});
     const framework = (framework_added ?? framework_updated)?.framework.framework_info.id?.value;
     const task = task_added?.task.task_id.value ?? task_updated?.status.task_id.value;
@@ -159,10 +159,10 @@ function ofEvents(events: readonly master.Event[]): Seen {
       tasks: [...state.tasks, ...(task ? [task] : [])],
     };
   });
-  return { frameworks: sorted(told.flatMap((one) => one.frameworks)), tasks: sorted(told.flatMap((one) => one.tasks)) };
+  return { frameworks: sorted(received.flatMap((one) => one.frameworks)), tasks: sorted(received.flatMap((one) => one.tasks)) };
 }
 
-test("a viewer sees the same frameworks and tasks wherever he looks, and is told of the same", () => {
+test("a viewer sees the same frameworks and tasks in every endpoint and in events", () => {
   const some = fc.subarray([...users], { minLength: 1 }) as fc.Arbitrary<readonly string[]>;
   const entity = fc.oneof(fc.constantFrom("ANY" as const, "NONE" as const), some, some, some);
   const principals = fc.constantFrom("ANY" as const, "NONE" as const, ["ann"], ["bea"], ["ann", "bea"]);
@@ -189,7 +189,7 @@ test("a viewer sees the same frameworks and tasks wherever he looks, and is told
       const { world, events } = live(acls, principal, steps);
       const viewer = new Viewer(acls, principal);
       const context = contextOf(world.state, { viewer, allocator: world.master.allocator, nowMs: world.nowMs });
-      const { get, call } = answersOf(context, principal);
+      const { get, call } = clientOf(context, principal);
       const seen = expected(world, acls, principal);
       const all = expected(world, { permissive: true, rules: {} }, principal);
       if (seen.tasks.length > 0 && seen.tasks.length < all.tasks.length) partial++;
@@ -210,7 +210,7 @@ test("a viewer sees the same frameworks and tasks wherever he looks, and is told
 const any = { principals: "ANY", objects: "ANY" } as const;
 const ann = (objects: AclRule["objects"]): AclRule => ({ principals: ["ann"], objects });
 
-/** Ann sees the role `golden` and its quota, nobody else sees anything. */
+/** Ann may view the role `golden` and its quota. Other principals may view nothing. */
 const acls: Acls = {
   permissive: false,
   rules: {
@@ -227,16 +227,16 @@ const acls: Acls = {
   },
 };
 
-/** Of the recorded cluster. */
+/** Returns the responses for the recorded cluster as the principal sees them. */
 function seenBy(principal: string) {
   const state = clusterState();
   state.flags = { ...state.flags, acls };
   state.quotas.set("golden", { role: "golden", limits: { cpus: { value: 4 } } });
   state.weights.set("resrole", 3);
-  return answersOf(contextOf(state, { viewer: new Viewer(acls, principal) }), principal);
+  return clientOf(contextOf(state, { viewer: new Viewer(acls, principal) }), principal);
 }
 
-describe("who may see little", () => {
+describe("a viewer with few permissions", () => {
   const [all, nothing] = [seenBy("ann"), seenBy("bob")];
 
   test.each<[string, unknown, unknown]>([
@@ -249,7 +249,7 @@ describe("who may see little", () => {
     ["/frameworks", 2, 0],
     ["/tasks", 4, 0],
     ["/state-summary", 2, 0],
-  ])("is left out of %s what that is", (path, ofAnn, ofBob) => {
+  ])("gets a filtered %s", (path, ofAnn, ofBob) => {
     const count = (json: Readonly<Record<string, unknown>>): unknown => {
       const { roles, infos, configs, windows, draining_machines, slaves, frameworks, tasks } = json as Record<string, object[]>;
       if (Array.isArray(json) || roles)
@@ -261,7 +261,7 @@ describe("who may see little", () => {
     expect([count(all.get(path).json()), count(nothing.get(path).json())]).toEqual([ofAnn, ofBob]);
   });
 
-  test("is refused what is one thing, with the right that is missing", () => {
+  test("is denied single objects with the name of the missing permission", () => {
     const refusals = ["/flags", `/explain?framework_id=${commandFramework}`, "/explain?role=golden"].map((path) =>
       nothing.get(path),
     );
@@ -275,9 +275,9 @@ describe("who may see little", () => {
       expect(nothing.send({ type, list_files: { path: "/" }, read_file: { path: "/master/log", offset: 0 } }).status).toBe(403);
   });
 
-  test("is told what is hidden where a framework or a role can't be explained for that", () => {
+  test("is told which permission is missing to explain a framework or role", () => {
     const explained = (rules: Acls["rules"], query: string) =>
-      answersOf(contextOf(clusterState(), { viewer: new Viewer({ permissive: false, rules }, "ann") })).get(`/explain?${query}`);
+      clientOf(contextOf(clusterState(), { viewer: new Viewer({ permissive: false, rules }, "ann") })).get(`/explain?${query}`);
     expect(explained({ view_frameworks: [ann("ANY")] }, `framework_id=${commandFramework}`)).toMatchObject({
       status: 403,
       text: "Principal 'ann' is not authorized for view_roles of 'golden'",
@@ -288,17 +288,17 @@ describe("who may see little", () => {
     });
   });
 
-  test("hears nothing of flags in /state, and no quota of a role that he may see", () => {
+  test("sees no flags in /state and no quota of a visible role without permission", () => {
     expect(all.get("/state").json()).toHaveProperty("flags");
     expect(nothing.get("/state").json()).not.toHaveProperty("flags");
     const viewer = new Viewer({ permissive: true, rules: { get_quotas: [{ principals: "NONE", objects: "ANY" }] } }, "ann");
-    const { roles } = answersOf(contextOf(clusterState(), { viewer })).get("/roles").json();
+    const { roles } = clientOf(contextOf(clusterState(), { viewer })).get("/roles").json();
     expect(roles.length).toBeGreaterThan(2);
     expect(roles.filter((role: object) => "quota" in role)).toEqual([]);
   });
 
-  test("gets an agent's sums whole, and its resources without those of hidden roles", () => {
-    const whole = answersOf(contextOf(clusterState()));
+  test("gets an agent's full totals, but not the resources of hidden roles", () => {
+    const whole = clientOf(contextOf(clusterState()));
     const sums = ({ get }: typeof all) => get("/slaves").json().slaves[0].resources;
     expect(sums(nothing)).toEqual(sums(whole));
     const roles = ({ call }: typeof all) =>
@@ -308,7 +308,7 @@ describe("who may see little", () => {
     expect([new Set(roles(whole)), roles(nothing)]).toEqual([new Set(["resrole"]), []]);
   });
 
-  test("reads of the registry what he may see elsewhere", () => {
+  test("sees only the permitted parts of the registry", () => {
     const { weights, quota_configs, machines } = all.get("/registrar(1)/registry").json();
     expect([weights.length, quota_configs.length, machines.machines.length]).toEqual([1, 1, 1]);
     expect(Object.keys(nothing.get("/registrar(1)/registry").json()).toSorted()).toEqual([

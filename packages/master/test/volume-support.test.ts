@@ -40,7 +40,7 @@ function probes(agent: FakeAgent): readonly Uint8Array[] {
   return asked.flatMap(({ operation_uuid }) => operation_uuid?.value ?? []);
 }
 
-/** Responds as an agent of Mesos does when it does not know an operation. */
+/** Responds as a Mesos agent does when it does not know an operation. */
 function respondToProbe(agent: FakeAgent): void {
   const agent_id = { value: agent.id ?? "" };
   const operation_uuid = { value: must(probes(agent).at(-1), "a probe") };
@@ -160,7 +160,7 @@ describe.each(["the same master", "a new master"])("an agent that is downgraded 
   });
 });
 
-describe("an agent of Mesos 1.12.0", () => {
+describe("a Mesos 1.12.0 agent", () => {
   test("is probed with a valid UUID and without a framework id, and gets volumes after it responds", () => {
     const { world, agent, framework } = start();
     expect(agent.messages("mesos.internal.ReconcileOperationsMessage").map(({ framework_id }) => framework_id)).toEqual([
