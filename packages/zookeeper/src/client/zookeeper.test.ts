@@ -75,10 +75,10 @@ describe("the client against the fake server", () => {
 
   test("expiry stops the client: ephemeral nodes and watches are removed, risk is reported, and requests fail", async () => {
     await zk.create("/e", bytes(""), { mode: "ephemeral" });
-    const told: string[] = [];
-    await zk.getData("/e", { watch: ({ kind }) => told.push(kind) });
-    await zk.getChildren("/", { watch: ({ kind }) => told.push(kind) });
-    zk.onSessionAtRisk(() => told.push("risk"));
+    const reported: string[] = [];
+    await zk.getData("/e", { watch: ({ kind }) => reported.push(kind) });
+    await zk.getChildren("/", { watch: ({ kind }) => reported.push(kind) });
+    zk.onSessionAtRisk(() => reported.push("risk"));
     server.freeze();
     const expired = until("expired");
     server.dropConnections();
@@ -86,7 +86,7 @@ describe("the client against the fake server", () => {
     server.thaw();
     await expired;
     await turn();
-    expect(told).toEqual(["risk", "lost", "lost"]);
+    expect(reported).toEqual(["risk", "lost", "lost"]);
     expect(server.tree.childrenOf("/app")).toEqual([]);
     await expect(zk.exists("/e")).rejects.toMatchObject({ code: "SessionExpired", path: "/e" });
     await expect(zk.connected()).rejects.toMatchObject({ code: "SessionExpired" });

@@ -85,7 +85,7 @@ function answerOf(operation: Operation, frame: Buffer) {
 }
 
 describe("requests", () => {
-  test("a server reads the operation that was written, with the xid that was stamped on it", () => {
+  test("a server decodes the encoded operation with its stamped xid", () => {
     fc.assert(
       fc.property(operation, fc.integer({ min: 1, max: 2 ** 31 - 1 }), (wanted, xid) => {
         const frame = encodeRequest(wanted);
@@ -95,7 +95,7 @@ describe("requests", () => {
     );
   });
 
-  test("bytes of a create, as ZooKeeper's record definitions give them", () => {
+  test("a create request matches ZooKeeper's record definitions byte for byte", () => {
     const acl = [{ permissions: 31, scheme: "world", id: "anyone" }];
     const frame = encodeRequest({ kind: "create", path: "/a", data: new Uint8Array([7]), acl, mode: "ephemeralSequential" });
     const hex = [
@@ -107,7 +107,7 @@ describe("requests", () => {
     expect(frame.toString("hex")).toBe(hex.join("").replaceAll(" ", ""));
   });
 
-  test("packets beside requests", () => {
+  test("encodes packets other than requests", () => {
     expect(decodePacket(body(encodePing()))).toEqual({ kind: "ping" });
     const auth = new TextEncoder().encode("u:p");
     expect(decodePacket(body(encodeAuth("digest", auth)))).toEqual({ kind: "auth", scheme: "digest", auth });
@@ -119,7 +119,7 @@ describe("requests", () => {
 });
 
 describe("replies", () => {
-  test("every answer that a server can write is read", () => {
+  test("decodes every response that a server can encode", () => {
     fc.assert(
       fc.property(reply, (wanted) => {
         const { header, answer } = answerOf(operationFor(wanted), encodeReply(3, 77n, wanted));
@@ -129,7 +129,7 @@ describe("replies", () => {
     );
   });
 
-  test("errors have names; exists answers undefined", () => {
+  test("maps errors to names, and exists returns undefined for a missing node", () => {
     const refused = answerOf({ kind: "delete", path: "/a", version: 1 }, encodeHeader(1, 1n, -103)).answer;
     expect(refused).toBeInstanceOf(ZooKeeperError);
     expect(refused).toMatchObject({ code: "BadVersion", path: "/a", message: "ZooKeeper rejected delete /a: BadVersion" });
@@ -138,13 +138,13 @@ describe("replies", () => {
     expect(unknown).toMatchObject({ code: "UnknownServerError", message: expect.stringContaining("-999") });
   });
 
-  test("a refused multi names its first refused change", () => {
+  test("a failed multi identifies its first rejected change", () => {
     const changes = ["/a", "/b", "/c"].map((path) => ({ kind: "delete", path, version: -1 }) as const);
     const { answer } = answerOf({ kind: "multi", changes }, encodeMultiErrors(1, 1n, [0, -101, -2]));
     expect(answer).toMatchObject({ code: "NoNode", index: 1, path: "/b" });
   });
 
-  test("a handshake's answer, with and without the field that old servers leave out", () => {
+  test("decodes a handshake response with and without the field that old servers omit", () => {
     const wanted = { timeoutMs: 4000, session: { id: 2n ** 62n, password: new Uint8Array(16).fill(9) } };
     const frame = body(encodeConnectReply(wanted));
     expect(decodeConnectReply(frame)).toEqual(wanted);
@@ -152,12 +152,12 @@ describe("replies", () => {
   });
 });
 
-test("a digest entry is what ZooKeeper makes of user and password", () => {
+test("a digest ACL entry matches ZooKeeper's hash of user and password", () => {
   // From ZooKeeper's documentation of access control: the digest of super:test.
   expect(digestAcl("super", "test").id).toBe("super:D/InIHSb7yEEbrWz8b9l71RjZJU=");
 });
 
-/** An operation whose answer this is. */
+/** Returns an operation that this reply can respond to. */
 function operationFor({ kind }: Reply): Operation {
   if (kind === "multi") return { kind, changes: [] };
   return { kind, path: "/", data: new Uint8Array(0), acl: [], mode: "persistent", version: 0, watch: false } as Operation;

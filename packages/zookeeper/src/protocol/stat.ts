@@ -1,26 +1,26 @@
 import type { JuteReader } from "../jute/reader.ts";
 import type { JuteWriter } from "../jute/writer.ts";
 
-/** What ZooKeeper knows about a node besides its data. */
+/** A node's metadata. */
 export interface Stat {
-  /** Transaction that created the node. */
+  /** The transaction that created the node. */
   readonly czxid: bigint;
-  /** Transaction that last changed its data. */
+  /** The transaction that last changed the data. */
   readonly mzxid: bigint;
   /** Milliseconds since the epoch, by the server's clock. */
   readonly ctimeMs: number;
   readonly mtimeMs: number;
-  /** Number of changes of the data. */
+  /** The number of changes to the data. */
   readonly version: number;
-  /** Number of changes of the list of children. */
+  /** The number of changes to the list of children. */
   readonly cversion: number;
-  /** Number of changes of the access control list. */
+  /** The number of changes to the ACL. */
   readonly aversion: number;
-  /** Session that the node ends with; 0 for a persistent node. */
+  /** The session that owns an ephemeral node, or 0 for a persistent node. */
   readonly ephemeralOwner: bigint;
   readonly dataLength: number;
   readonly numChildren: number;
-  /** Transaction that last changed the list of children. */
+  /** The transaction that last changed the list of children. */
   readonly pzxid: bigint;
 }
 

@@ -1,8 +1,8 @@
 import type { JuteReader } from "../jute/reader.ts";
 
-/** What a watch tells, once. */
+/** The event that a one-shot watch delivers. */
 export interface WatchEvent {
-  /** "lost": the session is over, and with it the watch; nothing is known about the node. */
+  /** "lost" means that the session has ended, so the watch is gone and the node's state is unknown. */
   readonly kind: NodeEventKind | "lost";
   readonly path: string;
 }
@@ -16,10 +16,10 @@ const kinds: ReadonlyMap<number, NodeEventKind> = new Map([
   [4, "childrenChanged"],
 ]);
 
-/** @returns undefined for events about no node (a server's view of the session) and for those of later versions */
+/** @returns undefined for session state events and for event types from newer versions */
 export function readWatchEvent(reader: JuteReader): { readonly kind: NodeEventKind; readonly path: string } | undefined {
   const kind = kinds.get(reader.int());
-  reader.int(); // The session's state: ours is kept by ourselves.
+  reader.int(); // Skip the session state, which the client tracks itself.
   const path = reader.text();
   return kind && { kind, path };
 }

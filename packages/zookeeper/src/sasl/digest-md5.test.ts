@@ -5,7 +5,7 @@ import { answerChallenge } from "./digest-md5.ts";
 
 const text = (token: Uint8Array) => new TextDecoder().decode(token);
 
-test("the example of RFC 2831, section 4", () => {
+test("matches the example in RFC 2831, section 4", () => {
   const challenge = 'realm="elwood.innosoft.com",nonce="OA6MG9tEQGm2hh",qop="auth",algorithm=md5-sess,charset=utf-8';
   const login = { user: "chris", password: "secret" };
   const answer = answerChallenge(challenge, login, "OA6MHXh6VqTrRk", "imap/elwood.innosoft.com");
@@ -32,14 +32,14 @@ test.each([
   'nonce="n",algorithm=md5',
   'nonce="n",algorithm=md5-sess,qop="auth-int,auth-conf"',
   "algorithm=md5-sess",
-])("%j is refused", (challenge) => {
+])("rejects %j", (challenge) => {
   expect(answerChallenge(challenge, { user: "u", password: "p" }, "c")).toEqual({
     ok: false,
     error: "sent a SASL challenge that is not valid DIGEST-MD5",
   });
 });
 
-test("whatever a server sends there is an answer, and the password is not in it", () => {
+test("handles any challenge without revealing the password", () => {
   const any = fc.string({ unit: "binary" });
   const directives = fc.constantFrom("realm=", "nonce=", "qop=", "charset=utf-8", "algorithm=md5-sess", '"', "\\", ",", "=", "x");
   const challenge = fc.oneof(
@@ -54,7 +54,7 @@ test("whatever a server sends there is an answer, and the password is not in it"
   );
 });
 
-test("quotes and backslashes are escaped, and the digest is of what stands there without them", () => {
+test("escapes quotes and backslashes, and computes the digest over the unescaped values", () => {
   const login = { user: 'a"b', password: "p" };
   const answer = answerChallenge('realm="r\\"s",nonce="n",algorithm=md5-sess', login, "c");
   if (!answer.ok) throw new Error(answer.error);

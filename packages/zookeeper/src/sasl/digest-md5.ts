@@ -1,6 +1,6 @@
 /**
- * The client's side of SASL's DIGEST-MD5 (RFC 2831), as a server asks for it that has a DigestLoginModule in its JAAS configuration. The
- * password stays here, and the server has to show that it knows it, too.
+ * The client side of SASL DIGEST-MD5 (RFC 2831), for servers with a DigestLoginModule in their JAAS configuration. The password
+ * is never sent, and the server must prove that it knows it too.
  */
 import { createHash } from "node:crypto";
 import { err, ok, type Result } from "@mesolite/base";
@@ -12,28 +12,32 @@ export interface SaslLogin {
 
 export interface SaslAnswer {
   readonly token: Uint8Array;
-  /** What the server answers if it knows the password. */
+  /** The response expected from a server that knows the password. */
   readonly proof: string;
 }
 
-/** ZooKeeper's clients and servers name it so, whatever their hosts are called. */
-const usualService = "zookeeper/zk-sasl-md5";
-const usualRealm = "zk-sasl-md5";
+/** ZooKeeper clients and servers always use this name, regardless of their hostnames. */
+const defaultService = "zookeeper/zk-sasl-md5";
+const defaultRealm = "zk-sasl-md5";
 
-/** @param nonce unpredictable, new for each login. @returns else why there is no answer, as a part of a sentence */
+/**
+ * @param nonce must be unpredictable and new for each login
+ * @returns the response, or an error text that completes "the server …"
+ */
 export function answerChallenge(
   challenge: string,
   { user, password }: SaslLogin,
   nonce: string,
-  service = usualService,
+  service = defaultService,
 ): Result<SaslAnswer> {
-  const asked = directivesOf(challenge);
-  const serverNonce = asked.get("nonce");
+  const directives = directivesOf(challenge);
+  const serverNonce = directives.get("nonce");
   const isKnown =
-    asked.get("algorithm")?.toLowerCase() === "md5-sess" && (asked.get("qop") ?? "auth").split(/ *, */).includes("auth");
+    directives.get("algorithm")?.toLowerCase() === "md5-sess" &&
+    (directives.get("qop") ?? "auth").split(/ *, */).includes("auth");
   if (serverNonce === undefined || !isKnown) return err("sent a SASL challenge that is not valid DIGEST-MD5");
-  const realm = asked.get("realm") ?? usualRealm;
-  const isUtf8 = asked.get("charset")?.toLowerCase() === "utf-8";
+  const realm = directives.get("realm") ?? defaultRealm;
+  const isUtf8 = directives.get("charset")?.toLowerCase() === "utf-8";
   const secret = md5(...[user, ":", realm, ":", password].map((text) => bytesOf(text, isUtf8)));
   const session = hexMd5(secret, `:${serverNonce}:${nonce}`);
   const proofOf = (what: string): string => hexMd5(`${session}:${serverNonce}:00000001:${nonce}:auth:${hexMd5(what)}`);
@@ -52,7 +56,7 @@ export function answerChallenge(
   return ok({ token: Buffer.from(answer, isUtf8 ? "utf8" : "latin1"), proof: `rspauth=${proofOf(`:${service}`)}` });
 }
 
-/** `name=value` and `name="value"`, separated by commas. */
+/** Parses comma-separated `name=value` and `name="value"` pairs. */
 function directivesOf(text: string): ReadonlyMap<string, string> {
   const found = text.matchAll(/([a-z-]+) *= *(?:"((?:[^"\\]|\\.)*)"|([^", ]*))/gi);
   return new Map([...found].map(([, name = "", inQuotes, plain = ""]) => [name.toLowerCase(), unquoted(inQuotes) ?? plain]));
@@ -66,7 +70,7 @@ function quoted(text: string): string {
   return `"${text.replace(/["\\]/g, "\\$&")}"`;
 }
 
-/** What is in ISO 8859-1 is hashed in it, whatever is spoken otherwise. */
+/** Text that fits into ISO 8859-1 is hashed in that encoding, even if UTF-8 was negotiated. */
 function bytesOf(text: string, isUtf8: boolean): Buffer {
   // oxlint-disable-next-line no-control-regex -- All of ISO 8859-1.
   return Buffer.from(text, isUtf8 && /[^\x00-\xff]/.test(text) ? "utf8" : "latin1");

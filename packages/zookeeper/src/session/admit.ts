@@ -2,20 +2,20 @@ import type { ZooKeeperErrorCode } from "../errors.ts";
 import { encodeRequest } from "../protocol/encode-request.ts";
 import type { Request, SessionConfig } from "./messages.ts";
 
-/** What a session holds already, and whether it is connected. */
-interface Room {
+/** A session's current usage, and whether it is connected. */
+interface SessionUsage {
   readonly queue: { readonly size: number; readonly bytes: number };
   readonly watches: { readonly size: number };
   readonly isOnline: boolean;
 }
 
-/** The frame of a request that may wait its turn, or why it may not. */
+/** The encoded frame of an accepted request, or the reason for rejecting it. */
 export type Admitted =
   | { readonly ok: true; readonly frame: Buffer }
   | { readonly ok: false; readonly code: ZooKeeperErrorCode; readonly why: string };
 
-/** Every bound of a session: how many requests and watches it takes, and how large they may be. */
-export function admit(request: Request, { queue, watches, isOnline }: Room, config: SessionConfig): Admitted {
+/** Checks a request against all of a session's limits on the number and size of requests and watches. */
+export function admit(request: Request, { queue, watches, isOnline }: SessionUsage, config: SessionConfig): Admitted {
   const { maxRequests, maxWatches, maxRequestBytes, maxQueuedBytes } = config;
   if (queue.size >= maxRequests) return refuse("QueueFull", `too many queued requests (limit: ${maxRequests})`);
   if (request.watchId !== undefined && watches.size >= maxWatches)

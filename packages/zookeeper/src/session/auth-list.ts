@@ -6,10 +6,10 @@ interface Credential {
   accepted: boolean;
 }
 
-/** More would make each reconnect slow; a client needs one or two. */
+/** More would slow down every reconnect. A client needs one or two. */
 export const maxCredentials = 64;
 
-/** Credentials of the session. They belong to a connection in ZooKeeper, so each new one gets them again. */
+/** The session's credentials. ZooKeeper ties them to a connection, so they are resent on every new one. */
 export class AuthList {
   readonly #all: Credential[] = [];
   #sent = 0;
@@ -23,20 +23,23 @@ export class AuthList {
     this.#all.push({ id, frame: encodeAuth(scheme, auth), accepted: false });
   }
 
-  /** A new connection knows none of them. */
+  /** Marks all credentials as unsent, for a new connection. */
   reset(): void {
     this.#sent = 0;
     this.#answered = 0;
   }
 
-  /** Frames of all that this connection was not told yet. */
+  /** Returns the frames that have not been sent on this connection yet, and marks them as sent. */
   unsent(): Buffer[] {
     const frames = this.#all.slice(this.#sent).map((credential) => credential.frame);
     this.#sent = this.#all.length;
     return frames;
   }
 
-  /** The server accepted the next one, in the order of sending. @returns its id, the first time it is accepted */
+  /**
+   * Records that the server accepted the next credential in sending order.
+   * @returns its ID, but only on its first acceptance
+   */
   accepted(): number | undefined {
     const credential = this.#all[this.#answered];
     this.#answered += 1;
@@ -45,7 +48,7 @@ export class AuthList {
     return credential.id;
   }
 
-  /** Ids whose caller still waits. */
+  /** Returns the IDs whose callers are still waiting. */
   open(): number[] {
     return this.#all.filter((credential) => !credential.accepted).map((credential) => credential.id);
   }

@@ -31,7 +31,7 @@ test("behaves like an array that is pushed to and shifted from", () => {
   );
 });
 
-test("what was taken is let go at once: a frame of a megabyte is not kept for the thousand after it", async () => {
+test("releases removed items immediately, so that a large frame is not retained by later ones", async () => {
   setFlagsFromString("--expose-gc");
   const gc = runInNewContext("gc") as () => void;
   const fifo = new Fifo<object>();
@@ -42,7 +42,7 @@ test("what was taken is let go at once: a frame of a megabyte is not kept for th
   });
   for (const left of [2, 1, 0]) {
     fifo.shift();
-    await setImmediate(); // A WeakRef holds what it was asked for until the end of the turn.
+    await setImmediate(); // A WeakRef keeps a dereferenced target alive until the end of the turn.
     gc();
     expect(taken.filter((ref) => ref.deref() !== undefined)).toHaveLength(left);
     await setImmediate();

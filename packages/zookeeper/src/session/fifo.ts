@@ -1,6 +1,6 @@
-/** A queue with cheap ends: taking from the front does not move the rest. */
+/** A queue with O(1) push and shift. */
 export class Fifo<T> {
-  /** What was taken from the front leaves `undefined` behind, so that it can go at once. */
+  /** Removed slots are set to `undefined`, so that their items can be garbage collected immediately. */
   #items: (T | undefined)[] = [];
   #head = 0;
 
@@ -21,7 +21,7 @@ export class Fifo<T> {
     if (this.#head >= this.#items.length) return undefined;
     this.#items[this.#head] = undefined;
     this.#head += 1;
-    // The places are let go in pieces, so that the cost per item stays constant.
+    // Compact only occasionally, so that the amortized cost per item stays constant.
     if (this.#head === this.#items.length || (this.#head >= 1024 && this.#head * 2 >= this.#items.length)) {
       this.#items = this.#items.slice(this.#head);
       this.#head = 0;
@@ -29,7 +29,7 @@ export class Fifo<T> {
     return item;
   }
 
-  /** Everything, in order; the queue is empty afterwards. */
+  /** Removes and returns all items in order. */
   takeAll(): T[] {
     const all = this.toArray();
     this.#items = [];
@@ -37,7 +37,7 @@ export class Fifo<T> {
     return all;
   }
 
-  /** Takes out what `pick` chooses, in order; the rest stays. */
+  /** Removes and returns the items that `pick` selects, in order. */
   takeWhere(pick: (item: T) => boolean): T[] {
     const taken: T[] = [];
     const rest: T[] = [];

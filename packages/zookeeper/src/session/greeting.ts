@@ -6,54 +6,55 @@ import { type ConnectReply, decodeConnectReply } from "../protocol/handshake.ts"
 import { specialXid } from "../protocol/numbers.ts";
 import type { SessionConfig, SessionState } from "./messages.ts";
 
-/** What follows from an answer of the server. */
+/** The next step after a response from the server. */
 export type Greeted =
-  /** It is asked something more. */
+  /** Send another request. */
   | { readonly kind: "ask"; readonly bytes: Uint8Array }
-  /** The session may be used. */
+  /** The session is ready for use. */
   | { readonly kind: "granted"; readonly reply: ConnectReply }
-  /** There is no session, and will not be one. */
+  /** The session has ended permanently. */
   | { readonly kind: "over"; readonly code: ZooKeeperErrorCode; readonly why: string; readonly state: SessionState }
-  /** It was no answer to what was asked. */
+  /** The frame was not the expected response and is ignored. */
   | { readonly kind: "none" };
 
 /**
- * What a server has to answer on a new connection before the session is used there: our connect request, which has been sent; a challenge, and
- * then the proof that it knows our password, too, where there is a SASL login; at last whether it has all that we saw, where that is in doubt.
+ * The exchange on a new connection before the session can use it. First the server responds to our connect request, which has
+ * already been sent. With SASL, it then sends a challenge and proves that it knows our password. Finally, if its history is in
+ * doubt, it must show that it has every transaction that we have seen.
  */
 export class Greeting {
   readonly #sasl: SessionConfig["sasl"];
   readonly #seenZxid: bigint | undefined;
   #granted: ConnectReply | undefined;
-  #asked: "session" | "challenge" | "proof" | "history" = "session";
-  /** What it has to answer. */
+  #awaiting: "session" | "challenge" | "proof" | "history" = "session";
+  /** The SASL proof expected from the server. */
   #proof = "";
 
-  /** @param seenZxid the last transaction that we saw, if the server is to prove that it has it */
+  /** @param seenZxid the last transaction that we saw, if the server must prove that it has it */
   constructor(sasl: SessionConfig["sasl"], seenZxid: bigint | undefined) {
     this.#sasl = sasl;
     this.#seenZxid = seenZxid;
   }
 
-  /** @throws JuteError on what can't be read */
-  hear(frame: Uint8Array): Greeted {
+  /** @throws JuteError if the frame cannot be decoded */
+  receive(frame: Uint8Array): Greeted {
     if (!this.#granted) return this.#granting(decodeConnectReply(frame));
     const reader = new JuteReader(frame);
     const header = readReplyHeader(reader);
-    if (this.#asked === "history") return this.#history(header, this.#granted);
+    if (this.#awaiting === "history") return this.#history(header, this.#granted);
     if (header.err !== 0) return loginFailed("rejected the SASL login: wrong user or password");
     const token = new TextDecoder().decode(reader.buffer());
-    if (this.#asked === "challenge") return this.#challenged(token);
+    if (this.#awaiting === "challenge") return this.#challenged(token);
     return token === this.#proof
-      ? this.#askHistory(this.#granted)
+      ? this.#checkHistory(this.#granted)
       : loginFailed("failed to prove that it knows the SASL password");
   }
 
   #granting(reply: ConnectReply): Greeted {
     if (reply.timeoutMs <= 0) return expired("the session has expired");
     this.#granted = reply;
-    if (!this.#sasl) return this.#askHistory(reply);
-    this.#asked = "challenge";
+    if (!this.#sasl) return this.#checkHistory(reply);
+    this.#awaiting = "challenge";
     return { kind: "ask", bytes: encodeSasl(new Uint8Array()) };
   }
 
@@ -61,15 +62,15 @@ export class Greeting {
     if (token === "") return loginFailed("does not support SASL: its jaas.conf has no DigestLoginModule");
     const answer = this.#sasl?.(token);
     if (!answer?.ok) return loginFailed(answer?.error ?? "");
-    this.#asked = "proof";
+    this.#awaiting = "proof";
     this.#proof = answer.value.proof;
     return { kind: "ask", bytes: encodeSasl(answer.value.token) };
   }
 
-  /** The answer to a ping tells how far the server is. */
-  #askHistory(reply: ConnectReply): Greeted {
+  /** The response to a ping contains the server's latest transaction ID. */
+  #checkHistory(reply: ConnectReply): Greeted {
     if (this.#seenZxid === undefined) return { kind: "granted", reply };
-    this.#asked = "history";
+    this.#awaiting = "history";
     return { kind: "ask", bytes: encodePing() };
   }
 
@@ -84,7 +85,7 @@ function expired(why: string): Greeted {
   return { kind: "over", code: "SessionExpired", why, state: { kind: "expired" } };
 }
 
-/** @param why a part of a sentence, about the server */
+/** @param why completes "the server …" */
 export function loginFailed(why: string): Extract<Greeted, { kind: "over" }> {
   return { kind: "over", code: "AuthFailed", why: `the server ${why}`, state: { kind: "authFailed", why } };
 }

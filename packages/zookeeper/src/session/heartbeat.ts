@@ -1,12 +1,15 @@
-import { leaseMs, pingAfterMs, readTimeoutMs, toldAfterMs } from "./lease.ts";
+import { leaseMs, pingAfterMs, readTimeoutMs, propagationMs } from "./lease.ts";
 
-/** What the session's clock knows: when the server was heard, which pings it answered, and until when the session is surely alive. */
+/**
+ * Tracks a session's timing: when the server last responded, which pings it answered, and until when the session is guaranteed to
+ * be alive.
+ */
 export class Heartbeat {
   #timeoutMs: number;
-  #heardAtMs = 0;
-  /** The one ping on its way. */
+  #receivedAtMs = 0;
+  /** When the outstanding ping was sent. There is at most one. */
   #pingSentAtMs: number | undefined;
-  /** The last one that was answered; a handshake counts as one. */
+  /** The last answered ping. A handshake counts as a ping. */
   #lastPing = { sentAtMs: 0, answeredAtMs: 0 };
   #safeUntilMs: number | undefined;
 
@@ -14,39 +17,39 @@ export class Heartbeat {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** As asked for, then as the server granted it. */
+  /** The requested timeout, or the negotiated one once a server has confirmed the session. */
   get timeoutMs(): number {
     return this.#timeoutMs;
   }
 
-  /** Undefined before a server has confirmed the session. */
+  /** Undefined until a server has confirmed the session. */
   get safeUntilMs(): number | undefined {
     return this.#safeUntilMs;
   }
 
-  /** When the connection has been silent for too long. */
+  /** The time at which the connection counts as dead if nothing more is received. */
   get silentAtMs(): number {
-    return this.#heardAtMs + readTimeoutMs(this.#timeoutMs);
+    return this.#receivedAtMs + readTimeoutMs(this.#timeoutMs);
   }
 
   get pingDueMs(): number {
     if (this.#pingSentAtMs !== undefined) return Infinity;
     const { sentAtMs, answeredAtMs } = this.#lastPing;
-    // Not so early that its answer could not prove the one before.
-    return Math.max(sentAtMs + pingAfterMs(this.#timeoutMs), answeredAtMs + toldAfterMs(this.#timeoutMs));
+    // Wait long enough that the response to this ping confirms the previous one (see lease.ts).
+    return Math.max(sentAtMs + pingAfterMs(this.#timeoutMs), answeredAtMs + propagationMs(this.#timeoutMs));
   }
 
-  /** A server has confirmed the session: the ensemble's leader was asked. */
+  /** Records a successful handshake, which always involves the ensemble's leader. */
   greeted(handshakeSentAtMs: number, timeoutMs: number, nowMs: number): void {
     this.#timeoutMs = timeoutMs;
-    this.#heardAtMs = nowMs;
+    this.#receivedAtMs = nowMs;
     this.#pingSentAtMs = undefined;
     this.#lastPing = { sentAtMs: handshakeSentAtMs, answeredAtMs: nowMs };
     this.#prove(handshakeSentAtMs);
   }
 
-  heard(nowMs: number): void {
-    this.#heardAtMs = nowMs;
+  frameReceived(nowMs: number): void {
+    this.#receivedAtMs = nowMs;
   }
 
   pingSent(nowMs: number): void {
@@ -58,11 +61,11 @@ export class Heartbeat {
     this.#pingSentAtMs = undefined;
     if (sentAtMs === undefined) return;
     const before = this.#lastPing;
-    if (sentAtMs >= before.answeredAtMs + toldAfterMs(this.#timeoutMs)) this.#prove(before.sentAtMs);
+    if (sentAtMs >= before.answeredAtMs + propagationMs(this.#timeoutMs)) this.#prove(before.sentAtMs);
     this.#lastPing = { sentAtMs, answeredAtMs: nowMs };
   }
 
-  /** The leader heard of the session no earlier than this. */
+  /** Extends the lease, given that the leader heard from the session at `sentAtMs` or later. */
   #prove(sentAtMs: number): void {
     this.#safeUntilMs = Math.max(this.#safeUntilMs ?? 0, sentAtMs + leaseMs(this.#timeoutMs));
   }

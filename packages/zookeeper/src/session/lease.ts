@@ -1,31 +1,32 @@
 /**
- * When a client must stop acting on what its session gives it (leadership, above all), by its own monotonic clock.
- *
- * The ensemble's leader decides: it keeps the session for its timeout T after it last heard of it. A handshake always reaches it. Of a ping it
- * hears only when the follower that took it answers a ping of the leader's: up to half a tick later, and never if the follower dies before.
- * So an answered ping alone proves nothing: it may be the last thing that a dying follower did. It proves the ping before it, if that was
- * answered half a tick earlier: then the follower lived long enough to tell. The shortest session a server grants is two ticks, unless it
- * was configured otherwise, so half a tick is at most T/4.
+ * The lease tells a client, by its own monotonic clock, when it must stop relying on its session, especially for leadership.
+ * The ensemble's leader keeps a session for its timeout T after it last heard from it. A handshake always reaches the leader. A
+ * ping only does when the follower that received it responds to the leader's own ping, which is up to half a tick later, or never
+ * if the follower dies first. An answered ping therefore proves nothing by itself. It does confirm the previous ping if that was
+ * answered at least half a tick earlier, because the follower then lived long enough to report it. By default the shortest
+ * session is two ticks, so half a tick is at most T/4, which this function returns.
  */
-export function toldAfterMs(sessionTimeoutMs: number): number {
+export function propagationMs(sessionTimeoutMs: number): number {
   return sessionTimeoutMs / 4;
 }
 
-/** Kept for clocks that run at different speeds, late timers, and the time that stepping down itself takes. */
-const reserveShare = 1 / 20;
-const leastReserveMs = 100;
+/** A safety margin for clock drift, late timers and the time that stepping down takes. */
+const marginShare = 1 / 20;
+const minMarginMs = 100;
 
-/** Milliseconds after the sending of a ping of which the leader surely heard (or a handshake) for which the session is surely alive. */
+/**
+ * How long the session is guaranteed to be alive after sending a handshake or a ping that is known to have reached the leader.
+ */
 export function leaseMs(sessionTimeoutMs: number): number {
-  return Math.max(0, sessionTimeoutMs - Math.max(sessionTimeoutMs * reserveShare, leastReserveMs));
+  return Math.max(0, sessionTimeoutMs - Math.max(sessionTimeoutMs * marginShare, minMarginMs));
 }
 
-/** Between two pings, whatever else is sent: they carry the lease. */
+/** The ping interval. Pings are sent regardless of other traffic, because only they renew the lease. */
 export function pingAfterMs(sessionTimeoutMs: number): number {
   return sessionTimeoutMs / 3;
 }
 
-/** Silence of the server after which the connection is given up: a third of the session is left to find another server. */
+/** The connection is dropped after this much silence, which leaves a third of the session timeout to find another server. */
 export function readTimeoutMs(sessionTimeoutMs: number): number {
   return (sessionTimeoutMs * 2) / 3;
 }

@@ -7,32 +7,32 @@ import type { WatchEvent } from "../protocol/watch-event.ts";
 import type { SaslAnswer } from "../sasl/digest-md5.ts";
 import type { ServerAddress } from "./server-list.ts";
 
-/** What a user of the client can see of its session. Times are of the monotonic clock, in milliseconds. */
+/** The session state that the client's user sees. Times are in milliseconds on the monotonic clock. */
 export type SessionState =
-  /** No server has given us a session yet. */
+  /** No server has established the session yet. */
   | { readonly kind: "connecting" }
-  /** Told again when a session that was at risk turns out to be alive only after a server was connected. */
+  /** Reported a second time if a session at risk is only confirmed alive after the connection was established. */
   | { readonly kind: "connected"; readonly session: SessionKey; readonly timeoutMs: number; readonly server: ServerAddress }
   /**
-   * No server is connected. Until `safeUntilMs` the session is surely alive, and its ephemeral nodes with it; after that (`atRisk`) another
-   * client may see them gone at any moment.
+   * No server is connected. The session and its ephemeral nodes are guaranteed to exist until `safeUntilMs`. After that
+   * (`atRisk`), other clients may see them disappear at any moment.
    */
   | { readonly kind: "suspended"; readonly safeUntilMs: number; readonly atRisk: boolean; readonly cause: string }
-  /** Its ephemeral nodes are gone. Final: make a new client for a new session. */
+  /** The session's ephemeral nodes are gone. This is final: create a new client for a new session. */
   | { readonly kind: "expired" }
-  /** The server refused our credentials. Final. `why` is a part of a sentence, about the server. */
+  /** The server rejected our credentials. This is final. `why` completes "the server …". */
   | { readonly kind: "authFailed"; readonly why: string }
   | { readonly kind: "closed" };
 
 export interface Request {
-  /** The shell's name for it. */
+  /** The ID that the shell assigned to the request. */
   readonly id: number;
   readonly operation: Operation;
   /** The watch to set when the read succeeds. */
   readonly watchId: number | undefined;
-  /** When it fails if it has no answer yet. */
+  /** The time at which the request fails if it has no response. */
   readonly deadlineMs: number;
-  /** "fail": it must not be sent over another connection than the one that was up when it was submitted. */
+  /** With "fail", the request may only be sent on the connection that was up when it was submitted. */
   readonly onConnectionLoss: "wait" | "fail";
 }
 
@@ -42,11 +42,11 @@ export type SessionEvent =
   | { readonly kind: "connectionClosed"; readonly cause: string }
   | { readonly kind: "frameReceived"; readonly frame: Frame }
   | { readonly kind: "submitted"; readonly request: Request }
-  /** Stays for the session: it is sent again on every new connection. */
+  /** The credential lasts for the session and is resent on every new connection. */
   | { readonly kind: "authAdded"; readonly id: number; readonly scheme: string; readonly auth: Uint8Array }
-  /** `endSession`: tell the server to end the session now; else it lives on until it expires or is taken up by another client. */
+  /** With `endSession`, the server closes the session now. Otherwise it remains until it expires or another client resumes it. */
   | { readonly kind: "closeAsked"; readonly endSession: boolean }
-  /** `wakeAtMs` has come. */
+  /** The time `wakeAtMs` has been reached. */
   | { readonly kind: "woke" };
 
 export type SessionEffect =
@@ -57,25 +57,25 @@ export type SessionEffect =
   | { readonly kind: "fail"; readonly id: number; readonly error: ZooKeeperError }
   | { readonly kind: "fireWatches"; readonly ids: readonly number[]; readonly event: WatchEvent }
   | { readonly kind: "changeState"; readonly state: SessionState }
-  /** Whoever leads by this session must step down now. */
+  /** A leader that depends on this session must step down now. */
   | { readonly kind: "reportRisk" };
 
 export interface SessionConfig {
   readonly servers: readonly ServerAddress[];
-  /** Asked for; a server grants what lies within its own bounds. */
+  /** The requested timeout, which the server clamps to its own limits. */
   readonly timeoutMs: number;
-  /** A session to take up instead of a new one. */
+  /** An existing session to resume instead of creating a new one. */
   readonly resume: SessionKey | undefined;
-  /** Requests that wait or are on their way; one more is refused with "QueueFull". */
+  /** The maximum number of queued and in-flight requests. Further ones fail with "QueueFull". */
   readonly maxRequests: number;
-  /** The same bound in bytes of their frames. */
+  /** The maximum total frame size of those requests. */
   readonly maxQueuedBytes: number;
-  /** Requests on their way at a time. */
+  /** The maximum number of requests in flight. */
   readonly maxInFlight: number;
   readonly maxWatches: number;
   readonly maxRequestBytes: number;
-  /** Answers the challenge of a SASL login with which each connection begins; absent: none does. */
+  /** Responds to the SASL challenge at the start of each connection. If absent, SASL is not used. */
   readonly sasl?: ((challenge: string) => Result<SaslAnswer>) | undefined;
-  /** For the order of servers and the waits between attempts. */
+  /** Seeds the server order and the retry jitter. */
   readonly seed: number;
 }

@@ -4,12 +4,12 @@ import { isRead, pathOf } from "../protocol/operation.ts";
 import { Fifo } from "./fifo.ts";
 import type { Request } from "./messages.ts";
 
-/** A request with the bytes that carry it. */
+/** A request and its encoded frame. */
 export interface Entry {
   readonly request: Request;
   readonly frame: Buffer;
   xid: number;
-  /** Its caller was told that the deadline passed; its answer is still awaited, because answers come in order. */
+  /** The request has already failed with a timeout. It stays in the queue because responses arrive in order. */
   abandoned: boolean;
 }
 
@@ -18,20 +18,20 @@ export interface Failure {
   readonly error: ZooKeeperError;
 }
 
-/** Requests in the order of their submission: those that wait, and those on their way. */
+/** The waiting and in-flight requests, in submission order. */
 export class RequestQueue {
   readonly #waiting = new Fifo<Entry>();
   readonly #inFlight = new Fifo<Entry>();
   #lastXid = 0;
   #bytes = 0;
-  /** No deadline is earlier. It may be too early, never too late. */
+  /** A lower bound on the earliest deadline. */
   #nextDeadlineMs = Infinity;
 
   get size(): number {
     return this.#waiting.size + this.#inFlight.size;
   }
 
-  /** Bytes of all frames in the queue. */
+  /** The total size of all frames in the queue. */
   get bytes(): number {
     return this.#bytes;
   }
@@ -50,7 +50,7 @@ export class RequestQueue {
     this.#nextDeadlineMs = Math.min(this.size === 1 ? Infinity : this.#nextDeadlineMs, request.deadlineMs);
   }
 
-  /** The next request to send, now counted as on its way. */
+  /** Returns the next request to send and marks it as in flight. */
   send(): Entry | undefined {
     const entry = this.#waiting.shift();
     if (!entry) return undefined;
@@ -61,18 +61,24 @@ export class RequestQueue {
     return entry;
   }
 
-  /** The request that this answer belongs to: the server answers in order. Undefined: it is not the one whose turn it is. */
+  /**
+   * Returns the request that a response belongs to. The server responds in order, so the result is undefined unless `xid` is the
+   * oldest in flight.
+   */
   awaiting(xid: number): Entry | undefined {
     const first = this.#inFlight.first();
     return first?.xid === xid ? first : undefined;
   }
 
-  /** The first on its way has its answer. Only once that could be read: else it must still fail with the connection. */
+  /**
+   * Removes the oldest in-flight request. Call it only after decoding the response, because otherwise the request must fail with
+   * the connection.
+   */
   answered(): void {
     this.#bytes -= this.#inFlight.shift()?.frame.length ?? 0;
   }
 
-  /** The connection is gone: everything on its way fails, and of what waits that which must not outlive it. */
+  /** Fails all in-flight requests, and the waiting ones that are tied to the lost connection. */
   connectionLost(cause: string): Failure[] {
     const lost = this.#inFlight.takeAll().filter((entry) => !entry.abandoned);
     const bound = this.#waiting.takeWhere((entry) => entry.request.onConnectionLoss === "fail");
@@ -80,7 +86,7 @@ export class RequestQueue {
     return [...lost.map((entry) => lostInFlight(entry, cause)), ...bound.map((entry) => notSent(entry, cause))];
   }
 
-  /** Everything fails; what is on its way with an unknown outcome, what waits with what `make` says. */
+  /** Fails all requests: those in flight as lost, and waiting ones with the error from `make`. */
   failAll(cause: string, make: (entry: Entry) => ZooKeeperError): Failure[] {
     const lost = this.#inFlight.takeAll().filter((entry) => !entry.abandoned);
     return [...lost.map((entry) => lostInFlight(entry, cause)), ...this.failWaiting(make)];
@@ -92,7 +98,7 @@ export class RequestQueue {
     return failures;
   }
 
-  /** What has no answer by its deadline. */
+  /** Fails the requests whose deadline has passed. */
   overdue(nowMs: number): Failure[] {
     if (nowMs < this.nextDeadlineMs) return [];
     const late = this.#inFlight.toArray().filter((entry) => !entry.abandoned && entry.request.deadlineMs <= nowMs);

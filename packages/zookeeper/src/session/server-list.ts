@@ -5,16 +5,18 @@ export interface ServerAddress {
   readonly port: number;
 }
 
-/** The first wait after all servers refused in turn, and the longest; in between it doubles. */
+/** The backoff after a round in which every server failed. It doubles with each round, up to the maximum. */
 const firstWaitMs = 100;
-const longestWaitMs = 1000;
-
-/** With a short session too, a loaded server gets so much time in the end: a handshake is a write of the ensemble. */
-const patientAttemptMs = 5000;
+const maxWaitMs = 1000;
 
 /**
- * Which server is tried next, and when. The list is shuffled once, so that clients spread over the ensemble, and then gone through in a
- * circle: every server once without a wait, then a growing wait (halved to whole at random) before each further round.
+ * Attempt timeouts may grow to this even for short sessions, because a handshake is a write and can be slow on a loaded ensemble.
+ */
+const slowAttemptMs = 5000;
+
+/**
+ * Decides which server to try next, and when. The list is shuffled once, so that clients spread over the ensemble, and then used
+ * round robin. There is no delay within a round, and a growing backoff (with jitter between half and all of it) between rounds.
  */
 export class ServerList {
   readonly #servers: readonly ServerAddress[];
@@ -34,7 +36,7 @@ export class ServerList {
     return server as ServerAddress;
   }
 
-  /** A connection lived for a while: what failed before it counts no more. */
+  /** Resets the failure counts after a connection has been stable for a while. */
   worked(): void {
     this.#failures = 0;
     this.#timeouts = 0;
@@ -49,18 +51,19 @@ export class ServerList {
   failed(): number {
     this.#failures += 1;
     if (this.#failures % this.#servers.length !== 0) return 0;
-    const longest = Math.min(firstWaitMs * 2 ** (this.#rounds() - 1), longestWaitMs);
-    return Math.round(longest * (0.5 + this.#random.unit() / 2));
+    const backoffMs = Math.min(firstWaitMs * 2 ** (this.#rounds() - 1), maxWaitMs);
+    return Math.round(backoffMs * (0.5 + this.#random.unit() / 2));
   }
 
   /**
-   * How long one attempt may take, connection and handshake together. In the first round all servers fit in a third of the session: what
-   * is left of it when a silent connection is given up. Each round of timeouts allows more time, for servers that are slow rather than dead. A refused
-   * connection does not: a restarting server may accept one and never respond, and the session must not expire during that attempt.
+   * The timeout for one attempt, covering connection and handshake. In the first round, all servers fit into a third of the
+   * session timeout, which is what remains after a silent connection is dropped. Each round of timeouts allows more time, for
+   * servers that are slow rather than dead. Refused connections do not extend it: a restarting server may accept the next one and
+   * never respond, and the session must not expire during that attempt.
    */
   attemptTimeoutMs(sessionTimeoutMs: number): number {
     const share = (sessionTimeoutMs * (Math.floor(this.#timeouts / this.#servers.length) + 1)) / (3 * this.#servers.length);
-    return Math.min(share, Math.max(sessionTimeoutMs, patientAttemptMs));
+    return Math.min(share, Math.max(sessionTimeoutMs, slowAttemptMs));
   }
 
   #rounds(): number {

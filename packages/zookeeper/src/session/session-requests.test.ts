@@ -17,7 +17,7 @@ import {
 } from "../testing/session-bench.ts";
 
 describe("requests", () => {
-  test("no more than the window are on their way; the next goes out with an answer", () => {
+  test("limits requests in flight to the window and sends the next after a response", () => {
     const bench = new Bench().goOnline();
     const sent = [1, 2, 3].map((id) => packets(bench.submit(id, { ...read, watch: false })).length);
     expect(sent).toEqual([1, 1, 0]);
@@ -26,7 +26,7 @@ describe("requests", () => {
     expect(packets(effects)).toMatchObject([{ kind: "request", xid: 3 }]);
   });
 
-  test("what was not sent waits for the next connection, or fails if it must not", () => {
+  test("unsent requests wait for the next connection unless they are tied to the lost one", () => {
     const bench = new Bench().goOnline();
     for (const id of [1, 2]) bench.submit(id, write);
     bench.submit(3, write, { onConnectionLoss: "fail" });
@@ -38,7 +38,7 @@ describe("requests", () => {
     expect(sent).toMatchObject([{ kind: "request", xid: 3, operation: write }]);
   });
 
-  test("bounds: number, bytes, frame and watches", () => {
+  test("limits the request count, queued bytes, frame size and watches", () => {
     const bench = new Bench();
     const big = (size: number): Operation => ({ kind: "setData", path: "/", data: new Uint8Array(size), version: -1 });
     expect(failures(bench.submit(1, big(480)))).toEqual(["1 FrameTooLarge"]);
@@ -56,7 +56,7 @@ describe("requests", () => {
     expect(failures(watching.submit(3, read, { watchId: 3 }))).toEqual(["3 QueueFull"]);
   });
 
-  test("deadlines: unsent is NotSent, unanswered is unknown; a late answer belongs to nobody and moves nothing", () => {
+  test("on timeout, an unsent request is NotSent, a sent one has an unknown outcome, and a late response is ignored", () => {
     const bench = new Bench().goOnline();
     bench.submit(1, write, { deadlineMs: 300 });
     bench.submit(2, { ...read, watch: false }, { deadlineMs: 900 });
@@ -68,7 +68,7 @@ describe("requests", () => {
     expect(only(bench.frame(dataReply(2)), "answer")).toMatchObject([{ id: 2 }]);
   });
 
-  test("an answer out of its turn ends the connection", () => {
+  test("an out-of-order response closes the connection", () => {
     const bench = new Bench().goOnline();
     bench.submit(1, write);
     bench.submit(2, write);
@@ -77,13 +77,13 @@ describe("requests", () => {
     expect(states(effects)).toEqual(["suspended"]);
   });
 
-  test("an answer that can't be read ends the connection and fails its request with it", () => {
+  test("an undecodable response closes the connection and fails its request", () => {
     const bench = new Bench().goOnline();
     bench.submit(1, read);
     expect(failures(bench.frame(encodeHeader(1, 1n, 0)))).toEqual(["1 ConnectionLoss"]);
   });
 
-  test("closing fails what waits, lets what is on its way be answered, and ends with the server's word", () => {
+  test("closing fails waiting requests, completes those in flight, and finishes on the server's response", () => {
     const bench = new Bench().goOnline();
     for (const id of [1, 2, 3]) bench.submit(id, { ...read, watch: false });
     expect(failures(bench.step({ kind: "closeAsked", endSession: true }))).toEqual(["3 Closed"]);
@@ -102,14 +102,14 @@ describe("watches", () => {
     return bench;
   };
 
-  test("each fires once", () => {
+  test("each watch fires once", () => {
     const bench = watching();
     const event = encodeWatchEvent("dataChanged", "/r");
     expect(only(bench.frame(event), "fireWatches")).toMatchObject([{ ids: [11], event: { kind: "dataChanged", path: "/r" } }]);
     expect(bench.frame(event)).toEqual([]);
   });
 
-  test("they are set again on a new connection, from the last transaction seen", () => {
+  test("watches are restored on a new connection from the last transaction seen", () => {
     const bench = watching();
     bench.step(lost);
     bench.step({ kind: "connectionOpened" });
@@ -117,7 +117,7 @@ describe("watches", () => {
     expect(sent).toEqual([{ kind: "setWatches", sinceZxid: 10n, data: ["/r"], exist: ["/none"], child: [] }]);
   });
 
-  test("a read that fails sets none", () => {
+  test("a failed read sets no watch", () => {
     const bench = new Bench().goOnline();
     bench.submit(1, read, { watchId: 11 });
     bench.frame(encodeHeader(1, 1n, -101));
@@ -126,10 +126,10 @@ describe("watches", () => {
     expect(packets(bench.frame(encodeConnectReply({ timeoutMs, session: key })))).toEqual([]);
   });
 
-  test("the end of the session is told to all of them", () => {
+  test("all watches fire when the session ends", () => {
     const effects = watching().step({ kind: "closeAsked", endSession: false });
-    const told = only(effects, "fireWatches").map(({ ids, event }) => [ids, event]);
-    expect(told).toEqual([
+    const fired = only(effects, "fireWatches").map(({ ids, event }) => [ids, event]);
+    expect(fired).toEqual([
       [[11], { kind: "lost", path: "/r" }],
       [[12], { kind: "lost", path: "/none" }],
     ]);

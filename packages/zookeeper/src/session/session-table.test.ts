@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { SessionEffect } from "./messages.ts";
 import { type Bench, kinds, lost, reach, write } from "../testing/session-bench.ts";
 
-/** What happens to it. */
+/** The events to apply in each state. */
 const events: Record<string, (bench: Bench) => readonly SessionEffect[]> = {
   opened: (bench) => bench.step({ kind: "connectionOpened" }),
   lost: (bench) => bench.step(lost),
@@ -27,7 +27,7 @@ const greeting = {
   closeAsked: toTheEnd,
 };
 
-/** The kinds of effects, in order. */
+/** The expected kinds of effects, in order. */
 const table: Record<string, Record<string, string>> = {
   fresh: { ...nothing, submitted: "", authAdded: "", closeAsked: toTheEnd },
   dialing: { ...nothing, opened: "send", lost: "disconnect connect", submitted: "", authAdded: "", closeAsked: toTheEnd },
@@ -56,7 +56,7 @@ const table: Record<string, Record<string, string>> = {
   closed: ended,
 };
 
-describe("every state meets every event", () => {
+describe("every event in every state", () => {
   for (const [state, make] of Object.entries(reach)) {
     test(state, () => {
       const answers = Object.entries(events).map(([name, send]) => [name, kinds(send(make())).join(" ")]);

@@ -6,8 +6,8 @@ import { encodeConnectReply, encodeHeader, encodeWatchEvent } from "../testing/e
 import type { SessionEffect } from "./messages.ts";
 import { Session } from "./session.ts";
 
-// Whatever servers, clock and user do: every request gets exactly one outcome, nothing is sent twice or without a connection, and the
-// risk is reported no later than the lease says.
+// Whatever the servers, the clock and the caller do, every request gets exactly one outcome, nothing is sent twice or without a
+// connection, and the risk is reported no later than the lease expires.
 
 const timeoutMs = 3000;
 const leaseLengthMs = 2850;
@@ -31,12 +31,12 @@ const move = fc.oneof(
     }),
   },
   { weight: 3, arbitrary: fc.record({ kind: fc.constant("wait" as const), forMs: fc.integer({ min: 1, max: 1500 }) }) },
-  // The process stands still: timers come late.
+  // The process is paused, so timers fire late.
   { weight: 1, arbitrary: fc.record({ kind: fc.constant("pause" as const), forMs: fc.integer({ min: 1, max: 6000 }) }) },
 );
 type Move = typeof move extends fc.Arbitrary<infer T> ? T : never;
 
-/** A server that remembers what it was sent on the present connection and answers in order. */
+/** A model server that tracks what it received on the current connection and responds in order. */
 class World {
   readonly #session = new Session({
     servers: [
@@ -56,7 +56,7 @@ class World {
   #link: "none" | "dialed" | "online" = "none";
   #unanswered: { readonly xid: number; readonly sentAtMs: number }[] = [];
   #sent = new Set<number>();
-  /** The last handshake or answered ping, and the latest of which the ensemble's leader must have heard. */
+  /** The last handshake or answered ping. `#provenAtMs` is the latest one that must have reached the ensemble's leader. */
   #lastPing = { sentAtMs: 0, answeredAtMs: 0 };
   #provenAtMs: number | undefined;
   #riskReported = true;
@@ -96,7 +96,7 @@ class World {
   }
 
   #connect(): void {
-    this.#feed({ kind: "woke" }); // What is due after a pause happens before the server's word counts.
+    this.#feed({ kind: "woke" }); // Timers that became due during a pause fire before the server's response is handled.
     if (this.#link !== "dialed") return;
     const sentAtMs = this.#nowMs;
     this.#feed({ kind: "connectionOpened" });
@@ -106,7 +106,10 @@ class World {
     this.#frame(encodeConnectReply({ timeoutMs, session: key }));
   }
 
-  /** @param err -101 answers a read and refuses a write; 0 without a body does a write, and is no answer to a read */
+  /**
+   * @param err -101 is a valid response to a read and rejects a write; 0 without a body completes a write, and is invalid for a
+   * read
+   */
   #answer(err: number): void {
     this.#feed({ kind: "woke" });
     const next = this.#unanswered.shift();
@@ -133,10 +136,10 @@ class World {
     this.#feed({ kind: "submitted", request: { id, operation, watchId, deadlineMs, onConnectionLoss } });
   }
 
-  /** Lets time pass with a timer that is always on time. */
+  /** Advances time with a timer that always fires on time. */
   #wait(untilMs: number): void {
     for (let wakes = 0; this.#session.wakeAtMs() <= untilMs; wakes++) {
-      expect(wakes).toBeLessThan(100); // A timer that stays due would hold the event loop.
+      expect(wakes).toBeLessThan(100); // A timer that is always due would block the event loop.
       this.#nowMs = Math.max(this.#nowMs, this.#session.wakeAtMs());
       this.#feed({ kind: "woke" });
     }

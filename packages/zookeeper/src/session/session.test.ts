@@ -20,7 +20,7 @@ import {
 } from "../testing/session-bench.ts";
 
 describe("connections", () => {
-  test("a first handshake asks for a new session, a later one for the same, and tells the last transaction seen", () => {
+  test("the first handshake requests a new session, and later ones resume it with the last transaction seen", () => {
     const bench = new Bench();
     bench.step({ kind: "started" });
     const hello = (effects: readonly SessionEffect[]) =>
@@ -34,7 +34,7 @@ describe("connections", () => {
     expect(hello(bench.step({ kind: "connectionOpened" }))).toMatchObject({ lastZxid: 9n, session: key });
   });
 
-  test("each server is tried once without a wait, then after growing waits of at most a second", () => {
+  test("tries each server once without delay, then backs off for at most a second", () => {
     const bench = new Bench();
     const tried = only(bench.step({ kind: "started" }), "connect").map(({ server }) => server.host);
     const waits: number[] = [];
@@ -55,7 +55,7 @@ describe("connections", () => {
     for (const wait of waits) expect(wait).toBeLessThanOrEqual(1000);
   });
 
-  test("servers that drop us right after the handshake are not asked without a pause; one that lived is left at once", () => {
+  test("backs off from servers that disconnect right after the handshake, but reconnects immediately after a stable connection", () => {
     const bench = new Bench().goOnline();
     const waits: number[] = [];
     for (let i = 0; i < 8; i++) {
@@ -71,13 +71,13 @@ describe("connections", () => {
     expect(bench.session.wakeAtMs()).toBe(bench.nowMs + timeoutMs / 6);
   });
 
-  test("a server that accepts but does not answer is given up: in the first round within a sixth of the session for two servers", () => {
+  test("times out an unresponsive server, within a sixth of the session in the first round with two servers", () => {
     const bench = reach["greeting"]!();
     expect(bench.session.wakeAtMs()).toBe(timeoutMs / 6);
     expect(kinds(bench.at(timeoutMs / 6))).toEqual(["disconnect", "connect"]);
   });
 
-  test("credentials are sent on every connection, and answered once", () => {
+  test("sends credentials on every connection and confirms them once", () => {
     const bench = new Bench();
     bench.step({ kind: "authAdded", id: 5, scheme: "digest", auth: new Uint8Array([1]) });
     bench.step({ kind: "started" });
@@ -92,8 +92,8 @@ describe("connections", () => {
   });
 });
 
-describe("a server that closes the connection after the handshake's request", () => {
-  /** After a wait, if one is due, the next server is dialed. */
+describe("a server that closes the connection after the connect request", () => {
+  /** Connects to the next server, after the backoff if there is one. */
   const drop = (bench: Bench, effects = bench.step(lost)): void => {
     if (only(effects, "connect").length === 0) bench.at(bench.session.wakeAtMs());
   };
@@ -108,7 +108,7 @@ describe("a server that closes the connection after the handshake's request", ()
     drop(bench);
     return bench;
   };
-  /** Has seen transaction 9, and lost its connection; the session may be over. */
+  /** A session that has seen transaction 9, has lost its connection, and may have expired. */
   const atRisk = (): Bench => {
     const bench = offline();
     drop(bench, bench.at(timeoutMs * 0.95));
@@ -116,7 +116,7 @@ describe("a server that closes the connection after the handshake's request", ()
   };
   const granted = encodeConnectReply({ timeoutMs, session: key });
 
-  test("is asked again as before while the session is surely alive: it may be on its way to serving", () => {
+  test("is retried normally while the session is guaranteed to be alive, because it may still be starting", () => {
     const bench = offline();
     for (let i = 0; i < 3; i++) {
       expect(hello(bench).lastZxid).toBe(9n);
@@ -124,7 +124,7 @@ describe("a server that closes the connection after the handshake's request", ()
     }
   });
 
-  test("has lost what we saw when it knows the session but only older transactions: the session is over", () => {
+  test("expires the session if it knows the session but lacks transactions that we saw", () => {
     const bench = atRisk();
     expect(hello(bench).lastZxid).toBe(9n);
     drop(bench);
@@ -133,7 +133,7 @@ describe("a server that closes the connection after the handshake's request", ()
     expect(states(bench.frame(encodeHeader(-2, 8n, 0)))).toEqual(["expired"]);
   });
 
-  test("was only not serving when it has all that we saw: the session goes on", () => {
+  test("resumes the session if it has every transaction that we saw", () => {
     const bench = atRisk();
     hello(bench);
     for (let i = 0; i < 3; i++) {
@@ -146,7 +146,7 @@ describe("a server that closes the connection after the handshake's request", ()
     expect(hello(bench).lastZxid).toBe(9n);
   });
 
-  test("that can't even be connected to says nothing about the session", () => {
+  test("raises no doubt about the history if the connection never opened", () => {
     const bench = atRisk();
     for (let i = 0; i < 5; i++) drop(bench);
     expect(hello(bench).lastZxid).toBe(9n);
@@ -156,11 +156,11 @@ describe("a server that closes the connection after the handshake's request", ()
 describe("time", () => {
   const pingReply = encodeHeader(-2, 1n, 0);
 
-  test("the lease: the session less a reserve of a twentieth, 100 ms at least", () => {
+  test("the lease is the session timeout minus a margin of one twentieth, and at least 100 ms", () => {
     expect([10_000, 2000, 1000, 100].map(leaseMs)).toEqual([9500, 1900, 900, 0]);
   });
 
-  test("a ping every third of the session, other requests or not, and no second one before it is answered", () => {
+  test("pings every third of the session timeout regardless of traffic, with one ping outstanding at most", () => {
     const bench = new Bench().goOnline();
     expect(bench.session.wakeAtMs()).toBe(1000);
     bench.at(900);
@@ -173,7 +173,7 @@ describe("time", () => {
     expect(packets(bench.at(2000))).toEqual([{ kind: "ping" }]);
   });
 
-  test("two thirds of the session without a word: the connection is given up, and the session is not at risk yet", () => {
+  test("drops the connection after two thirds of the session timeout in silence, before the session is at risk", () => {
     const bench = new Bench().goOnline();
     bench.submit(1, write, { deadlineMs: 1e9 });
     bench.submit(2, read);
@@ -185,7 +185,7 @@ describe("time", () => {
     expect(bench.session.safeForMs(2000)).toBe(2850);
   });
 
-  test("when the lease runs out, the risk is reported, once", () => {
+  test("reports the risk once when the lease expires", () => {
     const bench = new Bench().goOnline();
     bench.step(lost);
     expect(kinds(bench.at(2849))).not.toContain("reportRisk");
@@ -197,11 +197,11 @@ describe("time", () => {
     expect(bench.session.safeForMs(0)).toBe(0);
   });
 
-  test("an answered ping renews the lease from the ping before it, and only if that was answered a quarter of the session earlier", () => {
+  test("an answered ping renews the lease from the previous ping, if that was answered a quarter of the session timeout earlier", () => {
     const bench = new Bench().goOnline();
     bench.at(1000);
     bench.at(1010);
-    bench.frame(pingReply); // It proves no more than the handshake did.
+    bench.frame(pingReply); // This proves no more than the handshake did.
     expect(bench.session.safeForMs(1010)).toBe(2850 - 1010);
     bench.at(2000);
     bench.at(2500);
@@ -210,7 +210,7 @@ describe("time", () => {
     expect(bench.session.wakeAtMs()).toBe(2500 + 750); // Later than 2000 + 1000.
   });
 
-  test("answers to other requests keep the connection, but not the lease: only pings prove that the leader heard", () => {
+  test("other responses keep the connection alive, but only pings renew the lease", () => {
     const bench = new Bench().goOnline();
     bench.at(1900);
     bench.submit(1, read);
@@ -220,21 +220,21 @@ describe("time", () => {
     expect(kinds(bench.at(2850))).toEqual(["reportRisk", "disconnect", "changeState", "connect"]);
   });
 
-  test("after a pause of the process, answers that waited in the socket do not hide that time has run out", () => {
+  test("after a process pause, buffered responses do not hide that the lease has expired", () => {
     const bench = new Bench().goOnline();
     bench.at(1000);
     bench.nowMs = 9000;
     expect(kinds(bench.frame(pingReply))).toEqual(["reportRisk", "disconnect", "changeState", "connect"]);
   });
 
-  test("a session that recovers may come to be at risk again", () => {
+  test("a recovered session can be at risk again", () => {
     const bench = reach["atRisk"]!().greet();
     const start = bench.nowMs;
     expect(bench.session.safeForMs(start)).toBe(2850);
     expect(kinds(bench.at(start + 2850))).toContain("reportRisk");
   });
 
-  test("an expiry that no clock foresaw is reported as a risk too", () => {
+  test("an unexpected expiry is also reported as a risk", () => {
     const bench = new Bench().goOnline();
     bench.step(lost);
     bench.step({ kind: "connectionOpened" });
@@ -244,20 +244,20 @@ describe("time", () => {
   });
 });
 
-test("a session at risk that a ping proves alive tells so: who waits for it to be safe hears nothing else", () => {
+test("reports connected again when a ping proves that a session at risk is alive", () => {
   const bench = new Bench().goOnline();
   bench.step(lost);
   let effects = bench.at(2850);
   while (only(effects, "connect").length === 0) effects = bench.at(bench.session.wakeAtMs());
   bench.step({ kind: "connectionOpened" });
-  bench.nowMs += 2900; // The handshake's answer proves nothing any more.
+  bench.nowMs += 2900; // The handshake response is now too late to renew the lease.
   expect(states(bench.frame(encodeConnectReply({ timeoutMs, session: key })))).toEqual(["connected"]);
   expect(bench.session.safeForMs(bench.nowMs)).toBe(0);
-  const told: string[][] = [];
+  const reported: string[][] = [];
   for (let ping = 0; ping < 3; ping++) {
     bench.at(bench.session.wakeAtMs());
-    told.push(states(bench.frame(encodeHeader(-2, 1n, 0))));
+    reported.push(states(bench.frame(encodeHeader(-2, 1n, 0))));
   }
-  expect(told).toEqual([[], ["connected"], []]);
+  expect(reported).toEqual([[], ["connected"], []]);
   expect(bench.session.safeForMs(bench.nowMs)).toBeGreaterThan(0);
 });

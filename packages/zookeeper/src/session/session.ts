@@ -18,7 +18,7 @@ import { RequestWindow } from "./request-window.ts";
 import { ServerList, type ServerAddress } from "./server-list.ts";
 import { WatchTable } from "./watch-table.ts";
 
-/** Where the connection stands; `ended` is final. */
+/** The connection state. `ended` is final. */
 type Link =
   | { readonly kind: "none"; readonly retryAtMs: number }
   | Dialing
@@ -28,13 +28,13 @@ type Link =
 interface Dialing {
   readonly kind: "dialing";
   readonly server: ServerAddress;
-  readonly giveUpAtMs: number;
-  /** Both from when the connection stands. */
+  readonly timeoutAtMs: number;
+  /** `greeting` and `helloSentAtMs` are set once the socket is connected. */
   readonly greeting?: Greeting;
   readonly helloSentAtMs?: number;
 }
 
-/** A connection that lived so long counts as a success: the waits between attempts begin anew. */
+/** A connection that lasts this long counts as a success and resets the backoff. */
 const stableAfterMs = 1000;
 
 type Ending = Omit<Extract<Greeted, { kind: "over" }>, "kind">;
@@ -43,8 +43,8 @@ const closed: Ending = { code: "Closed", why: "the client was closed", state: { 
 const aboutConnection: ReadonlySet<SessionEvent["kind"]> = new Set(["connectionOpened", "connectionClosed", "frameReceived"]);
 
 /**
- * One ZooKeeper session over whatever connections it takes: a state machine without IO. `nowMs` is of the monotonic clock; the driver calls
- * with "woke" at {@link wakeAtMs}.
+ * One ZooKeeper session across any number of connections, as a state machine without I/O. `nowMs` comes from the monotonic clock.
+ * The driver sends "woke" at {@link wakeAtMs}.
  */
 export class Session {
   readonly #config: SessionConfig;
@@ -57,7 +57,7 @@ export class Session {
   #key: SessionKey;
   readonly #heartbeat: Heartbeat;
   #lastZxid = 0n;
-  /** See {@link Session.#turnedAway}. */
+  /** See {@link Session.#onHandshakeDropped}. */
   #doubtsHistory = false;
   #atRisk = false;
   #closing = false;
@@ -72,7 +72,7 @@ export class Session {
     this.#window = new RequestWindow(config.maxInFlight);
   }
 
-  /** Milliseconds for which the session is surely alive; 0 when it may be gone. For a check right before acting. */
+  /** Returns how long the session is guaranteed to stay alive, or 0 if it may have expired. Check it right before acting. */
   safeForMs(nowMs: number): number {
     if (this.#link.kind === "ended" || this.#heartbeat.safeUntilMs === undefined || this.#atRisk) return 0;
     return Math.max(0, this.#heartbeat.safeUntilMs - nowMs);
@@ -83,25 +83,25 @@ export class Session {
     return this.#window.size(nowMs, this.#heartbeat.timeoutMs);
   }
 
-  /** Why the last connection, or attempt at one, ended. */
+  /** Why the last connection or connection attempt failed. */
   get lastFault(): string | undefined {
     return this.#lastFault;
   }
 
   step(event: SessionEvent, nowMs: number): readonly SessionEffect[] {
     this.#effects = [];
-    if (this.#link.kind === "ended") this.#refuseAfterEnd(event);
+    if (this.#link.kind === "ended") this.#rejectAfterEnd(event);
     else {
-      // First of all: after a pause of this process, answers that waited in the socket must not hide that time has run out.
+      // Check the lease first, so that after a process pause, buffered responses cannot hide that it has expired.
       const link = this.#link;
       this.#watchLease(nowMs);
-      // What a connection said that has just been given up is not said by the next one.
+      // If that check dropped the connection, discard its event rather than apply it to the next connection.
       if (this.#link === link || !aboutConnection.has(event.kind)) this.#handle(event, nowMs);
     }
     return this.#effects;
   }
 
-  /** When "woke" is due. */
+  /** The time at which the driver must send "woke". */
   wakeAtMs(): number {
     if (this.#link.kind === "ended") return Infinity;
     const lease = this.#atRisk ? Infinity : (this.#heartbeat.safeUntilMs ?? Infinity);
@@ -113,7 +113,7 @@ export class Session {
       case "none":
         return this.#link.retryAtMs;
       case "dialing":
-        return this.#link.giveUpAtMs;
+        return this.#link.timeoutAtMs;
       case "online":
         return Math.min(this.#heartbeat.silentAtMs, this.#heartbeat.pingDueMs);
       case "ended":
@@ -128,9 +128,9 @@ export class Session {
       case "started":
         return this.#dial(nowMs);
       case "connectionOpened":
-        return this.#sayHello(nowMs);
+        return this.#sendConnectRequest(nowMs);
       case "connectionClosed":
-        this.#turnedAway();
+        this.#onHandshakeDropped();
         return this.#lost(event.cause, nowMs);
       case "frameReceived":
         return this.#receive(event.frame, nowMs);
@@ -147,15 +147,15 @@ export class Session {
     }
   }
 
-  // The connection
+  // Connection handling
 
   #dial(nowMs: number): void {
     const server = this.#servers.next();
-    this.#link = { kind: "dialing", server, giveUpAtMs: nowMs + this.#servers.attemptTimeoutMs(this.#heartbeat.timeoutMs) };
+    this.#link = { kind: "dialing", server, timeoutAtMs: nowMs + this.#servers.attemptTimeoutMs(this.#heartbeat.timeoutMs) };
     this.#effects.push({ kind: "connect", server });
   }
 
-  #sayHello(nowMs: number): void {
+  #sendConnectRequest(nowMs: number): void {
     if (this.#link.kind !== "dialing") return;
     const greeting = new Greeting(this.#config.sasl, this.#doubtsHistory ? this.#lastZxid : undefined);
     this.#link = { ...this.#link, greeting, helloSentAtMs: nowMs };
@@ -165,19 +165,19 @@ export class Session {
   }
 
   /**
-   * A server that has not seen our last transaction closes the connection without an answer, and so does one that does not serve yet. An
-   * ensemble that was restored from an older copy would turn us away for ever. So a session that may be over already is asked for without
-   * naming that transaction, and the answer to a ping tells how far the server is: nobody is given up who was only cut off.
+   * A server closes the connection without a response if it has not seen our last transaction, but also if it is not serving yet.
+   * An ensemble restored from an old backup would reject us forever. So once the session is at risk, we connect without naming
+   * that transaction and check the server's history with a ping. This way a client that was merely partitioned keeps its session.
    */
-  #turnedAway(): void {
+  #onHandshakeDropped(): void {
     const isUnanswered = this.#link.kind === "dialing" && this.#link.greeting !== undefined;
     if (isUnanswered && this.#atRisk && this.#lastZxid > 0n) this.#doubtsHistory = true;
   }
 
-  #welcome(frame: Uint8Array, nowMs: number): void {
+  #continueHandshake(frame: Uint8Array, nowMs: number): void {
     const link = this.#link;
     if (link.kind !== "dialing" || !link.greeting) return;
-    const greeted = link.greeting.hear(frame);
+    const greeted = link.greeting.receive(frame);
     switch (greeted.kind) {
       case "ask":
         return this.#send(greeted.bytes);
@@ -198,13 +198,13 @@ export class Session {
     this.#link = { kind: "online", server, sinceMs: nowMs };
     this.#heartbeat.greeted(helloSentAtMs ?? nowMs, reply.timeoutMs, nowMs);
     this.#recovers(nowMs);
-    this.#tellConnected(server);
+    this.#reportConnected(server);
     this.#auths.reset();
     for (const bytes of [...this.#auths.unsent(), ...this.#watches.restore(this.#lastZxid)]) this.#send(bytes);
     this.#pump(nowMs);
   }
 
-  /** The connection is gone, or has to go. */
+  /** Handles a connection that was lost or must be dropped. */
   #lost(cause: string, nowMs: number): void {
     const link = this.#link;
     if (link.kind !== "dialing" && link.kind !== "online") return;
@@ -212,7 +212,7 @@ export class Session {
     this.#effects.push({ kind: "disconnect" });
     this.#fail(this.#queue.connectionLost(cause));
     if (this.#closing) return this.#end(closed);
-    // A server that takes us and drops us at once, again and again, must not be asked without a pause.
+    // Back off from a server that repeatedly accepts the session and then disconnects immediately.
     const stable = link.kind === "online" && nowMs - link.sinceMs >= stableAfterMs;
     if (stable) this.#servers.worked();
     const waitMs = stable ? 0 : this.#servers.failed();
@@ -229,7 +229,7 @@ export class Session {
     this.#fail(this.#queue.overdue(nowMs));
     const link = this.#link;
     if (link.kind === "none" && nowMs >= link.retryAtMs) return this.#dial(nowMs);
-    if (link.kind === "dialing" && nowMs >= link.giveUpAtMs) {
+    if (link.kind === "dialing" && nowMs >= link.timeoutAtMs) {
       this.#servers.timedOut();
       return this.#lost(`${link.server.host}:${link.server.port} did not respond in time`, nowMs);
     }
@@ -241,9 +241,9 @@ export class Session {
     this.#send(encodePing());
   }
 
-  // The lease
+  // Lease
 
-  /** @returns whether it was at risk, and is not any more */
+  /** @returns whether the session was at risk and has now recovered */
   #recovers(nowMs: number): boolean {
     const { safeUntilMs } = this.#heartbeat;
     if (!this.#atRisk || safeUntilMs === undefined || nowMs >= safeUntilMs) return false;
@@ -263,10 +263,10 @@ export class Session {
   // Requests
 
   #submit(request: Request, nowMs: number): void {
-    if (this.#closing) return this.#refuse(request, "Closed", "the client is being closed");
-    const room = { queue: this.#queue, watches: this.#watches, isOnline: this.#link.kind === "online" };
-    const admitted = admit(request, room, this.#config);
-    if (!admitted.ok) return this.#refuse(request, admitted.code, admitted.why);
+    if (this.#closing) return this.#reject(request, "Closed", "the client is being closed");
+    const usage = { queue: this.#queue, watches: this.#watches, isOnline: this.#link.kind === "online" };
+    const admitted = admit(request, usage, this.#config);
+    if (!admitted.ok) return this.#reject(request, admitted.code, admitted.why);
     this.#queue.add(request, admitted.frame);
     this.#pump(nowMs);
   }
@@ -280,10 +280,10 @@ export class Session {
   }
 
   #receive(frame: Frame, nowMs: number): void {
-    this.#heartbeat.heard(nowMs);
+    this.#heartbeat.frameReceived(nowMs);
     try {
       if (this.#link.kind === "online") this.#readReply(frame, nowMs);
-      else if (frame.kind === "whole") this.#welcome(frame.bytes, nowMs);
+      else if (frame.kind === "whole") this.#continueHandshake(frame.bytes, nowMs);
     } catch (error) {
       if (!(error instanceof JuteError)) throw error;
       this.#lost(`cannot decode the server's response: ${error.message}`, nowMs);
@@ -299,8 +299,9 @@ export class Session {
         return this.#notify(reader);
       case specialXid.ping:
         this.#heartbeat.pingAnswered(nowMs);
-        // Told again: who waits for the session to be safe has only heard that it is connected, when it was not.
-        if (this.#recovers(nowMs) && this.#link.kind === "online") this.#tellConnected(this.#link.server);
+        // Report "connected" again, because listeners that wait for a safe session got the first report while it was still at
+        // risk.
+        if (this.#recovers(nowMs) && this.#link.kind === "online") this.#reportConnected(this.#link.server);
         return;
       case specialXid.auth:
         return this.#authAnswered(header.err);
@@ -346,7 +347,7 @@ export class Session {
     if (ids.length > 0) this.#effects.push({ kind: "fireWatches", ids, event });
   }
 
-  // Credentials and the end
+  // Credentials and shutdown
 
   #addAuth(id: number, scheme: string, auth: Uint8Array): void {
     if (this.#auths.size >= maxCredentials) {
@@ -390,14 +391,14 @@ export class Session {
     }
   }
 
-  #refuseAfterEnd(event: SessionEvent): void {
+  #rejectAfterEnd(event: SessionEvent): void {
     if (this.#link.kind !== "ended") return;
     const { code, why } = this.#link;
-    if (event.kind === "submitted") this.#refuse(event.request, code, why);
+    if (event.kind === "submitted") this.#reject(event.request, code, why);
     if (event.kind === "authAdded") this.#effects.push({ kind: "fail", id: event.id, error: new ZooKeeperError(code, why) });
   }
 
-  #refuse({ id, operation }: Request, code: ZooKeeperErrorCode, why: string): void {
+  #reject({ id, operation }: Request, code: ZooKeeperErrorCode, why: string): void {
     const path = pathOf(operation);
     const error = new ZooKeeperError(code, `${operation.kind}${path === undefined ? "" : ` ${path}`}: ${why}`, { path });
     this.#effects.push({ kind: "fail", id, error });
@@ -407,7 +408,7 @@ export class Session {
     for (const failure of failures) if (failure.id >= 0) this.#effects.push({ kind: "fail", ...failure });
   }
 
-  #tellConnected(server: ServerAddress): void {
+  #reportConnected(server: ServerAddress): void {
     this.#changeState({ kind: "connected", session: this.#key, timeoutMs: this.#heartbeat.timeoutMs, server });
   }
 

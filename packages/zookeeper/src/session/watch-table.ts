@@ -4,7 +4,7 @@ import type { NodeEventKind } from "../protocol/watch-event.ts";
 
 type Table = "data" | "exist" | "child";
 
-/** Which tables an event empties, for its path. */
+/** The tables whose watches on a path each kind of event fires. */
 const firedBy: Record<NodeEventKind, readonly Table[]> = {
   created: ["data", "exist"],
   dataChanged: ["data", "exist"],
@@ -12,10 +12,12 @@ const firedBy: Record<NodeEventKind, readonly Table[]> = {
   childrenChanged: ["child"],
 };
 
-/** Paths in one setWatches stay far below the frame limit; each path of the estimate takes up to 3 bytes a character and its length. */
+/**
+ * Keeps each setWatches request far below the frame limit. A path is estimated at 3 bytes per character plus its length prefix.
+ */
 const setWatchesBytes = 128 * 1024;
 
-/** The one-shot watches that the server holds for this session. They live in the client, so that they survive a change of server. */
+/** The session's one-shot watches. The client tracks them so that it can restore them on another server. */
 export class WatchTable {
   readonly #tables: Record<Table, Map<string, Set<number>>> = { data: new Map(), exist: new Map(), child: new Map() };
   #size = 0;
@@ -24,7 +26,7 @@ export class WatchTable {
     return this.#size;
   }
 
-  /** After a successful read with a watch; `found`: whether the node was there. */
+  /** Registers a watch after a successful read. `found` is whether the node existed. */
   add(operation: Operation, found: boolean, watchId: number): void {
     const table = tableOf(operation, found);
     if (!table || !("path" in operation)) return;
@@ -34,7 +36,7 @@ export class WatchTable {
     this.#size += 1;
   }
 
-  /** The watches that this event ends. */
+  /** Removes and returns the watches that this event fires. */
   fire(kind: NodeEventKind, path: string): number[] {
     const fired: number[] = [];
     for (const table of firedBy[kind]) {
@@ -45,7 +47,7 @@ export class WatchTable {
     return fired;
   }
 
-  /** All watches with their paths; the table is empty afterwards. */
+  /** Removes and returns all watches with their paths. */
   takeAll(): { readonly path: string; readonly ids: readonly number[] }[] {
     const all = Object.values(this.#tables).flatMap((table) => [...table].map(([path, ids]) => ({ path, ids: [...ids] })));
     for (const table of Object.values(this.#tables)) table.clear();
@@ -53,7 +55,7 @@ export class WatchTable {
     return all;
   }
 
-  /** Requests that set all watches again on a new connection. */
+  /** Returns the requests that restore all watches on a new connection. */
   restore(sinceZxid: bigint): Buffer[] {
     const frames: Buffer[] = [];
     let batch = emptyBatch();

@@ -4,7 +4,7 @@ import type { ConnectRequest } from "../protocol/handshake.ts";
 import { createFlags, opCode, type CreateMode } from "../protocol/numbers.ts";
 import type { Change, Operation } from "../protocol/operation.ts";
 
-/** What a client sends after its handshake. */
+/** A packet that a client sends after the handshake. */
 export type ClientPacket =
   | { readonly kind: "request"; readonly xid: number; readonly operation: Operation }
   | { readonly kind: "ping" }

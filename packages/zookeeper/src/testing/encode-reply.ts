@@ -11,7 +11,7 @@ import type { NodeEventKind } from "../protocol/watch-event.ts";
 const eventNumbers: Record<NodeEventKind, number> = { created: 1, deleted: 2, dataChanged: 3, childrenChanged: 4 };
 const syncConnected = 3;
 
-/** An answer with the kind of operation that it answers. */
+/** A result together with the kind of its operation. */
 export type Reply = { readonly [K in Operation["kind"]]: { readonly kind: K; readonly answer: Answers[K] } }[Operation["kind"]];
 
 export function encodeConnectReply(reply: ConnectReply): Buffer {
@@ -25,7 +25,7 @@ export function encodeConnectReply(reply: ConnectReply): Buffer {
   return withLength(writer.finish());
 }
 
-/** A reply without a body: an error, or the answer to a ping. */
+/** Encodes a reply without a body: an error or a ping response. */
 export function encodeHeader(xid: number, zxid: bigint, err: number): Buffer {
   return encode(xid, zxid, err, () => {});
 }
@@ -34,7 +34,7 @@ export function encodeReply(xid: number, zxid: bigint, reply: Reply): Buffer {
   return encode(xid, zxid, 0, (writer) => writeAnswer(writer, reply));
 }
 
-/** A refused multi: one number for each change. */
+/** Encodes a failed multi, with one error number per change. */
 export function encodeMultiErrors(xid: number, zxid: bigint, errors: readonly number[]): Buffer {
   return encode(xid, zxid, 0, (writer) => {
     for (const err of errors) {

@@ -15,7 +15,7 @@ export interface NodeEvent {
   readonly path: string;
 }
 
-/** Refused with this error number of ZooKeeper's. */
+/** A rejection with a ZooKeeper error number. */
 export interface Refused {
   readonly refused: number;
 }
@@ -37,11 +37,11 @@ const newStat: Omit<Stat, "czxid" | "mzxid" | "pzxid" | "ctimeMs" | "mtimeMs" | 
   numChildren: 0,
 };
 
-/** A ZooKeeper's nodes in memory, with the rules of the real one. Access control lists are kept but not enforced. */
+/** An in-memory node tree with ZooKeeper's semantics. ACLs are stored but not enforced. */
 export class FakeTree {
   readonly #nodes = new Map<string, FakeNode>();
   readonly #children = new Map<string, Set<string>>();
-  /** How to take back what the running transaction did, newest last. */
+  /** The undo log of the current transaction, newest last. */
   #undo: (() => void)[] = [];
   #events: NodeEvent[] = [];
   #zxid = 0n;
@@ -67,7 +67,10 @@ export class FakeTree {
     return [...this.#nodes].filter(([, node]) => node.stat.ephemeralOwner === session).map(([path]) => path);
   }
 
-  /** All changes or none. @returns results and what watches must be told, or the error number of each change */
+  /**
+   * Applies the changes atomically.
+   * @returns the results and watch events, or an error number for each change
+   */
   commit(
     changes: readonly Change[],
     session: bigint,
@@ -87,7 +90,7 @@ export class FakeTree {
         continue;
       }
       for (const undo of this.#undo.reverse()) undo();
-      // As the real one answers: 0 before the refused change, "runtime inconsistency" (-2) after it.
+      // Like a real server: 0 before the rejected change, and "runtime inconsistency" (-2) after it.
       return { errors: changes.map((_, i) => (i < index ? 0 : i === index ? result.refused : -2)) };
     }
     return { results, events: this.#events };

@@ -1,25 +1,30 @@
 import type { Operation } from "../protocol/operation.ts";
 import type { FakeTree, NodeEvent } from "./fake-tree.ts";
 
-/** The watches of one connection, as a server keeps them: for data (or its absence) and for children. */
+/** The server-side watches of one connection, on data (or existence) and on children. */
 export class FakeWatches {
   readonly #data = new Set<string>();
   readonly #child = new Set<string>();
 
-  /** After a read that asked to watch and was answered. */
+  /** Registers the watch of a read that has been answered. */
   add(operation: Operation): void {
     if (operation.kind === "exists" || operation.kind === "getData") this.#data.add(operation.path);
     if (operation.kind === "getChildren" || operation.kind === "getChildren2") this.#child.add(operation.path);
   }
 
-  /** True when the client must be told: once for an event, whichever watches it ends. */
+  /**
+   * Removes the watches that an event fires. Returns true if there were any, in which case the client gets a single notification.
+   */
   ends({ kind, path }: NodeEvent): boolean {
     if (kind === "childrenChanged") return this.#child.delete(path);
     const data = this.#data.delete(path);
     return (kind === "deleted" && this.#child.delete(path)) || data;
   }
 
-  /** Sets watches again after a reconnect. @returns what happened since, of which the client was not told */
+  /**
+   * Restores watches after a reconnect.
+   * @returns the events that the client missed
+   */
   restore(
     lists: { readonly data: readonly string[]; readonly exist: readonly string[]; readonly child: readonly string[] },
     sinceZxid: bigint,

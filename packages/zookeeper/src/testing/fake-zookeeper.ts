@@ -10,19 +10,19 @@ import { FakeWatches } from "./fake-watches.ts";
 interface Peer {
   readonly socket: Socket;
   readonly watches: FakeWatches;
-  /** 0 before its handshake. */
+  /** 0 before the handshake. */
   session: bigint;
 }
 
 const authFailed = -115;
 const systemError = -1;
 
-/** What can go wrong with one request. Only after "responseLost" has the request taken effect. */
+/** A fault to inject into one request. The request only takes effect with "responseLost". */
 export type RequestFault = "requestLost" | "responseLost" | "sessionExpired" | "serverError";
 
 /**
- * One ZooKeeper server in this process, for unit tests: the real protocol over a socket of 127.0.0.1, the rules of the real tree, and faults
- * on order. Sessions never expire by themselves: tests say when. Not there: access control, quotas, ensembles, persistent watches.
+ * An in-process ZooKeeper server for unit tests, with the real protocol on 127.0.0.1, real tree semantics and fault injection.
+ * Sessions only expire when a test says so. It does not support access control, quotas, ensembles or persistent watches.
  */
 export class FakeZooKeeper {
   readonly tree = new FakeTree();
@@ -55,7 +55,7 @@ export class FakeZooKeeper {
     return this.#port;
   }
 
-  /** "127.0.0.1:port", for `zk://` in front and a path behind. */
+  /** "127.0.0.1:port", for use in a `zk://` URL. */
   get connectString(): string {
     return `127.0.0.1:${this.#port}`;
   }
@@ -64,7 +64,7 @@ export class FakeZooKeeper {
     return [...this.#sessions.keys()];
   }
 
-  /** Listens; after `stop` again, on the same port and with the same nodes and sessions. */
+  /** Starts listening. After `stop`, it resumes on the same port with the same nodes and sessions. */
   listen(): Promise<void> {
     const server = createServer((socket) => this.#accept(socket));
     this.#server = server;
@@ -85,24 +85,24 @@ export class FakeZooKeeper {
     await closed;
   }
 
-  /** Closes every connection; sessions stay. */
+  /** Closes every connection but keeps the sessions. */
   dropConnections(): void {
     for (const peer of this.#peers) peer.socket.destroy();
   }
 
-  /** From now on nothing is answered and nothing done, until `thaw`: a server that hangs, or a network that was cut. */
+  /** Stops processing requests until `thaw`, which simulates a hung server or a network partition. */
   freeze(): void {
     this.#frozen ??= [];
   }
 
-  /** Does what came in meanwhile. */
+  /** Processes the requests that arrived while the server was frozen. */
   thaw(): void {
     const frames = this.#frozen ?? [];
     this.#frozen = undefined;
     for (const { peer, frame } of frames) this.#handle(peer, frame);
   }
 
-  /** Ends a session as its timeout would: ephemeral nodes go, its connection closes. */
+  /** Expires a session as a timeout would: deletes its ephemeral nodes and closes its connection. */
   expireSession(id: bigint): void {
     this.#endSession(id);
     for (const peer of this.#peers) if (peer.session === id) peer.socket.destroy();
@@ -210,7 +210,7 @@ export class FakeZooKeeper {
       const errors = encodeMultiErrors(xid, zxid, outcome.errors);
       return void peer.socket.write(operation.kind === "multi" ? errors : encodeHeader(xid, zxid, outcome.errors[0] ?? 0));
     }
-    this.#tell(outcome.events);
+    this.#notify(outcome.events);
     const [first] = outcome.results;
     if (operation.kind === "multi") peer.socket.write(encodeReply(xid, zxid, { kind: "multi", answer: outcome.results }));
     else if (first?.kind === "create") peer.socket.write(encodeReply(xid, zxid, { kind: "create", answer: first.path }));
@@ -238,7 +238,7 @@ export class FakeZooKeeper {
     else peer.socket.write(encodeReply(xid, zxid, { kind, answer: { acl, stat } }));
   }
 
-  #tell(events: readonly NodeEvent[]): void {
+  #notify(events: readonly NodeEvent[]): void {
     for (const event of events) {
       for (const peer of this.#peers) {
         if (peer.watches.ends(event)) peer.socket.write(encodeWatchEvent(event.kind, event.path));
@@ -250,6 +250,6 @@ export class FakeZooKeeper {
     this.#sessions.delete(id);
     const changes = this.tree.ephemeralsOf(id).map((path) => ({ kind: "delete", path, version: -1 }) as const);
     const outcome = this.tree.commit(changes, id, this.#now());
-    if ("events" in outcome) this.#tell(outcome.events);
+    if ("events" in outcome) this.#notify(outcome.events);
   }
 }

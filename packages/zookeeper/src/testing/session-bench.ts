@@ -88,7 +88,7 @@ const stat = {
 };
 export const dataReply = (xid: number) => encodeReply(xid, 9n, { kind: "getData", answer: { data: new Uint8Array(0), stat } });
 
-/** How a bench comes into each state. */
+/** Creates a bench in each state. */
 export const reach: Record<string, () => Bench> = {
   fresh: () => new Bench(),
   dialing: () => {
