@@ -20,7 +20,7 @@ function machine(...files: readonly string[]) {
 
 test.each([
   ["v1", ["cgroup/systemd/cgroup.procs"], ["systemd/"]],
-  ["v1 beside v2", ["cgroup/systemd/cgroup.procs", "cgroup/unified/cgroup.procs"], ["systemd/", "unified/"]],
+  ["v1 and v2 (hybrid)", ["cgroup/systemd/cgroup.procs", "cgroup/unified/cgroup.procs"], ["systemd/", "unified/"]],
   ["v2", ["cgroup/cgroup.controllers"], [""]],
 ])("with cgroup %s, tasks get their own slice", (_, files, roots) => {
   const { calls, places } = machine(...files);

@@ -155,9 +155,14 @@ test("retries a failed removal", async () => {
 
 const limits = { Memory: 2 ** 25 };
 test.each([
-  ["for its own limit", { ExitCode: 137 }, limits, "Memory limit exceeded: Requested: 32MB Maximum Used: 32MB"],
-  ["one process of several, and it did well", { ExitCode: 0 }, limits, undefined],
-  ["without a limit of its own", { ExitCode: 137 }, {}, undefined],
+  [
+    "a process for exceeding the container's limit",
+    { ExitCode: 137 },
+    limits,
+    "Memory limit exceeded: Requested: 32MB Maximum Used: 32MB",
+  ],
+  ["one of several processes, but which still succeeded", { ExitCode: 0 }, limits, undefined],
+  ["a process although the container has no limit", { ExitCode: 137 }, {}, undefined],
 ])("a container in which the kernel killed %s", async (_, state, HostConfig, message) => {
   const containerizer = make();
   Object.assign(ended, { state: { ...state, OOMKilled: true }, limits: HostConfig });

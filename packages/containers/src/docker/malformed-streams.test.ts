@@ -36,15 +36,15 @@ async function flushOutput(timeoutMs?: number): Promise<void> {
 }
 
 test.each<readonly [string, Behaviour, string]>([
-  ["has a line without end", floods(head, "x".repeat(65_536)), "progress report is too long"],
+  ["has an endless line", floods(head, "x".repeat(65_536)), "progress report is too long"],
   ["stops in the middle", says(`${head}{"status":"Pulling"}\n{"stat`), "progress report was cut off"],
-  ["is no report", says(`${head}<html>\n`), "progress report was cut off"],
+  ["is not JSON", says(`${head}<html>\n`), "progress report was cut off"],
   [
-    "breaks off",
+    "is truncated",
     says("HTTP/1.1 200 OK\r\nContent-Length: 99\r\n\r\n{}"),
     "the connection was closed before the response was complete",
   ],
-  ["ends with a refusal", says(`${head}{"status":"x"}\n{"error":"no such tag"}`), "no such tag"],
+  ["ends with an error", says(`${head}{"status":"x"}\n{"error":"no such tag"}`), "no such tag"],
 ])("a pull whose progress report %s fails with a clear error", async (_name, behaviour, why) => {
   const puller = new ImagePuller(await engineThat("/images/create", behaviour), () => ({}));
   const pulled = await puller.pull(parseImageName("a"), {});
@@ -56,7 +56,7 @@ test.each([
   ...Object.entries(badAnswers),
   ["sends no frames", floods(head, "x".repeat(65_536))] as const,
   [
-    "sends output without end",
+    "sends endless output",
     floods(head, Buffer.concat([Buffer.from([1, 0, 0, 0, 0, 0, 0x40, 0]), Buffer.alloc(0x4000, "y")])),
   ] as const,
 ])("a command check fails within its timeout if the engine %s", async (_name, behaviour) => {

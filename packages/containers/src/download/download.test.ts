@@ -49,8 +49,8 @@ test.each([
   ["chunks without a carriage return", "HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n5\nhello\n0\n\n"],
   ["no length", `${head}\r\nhello`],
   ["HTTP/1.0", "HTTP/1.0 200 OK\r\n\r\nhello"],
-  ["a head of 60 KB", `${head}X: ${"a".repeat(60_000)}\r\nContent-Length: 5\r\n\r\nhello`],
-  ["more than it announced", `${head}Content-Length: 5\r\n\r\nhello, and so on`],
+  ["60 KB of headers", `${head}X: ${"a".repeat(60_000)}\r\nContent-Length: 5\r\n\r\nhello`],
+  ["more bytes than its Content-Length", `${head}Content-Length: 5\r\n\r\nhello, and so on`],
   ["chunks", `${head}Transfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n0\r\n\r\n`],
 ])("accepts a response with %s", async (_what, text) => {
   expect(await get(text)).toBe("hello");
@@ -63,22 +63,26 @@ const endless = (text: string) => (socket: Socket) => {
 };
 
 test.each([
-  ["less than it announced", `${head}Content-Length: 50\r\n\r\nhello`, "closed before all 50 bytes"],
-  ["a part of a chunk", `${head}Transfer-Encoding: chunked\r\n\r\n50\r\nhello`, "closed before the download was complete"],
+  ["fewer bytes than its Content-Length", `${head}Content-Length: 50\r\n\r\nhello`, "closed before all 50 bytes"],
+  ["an incomplete chunk", `${head}Transfer-Encoding: chunked\r\n\r\n50\r\nhello`, "closed before the download was complete"],
   ["nothing", "", "closed the connection without a response"],
-  ["no HTTP", "220 ftp ready\r\n", "response is not valid HTTP"],
-  ["a 404 whose body trickles for ever", endless("HTTP/1.1 404 No\r\n\r\n"), "status 404"],
-  ["a head without end", endless(`${head}X: `), "did not respond within 0.5 s (--fetcher_stall_timeout)"],
+  ["something other than HTTP", "220 ftp ready\r\n", "response is not valid HTTP"],
+  ["a 404 with a slow, endless body", endless("HTTP/1.1 404 No\r\n\r\n"), "status 404"],
+  ["endless headers", endless(`${head}X: `), "did not respond within 0.5 s (--fetcher_stall_timeout)"],
   ["silence", () => {}, "did not respond within 0.5 s (--fetcher_stall_timeout)"],
-  ["half, then silence", (socket: Socket) => socket.write(`${head}\r\nhe`), "nothing for 0.5 s (--fetcher_stall_timeout)"],
+  [
+    "half of the body and then stalls",
+    (socket: Socket) => socket.write(`${head}\r\nhe`),
+    "nothing for 0.5 s (--fetcher_stall_timeout)",
+  ],
   ["a redirect to itself", "HTTP/1.1 302 Found\r\nLocation: /x\r\n\r\n", "redirected more than 10 times"],
   [
     "a redirect to a file",
     "HTTP/1.1 302 Found\r\nLocation: file:///etc/passwd\r\n\r\n",
     "redirected to the unsupported scheme file:",
   ],
-  ["a redirect to nowhere", "HTTP/1.1 302 Found\r\nLocation: http://\r\n\r\n", "not a valid URL"],
-  ["a redirect without a place", "HTTP/1.1 302 Found\r\n\r\n", "status 302"],
+  ["an invalid redirect", "HTTP/1.1 302 Found\r\nLocation: http://\r\n\r\n", "not a valid URL"],
+  ["a redirect without a Location", "HTTP/1.1 302 Found\r\n\r\n", "status 302"],
 ] as const)("reports a clear error if the server sends %s", async (_what, say, part) => {
   const got = await get(say);
   expect(got).toContain("failed: ");

@@ -117,8 +117,8 @@ beforeEach(() => {
 async function get(url: string, through?: string): Promise<string> {
   const proxies = through === undefined ? { except: "" } : { http: through, https: through, except: "" };
   try {
-    const answer = await httpRequest(new URL(url), undefined, { proxies, stallTimeoutMs: 2000 });
-    return (await answer.toArray()).join("");
+    const reply = await httpRequest(new URL(url), undefined, { proxies, stallTimeoutMs: 2000 });
+    return (await reply.toArray()).join("");
   } catch (error) {
     return describeFetchError(error);
   }

@@ -123,10 +123,10 @@ test("falls back to unzip for Windows Explorer's compression method", async (con
 const unpackable = existsSync("/usr/bin/unzip") ? "x.zip uses a compression method that unzip does not support" : "install unzip";
 
 test.each([
-  ["leads out", zip({ name: "../out", text: "x" }), 'path that leads outside the sandbox: "../out"'],
+  ["escapes the sandbox", zip({ name: "../out", text: "x" }), 'path that leads outside the sandbox: "../out"'],
   ["is damaged", zip({ name: "x", text: "x", crc: 1 }), 'damaged: "x"'],
-  ["is packed strangely", zip({ name: "x", text: "x", method: 99 }), unpackable],
-  ["is cut off", zip({ name: "x", text: "x" }).subarray(0, 40), "is a truncated zip archive"],
+  ["uses an unknown compression method", zip({ name: "x", text: "x", method: 99 }), unpackable],
+  ["is truncated", zip({ name: "x", text: "x" }).subarray(0, 40), "is a truncated zip archive"],
 ])("a zip that %s fails with a clear error, which is also written to the sandbox", async (_what, content, part) => {
   const { error, directory, log } = await unpacked("x.zip", content);
   expect(error).toContain(part);

@@ -43,8 +43,8 @@ function spec(containerId: string, more: Partial<ContainerSpec> = {}): Container
 }
 
 test.each([
-  ["goes on", true, ["task", "alone", "inner"]],
-  ["ends with an agent that cleans up", false, ["task"]],
+  ["survives an agent restart", true, ["task", "alone", "inner"]],
+  ["is killed by an agent that recovers in cleanup mode", false, ["task"]],
 ])("a standalone container %s", async (_what, keepStandalone, running) => {
   const { host, agent } = machine();
   const task = spec("task", { frameworkId: "f", taskId: "t" });

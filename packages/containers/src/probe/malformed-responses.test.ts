@@ -16,8 +16,11 @@ test.each(Object.entries(badAnswers))("a server that %s fails its check", async 
 });
 
 test.each([
-  ["another answer first", "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi"],
-  ["several", "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\nHTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n\r\n"],
+  ["a preceding 1xx response", "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nhi"],
+  [
+    "several preceding 1xx responses",
+    "HTTP/1.1 103 Early Hints\r\nLink: x\r\n\r\nHTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\n\r\n",
+  ],
   ["lines that end with a bare LF", "HTTP/1.1 200 OK\nContent-Type: text/plain\nContent-Length: 2\n\nhi"],
   ["HTTP/1.0 with a bare LF, after 100 Continue", "HTTP/1.1 100 Continue\n\nHTTP/1.0 200 OK\n\nhi"],
   ["chunks that end with a bare LF", "HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n2\nhi\n0\n\n"],

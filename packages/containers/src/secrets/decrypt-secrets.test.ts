@@ -63,8 +63,12 @@ test("a secret volume is a file that only its user can read, and is removed with
 });
 
 test.each([
-  ["is no text", encrypted(Buffer.from([255, 254])), /environment variable DB is not text: pass it to the task as a file/],
-  ["was closed with another key", secretPrefix, /cannot decrypt the secret in environment variable DB/],
+  [
+    "is not valid UTF-8",
+    encrypted(Buffer.from([255, 254])),
+    /environment variable DB is not text: pass it to the task as a file/,
+  ],
+  ["was encrypted with another key", secretPrefix, /cannot decrypt the secret in environment variable DB/],
 ])("a secret that %s fails the launch", async (_, DB, message) => {
   const { given, containerizer } = world();
   expect(await containerizer.launch({ ...spec, environment: { DB } }, 1)).toMatchObject({

@@ -7,31 +7,31 @@ import { memoryIsolator } from "./memory-isolator.ts";
 
 test.each([
   [
-    "v2, the container's limit",
+    "the container's limit (v2)",
     cgroupsV2,
     { "/cg/mesos/c1/memory.events": "oom 1\noom_kill 1\n", "/cg/mesos/c1/memory.events.local": "oom 1\n" },
     true,
   ],
-  ["v2, the machine's", cgroupsV2, { "/cg/mesos/c1/memory.events": "max 0\noom 0\noom_kill 1\n" }, false],
+  ["the host (v2)", cgroupsV2, { "/cg/mesos/c1/memory.events": "max 0\noom 0\noom_kill 1\n" }, false],
   [
-    "v2, one that the task set itself",
+    "a limit that the task set itself (v2)",
     cgroupsV2,
     { "/cg/mesos/c1/memory.events": "oom 1\noom_kill 1\n", "/cg/mesos/c1/memory.events.local": "oom 0\n" },
     false,
   ],
   [
-    "v1, the container's limit",
+    "the container's limit (v1)",
     cgroupsV1,
     { "/cg/memory/mesos/c1/memory.oom_control": "under_oom 0\noom_kill 1\n", "/cg/memory/mesos/c1/memory.failcnt": "9\n" },
     true,
   ],
   [
-    "v1, the machine's",
+    "the host (v1)",
     cgroupsV1,
     { "/cg/memory/mesos/c1/memory.oom_control": "under_oom 0\noom_kill 1\n", "/cg/memory/mesos/c1/memory.failcnt": "0\n" },
     false,
   ],
-  ["v1, none", cgroupsV1, { "/cg/memory/mesos/c1/memory.oom_control": "under_oom 0\noom_kill 0\n" }, false],
+  ["nothing (v1)", cgroupsV1, { "/cg/memory/mesos/c1/memory.oom_control": "under_oom 0\noom_kill 0\n" }, false],
 ] as const)("terminates a container only for its own limit, given an OOM kill caused by %s", (_name, make, contents, ended) => {
   const { tree, files } = fakeTree();
   for (const [path, text] of Object.entries(contents)) files.set(path, text);
@@ -40,7 +40,7 @@ test.each([
 
 test.each([
   [
-    "its own",
+    "its own limit",
     [
       { victimOf: "c1", limitOf: undefined },
       { victimOf: "n1", limitOf: "c1" },
@@ -48,7 +48,7 @@ test.each([
     true,
   ],
   [
-    "the machine's, twice",
+    "the host, twice",
     [
       { victimOf: "c1", limitOf: undefined },
       { victimOf: "n1", limitOf: undefined },
@@ -56,14 +56,14 @@ test.each([
     false,
   ],
   [
-    "the nested container's and the machine's",
+    "the nested container's limit and the host",
     [
       { victimOf: "c1", limitOf: undefined },
       { victimOf: "n1", limitOf: "n1" },
     ],
     false,
   ],
-  ["one that the log has forgotten", [{ victimOf: "c1", limitOf: undefined }], true],
+  ["a kill that is no longer in the log", [{ victimOf: "c1", limitOf: undefined }], true],
 ])("v1: if a container has hit its limit before, the kernel log decides which limit caused the kill: %s", (_, kills, ended) => {
   const { tree, files } = fakeTree();
   const cgroups = cgroupsV1(roots, tree);

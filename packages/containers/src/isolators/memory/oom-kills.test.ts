@@ -6,10 +6,10 @@ const record = (culprit: string, victim: string, priority = 6) =>
 
 test.each([
   ["a container's limit", record("oom_memcg=/mesos/c1", "/mesos/c1"), { victimOf: "c1", limitOf: "c1" }],
-  ["that of one around it", record("oom_memcg=/mesos/c1", "/mesos/c1/mesos/n1"), { victimOf: "n1", limitOf: "c1" }],
-  ["the machine", record("global_oom", "/mesos/c1"), { victimOf: "c1", limitOf: undefined }],
-  ["a program that writes there too", record("oom_memcg=/mesos/c1", "/mesos/c1", 14), undefined],
-  ["another record", "4,339,380878792,-;soft_limit_in_bytes is deprecated\n", undefined],
+  ["a parent's limit", record("oom_memcg=/mesos/c1", "/mesos/c1/mesos/n1"), { victimOf: "n1", limitOf: "c1" }],
+  ["the host", record("global_oom", "/mesos/c1"), { victimOf: "c1", limitOf: undefined }],
+  ["a record written by another program", record("oom_memcg=/mesos/c1", "/mesos/c1", 14), undefined],
+  ["an unrelated record", "4,339,380878792,-;soft_limit_in_bytes is deprecated\n", undefined],
 ])("parses the cause of an OOM kill from the kernel log: %s", (_name, text, kill) => {
   expect(parseOomKill(text)).toEqual(kill);
 });

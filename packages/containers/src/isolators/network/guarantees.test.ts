@@ -13,19 +13,19 @@ function mbits(...sharers: readonly Omit<Sharer, "id">[]): readonly number[] {
 }
 
 test.each([
-  ["by their cpus", [{ cpus: 4 }, { cpus: 1 }], [78, 20]],
+  ["in proportion to their cpus", [{ cpus: 4 }, { cpus: 1 }], [78, 20]],
   ["alone", [{ cpus: 0 }], [98]],
-  ["one took 30 Mbit/s", [{ cpus: 1, mbits: 30 }, { cpus: 3 }, { cpus: 1 }], [30, 51, 17]],
-  ["all is taken: something is left for one that took none", [{ cpus: 1, mbits: 100 }, { cpus: 1 }], [93, 5]],
+  ["one reserved 30 Mbit/s", [{ cpus: 1, mbits: 30 }, { cpus: 3 }, { cpus: 1 }], [30, 51, 17]],
+  ["a container without a reservation gets a share of a fully reserved link", [{ cpus: 1, mbits: 100 }, { cpus: 1 }], [93, 5]],
   [
-    "more is taken than the link has",
+    "the reservations exceed the link speed",
     [
       { cpus: 1, mbits: 300 },
       { cpus: 1, mbits: 100 },
     ],
     [74, 25],
   ],
-  ["none taken is a choice", [{ cpus: 1, mbits: 0 }, { cpus: 1 }], [0, 98]],
+  ["an explicit reservation of 0 is respected", [{ cpus: 1, mbits: 0 }, { cpus: 1 }], [0, 98]],
 ] as const)("divides a 100 Mbit/s link among containers: %s", (_name, sharers, expected) => {
   expect(mbits(...sharers)).toEqual(expected);
 });

@@ -38,16 +38,20 @@ function after(polls: number, speed: number, tasks: readonly Task[], start: Read
 const greedy = { share: 20, wants: Infinity, connections: 16 };
 
 test.each([
-  ["a greedy task beside a modest one that wants its due", [greedy, { share: 80, wants: Infinity, connections: 1 }], [19, 81]],
-  ["one alone gets the whole link", [greedy], [100]],
-  ["also beside others that are idle", [greedy, { share: 80, wants: 0.1, connections: 1 }], [100, 0]],
   [
-    "what a modest one leaves is free, but for room to show that it wants more",
+    "a greedy task cannot take the share of a task that needs it",
+    [greedy, { share: 80, wants: Infinity, connections: 1 }],
+    [19, 81],
+  ],
+  ["a single task gets the whole link", [greedy], [100]],
+  ["a task gets the whole link while the others are idle", [greedy, { share: 80, wants: 0.1, connections: 1 }], [100, 0]],
+  [
+    "a task's unused share goes to others, except for some headroom",
     [greedy, { share: 80, wants: 10, connections: 1 }],
     [81, 10],
   ],
   [
-    "two that press alike need no help",
+    "two equally aggressive tasks are not throttled",
     [
       { ...greedy, share: 50 },
       { ...greedy, share: 50 },
@@ -55,7 +59,7 @@ test.each([
     [50, 50],
   ],
   [
-    "a link with room for all",
+    "nothing is throttled on an uncongested link",
     [
       { ...greedy, wants: 40 },
       { share: 80, wants: 20, connections: 1 },

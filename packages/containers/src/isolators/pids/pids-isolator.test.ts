@@ -13,7 +13,7 @@ const prepared = (containerId: string, parent?: string) => ({ spec: { containerI
 test.each([
   ["v1", cgroupsV1, "/cg/pids/mesos/c1", "pids.events"],
   ["v2, since Linux 6.11", cgroupsV2, "/cg/mesos/c1", "pids.events"],
-  ["v2, before", cgroupsV2, "/cg/mesos/c1", "leaf/pids.events"],
+  ["v2, before Linux 6.11", cgroupsV2, "/cg/mesos/c1", "leaf/pids.events"],
 ])(
   "%s: limits a container together with its nested containers, and reports each tenfold increase in rejected forks",
   async (_, make, directory, events) => {
