@@ -134,7 +134,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     isAuthenticationProcess: isAuthenticationClient,
     onAuthenticationMessage: (message) => {
       const decoded = readAuthenticator(message);
-      if (decoded) authentication?.hear(message.from, message.to, decoded);
+      if (decoded) authentication?.receive(message.from, message.to, decoded);
     },
     onLinkBroken: (pid) => feed({ kind: "linkBroken", pid }),
   });

@@ -142,7 +142,7 @@ export class MasterTerm implements Term {
   /** Handles a message from a peer that is authenticating. */
   onAuthenticationMessage(message: LibprocessMessage): void {
     const read = readAuthenticatee(message);
-    if (read) this.#authentication.hear(message.from, message.to, read);
+    if (read) this.#authentication.receive(message.from, message.to, read);
   }
 
   /** Returns the current metric values. */

@@ -16,7 +16,7 @@ const text = (data: Uint8Array | undefined): string | undefined => data && new T
 /** Every implementation of Election and Membership must pass these cases. */
 export const electionContract: readonly ContractCase<ElectionWorld>[] = [
   {
-    name: "a lone candidate leads, and followers see its data",
+    name: "a single candidate becomes the leader, and watchers see its data",
     run: async (world) => {
       const seen: (string | undefined)[] = [];
       const watch = await world.membership().watchLeader((data) => seen.push(text(data)));
@@ -32,7 +32,7 @@ export const electionContract: readonly ContractCase<ElectionWorld>[] = [
     },
   },
   {
-    name: "at most one leads; the next takes over when the leader resigns",
+    name: "there is at most one leader, and the next candidate takes over when it resigns",
     run: async (world) => {
       const first = world.election();
       const second = world.election();
@@ -56,7 +56,7 @@ export const electionContract: readonly ContractCase<ElectionWorld>[] = [
     },
   },
   {
-    name: "a follower that stopped hears nothing more; resigning without contending is fine",
+    name: "a stopped watcher gets no more updates, and resigning without contending is allowed",
     run: async (world) => {
       const seen: (string | undefined)[] = [];
       const watch = await world.membership().watchLeader((data) => seen.push(text(data)));

@@ -46,7 +46,7 @@ export const storeContract: readonly ContractCase<StoreWorld>[] = [
     },
   },
   {
-    name: "what was committed is there after reopening, overwritten and deleted keys included",
+    name: "commits survive reopening, including overwrites and deletions",
     run: async ({ open }) => {
       const store = await open();
       await store.load();
@@ -73,7 +73,7 @@ export const storeContract: readonly ContractCase<StoreWorld>[] = [
     },
   },
   {
-    name: "an empty commit is fine, as are keys and values of any characters and bytes",
+    name: "accepts an empty commit, and keys and values with any characters and bytes",
     run: async ({ open }) => {
       const store = await open();
       await store.load();
@@ -87,7 +87,7 @@ export const storeContract: readonly ContractCase<StoreWorld>[] = [
     },
   },
   {
-    name: "a second opener is refused while the first is open",
+    name: "rejects a second open while the store is open",
     run: async ({ open }) => {
       const store = await open();
       await expectFault("locked", open());
@@ -96,7 +96,7 @@ export const storeContract: readonly ContractCase<StoreWorld>[] = [
     },
   },
   {
-    name: "a commit after close is refused",
+    name: "rejects a commit after close",
     run: async ({ open }) => {
       const store = await open();
       await store.load();
@@ -117,12 +117,12 @@ export const storeContract: readonly ContractCase<StoreWorld>[] = [
       const again = await open();
       const contents = await contentsOf(again);
       equal(contents["kept"], "yes");
-      equal(contents["maybe"], contents["maybe-too"], "a commit is there whole or not at all");
+      equal(contents["maybe"], contents["maybe-too"], "a commit must be atomic");
       await again.close();
     },
   },
   {
-    name: "a full medium refuses with `full`, loses nothing, and takes the same commit later",
+    name: "a full disk fails with `full`, loses nothing, and accepts the same commit later",
     run: async ({ open, fill }) => {
       if (!fill) return;
       const store = await open();

@@ -16,12 +16,12 @@ const locks = {
 };
 const basic = (pair: string): string => `Basic ${encodeBase64(encodeUtf8(pair))}`;
 const open = { kind: "admitted" };
-const nobody = { kind: "refused" };
+const rejected = { kind: "refused" };
 
 test.each<[Realm, string | undefined, object]>([
-  ["readonly", undefined, nobody],
-  ["readonly", "Bearer x", nobody],
-  ["readonly", basic("ann"), nobody],
+  ["readonly", undefined, rejected],
+  ["readonly", "Bearer x", rejected],
+  ["readonly", basic("ann"), rejected],
   ["readonly", basic("ann:pa:ss"), { kind: "admitted", principal: "ann", by: "password" }],
   ["scheduler", basic("zoë:geheimnís"), { kind: "admitted", principal: "zoë", by: "password" }],
   ["readonly", basic("mute:"), { kind: "admitted", principal: "mute", by: "password" }],
@@ -65,7 +65,7 @@ test("accepts executor tokens only in the configured realms, and only tokens in 
     ["executor", undefined],
     ["readonly", "Bearer t"],
   ] as const)
-    expect(admit(all, realm, authorization)).toEqual(nobody);
+    expect(admit(all, realm, authorization)).toEqual(rejected);
 });
 
 test("explains what is required when the token is missing or invalid", () => {
@@ -119,7 +119,7 @@ test("an operator token grants the same access as the password, can replace it, 
     ["readwrite", `Bearer ${ofExecutor}`, { kind: "admitted", executor }],
     ["executor", `Bearer ${ofExecutor}`, { kind: "admitted", executor }],
     ["executor", `Bearer ${anns}`, has("does not identify an executor")],
-    ["executor", basic(`ann:${anns}`), nobody],
+    ["executor", basic(`ann:${anns}`), rejected],
   ] as const)
     expect([realm, authorization, admit(all, realm, authorization)]).toEqual([realm, authorization, expected]);
 });

@@ -90,9 +90,9 @@ test.each([
     '{"update_marathon":[{"principals":{"type":"ANY"},"parts":{"values":["metrics"]}}]}',
     'rule 1 of "update_marathon": rules do not support the resource "metrics": expected one of leader, events, config, artifacts',
   ],
-])("rejects %s with an error message", (text, sentence) => {
+])("rejects %s with an error message", (text, message) => {
   const read = parseAcls(text);
-  expect(read.ok ? read.value : read.error.replace(/ \(near .*/, "")).toBe(sentence);
+  expect(read.ok ? read.value : read.error.replace(/ \(near .*/, "")).toBe(message);
 });
 
 test("formats a rule as it appears in the file", () => {

@@ -239,8 +239,8 @@ test("stops after an ERROR event, and when the stream breaks after SHUTDOWN", as
   const agent = await agentOf();
   const first = connect(agent.port);
   await vi.waitFor(() => expect(first.events).toHaveLength(1));
-  agent.send({ type: "ERROR", error: { message: "somebody else is this executor" } });
-  await vi.waitFor(() => expect(first.ends).toEqual(["the agent reported an error: somebody else is this executor"]));
+  agent.send({ type: "ERROR", error: { message: "another process is this executor" } });
+  await vi.waitFor(() => expect(first.ends).toEqual(["the agent reported an error: another process is this executor"]));
   const second = connect(agent.port);
   await vi.waitFor(() => expect(second.events).toHaveLength(1));
   agent.send({ type: "SHUTDOWN" });

@@ -58,7 +58,7 @@ test.each([
   [{ MESOS_AGENT_ENDPOINT: "127.0.0.1:99999" }, /^MESOS_AGENT_ENDPOINT: expected ip:port/],
   [{ MESOS_RECOVERY_TIMEOUT: "soon" }, /^MESOS_RECOVERY_TIMEOUT: expected a duration/],
   [{ MESOS_SUBSCRIPTION_BACKOFF_MAX: "-1secs" }, /^MESOS_SUBSCRIPTION_BACKOFF_MAX: expected a non-negative duration/],
-])("reports the invalid variable in %o", (wrong, sentence) => {
+])("reports the invalid variable in %o", (wrong, message) => {
   const found = executorSettings({ ...env, ...wrong });
-  expect(found.ok ? "" : found.error).toMatch(sentence);
+  expect(found.ok ? "" : found.error).toMatch(message);
 });

@@ -6,14 +6,14 @@ class Rig {
   nowMs = 0;
   readonly turns: (() => void)[] = [];
   readonly budget = new TurnBudget({ nowMs: () => this.nowMs, next: (turn) => void this.turns.push(turn) });
-  readonly told: string[] = [];
+  readonly ran: string[] = [];
 
   /** Adds work with the given number of slices, each taking one millisecond. */
   add(name: string, slices: number, end: SliceOutcome = "done"): void {
     let left = slices;
     this.budget.add(() => {
       this.nowMs++;
-      this.told.push(name);
+      this.ran.push(name);
       return --left > 0 ? "more" : end;
     });
   }
@@ -22,10 +22,10 @@ class Rig {
   turn(): string | undefined {
     const turn = this.turns.shift();
     if (!turn) return undefined;
-    this.told.length = 0;
+    this.ran.length = 0;
     turn();
     expect(this.turns.length).toBeLessThanOrEqual(1);
-    return this.told.join("");
+    return this.ran.join("");
   }
 }
 
@@ -41,7 +41,7 @@ test("an overlong slice ends the turn without starving other work", () => {
   const rig = new Rig();
   rig.budget.add(() => {
     rig.nowMs += 50;
-    rig.told.push("long");
+    rig.ran.push("long");
     return rig.nowMs < 100 ? "more" : "done";
   });
   rig.add("b", 5);
@@ -60,7 +60,7 @@ test("skips blocked work until it is added again", () => {
 test("work added during a turn does not schedule a duplicate turn", () => {
   const rig = new Rig();
   rig.budget.add(() => {
-    rig.told.push("a");
+    rig.ran.push("a");
     rig.add("b", 1);
     return "done";
   });

@@ -95,7 +95,7 @@ test("an idle link stays up, and breaks when the peer closes", async () => {
 test("a client reports verification errors and sends nothing", async () => {
   const lab = openLab();
   const time = { from: new Date(Date.now() - 1e9), until: new Date(Date.now() + 1e9) };
-  const otherCa = makeAuthority({ name: "a stranger", ...time });
+  const otherCa = makeAuthority({ name: "another CA", ...time });
   const plain = await node(tlsFrom({}));
   const cases: [string, Tls | undefined, RegExp][] = [
     [
@@ -105,7 +105,7 @@ test("a client reports verification errors and sends nothing", async () => {
     ],
     ["too old", tlsOf(lab.env(here, { days: -1 })), /the peer's certificate has expired, or this machine's clock is ahead/],
     ["too young", tlsOf(lab.env(here, { days: 9 })), /not valid yet, or this machine's clock is behind/],
-    ["a stranger's", tlsOf(lab.env(here, { signer: otherCa })), /not signed by a trusted CA/],
+    ["signed by another CA", tlsOf(lab.env(here, { signer: otherCa })), /not signed by a trusted CA/],
     [
       "requires a client certificate",
       tlsOf(lab.env(here), { LIBPROCESS_SSL_REQUIRE_CLIENT_CERT: "1" }),
@@ -114,9 +114,9 @@ test("a client reports verification errors and sends nothing", async () => {
     ["speaks no TLS", undefined, /the peer does not use TLS/],
   ];
   useTls(tlsFrom({ MESOLITE_CA_FILE: lab.write("ca.pem", lab.authority.certificate) }));
-  for (const [, tls, sentence] of cases) {
+  for (const [, tls, message] of cases) {
     const { address } = tls ? (await node(tls)).node : plain.node;
-    await expect(askUrl(`https://${address}/`)).rejects.toThrow(sentence);
+    await expect(askUrl(`https://${address}/`)).rejects.toThrow(message);
   }
 });
 

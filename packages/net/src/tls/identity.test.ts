@@ -51,7 +51,7 @@ test("rejects invalid files with an error that names them", () => {
     [identity(store, store), `CERT=${store}: the password is wrong`],
     [identity(java, java), `CERT=${java}: Java keystores (JKS) are not supported`],
   ];
-  for (const [given, sentence] of cases) expect(() => readIdentity(given)).toThrow(sentence);
+  for (const [given, message] of cases) expect(() => readIdentity(given)).toThrow(message);
 });
 
 test("checks the validity period and mentions clock skew in the error", () => {

@@ -180,7 +180,7 @@ export class SimSession {
         if (this.#isLost(connection, "back")) return;
         this.#inProcess(() => {
           if (connection !== this.#connection) return;
-          this.#heartbeat.heard(this.#parts.clock.nowMs());
+          this.#heartbeat.frameReceived(this.#parts.clock.nowMs());
           answered(value as T);
         });
       });

@@ -124,7 +124,7 @@ export class AgentNode {
       incarnation: () => (this.process.up ? this.process.incarnation : undefined),
       receive: (from, message, to) => {
         const id = to.slice(0, to.indexOf("@"));
-        if (isAuthenticationClient(id)) this.#authentication.hear(from, id, message as AuthenticatorMessage);
+        if (isAuthenticationClient(id)) this.#authentication.receive(from, id, message as AuthenticatorMessage);
         else this.process.deliver({ kind: "messageReceived", from, message: message as AgentInbound });
       },
       linkBroken: (pid) => this.process.deliver({ kind: "linkBroken", pid }),

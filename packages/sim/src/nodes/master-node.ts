@@ -103,7 +103,7 @@ export class MasterNode {
       incarnation: () => (contender ? contender.incarnation && contender.incarnation + this.#terms : incarnation()),
       receive: (from, message, to) => {
         const id = to.slice(0, to.indexOf("@"));
-        if (isAuthenticationSession(id)) this.#authentication.hear(from, id, message as AuthenticateeMessage);
+        if (isAuthenticationSession(id)) this.#authentication.receive(from, id, message as AuthenticateeMessage);
         else this.process.deliver({ kind: "messageReceived", from, message: message as MasterMessage });
       },
       linkBroken: (pid) => this.process.deliver({ kind: "linkBroken", pid }),

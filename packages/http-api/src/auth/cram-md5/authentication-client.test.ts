@@ -17,7 +17,7 @@ function scene(secret: string) {
     newChallenge: () => new Uint8Array([1, 2, 3]),
     send: (from, to, message) => {
       sent.push(message);
-      client.hear(`${from}@${master}`, idOf(to), message);
+      client.receive(`${from}@${master}`, idOf(to), message);
     },
     ended: (outcome) => void ended.push(outcome),
   });
@@ -28,7 +28,7 @@ function scene(secret: string) {
       sent.push(message);
       if (message.name === "mesos.internal.AuthenticateMessage")
         server.begin({ number: 1, from: `${from}@${agent}`, pid: message.body.pid });
-      else server.hear(`${from}@${agent}`, idOf(to), message satisfies AuthenticateeMessage);
+      else server.receive(`${from}@${agent}`, idOf(to), message satisfies AuthenticateeMessage);
     },
     ended: (outcome) => void ended.push(outcome),
   });
@@ -62,11 +62,11 @@ test("the client only accepts messages from its master for the latest exchange",
   const error = "No authenticator loaded";
   const message: AuthenticatorMessage = { name: "mesos.internal.AuthenticationErrorMessage", body: { error } };
   const id = "crammd5-authenticatee(5)";
-  client.hear(`master@${master}`, id, message);
+  client.receive(`master@${master}`, id, message);
   client.begin({ master: `master@${master}`, number: 5 });
-  client.hear("master@10.0.0.3:5050", id, message);
-  client.hear(`master@${master}`, "crammd5-authenticatee(4)", message);
+  client.receive("master@10.0.0.3:5050", id, message);
+  client.receive(`master@${master}`, "crammd5-authenticatee(4)", message);
   expect(ended).toEqual([]);
-  client.hear(`master@${master}`, id, message);
+  client.receive(`master@${master}`, id, message);
   expect(ended).toEqual([{ number: 5, outcome: "failed", problem: error }]);
 });

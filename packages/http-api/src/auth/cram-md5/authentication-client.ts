@@ -53,7 +53,7 @@ export class AuthenticationClient {
    * Handles a message for the client `to`. Drops messages for earlier exchanges and messages that are not from the master's
    * address.
    */
-  hear(from: string, to: string, message: AuthenticatorMessage): void {
+  receive(from: string, to: string, message: AuthenticatorMessage): void {
     if (to !== this.#id || addressOf(from) !== addressOf(this.#master)) return;
     const before = this.#state;
     const { authenticatee, reply } = stepAuthenticatee(before, message, this.#options.proof);

@@ -20,7 +20,7 @@ function scene() {
   });
   const challenge = (number: number): void => {
     server.begin({ pid, number, from: peer });
-    server.hear(peer, `crammd5-authenticator-session(${number})`, {
+    server.receive(peer, `crammd5-authenticator-session(${number})`, {
       name: "mesos.internal.AuthenticationStartMessage",
       body: { mechanism: "CRAM-MD5" },
     });
@@ -36,7 +36,7 @@ function answerTo(challenge: string): AuthenticateeMessage {
 test("reports the authenticated principal before it notifies the peer", () => {
   const { server, sent, ended, challenge } = scene();
   challenge(7);
-  server.hear(peer, "crammd5-authenticator-session(7)", answerTo("<1>"));
+  server.receive(peer, "crammd5-authenticator-session(7)", answerTo("<1>"));
   expect(ended).toEqual([{ pid, number: 7, principal: "ann" }]);
   expect(sent.map(({ from, to }) => [from, to])).toEqual(sent.map(() => ["crammd5-authenticator-session(7)", peer]));
   expect(sent.at(-1)?.message.name).toBe("mesos.internal.AuthenticationCompletedMessage");
@@ -46,7 +46,7 @@ test("rejects a response to a different challenge", () => {
   const { server, sent, ended, challenge } = scene();
   challenge(1);
   challenge(2);
-  server.hear(peer, "crammd5-authenticator-session(2)", answerTo("<1>"));
+  server.receive(peer, "crammd5-authenticator-session(2)", answerTo("<1>"));
   expect(ended).toEqual([{ pid, number: 2, problem: "unknown principal 'ann' or wrong secret" }]);
   expect(sent.at(-1)?.message.name).toBe("mesos.internal.AuthenticationFailedMessage");
 });
@@ -56,9 +56,10 @@ test("ignores messages from other peers and for finished sessions", () => {
   challenge(1);
   const before = sent.length;
   const session = "crammd5-authenticator-session(1)";
-  server.hear("crammd5-authenticatee(1)@10.0.0.2:5051", session, answerTo("<1>"));
-  for (const to of ["crammd5-authenticator-session(9)", "crammd5-authenticator-session("]) server.hear(peer, to, answerTo("<1>"));
+  server.receive("crammd5-authenticatee(1)@10.0.0.2:5051", session, answerTo("<1>"));
+  for (const to of ["crammd5-authenticator-session(9)", "crammd5-authenticator-session("])
+    server.receive(peer, to, answerTo("<1>"));
   server.end(1);
-  server.hear(peer, session, answerTo("<1>"));
+  server.receive(peer, session, answerTo("<1>"));
   expect([sent.length, ended]).toEqual([before, []]);
 });

@@ -63,7 +63,7 @@ export class AuthenticationServer {
   }
 
   /** Handles a message for the session `to`. Drops it if there is no such session or the sender is not the session's peer. */
-  hear(from: string, to: string, message: AuthenticateeMessage): void {
+  receive(from: string, to: string, message: AuthenticateeMessage): void {
     const number = Number(to.slice(prefix.length, -1));
     const open = this.#open.get(number);
     if (open?.peer === from) this.#proceed(number, open, stepSession(open.session, message, this.#options.secrets));

@@ -124,8 +124,8 @@ function exchange(secret: string, order: readonly number[]) {
   const toSession: AuthenticateeMessage[] = [];
   for (const pick of order) {
     const isForSession = pick % 2 === 0;
-    const heard = isForSession ? toSession : toAuthenticatee;
-    const message = heard[Math.max(0, heard.length - 1 - (pick >> 1))];
+    const inbox = isForSession ? toSession : toAuthenticatee;
+    const message = inbox[Math.max(0, inbox.length - 1 - (pick >> 1))];
     if (!message) continue;
     if (isForSession) {
       const next = stepSession(session, message as AuthenticateeMessage, secrets);
