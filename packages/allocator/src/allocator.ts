@@ -7,7 +7,7 @@ import * as frameworks from "./framework-entries.ts";
 import type { FrameworkSpec } from "./framework.ts";
 import { type AllocatorOptions, DEFAULT_ALLOCATOR_OPTIONS } from "./options.ts";
 import { makePool, noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
-import { availableCapacity, type CapacityRequest, type AvailableCapacity } from "./prospects.ts";
+import { availableCapacity, type CapacityRequest, type AvailableCapacity } from "./available-capacity.ts";
 import { recover, type Recovery } from "./recovery.ts";
 import { accumulate } from "./resource-index.ts";
 import type { Quota } from "./role-tree.ts";

@@ -76,15 +76,15 @@ function abandonSlicedRound(pool: Pool): void {
 }
 
 function needsEvaluation(pool: Pool, row: number): boolean {
-  const seen = pool.agents.lookedAt[row] as number;
-  return hasGrown(pool, row) || pool.widenedAt > seen;
+  const evaluatedAt = pool.agents.lookedAt[row] as number;
+  return hasGrown(pool, row) || pool.widenedAt > evaluatedAt;
 }
 
 /** Whether a change affects the agent itself, in which case it is evaluated for all clients. */
 export function hasGrown(pool: Pool, row: number): boolean {
   const { agents } = pool;
-  const seen = agents.lookedAt[row] as number;
-  return (agents.grownAt[row] as number) > seen || (agents.heldBack[row] === true && pool.quotaChangedAt > seen);
+  const evaluatedAt = agents.lookedAt[row] as number;
+  return (agents.grownAt[row] as number) > evaluatedAt || (agents.heldBack[row] === true && pool.quotaChangedAt > evaluatedAt);
 }
 
 /** Whether the agent exists, is active and has free resources. */

@@ -85,38 +85,38 @@ export function makeEvaluation(pool: PoolView): Evaluation {
   return { want: new Float64Array(pool.names.names.length), extras: [], clippedBy: undefined, filter: undefined };
 }
 
-/** Evaluates one agent for one client. If the verdict is "offer", `look` holds the resources to offer. */
-export function consider(pool: PoolView, quota: QuotaState, agent: number, client: number, look: Evaluation): Verdict {
+/** Evaluates one agent for one client. If the verdict is "offer", `evaluation` holds the resources to offer. */
+export function consider(pool: PoolView, quota: QuotaState, agent: number, client: number, evaluation: Evaluation): Verdict {
   const { agents, clients } = pool;
   const node = clients.node[client] as QuotaHolder;
   const { spec } = clients.framework[client]!;
-  look.clippedBy = undefined;
-  look.filter = undefined;
+  evaluation.clippedBy = undefined;
+  evaluation.filter = undefined;
   if (spec.exclusion !== undefined && spec.exclusion.excludes(node.path, agents.ids[agent] as string)) return "constraint";
-  const free = loadFree(pool, agent, look);
-  const simple = isSimple(look.extras);
-  if (!simple) look.extras = eligible(pool, agent, look.extras, node.path);
-  if (!free && look.extras.length === 0) return "nothingFree";
-  if (!isAllocatable(pool, client, look)) return "tooSmall";
+  const free = loadFree(pool, agent, evaluation);
+  const simple = isSimple(evaluation.extras);
+  if (!simple) evaluation.extras = eligible(pool, agent, evaluation.extras, node.path);
+  if (!free && evaluation.extras.length === 0) return "nothingFree";
+  if (!isAllocatable(pool, client, evaluation)) return "tooSmall";
   const traits = agents.traits[agent] as AgentTraits;
   if (pool.options.filterGpuResources && agents.hasGpus[agent] === true && !spec.traits.gpuResources) return "gpus";
   if (!spec.traits.regionAware && isRemote(pool, traits)) return "region";
-  if (!simple) look.extras = capable(look.extras, spec.traits);
-  if (!clip(pool, quota, node, look)) return "guarantee";
-  if (!isAllocatable(pool, client, look)) return look.clippedBy ?? "incapable";
+  if (!simple) evaluation.extras = capable(evaluation.extras, spec.traits);
+  if (!clip(pool, quota, node, evaluation)) return "guarantee";
+  if (!isAllocatable(pool, client, evaluation)) return evaluation.clippedBy ?? "incapable";
   if (spec.traits.multiRole && !traits.multiRole) return "multiRole";
   if (!traits.hierarchicalRole && node.path.includes("/")) return "hierarchicalRole";
-  look.filter = pool.filters.blocking(client, agent, look.want, look.extras);
-  return look.filter === undefined ? "offer" : "filtered";
+  evaluation.filter = pool.filters.blocking(client, agent, evaluation.want, evaluation.extras);
+  return evaluation.filter === undefined ? "offer" : "filtered";
 }
 
 function isRemote(pool: PoolView, traits: AgentTraits): boolean {
   return traits.region !== undefined && traits.region !== pool.options.region;
 }
 
-/** Copies the agent's free resources into `look`. Returns false if no plain scalar is free. */
-function loadFree(pool: PoolView, agent: number, look: Evaluation): boolean {
-  const { want } = look;
+/** Copies the agent's free resources into `evaluation`. Returns false if no plain scalar is free. */
+function loadFree(pool: PoolView, agent: number, evaluation: Evaluation): boolean {
+  const { want } = evaluation;
   const columns = pool.agents.free.columns;
   let any = false;
   for (let r = 0; r < want.length; r++) {
@@ -124,7 +124,7 @@ function loadFree(pool: PoolView, agent: number, look: Evaluation): boolean {
     want[r] = millis > 0 ? millis : 0;
     if (millis > 0) any = true;
   }
-  look.extras = pool.agents.extras[agent] as Resources;
+  evaluation.extras = pool.agents.extras[agent] as Resources;
   return any;
 }
 
@@ -152,15 +152,15 @@ function capable(extras: Resources, traits: FrameworkTraits): Resources {
 }
 
 /** Whether the offer satisfies at least one alternative of the minimum allocatable resources. */
-function isAllocatable(pool: PoolView, client: number, look: Evaluation): boolean {
-  if (look.extras.length === 0 && isAllZero(look.want)) return false;
+function isAllocatable(pool: PoolView, client: number, evaluation: Evaluation): boolean {
+  if (evaluation.extras.length === 0 && isAllZero(evaluation.want)) return false;
   const alternatives = pool.clients.minAllocatable[client]!;
   if (alternatives.length === 0) return true;
   for (const alternative of alternatives) {
     let met = true;
     for (const [r, millis, name] of alternative) {
-      const missing = r < 0 ? millis : millis - (look.want[r] ?? 0);
-      if (missing > 0 && !resourcesHaveQuantities(look.extras, new Map([[name, missing]]))) {
+      const missing = r < 0 ? millis : millis - (evaluation.want[r] ?? 0);
+      if (missing > 0 && !resourcesHaveQuantities(evaluation.extras, new Map([[name, missing]]))) {
         met = false;
         break;
       }
@@ -179,12 +179,12 @@ function isAllZero(want: Float64Array): boolean {
  * Reduces unreserved, non-revocable scalars to what quota allows. Returns false in the first stage if nothing counts toward the
  * guarantee.
  */
-function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, look: Evaluation): boolean {
+function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, evaluation: Evaluation): boolean {
   const limited = node.limit.length > 0;
   if (quota.stage === "everything" && !limited && quota.required.length === 0) return true;
   let useful = quota.stage === "everything";
-  for (let r = 0; r < look.want.length; r++) {
-    const available = (look.want[r] as number) + extraAmount(look.extras, pool.names.names[r] as string);
+  for (let r = 0; r < evaluation.want.length; r++) {
+    const available = (evaluation.want[r] as number) + extraAmount(evaluation.extras, pool.names.names[r] as string);
     if (available === 0) continue;
     const consumed = (node.reserved[r] ?? 0) + (node.spent[r] ?? 0);
     const missing = quota.stage === "guarantees" ? Math.max(0, (node.guarantee[r] ?? 0) - consumed) : 0;
@@ -194,8 +194,8 @@ function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, look: Evalua
     const byHeadroom = surplus(pool, quota, r);
     const allowed = given + Math.min(available - given, byLimit, byHeadroom);
     if (allowed >= available) continue;
-    look.clippedBy = byLimit <= byHeadroom ? "quotaLimit" : "headroom";
-    cut(look, r, pool.names.names[r] as string, allowed);
+    evaluation.clippedBy = byLimit <= byHeadroom ? "quotaLimit" : "headroom";
+    cut(evaluation, r, pool.names.names[r] as string, allowed);
   }
   return useful;
 }
@@ -215,12 +215,12 @@ export function extraAmount(extras: Resources, name: string): number {
 }
 
 /** Reduces a resource to `allowed`, keeping plain scalars first and then disks. An indivisible disk is kept whole or dropped. */
-function cut(look: Evaluation, r: number, name: string, allowed: number): void {
-  const plain = Math.min(look.want[r] as number, allowed);
-  look.want[r] = plain;
+function cut(evaluation: Evaluation, r: number, name: string, allowed: number): void {
+  const plain = Math.min(evaluation.want[r] as number, allowed);
+  evaluation.want[r] = plain;
   let left = allowed - plain;
-  if (extraAmount(look.extras, name) === 0) return;
-  look.extras = look.extras.flatMap((extra): Resource[] => {
+  if (extraAmount(evaluation.extras, name) === 0) return;
+  evaluation.extras = evaluation.extras.flatMap((extra): Resource[] => {
     if (extra.name !== name || !isQuotaScalar(extra)) return [extra];
     const millis = toMillis(extra.scalar?.value ?? 0);
     const part = millis <= left ? millis : extra.disk === undefined || isDivisible(extra.disk) ? left : 0;

@@ -1,6 +1,6 @@
 import { fromMillis, isAllocatableTo, type Resources } from "@mesolite/resources";
 import { freeSplit } from "./accounts.ts";
-import { queuePositionOf, type QueuePosition } from "./coming-first.ts";
+import { queuePositionOf, type QueuePosition } from "./queue-position.ts";
 import { consider, type Evaluation, makeEvaluation, type QuotaState, type Verdict, type PoolView } from "./consider.ts";
 import type { Framework } from "./framework.ts";
 import type { Pool } from "./pool.ts";

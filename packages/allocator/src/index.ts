@@ -1,7 +1,7 @@
 export type { AgentChange, AgentSpec } from "./agent-entries.ts";
 export type { AgentTraits } from "./agent-table.ts";
 export * from "./allocator.ts";
-export type { ClientAhead } from "./coming-first.ts";
+export type { ClientAhead } from "./queue-position.ts";
 export type {
   AgentExplanation,
   AgentReason,
@@ -15,7 +15,7 @@ export type { AmountsByName, FrameworkCapability, OfferChange } from "./smallest
 export type { Selection } from "./candidates.ts";
 export type { AgentExclusion, FrameworkSpec, FrameworkTraits } from "./framework.ts";
 export * from "./options.ts";
-export type { CapacityRequest, AvailableCapacity } from "./prospects.ts";
+export type { CapacityRequest, AvailableCapacity } from "./available-capacity.ts";
 export type { Recovery } from "./recovery.ts";
 export type { Quota } from "./role-tree.ts";
 export { stateClasses as allocatorStateClasses } from "./state-classes.ts";

@@ -53,7 +53,7 @@ export function makePool(options: AllocatorOptions): Pool {
   const names = new ResourceIndex();
   const excluded: boolean[] = [];
   for (const name of options.fairSharingExcluded) excluded[names.numberOf(name)] = true;
-  for (const least of options.minAllocatable) names.amountsOf(least);
+  for (const minimum of options.minAllocatable) names.amountsOf(minimum);
   const totals: Totals = { millis: [], excluded, version: 0 };
   const clients = new ClientTable(totals);
   return {

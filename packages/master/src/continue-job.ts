@@ -2,7 +2,7 @@ import { markNextUnreachable } from "./agents/recovered-agents.ts";
 import { takeDownNext } from "./agents/take-down.ts";
 import { continueRemoval } from "./frameworks/remove.ts";
 import { continueAllocation } from "./offers/allocate.ts";
-import { continueOfferRecovery } from "./offers/give-back.ts";
+import { continueOfferRecovery } from "./offers/recover-offers.ts";
 import { continueInverseOffers } from "./offers/inverse-offers.ts";
 import { continueOperationReconciliation } from "./operations/reconcile.ts";
 import { scheduleFirstJob } from "./outbox/job-queue.ts";

@@ -65,7 +65,7 @@ export type MasterEffect =
    * afterwards.
    */
   | { readonly kind: "sendState"; readonly streamId: string; readonly cluster: ClusterSnapshot }
-  /** Publish an event to the operator API subscribers that may see it. `seenEvent` filters it for each one. */
+  /** Publish an event to the operator API subscribers that may see it. `visibleEvent` filters it for each one. */
   | ({ readonly kind: "publish" } & Published)
   /** Close a scheduler's or subscriber's stream after its pending records. The driver need not report the close. */
   | { readonly kind: "closeStream"; readonly streamId: string }

@@ -22,7 +22,7 @@ import { countDriverMessage } from "./frameworks/driver-message-counts.ts";
 import { subscribe } from "./frameworks/subscribe.ts";
 import { runAllocation, scheduleAllocation } from "./offers/allocate.ts";
 import { makeAllocator } from "./offers/create-allocator.ts";
-import { rescindOffer } from "./offers/give-back.ts";
+import { rescindOffer } from "./offers/recover-offers.ts";
 import { operationUpdated } from "./operations/update.ts";
 import { handleOperatorCall } from "./operator-calls/table.ts";
 import { addSubscriber } from "./outbox/operator-events.ts";

@@ -51,7 +51,7 @@ describe("registration", () => {
     ["an old version", { version: "0.28.0" }, /older than the minimum supported version 1\.0\.0/],
     ["no version", { version: undefined }, /not of the form/],
     [
-      "very many reservations",
+      "too many reservations",
       { checkpointed_resources: reservations(2001) },
       /the agent has \d+ resources, more than the limit of 2000/,
     ],

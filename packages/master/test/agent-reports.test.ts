@@ -77,8 +77,8 @@ describe("an agent that reports a task", () => {
   });
 
   test.each([
-    ["a returning one", true],
-    ["a known one", false],
+    ["a readmitted agent", true],
+    ["a known agent", false],
   ])("of another agent is ignored: %s", (_, isReturning) => {
     const world = new World();
     const agent = world.newAgent().register();

@@ -6,7 +6,7 @@ import { type FakeScheduler, resources, taskOn } from "./kit/fake-scheduler.ts";
 import { World } from "./kit/world.ts";
 
 // Runs random event sequences. After every step the world checks that used + offered + free equals each agent's total, in both
-// the master's records and the allocator (kit/books.ts), and that every call has exactly one reply.
+// the master's records and the allocator (kit/accounting.ts), and that every call has exactly one reply.
 
 type Pick = number;
 type Command =

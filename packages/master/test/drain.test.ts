@@ -6,8 +6,8 @@ import { World } from "./kit/world.ts";
 
 const agent_id = { value: "m0-S0" };
 
-function drain(world: World, wishes: Partial<master.Call_DrainAgent> = {}) {
-  return world.operate({ type: "DRAIN_AGENT", drain_agent: { agent_id, ...wishes } });
+function drain(world: World, options: Partial<master.Call_DrainAgent> = {}) {
+  return world.operate({ type: "DRAIN_AGENT", drain_agent: { agent_id, ...options } });
 }
 
 function reactivate(world: World) {

@@ -9,11 +9,11 @@ test("jobs take turns: each step runs one slice, and only the next job's timer i
   const effects = world.collectEffects();
   const tasks = ["1", "2", "3"].map((value) => ({ task_id: { value } }));
   for (const framework of [a, b]) framework.call({ type: "RECONCILE", reconcile: { tasks } });
-  const told = (): string => `${a.statuses.length} ${b.statuses.length}`;
-  const steps = [told()];
+  const statusCounts = (): string => `${a.statuses.length} ${b.statuses.length}`;
+  const steps = [statusCounts()];
   while (world.state.jobs.size > 0) {
     world.fireDue();
-    steps.push(told());
+    steps.push(statusCounts());
   }
   expect(steps).toEqual(["1 1", "2 1", "2 2", "3 2", "3 3"]);
   const timers = effects.filter((effect) => effect.kind === "setTimer" && effect.event.kind === "jobDue");

@@ -61,13 +61,8 @@ test("the executor is kept while its task may run, if the agent's report predate
 });
 
 const refused: [string, (offer: Offer) => readonly TaskInfo[], ExecutorInfo | undefined, RegExp][] = [
-  [
-    "one task that cannot be",
-    (o) => [taskOn(o, "a"), taskOn(o, "b", "cpus:1", { resources: [] })],
-    executor,
-    /Task 'b' .*no resources/,
-  ],
-  ["two tasks of one id", (o) => [taskOn(o, "a"), taskOn(o, "a")], executor, /two tasks with the same ID/],
+  ["one invalid task", (o) => [taskOn(o, "a"), taskOn(o, "b", "cpus:1", { resources: [] })], executor, /Task 'b' .*no resources/],
+  ["two tasks with the same ID", (o) => [taskOn(o, "a"), taskOn(o, "a")], executor, /two tasks with the same ID/],
   ["more than was offered", (o) => [taskOn(o, "a", "cpus:2"), taskOn(o, "b", "cpus:2")], executor, /more resources/],
   ["no command", (o) => [taskOn(o, "a", "cpus:1", { command: undefined })], executor, /'TaskInfo.command' must be set/],
   [

@@ -105,10 +105,10 @@ describe("an inverse offer", () => {
     schedule(world, { machine_ids: [machine(1)], unavailability });
     world.advance(1_000);
     const [offer] = inverseOffers(framework);
-    if (!offer) throw new Error("nobody was asked");
+    if (!offer) throw new Error("no inverse offer was sent");
     const answer = (type: "ACCEPT_INVERSE_OFFERS" | "DECLINE_INVERSE_OFFERS", refuse_seconds?: number) => {
-      const wishes = { inverse_offer_ids: [inverseOffers(framework).at(-1)?.id ?? offer.id], filters: { refuse_seconds } };
-      const member = type === "ACCEPT_INVERSE_OFFERS" ? { accept_inverse_offers: wishes } : { decline_inverse_offers: wishes };
+      const payload = { inverse_offer_ids: [inverseOffers(framework).at(-1)?.id ?? offer.id], filters: { refuse_seconds } };
+      const member = type === "ACCEPT_INVERSE_OFFERS" ? { accept_inverse_offers: payload } : { decline_inverse_offers: payload };
       return framework.call({ type, ...member });
     };
     return { world, agents, framework, answer };
@@ -180,10 +180,10 @@ describe("machines that are down", () => {
     expect([...world.state.agents.keys()]).toEqual(["m0-S1"]);
     expect(schedule(world)).toMatchObject({ status: 400, body: expect.stringMatching(/deactivated and cannot be removed/) });
     world.elect();
-    const told = () => agents[0].messages("mesos.internal.ShutdownMessage").map(({ message }) => message);
+    const shutdowns = () => agents[0].messages("mesos.internal.ShutdownMessage").map(({ message }) => message);
     agents[0].reregister();
     agents[0].register();
-    expect(told()).toEqual(["Operator initiated 'Machine DOWN'", "Machine is `DOWN`", "Machine is `DOWN`"]);
+    expect(shutdowns()).toEqual(["Operator initiated 'Machine DOWN'", "Machine is `DOWN`", "Machine is `DOWN`"]);
     expect(up(world, machine(1)).status).toBe(200);
     agents[0].register();
     expect(world.state.agents.size).toBe(1);

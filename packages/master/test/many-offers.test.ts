@@ -61,9 +61,9 @@ describe("many offers", () => {
         framework.subscribe({ suppressed_roles: ["idle"] });
       },
     ],
-    ["subscribes anew", ({ framework }: Offered) => void framework.subscribe({ suppressed_roles: ["idle"] })],
+    ["resubscribes", ({ framework }: Offered) => void framework.subscribe({ suppressed_roles: ["idle"] })],
     [
-      "suppresses, and ends that with UPDATE_FRAMEWORK",
+      "suppresses and unsuppresses with UPDATE_FRAMEWORK",
       (all: Offered) => {
         all.framework.call({ type: "SUPPRESS", suppress: { roles: ["web"] } });
         updateInfo(all, { suppressed_roles: ["idle"] });

@@ -206,13 +206,13 @@ describe("operations of a framework", () => {
       "resources offered to role 'web' cannot be reserved for role 'db'",
     ],
     [
-      "in another's name",
+      "for another principal",
       [reserve(...reserved("cpus:1", "web", "eve"))],
       "the request is from principal 'ops', but the reservation specifies principal 'eve'",
     ],
-    ["of more than there is", [reserve(...reserved("cpus:9"))], "is not contained in"],
-    ["of nothing", [reserve()], "no resources are specified"],
-    ["of another role's reservation", [unreserve(...reserved("cpus:1", "db"))], "is not contained in"],
+    ["for more than is offered", [reserve(...reserved("cpus:9"))], "is not contained in"],
+    ["for an empty resource list", [reserve()], "no resources are specified"],
+    ["for another role's reservation", [unreserve(...reserved("cpus:1", "db"))], "is not contained in"],
     ["with a volume larger than the disk", [reserve(...reserved("disk:100")), create(volume("v", 101))], "is not contained in"],
     ["with a volume of plain disk", [create(volume("v"))], "is not contained in"],
     [
@@ -220,7 +220,7 @@ describe("operations of a framework", () => {
       [reserve(...reserved("disk:200")), create(volume("v"), volume("v"))],
       "volume 'v' of role 'web' already exists",
     ],
-    ["with an id that leads elsewhere", [reserve(...reserved("disk:100")), create(volume("../v"))], "the volume's ID is invalid"],
+    ["with a volume ID that is a path", [reserve(...reserved("disk:100")), create(volume("../v"))], "the volume's ID is invalid"],
     [
       "with a path out of the sandbox",
       [
@@ -235,15 +235,15 @@ describe("operations of a framework", () => {
       "SHARED_RESOURCES",
     ],
     ["with an id", [{ ...reserve(...reserved("cpus:1")), id: { value: "o" } }], "does not support operation feedback"],
-    ["that resizes nothing", [{ type: "GROW_VOLUME" }], "no resources are specified"],
-    ["that grow what is not there", [reserve(...reserved("disk:100")), grow(volume("v", 50), 10)], "is not contained in"],
+    ["for an empty resize", [{ type: "GROW_VOLUME" }], "no resources are specified"],
+    ["for growing a missing volume", [reserve(...reserved("disk:100")), grow(volume("v", 50), 10)], "is not contained in"],
     [
-      "that grow a volume by more than there is",
+      "for growing a volume by more than is offered",
       [reserve(...reserved("disk:100")), create(volume("v", 90)), grow(volume("v", 90), 11)],
       "is not contained in",
     ],
     [
-      "that grow a volume by another role's disk",
+      "for growing a volume by another role's disk",
       [
         reserve(...reserved("disk:100")),
         { type: "GROW_VOLUME", grow_volume: { volume: volume("v"), addition: resources("disk:1")[0]! } },
@@ -251,7 +251,7 @@ describe("operations of a framework", () => {
       "which is a different kind of disk",
     ],
     [
-      "that leave nothing of a volume",
+      "for shrinking a volume to zero",
       [reserve(...reserved("disk:100")), create(volume("v")), shrink(volume("v"), 100)],
       "cannot shrink to zero: destroy it instead",
     ],

@@ -201,9 +201,9 @@ describe("RECONCILE", () => {
     framework.call({ type: "RECONCILE", reconcile: {} });
     expect(framework.statuses).toHaveLength(before + 1_001);
     world.settle();
-    const told = framework.statuses.slice(before).map((status) => status.task_id.value);
-    expect(told).toHaveLength(3_201);
-    expect(new Set(told).size).toBe(3_201);
+    const reported = framework.statuses.slice(before).map((status) => status.task_id.value);
+    expect(reported).toHaveLength(3_201);
+    expect(new Set(reported).size).toBe(3_201);
   });
 
   test("derives an unknown task's state from the state of its agent", () => {

@@ -2,7 +2,7 @@ import { err, ok, type Result } from "@mesolite/base";
 import { sumResources } from "@mesolite/resources";
 import type { OfferID, scheduler } from "@mesolite/wire";
 import { isOutstanding, outstandingOffers, takeOffer } from "../accounting/offers.ts";
-import { declineOffers, recoverOffers } from "../offers/give-back.ts";
+import { declineOffers, recoverOffers } from "../offers/recover-offers.ts";
 import type { Accept } from "../state/accept.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { OfferRecord } from "../state/offer.ts";

@@ -2,7 +2,7 @@ import { noteEmptied } from "../accounting/agents.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import { log, send, type Turn } from "../turn.ts";
 import { markGone } from "./gone.ts";
-import { setAdminState } from "./orders.ts";
+import { setAdminState } from "./admin-state.ts";
 
 /**
  * Instructs a draining agent to kill its tasks. Sent on every reregistration, because a drained agent may come back with tasks of

@@ -5,7 +5,7 @@ import { countTerminalOperation, operationsOn, removeOperation } from "../accoun
 import { countTerminalTask } from "../accounting/task-counters.ts";
 import { removeTask, tasksOnAgent } from "../accounting/tasks.ts";
 import { forgetAuthentication } from "../authentication/exchanges.ts";
-import { rescindOffer } from "../offers/give-back.ts";
+import { rescindOffer } from "../offers/recover-offers.ts";
 import { clearAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { publishAgentRemoved, publishTaskUpdated } from "../outbox/operator-events.ts";
 import { sendEvent, sendStatus } from "../outbox/scheduler-events.ts";

@@ -1,7 +1,7 @@
 import type { AgentTraits } from "@mesolite/allocator";
 import { offerBan, syncOfferBan } from "../accounting/offer-ban.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
-import { forgetDeclineFilters, rescindOffers } from "../offers/give-back.ts";
+import { forgetDeclineFilters, rescindOffers } from "../offers/recover-offers.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import { log, type Turn } from "../turn.ts";
 

@@ -1,7 +1,7 @@
 import { patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
 import { resumeWhenRecovered } from "../offers/allocator-recovery.ts";
-import { rescindOffer } from "../offers/give-back.ts";
+import { rescindOffer } from "../offers/recover-offers.ts";
 import { rescindAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { erase, keys, putUnreachable } from "../registry/registry.ts";
 import { type AgentAdminState, adminStateOf } from "../state/agent.ts";

@@ -113,9 +113,9 @@ describe("a master that is not the leader", () => {
   });
 
   it("returns 503 when there is no leader", () => {
-    const nobody = contextOf(clusterState(), { role: "following", leader: undefined });
-    expect(get("/state", nobody)).toMatchObject({ status: 503, text: "No leader elected" });
-    expect(replyOf(requestOf("POST /api/v1"), nobody)).toMatchObject({ status: 503 });
+    const leaderless = contextOf(clusterState(), { role: "following", leader: undefined });
+    expect(get("/state", leaderless)).toMatchObject({ status: 503, text: "No leader elected" });
+    expect(replyOf(requestOf("POST /api/v1"), leaderless)).toMatchObject({ status: 503 });
   });
 
   it("serves the endpoints that describe itself", () => {

@@ -123,21 +123,21 @@ describe("batched acknowledgements", () => {
       "The last record in the request body is incomplete",
     ],
     [
-      "of anything else",
+      "that is not RecordIO",
       encodeUtf8("no length\n"),
       "application/x-protobuf",
       400,
       "Malformed RecordIO: 'no length' is not a valid record length at byte 0",
     ],
     [
-      "of very many",
+      "with too many calls",
       Buffer.concat(Array(5_001).fill(protobuf(acknowledgement("1")))),
       "application/x-protobuf",
       400,
       "A request can contain at most 5000 calls",
     ],
     [
-      "of records that are nothing",
+      "with records that are not calls",
       Buffer.alloc(2 ** 24, "0\n"),
       "application/x-protobuf",
       400,
@@ -151,7 +151,7 @@ describe("batched acknowledgements", () => {
       "Failed to validate scheduler::Call: Only ACKNOWLEDGE calls can be batched",
     ],
     [
-      "with one that lacks something",
+      "with an incomplete call",
       protobuf(acknowledgement("1"), { type: "ACKNOWLEDGE", framework_id: { value: "f1" } }),
       "application/x-protobuf",
       400,

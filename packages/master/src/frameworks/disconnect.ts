@@ -1,5 +1,5 @@
 import { offersOfFramework } from "../accounting/offers.ts";
-import { forgetDeclineFilters, rescindOffers } from "../offers/give-back.ts";
+import { forgetDeclineFilters, rescindOffers } from "../offers/recover-offers.ts";
 import { rescindFrameworkInverseOffers } from "../offers/inverse-offers.ts";
 import { failoverTimeoutMs } from "../state/framework-info.ts";
 import { noConnection } from "../state/framework.ts";

@@ -1,5 +1,5 @@
 import { offersOfFramework } from "../accounting/offers.ts";
-import { forgetDeclineFilters } from "../offers/give-back.ts";
+import { forgetDeclineFilters } from "../offers/recover-offers.ts";
 import { clearInverseOfferFilters } from "../offers/inverse-offers.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import { count, log, type Turn } from "../turn.ts";

@@ -1,6 +1,6 @@
 import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 import { offersOfFramework } from "../accounting/offers.ts";
-import { forgetDeclineFilters, recoverOffers, rescindOffers } from "../offers/give-back.ts";
+import { forgetDeclineFilters, recoverOffers, rescindOffers } from "../offers/recover-offers.ts";
 import { rescindFrameworkInverseOffers } from "../offers/inverse-offers.ts";
 import { deliver, heartbeatIntervalMs, sendEvent } from "../outbox/scheduler-events.ts";
 import { frameworkPermissions } from "../permissions/calls.ts";

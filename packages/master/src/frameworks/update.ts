@@ -1,6 +1,6 @@
 import type { scheduler } from "@mesolite/wire";
 import { offersOfFramework } from "../accounting/offers.ts";
-import { forgetDeclineFilters, rescindOffers } from "../offers/give-back.ts";
+import { forgetDeclineFilters, rescindOffers } from "../offers/recover-offers.ts";
 import { describeFramework } from "../state/framework-info.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { Turn } from "../turn.ts";

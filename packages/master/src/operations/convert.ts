@@ -11,7 +11,7 @@ import type { Offer_Operation, Resource } from "@mesolite/wire";
 import { patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
 import { excessProblem } from "../agents/describe.ts";
-import { rescindOffer } from "../offers/give-back.ts";
+import { rescindOffer } from "../offers/recover-offers.ts";
 import type { AgentRecord } from "../state/agent.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { log, send, type Turn } from "../turn.ts";

@@ -1,7 +1,7 @@
 import type { DrainConfig, master } from "@mesolite/wire";
 import { sendDrain } from "../agents/drain.ts";
 import { markGone } from "../agents/gone.ts";
-import { setAdminState, adminStateFor } from "../agents/orders.ts";
+import { setAdminState, adminStateFor } from "../agents/admin-state.ts";
 import { log, type Turn } from "../turn.ts";
 import type { OperatorResponse } from "./call.ts";
 

@@ -4,7 +4,7 @@ import { completeOperation, type Convert } from "../accept/operations/conversion
 import { reserve, unreserve } from "../accept/operations/reservations.ts";
 import { create, destroy, resizeVolume } from "../accept/operations/volumes.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
-import { rescindOffer } from "../offers/give-back.ts";
+import { rescindOffer } from "../offers/recover-offers.ts";
 import { convertAgent, conversionProblem } from "../operations/convert.ts";
 import { operationPermissions } from "../permissions/operations.ts";
 import type { Permission } from "../permissions/permission.ts";

@@ -10,7 +10,7 @@ import {
   withinLimits,
 } from "@mesolite/resources";
 import type { quota, Value_Scalar } from "@mesolite/wire";
-import { rescindOffers } from "../offers/give-back.ts";
+import { rescindOffers } from "../offers/recover-offers.ts";
 import type { OfferRecord } from "../state/offer.ts";
 import type { Turn } from "../turn.ts";
 

@@ -1,7 +1,7 @@
 import { MachineID, type maintenance, type master, type Unavailability } from "@mesolite/wire";
 import { patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
-import { rescindOffers } from "../offers/give-back.ts";
+import { rescindOffers } from "../offers/recover-offers.ts";
 import { clearAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { erase, keys, putMachine } from "../registry/registry.ts";
 import type { MachineRecord } from "../state/machine.ts";

@@ -1,6 +1,6 @@
 import { validateRole } from "@mesolite/resources";
 import type { master } from "@mesolite/wire";
-import { rescindOffers } from "../offers/give-back.ts";
+import { rescindOffers } from "../offers/recover-offers.ts";
 import { putWeight } from "../registry/registry.ts";
 import { mayHaveRole } from "../state/flags.ts";
 import { log, persist, type Turn } from "../turn.ts";

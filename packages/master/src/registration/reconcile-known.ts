@@ -6,7 +6,7 @@ import { offersOnAgent } from "../accounting/offers.ts";
 import { addTask, findTask, removeTask, tasksOnAgent } from "../accounting/tasks.ts";
 import { traitsOf } from "../agents/sync.ts";
 import { reclaimLostTasks } from "../agents/uncheckpointed-tasks.ts";
-import { rescindOffer } from "../offers/give-back.ts";
+import { rescindOffer } from "../offers/recover-offers.ts";
 import type { ExecutorRecord } from "../state/executor.ts";
 import { completedKey } from "../state/framework-tasks.ts";
 import { statusOf } from "../state/task-status.ts";

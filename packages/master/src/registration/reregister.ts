@@ -8,7 +8,7 @@ import { cancelRemoval } from "../agents/removal-rate.ts";
 import { syncAgent } from "../agents/sync.ts";
 import { rejectUnauthenticatedAgent } from "../authentication/admission.ts";
 import { sendFrameworkUpdate, shutDownFramework } from "../frameworks/agent-messages.ts";
-import { rescindOffer } from "../offers/give-back.ts";
+import { rescindOffer } from "../offers/recover-offers.ts";
 import { supportsOperations, possibleOf, sendCheckpointedResources } from "../operations/convert.ts";
 import { settleMissed, recordListedOperations, withMissedOperations } from "../operations/report.ts";
 import { parsePid } from "../protocol/pid.ts";

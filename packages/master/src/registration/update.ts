@@ -5,7 +5,7 @@ import { offersOnAgent } from "../accounting/offers.ts";
 import { excessProblem } from "../agents/describe.ts";
 import { syncAgent } from "../agents/sync.ts";
 import { probeVolumeSupport } from "../agents/volume-probe.ts";
-import { rescindOffer } from "../offers/give-back.ts";
+import { rescindOffer } from "../offers/recover-offers.ts";
 import { supportsOperations } from "../operations/convert.ts";
 import { reconcileMissingOperations } from "../operations/report.ts";
 import { count, log, type Turn } from "../turn.ts";

@@ -5,7 +5,7 @@ import { withPrincipal } from "../authentication/admission.ts";
 import { removeFramework } from "../frameworks/remove.ts";
 import { revive, suppress } from "../frameworks/revive.ts";
 import { updateFramework } from "../frameworks/update.ts";
-import { declineOffers } from "../offers/give-back.ts";
+import { declineOffers } from "../offers/recover-offers.ts";
 import { recordInverseOfferResponses } from "../offers/inverse-offers.ts";
 import { acknowledgeOperation } from "../operations/acknowledge.ts";
 import { reconcileOperations } from "../operations/reconcile.ts";

@@ -21,7 +21,7 @@ import {
   type TaskInfo,
   type TaskState,
 } from "@mesolite/wire";
-import type { TestEnvironment } from "./surroundings.ts";
+import type { TestEnvironment } from "./test-environment.ts";
 
 type BodyOf<N extends AgentBoundMessage["name"]> = Extract<AgentBoundMessage, { name: N }>["body"];
 

@@ -1,7 +1,7 @@
 import { must } from "@mesolite/base";
 import type { DriverBoundMessage, DriverMessage } from "@mesolite/master";
 import type { FrameworkInfo, internal, Offer, scheduler, TaskInfo, v0 } from "@mesolite/wire";
-import type { TestEnvironment } from "./surroundings.ts";
+import type { TestEnvironment } from "./test-environment.ts";
 
 type BodyOf<N extends DriverBoundMessage["name"]> = Extract<DriverBoundMessage, { name: N }>["body"];
 

@@ -11,7 +11,7 @@ import type {
   TaskInfo,
   TaskStatus,
 } from "@mesolite/wire";
-import type { TestEnvironment } from "./surroundings.ts";
+import type { TestEnvironment } from "./test-environment.ts";
 
 export interface SchedulerOptions {
   readonly name?: string;

@@ -10,7 +10,7 @@ import {
   type Reply,
 } from "@mesolite/master";
 import type { DomainInfo, FrameworkInfo, master, MasterInfo } from "@mesolite/wire";
-import { checkAccounting } from "./books.ts";
+import { checkAccounting } from "./accounting.ts";
 import { FakeAgent } from "./fake-agent.ts";
 import { FakeDriver } from "./fake-driver.ts";
 import { FakeScheduler, type SchedulerOptions } from "./fake-scheduler.ts";

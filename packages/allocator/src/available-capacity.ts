@@ -46,16 +46,16 @@ export function availableCapacity(
     filters: { blocking: () => undefined },
   };
   const quota: QuotaState = { stage: "everything", required: [] };
-  const look = makeEvaluation(world);
+  const evaluation = makeEvaluation(world);
   const agents: { agentId: string; resources: Resources }[] = [];
   const excluded: Partial<Record<Exclusion, number>> = {};
   const end = Math.min(pool.agents.rows, from + limit);
   for (let row = from; row < end; row++) {
     const agentId = pool.agents.ids[row];
     if (agentId === undefined) continue;
-    const verdict = pool.agents.active[row] === true ? consider(world, quota, row, 0, look) : "agentInactive";
+    const verdict = pool.agents.active[row] === true ? consider(world, quota, row, 0, evaluation) : "agentInactive";
     if (verdict === "offer")
-      agents.push({ agentId, resources: joinAllocated([...look.want], look.extras, pool.names, { role }) });
+      agents.push({ agentId, resources: joinAllocated([...evaluation.want], evaluation.extras, pool.names, { role }) });
     else if (isExclusion(verdict)) excluded[verdict] = (excluded[verdict] ?? 0) + 1;
     else agents.push({ agentId, resources: [] });
   }

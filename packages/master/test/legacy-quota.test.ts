@@ -41,9 +41,9 @@ describe("SET_QUOTA and REMOVE_QUOTA", () => {
   test.each([
     ["a role that has quota already", "old", cpus, /already has quota/],
     ["no guarantee", "db", [], /empty 'guarantee'/],
-    ["what is no scalar", "db", resources("ports:[1-2]"), /non-scalar/],
-    ["the same twice", "db", [...cpus, ...cpus], /duplicate resource name 'cpus'/],
-    ["what is reserved", "db", [{ ...cpu!, reservations: [{ type: "DYNAMIC", role: "db" }] }], /ReservationInfo/],
+    ["a non-scalar resource", "db", resources("ports:[1-2]"), /non-scalar/],
+    ["a duplicate resource", "db", [...cpus, ...cpus], /duplicate resource name 'cpus'/],
+    ["a reserved resource", "db", [{ ...cpu!, reservations: [{ type: "DYNAMIC", role: "db" }] }], /ReservationInfo/],
     ["a nested role", "a/b", cpus, /nested/],
   ] as const)("reject %s with 400", (_, role, guarantee, message) => {
     const world = new World();

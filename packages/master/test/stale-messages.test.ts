@@ -60,9 +60,9 @@ test("a stale executor exit does not remove a later executor with the same ID", 
 
 test.each<[string, (agent: FakeAgent) => void]>([
   ["a later report", (agent) => agent.reregister({ resource_version_uuid: latest })],
-  ["the executor's end", (agent) => sendExit(agent, after)],
+  ["the executor's exit", (agent) => sendExit(agent, after)],
   [
-    "the agent's version and the executor's end",
+    "the agent's version and the executor's exit",
     (agent) => {
       sendVersion(agent, after);
       sendExit(agent, after);

@@ -10,7 +10,7 @@ test("SHUTDOWN is sent to the executor's agent and ignored for an unknown execut
   const executor = { executor_id: { value: "e" }, command: { value: "./run" } };
   framework.launch(framework.lastOffer, taskOn(framework.lastOffer, "t1", undefined, { command: undefined, executor }));
   const agent_id = { value: agent.id ?? "" };
-  for (const value of ["e", "stranger"])
+  for (const value of ["e", "unknown"])
     expect(framework.call({ type: "SHUTDOWN", shutdown: { agent_id, executor_id: { value } } }).status).toBe(202);
   expect(agent.messages("mesos.internal.ShutdownExecutorMessage")).toEqual([
     { executor_id: { value: "e" }, framework_id: { value: framework.id } },

@@ -31,13 +31,13 @@ export function queuePositionOf(
 ): QueuePosition {
   if (pool.options.drawn) return { ahead: 0, isDrawn: true };
   const clientsAhead = new Set<number>();
-  const look = makeEvaluation(world);
+  const evaluation = makeEvaluation(world);
   // Same order as in a round: roles with unsatisfied guarantees first, then all roles.
   for (const stage of pool.roles.withGuarantee.size > 0 ? (["guarantees", "everything"] as const) : (["everything"] as const)) {
     const quota = { stage, required };
     const isOver = walk(pool, pool.roles.root, (other, node) => {
       if (stage === "guarantees" && !isUnsatisfied(node)) return false;
-      if (consider(world, quota, agent, other, look) !== "offer") return false;
+      if (consider(world, quota, agent, other, evaluation) !== "offer") return false;
       if (other !== client) clientsAhead.add(other);
       return other === client;
     });

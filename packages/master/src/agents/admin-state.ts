@@ -1,6 +1,6 @@
 import { patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
-import { rescindOffer } from "../offers/give-back.ts";
+import { rescindOffer } from "../offers/recover-offers.ts";
 import { rescindAgentInverseOffers } from "../offers/inverse-offers.ts";
 import { putAgent, putUnreachable } from "../registry/registry.ts";
 import { type AgentAdminState, adminStateOf } from "../state/agent.ts";

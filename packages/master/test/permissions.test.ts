@@ -69,7 +69,7 @@ describe("a task", () => {
     ["its command's user", "web", as("root"), "root"],
     ["its executor's user", "web", executor("root"), "root"],
     ["its framework's user, where its own is empty", "root", as(""), "root"],
-    ["the agent's user, where nobody names one", "", as(""), "root"],
+    ["the agent's user, if no user is specified", "", as(""), "root"],
   ])("needs permission for %s (framework: %s, task: %j)", (_, user, change, forbidden) => {
     const world = worldWith({ ...frameworks, run_tasks: "ann: web" });
     world.newAgent().register();
