@@ -14,7 +14,7 @@ import {
   flagTexts,
   hostAddress,
   isCoordinationUrl,
-  locksFromFlags,
+  authConfigFromFlags,
   makeDir,
   missingEncryption,
   exposureWarning,
@@ -63,7 +63,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
   const credential = credentialFlag("agent", "credential", flags, log);
   const httpCredentials = credentialsFlag("agent", "http_credentials", flags, log);
   const tokens = executorTokens(flags, log);
-  const operatorAuth = locksFromFlags("agent", flags, httpCredentials, operatorTokens("agent", flags, log), log);
+  const operatorAuth = authConfigFromFlags("agent", flags, httpCredentials, operatorTokens("agent", flags, log), log);
   const options: AgentOptions = {
     ...address,
     master,

@@ -12,9 +12,9 @@ import {
   isCoordinationUrl,
   makeDir,
   exposureWarning,
-  openSecrets,
+  worldReadableWarning,
   operatorTokens,
-  ownSecretKey,
+  loadOrCreateSecretKey,
   pagesDir,
   readSecretFile,
   readSecretKey,
@@ -161,7 +161,7 @@ function secretsOf(flags: MarathonServerFlags, dataDir: string | undefined, log:
   const given = flags.secret_key_file;
   if (given === undefined && dataDir === undefined) return undefined;
   try {
-    return given === undefined ? ownSecretKey(`${dataDir}/secret.key`, log) : readSecretKey(given, log);
+    return given === undefined ? loadOrCreateSecretKey(`${dataDir}/secret.key`, log) : readSecretKey(given, log);
   } catch (error) {
     const source = given === undefined ? `--data_dir=${dataDir}: secret.key` : `--secret_key_file=${given}`;
     throw new StartError(`marathon: ${source}: ${(error as Error).message}`, invalidFlag);
@@ -184,7 +184,7 @@ function masterSecretOf(flags: MarathonServerFlags, log: Logger): string | undef
   if (given !== undefined || path === undefined) return given;
   try {
     const secret = readSecretFile(path).replace(/\r?\n$/, ""); // Which editors leave behind.
-    if (canOthersRead(path)) log.warn(openSecrets("mesos_authentication_secret_file", path));
+    if (canOthersRead(path)) log.warn(worldReadableWarning("mesos_authentication_secret_file", path));
     return secret;
   } catch (error) {
     const problem = `cannot read the file: ${(error as Error).message}`;

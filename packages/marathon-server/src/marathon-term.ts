@@ -14,7 +14,7 @@ import { askUrl, createSchedulerClient, groupLocator, masterLocator, type Schedu
 import { type CoreRunner, nodeEnv, readTextFile, runCore } from "@mesolite/runtime";
 import {
   asMarathonError,
-  begin,
+  trackWork,
   buildInfo,
   type HttpAuthenticator,
   OutageLog,
@@ -199,7 +199,7 @@ export class MarathonTerm implements Term {
   }
 
   async #probe(probe: ProbeEffect): Promise<void> {
-    const end = begin(() => `probing ${probe.protocol}://${probe.host}:${probe.port}${probe.path ?? ""}`);
+    const end = trackWork(() => `probing ${probe.protocol}://${probe.host}:${probe.port}${probe.path ?? ""}`);
     const result = await this.#probes.run(probe);
     end();
     this.#feed({ kind: "probeFinished", probeId: probe.probeId, result });

@@ -9,7 +9,7 @@ import {
   flagTexts,
   hostAddress,
   jsonFlag,
-  locksFromFlags,
+  authConfigFromFlags,
   makeDir,
   missingCredentials,
   missingEncryption,
@@ -42,7 +42,7 @@ export async function masterOptionsFromFlags(flags: MasterServerFlags, log: Logg
   if (recordDir !== undefined) makeDir("master", "record", recordDir);
   const recordMaxBytes = flags.record_max_size;
   const credentials = credentialsFlag("master", "credentials", flags, log);
-  const locks = locksFromFlags("master", flags, credentials, operatorTokens("master", flags, log), log);
+  const locks = authConfigFromFlags("master", flags, credentials, operatorTokens("master", flags, log), log);
   const acls = aclsFlag("master", flags, log);
   const address = await hostAddress(flags, "master");
   const exposureMessage = exposureWarning(

@@ -41,7 +41,7 @@ export interface StartOverrides {
 export interface Service<Name extends string = string, Table extends FlagTable = FlagTable> extends DaemonProgram<Table> {
   /** One lowercase word. It names the certificate files, and `--NAME-port`, `--NAME.FLAG` and the state directory of `mesolite up`. */
   readonly name: Name;
-  /** The name for people: `Mesos master`. */
+  /** The display name, such as `Mesos master`. */
   readonly title: string;
   /** The beginning of the page `docs/reference/NAME-flags.md`: a paragraph of Markdown, and a command line. */
   readonly reference: { readonly intro: string; readonly example: string };

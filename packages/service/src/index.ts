@@ -13,8 +13,14 @@ export { isFromOwnPage, LeaderProxy } from "./coordination/leader-proxy.ts";
 export { type Candidacy, Leadership, type Term, type TermStart } from "./coordination/leadership.ts";
 export { zookeeperSecurity, zookeeperSecurityOfTools } from "./coordination/zookeeper/zookeeper-security.ts";
 export { aclsFlag } from "./flags/acls-flag.ts";
-export { locksFromFlags } from "./flags/auth-from-flags.ts";
-export { canOthersRead, credentialFlag, credentialsFlag, missingCredentials, openSecrets } from "./flags/credentials-flag.ts";
+export { authConfigFromFlags } from "./flags/auth-from-flags.ts";
+export {
+  canOthersRead,
+  credentialFlag,
+  credentialsFlag,
+  missingCredentials,
+  worldReadableWarning,
+} from "./flags/credentials-flag.ts";
 export { domainFlag } from "./flags/domain-flag.ts";
 export { flagTexts } from "./flags/flag-texts.ts";
 export { hostAddress } from "./flags/host-address.ts";
@@ -33,7 +39,7 @@ export { pageHeaders, pagesDir } from "./http/web-ui.ts";
 export { hmacMd5, readAuthenticatee, readAuthenticator } from "./libprocess/authentication-messages.ts";
 export { encodeInternal } from "./libprocess/internal-messages.ts";
 export { Cleanup } from "./lifecycle/cleanup.ts";
-export { begin } from "./lifecycle/current-work.ts";
+export { trackWork } from "./lifecycle/current-work.ts";
 export { type Daemon, type Failure, StartError, type StartErrorCode, stopInTime } from "./lifecycle/daemon.ts";
 export { portHolderText } from "./lifecycle/process-info.ts";
 export { logUncaughtErrors } from "./lifecycle/uncaught-errors.ts";
@@ -45,7 +51,7 @@ export { buildInfo } from "./release/build-info.ts";
 export { releasedFile } from "./release/released-file.ts";
 export { readSecretFile } from "./secrets/read-secret-file.ts";
 export { SecretBox } from "./secrets/secret-box.ts";
-export { ownSecretKey, readSecretKey } from "./secrets/secret-key-file.ts";
+export { loadOrCreateSecretKey, readSecretKey } from "./secrets/secret-key-file.ts";
 export { type ServerContext, startServer } from "./server-context.ts";
 export { diskShortage } from "./storage/disk-space.ts";
 export { InUseError, memoryStore, openStore } from "./storage/open-store.ts";

@@ -34,7 +34,7 @@ export interface ServerOptions {
   readonly name: string;
   /** The subject of the message for a fatal error: `The master`. */
   readonly subject: string;
-  /** The default of each is 1. */
+  /** Each defaults to 1. */
   readonly exitStatus?: {
     readonly invalidFlag?: number;
     readonly cannotBind?: number;
@@ -138,7 +138,7 @@ export class ServerContext {
     this.#fail({ message: `${reason}. ${restartAdvice}`, reason, exitStatus: this.#options.exitStatus?.uncaught ?? 1 });
   };
 
-  /** @param locks the realms that require authentication; undefined: none does */
+  /** @param locks the realms that require authentication, or undefined if none does */
   authenticator(locks: Locks | undefined): HttpAuthenticator {
     return new HttpAuthenticator(locks, this.#options.log, this.audit);
   }

@@ -3,12 +3,15 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { listenHttp } from "@mesolite/net";
 import { onTestFinished } from "vitest";
 
-/** A server that says what it likes, HTTP or not, to each connection once something was asked. @returns its `host:port` */
-export async function serveRaw(answer: (socket: Socket) => void): Promise<string> {
+/**
+ * Starts a raw TCP server that calls `respond` on each connection once it has received data.
+ * @returns its `host:port`
+ */
+export async function serveRaw(respond: (socket: Socket) => void): Promise<string> {
   const sockets = new Set<Socket>();
   const server = createServer((socket) => {
     sockets.add(socket.on("error", () => {}).on("close", () => sockets.delete(socket)));
-    socket.once("data", () => answer(socket));
+    socket.once("data", () => respond(socket));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(async () => {
@@ -18,7 +21,10 @@ export async function serveRaw(answer: (socket: Socket) => void): Promise<string
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** A server of this test's own. @returns its `host:port` */
+/**
+ * Starts an HTTP server for the current test.
+ * @returns its `host:port`
+ */
 export async function serve(listener: RequestListener): Promise<string> {
   const { port, close } = await listenHttp({ host: "127.0.0.1", port: 0, listener });
   onTestFinished(() => close(0));

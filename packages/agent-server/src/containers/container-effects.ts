@@ -2,7 +2,7 @@ import type { AgentEffect, AgentEvent } from "@mesolite/agent";
 import { type CheckResult, type ContainerSpec, isOutOfSpace } from "@mesolite/base";
 import type { Containerizer } from "@mesolite/containers";
 import type { Log } from "@mesolite/runtime";
-import { begin } from "@mesolite/service";
+import { trackWork } from "@mesolite/service";
 import type { ExecutorTokens } from "../executors/executor-tokens.ts";
 
 type Effect<K extends AgentEffect["kind"]> = Extract<AgentEffect, { kind: K }>;
@@ -50,7 +50,7 @@ export function containerEffects(
   }
 
   function watch(what: string, work: Promise<void>, failed?: (cause: Error) => void): void {
-    const end = begin(() => what);
+    const end = trackWork(() => what);
     const fail = (error: unknown): void => {
       const cause = error instanceof Error ? error : new Error(String(error));
       log.error(`${what} failed: ${cause.message}`);

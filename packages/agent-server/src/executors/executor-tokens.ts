@@ -2,7 +2,7 @@ import { createHmac, createSecretKey } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { type ExecutorIdentity, executorToken, type Locks, readExecutorToken, type Realm, refusalsOf } from "@mesolite/http-api";
 import type { Log } from "@mesolite/runtime";
-import { canOthersRead, openSecrets, StartError } from "@mesolite/service";
+import { canOthersRead, worldReadableWarning, StartError } from "@mesolite/service";
 import type { AgentServerFlags } from "../flags.ts";
 
 /** Any token holder can brute-force a shorter key offline (RFC 7518, section 3.2). */
@@ -27,7 +27,7 @@ export function executorTokens(flags: AgentServerFlags, log: Log): ExecutorToken
   if (key.length === 0) throw new StartError(`agent: --${flag}=${path}: the file is empty. ${example}`);
   if (key.length < minKeyBytes)
     log.warn(`--${flag}=${path}: the key has only ${key.length} bytes, so an executor could guess it. ${example}`);
-  if (canOthersRead(path)) log.warn(openSecrets(flag, path));
+  if (canOthersRead(path)) log.warn(worldReadableWarning(flag, path));
   const secret = createSecretKey(key);
   const sign = (text: string): Uint8Array => createHmac("sha256", secret).update(text).digest();
   return {

@@ -1,7 +1,7 @@
 import { mkdirSync } from "node:fs";
 import type { AgentInbound, AgentOutbound } from "@mesolite/agent";
 import { type Containerizer, withDecryptedSecrets, ownerTag } from "@mesolite/containers";
-import { ownSecretKey } from "@mesolite/service";
+import { loadOrCreateSecretKey } from "@mesolite/service";
 import { type executor, type SecretChange, withExecutorSecrets, withTaskSecrets, withTasksSecrets } from "@mesolite/wire";
 import type { AgentOptions } from "../agent-options.ts";
 
@@ -20,7 +20,7 @@ export interface AgentSecrets {
 export function agentSecrets({ runtimeDir, core, log }: Pick<AgentOptions, "runtimeDir" | "core" | "log">): AgentSecrets {
   const basePath = `${runtimeDir}/secrets-${ownerTag(core.workDir)}`;
   mkdirSync(runtimeDir, { recursive: true });
-  const box = ownSecretKey(`${basePath}.key`, log);
+  const box = loadOrCreateSecretKey(`${basePath}.key`, log);
   const encrypt: SecretChange = (secret) => mapSecretValue(secret, (data) => box.close(data));
   const decrypt: SecretChange = (secret) => mapSecretValue(secret, (data) => box.open(data));
   return {

@@ -4,7 +4,7 @@ import { type KnownSigners, type Locks, readOperatorToken } from "@mesolite/http
 import { FromFiles, isPublic, parseTokenKeys } from "@mesolite/net";
 import type { FlagValues, Log } from "@mesolite/runtime";
 import type { tokenFlags } from "../flags/common-flags.ts";
-import { canOthersRead, openSecrets } from "../flags/credentials-flag.ts";
+import { canOthersRead, worldReadableWarning } from "../flags/credentials-flag.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 
 const flag = "http_token_keys";
@@ -24,7 +24,7 @@ export function operatorTokens(
   if (path === undefined) return undefined;
   const flagError = (problem: string): Error => new StartError(`${program}: --${flag}=${path}: ${problem}`, exitStatus);
   const keys = new FromFiles({ files: [path], make: () => readKeys(path, flagError), log });
-  if (!isPublic(keys.current) && canOthersRead(path)) log.warn(openSecrets(flag, path));
+  if (!isPublic(keys.current) && canOthersRead(path)) log.warn(worldReadableWarning(flag, path));
   const audience = flags.http_token_audience;
   return withTokenCache((token) => readOperatorToken(token, keys.current, audience, Date.now() / 1000));
 }

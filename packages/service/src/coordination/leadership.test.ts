@@ -6,16 +6,16 @@ import { Leadership, type Term } from "./leadership.ts";
 
 interface Rig {
   readonly coordinator: Coordinator;
-  /** What the present contention is told. */
-  tell(leading: boolean): void;
+  /** Reports an election result to the current candidacy. */
+  setLeading(leading: boolean): void;
   readonly resigned: () => number;
 }
 
-/** As ZooKeeper's: one store may be open at a time in a process. */
+/** As with ZooKeeper, a process can have only one store open at a time. */
 function rig(loads: readonly (() => Promise<ReadonlyMap<string, Uint8Array>>)[]): Rig {
   let isOpen = false;
   let resigned = 0;
-  let tell: (leading: boolean) => void = () => {};
+  let setLeading: (leading: boolean) => void = () => {};
   let term = 0;
   const openStore = async (): Promise<Store> => {
     if (isOpen) throw new StoreError("io", "the store is open in this process already");
@@ -26,7 +26,7 @@ function rig(loads: readonly (() => Promise<ReadonlyMap<string, Uint8Array>>)[])
   const coordinator: Coordinator = {
     election: {
       contend: async (_data, onChange) => {
-        tell = onChange;
+        setLeading = onChange;
         onChange(true);
       },
       mayAct: () => true,
@@ -36,10 +36,10 @@ function rig(loads: readonly (() => Promise<ReadonlyMap<string, Uint8Array>>)[])
     openStore,
     close: async () => {},
   };
-  return { coordinator, tell: (leading) => tell(leading), resigned: () => resigned };
+  return { coordinator, setLeading: (leading) => setLeading(leading), resigned: () => resigned };
 }
 
-/** Terms that say nothing but what their store says; `broken` are their reports of the end, oldest first. */
+/** Creates a Leadership whose terms only load their store. `broken` collects their `onBroken` callbacks, oldest first. */
 function leadershipOf(coordinator: Coordinator, lines: string[] = [], onFatal = vi.fn()) {
   const broken: ((error: Error) => void)[] = [];
   const keep = (level: string) => (message: string) => void lines.push(`${level} ${message}`);
@@ -62,7 +62,7 @@ function leadershipOf(coordinator: Coordinator, lines: string[] = [], onFatal = 
 
 const sessionEnd = "the store takes no more writes: the ZooKeeper session has ended";
 
-test("deposed while it takes in the state, it lets go of the store and leads again later", async () => {
+test("releases the store when deposed during recovery, and leads again later", async () => {
   const { coordinator } = rig([() => Promise.reject(new StoreError("fenced", "another leads"))]);
   const { leadership, onFatal, lines } = leadershipOf(coordinator);
   await leadership.start();
@@ -72,7 +72,7 @@ test("deposed while it takes in the state, it lets go of the store and leads aga
   await leadership.stop();
 });
 
-test("a demotion is one WARN line that says why, that nothing is broken, and what happens next", async () => {
+test("logs a demotion as one WARN line with the reason and what happens next", async () => {
   const { coordinator } = rig([]);
   const { leadership, broken, lines, onFatal } = leadershipOf(coordinator);
   await leadership.start();
@@ -85,11 +85,11 @@ test("a demotion is one WARN line that says why, that nothing is broken, and wha
   await leadership.stop();
 });
 
-test("a demotion that both the election and the store report is one", async () => {
-  const { coordinator, tell, resigned } = rig([]);
+test("handles a demotion once when both the election and the store report it", async () => {
+  const { coordinator, setLeading, resigned } = rig([]);
   const { leadership, broken, lines } = leadershipOf(coordinator);
   await leadership.start();
-  tell(false);
+  setLeading(false);
   broken[0]?.(new StoreError("fenced", sessionEnd));
   await vi.waitFor(() => expect(broken).toHaveLength(2));
   await new Promise((resolve) => setImmediate(resolve));
@@ -97,7 +97,7 @@ test("a demotion that both the election and the store report is one", async () =
   await leadership.stop();
 });
 
-test("what is no demotion ends the daemon", async () => {
+test("treats an error other than a demotion as fatal", async () => {
   const { coordinator } = rig([]);
   const { leadership, broken, onFatal } = leadershipOf(coordinator);
   await leadership.start();
@@ -106,21 +106,24 @@ test("what is no demotion ends the daemon", async () => {
   await leadership.stop();
 });
 
-test.each(["openStore", "load", "commit"])("a store that is unavailable in %s costs the term, not the process", async (step) => {
-  const unavailable = new StoreError("unavailable", "the connection was lost");
-  const { coordinator } = rig(step === "load" ? [() => Promise.reject(unavailable)] : []);
-  const contend = vi.spyOn(coordinator.election, "contend");
-  if (step === "openStore") vi.spyOn(coordinator, "openStore").mockRejectedValueOnce(unavailable);
-  const { leadership, broken, onFatal } = leadershipOf(coordinator);
-  await leadership.start();
-  if (step === "commit") broken[0]?.(unavailable);
-  await vi.waitFor(() => expect([contend.mock.calls.length, leadership.term]).toEqual([2, expect.anything()]));
-  expect(onFatal).not.toHaveBeenCalled();
-  await leadership.stop();
-});
+test.each(["openStore", "load", "commit"])(
+  "a store that is unavailable in %s ends the term but not the process",
+  async (step) => {
+    const unavailable = new StoreError("unavailable", "the connection was lost");
+    const { coordinator } = rig(step === "load" ? [() => Promise.reject(unavailable)] : []);
+    const contend = vi.spyOn(coordinator.election, "contend");
+    if (step === "openStore") vi.spyOn(coordinator, "openStore").mockRejectedValueOnce(unavailable);
+    const { leadership, broken, onFatal } = leadershipOf(coordinator);
+    await leadership.start();
+    if (step === "commit") broken[0]?.(unavailable);
+    await vi.waitFor(() => expect([contend.mock.calls.length, leadership.term]).toEqual([2, expect.anything()]));
+    expect(onFatal).not.toHaveBeenCalled();
+    await leadership.stop();
+  },
+);
 
-test("a term that fails to stop releases its store, and may not act when the process leads again", async () => {
-  const { coordinator, tell } = rig([]);
+test("a term that fails to stop releases its store, and cannot act when the process leads again", async () => {
+  const { coordinator, setLeading } = rig([]);
   const mayActs: (() => boolean)[] = [];
   const onFatal = vi.fn();
   const leadership = new Leadership<Term>({
@@ -137,7 +140,7 @@ test("a term that fails to stop releases its store, and may not act when the pro
     onFatal,
   });
   await leadership.start();
-  tell(false);
+  setLeading(false);
   await vi.waitFor(() => expect(mayActs.map((mayAct) => mayAct())).toEqual([false, true]));
   await leadership.stop();
   expect(onFatal).not.toHaveBeenCalled();

@@ -2,14 +2,14 @@ import { type Store, StoreError } from "@mesolite/coordination";
 import type { Log } from "@mesolite/runtime";
 import type { Coordinator } from "./coordinator.ts";
 
-/** What a leader does until it is deposed. */
+/** The work that a leader does until it is deposed. */
 export interface Term {
   end(): Promise<void>;
 }
 
-/** One attempt to lead. */
+/** One attempt to become the leader. */
 export interface Candidacy<T extends Term> {
-  /** What others are told about this candidate. */
+  /** The data that the election publishes about this candidate. */
   readonly data: Uint8Array;
   begin(parts: TermStart): Promise<T>;
 }
@@ -17,16 +17,16 @@ export interface Candidacy<T extends Term> {
 export interface TermStart {
   /** Closed by `Leadership` after the term has ended. */
   readonly store: Store;
-  /** False: this process was deposed; nothing more of the term's core may reach the world. */
+  /** Returns false once this process is deposed. The term's core must then have no further external effects. */
   readonly mayAct: () => boolean;
-  /** The term's core or store can't go on. */
+  /** Called when the term's core or store cannot continue. */
   readonly onBroken: (error: Error) => void;
 }
 
 export interface LeadershipParts<T extends Term> {
   readonly coordinator: Coordinator;
   readonly newCandidacy: () => Candidacy<T>;
-  /** Told at every change; undefined while nobody leads. */
+  /** Called on every change of leader, with undefined while there is none. */
   readonly onLeader: (data: Uint8Array | undefined) => void;
   readonly log: Log;
   readonly onFatal: (message: string) => void;
@@ -34,23 +34,23 @@ export interface LeadershipParts<T extends Term> {
 
 const whatNext = "It discards its in-memory state and rejoins the election; no action is needed";
 
-/** Between two attempts after one went wrong. */
+/** The delay before retrying after a failed attempt. */
 const retryMs = 1_000;
 
 /**
- * Contends for leadership for as long as the daemon runs. Elected, it begins a term; deposed, it ends the term in this process and
- * contends again: no supervisor has to restart it.
+ * Contends for leadership as long as the daemon runs. When elected, it begins a term. When deposed, it ends the term and contends
+ * again in the same process, so no supervisor has to restart the daemon.
  *
- * A transient coordination error costs the term, never the process, and so does any error while a term ends. Only errors that the next term
- * would hit again are fatal: a corrupt store, a rejection by an ACL, a bug in the core.
+ * A transient coordination error, or any error while a term is ending, ends only the term and never the process. Errors are fatal
+ * only if the next term would hit them again: a corrupt store, a rejection by an ACL, or a bug in the core.
  */
 export class Leadership<T extends Term> {
   readonly #parts: LeadershipParts<T>;
   #current: { readonly term: T; readonly release: () => Promise<void> } | undefined;
   #retry: NodeJS.Timeout | undefined;
   #watch: { stop(): void } | undefined;
-  /** Changes are dealt with one after the other: a term may not begin before the last one has ended. */
-  #turn: Promise<void> = Promise.resolve();
+  /** Serializes leadership changes, because a term must not begin before the previous one has ended. */
+  #queue: Promise<void> = Promise.resolve();
   #attempt = 0;
   #stopped = false;
 
@@ -58,7 +58,7 @@ export class Leadership<T extends Term> {
     this.#parts = parts;
   }
 
-  /** Undefined while this process does not lead, or still takes in what the last leader left. */
+  /** Undefined while this process is not the leader or is still loading the previous leader's state. */
   get term(): T | undefined {
     return this.#current?.term;
   }
@@ -67,12 +67,12 @@ export class Leadership<T extends Term> {
     const { coordinator, onLeader } = this.#parts;
     this.#watch = await coordinator.membership.watchLeader(onLeader);
     await this.#contend();
-    await this.#turn;
+    await this.#queue;
   }
 
-  /** Gives leadership up and contends again, behind those who wait. */
+  /** Gives up leadership and rejoins the election behind the waiting candidates. */
   abdicate(): void {
-    this.#takeTurn(async () => {
+    this.#enqueue(async () => {
       if (this.#current) await this.#deposed("it abdicated");
     });
   }
@@ -81,7 +81,7 @@ export class Leadership<T extends Term> {
     this.#stopped = true;
     this.#watch?.stop();
     clearTimeout(this.#retry);
-    await this.#turn;
+    await this.#queue;
     await this.#endTerm();
     await this.#resign();
   }
@@ -91,8 +91,8 @@ export class Leadership<T extends Term> {
     const attempt = ++this.#attempt;
     const candidacy = newCandidacy();
     await coordinator.election.contend(candidacy.data, (leading) => {
-      this.#takeTurn(async () => {
-        if (attempt !== this.#attempt) return; // Of an attempt that is over.
+      this.#enqueue(async () => {
+        if (attempt !== this.#attempt) return; // A stale result from an earlier attempt.
         if (leading) await this.#beginTerm(candidacy);
         else await this.#deposed("another process was elected, or the session was lost");
       });
@@ -105,15 +105,15 @@ export class Leadership<T extends Term> {
     const attempt = this.#attempt;
     let store: Store | undefined;
     let isReleased = false;
-    // The election alone can't answer this: after a re-election it would also allow a previous term that failed to stop.
+    // Checking the election is not enough, because after a re-election it would also allow a previous term that failed to stop.
     const mayAct = (): boolean => !isReleased && coordinator.election.mayAct();
     const release = async (): Promise<void> => {
       isReleased = true;
       await this.#tolerate("close the store", async () => store?.close());
     };
     const onBroken = (error: Error): void =>
-      this.#takeTurn(async () => {
-        // A term that has ended by the election's word may report the same from its store.
+      this.#enqueue(async () => {
+        // A term that the election has already ended may report the same demotion from its store.
         if (attempt === this.#attempt) await this.#broken(error);
       });
     try {
@@ -133,17 +133,17 @@ export class Leadership<T extends Term> {
   }
 
   /**
-   * @param led whether it led, or was about to: a mere candidate loses nothing worth a line
-   * @param pauseMs how long to wait before contending again
+   * @param led whether this process was or was about to be the leader. Nothing is logged for a mere candidate
+   * @param delayMs how long to wait before contending again
    */
-  async #deposed(why: string, led = this.#current !== undefined, pauseMs = 0): Promise<void> {
+  async #deposed(why: string, led = this.#current !== undefined, delayMs = 0): Promise<void> {
     if (this.#stopped) return;
     this.#attempt++;
     if (led) this.#parts.log.warn(`This process is no longer the leader (${why}). ${whatNext}`);
     await this.#endTerm();
     if (!(await this.#resign())) this.#contendLater(retryMs);
-    else if (pauseMs > 0) this.#contendLater(pauseMs);
-    // Not awaited: the next term's turn comes after this one.
+    else if (delayMs > 0) this.#contendLater(delayMs);
+    // Not awaited, because the next term is queued behind this step.
     else void this.#contendAgain();
   }
 
@@ -152,11 +152,11 @@ export class Leadership<T extends Term> {
     if (!(await this.#tolerate("contend for leadership", () => this.#contend()))) this.#contendLater(retryMs);
   }
 
-  /** Resigns again first, in case the previous candidacy still stands. */
-  #contendLater(pauseMs: number): void {
+  /** Resigns again first, in case the previous candidacy is still registered. */
+  #contendLater(delayMs: number): void {
     if (this.#stopped) return;
     clearTimeout(this.#retry);
-    this.#retry = setTimeout(() => this.#takeTurn(() => this.#deposed("its candidacy failed")), pauseMs);
+    this.#retry = setTimeout(() => this.#enqueue(() => this.#deposed("its candidacy failed")), delayMs);
   }
 
   async #endTerm(): Promise<void> {
@@ -182,8 +182,8 @@ export class Leadership<T extends Term> {
     }
   }
 
-  #takeTurn(act: () => Promise<void>): void {
-    this.#turn = this.#turn.then(act).catch((error: unknown) => this.#parts.onFatal(messageOf(error)));
+  #enqueue(act: () => Promise<void>): void {
+    this.#queue = this.#queue.then(act).catch((error: unknown) => this.#parts.onFatal(messageOf(error)));
   }
 }
 

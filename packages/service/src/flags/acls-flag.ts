@@ -12,36 +12,39 @@ type AclFlags = { readonly acls: string | undefined } & Partial<
   Readonly<Record<AuthenticationSwitch, boolean> & Record<MarathonCredentialFlag, string>>
 >;
 
-/** The rules of `--acls`: one file for a whole cluster, of which each daemon obeys what it does itself. @throws StartError */
+/**
+ * Parses `--acls`. One file can serve a whole cluster, and each daemon enforces the rules for its own actions.
+ * @throws StartError
+ */
 export function aclsFlag(program: Program, flags: AclFlags, log: Log, exitStatus?: number): Acls | undefined {
   const text = flags.acls;
   if (text === undefined) return undefined;
-  const wrong = (problem: string): StartError => new StartError(`${program}: --acls${problem}`, exitStatus);
-  if (!text.startsWith("{")) throw wrong(`=${text}: expected JSON, or the absolute path of a JSON file`);
+  const flagError = (problem: string): StartError => new StartError(`${program}: --acls${problem}`, exitStatus);
+  if (!text.startsWith("{")) throw flagError(`=${text}: expected JSON, or the absolute path of a JSON file`);
   const acls = parseAcls(text);
-  if (!acls.ok) throw wrong(`: ${acls.error}`);
-  if (namesPrincipals(acls.value)) for (const line of unproven(program, flags)) log.warn(line);
+  if (!acls.ok) throw flagError(`: ${acls.error}`);
+  if (namesPrincipals(acls.value)) for (const line of unauthenticatedWarnings(program, flags)) log.warn(line);
   const groups = program === "marathon" ? groupsWithoutPolicy(acls.value) : [];
   if (groups.length > 0) log.warn(`--acls: ${missingPolicyText(groups)}`);
   return acls.value;
 }
 
-/** Who need not prove who he is, though rules speak of somebody in particular. */
-function unproven(program: Program, flags: AclFlags): readonly string[] {
+/** Returns a warning for each kind of client that need not authenticate even though the ACLs name principals. */
+function unauthenticatedWarnings(program: Program, flags: AclFlags): readonly string[] {
   const frameworks = program === "master" ? missing(flags, ["authenticate_frameworks", "authenticate_http_frameworks"]) : "";
-  const people = missingForPeople(program, flags);
+  const operators = missingOperatorAuth(program, flags);
   return [
     ...(frameworks
       ? [`--acls: frameworks can claim any principal while framework authentication is disabled: see ${frameworks}`]
       : []),
-    ...(people ? [`--acls: ACLs that name principals never match while authentication is disabled: see ${people}`] : []),
+    ...(operators ? [`--acls: ACLs that name principals never match while authentication is disabled: see ${operators}`] : []),
   ];
 }
 
-function missingForPeople(program: Program, flags: AclFlags): string {
+function missingOperatorAuth(program: Program, flags: AclFlags): string {
   if (program !== "marathon") return missing(flags, ["authenticate_http_readonly", "authenticate_http_readwrite"]);
-  const locks = ["http_credentials", "http_credentials_file", "http_token_keys"] as const;
-  return locks.some((name) => flags[name] !== undefined) ? "" : "--http_credentials_file";
+  const credentialFlags = ["http_credentials", "http_credentials_file", "http_token_keys"] as const;
+  return credentialFlags.some((name) => flags[name] !== undefined) ? "" : "--http_credentials_file";
 }
 
 function missing(flags: AclFlags, names: readonly AuthenticationSwitch[]): string {
@@ -51,7 +54,7 @@ function missing(flags: AclFlags, names: readonly AuthenticationSwitch[]): strin
     .join(", ");
 }
 
-/** Whether a rule speaks of somebody in particular. */
+/** Whether any rule names specific principals. */
 function namesPrincipals({ rules }: Acls): boolean {
   return Object.values(rules).some((list) => list.some(({ principals }) => typeof principals === "object"));
 }

@@ -12,37 +12,40 @@ interface HttpAuthFlags {
   readonly http_framework_authenticators?: readonly string[];
 }
 
-interface Lock {
+interface RealmFlag {
   readonly flag: Extract<keyof HttpAuthFlags, `authenticate_${string}`>;
   readonly realm: Realm;
-  /** The flag that names who may check logins there. */
+  /** The flag that selects the authenticators for this realm. */
   readonly authenticators: Extract<keyof HttpAuthFlags, `${string}_authenticators`>;
 }
 
-const ofPeople: readonly Lock[] = [
+const operatorRealms: readonly RealmFlag[] = [
   { flag: "authenticate_http_readonly", realm: "readonly", authenticators: "http_authenticators" },
   { flag: "authenticate_http_readwrite", realm: "readwrite", authenticators: "http_authenticators" },
 ];
 
-/** What of a daemon can be locked by principals and their secrets, and the flag that names the file with these. */
+/**
+ * For each daemon: the flag with the credentials file, the supported authenticators, and the realms that can require
+ * authentication.
+ */
 const programs = {
   master: {
     source: "credentials",
     known: ["basic", "jwt"],
     locks: [
-      ...ofPeople,
+      ...operatorRealms,
       { flag: "authenticate_http_frameworks", realm: "scheduler", authenticators: "http_framework_authenticators" },
     ],
   },
-  agent: { source: "http_credentials", known: ["basic", "jwt"], locks: ofPeople },
+  agent: { source: "http_credentials", known: ["basic", "jwt"], locks: operatorRealms },
 } as const;
 
 /**
- * Which realms ask who somebody is.
- * @param principalOf by `--http_token_keys`
- * @throws StartError when there is nothing, or nobody, to check it
+ * Returns the HTTP authentication settings, or undefined if no realm requires authentication.
+ * @param principalOf verifies tokens with `--http_token_keys`
+ * @throws StartError if no credentials are configured or an authenticator is not supported
  */
-export function locksFromFlags(
+export function authConfigFromFlags(
   program: keyof typeof programs,
   flags: HttpAuthFlags,
   credentials: Credentials | undefined,
@@ -50,8 +53,8 @@ export function locksFromFlags(
   log: Log,
 ): Locks | undefined {
   const { source, known, locks } = programs[program];
-  const locked = locks.filter(({ flag }) => flags[flag]);
-  const [first] = locked;
+  const enabled = locks.filter(({ flag }) => flags[flag]);
+  const [first] = enabled;
   if (first === undefined) {
     if (principalOf)
       log.warn(
@@ -59,7 +62,7 @@ export function locksFromFlags(
       );
     return undefined;
   }
-  for (const { authenticators } of locked) {
+  for (const { authenticators } of enabled) {
     const unknown = flags[authenticators]?.find((name) => !(known as readonly string[]).includes(name));
     if (unknown !== undefined)
       throw new StartError(`${program}: --${authenticators}: expected ${known.join(" or ")}; "${unknown}" is not supported`);
@@ -67,7 +70,7 @@ export function locksFromFlags(
   if (credentials === undefined && principalOf === undefined)
     throw new StartError(missingCredentials(program, first.flag, source));
   return {
-    realms: new Set(locked.map(({ realm }) => realm)),
+    realms: new Set(enabled.map(({ realm }) => realm)),
     secrets: secretsOf(credentials ?? new Map()),
     principalOf,
     refusal: refusalsOf(program, principalOf !== undefined),

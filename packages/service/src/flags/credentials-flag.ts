@@ -5,7 +5,10 @@ import type { Log } from "@mesolite/runtime";
 import { StartError } from "../lifecycle/daemon.ts";
 import { readSecretFile } from "../secrets/read-secret-file.ts";
 
-/** The file with principals and secrets that a flag names; undefined when it names none. @throws StartError without a word of the secrets */
+/**
+ * Reads the credentials file that a flag specifies, or returns undefined if the flag is not set.
+ * @throws StartError, which never contains a secret
+ */
 export function credentialsFlag<Name extends string>(
   program: string,
   name: Name,
@@ -16,7 +19,7 @@ export function credentialsFlag<Name extends string>(
   return secretsIn(program, name, flags[name], log, parseCredentials, "one line PRINCIPAL SECRET per principal", exitStatus);
 }
 
-/** Likewise, of a file with the one credential of this program. */
+/** Like `credentialsFlag`, but for a file with this program's own single credential. */
 export function credentialFlag<Name extends string>(
   program: string,
   name: Name,
@@ -38,29 +41,33 @@ function secretsIn<T>(
 ): T | undefined {
   if (given === undefined) return undefined;
   const path = given.replace(/^file:\/\//, "");
-  const wrong = (problem: string): StartError =>
+  const flagError = (problem: string): StartError =>
     new StartError(`${program}: --${name}=${given}: ${problem}. Expected a file with ${expected}, or JSON`, exitStatus);
   let text: string;
-  let isOpen: boolean;
+  let isWorldReadable: boolean;
   try {
     text = readSecretFile(path);
-    isOpen = canOthersRead(path);
+    isWorldReadable = canOthersRead(path);
   } catch (error) {
-    throw wrong(`cannot read the file: ${(error as Error).message}`);
+    throw flagError(`cannot read the file: ${(error as Error).message}`);
   }
   const parsed = parse(text);
-  if (!parsed.ok) throw wrong(parsed.error);
-  if (isOpen) log.warn(openSecrets(name, path));
+  if (!parsed.ok) throw flagError(parsed.error);
+  if (isWorldReadable) log.warn(worldReadableWarning(name, path));
   return parsed.value;
 }
 
-/** Why a program does not start that is to let in only whom it knows. @param lock the flag that says so @param source the one that names whom */
-export function missingCredentials(program: string, lock: string, source: string): string {
-  return `${program}: --${lock}: no credentials are configured: set --${source}=PATH to a file with one line PRINCIPAL SECRET per principal`;
+/**
+ * Returns the start error for authentication that is enabled without credentials.
+ * @param authFlag the flag that enables authentication
+ * @param source the flag that specifies the credentials
+ */
+export function missingCredentials(program: string, authFlag: string, source: string): string {
+  return `${program}: --${authFlag}: no credentials are configured: set --${source}=PATH to a file with one line PRINCIPAL SECRET per principal`;
 }
 
-/** The warning for a flag whose file holds secrets for everybody. */
-export function openSecrets(flag: string, path: string): string {
+/** Returns the warning for a flag whose secrets file is world-readable. */
+export function worldReadableWarning(flag: string, path: string): string {
   return `--${flag}=${path}: the file contains secrets and is readable by all users; restrict it with \`chmod o= ${path}\``;
 }
 

@@ -1,7 +1,10 @@
 import { DomainInfo } from "@mesolite/wire";
 import { StartError } from "../lifecycle/daemon.ts";
 
-/** The JSON of --domain: region and zone of a master or an agent. @throws StartError */
+/**
+ * Parses --domain, the JSON with the region and zone of a master or an agent.
+ * @throws StartError
+ */
 export function domainFlag(program: "master" | "agent", text: string | undefined): DomainInfo | undefined {
   if (text === undefined) return undefined;
   const example = '{"fault_domain":{"region":{"name":"europe"},"zone":{"name":"europe-1"}}}';

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { flagTexts } from "./flag-texts.ts";
 
-test("flags are shown without the passwords in them", () => {
+test("removes passwords from displayed flags", () => {
   const typed = {
     zk: "zk://mesos:s3cret@a:2181,b:2181/mesos",
     master: "zk://a:2181/mesos",

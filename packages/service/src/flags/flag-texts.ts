@@ -1,6 +1,9 @@
 import type { Flags } from "@mesolite/runtime";
 
-/** What `/flags` and `/state` show of the flags, to who may not know a password: of `zk://NAME:PASSWORD@HOST` the host, and no JSON that has logins. */
+/**
+ * Returns the flag values for `/flags` and `/state`, whose readers must not see passwords. Credentials are removed from URLs such
+ * as `zk://NAME:PASSWORD@HOST`, and inline Docker configuration is hidden.
+ */
 export function flagTexts(flags: Pick<Flags, "effective">): ReadonlyMap<string, string> {
   return new Map(
     Object.entries(flags.effective()).map(([name, text]) => [

@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { advertisedIp, isAnyAddress } from "@mesolite/net";
 import { StartError } from "../lifecycle/daemon.ts";
 
-/** Where a daemon of the mesos kind listens and what it tells others. */
+/** The listen address and the advertised address of a master or an agent. */
 export interface HostAddress {
   readonly ip: string;
   readonly port: number;
@@ -22,17 +22,18 @@ interface AddressFlags {
 }
 
 /**
- * --ip, --port, --advertise_ip, --advertise_port, --hostname, --[no-]hostname_lookup. An any-address is never told to others.
- * @param towards host of the master, for agents: the route to it decides which of several addresses is told
+ * Resolves --ip, --port, --advertise_ip, --advertise_port, --hostname and --[no-]hostname_lookup. A wildcard address is never
+ * advertised.
+ * @param masterHost for agents. The route to this host determines which of several local addresses is advertised
  */
-export async function hostAddress(flags: AddressFlags, program: string, towards?: string): Promise<HostAddress> {
+export async function hostAddress(flags: AddressFlags, program: string, masterHost?: string): Promise<HostAddress> {
   const ip = flags.ip ?? "0.0.0.0";
-  // Whoever has an empty file or variable there may have meant to be private.
+  // An empty value may come from an empty file or variable, and the operator may not intend to listen on all interfaces.
   if (ip === "") throw new StartError(`${program}: --ip is empty: specify an address, or 0.0.0.0 for all interfaces`);
   const advertisePort = flags.advertise_port;
   let advertiseIp: string;
   try {
-    advertiseIp = flags.advertise_ip ?? (await advertisedIp(ip, towards));
+    advertiseIp = flags.advertise_ip ?? (await advertisedIp(ip, masterHost));
   } catch {
     throw new StartError(`${program}: --ip=${ip}: expected an address of this machine, or 0.0.0.0 for all interfaces`);
   }

@@ -1,7 +1,10 @@
 import type { MessageCodec } from "@mesolite/wire";
 import { StartError } from "../lifecycle/daemon.ts";
 
-/** A flag whose value is a message in JSON, given itself or in a file. @throws StartError with the example */
+/**
+ * Parses a flag whose value is a protobuf message in JSON, given inline or in a file.
+ * @throws StartError that includes the example
+ */
 export function jsonFlag<M>(program: "master" | "agent", name: string, text: string, codec: MessageCodec<M>, example: string): M {
   try {
     return codec.fromJson(JSON.parse(text));

@@ -2,7 +2,10 @@ import { accessSync, constants } from "node:fs";
 import { makeDirectory } from "@mesolite/runtime/make-directory";
 import { StartError } from "../lifecycle/daemon.ts";
 
-/** Creates the directory that a flag names. @throws StartError naming flag, path and remedy when it can't be written */
+/**
+ * Creates the directory that a flag specifies.
+ * @throws StartError with the flag, the path and a remedy if it is not writable
+ */
 export function makeDir(program: string, flag: string, path: string): void {
   if (path === "") throw new StartError(`${program}: --${flag} is empty: specify a directory`);
   try {

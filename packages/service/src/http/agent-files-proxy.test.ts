@@ -21,10 +21,10 @@ async function proxyTo(...parts: Parameters<typeof agentFilesProxy>): Promise<st
   return `http://${await serve(app.listener)}`;
 }
 
-test("a read passes with its query, headers and status", async () => {
-  const asked: string[] = [];
+test("forwards a read with its query, headers and status", async () => {
+  const requests: string[] = [];
   const agent = await serve((request, response) => {
-    asked.push(`${request.method} ${request.url}`);
+    requests.push(`${request.method} ${request.url}`);
     response.writeHead(request.url?.startsWith("/files/read") ? 200 : 404, {
       "Content-Type": "text/x-test",
       "Content-Disposition": 'attachment; filename="f"',
@@ -42,12 +42,16 @@ test("a read passes with its query, headers and status", async () => {
   ]);
   expect((await fetch(`${proxy}/agents/A/files/browse?path=/`)).status).toBe(404);
   expect((await fetch(`${proxy}/agents/A/files/download?path=/z`, { method: "HEAD" })).status).toBe(404);
-  expect(asked).toEqual(["GET /files/read?path=%2Fx+y&offset=0", "GET /files/browse?path=%2F", "HEAD /files/download?path=%2Fz"]);
+  expect(requests).toEqual([
+    "GET /files/read?path=%2Fx+y&offset=0",
+    "GET /files/browse?path=%2F",
+    "HEAD /files/download?path=%2Fz",
+  ]);
   expect((await fetch(`${proxy}/agents/B/files/read`)).status).toBe(404);
   expect((await fetch(`${proxy}/agents/A/files/debug`)).status).toBe(404);
 });
 
-test("a download comes while the agent still sends; a client that leaves ends it", async () => {
+test("streams a download, and cancels it when the client disconnects", async () => {
   let left: Promise<unknown> | undefined;
   const agent = await serve((_request, response) => {
     left = once(response, "close");
@@ -62,7 +66,7 @@ test("a download comes while the agent still sends; a client that leaves ends it
   await left;
 });
 
-test("an agent that breaks off breaks the answer off: it does not look whole", async () => {
+test("aborts the response when the agent disconnects, so that it does not look complete", async () => {
   const agent = await serve((_request, response) => {
     response.writeHead(200).write("first", () => response.destroy());
   });
@@ -70,26 +74,26 @@ test("an agent that breaks off breaks the answer off: it does not look whole", a
   await expect(fetch(`${proxy}/agents/A/files/download?path=/large`).then((answer) => answer.text())).rejects.toThrow();
 });
 
-test("agents are asked past the process's usual dispatcher, which may be an older one that takes a broken answer for whole", async () => {
+test("bypasses the global dispatcher, which may treat a truncated response as complete", async () => {
   const agent = await serve((_request, response) => void response.end("body"));
   const proxy = await proxyTo(() => agent);
-  const usual = getGlobalDispatcher();
-  const nobody = new MockAgent();
-  nobody.disableNetConnect();
-  setGlobalDispatcher(nobody);
-  onTestFinished(() => setGlobalDispatcher(usual));
+  const previous = getGlobalDispatcher();
+  const offline = new MockAgent();
+  offline.disableNetConnect();
+  setGlobalDispatcher(offline);
+  onTestFinished(() => setGlobalDispatcher(previous));
   const [answer] = (await once(get(`${proxy}/agents/A/files/read`), "response")) as [IncomingMessage];
   expect([answer.statusCode, await text(answer)]).toEqual([200, "body"]);
 });
 
-test("an agent that can't be found or reached is a 502 that says so", async () => {
+test("returns a descriptive 502 if the agent lookup or connection fails", async () => {
   const unknown = await fetch(`${await proxyTo(() => Promise.reject(new Error("no master")))}/agents/A/files/read`);
   expect([unknown.status, await unknown.text()]).toEqual([502, "Failed to look up the address of agent A: no master"]);
   const gone = await fetch(`${await proxyTo(() => "127.0.0.1:1")}/agents/A/files/read`);
   expect([gone.status, await gone.text()]).toEqual([502, expect.stringMatching(/^The agent at 127.0.0.1:1 did not respond: /)]);
 });
 
-test("a client that leaves before the agent answers ends the agent's work", async () => {
+test("cancels the request to the agent if the client disconnects before the response", async () => {
   let left: Promise<unknown> | undefined;
   const agent = await serve((_request, response) => void (left = once(response, "close")));
   const proxy = await proxyTo(() => agent);
@@ -116,7 +120,7 @@ test.each([
   ["has headers without end", (socket) => socket.write(`${head}${"X-Long: 0123456789\r\n".repeat(10_000)}`)],
   ["wants another protocol", (socket) => socket.write("HTTP/1.1 101 Switching\r\nConnection: upgrade\r\nUpgrade: x\r\n\r\n")],
   ["has a header that can't be passed on", (socket) => socket.end(`${head}Content-Type: \u0001\r\nContent-Length: 0\r\n\r\n`)],
-] as [string, (socket: Socket) => void][])("an agent that %s is a 502 that names it", async (_, act) => {
+] as [string, (socket: Socket) => void][])("returns a 502 with the address of an agent that %s", async (_, act) => {
   const agent = await serveRaw(act);
   const answer = await fetch(`${await proxyTo(() => agent, quick)}/agents/A/files/read`);
   expect([answer.status, await answer.text()]).toEqual([502, expect.stringMatching(`^The agent at ${agent} .*: .`)]);
@@ -126,21 +130,24 @@ test.each([
   ["ends before the length that it promised", (socket) => socket.end(`${head}Content-Length: 9\r\n\r\nfirst`)],
   ["stalls in the middle", (socket) => socket.write(`${head}Content-Length: 9\r\n\r\nfirst`)],
   ["sends chunks that are none", (socket) => socket.write(`${head}Transfer-Encoding: chunked\r\n\r\n5\r\nfirst\r\nzz\r\n`)],
-] as [string, (socket: Socket) => void][])("an agent that %s cuts the answer off: it does not look whole", async (_, act) => {
-  const agent = await serveRaw(act);
-  await expect(
-    fetch(`${await proxyTo(() => agent, quick)}/agents/A/files/download`).then((answer) => answer.text()),
-  ).rejects.toThrow("terminated");
-});
+] as [string, (socket: Socket) => void][])(
+  "aborts the response of an agent that %s, so that it does not look complete",
+  async (_, act) => {
+    const agent = await serveRaw(act);
+    await expect(
+      fetch(`${await proxyTo(() => agent, quick)}/agents/A/files/download`).then((answer) => answer.text()),
+    ).rejects.toThrow("terminated");
+  },
+);
 
-test("what an agent sends beyond its length belongs to nobody", async () => {
+test("discards data that an agent sends beyond its Content-Length", async () => {
   const next = `${head}Content-Length: 5\r\n\r\nfalse`;
   const agent = await serveRaw((socket) => socket.write(`${head}Content-Length: 5\r\n\r\nfirst${next.repeat(1_000)}`));
   const proxy = await proxyTo(() => agent, quick);
   for (let i = 0; i < 3; i++) expect(await (await fetch(`${proxy}/agents/A/files/read`)).text()).toBe("first");
 });
 
-test("an agent that sends without end is held back while the client does not read", async () => {
+test("applies backpressure to an agent while the client does not read", async () => {
   let sent = 0;
   const piece = Buffer.alloc(2 ** 20);
   const agent = await serve((_request, response) => {

@@ -1,4 +1,4 @@
-/** A request's path without its percent-encoding; one that is not properly encoded stays as it is, and is found nowhere. */
+/** Decodes a percent-encoded request path. A malformed path is returned unchanged and so matches no route. */
 export function decodePath(path: string): string {
   if (!path.includes("%")) return path;
   try {

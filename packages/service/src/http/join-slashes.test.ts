@@ -7,7 +7,7 @@ test.each([
   ["//files//read?path=//slave//log", "/files/read?path=//slave//log"],
   ["/state?a=//", "/state?a=//"],
   ["/", "/"],
-])("%s is asked for as %s", (url, expected) => {
+])("normalizes %s to %s", (url, expected) => {
   const seen: unknown[] = [];
   joinSlashes((request) => seen.push(request.url))({ url } as never, {} as never);
   expect(seen).toEqual([expected]);

@@ -1,8 +1,8 @@
 import type { RequestListener } from "node:http";
 
 /**
- * Takes several slashes in a row for one, as libprocess does when it looks for an endpoint: clients put an address that ends in a slash
- * before `/state`. Not for Marathon, whose paths have ids that begin with a slash.
+ * Collapses repeated slashes in the path, as libprocess does, because clients append `/state` to base URLs that end in a slash.
+ * Do not use this for Marathon, whose paths contain IDs that start with a slash.
  */
 export function joinSlashes(listener: RequestListener): RequestListener {
   return (request, response) => {

@@ -17,7 +17,7 @@ test("each request gets its own reply, once", async () => {
   expect([await a, await b, pending.size]).toEqual([{ status: 200 }, { status: 202 }, 0]);
 });
 
-test("a full inbox, too many waiting and the core's end are 503, and leave nothing behind", async () => {
+test("returns 503 for a full queue, too many pending requests or a stopped core, and leaks nothing", async () => {
   const pending = new PendingReplies(asMarathonError, 1);
   expect(await pending.ask("a", client(), () => false)).toMatchObject({ status: 503 });
   const waiting = pending.ask("b", client(), () => true);
@@ -31,7 +31,7 @@ test("a full inbox, too many waiting and the core's end are 503, and leave nothi
   ]);
 });
 
-test("a full disk is told to who waits and to who asks, but for programs that wait for it", async () => {
+test("fails pending and new requests on a full disk, except those that opt to wait", async () => {
   const pending = new PendingReplies(asMarathonError);
   const [person, program] = [pending.ask("a", client(), () => true), pending.ask("b", client(), () => true, true)];
   pending.full("no space left on device");
@@ -43,7 +43,7 @@ test("a full disk is told to who waits and to who asks, but for programs that wa
   const late = await pending.ask("c", client(), () => asked.push("c") > 0);
   expect(late).toMatchObject({ status: 503, body: expect.stringMatching(/Nothing was changed/) as string });
   expect(asked).toEqual([]);
-  pending.settle("a", { status: 201 }); // Saved after all; it has its answer.
+  pending.settle("a", { status: 201 }); // The change was saved after all, but the request has already been failed.
   pending.settle("b", { status: 202 });
   expect(await program).toEqual({ status: 202 });
   pending.full(undefined);
@@ -52,7 +52,7 @@ test("a full disk is told to who waits and to who asks, but for programs that wa
   expect(await again).toEqual({ status: 200 });
 });
 
-test("a request whose client leaves, or has left, waits no longer; it is done all the same", async () => {
+test("stops waiting when the client disconnects, but still performs the request", async () => {
   const pending = new PendingReplies();
   const leaving = client();
   const asked: string[] = [];

@@ -1,7 +1,7 @@
 import type { ErrorCode } from "@mesolite/api/errors";
 import type { ServerResponse } from "node:http";
 
-/** What a core answers to an HTTP request that was fed to it as an event. */
+/** A core's response to an HTTP request that it received as an event. */
 export interface CoreReply {
   readonly status: number;
   readonly contentType?: string | undefined;
@@ -9,26 +9,26 @@ export interface CoreReply {
   readonly body?: string | Uint8Array | Iterable<string> | undefined;
 }
 
-/** Requests waiting at most: while a disk is full calls of schedulers wait, and clients come again on new connections. */
-const defaultBound = 10_000;
+/** The limit on pending requests. While a disk is full, scheduler calls wait, and clients keep retrying on new connections. */
+const defaultMaxPending = 10_000;
 
 interface Waiting {
   readonly resolve: (reply: CoreReply) => void;
-  readonly isPatient: boolean;
+  readonly waitsForDisk: boolean;
 }
 
-/** Requests that wait for a core's `reply` effect, by request id. One whose client leaves waits no longer. */
+/** Tracks the requests that wait for a core's `reply` effect, by request ID. A request is removed when its client disconnects. */
 export class PendingReplies {
   readonly #errorPage: (message: string) => Omit<CoreReply, "status">;
-  readonly #bound: number;
+  readonly #maxPending: number;
   readonly #waiting = new Map<string, Waiting>();
-  /** Why nothing can be saved now. */
+  /** Why state cannot be saved at the moment. */
   #full: string | undefined;
 
-  /** @param errorPage how the API words an error */
-  constructor(errorPage: (message: string) => Omit<CoreReply, "status"> = asText, bound = defaultBound) {
+  /** @param errorPage formats an error message as the API's error body */
+  constructor(errorPage: (message: string) => Omit<CoreReply, "status"> = asText, maxPending = defaultMaxPending) {
     this.#errorPage = errorPage;
-    this.#bound = bound;
+    this.#maxPending = maxPending;
   }
 
   get size(): number {
@@ -36,22 +36,24 @@ export class PendingReplies {
   }
 
   /**
-   * Feeds an event through `dispatch` and waits for the reply with its id; 503 when too many wait, or the core takes no more.
-   * @param isPatient it waits for a full disk: a program's call, which would be lost where a person tries again
+   * Dispatches an event and waits for the reply with its ID. Returns 503 if too many requests are pending or the core's queue is
+   * full.
+   * @param waitsForDisk keep waiting while the disk is full. This is for scheduler calls, which would be lost, whereas a user can
+   * retry
    */
-  ask(requestId: string, response: ServerResponse, dispatch: () => boolean, isPatient = false): Promise<CoreReply> {
+  ask(requestId: string, response: ServerResponse, dispatch: () => boolean, waitsForDisk = false): Promise<CoreReply> {
     return new Promise((resolve) => {
-      if (this.#full !== undefined && !isPatient) return resolve(this.#refusal(`${this.#full}. Nothing was changed`));
-      if (this.#waiting.size >= this.#bound) return resolve(this.#refusal("Overloaded: try again later"));
-      this.#waiting.set(requestId, { resolve, isPatient });
-      const left = (): void => this.settle(requestId, this.#refusal("The client disconnected"));
-      response.once("close", left);
+      if (this.#full !== undefined && !waitsForDisk) return resolve(this.#refusal(`${this.#full}. Nothing was changed`));
+      if (this.#waiting.size >= this.#maxPending) return resolve(this.#refusal("Overloaded: try again later"));
+      this.#waiting.set(requestId, { resolve, waitsForDisk });
+      const onDisconnect = (): void => this.settle(requestId, this.#refusal("The client disconnected"));
+      response.once("close", onDisconnect);
       if (!dispatch()) this.settle(requestId, this.#refusal("Overloaded: try again later"));
-      if (response.destroyed) left(); // Before it was asked: no "close" comes any more. What it wanted is done all the same.
+      if (response.destroyed) onDisconnect(); // The client is already gone, so no "close" event will fire. The request is still performed.
     });
   }
 
-  /** The executor of `reply` effects. A reply that nobody waits for is dropped: the client left. */
+  /** Performs a `reply` effect. The reply is dropped if the client has disconnected. */
   settle(requestId: string, reply: CoreReply): void {
     const waiting = this.#waiting.get(requestId);
     this.#waiting.delete(requestId);
@@ -59,8 +61,8 @@ export class PendingReplies {
   }
 
   /**
-   * The disk is full, for this reason: who waits hears so, and who asks from now on. `undefined`: there is space again. What had been fed to
-   * the core by then still happens when there is, unless the daemon ends before.
+   * Reports why the disk is full, or `undefined` when it has space again. Pending and new requests fail with that reason. Events
+   * that the core has already received are still applied once there is space, unless the daemon exits first.
    */
   full(why: string | undefined): void {
     this.#full = why === undefined ? undefined : `No space to save state: ${why}`;
@@ -68,10 +70,10 @@ export class PendingReplies {
     const refusal = this.#refusal(
       `${this.#full}. The change may still be applied when space is available: check the state before you retry`,
     );
-    for (const [requestId, { isPatient }] of [...this.#waiting]) if (!isPatient) this.settle(requestId, refusal);
+    for (const [requestId, { waitsForDisk }] of [...this.#waiting]) if (!waitsForDisk) this.settle(requestId, refusal);
   }
 
-  /** The core has ended: everyone who waits hears so. */
+  /** Fails all pending requests because the core has stopped. */
   abandon(): void {
     for (const requestId of [...this.#waiting.keys()]) this.settle(requestId, this.#refusal("Shutting down"));
   }
@@ -85,7 +87,7 @@ function asText(body: string): Omit<CoreReply, "status"> {
   return { contentType: "text/plain; charset=utf-8", body };
 }
 
-/** As all errors of Marathon: clients parse them. */
+/** Uses Marathon's error format, because clients parse it. */
 export function asMarathonError(message: string): Omit<CoreReply, "status"> {
   return { contentType: "application/json", body: JSON.stringify({ message, code: "unavailable" satisfies ErrorCode }) };
 }

@@ -2,11 +2,15 @@ import type { ApiRequest } from "@mesolite/http-api";
 import type { HttpRequest } from "@mesolite/net";
 import type { Caller } from "../auth/http-authenticator.ts";
 
-const nothing = new Uint8Array(0);
+const emptyBody = new Uint8Array(0);
 const noQuery: ReadonlyMap<string, string> = new Map();
 
-/** Reads a request whole. @param who whom the authenticator let in @throws HttpError 413, or 400 when the path is not decodable */
-export async function readApiRequest(request: HttpRequest, path: string, requestId: string, who: Caller): Promise<ApiRequest> {
+/**
+ * Reads a whole request.
+ * @param caller the authenticated client
+ * @throws HttpError 413, or 400 if the path cannot be decoded
+ */
+export async function readApiRequest(request: HttpRequest, path: string, requestId: string, caller: Caller): Promise<ApiRequest> {
   const hasBody = request.method !== "GET" && request.method !== "HEAD";
   return {
     method: request.method,
@@ -14,8 +18,8 @@ export async function readApiRequest(request: HttpRequest, path: string, request
     url: request.raw.url ?? path,
     query: request.query.size === 0 ? noQuery : new Map(request.query),
     headers: request.headers,
-    body: hasBody ? await request.readBody() : nothing,
-    ...who,
+    body: hasBody ? await request.readBody() : emptyBody,
+    ...caller,
     requestId,
   };
 }

@@ -3,8 +3,8 @@ import { availableParallelism, freemem, loadavg, totalmem } from "node:os";
 const cpus = availableParallelism();
 
 /**
- * The machine's load and memory, as /system/stats.json and the system/ metrics show them. Read when asked for: every API call gets
- * them, few look at them, and reading /proc took a tenth of the master's time while tasks were launched.
+ * The host's load and memory, for /system/stats.json and the system/ metrics. The values are read lazily, because every API call
+ * receives this object but few use it. Reading /proc eagerly cost a tenth of the master's time during launches.
  */
 export const systemStats: {
   readonly load: readonly [number, number, number];

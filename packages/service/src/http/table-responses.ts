@@ -2,12 +2,12 @@ import { type ContentFormat, type HttpReply, mediaTypes } from "@mesolite/http-a
 import type { Answer } from "@mesolite/net";
 import type { MessageCodec } from "@mesolite/wire";
 
-/** What a row of a table answers. */
+/** Converts a reply from a routing table to an HTTP response. */
 export function toAnswer({ status, headers, body }: HttpReply): Answer {
   return { status, headers, body };
 }
 
-/** A v1 response in the form that was asked for. */
+/** Encodes a v1 response in the requested format. */
 export function inFormat<M>(format: ContentFormat, codec: MessageCodec<M>, response: M): Answer {
   return {
     status: 200,

@@ -11,7 +11,7 @@ afterAll(() => rmSync(dir, { recursive: true }));
 const files = attachedFiles();
 files.attach("/box", dir);
 
-test("READ_FILE gives bytes as they are, whatever a page cuts apart", async () => {
+test("READ_FILE returns raw bytes, even if a page boundary splits a character", async () => {
   const bytes = Buffer.concat([Buffer.from([0xff, 0xfe, 0x00, 0x80]), Buffer.from("aé→")]);
   writeFileSync(join(dir, "binary"), bytes);
   expect(await readFile(files, "/box/binary", 0, undefined)).toEqual({ size: bytes.length, data: new Uint8Array(bytes) });
@@ -24,12 +24,12 @@ test("READ_FILE gives bytes as they are, whatever a page cuts apart", async () =
   expect(await readFile(files, "/box", 0, undefined)).toBeUndefined();
 });
 
-test("READ_FILE answers 64 KiB at most", async () => {
+test("READ_FILE returns at most 64 KiB", async () => {
   writeFileSync(join(dir, "large"), Buffer.alloc(200_000, "é"));
   expect((await readFile(files, "/box/large", 1, undefined))?.data.length).toBe(65_536);
 });
 
-test("LIST_FILES gives modes as stat does, with all their bits", async () => {
+test("LIST_FILES returns all mode bits, as stat does", async () => {
   const box = join(dir, "modes");
   mkdirSync(box);
   files.attach("/modes", box);
@@ -55,7 +55,7 @@ test.each([
   [agent.Response, 0],
   [agent.Response, 3],
   [master.Response, 1_234],
-] as const)("LIST_FILES is one message in either format, whatever its length", async (codec, count) => {
+] as const)("LIST_FILES returns a single message in either format, for any number of entries", async (codec, count) => {
   const box = mkdtempSync(join(dir, "many-"));
   files.attach("/many", box);
   for (let i = 0; i < count; i++) writeFileSync(join(box, `é${i}`), "");

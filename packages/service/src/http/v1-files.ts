@@ -2,13 +2,13 @@ import { arrayParts, chunked, type ContentFormat, mediaTypes } from "@mesolite/h
 import { type Answer, type AttachedFiles, entryPath, type DirectoryEntry, HttpError, maxReadBytes } from "@mesolite/net";
 import { agent, FileInfo, type master } from "@mesolite/wire";
 
-/** As many entries are encoded between two pauses as take about a millisecond. */
+/** The number of entries to encode before yielding, which takes about a millisecond. */
 const entriesPerPause = 500;
 
 /**
- * The answer to LIST_FILES, encoded while it is sent; 404 when there is no such directory.
- * @param response the codec of the daemon's v1 answers
- * @param signal aborted once the answer is sent or its reader has left
+ * Returns the response to LIST_FILES, which is encoded while it is sent, or 404 if the directory does not exist.
+ * @param response the codec of the daemon's v1 responses
+ * @param signal aborted once the response is sent or the client has disconnected
  */
 export async function answerListFiles(
   files: AttachedFiles,
@@ -27,8 +27,8 @@ export async function answerListFiles(
   return { status: 200, contentType: mediaTypes[format], headers: { "X-Total-Count": String(total) }, body };
 }
 
-function toFileInfo(folder: string, { name, mtime, ...entry }: DirectoryEntry): FileInfo {
-  return { path: entryPath(folder, name), ...entry, mtime: { nanoseconds: Math.round(mtime * 1e3) * 1e6 } };
+function toFileInfo(directory: string, { name, mtime, ...entry }: DirectoryEntry): FileInfo {
+  return { path: entryPath(directory, name), ...entry, mtime: { nanoseconds: Math.round(mtime * 1e3) * 1e6 } };
 }
 
 type ToInfo = (entry: DirectoryEntry) => FileInfo;
@@ -42,7 +42,7 @@ function* listText(entries: readonly DirectoryEntry[], toInfo: ToInfo): Generato
   yield "}}";
 }
 
-/** @param empty the answer without entries: it ends with the length of its list, 0 */
+/** @param empty the encoded response without entries. Its last byte is the length of the list, which is 0 */
 function* listBytes(
   empty: Uint8Array,
   entries: readonly DirectoryEntry[],
@@ -51,7 +51,7 @@ function* listBytes(
   const pause = new Uint8Array(0);
   const batches: Uint8Array[] = [];
   for (let at = 0; at < entries.length; at += entriesPerPause) {
-    // Encoded lists put together are the whole list, as protobuf has it.
+    // In protobuf, concatenating encoded lists gives the encoding of the combined list.
     batches.push(agent.Response_ListFiles.encode({ file_infos: entries.slice(at, at + entriesPerPause).map(toInfo) }));
     yield pause;
   }
@@ -68,7 +68,7 @@ function varint(value: number): Uint8Array {
 }
 
 /**
- * What READ_FILE answers: the file's size and up to 64 KiB of it; undefined when there is no such file.
+ * Returns the result of READ_FILE: the file's size and up to 64 KiB of data, or undefined if the file does not exist.
  * @throws HttpError 416 for bytes that log rotation has deleted, because the response has no field for another offset
  */
 export async function readFile(

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { releasedFile } from "../release/released-file.ts";
 
-/** The built web pages: those of a directory that was asked for and has them, else the ones that come with the program. */
+/** Returns the directory of the web UI: the requested one if it contains the UI, and otherwise the bundled one. */
 export function pagesDir(wanted?: string): string {
   return wanted !== undefined && existsSync(`${wanted}/master.html`) ? wanted : releasedFile("pages");
 }
 
-/** Pages load nothing from elsewhere, and run no script that stands in them, whatever a task or a framework calls itself. */
+/** Blocks external resources and inline scripts, so that task and framework names cannot inject code into the web UI. */
 export const pageHeaders = {
   "Content-Security-Policy":
     "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; object-src 'none'; base-uri 'none'",

@@ -8,22 +8,22 @@ import {
 import type { LibprocessMessage } from "@mesolite/net";
 import { decodeInternal } from "./internal-messages.ts";
 
-const ofAuthenticatees: ReadonlySet<string> = new Set(authenticateeMessageNames);
-const ofAuthenticators: ReadonlySet<string> = new Set(authenticatorMessageNames);
+const authenticateeNames: ReadonlySet<string> = new Set(authenticateeMessageNames);
+const authenticatorNames: ReadonlySet<string> = new Set(authenticatorMessageNames);
 
-/** Undefined for what is no such message, or damaged: nobody waits for an answer to it. */
+/** Returns undefined for an unknown or malformed message, which needs no response. */
 export function readAuthenticatee({ name, body }: LibprocessMessage): AuthenticateeMessage | undefined {
-  const decoded = decodeInternal<AuthenticateeMessage>(ofAuthenticatees, name, body);
+  const decoded = decodeInternal<AuthenticateeMessage>(authenticateeNames, name, body);
   return "message" in decoded ? decoded.message : undefined;
 }
 
-/** Likewise. */
+/** Like `readAuthenticatee`, but for messages from the authenticator. */
 export function readAuthenticator({ name, body }: LibprocessMessage): AuthenticatorMessage | undefined {
-  const decoded = decodeInternal<AuthenticatorMessage>(ofAuthenticators, name, body);
+  const decoded = decodeInternal<AuthenticatorMessage>(authenticatorNames, name, body);
   return "message" in decoded ? decoded.message : undefined;
 }
 
-/** The digest of CRAM-MD5, in hexadecimal digits. */
+/** Returns the CRAM-MD5 digest in hexadecimal. */
 export function hmacMd5(key: string, data: Uint8Array): string {
   return createHmac("md5", key).update(data).digest("hex");
 }

@@ -1,6 +1,6 @@
 import { libprocessMessages, type MessageCodec, WireError } from "@mesolite/wire";
 
-/** A libprocess message by its name on the wire. */
+/** A libprocess message with its name on the wire. */
 export interface NamedMessage {
   readonly name: string;
   readonly body: unknown;
@@ -17,8 +17,8 @@ export function encodeInternal(message: NamedMessage): Uint8Array {
 }
 
 /**
- * Decodes one of the messages that a core understands.
- * @returns the message, or why it is dropped: an unknown name, or bytes that are not that message
+ * Decodes one of the messages that a core handles.
+ * @returns the message, or the reason for dropping it: an unknown name or malformed bytes
  */
 export function decodeInternal<M extends NamedMessage>(
   names: ReadonlySet<string>,

@@ -7,7 +7,7 @@ function failing(message: string): () => never {
   };
 }
 
-test("a step that throws keeps no other from being closed; the first to throw is told of", async () => {
+test("runs all steps even if some throw, and rethrows the first error", async () => {
   const closed: string[] = [];
   const cleanup = new Cleanup();
   cleanup.add(() => void closed.push("store"));
@@ -18,7 +18,7 @@ test("a step that throws keeps no other from being closed; the first to throw is
   expect(closed).toEqual(["port", "store"]);
 });
 
-test("why a start failed is told, not what went wrong in closing what was open by then", async () => {
+test("reports the start error instead of a later cleanup error", async () => {
   const cleanup = new Cleanup();
   const open = async (): Promise<void> => {
     cleanup.add(failing("in closing"));

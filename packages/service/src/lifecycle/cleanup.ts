@@ -1,4 +1,4 @@
-/** What a daemon has opened so far, closed in the opposite order: at its stop, or when a later part of its start fails. */
+/** Closes a daemon's resources in reverse order, when the daemon stops or a later step of its start fails. */
 export class Cleanup {
   readonly #steps: (() => Promise<void> | void)[] = [];
 
@@ -6,7 +6,10 @@ export class Cleanup {
     this.#steps.push(step);
   }
 
-  /** Takes every step, also after one that throws. @throws what the first of those threw */
+  /**
+   * Runs every step, even after one throws.
+   * @throws the first error
+   */
   async run(): Promise<void> {
     const failures: unknown[] = [];
     for (let step = this.#steps.pop(); step; step = this.#steps.pop()) {
@@ -19,12 +22,12 @@ export class Cleanup {
     if (failures.length > 0) throw failures[0];
   }
 
-  /** Runs `open`; when it throws, closes what was opened before. */
+  /** Runs `open`. If it throws, closes everything that was opened so far. */
   async guard<T>(open: () => Promise<T>): Promise<T> {
     try {
       return await open();
     } catch (error) {
-      await this.run().catch(() => {}); // What went wrong first is what matters.
+      await this.run().catch(() => {}); // The original error is the one to report.
       throw error;
     }
   }

@@ -1,11 +1,11 @@
 import { EventEmitter } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { expect, test } from "vitest";
-import { begin, busyWith, countRequests } from "./current-work.ts";
+import { trackWork, busyWith, countRequests } from "./current-work.ts";
 
-test("the newest works are named, the others counted, and what has ended is forgotten", () => {
+test("names the newest operations, counts the rest, and omits finished ones", () => {
   expect(busyWith()).toBe("idle");
-  const ends = ["a", "b", "c", "c", "d"].map((name) => begin(() => name));
+  const ends = ["a", "b", "c", "c", "d"].map((name) => trackWork(() => name));
   expect(busyWith()).toBe("d, c, c and 2 other operations");
   ends[4]?.();
   ends[3]?.();
@@ -15,7 +15,7 @@ test("the newest works are named, the others counted, and what has ended is forg
   expect(busyWith()).toBe("idle");
 });
 
-test("a request is work until its answer is closed", () => {
+test("tracks a request until its response is closed", () => {
   const request = { method: "GET", url: "/x", socket: { remoteAddress: "::ffff:127.0.0.1" } };
   const response = Object.assign(new EventEmitter(), { req: request });
   let during = "";

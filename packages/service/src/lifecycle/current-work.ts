@@ -2,33 +2,40 @@ import type { RequestListener, ServerResponse } from "node:http";
 import { clientAddress } from "@mesolite/net";
 
 /**
- * What this thread is busy with that came from outside, for its last words: an exception out of a socket's or a timer's callback does not tell
- * whose work it was. (AsyncLocalStorage would, and costs every promise.) Oldest first; described only when somebody asks.
+ * The externally triggered work in progress on this thread, oldest first, for the fatal error message. An exception from a socket
+ * or timer callback does not identify its operation. AsyncLocalStorage would, but it slows down every promise. Descriptions are
+ * built only on demand.
  */
-const works = new Set<ServerResponse | (() => string)>();
+const operations = new Set<ServerResponse | (() => string)>();
 
-/** Named in last words: the newest are the likeliest. */
-const mostNamed = 3;
+/** The number of operations that the fatal error message names. The newest are the most likely cause. */
+const maxNamed = 3;
 
-/** Begins a piece of work. @returns what ends it */
-export function begin(describe: () => string): () => void {
-  // Two pieces of work may share their description; each has an entry of its own.
+/**
+ * Starts tracking an operation.
+ * @returns a function that marks it as finished
+ */
+export function trackWork(describe: () => string): () => void {
+  // Wrap the callback so that two operations with the same description get separate entries.
   const work = (): string => describe();
-  works.add(work);
-  return () => void works.delete(work);
+  operations.add(work);
+  return () => void operations.delete(work);
 }
 
-/** Counts each request as work until its answer has ended or its client has left. Costs no closure: there may be thousands a second. */
+/**
+ * Tracks each request until its response is finished or its client disconnects. It allocates no closure, because there may be
+ * thousands of requests per second.
+ */
 export function countRequests(listener: RequestListener): RequestListener {
   return (request, response) => {
-    works.add(response);
+    operations.add(response);
     response.on("close", forget);
     listener(request, response);
   };
 }
 
 function forget(this: ServerResponse): void {
-  works.delete(this);
+  operations.delete(this);
 }
 
 function describe(work: ServerResponse | (() => string)): string {
@@ -37,10 +44,10 @@ function describe(work: ServerResponse | (() => string)): string {
   return `handling ${method} ${url.slice(0, 200)} for ${clientAddress(work.req) || "a disconnected client"}`;
 }
 
-/** `answering GET /x for 127.0.0.1, launching the container c and 7 other things`; what a thread without work does is wait for it. */
+/** Describes the work in progress, such as `handling GET /x for 127.0.0.1 and 7 other operations`, or returns `idle`. */
 export function busyWith(): string {
-  const newest = [...works].toReversed();
-  const named = newest.slice(0, mostNamed).map(describe);
+  const newest = [...operations].toReversed();
+  const named = newest.slice(0, maxNamed).map(describe);
   const unnamed = newest.length - named.length;
   if (unnamed > 0) named.push(unnamed === 1 ? "1 other operation" : `${unnamed} other operations`);
   const last = named.pop();

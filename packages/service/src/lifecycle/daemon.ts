@@ -19,7 +19,10 @@ export interface Failure {
   readonly exitStatus: number;
 }
 
-/** A longer shutdown is blocked on a disk or a peer. Everything that was acknowledged is already on disk. */
+/**
+ * A shutdown that takes longer is blocked on a disk or a peer. Exiting is safe, because everything that was acknowledged is
+ * already on disk.
+ */
 const stopTimeoutMs = 10_000;
 
 /** Waits for a shutdown, and logs a warning and returns if it takes longer than `timeoutMs`. */

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
 import { portHolderText, processText } from "./process-info.ts";
 
-test("who listens on a port is named, and nobody when nobody does", async () => {
+test("names the process that listens on a port, if there is one", async () => {
   const server = createServer().listen(0, "127.0.0.1");
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;

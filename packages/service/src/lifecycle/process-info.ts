@@ -1,23 +1,32 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 
-/** Of a command line: enough to know it again. */
-const longest = 100;
+/** Enough of a command line to recognize it. */
+const maxCommandLength = 100;
 
-/** ` (process 77: python3 -m http.server)`, or as much of it as can be known. For messages. */
+/**
+ * Describes a process for an error message, such as ` (process 77: python3 -m http.server)`. The command is omitted if it is
+ * unknown.
+ */
 export function processText(pid: number): string {
   const command = textOf(`/proc/${pid}/cmdline`).replaceAll("\0", " ").trim();
-  const shown = command.length > longest ? `${command.slice(0, longest)}…` : command;
+  const shown = command.length > maxCommandLength ? `${command.slice(0, maxCommandLength)}…` : command;
   return ` (process ${pid}${shown === "" ? "" : `: ${shown}`})`;
 }
 
-/** Who listens on a TCP port of this machine, as text for a message; "" when that can't be known: only root sees the sockets of others. */
+/**
+ * Describes the process that listens on a local TCP port, for an error message. Returns "" if it is unknown, because only root
+ * can see the sockets of other users.
+ */
 export function portHolderText(port: number): string {
   const sockets = new Set(["/proc/net/tcp", "/proc/net/tcp6"].flatMap((table) => listeningSockets(textOf(table), port)));
   const holder = sockets.size === 0 ? undefined : namesIn("/proc").find((pid) => /^\d+$/.test(pid) && holdsOneOf(pid, sockets));
   return holder === undefined ? "" : processText(Number(holder));
 }
 
-/** Columns of the kernel's table: 1 is the local address, `0100007F:1F90`, 3 the state (0A listens), 9 the socket's number. */
+/**
+ * In the kernel's table, column 1 is the local address (`0100007F:1F90`), 3 is the state (0A is LISTEN) and 9 is the socket's
+ * inode.
+ */
 function listeningSockets(table: string, port: number): string[] {
   const ending = `:${port.toString(16).toUpperCase().padStart(4, "0")}`;
   return table
@@ -32,16 +41,16 @@ function holdsOneOf(pid: string, sockets: ReadonlySet<string>): boolean {
     try {
       return sockets.has(readlinkSync(`/proc/${pid}/fd/${descriptor}`));
     } catch {
-      return false; // Closed meanwhile.
+      return false; // The descriptor has been closed in the meantime.
     }
   });
 }
 
-function namesIn(folder: string): readonly string[] {
+function namesIn(directory: string): readonly string[] {
   try {
-    return readdirSync(folder);
+    return readdirSync(directory);
   } catch {
-    return []; // Another user's process, or one that has ended.
+    return []; // The process belongs to another user or has exited.
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Log } from "@mesolite/runtime";
 import { busyWith } from "./current-work.ts";
 
-/** Ends the message of a fatal error. Tasks survive the loss of the master, of their agent and of Marathon. */
+/** The last sentence of a fatal error message. Tasks survive the loss of the master, of their agent and of Marathon. */
 export const restartAdvice = "Tasks keep running; restart the daemon";
 
 /**

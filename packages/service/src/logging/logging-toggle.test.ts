@@ -18,7 +18,7 @@ function watched(): { toggle: LoggingToggle; levels: string[] } {
   return { toggle: new LoggingToggle(log as Logger), levels };
 }
 
-test("a raised level goes back once, and nothing is left to do", () => {
+test("resets a raised level once and leaves no timer behind", () => {
   const { toggle, levels } = watched();
   toggle.set(1, 100);
   vi.advanceTimersByTime(10_000);
@@ -37,7 +37,7 @@ test.each([
   expect(toggle.level).toBe(level);
 });
 
-test("level 0 ends it before its time", () => {
+test("level 0 resets the level early", () => {
   const { toggle, levels } = watched();
   toggle.set(3, 1000);
   toggle.set(0, 1000);

@@ -1,14 +1,17 @@
 import type { Logger, LogLevel } from "@mesolite/runtime";
 
-/** A timer that is given more ends at once. Whoever asks for a year gets 25 days. */
-const longestTimerMs = 2 ** 31 - 1;
+/** A timer with a longer delay fires immediately, so durations are capped at about 25 days. */
+const maxTimerMs = 2 ** 31 - 1;
 
-/** `/logging/toggle`: a higher verbosity for a while. Level 0 is the log as it was started; 1 and more add debug lines. */
+/**
+ * Implements `/logging/toggle`, which raises the verbosity temporarily. Level 0 is the level at startup, and 1 or more adds debug
+ * lines.
+ */
 export class LoggingToggle {
   readonly #log: Logger;
   readonly #start: LogLevel;
   #level = 0;
-  #back: NodeJS.Timeout | undefined;
+  #resetTimer: NodeJS.Timeout | undefined;
 
   constructor(log: Logger) {
     this.#log = log;
@@ -20,9 +23,9 @@ export class LoggingToggle {
   }
 
   set(level: number, durationMs: number): void {
-    clearTimeout(this.#back);
+    clearTimeout(this.#resetTimer);
     this.#level = level;
     this.#log.level = level > 0 ? "debug" : this.#start;
-    if (level > 0) this.#back = setTimeout(() => this.set(0, 0), Math.min(Math.max(durationMs, 0), longestTimerMs)).unref();
+    if (level > 0) this.#resetTimer = setTimeout(() => this.set(0, 0), Math.min(Math.max(durationMs, 0), maxTimerMs)).unref();
   }
 }

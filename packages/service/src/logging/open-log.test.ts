@@ -4,7 +4,7 @@ import { loggingFlags } from "../flags/common-flags.ts";
 import { StartError } from "../lifecycle/daemon.ts";
 import { openLog } from "./open-log.ts";
 
-test("a log that can't be written is one sentence with its flag, and status 1", () => {
+test("reports an unwritable log as one message that names the flag, with exit status 1", () => {
   const argv = ["--log_dir=/proc/nope"];
   const outcome = parseStoutFlags({ program: "m", specs: loggingFlags, argv, env: {}, readFile: () => "", version: "1" });
   if (outcome.kind !== "flags") throw new Error(JSON.stringify(outcome));
@@ -14,7 +14,7 @@ test("a log that can't be written is one sentence with its flag, and status 1", 
   expect(open).toThrow(/^mesos-master: --log_dir=\/proc\/nope: ENOENT.*; choose a directory that this user can write to$/);
 });
 
-test("--logging_level is the least that is logged, in one of its names", () => {
+test("--logging_level sets the minimum severity and accepts several spellings", () => {
   const levelOf = (level: string) => {
     const input = { program: "m", specs: loggingFlags, env: {}, readFile: () => "", version: "1" };
     const outcome = parseMarathonFlags({ ...input, argv: ["--logging_level", level] });

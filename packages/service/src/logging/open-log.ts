@@ -22,10 +22,10 @@ const levels: Readonly<Record<string, LogLevel>> = {
 };
 
 /**
- * The log of a daemon as its flags want it.
- * @param program names the file
- * @param fixed wins over the flags
- * @throws StartError naming the flag
+ * Opens a daemon's log as its flags specify.
+ * @param program determines the file name
+ * @param fixed overrides the flags
+ * @throws StartError that names the invalid flag
  */
 export function openLog(
   program: string,

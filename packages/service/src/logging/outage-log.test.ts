@@ -4,7 +4,7 @@ import { OutageLog } from "./outage-log.ts";
 beforeEach(() => void vi.useFakeTimers({ now: Date.UTC(2026, 0, 31, 8) }));
 afterEach(() => void vi.useRealTimers());
 
-test("tells what lasts, with its latest reason and its beginning, once a minute; what is over soon is not told", () => {
+test("logs a lasting outage once a minute with its latest reason and start time, but not a short one", () => {
   const lines: string[] = [];
   const log = new OutageLog((line) => lines.push(line));
   log.tell("no leader is elected");

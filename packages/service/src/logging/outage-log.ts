@@ -1,14 +1,14 @@
 export interface OutageLogOptions {
-  /** An outage that is shorter is not worth a line: a leader is being looked up, or elected. Default 5 s. */
+  /** Shorter outages, such as a leader lookup or election, are not logged. Defaults to 5 s. */
   readonly patienceMs?: number;
-  /** Between two lines while it lasts. Default a minute. */
+  /** The interval between log lines during an outage. Defaults to one minute. */
   readonly everyMs?: number;
 }
 
-/** One line a minute while something stays away, however often it is tried, and none when it is back soon. */
+/** Logs one line per minute during an outage, however often it is reported, and nothing for a short outage. */
 export class OutageLog {
   readonly #print: (message: string) => void;
-  readonly #patienceMs: number;
+  readonly #initialDelayMs: number;
   readonly #everyMs: number;
   #timer: NodeJS.Timeout | undefined;
   #sinceMs = 0;
@@ -16,19 +16,19 @@ export class OutageLog {
 
   constructor(print: (message: string) => void, { patienceMs = 5_000, everyMs = 60_000 }: OutageLogOptions = {}) {
     this.#print = print;
-    this.#patienceMs = patienceMs;
+    this.#initialDelayMs = patienceMs;
     this.#everyMs = everyMs;
   }
 
-  /** It is away, for this reason; the last one counts. */
+  /** Reports an outage. The latest reason is the one that is logged. */
   tell(problem: string): void {
     this.#problem = problem;
     if (this.#timer) return;
     this.#sinceMs = Date.now();
-    this.#wait(this.#patienceMs);
+    this.#wait(this.#initialDelayMs);
   }
 
-  /** It is back, or nobody waits for it any more: the next outage is another one. */
+  /** Ends the outage, because it is over or no longer matters. The next report starts a new one. */
   over(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;

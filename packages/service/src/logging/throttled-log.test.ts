@@ -16,7 +16,7 @@ function logged(): { log: ThrottledLog; lines: string[]; minute: () => void } {
   return { log, lines, minute };
 }
 
-test("prints a peer's first lines, then a count a minute, until it has been silent for a minute", () => {
+test("prints a peer's first lines, then one summary per minute until it has been quiet for a minute", () => {
   const { log, lines, minute } = logged();
   for (let i = 1; i <= 1_000; i++) log.tell("a", `line ${i}`);
   expect(lines).toEqual(["line 1", "line 2", "line 3", "line 4", "line 5"]);
@@ -40,7 +40,7 @@ test("a chatty peer does not silence another", () => {
   expect(lines.filter((line) => line.includes("about b"))).toEqual([]);
 });
 
-test("of very many peers it remembers a thousand", () => {
+test("tracks at most a thousand peers", () => {
   const { log, lines, minute } = logged();
   for (let i = 0; i < 5_000; i++) log.tell(`p${i}`, `of p${i}`);
   expect(lines).toHaveLength(1_005);
@@ -53,6 +53,6 @@ test("of very many peers it remembers a thousand", () => {
   expect(lines.at(-1)).toBe("of p4999");
 });
 
-test("a peer is its machine", () => {
+test("identifies a peer by its host", () => {
   expect(["slave(1)@10.0.0.1:5051", "x@[::1]:7", "10.0.0.1"].map(hostOfPid)).toEqual(["10.0.0.1", "[::1]", "10.0.0.1"]);
 });

@@ -1,7 +1,7 @@
-/** Lines about one peer that are printed as they come: enough to see what it does. */
-const linesAPeer = 5;
+/** The number of lines per peer that are printed immediately, which is enough to see what it is doing. */
+const linesPerPeer = 5;
 
-/** Peers that are told apart at a time; the others share one count. */
+/** The number of peers that are tracked separately. Further peers share one counter. */
 const maxPeers = 1_000;
 
 const others = "others";
@@ -13,15 +13,15 @@ interface Peer {
 }
 
 /**
- * A log about peers that may say the same thousands of times a second: of each the first lines of a minute, then how many more there were.
- * Whoever says nothing more is forgotten.
+ * A rate-limited log for messages that peers can trigger thousands of times per second. It prints each peer's first lines and
+ * then one summary per minute. A peer is forgotten once it goes quiet.
  */
 export class ThrottledLog {
   readonly #print: (line: string) => void;
   readonly #later: (run: () => void) => void;
   readonly #peers = new Map<string, Peer>();
 
-  /** @param later runs something at the end of a minute from now */
+  /** @param later schedules a callback for one minute from now */
   constructor(print: (line: string) => void, later: (run: () => void) => void = inAMinute) {
     this.#print = print;
     this.#later = later;
@@ -30,7 +30,7 @@ export class ThrottledLog {
   tell(peer: string, line: string): void {
     const entry = this.#entryOf(peer);
     entry.last = line;
-    if (entry.lines < linesAPeer) {
+    if (entry.lines < linesPerPeer) {
       entry.lines++;
       this.#print(line);
     } else entry.unprinted++;
@@ -42,15 +42,15 @@ export class ThrottledLog {
     if (known) return known;
     const entry: Peer = { lines: 0, unprinted: 0, last: "" };
     this.#peers.set(name, entry);
-    this.#later(() => this.#sumUp(name, entry));
+    this.#later(() => this.#summarize(name, entry));
     return entry;
   }
 
-  #sumUp(name: string, entry: Peer): void {
+  #summarize(name: string, entry: Peer): void {
     if (entry.unprinted === 0) return void this.#peers.delete(name);
     this.#print(`Suppressed ${entry.unprinted} more messages about ${name} in the last minute. The last one was: ${entry.last}`);
-    entry.unprinted = 0; // It has had its lines: while it goes on there is one a minute.
-    this.#later(() => this.#sumUp(name, entry));
+    entry.unprinted = 0; // `lines` is not reset, so the peer gets only one summary per minute while it continues.
+    this.#later(() => this.#summarize(name, entry));
   }
 }
 
@@ -58,7 +58,7 @@ function inAMinute(run: () => void): void {
   setTimeout(run, 60_000).unref();
 }
 
-/** The machine that a libprocess peer says it is on: one that draws a new id or port each time is one peer. */
+/** Returns the host in a libprocess PID, so that a peer that keeps changing its ID or port still counts as one peer. */
 export function hostOfPid(pid: string): string {
   const address = pid.slice(pid.lastIndexOf("@") + 1);
   const end = address.lastIndexOf(":");

@@ -10,7 +10,7 @@ export interface BuildInfo {
   readonly gitSha?: string;
 }
 
-/** When and from which commit this program was built, as the build noted it. */
+/** Returns the build time and commit of this program, as recorded by the build. */
 export function buildInfo(): BuildInfo {
   const { builtMs, gitSha } = JSON.parse(readFileSync(releasedFile("build.json"), "utf8")) as Built;
   return {

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { SecretBox } from "./secret-box.ts";
-import { ownSecretKey, readSecretKey } from "./secret-key-file.ts";
+import { loadOrCreateSecretKey, readSecretKey } from "./secret-key-file.ts";
 
 const value = Buffer.from("correct horse");
 
@@ -19,7 +19,7 @@ function logged() {
   return { log, warnings };
 }
 
-test("opens what it has closed, and nothing else", () => {
+test("decrypts only what it has encrypted", () => {
   const box = SecretBox.ofThisProcess();
   const closed = box.close(value, "db");
   expect(box.open(closed, "db")).toEqual(value);
@@ -32,19 +32,19 @@ test("opens what it has closed, and nothing else", () => {
   expect(SecretBox.ofThisProcess().open(closed, "db")).toBeUndefined();
 });
 
-test("a key is made once, for its user alone", () => {
+test("creates a key once, readable only by its user", () => {
   const dir = directory();
   const { log, warnings } = logged();
   const path = join(dir, "secret.key");
-  const made = ownSecretKey(path, log);
-  expect(ownSecretKey(path, log).keyId).toBe(made.keyId);
+  const made = loadOrCreateSecretKey(path, log);
+  expect(loadOrCreateSecretKey(path, log).keyId).toBe(made.keyId);
   expect([statSync(path).mode & 0o777, readdirSync(dir), warnings]).toEqual([0o600, ["secret.key"], []]);
   chmodSync(path, 0o644);
   expect(readSecretKey(path, log).open(made.close(value))).toEqual(value);
   expect(warnings).toEqual([expect.stringContaining(`chmod 600 ${path}`)]);
 });
 
-test("a file of another length is no key", () => {
+test("rejects a key file of the wrong length", () => {
   const path = join(directory(), "key");
   writeFileSync(path, "hunter2");
   expect(() => readSecretKey(path, logged().log)).toThrow(/^the key must be 32 bytes long, but the file has 7 bytes\./);

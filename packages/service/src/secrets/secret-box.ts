@@ -7,15 +7,15 @@ const nonceBytes = 12;
 const tagBytes = 16;
 
 /**
- * Encrypts secrets before a core hears of them, and decrypts them on their way out: what cores store, show, send each other and record holds no
- * value. Closed ones are a nonce, a tag and the encrypted value.
+ * Encrypts secrets before they reach a core and decrypts them on the way out, so that nothing that cores store, expose, exchange
+ * or record contains plaintext. An encrypted secret consists of a nonce, a tag and the ciphertext.
  */
 export class SecretBox {
   readonly #key: KeyObject;
-  /** The same for the same key, and nothing that helps to find it. */
+  /** A stable identifier of the key that reveals nothing about it. */
   readonly keyId: string;
 
-  /** @param key {@link secretKeyBytes} of them */
+  /** @param key must be {@link secretKeyBytes} long */
   constructor(key: Uint8Array) {
     this.#key = createSecretKey(key);
     this.keyId = createHmac("sha256", this.#key).update("mesolite key id").digest("hex").slice(0, 16);
@@ -25,23 +25,26 @@ export class SecretBox {
     return new SecretBox(randomBytes(secretKeyBytes));
   }
 
-  /** @param about belongs to the value: it is opened with the same text only */
-  close(value: Uint8Array, about = ""): Uint8Array {
+  /**
+   * Encrypts a value.
+   * @param associatedData the same text is required to decrypt it
+   */
+  close(value: Uint8Array, associatedData = ""): Uint8Array {
     const nonce = randomBytes(nonceBytes);
-    const closing = createCipheriv(cipher, this.#key, nonce, { authTagLength: tagBytes }).setAAD(Buffer.from(about));
-    const closed = [closing.update(value), closing.final()];
-    return Buffer.concat([nonce, closing.getAuthTag(), ...closed]);
+    const encryptor = createCipheriv(cipher, this.#key, nonce, { authTagLength: tagBytes }).setAAD(Buffer.from(associatedData));
+    const encrypted = [encryptor.update(value), encryptor.final()];
+    return Buffer.concat([nonce, encryptor.getAuthTag(), ...encrypted]);
   }
 
-  /** Undefined: this key, or this text, is not what it was closed with. */
-  open(closed: Uint8Array, about = ""): Uint8Array | undefined {
+  /** Decrypts a value. Returns undefined if the key or the associated data does not match. */
+  open(encrypted: Uint8Array, associatedData = ""): Uint8Array | undefined {
     const [tagAt, valueAt] = [nonceBytes, nonceBytes + tagBytes];
-    if (closed.length < valueAt) return undefined;
-    const opening = createDecipheriv(cipher, this.#key, closed.subarray(0, tagAt), { authTagLength: tagBytes })
-      .setAAD(Buffer.from(about))
-      .setAuthTag(closed.subarray(tagAt, valueAt));
+    if (encrypted.length < valueAt) return undefined;
+    const decryptor = createDecipheriv(cipher, this.#key, encrypted.subarray(0, tagAt), { authTagLength: tagBytes })
+      .setAAD(Buffer.from(associatedData))
+      .setAuthTag(encrypted.subarray(tagAt, valueAt));
     try {
-      return Buffer.concat([opening.update(closed.subarray(valueAt)), opening.final()]);
+      return Buffer.concat([decryptor.update(encrypted.subarray(valueAt)), decryptor.final()]);
     } catch {
       return undefined;
     }

@@ -5,7 +5,7 @@ import type { Log } from "@mesolite/runtime";
 import { canOthersRead } from "../flags/credentials-flag.ts";
 import { SecretBox, secretKeyBytes } from "./secret-box.ts";
 
-/** @throws with what is wrong with the file, and not a byte of it */
+/** @throws an error that describes the problem without revealing the file's contents */
 export function readSecretKey(path: string, log: Log): SecretBox {
   const key = readFileSync(path);
   if (key.length !== secretKeyBytes) {
@@ -17,8 +17,8 @@ export function readSecretKey(path: string, log: Log): SecretBox {
   return new SecretBox(key);
 }
 
-/** Makes the file where there is none: whole or not at all, and for its user alone. */
-export function ownSecretKey(path: string, log: Log): SecretBox {
+/** Reads the key file, or creates it atomically and readable only by the current user. */
+export function loadOrCreateSecretKey(path: string, log: Log): SecretBox {
   if (existsSync(path)) return readSecretKey(path, log);
   const key = randomBytes(secretKeyBytes);
   try {
@@ -40,7 +40,10 @@ function writeKey(path: string, key: Uint8Array, publish: (draft: string, path: 
   }
 }
 
-/** For a first start on a full disk. The key is saved before it encrypts a secret; while the disk is full, new secrets and tasks are rejected. */
+/**
+ * Used for a first start on a full disk. The key is saved before it encrypts its first secret. While the disk is full, new
+ * secrets and tasks are rejected.
+ */
 class BoxWithUnsavedKey extends SecretBox {
   readonly #path: string;
   readonly #log: Log;
@@ -53,7 +56,7 @@ class BoxWithUnsavedKey extends SecretBox {
     this.#unsaved = key;
   }
 
-  override close(value: Uint8Array, about?: string): Uint8Array {
+  override close(value: Uint8Array, associatedData?: string): Uint8Array {
     try {
       // This process holds the directory's lock by now, so a key that another process left there has never been used.
       if (this.#unsaved) writeKey(this.#path, this.#unsaved, renameSync);
@@ -61,6 +64,6 @@ class BoxWithUnsavedKey extends SecretBox {
     } catch (error) {
       this.#log.error(`Failed to save the secret key to ${this.#path}: ${(error as Error).message}`);
     }
-    return super.close(value, about);
+    return super.close(value, associatedData);
   }
 }

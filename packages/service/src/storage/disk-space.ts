@@ -3,7 +3,7 @@ import { isOutOfSpace } from "@mesolite/base";
 import type { ReservingStore } from "@mesolite/coordination";
 import type { Log } from "@mesolite/runtime";
 
-/** With less than this a disk counts as full: it is not enough for a new task's sandbox and first output. */
+/** A disk with less free space counts as full, because it cannot hold a new task's sandbox and first output. */
 const minFreeBytes = 2 ** 20;
 const minFreeInodes = 16;
 
@@ -32,7 +32,7 @@ export class DiskSpace {
   readonly #dir: string;
   readonly #log: Log;
   readonly #timer = setInterval(() => void this.#poll(), pollIntervalMs).unref();
-  /** A quota that is used up shows only here: statfs does not report it. */
+  /** An exhausted quota shows up only here, because statfs does not report it. */
   #refillProblem: string | undefined;
   #isRefilling = false;
   #isFull = false;

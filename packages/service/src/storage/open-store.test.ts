@@ -10,7 +10,7 @@ const dir = mkdtempSync(join(tmpdir(), "mesolite-store-"));
 afterAll(() => rmSync(dir, { recursive: true }));
 const log = { error: () => {} } as unknown as Log;
 
-test("a store whose holder is about to end is waited for, and one that goes on being held is not opened", async () => {
+test("waits for a store whose holder is about to exit, and fails if it stays locked", async () => {
   const first = await openStore("agent", dir, "work_dir", log);
   const second = openStore("agent", dir, "work_dir", log);
   await sleep(100);

@@ -5,7 +5,7 @@ import { StartError } from "../lifecycle/daemon.ts";
 import { DiskSpace } from "./disk-space.ts";
 import { processText } from "../lifecycle/process-info.ts";
 
-/** A store's directory is another daemon's. */
+/** Another daemon holds the lock on a store's directory. */
 export class InUseError extends StartError {
   readonly holder: string;
 
@@ -20,18 +20,18 @@ export class InUseError extends StartError {
   }
 }
 
-/** A process that was killed a moment ago still holds what it held: on a busy machine it needs a while to be gone. */
-const patienceMs = 1_000;
+/** A process that has just been killed still holds its lock, and on a busy host it can take a while to exit. */
+const lockTimeoutMs = 1_000;
 const retryMs = 50;
 
-/** Opens the store of a daemon, or says which flag to change. */
+/** Opens a daemon's store. On failure, the error names the flag to change. */
 export async function openStore(daemon: string, dir: string, flag: string, log: Log, waitedMs = 0): Promise<ReservingStore> {
   try {
     return await openEmbeddedStore({ disk: nodeDisk(), dir, warn: (message) => log.error(message) });
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
     if (error.cause instanceof LockHeldError) {
-      if (waitedMs >= patienceMs) throw new InUseError(daemon, dir, flag, error.cause.pid);
+      if (waitedMs >= lockTimeoutMs) throw new InUseError(daemon, dir, flag, error.cause.pid);
       await sleep(retryMs);
       return openStore(daemon, dir, flag, log, waitedMs + retryMs);
     }
@@ -60,7 +60,7 @@ export async function openWatchedStore(
   };
 }
 
-/** A store that forgets at the end: `--registry=in_memory`. */
+/** A store that persists nothing, for `--registry=in_memory`. */
 export function memoryStore(): Store {
   return { load: async () => new Map(), commit: async () => {}, close: async () => {} };
 }

@@ -8,13 +8,20 @@ import { StartError } from "../../lifecycle/daemon.ts";
 
 const files = { ca: "zk_ssl_ca_file", cert: "zk_ssl_cert_file", key: "zk_ssl_key_file" } as const;
 
-/** For programs that have no flags for it: the variables of the daemons' flags count, such as MESOS_ZK_SSL_CA_FILE. @throws StartError */
+/**
+ * For programs without ZooKeeper flags. Reads the environment variables of the daemons' flags instead, such as
+ * MESOS_ZK_SSL_CA_FILE.
+ * @throws StartError
+ */
 export function zookeeperSecurityOfTools(program: string, log: Pick<Log, "warn">): ZkSecurity {
   const values = Object.fromEntries(zookeeperFlags.map(({ name }) => [name, process.env[`MESOS_${name.toUpperCase()}`]]));
   return zookeeperSecurity(program, values as FlagValues<typeof zookeeperFlags>, log);
 }
 
-/** How ZooKeeper's servers and a program prove to each other who they are: `--zk_ssl_…` and `--zk_sasl_credential`. @throws StartError */
+/**
+ * Returns the TLS and SASL settings for ZooKeeper from `--zk_ssl_…` and `--zk_sasl_credential`.
+ * @throws StartError
+ */
 export function zookeeperSecurity(
   program: string,
   flags: FlagValues<typeof zookeeperFlags>,
@@ -28,18 +35,18 @@ export function zookeeperSecurity(
     return path === undefined ? [] : [{ part, flag, path }];
   });
   if (given.length === 0) return { sasl };
-  const wrong = (flag: string, problem: string): StartError => new StartError(`${program}: --${flag}${problem}`, exitStatus);
+  const flagError = (flag: string, problem: string): StartError => new StartError(`${program}: --${flag}${problem}`, exitStatus);
   const has = (name: string): boolean => given.some(({ part }) => part === name);
   if (has("cert") !== has("key")) {
-    const [there, missing] = has("cert") ? [files.cert, files.key] : [files.key, files.cert];
-    throw wrong(there, ` requires --${missing}=PATH`);
+    const [present, missing] = has("cert") ? [files.cert, files.key] : [files.key, files.cert];
+    throw flagError(present, ` requires --${missing}=PATH`);
   }
   for (const { part, flag, path } of given) {
     try {
-      // A key is tried with its certificate: each for itself is no mistake.
+      // Each file is validated on its own, so this does not check that the key matches the certificate.
       createSecureContext(part === "ca" ? { ca: readFileSync(path) } : { [part]: readFileSync(path) });
     } catch (error) {
-      throw wrong(flag, `=${path}: not a readable PEM file: ${(error as Error).message}`);
+      throw flagError(flag, `=${path}: not a readable PEM file: ${(error as Error).message}`);
     }
   }
   return { sasl, tls: () => Object.fromEntries(given.map(({ part, path }) => [part, readFileSync(path)])) };
