@@ -25,11 +25,11 @@ test("a holder in another container, whose pid does not exist here, keeps the lo
 });
 
 test.each([
-  ["in another container that does not touch it any more", `${deadPid} ${bootId}:1 some-id pid:[1]`],
-  ["in a container before the machine was started again", `${deadPid} another-boot:1 some-id pid:[1]`],
+  ["in another container that has stopped touching it", `${deadPid} ${bootId}:1 some-id pid:[1]`],
+  ["in a container from before a reboot", `${deadPid} another-boot:1 some-id pid:[1]`],
   ["here", `${deadPid} ${bootId}:1 some-id`],
   ["that was a thread of this process", `${process.pid} ${bootId}:${startTicks} some-id`],
-  ["of whom nothing is known", ""],
+  ["that cannot be identified", ""],
 ])("the lock of a dead holder %s is taken over", async (_where, text) => {
   writeFileSync(join(dir, "lock"), text);
   const lock = await lockDirectory(dir, timing);

@@ -7,7 +7,7 @@ type Row = readonly [principal: string | undefined, object: string | undefined, 
 
 describe.each<[string, AclAction, readonly AclRule[], boolean, readonly Row[]]>([
   [
-    "the first rule that speaks of both decides",
+    "the first rule that matches principal and object decides",
     "run_tasks",
     [
       { principals: ["ann", "bob"], objects: ["alice"] },
@@ -27,7 +27,7 @@ describe.each<[string, AclAction, readonly AclRule[], boolean, readonly Row[]]>(
     ],
   ],
   [
-    "a rule for NONE forbids something to all that no rule before it allows it to",
+    "a NONE rule denies everyone that no earlier rule allows",
     "run_tasks",
     [
       { principals: ["ann"], objects: ["root"] },
@@ -43,7 +43,7 @@ describe.each<[string, AclAction, readonly AclRule[], boolean, readonly Row[]]>(
     ],
   ],
   [
-    "eng/% is all roles below eng",
+    "eng/% matches all roles below eng",
     "register_frameworks",
     [{ principals: ["ann"], objects: ["ops", "eng/%"] }],
     false,
@@ -57,7 +57,7 @@ describe.each<[string, AclAction, readonly AclRule[], boolean, readonly Row[]]>(
     ],
   ],
   [
-    "so it is with ids of apps and groups, all of which are below /",
+    "patterns also match app and group IDs, which are all below /",
     "view_apps",
     [
       { principals: ["ann"], objects: ["/eng/%"] },
@@ -73,7 +73,7 @@ describe.each<[string, AclAction, readonly AclRule[], boolean, readonly Row[]]>(
     ],
   ],
   [
-    "only roles have others below them",
+    "patterns do not apply to plain names",
     "run_tasks",
     [{ principals: ["a/%"], objects: ["eng/%"] }],
     false,
@@ -84,7 +84,7 @@ describe.each<[string, AclAction, readonly AclRule[], boolean, readonly Row[]]>(
     ],
   ],
   [
-    "agents are allowed or forbidden as a whole",
+    "agent rules apply to all agents",
     "drain_agents",
     [
       { principals: ["ann"], objects: "ANY" },

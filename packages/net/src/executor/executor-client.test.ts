@@ -263,8 +263,8 @@ const stream = "HTTP/1.1 200 OK\r\nContent-Type: application/x-protobuf\r\n\r\n"
 
 test.each<readonly [string, Behaviour]>([
   ...Object.entries(badAnswers),
-  ["promises a record without end", floods(`${stream}99999999999999999999\n`, "x".repeat(65_536))],
-  ["sends a record that is no event", says(`${stream}5\n\xff\xff\xff\xff\xff`)],
+  ["announces an endless record", floods(`${stream}99999999999999999999\n`, "x".repeat(65_536))],
+  ["sends a record that is not an event", says(`${stream}5\n\xff\xff\xff\xff\xff`)],
   ["sends half a record", says(`${stream}100\nabc`)],
   ["redirects", says("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 0\r\n\r\n")],
 ])("times out with an error message if the agent %s", async (_name, behaviour) => {

@@ -51,12 +51,16 @@ const endlessly = (socket: Socket): void => {
 
 test.each<[string, (socket: Socket) => void, RegExp]>([
   ["says nothing", () => {}, /no complete response within 0\.2 s/],
-  ["begins and stops", (socket) => void socket.write(`${head}Content-Length: 9\r\n\r\n{`), /no complete response within 0\.2 s/],
-  ["closes in the middle", (socket) => void socket.end(`${head}Content-Length: 9\r\n\r\n{`), /aborted/],
-  ["closes at once", (socket) => void socket.end(), /hang up/],
+  [
+    "stalls after starting its response",
+    (socket) => void socket.write(`${head}Content-Length: 9\r\n\r\n{`),
+    /no complete response within 0\.2 s/,
+  ],
+  ["closes mid-response", (socket) => void socket.end(`${head}Content-Length: 9\r\n\r\n{`), /aborted/],
+  ["closes immediately", (socket) => void socket.end(), /hang up/],
   ["speaks another protocol", (socket) => void socket.end("220 ready\r\n"), /Parse Error/],
-  ["sends without end", endlessly, /larger than 1000000 bytes|no complete response/],
-  ["leads in circles", (socket) => void socket.end(`HTTP/1.1 302 Found\r\nLocation: /x\r\n\r\n`), /too many redirects/],
+  ["sends endless data", endlessly, /larger than 1000000 bytes|no complete response/],
+  ["redirects in a loop", (socket) => void socket.end(`HTTP/1.1 302 Found\r\nLocation: /x\r\n\r\n`), /too many redirects/],
 ])("reports an error if the server %s", async (_, answer, message) => {
   const url = await serve(answer);
   await expect(askUrl(url, { deadlineMs: 200, maxBytes: 1_000_000 })).rejects.toThrow(message);

@@ -26,7 +26,7 @@ export async function sendFile(
     response.end();
     return taken;
   }
-  // `end` is inclusive. If the file has shrunk, the connection breaks, because its length has already been sent.
+  // `end` is inclusive. A file that has shrunk gives an incomplete response, because its length has already been sent.
   closeWhenStalled(response);
   const stream = handle.createReadStream({ start: 0, end: size - 1 });
   pipeline(stream, response, (error) => {

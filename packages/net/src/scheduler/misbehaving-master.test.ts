@@ -33,14 +33,14 @@ const stream = "HTTP/1.1 200 OK\r\nContent-Type: application/x-protobuf\r\n\r\n"
 
 test.each<readonly [string, Behaviour]>([
   ...Object.entries(badAnswers),
-  ["promises a record without end", floods(`${stream}99999999999999999999\n`, "x".repeat(65_536))],
-  ["writes a length without end", floods(stream, "1".repeat(65_536))],
-  ["sends a record that is no event", says(`${stream}5\n\xff\xff\xff\xff\xff`)],
+  ["announces an endless record", floods(`${stream}99999999999999999999\n`, "x".repeat(65_536))],
+  ["sends an endless record length", floods(stream, "1".repeat(65_536))],
+  ["sends a record that is not an event", says(`${stream}5\n\xff\xff\xff\xff\xff`)],
   ["sends half a record", says(`${stream}100\nabc`)],
-  ["refuses without end", floods("HTTP/1.1 400 Bad Request\r\n\r\n", "no ".repeat(20_000))],
-  ["stalls in a refusal", stallsAfter("HTTP/1.1 400 Bad Request\r\nContent-Length: 9\r\n\r\nno")],
-  ["redirects in a circle", says("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 0\r\n\r\n")],
-  ["stalls in a redirection", stallsAfter("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 9\r\n\r\nno")],
+  ["sends an endless error response", floods("HTTP/1.1 400 Bad Request\r\n\r\n", "no ".repeat(20_000))],
+  ["stalls in an error response", stallsAfter("HTTP/1.1 400 Bad Request\r\nContent-Length: 9\r\n\r\nno")],
+  ["redirects in a loop", says("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 0\r\n\r\n")],
+  ["stalls in a redirect", stallsAfter("HTTP/1.1 307 X\r\nLocation: /\r\nContent-Length: 9\r\n\r\nno")],
 ])(
   "a master that %s",
   async (_name, behaviour) => {

@@ -23,34 +23,34 @@ const legacy = { ...openssl, nameScheme: "legacy" } as const;
 const noAddresses = { ...openssl, verifiesAddresses: false };
 
 test.each([
-  ["a name that it has", "m.example", ["m.example"], openssl, undefined],
-  ["a name that fits a wildcard", "m.lab.example", ["*.lab.example"], openssl, undefined],
+  ["a matching name", "m.example", ["m.example"], openssl, undefined],
+  ["a name that matches a wildcard", "m.lab.example", ["*.lab.example"], openssl, undefined],
   ["another's name", "m.example", ["x.example"], openssl, "the peer's certificate is for DNS:x.example, not for m.example"],
-  ["an address that it has", "10.0.0.9", ["10.0.0.9"], openssl, undefined],
+  ["a matching address", "10.0.0.9", ["10.0.0.9"], openssl, undefined],
   [
-    "an address, which does not count",
+    "an address while address verification is disabled",
     "10.0.0.9",
     ["10.0.0.9"],
     noAddresses,
     /by its IP address 10\.0\.0\.9, but LIBPROCESS_SSL_VERIFY_IPADD/,
   ],
-  ["the name that DNS has for it", "10.0.0.9", ["dns.example"], legacy, undefined],
+  ["the reverse DNS name", "10.0.0.9", ["dns.example"], legacy, undefined],
   [
-    "that name is not enough for openssl",
+    "the reverse DNS name is not enough for the openssl scheme",
     "10.0.0.9",
     ["dns.example"],
     openssl,
     "the peer's certificate is for DNS:dns.example, not for 10.0.0.9",
   ],
-  ["a client's name in DNS", undefined, ["dns.example"], legacy, undefined],
+  ["a client's reverse DNS name", undefined, ["dns.example"], legacy, undefined],
   [
-    "a client with another's certificate",
+    "a client with another host's certificate",
     undefined,
     ["x.example"],
     legacy,
     "the peer's certificate is for DNS:x.example, not for 10.0.0.9 or dns.example",
   ],
-  ["a name of old, in its subject", "cn.example", [], openssl, undefined],
+  ["a legacy name in the subject", "cn.example", [], openssl, undefined],
 ] as const)("%s", async (_, host, hosts, rules, expected) => {
   const problem = await peerProblem(peer(hosts), host, rules, async () => "dns.example");
   if (expected instanceof RegExp) expect(problem).toMatch(expected);

@@ -5,12 +5,12 @@ const on = { LIBPROCESS_SSL_ENABLED: "1" };
 
 test.each<[string, Record<string, string>, object]>([
   [
-    "nothing is a person's program: plain, and careful with https",
+    "without variables, uses plain text and verifies https servers",
     {},
     { isEnabled: false, verifiesServers: true, verifiesAddresses: true, nameScheme: "openssl" },
   ],
   [
-    "ENABLED has the original's defaults",
+    "ENABLED uses Apache Mesos's defaults",
     on,
     {
       isEnabled: true,
@@ -23,13 +23,13 @@ test.each<[string, Record<string, string>, object]>([
     },
   ],
   [
-    "the newer name of two wins",
+    "the newer variable name wins",
     { ...on, LIBPROCESS_SSL_VERIFY_SERVER_CERT: "false", LIBPROCESS_SSL_VERIFY_CERT: "true" },
     { verifiesServers: false },
   ],
-  ["the older one counts alone", { ...on, LIBPROCESS_SSL_VERIFY_CERT: "true" }, { verifiesServers: true }],
+  ["the older variable name works on its own", { ...on, LIBPROCESS_SSL_VERIFY_CERT: "true" }, { verifiesServers: true }],
   [
-    "REQUIRE_CERT is for both directions",
+    "REQUIRE_CERT applies in both directions",
     { ...on, LIBPROCESS_SSL_REQUIRE_CERT: "TRUE" },
     { verifiesServers: true, requiresCertificates: true },
   ],
@@ -39,19 +39,19 @@ test.each<[string, Record<string, string>, object]>([
     { verifiesServers: true, requiresCertificates: true },
   ],
   [
-    "SSL_… counts where it says ENABLED",
+    "SSL_… variables apply if ENABLED is set",
     { SSL_ENABLED: "true", SSL_KEY_FILE: "/k", SSL_CERT_FILE: "/c" },
     { isEnabled: true, keyFile: { option: "LIBPROCESS_SSL_KEY_FILE", path: "/k" } },
   ],
   [
-    "and means another program where it does not",
+    "SSL_… variables are ignored without ENABLED",
     { SSL_CERT_FILE: "/etc/ssl/all.pem" },
     { isEnabled: false, certFile: undefined },
   ],
-  ["nor is a certificate without a key ours", { ...on, SSL_CERT_FILE: "/etc/ssl/all.pem" }, { certFile: undefined }],
-  ["a person's authority", { MESOLITE_CA_FILE: "/ca" }, { caFile: { option: "MESOLITE_CA_FILE", path: "/ca" } }],
+  ["a certificate variable without a key is ignored", { ...on, SSL_CERT_FILE: "/etc/ssl/all.pem" }, { certFile: undefined }],
+  ["a client tool's own CA", { MESOLITE_CA_FILE: "/ca" }, { caFile: { option: "MESOLITE_CA_FILE", path: "/ca" } }],
   [
-    "an empty variable is none",
+    "an empty variable counts as unset",
     { LIBPROCESS_SSL_ENABLED: "", LIBPROCESS_SSL_CA_FILE: "" },
     { isEnabled: false, caFile: undefined },
   ],

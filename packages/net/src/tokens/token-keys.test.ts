@@ -33,17 +33,17 @@ const tokens = { secret: tokenBy(secret), rsa: tokenBy(bytes(pem(rsa.privateKey)
 test.each<[string, Uint8Array, readonly (keyof typeof tokens)[]]>([
   ["a secret", secret, ["secret"]],
   ["a public key", bytes(pem(rsa.publicKey)), ["rsa"]],
-  ["a public key of an elliptic curve", bytes(pem(ec.publicKey)), ["ec"]],
+  ["an EC public key", bytes(pem(ec.publicKey)), ["ec"]],
   [
     "two keys, saved by Windows",
     bytes(`\uFEFF${pem(rsa.publicKey)}${pem(ec.publicKey)}`.replaceAll("\n", "\r\n")),
     ["rsa", "ec"],
   ],
-  ["a key without the lines around it", bytes(pem(rsa.publicKey).replace(/-----.*-----\n/g, "")), ["rsa"]],
+  ["a key without PEM header lines", bytes(pem(rsa.publicKey).replace(/-----.*-----\n/g, "")), ["rsa"]],
   ["a key in binary", rsa.publicKey.export({ format: "der", type: "spki" }), ["rsa"]],
   ["a single key as JSON", bytes(jwk(ec.publicKey)), ["ec"]],
   [
-    "a set, with keys for others",
+    "a key set that includes unrelated keys",
     bytes({
       keys: [
         jwk(rsa.publicKey, { use: "enc" }),
@@ -85,7 +85,7 @@ test.each<[string, string | object | Buffer, RegExp]>([
   ["a private key", pem(rsa.privateKey), /^the file contains a private key.*openssl pkey/],
   ["a private key as JSON", jwk(rsa.privateKey), /^the file contains a private key/],
   ["half a key", pem(rsa.publicKey).slice(0, 100), /^a key in the file has no END line$/],
-  ["a key with other letters", pem(rsa.publicKey).replace("MII", "XXX"), /^cannot parse a key in the file$/],
+  ["a corrupt key", pem(rsa.publicKey).replace("MII", "XXX"), /^cannot parse a key in the file$/],
   [
     "a short key",
     pem(generateKeyPairSync("rsa", { modulusLength: 1_024 }).publicKey),
@@ -93,7 +93,7 @@ test.each<[string, string | object | Buffer, RegExp]>([
   ],
   ["a key of another kind", pem(generateKeyPairSync("ed25519").publicKey), /^expected an RS256 key/],
   ["an empty set", { keys: [] }, /^the file contains no key$/],
-  ["a set of texts", { keys: ["text"] }, /^a key in the file is not a JSON object$/],
+  ["a set of strings", { keys: ["text"] }, /^a key in the file is not a JSON object$/],
   ["a short secret as JSON", { kty: "oct", k: "c2hvcnQ" }, /^a secret in the file is shorter than 32 bytes$/],
   ["a large set", { keys: Array(21).fill(jwk(ec.publicKey)) }, /^the file contains 21 keys, more than the limit of 20$/],
   [
@@ -101,9 +101,9 @@ test.each<[string, string | object | Buffer, RegExp]>([
     `{"keys": [{"kty": "oct", "k": "${secret.toString("base64url")}"}`,
     /^line 1, column \d+: unexpected end of input/,
   ],
-  ["a key of SSH", `ssh-rsa ${"A".repeat(100)}`, /^SSH keys are not supported: .*`ssh-keygen/],
+  ["an SSH key", `ssh-rsa ${"A".repeat(100)}`, /^SSH keys are not supported: .*`ssh-keygen/],
   [
-    "an old encoding",
+    "a legacy encoding",
     Buffer.from('{"keys": "gehe\xefm"}', "latin1"),
     /^line 1, column \d+: invalid UTF-8 character\. The file may use a legacy encoding/,
   ],
