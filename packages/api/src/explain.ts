@@ -496,14 +496,16 @@ export const appExplanationSchema = object(
     waitingSinceMs: number("When they began to wait, in milliseconds since the epoch.").optional(),
     needs: amountsSchema.describe("The resources of one task."),
     causes: array(causeSchema, "The causes, most important first."),
-    help: array(adviceSchema, "Up to three suggestions, smallest first."),
+    help: array(adviceSchema, "Up to three suggestions, smallest first. Older releases omit this field.").optional(),
     agents: array(unmatchedAgentSchema, "The last unused offer of each agent, closest match first."),
     processedOffers: integer("The offers since the last launch attempt.").optional(),
     sinceLaunchAttempt: array(rejectStepSchema, "The checks over all offers since the last launch attempt.").optional(),
     lastOffers: array(rejectStepSchema, "The checks over the last offer of each agent.").optional(),
     lastTaskFailure: taskFailureSchema.optional(),
     master: union([roleOffersSchema, masterProblemSchema], "The master's explanation, while instances are waiting.").optional(),
-    waitsForOffers: boolean("If false, `master` is not a reason why the app is not running."),
+    waitsForOffers: boolean(
+      "If false, `master` is not a reason why the app is not running. Older releases omit this field.",
+    ).optional(),
   },
   "Why an app or job is not running as specified.",
 ).named("Explanation");

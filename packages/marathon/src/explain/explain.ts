@@ -54,7 +54,7 @@ export function explainPlacement(
   { role, needs, causes, agents }: Pick<Diagnosis, "role" | "needs" | "causes" | "agents">,
   capacity: ClusterCapacity | undefined,
   nowMs: number,
-): Pick<Explanation, "causes" | "agents" | "help"> {
+): Required<Pick<Explanation, "causes" | "agents" | "help">> {
   const overQuota = capacity && quotaCause(role, needs, capacity);
   const nearest = capacity?.largeEnough === 0 ? capacity.nearest : undefined;
   const refined = causes.flatMap((cause): CauseData[] => {

@@ -87,10 +87,10 @@ function containerText({ exec, image, resources, endpoints = [], healthCheck }: 
 
 /** Numbers that the agent chooses are with the instances. */
 function portsText({ container, portDefinitions = [], requirePorts }: Definition): string {
-  const mapped = (container?.portMappings ?? []).map(({ name, containerPort = 0 }) =>
+  const mapped = (container?.portMappings ?? []).map(({ name, containerPort }) =>
     name ? `${name} → ${containerPort}` : `${containerPort}`,
   );
-  const own = portDefinitions.map(({ name = "", port = 0 }) => {
+  const own = portDefinitions.map(({ name = "", port }) => {
     const shown = name === "default" ? "" : name;
     return requirePorts ? [shown, port].filter(Boolean).join(" ") : shown;
   });

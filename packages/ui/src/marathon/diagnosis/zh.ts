@@ -148,7 +148,7 @@ export const cause = renderer<Cause, "kind">("kind", {
     `金丝雀实例已在运行。${promotesItself ? "暂停结束或" : ""}您确认继续更新后，才会替换其余实例`,
   outdated: ({ instances }) =>
     `由于部署被取消，有 ${instances} 个实例运行的不是当前版本。重启可部署当前定义，回滚可恢复上一个版本`,
-  tasksFail: ({ runId, atMs, host, state, message = "" }) => {
+  tasksFail: ({ runId, atMs, host, state, message }) => {
     const when = `于 ${since(atMs)}前${host ? `在节点 ${host} 上` : ""}`;
     const what = runId === undefined ? `最近一个任务${when}终止，状态为 ${state}` : `最近一次运行（${runId}）${when}失败`;
     // Mesos appends pages of kernel statistics after an empty line.
