@@ -1,5 +1,5 @@
 /** Every field of an app, in the order in which Marathon returns them. No default is applied at parse time, because updates may be partial. */
-import { longestBeforeKillSeconds } from "@mesolite/base";
+import { maxBeforeKillSeconds } from "@mesolite/base";
 import {
   acceptedRolesDescription,
   anyCase,
@@ -327,7 +327,7 @@ export const appFields = object(
     beforeKill: object(
       {
         cmd: text("The shell command."),
-        timeoutSeconds: integer("The maximum run time of the command.").min(1).max(longestBeforeKillSeconds).optional("30"),
+        timeoutSeconds: integer("The maximum run time of the command.").min(1).max(maxBeforeKillSeconds).optional("30"),
       },
       "A command that runs in the task's container before SIGTERM, for example to drain connections. Apache Mesos agents ignore it.",
     ).optional(),

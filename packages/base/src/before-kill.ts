@@ -1,20 +1,21 @@
 /**
- * A command that runs in a task before it is killed in an orderly way, to leave a load balancer, say. It travels as a label of the task, so
- * that whoever kills the task need not know of it: Mesos's own masters pass the label on, and Mesos's own agents over it.
+ * A command that runs inside a task before a graceful kill, for example to deregister from a load balancer. It is stored in a
+ * task label, so the caller that kills the task does not need to know about it. Apache Mesos masters forward the label, and
+ * Apache Mesos agents ignore it.
  */
 import { err, ok, type Result } from "./result.ts";
 
 export interface BeforeKill {
-  /** For `/bin/sh -c`, in the task's container and with its environment. */
+  /** Runs with `/bin/sh -c` in the task's container and with the task's environment. */
   readonly command: string;
-  /** The kill goes on when the command has ended, and after this time in any case. */
+  /** The kill proceeds when the command exits or when this timeout expires. */
   readonly timeoutSeconds: number;
 }
 
 export const beforeKillLabel = "MESOLITE_BEFORE_KILL";
 
-/** A day: what takes longer is no way to end. */
-export const longestBeforeKillSeconds = 86_400;
+/** One day. */
+export const maxBeforeKillSeconds = 86_400;
 
 /**
  * Markers in task status messages: the start of TASK_KILLING's while the command runs, and a part of TASK_KILLED's if it failed.
@@ -27,14 +28,14 @@ export function beforeKillText({ command, timeoutSeconds }: BeforeKill): string 
   return JSON.stringify({ command, timeoutSeconds });
 }
 
-/** @returns else a sentence about the label */
+/** Parses the label's value. Returns an error message if it is invalid. */
 export function readBeforeKill(text: string): Result<BeforeKill> {
   const { command, timeoutSeconds } = fieldsOf(text);
   const isCommand = typeof command === "string" && command !== "" && !command.includes("\0");
-  const isTime = typeof timeoutSeconds === "number" && timeoutSeconds > 0 && timeoutSeconds <= longestBeforeKillSeconds;
+  const isTime = typeof timeoutSeconds === "number" && timeoutSeconds > 0 && timeoutSeconds <= maxBeforeKillSeconds;
   if (isCommand && isTime) return ok({ command, timeoutSeconds });
   return err(
-    `The task's ${beforeKillLabel} label must be {"command":"…","timeoutSeconds":…}, with a non-empty command and a timeout of at most ${longestBeforeKillSeconds} seconds`,
+    `The task's ${beforeKillLabel} label must be {"command":"…","timeoutSeconds":…}, with a non-empty command and a timeout of at most ${maxBeforeKillSeconds} seconds`,
   );
 }
 

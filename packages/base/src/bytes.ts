@@ -9,8 +9,8 @@ const unitBytes: readonly (readonly [string, number])[] = [
 ];
 
 /**
- * Parses Mesos's byte text: a whole number and one of B KB MB GB TB (powers of 1024), as in "2GB".
- * @returns bytes; an error sentence for anything else
+ * Parses a Mesos byte size such as "2GB": an integer followed by B, KB, MB, GB or TB (powers of 1024).
+ * @returns the number of bytes, or an error message
  */
 export function parseBytes(text: string): Result<number> {
   const match = /^\s*(\d+)\s*([A-Z]+)\s*$/.exec(text);

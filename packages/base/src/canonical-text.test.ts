@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { canonicalText } from "./canonical-text.ts";
 
-test("does not depend on the order of members, but on that of Maps", () => {
+test("ignores the order of object members, but not the order of Map entries", () => {
   expect(canonicalText({ b: 1, a: [undefined, null], c: undefined })).toBe(canonicalText({ a: [undefined, null], b: 1 }));
   expect(
     canonicalText(
@@ -29,6 +29,6 @@ test.each([
   [{ a: { b: 1 } }, { a: { b: 2 } }],
   [new Set(["a"]), new Set(["b"])],
   [NaN, 0],
-])("tells %j from %j", (a, b) => {
+])("distinguishes %j from %j", (a, b) => {
   expect(canonicalText(a)).not.toBe(canonicalText(b));
 });

@@ -1,9 +1,9 @@
 import { hexText } from "./hex-text.ts";
 
 /**
- * A text that is equal for equal data, whatever the order in which an object's members were set: members sorted by name and without those
- * that are undefined; bytes as hexadecimal; Maps and Sets as lists in their own order, which is part of what they say. For hashes; it
- * can't be read back.
+ * Serializes a value so that equal data always gives equal text. Object members are sorted by name, and undefined members are
+ * omitted. Bytes are written as hexadecimal. Maps and Sets keep their iteration order, because it is significant. The output is
+ * meant for hashing and cannot be parsed.
  */
 export function canonicalText(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);

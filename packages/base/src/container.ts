@@ -1,76 +1,78 @@
 /**
- * What crosses the line between the agent's core (which decides) and a containerizer (which does). Plain data, no wire types:
- * whoever builds a containerizer needs to know nothing of Mesos's messages.
+ * The types that the agent core and the containerizers exchange. They are plain data without wire types, so a containerizer does
+ * not depend on Mesos messages.
  */
 
-/** A variable of a container's environment, in order; a later one of the same name wins. */
+/** A container's environment variables. A later definition of a name overrides an earlier one. */
 export type Environment = Readonly<Record<string, string>>;
 
 /**
- * How the value of a secret stands in an environment, and in other parts of a container's plan: this, and base64 of what only the agent's shell
- * can open. What variables are given otherwise has no NUL.
+ * Marks a secret in an environment or elsewhere in a container spec. The prefix is followed by base64 ciphertext that only the
+ * agent's shell can decrypt. Ordinary values cannot contain NUL, so they never start with this prefix.
  */
 export const secretPrefix = "\0secret:";
 
-/** What runs in an environment in which secrets have been opened. */
+/** A spec whose environment contains decrypted secrets. */
 export interface WithSecrets {
-  /** Names of variables whose values may stay in no file, and be shown to nobody. */
+  /** Names of the variables whose values must never be written to a file or displayed. */
   readonly secretVariables?: readonly string[] | undefined;
 }
 
-/** The PATH of a command that is given none: `execvpe`'s, without which it could not even find `sleep`. */
+/**
+ * The PATH for a command that has none. It stands in for the default of `execvpe`; without it, even `sleep` would not be found.
+ */
 export const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** What the Docker Engine calls a container, and what it is told about itself. */
+/** Returns a container's name in the Docker Engine. The container itself is given the same name. */
 export function dockerContainerName(containerId: string): string {
   return `mesos-${containerId}`;
 }
 
-/** Addresses of a container, and what its runtime says about them (labels of Mesos's NetworkInfo). */
+/** A container's IP addresses, and the labels that its runtime reports for them (Mesos NetworkInfo). */
 export interface ContainerNetwork {
   readonly ipAddresses: readonly string[];
   readonly labels: readonly { readonly key: string; readonly value: string }[];
 }
 
-/** Something to fetch into the sandbox before the command starts (reference: Mesos CommandInfo.URI). */
+/** A URI to fetch into the sandbox before the command starts (Mesos CommandInfo.URI). */
 export interface FetchUri {
   readonly value: string;
   readonly executable: boolean;
   readonly extract: boolean;
   readonly cache: boolean;
-  /** A path inside the sandbox; the last path segment of `value` when absent. */
+  /** A path inside the sandbox. Defaults to the last path segment of `value`. */
   readonly outputFile?: string;
 }
 
-/** The command: through `/bin/sh -c value`, or `value` executed directly with `argv` (argv[0] included). */
+/** A container's command: either `/bin/sh -c value`, or `file` executed directly with `argv` (which includes argv[0]). */
 export type ContainerCommand =
   | { readonly kind: "shell"; readonly value: string }
   | { readonly kind: "exec"; readonly file: string; readonly argv: readonly string[] }
-  /** The image's own entry point and arguments, with `args` appended or instead of its default arguments. Docker only. */
+  /** Docker only: runs the image's entry point. `args`, if any, replace the image's default arguments. */
   | { readonly kind: "image"; readonly args: readonly string[] }
-  /** Nothing runs: the container is a place for nested ones, and ends when it is killed. */
+  /** Runs no command. The container only hosts nested containers, and exists until it is killed. */
   | { readonly kind: "none" };
 
-/** In characters. 0: not known, and programs take what they think usual. */
+/** Measured in characters. 0 means unknown, in which case programs use their default size. */
 export interface TerminalSize {
   readonly rows: number;
   readonly columns: number;
 }
 
-/** What somebody runs beside a container's command, in the same place, and talks to: a shell to look around, above all. */
+/** An interactive command that runs inside an existing container, typically a debugging shell. */
 export interface SessionSpec extends WithSecrets {
   readonly command: RunnableCommand;
-  /** Of a process container all of it; a Docker container's own variables are there anyway. */
+  /** For a process container, this is the complete environment. A Docker container adds its own variables. */
   readonly environment: Environment;
-  /** Where it starts in a process container; a Docker container starts it where its image says. */
+  /** The working directory in a process container. A Docker container uses the working directory of its image. */
   readonly sandboxDir: string;
-  /** Absent: the container's. */
+  /** Defaults to the container's user. */
   readonly user?: string | undefined;
-  /** It gets a terminal of its own, whose output is all stdout. */
+  /** If set, the session gets its own terminal, and all output goes to stdout. */
   readonly terminal?: TerminalSize | undefined;
 }
 
-/** What a check or session may run. */
+/** The kinds of command that a check or a session can run. */
 export type RunnableCommand = Extract<ContainerCommand, { kind: "shell" | "exec" }>;
 
 export function isRunnable(command: ContainerCommand): command is RunnableCommand {
@@ -85,24 +87,24 @@ export interface DockerPortMapping {
 
 export interface ContainerVolume {
   readonly hostPath?: string;
-  /** The host path is a directory that containers share, and that the first of them makes. */
+  /** The host path is a directory that several containers share. The first container creates it. */
   readonly isShared?: boolean;
-  /** The host path holds data that outlives tasks: where it is missing, nothing may run in its place. */
+  /** The host path holds data that outlives tasks. If the path is missing, the container must not start. */
   readonly isPersistent?: boolean;
-  /** For a container of a pod: the directory of the pod's persistent volume in which the host path lies. */
+  /** For a pod's container: the root of the pod's persistent volume, which contains the host path. */
   readonly persistentRoot?: string;
-  /** What containers that may run as other users do with the same persistent volume. Absent: there are none. */
+  /** How containers that may run as other users access the same persistent volume. Absent if there are no such containers. */
   readonly otherUsers?: "read" | "write" | undefined;
-  /** What a persistent one may hold. */
+  /** The size limit of a persistent volume. */
   readonly sizeMiB?: number | undefined;
   readonly containerPath: string;
   readonly readOnly: boolean;
-  /** Instead of a host path: a file with this secret, closed as in an environment. */
+  /** An alternative to a host path: a file that contains this secret. The value is encrypted, as in an environment. */
   readonly secret?: string;
-  /** Name of a Docker volume driver and the volume's name, instead of a host path. */
+  /** An alternative to a host path: a Docker volume driver and a volume name. */
   readonly driver?: string;
   readonly volumeName?: string;
-  /** For the driver, when it makes the volume. */
+  /** Passed to the driver when it creates the volume. */
   readonly driverOptions?: Readonly<Record<string, string>>;
 }
 
@@ -116,36 +118,43 @@ export interface DockerSpec {
   /** `docker run` options by name, without the dashes. */
   readonly parameters: readonly { readonly key: string; readonly value: string }[];
   readonly hostname?: string;
-  /** The user that the container runs as, unless a parameter names one. Absent: the user of the image. */
+  /** The user that the container runs as, unless a parameter specifies one. Defaults to the image's user. */
   readonly user?: string | undefined;
   readonly volumes: readonly ContainerVolume[];
-  /** Its command starts in the sandbox, where its image names no directory for it. */
+  /** Use the sandbox as the working directory if the image does not specify one. */
   readonly startsInSandbox?: boolean | undefined;
-  /** A Docker configuration with credentials for the image's registry; a secret, closed as in an environment until it is needed. */
+  /** A Docker config with credentials for the image's registry. It is a secret, and stays encrypted until it is needed. */
   readonly pullConfig?: string | undefined;
 }
 
-/** What a container may use. Of a nested one `cpus` or `memMiB` of 0 mean: no share of its own, it lives on its parent's. */
+/**
+ * The resources that a container may use. For a nested container, 0 for `cpus` or `memMiB` means that it uses its parent's share.
+ */
 export interface ContainerResources {
   /** Guaranteed share: CPUs (may be fractional) and memory. */
   readonly cpus: number;
   readonly memMiB: number;
-  /** Hard limits where the task names them; `Infinity` = none. Absent: memory limit = memMiB, CPU limit only with CFS. */
+  /**
+   * Hard limits, if the task sets them; `Infinity` means unlimited. By default, memory is limited to `memMiB`, and CPU is limited
+   * only if CFS is enabled.
+   */
   readonly cpuLimit?: number;
   readonly memLimitMiB?: number;
-  /** Disk for its sandbox, volumes aside. */
+  /** Disk space for the sandbox, excluding volumes. */
   readonly diskMiB?: number | undefined;
-  /** Mbit/s of the agent's resource `network_bandwidth`. Absent: none was taken, and the share of the link follows `cpus`. */
+  /**
+   * Mbit/s of the agent's `network_bandwidth` resource. If absent, the container's share of the link is proportional to `cpus`.
+   */
   readonly networkMbits?: number;
 }
 
-/** What a process container asks of Linux beside its share of the machine. A Docker container has options for it. */
+/** Linux settings of a process container, other than resources. Docker containers use Docker options instead. */
 export interface LinuxSettings {
-  /** Shared memory, semaphores and message queues of its own, and a `/dev/shm` of this size; without one as large as the kernel lets it be. */
+  /** Gives the container a private IPC namespace and a `/dev/shm` of this size. Without a size, the kernel's limit applies. */
   readonly ipc?: { readonly shmMiB?: number | undefined };
-  /** Names without `CAP_`, in small letters: those that it has, and those that it could ever get. */
+  /** The effective and bounding capability sets. Names are lowercase and have no `CAP_` prefix. */
   readonly capabilities?: { readonly effective?: readonly string[] | undefined; readonly bounding: readonly string[] };
-  /** By the names of `prlimit`; `unlimited`, or a number as text. */
+  /** Resource limits, named as in `prlimit`. Each value is `unlimited` or a number as a string. */
   readonly limits?: readonly { readonly name: string; readonly soft: string; readonly hard: string }[];
 }
 
@@ -153,29 +162,30 @@ export interface ContainerSpec extends ContainerResources, WithSecrets {
   /** A UUID. Names the cgroup, the runtime directory, and the Docker container `mesos-<containerId>`. */
   readonly containerId: string;
   /**
-   * Id of the container in which this one is nested, of the same maker. It must run, and this one ends with it. A process container counts
-   * against its limits as well; a Docker container has the network of the one around it.
+   * The ID of the parent container, which must be running and use the same containerizer. This container terminates with its
+   * parent. A nested process container also counts against the parent's limits, and a nested Docker container shares the parent's
+   * network.
    */
   readonly parent?: string;
-  /** Empty, like the executor's: an operator launched it beside all tasks, and it stands alone. */
+  /** Empty, as is `executorId`, for a standalone container that an operator launched outside any task. */
   readonly frameworkId: string;
   readonly executorId: string;
-  /** Of what was launched by a call: the container's own. */
+  /** For a container that was launched through the agent API, this is the container's own ID. */
   readonly taskId: string;
   /** Absolute path; the containerizer creates it. */
   readonly sandboxDir: string;
-  /** Which maker runs it: decided by the agent from ContainerInfo and --containerizers. */
+  /** The containerizer that runs this container. The agent chooses it from ContainerInfo and --containerizers. */
   readonly containerizer: "mesos" | "docker";
   readonly command: ContainerCommand;
-  /** The command runs on a terminal of its own: all that it says is stdout. */
+  /** If set, the command runs on its own terminal, and all output goes to stdout. */
   readonly terminal?: TerminalSize | undefined;
   readonly docker?: DockerSpec;
   /** Process containers only. */
   readonly linux?: LinuxSettings;
-  /** Host paths bound into the sandbox or root of a process container. */
+  /** Host paths that are bind-mounted into the sandbox or root file system of a process container. */
   readonly volumes: readonly ContainerVolume[];
   readonly environment: Environment;
-  /** System user to run as; the agent's own user when absent or when it may not switch. */
+  /** The system user to run as. The agent uses its own user if this is absent or if it may not switch users. */
   readonly user?: string;
   readonly uris: readonly FetchUri[];
 }
@@ -185,48 +195,50 @@ export function volumesOf({ volumes, docker }: ContainerSpec): readonly Containe
   return [...volumes, ...(docker?.volumes ?? [])];
 }
 
-/** What runs because somebody called the agent for it: a container, or a session in one. */
+/** A container or session that a client started through the agent API. */
 export interface CalledContainer {
   readonly containerId: string;
-  /** The container in which it lives; undefined: it stands alone. */
+  /** The parent container, or undefined for a standalone container. */
   readonly parent?: string | undefined;
   readonly pid?: number | undefined;
-  /** A session has none. */
+  /** Undefined for a session. */
   readonly spec?: ContainerSpec | undefined;
-  /** Whom its caller named, if anybody. */
+  /** The user that the caller requested, if any. */
   readonly user?: string | undefined;
 }
 
-/** How a container's main process ended. */
+/** How a container's main process terminated. */
 export type Exit =
   | { readonly kind: "exited"; readonly code: number }
   | { readonly kind: "signaled"; readonly signal: number }
-  /** It is gone and nobody recorded how (machine rebooted, runtime directory lost). */
+  /**
+   * The process is gone and its exit status was not recorded, for example after a reboot or the loss of the runtime directory.
+   */
   | { readonly kind: "unknown" };
 
-/** A resource limit that ended the container. `reason` is a Mesos TaskStatus reason. */
+/** A resource limit that caused the container to be killed. `reason` is a Mesos TaskStatus reason. */
 export interface Limitation {
   readonly reason: "REASON_CONTAINER_LIMITATION_MEMORY" | "REASON_CONTAINER_LIMITATION_DISK" | "REASON_CONTAINER_LIMITATION";
   readonly message: string;
 }
 
-/** What a containerizer finds after an agent's restart for a container that the agent remembers. */
+/** The state in which a containerizer finds a checkpointed container after an agent restart. */
 export type RecoveredContainer =
   | { readonly kind: "running"; readonly pid?: number }
   | { readonly kind: "exited"; readonly exit: Exit; readonly limitation?: Limitation }
-  /** The launch had been asked for, but the command provably never started and never will. */
+  /** The launch was requested, but the command is known never to have started, and it never will. */
   | { readonly kind: "neverStarted" }
   | { readonly kind: "gone" };
 
-/** One health check or general check to run now, inside or against a container: its host 127.0.0.1 or ::1 is the container's own. */
+/** One run of a health check or general check. The hosts 127.0.0.1 and ::1 refer to the container itself. */
 export type CheckProbe =
-  /** Beside a process container's command in its sandbox; in a Docker container where the image says. */
+  /** The working directory is the sandbox for a process container, and the image's working directory for a Docker container. */
   | ({
       readonly kind: "command";
       readonly command: ContainerCommand;
       readonly environment: Environment;
       readonly sandboxDir: string;
-      /** What it writes goes to the sandbox's `stdout` and `stderr`, beside what the container's command writes. */
+      /** Append the check's output to the sandbox's `stdout` and `stderr`, along with the output of the container's command. */
       readonly keepsOutput?: boolean;
     } & WithSecrets)
   | {
@@ -238,15 +250,17 @@ export type CheckProbe =
     }
   | { readonly kind: "tcp"; readonly host: string; readonly port: number };
 
-/** `message`: what was asked and what came of it, for people, where that is not good. One line, at most `longestReason` characters. */
+/** For a failed check, `message` describes the request and its outcome in one line of at most `maxReasonLength` characters. */
 export type CheckResult =
   | { readonly kind: "command"; readonly exitCode: number; readonly message?: string }
   | { readonly kind: "http"; readonly statusCode: number; readonly message?: string }
   | { readonly kind: "tcp"; readonly connected: boolean; readonly message?: string }
-  /** It could not be run, or gave no answer in time. `isInconclusive`: the agent is at fault, so the task's health is unchanged. */
+  /**
+   * The check could not run or timed out. `isInconclusive` means that the agent is at fault, so the task's health is unchanged.
+   */
   | { readonly kind: "failed"; readonly message: string; readonly isInconclusive?: true };
 
-/** Whether a check went well. HTTP: 200 to 399, the original's rule. */
+/** Returns whether a check passed. As in Apache Mesos, an HTTP check passes with a status from 200 to 399. */
 export function isGoodResult(result: CheckResult): boolean {
   switch (result.kind) {
     case "command":
@@ -260,15 +274,15 @@ export function isGoodResult(result: CheckResult): boolean {
   }
 }
 
-/** What went to and from a disk since the container began, by operation: `read`, `write`, `total` and what else the kernel tells. */
+/** Disk I/O since the container started, keyed by operation: `read`, `write`, `total`, and any others that the kernel reports. */
 export interface DeviceTransfers {
-  /** Major and minor number; absent: all disks together. */
+  /** The major and minor device numbers. Absent for the total over all disks. */
   readonly device?: readonly [number, number];
   readonly requests: Readonly<Record<string, number>>;
   readonly bytes: Readonly<Record<string, number>>;
 }
 
-/** Resource use of one container at one moment (Mesos ResourceStatistics; absent = not measured). */
+/** A sample of one container's resource usage (Mesos ResourceStatistics). An absent field was not measured. */
 export interface ContainerUsage {
   readonly timestampMs: number;
   readonly cpusUserSecs?: number;
@@ -281,7 +295,7 @@ export interface ContainerUsage {
   readonly threads?: number;
   readonly diskLimitBytes?: number | undefined;
   readonly diskUsedBytes?: number | undefined;
-  /** Persistent volumes; the bytes are missing until it has been measured. */
+  /** Persistent volumes. `usedBytes` is absent until the volume has been measured. */
   readonly volumes?: readonly {
     readonly id: string;
     readonly limitBytes?: number | undefined;
@@ -294,16 +308,19 @@ export interface ContainerUsage {
   readonly netTxBytes?: number;
   readonly netTxPackets?: number;
   readonly netTxDropped?: number;
-  /** Bytes a second: what it is promised when all send, and what it never exceeds. */
+  /** In bytes per second: the egress rate that is guaranteed under contention, and the maximum egress rate. */
   readonly netTxRateLimit?: number;
   readonly netTxBurstRateLimit?: number;
-  /** Bytes a second to which it is held back now. Absent: it isn't. */
+  /** The rate in bytes per second to which ingress is currently throttled. Absent if it is not throttled. */
   readonly netRxRateLimit?: number;
-  /** The queue of what it sends. */
+  /** Statistics of the egress queue. */
   readonly netQueue?: NetworkQueue;
 }
 
-/** Packets, but for `bytes` and `backlog`, which are bytes. `backlog` and `qlen` wait now; the others count from the container's start. */
+/**
+ * `bytes` and `backlog` count bytes; the other fields count packets. `backlog` and `qlen` are the current queue size, and the
+ * other fields are totals since the container started.
+ */
 export interface NetworkQueue {
   readonly backlog: number;
   readonly bytes: number;

@@ -1,19 +1,19 @@
 /**
- * The contract between a state machine (a "core") and whatever drives it: the runtime on a real machine, the simulator in tests.
+ * The contract between a state machine (a "core") and its driver: the runtime in production, the simulator in tests.
  *
- * `step` is synchronous and total: every event has an answer in every state. It validates first and mutates after, so that an
- * event that is refused changes nothing. It performs nothing: what must happen in the world is returned as effects, in order.
- * The driver persists what the batch asks to persist once, and only then performs the effects that follow.
+ * `step` is synchronous and total: it handles every event in every state. It validates before it mutates, so a rejected event
+ * changes nothing. It performs no I/O, and returns its side effects as an ordered list. The driver persists the batch's writes
+ * once, and only then performs the remaining effects.
  */
 export interface Core<Event, Effect> {
   /**
-   * @param event something that happened, in the past tense, with every id and random value that handling it needs
-   * @param nowMs milliseconds since the epoch on the driver's monotonic timeline (never goes back within one core's life)
+   * @param event something that happened, named in the past tense; it carries every ID and random value needed to handle it
+   * @param nowMs milliseconds since the epoch on the driver's monotonic clock, which never goes back during a core's lifetime
    */
   step(event: Event, nowMs: number): readonly Effect[];
 }
 
-/** Asks the driver to feed `event` back at or after `atMs`. A second timer with the same `id` replaces the first. */
+/** Requests that the driver deliver `event` at or after `atMs`. A second timer with the same `id` replaces the first. */
 export interface SetTimer<Event> {
   readonly kind: "setTimer";
   readonly id: string;
@@ -21,30 +21,38 @@ export interface SetTimer<Event> {
   readonly event: Event;
 }
 
-/** Forgets a timer; unknown ids are fine. */
+/** Cancels a timer. Unknown IDs are ignored. */
 export interface ClearTimer {
   readonly kind: "clearTimer";
   readonly id: string;
 }
 
-/** A class whose instances may be part of a core's state. Its fields are `private`, not `#`: a snapshot reads them from outside. */
+/**
+ * A class whose instances may be part of a core's state. It must use `private` fields, not `#` fields, so that snapshots can read
+ * them.
+ */
 export type StateClass = abstract new (...args: never[]) => object;
 
-/** What recording and replaying a kind of core takes. */
+/** Everything needed to record and replay one kind of core. */
 export interface Recordable<C extends object> {
-  /** The kind's name, as recordings have it. */
+  /** The name of this kind of core in recordings. */
   readonly kind: string;
-  /** Before its first event. */
+  /** Creates a core in its initial state. */
   make(): C;
-  /** The state as text. What it refers to is of the moment of the call, so that pulling the pieces may take its time. */
+  /**
+   * Returns the state as chunks of text. They reflect the state at the time of the call, so the caller may consume them slowly.
+   */
   digest(core: C): Iterable<string>;
-  /** All classes of whose instances the core consists, besides plain data, Maps, Sets and typed arrays; its own is the first. */
+  /**
+   * All classes that occur in the core's state, other than plain data, Maps, Sets and typed arrays. The core's own class comes
+   * first.
+   */
   readonly classes: readonly StateClass[];
-  /** Today's form of what earlier versions recorded; absent: nothing has changed since the first. */
+  /** Migrates recordings of earlier versions to the current format. Absent if the format has never changed. */
   readonly upgrade?: {
-    /** Mends a state that was read from a snapshot. */
+    /** Migrates a state that was read from a snapshot. */
     state(core: C): void;
-    /** An event as it is recorded, for a core that has taken in those before it. */
+    /** Migrates a recorded event. `core` has already processed all earlier events. */
     event(core: C, recorded: unknown): unknown;
   };
 }

@@ -11,11 +11,11 @@ test.each([
   ["UTF-16, the other byte first", Buffer.from(utf16).swap16()],
   ["UTF-16 without a mark", utf16.subarray(2)],
   ["UTF-16 without a mark, the other byte first", Buffer.from(utf16).swap16().subarray(2)],
-])("%s is read", (_name, bytes) => {
+])("decodes %s", (_name, bytes) => {
   expect(decodeText(bytes)).toEqual({ ok: true, value: text });
 });
 
-test("Latin-1 is read when it is declared, else refused with the place", () => {
+test("decodes Latin-1 if it is declared, and otherwise rejects it with the error position", () => {
   const latin1 = Buffer.from(text, "latin1");
   expect(decodeText(latin1, "ISO-8859-1")).toEqual({ ok: true, value: text });
   expect(decodeText(latin1)).toMatchObject({
@@ -24,11 +24,11 @@ test("Latin-1 is read when it is declared, else refused with the place", () => {
   });
 });
 
-test("an unknown character set is named", () => {
+test("reports an unknown character set by name", () => {
   expect(decodeText(Buffer.from(text), "klingon")).toMatchObject({ ok: false, error: expect.stringContaining("klingon") });
 });
 
-test("of UTF-16 curl -d sends no more than one character", () => {
+test("detects UTF-16 that curl -d truncated to one character", () => {
   expect(decodeText(utf16.subarray(0, 3))).toMatchObject({ ok: false, error: expect.stringContaining("--data-binary") });
 });
 

@@ -1,4 +1,4 @@
-import { excerpt, placeOf, type TextOptions } from "./json-text.ts";
+import { excerpt, positionOf, type TextOptions } from "./json-text.ts";
 import { err, ok, type Result } from "./result.ts";
 
 // The pure packages compile without the DOM's and Node's types; this class exists in every JavaScript runtime.
@@ -8,8 +8,9 @@ declare class TextDecoder {
 }
 
 /**
- * The text of a file or a request's body, which may come from any editor: UTF-8 and UTF-16 with and without a byte-order mark, or what
- * `charset` names. Bytes that are none of it are refused and not guessed at: in a password the wrong letter would go unnoticed.
+ * Decodes a file or request body that any editor may have written: UTF-8 or UTF-16, with or without a byte-order mark, or the
+ * encoding that `charset` names. Invalid bytes are rejected rather than guessed, because a wrong character in a password would go
+ * unnoticed.
  * @returns the text, or an error message with the position and the remedy
  */
 export function decodeText(bytes: Uint8Array, charset?: string, { isSecret = false }: TextOptions = {}): Result<string> {
@@ -23,14 +24,14 @@ export function decodeText(bytes: Uint8Array, charset?: string, { isSecret = fal
   const offset = loose.indexOf("\uFFFD");
   const near = isSecret ? "" : ` (near ${excerpt(loose, offset)})`;
   return err(
-    `${placeOf(loose, offset)}: invalid ${label.toUpperCase()} character${near}. ` +
+    `${positionOf(loose, offset)}: invalid ${label.toUpperCase()} character${near}. ` +
       "The file may use a legacy encoding: save it as UTF-8, or convert it with iconv -f WINDOWS-1252 -t UTF-8",
   );
 }
 
 type Utf16 = "utf-16le" | "utf-16be";
 
-/** By its mark, or because every text in question begins with an ASCII character, whose other byte is 0. */
+/** Detects UTF-16 by its byte-order mark or by a zero byte: all expected input starts with an ASCII character. */
 function markedEncoding(bytes: Uint8Array): Utf16 | undefined {
   const [first, second] = bytes;
   if ((first === 0xff && second === 0xfe) || (second === 0 && first !== 0)) return "utf-16le";
@@ -38,7 +39,7 @@ function markedEncoding(bytes: Uint8Array): Utf16 | undefined {
   return undefined;
 }
 
-/** `curl -d @FILE` takes out line ends, and sends what stands before the first zero byte: of UTF-16 one character. */
+/** `curl -d @FILE` strips line breaks and stops at the first zero byte, so it sends only one character of a UTF-16 file. */
 function decodeUtf16(bytes: Uint8Array, label: Utf16): Result<string> {
   const isWhole = bytes.includes(0) || bytes.length <= 2;
   const text = isWhole ? decodeAs(label, bytes, true) : undefined;
@@ -51,6 +52,6 @@ function decodeAs(label: string, bytes: Uint8Array, fatal: boolean): string | un
   try {
     return new TextDecoder(label, { fatal }).decode(bytes);
   } catch {
-    return undefined; // Not of this encoding, or no such encoding.
+    return undefined; // The bytes are invalid in this encoding, or the encoding is unknown.
   }
 }

@@ -13,7 +13,7 @@ test.each([
   expect(parseDurationMs(text)).toEqual({ ok: true, value: ms });
 });
 
-test.each(["10", "secs", "10 minutes", "", "1e3secs", "10MINS"])("%j is refused and the sentence shows it", (text) => {
+test.each(["10", "secs", "10 minutes", "", "1e3secs", "10MINS"])("rejects %j and quotes it in the error", (text) => {
   const parsed = parseDurationMs(text);
   expect(parsed.ok).toBe(false);
   if (!parsed.ok) expect(parsed.error).toContain(`"${text}"`);

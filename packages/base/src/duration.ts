@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "./result.ts";
 
-/** Nanoseconds a unit of Mesos's duration text, longest name first for printing. */
+/** Nanoseconds per Mesos duration unit. Formatting relies on the largest unit coming first. */
 const unitNs: readonly (readonly [string, number])[] = [
   ["weeks", 604_800e9],
   ["days", 86_400e9],
@@ -13,8 +13,8 @@ const unitNs: readonly (readonly [string, number])[] = [
 ];
 
 /**
- * Parses Mesos's duration text: a decimal number and one of ns us ms secs mins hrs days weeks, as in "10mins" or "1.5secs".
- * @returns milliseconds (may be fractional); an error sentence for anything else
+ * Parses a Mesos duration such as "10mins" or "1.5secs": a decimal number followed by ns, us, ms, secs, mins, hrs, days or weeks.
+ * @returns milliseconds (possibly fractional), or an error message
  */
 export function parseDurationMs(text: string): Result<number> {
   const match = /^\s*(-?\d+(?:\.\d+)?)\s*([a-z]+)\s*$/.exec(text);

@@ -1,11 +1,11 @@
-/** All that a daemon may learn from outside its inputs. Two makers: `nodeEnv()` in runtime and `simEnv(seed)` in sim. */
+/** A daemon's source of time and randomness. The runtime and the simulator each provide an implementation. */
 export interface Env {
-  /** Milliseconds since the epoch; may jump: only for what people read. */
+  /** Wall-clock milliseconds since the epoch. This clock can jump, so use it only for display. */
   now(): number;
-  /** Milliseconds; never goes back: for every timeout. */
+  /** Monotonic milliseconds. Use this clock for all timeouts. */
   monotonicMs(): number;
   /** Uniform integer in [0, bound). */
   randomInt(bound: number): number;
-  /** A fresh random UUID (RFC 4122 text, lower case). Drawn in the shell, passed into a core inside an event. */
+  /** Returns a random UUID (RFC 4122, lowercase). The shell generates IDs and passes them to a core in events. */
   newId(): string;
 }

@@ -1,4 +1,4 @@
-/** Bytes as text, two digits each: a UUID's bytes as the key of a map. */
+/** Returns the bytes as hexadecimal, for example to use a UUID as a map key. */
 export function hexText(bytes: Uint8Array): string {
   let text = "";
   for (const byte of bytes) text += byte.toString(16).padStart(2, "0");

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { idProblem } from "./id-problem.ts";
 
-it.each(["a", "...", "a b", "ä", "x".repeat(255)])("%j may be an id", (id) => {
+it.each(["a", "...", "a b", "ä", "x".repeat(255)])("accepts the ID %j", (id) => {
   expect(idProblem(id)).toBeUndefined();
 });
 
@@ -14,6 +14,6 @@ it.each([
   ["a\\b", "a backslash"],
   ["a\nb", "'a\\nb' contains"],
   ["\u007f", "a control character"],
-])("%j may not: %s", (id, problem) => {
+])("rejects the ID %j: %s", (id, problem) => {
   expect(idProblem(id)).toContain(problem);
 });

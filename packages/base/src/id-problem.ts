@@ -1,7 +1,10 @@
-/** NAME_MAX: ids become names of directories. */
+/** NAME_MAX, because IDs are used as directory names. */
 export const maxIdLength = 255;
 
-/** What is wrong with an id of a task, executor, container or framework, or undefined. Rules of Mesos's validateID. */
+/**
+ * Validates a task, executor, container or framework ID like Mesos's validateID. Returns an error message, or undefined if it is
+ * valid.
+ */
 export function idProblem(id: string): string | undefined {
   if (id === "") return "ID must not be empty";
   if (id.length > maxIdLength) return `ID must not be longer than ${maxIdLength} characters`;

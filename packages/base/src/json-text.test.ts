@@ -20,21 +20,21 @@ test.each([
   ["the wrong bracket", '{"a": [1, 2}', /^line 1, column 12: \} does not match the opening bracket/],
   ["Markdown", '```json\n{"a": 1}\n```', /^line 1, column 1: the JSON is inside a Markdown code fence/],
   ["a missing colon", '{"a" 1}', /missing colon/],
-])("%s is found and explained", (_name, text, sentence) => {
+])("locates and explains %s", (_name, text, message) => {
   const read = parseJsonText(text);
-  expect(read.ok ? read.value : read.error).toMatch(sentence);
+  expect(read.ok ? read.value : read.error).toMatch(message);
 });
 
-test("a file that curl sent as one line is told by what stands around the mistake", () => {
+test("quotes the text around the error when curl sent the file as one line", () => {
   const read = parseJsonText('{  "id": "/a",  "cpus": 0.1,  "mem": 32,}');
   expect(read).toMatchObject({ ok: false, error: expect.stringContaining('(near …"cpus": 0.1, "mem": 32,})') });
 });
 
-test("texts that nobody writes are refused without being explained", () => {
+test("rejects huge or deeply nested input without analyzing it", () => {
   for (const text of ["[".repeat(200_000), `[${"1,".repeat(1_000_000)}]`]) expect(parseJsonText(text).ok).toBe(false);
 });
 
-test("a name that an object has twice is found", () => {
+test("detects a duplicate key", () => {
   expect(repeatedName('{"a": {"b": 1}, "b": [{"a": 1}, {"a": 2}]}')).toBeUndefined();
   expect(repeatedName('{"a": 1,\n "b": {"c": 1, "c": 2}, "a": 2}')).toBe('line 2, column 16: duplicate key "c"');
 });

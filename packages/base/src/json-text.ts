@@ -18,8 +18,8 @@ export function parseJsonText(text: string, { isSecret = false }: TextOptions = 
   }
 }
 
-/** `line 3, column 7`, as editors count. */
-export function placeOf(text: string, offset: number): string {
+/** Formats an offset as `line 3, column 7`. Both numbers start at 1. */
+export function positionOf(text: string, offset: number): string {
   let line = 1;
   let start = 0;
   for (let end = text.indexOf("\n"); end !== -1 && end < offset; end = text.indexOf("\n", start)) {
@@ -30,8 +30,8 @@ export function placeOf(text: string, offset: number): string {
 }
 
 /**
- * What an object of a valid JSON text has twice: `JSON.parse` keeps only the last one, and says nothing.
- * @returns one sentence, or undefined
+ * Finds the first duplicate key in valid JSON. `JSON.parse` silently keeps only the last value.
+ * @returns an error message, or undefined
  */
 export function repeatedName(text: string): string | undefined {
   const seen: Set<string>[] = [];
@@ -41,15 +41,15 @@ export function repeatedName(text: string): string | undefined {
     onObjectEnd: () => void seen.pop(),
     onObjectProperty: (name, offset) => {
       const names = seen.at(-1);
-      if (names?.has(name)) found ??= `${placeOf(text, offset)}: duplicate key "${name}"`;
+      if (names?.has(name)) found ??= `${positionOf(text, offset)}: duplicate key "${name}"`;
       names?.add(name);
     },
   });
   return found;
 }
 
-/** The first mistake; the parser's kinds of error have these numbers. */
-interface Mistake {
+/** A syntax error. `code` is the parser's error code; see `kinds`. */
+interface JsonSyntaxError {
   readonly code: number;
   readonly offset: number;
   readonly length: number;
@@ -67,29 +67,32 @@ const kinds = {
   controlCharacter: 16,
 } as const;
 
-/** What people write is shorter. The parser that finds mistakes is slower than JSON.parse, and a daemon waits for it. */
-const longestExplained = 1_000_000;
+/** Handwritten JSON is shorter than this. The diagnostic parser is slower than JSON.parse and blocks the daemon's event loop. */
+const maxExplainedLength = 1_000_000;
 
-/** Of a text that JSON.parse refuses. Undefined for one that the second parser can't follow (nested very deeply). */
+/**
+ * Explains why JSON.parse rejected the text. Returns undefined if the text is too long or too deeply nested for the diagnostic
+ * parser.
+ */
 function problemOf(text: string, isSecret: boolean): string | undefined {
-  if (text.length > longestExplained) return undefined;
+  if (text.length > maxExplainedLength) return undefined;
   if (text.trim() === "") return "the input is empty";
   if (!isSecret && /^\s*@?[^\s{}[\]":]+\.json\s*$/i.test(text)) {
     const name = text.trim().replace("@", "");
     return `received the file name ${name} instead of the file's contents: with curl, use -d @${name}`;
   }
-  const mistake = firstMistake(text);
-  if (!mistake) return undefined;
-  const problem = `${placeOf(text, mistake.offset)}: ${adviceFor(text, mistake, isSecret)}`;
-  return isSecret ? problem : `${problem} (near ${excerpt(text, mistake.offset)})`;
+  const syntaxError = firstSyntaxError(text);
+  if (!syntaxError) return undefined;
+  const problem = `${positionOf(text, syntaxError.offset)}: ${adviceFor(text, syntaxError, isSecret)}`;
+  return isSecret ? problem : `${problem} (near ${excerpt(text, syntaxError.offset)})`;
 }
 
-function firstMistake(text: string): Mistake | undefined {
-  let found: Mistake | undefined;
+function firstSyntaxError(text: string): JsonSyntaxError | undefined {
+  let found: JsonSyntaxError | undefined;
   const stop = new Error("found");
   const onError = (code: number, offset: number, length: number): void => {
     found = { code, offset, length };
-    throw stop; // What comes after the first mistake is mostly its consequence.
+    throw stop; // Later errors are usually caused by the first one.
   };
   try {
     visit(text, { onError }, { disallowComments: true, allowTrailingComma: false });
@@ -99,7 +102,7 @@ function firstMistake(text: string): Mistake | undefined {
   return found;
 }
 
-function adviceFor(text: string, { code, offset, length }: Mistake, isSecret: boolean): string {
+function adviceFor(text: string, { code, offset, length }: JsonSyntaxError, isSecret: boolean): string {
   const at = text[offset] ?? "";
   const before = text
     .slice(Math.max(0, offset - 1000), offset)
@@ -138,7 +141,7 @@ function adviceForWord(word: string, rest: string, code: number, isSecret: boole
   return `invalid value${found}: put strings in double quotes, and write numbers like 0.5`;
 }
 
-/** Enough to find the place by when the line says nothing: `curl -d @FILE` sends a file as one line. */
+/** Returns the text around an offset. A line number is not always enough, because `curl -d @FILE` sends a file as one line. */
 export function excerpt(text: string, offset: number): string {
   const start = Math.max(0, offset - 24);
   const piece = text.slice(start, offset + 12).replace(/\s+/g, " ");

@@ -1,17 +1,18 @@
 const slabSize = 1024;
-/** Longer ones get memory of their own. */
-const mostInSlab = 64;
+/** Longer copies get their own buffer. */
+const maxSlabCopyBytes = 64;
 
 let slab = new Uint8Array(slabSize);
 let used = 0;
 
 /**
- * A copy of bytes[start..end), to be kept. Small ones, such as UUIDs, are views of a shared slab: 16 bytes cost 96 instead of 216, since an
- * ArrayBuffer of their own is larger than they are. A slab lives as long as any of its views, and is small for that reason.
+ * Returns a copy of bytes[start..end) for long-term storage. Small copies, such as UUIDs, are views into a shared slab, which
+ * reduces the cost of 16 bytes from 216 to 96 by avoiding a separate ArrayBuffer. Slabs are small because a single view keeps its
+ * whole slab alive.
  */
 export function keptBytes(bytes: Uint8Array, start: number, end: number): Uint8Array {
   const length = end - start;
-  if (length > mostInSlab) return bytes.slice(start, end);
+  if (length > maxSlabCopyBytes) return bytes.slice(start, end);
   if (used + length > slabSize) {
     slab = new Uint8Array(slabSize);
     used = 0;

@@ -1,4 +1,4 @@
-/** Names that someone who typed `name` may have meant, closest first; three at most. */
+/** Returns up to three known names that `name` may be a misspelling of, closest first. */
 export function nearestNames(name: string, known: readonly string[]): readonly string[] {
   const limit = Math.max(2, Math.floor(name.length / 4));
   return known
@@ -9,12 +9,12 @@ export function nearestNames(name: string, known: readonly string[]): readonly s
     .map(({ candidate }) => candidate);
 }
 
-/** `instances` for `instance`, `memory` for `mem`. */
+/** Returns whether `long` extends `short`, as `instances` extends `instance` and `memory` extends `mem`. */
 function isLonger(long: string, short: string): boolean {
   return short.length >= 4 ? long.includes(short) : short.length === 3 && long.startsWith(short);
 }
 
-/** Levenshtein. */
+/** Returns the Levenshtein distance. */
 function editDistance(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, i) => i);
   for (let i = 1; i <= a.length; i++) {

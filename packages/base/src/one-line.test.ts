@@ -7,11 +7,11 @@ test.each([
   ["right \u202eto left", "right to left"],
   ["é→😀", "é→😀"],
   ["", ""],
-])("%j reads %j", (text, line) => {
+])("converts %j to %j", (text, line) => {
   expect(oneLine(text)).toBe(line);
 });
 
-test("a long text is cut, never within a character", () => {
+test("truncates long text without splitting a character", () => {
   expect(oneLine("abcdef", 4)).toBe("abc…");
   expect(oneLine("ab😀def", 4)).toBe("ab😀…");
   expect(oneLine("x".repeat(10_000_000))).toHaveLength(500);

@@ -1,15 +1,16 @@
-/** As much of a stranger's text as goes into a message of ours. */
-export const longestReason = 500;
+/** The maximum length of untrusted text that is quoted in a message. */
+export const maxReasonLength = 500;
 
 /**
- * A stranger's text as part of a message: one line without control characters, which could fake another line or command a terminal.
- * @param most characters that are kept; a longer text ends with an ellipsis
+ * Sanitizes untrusted text for use in a message. The result is one line without control characters, which could otherwise forge a
+ * log line or control a terminal.
+ * @param maxLength the maximum number of characters; longer text is truncated with an ellipsis
  */
-export function oneLine(text: string, most = longestReason): string {
-  // No more is looked at than could be kept; whole characters, where a string has halves of some.
-  const line = text.slice(0, 4 * most).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\s]+/gu, " ");
+export function oneLine(text: string, maxLength = maxReasonLength): string {
+  // Slice first to limit the work on huge input. Count code points, so that no surrogate pair is split.
+  const line = text.slice(0, 4 * maxLength).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\s]+/gu, " ");
   const letters = [...line.trim()];
-  return letters.length > most ? `${letters.slice(0, most - 1).join("")}…` : letters.join("");
+  return letters.length > maxLength ? `${letters.slice(0, maxLength - 1).join("")}…` : letters.join("");
 }
 
 /** Control characters other than tab and line feed, and the characters that reverse the direction of text. */

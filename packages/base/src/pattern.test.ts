@@ -8,7 +8,7 @@ function compiled(pattern: string): Pattern {
   return result.value;
 }
 
-/** Patterns over a small alphabet, so that texts are hit often. */
+/** The alphabet is small so that patterns often match. */
 const { pattern: patterns } = fc.letrec<{ pattern: string }>((tie) => ({
   pattern: fc.oneof(
     { maxDepth: 3, withCrossShrink: true },
@@ -22,7 +22,7 @@ const { pattern: patterns } = fc.letrec<{ pattern: string }>((tie) => ({
 }));
 const texts = fc.array(fc.constantFrom("a", "b", "-", ".", "7"), { maxLength: 8 }).map((chars) => chars.join(""));
 
-it("matches whole texts, as the engine's own expressions do", () => {
+it("matches whole strings, with the same results as RegExp", () => {
   fc.assert(
     fc.property(patterns, fc.array(texts, { minLength: 5, maxLength: 5 }), (pattern, candidates) => {
       const own = new RegExp(`^(?:${pattern})$`);
@@ -33,11 +33,14 @@ it("matches whole texts, as the engine's own expressions do", () => {
   );
 });
 
-it.each(["(a+)+", "(a|a)*", "(a?){30}a{30}", ".*.*.*.*.*.*.*x", "(.*a){12}"])("comes to an end with %s", (pattern) => {
-  expect(compiled(pattern).matches(`${"a".repeat(400)}!`)).toBe(false);
-});
+it.each(["(a+)+", "(a|a)*", "(a?){30}a{30}", ".*.*.*.*.*.*.*x", "(.*a){12}"])(
+  "terminates on the pathological pattern %s",
+  (pattern) => {
+    expect(compiled(pattern).matches(`${"a".repeat(400)}!`)).toBe(false);
+  },
+);
 
-describe("refuses, in a sentence's end", () => {
+describe("rejects invalid patterns with a message fragment", () => {
   it.each([
     ["(", "is not a valid regular expression: "],
     ["(.)\\1", "is not a valid regular expression: "],
@@ -50,7 +53,7 @@ describe("refuses, in a sentence's end", () => {
   });
 });
 
-it("keeps what was compiled, as long as it is among the newest", () => {
+it("caches the most recently compiled patterns", () => {
   const first = patternOf("kept");
   expect(patternOf("kept")).toBe(first);
   for (let i = 0; i < 1_000; i++) patternOf(`other-${i}`);

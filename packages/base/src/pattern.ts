@@ -2,8 +2,8 @@ import { RE2JS } from "re2js";
 import { err, ok, type Result } from "./result.ts";
 
 /**
- * A regular expression in RE2's syntax, for whole texts. Matching takes time in proportion to the text's length: the engine's own
- * expressions backtrack, and one that somebody wrote badly would hold the event loop for ever.
+ * A regular expression in RE2 syntax that matches whole strings in linear time. JavaScript's RegExp backtracks, so a badly
+ * written pattern could block the event loop indefinitely.
  */
 export interface Pattern {
   matches(text: string): boolean;
@@ -12,7 +12,10 @@ export interface Pattern {
 const maxLength = 1_000;
 const defaultMaxSize = 1_000;
 
-/** @param maxSize RE2's program size: some instructions for each character of the expression, repeats written out. The error ends a sentence */
+/**
+ * Compiles a pattern. The error is a sentence fragment, to which the caller prepends the subject.
+ * @param maxSize the limit on RE2's program size, which is a few instructions per character after repetitions are expanded
+ */
 export function compilePattern(text: string, maxSize = defaultMaxSize): Result<Pattern> {
   if (text.length > maxLength) return err(`is longer than ${maxLength} characters`);
   try {
@@ -26,18 +29,23 @@ export function compilePattern(text: string, maxSize = defaultMaxSize): Result<P
   }
 }
 
-/** Patterns of constraints that wait for offers. The oldest is compiled anew when it is needed again. */
-const maxKept = 1_000;
+/**
+ * The cache size for patterns of constraints that are waiting for offers. The oldest entry is evicted, and recompiled on demand.
+ */
+const maxCached = 1_000;
 
-const kept = new Map<string, Pattern | undefined>();
+const cache = new Map<string, Pattern | undefined>();
 
-/** The compiled form of a pattern that was accepted once, kept for the next offer. `undefined`: not a pattern. */
+/**
+ * Returns the compiled form of an already validated pattern, and caches it for the next offer. Returns `undefined` if the pattern
+ * is invalid.
+ */
 export function patternOf(text: string): Pattern | undefined {
-  if (kept.has(text)) return kept.get(text);
+  if (cache.has(text)) return cache.get(text);
   const result = compilePattern(text, Number.POSITIVE_INFINITY);
   const pattern = result.ok ? result.value : undefined;
-  const [oldest] = kept.keys();
-  if (kept.size >= maxKept && oldest !== undefined) kept.delete(oldest);
-  kept.set(text, pattern);
+  const [oldest] = cache.keys();
+  if (cache.size >= maxCached && oldest !== undefined) cache.delete(oldest);
+  cache.set(text, pattern);
   return pattern;
 }

@@ -1,12 +1,12 @@
 /**
- * Where a program lies that a daemon starts as a process or thread of its own: in the folder of the module that starts it, compiled or
- * bundled. Tests run that module from its source, and get the compiled program.
+ * Locates a program that a daemon starts as a separate process or thread. The program is in the same directory as the calling
+ * module, whether compiled or bundled. If tests run the calling module from source, the compiled program is returned.
  * @param moduleUrl the caller's `import.meta.url`
- * @param name of the program's module, without its ending
+ * @param name the program's module name, without the extension
  * @returns a file URL
  */
 export function programBeside(moduleUrl: string, name: string): string {
-  const folder = moduleUrl.slice(0, moduleUrl.lastIndexOf("/") + 1);
-  const compiled = moduleUrl.endsWith(".ts") ? folder.replace(/\/src\/(?!.*\/src\/)/, "/dist/") : folder;
+  const directory = moduleUrl.slice(0, moduleUrl.lastIndexOf("/") + 1);
+  const compiled = moduleUrl.endsWith(".ts") ? directory.replace(/\/src\/(?!.*\/src\/)/, "/dist/") : directory;
   return `${compiled}${name}.js`;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Random } from "./random.ts";
 
-test("the same seed gives the same sequence, another seed another", () => {
+test("equal seeds give equal sequences, and different seeds give different ones", () => {
   const draw = (seed: number): number[] => {
     const random = new Random(seed);
     return Array.from({ length: 8 }, () => random.uint32());

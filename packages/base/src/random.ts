@@ -24,7 +24,7 @@ export class Random {
     this.d = next();
   }
 
-  /** One that draws from now on what this one will: for whoever tries something out. */
+  /** Returns an independent generator that produces the same sequence from here on. Useful for dry runs. */
   copy(): Random {
     return Object.assign(new Random(0), this);
   }
@@ -73,7 +73,7 @@ export class Random {
     return items;
   }
 
-  /** 16 random bytes in the shape of a version-4 UUID: simulated ids. */
+  /** Returns a pseudorandom version 4 UUID, for simulated IDs. */
   uuid(): string {
     const hex = [0, 0, 0, 0].map(() => this.uint32().toString(16).padStart(8, "0")).join("");
     return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20)}`;

@@ -1,4 +1,7 @@
-/** An answer that may be a refusal. Refusals are values: exceptions are for bugs (InvariantError) and for faults in the shell. */
+/**
+ * A value or an error. Expected errors are returned as values; exceptions are for bugs (InvariantError) and for failures in the
+ * shell.
+ */
 export type Result<T, E = string> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: E };
 
 export function ok<T>(value: T): { readonly ok: true; readonly value: T } {

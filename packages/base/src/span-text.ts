@@ -1,10 +1,12 @@
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 const dayMs = 24 * hourMs;
-/** Mesos caps what it takes at 2^63 ns, so that "a year" or more stands for "for ever". */
+/** Mesos caps durations at 2^63 ns, so a year or more is treated as forever. */
 export const endlessMs = 365 * dayMs;
 
-/** A span of time for people, in one or two units: "0.4 s", "75 s", "4 min", "2 h 5 min", "3 days"; a year or more is "ever". */
+/**
+ * Formats a duration for display in one or two units: "0.4 s", "75 s", "4 min", "2 h 5 min", "3 days". A year or more is "ever".
+ */
 export function spanText(ms: number): string {
   if (ms >= endlessMs) return "ever";
   if (ms < 9_950) return `${Math.max(0, Math.round(ms / 100) / 10)} s`;

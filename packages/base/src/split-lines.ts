@@ -1,4 +1,4 @@
-/** Splits text that a user wrote into lines, with the line ends of any editor: LF, CRLF or CR. */
+/** Splits user-written text into lines. Accepts LF, CRLF and CR line endings. */
 export function splitLines(text: string): string[] {
   return text.split(/\r\n?|\n/);
 }

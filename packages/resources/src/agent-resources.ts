@@ -4,7 +4,7 @@ import { addResources } from "./algebra.ts";
 import { parseResourceList, parseResources } from "./parse.ts";
 import { resourceToPostRefinement } from "./refinement.ts";
 
-/** What the machine has; undefined where it could not be found out. */
+/** The machine's detected resources. A field is undefined if detection failed. */
 export interface DetectedMachine {
   readonly cpus: number | undefined;
   /** Total memory of the machine. */
@@ -13,16 +13,16 @@ export interface DetectedMachine {
   readonly diskMiB: number | undefined;
 }
 
-// The original's defaults (src/slave/constants.hpp) for what could not be detected.
+// The Apache Mesos defaults (src/slave/constants.hpp) for resources that could not be detected.
 const DEFAULT_CPUS = 1;
 const DEFAULT_MEM_MIB = 1024;
 const DEFAULT_DISK_MIB = 10 * 1024;
 const DEFAULT_PORTS = { begin: 31000, end: 32000 };
 
 /**
- * The agent's resources: what `--resources` gives, and for cpus, mem, disk and ports, when it does not name them at all,
- * what the machine has (leaving 1 GB of memory and 5 GB of disk to the system, or half when there is little).
- * `cpus:0` counts as named. Detected entries belong to `defaultRole` too.
+ * Returns the agent's resources: those in `--resources`, plus detected values for any of cpus, mem, disk and ports that the flag
+ * omits. Detection leaves 1 GB of memory and 5 GB of disk for the system, or half on a small machine. `cpus:0` disables detection
+ * of CPUs. Detected resources also belong to `defaultRole`.
  */
 export function agentResources(flag: string, defaultRole: string, machine: DetectedMachine): Result<Resources> {
   const given = parseResources(flag, defaultRole);

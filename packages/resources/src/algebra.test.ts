@@ -68,15 +68,15 @@ const resources: fc.Arbitrary<Resources> = fc
   )
   .map(normalize);
 
-// Ranges and sets are unions, so only disjoint ones come back out of a sum.
+// Scalars only. Ranges and sets add as unions, so subtraction reverses addition only if they are disjoint.
 const additive: fc.Arbitrary<Resources> = resources.map((list) => list.filter((r) => r.type === "SCALAR"));
 
 describe("resource algebra", () => {
-  it("takes out what was put in", () => {
+  it("subtraction reverses addition", () => {
     fc.assert(fc.property(additive, additive, (a, b) => resourcesEqual(subtractResources(addResources(a, b), b), a)));
   });
 
-  it("adds in any order and grouping", () => {
+  it("addition is commutative and associative", () => {
     fc.assert(
       fc.property(resources, resources, resources, (a, b, c) => {
         expect(resourcesEqual(addResources(a, b), addResources(b, a))).toBe(true);
@@ -86,7 +86,7 @@ describe("resource algebra", () => {
     );
   });
 
-  it("adds long lists as it adds one entry after the other", () => {
+  it("adding a long list equals adding its entries one by one", () => {
     const long = fc
       .array(resources, { minLength: 4, maxLength: 14 })
       .map((lists) => lists.flat())
@@ -99,7 +99,7 @@ describe("resource algebra", () => {
     );
   });
 
-  it("contains every part, and nothing is left of a - a", () => {
+  it("a sum contains both operands, and a - a is empty", () => {
     fc.assert(
       fc.property(resources, resources, (a, b) => {
         const sum = addResources(a, b);
@@ -111,7 +111,7 @@ describe("resource algebra", () => {
     );
   });
 
-  it("does not contain more than it has", () => {
+  it("a list does not contain a larger list", () => {
     fc.assert(
       fc.property(resources, scalar, (a, one) => {
         expect(containsResources(a, addResources(a, [one]))).toBe(false);
@@ -119,7 +119,7 @@ describe("resource algebra", () => {
     );
   });
 
-  it("keeps quantities through sums, reservations and allocation marks", () => {
+  it("sums, reservations and allocation info preserve quantities", () => {
     fc.assert(
       fc.property(additive, additive, (a, b) => {
         const total = new Map(quantitiesOf(a));
@@ -129,7 +129,7 @@ describe("resource algebra", () => {
     );
   });
 
-  it("unmarks what it marked", () => {
+  it("unallocate reverses allocate", () => {
     fc.assert(
       fc.property(resources, (list) => {
         const plain = unallocate(list);
@@ -139,7 +139,7 @@ describe("resource algebra", () => {
     );
   });
 
-  it("lets a role have the unreserved, its own and its ancestors' resources", () => {
+  it("a role can be allocated unreserved resources, its own, and those of its ancestors", () => {
     fc.assert(
       fc.property(resources, (list) => {
         for (const r of list) {
@@ -172,7 +172,7 @@ const volume = (shared: boolean): Resource => ({
   ...(shared ? { shared: {} } : {}),
 });
 
-describe("what merges", () => {
+describe("merging", () => {
   it("computes in thousandths", () => {
     expect(addResources([cpus(0.1)], [cpus(0.2)])).toEqual([cpus(0.3)]);
     expect(subtractResources([cpus(1)], [cpus(0.9)])).toEqual([cpus(0.1)]);
@@ -181,7 +181,7 @@ describe("what merges", () => {
     expect(containsResources([cpus(1)], [cpus(1.001)])).toBe(false);
   });
 
-  it("keeps apart what differs in role, principal, labels, revocability or provider", () => {
+  it("does not merge resources that differ in role, principal, labels, revocability or provider", () => {
     const kindsOfCpus = [
       cpus(1),
       cpus(1, { reservations: [{ type: "STATIC", role: "a" }] }),
@@ -211,7 +211,7 @@ describe("what merges", () => {
     expect(resourcesEqual(subtractResources(two, [volume(true)]), [volume(true)])).toBe(true);
   });
 
-  it("does not look at how a volume is mounted", () => {
+  it("ignores how a volume is mounted", () => {
     const elsewhere = {
       ...volume(false),
       disk: { persistence: { id: "v" }, volume: { mode: "RO" as const, container_path: "other" } },

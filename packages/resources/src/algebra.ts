@@ -4,9 +4,10 @@ import { addRanges, rangesContain, subtractRanges } from "./ranges.ts";
 import { fromMillis, toMillis } from "./scalar.ts";
 import { addSets, setContains, subtractSets } from "./sets.ts";
 
-// Left operands must be normal (made by these functions, by parsing or by `normalize`); right operands may be any list.
+// Left operands must be normalized, which results of these functions, of parsing and of `normalize` are. Right operands can be
+// any list.
 
-/** Merges what can be merged and drops empty entries. */
+/** Merges entries of the same kind and drops empty entries. */
 export function normalize(resources: Resources): Resources {
   return resources.length === 0 ? resources : addResources([], resources);
 }
@@ -15,33 +16,33 @@ export function normalize(resources: Resources): Resources {
 export function addResources(left: Resources, right: Resources): Resources {
   if (right.length === 0) return left;
   const result = [...left];
-  if (right.length > few) addMany(result, right);
+  if (right.length > maxUnindexedLength) addMany(result, right);
   else for (const resource of right) addTo(result, resource);
   return result;
 }
 
-/** Longer lists are of agents with very many reservations or volumes: then not every entry is compared with every other. */
-const few = 16;
+/** Longer lists, as on agents with many reservations or volumes, use an index to avoid comparing every pair of entries. */
+const maxUnindexedLength = 16;
 
 function addMany(result: Resource[], more: Resources): void {
-  const places = new Map<string, number[]>();
-  for (const [i, resource] of result.entries()) enter(places, resource, i);
+  const indexes = new Map<string, number[]>();
+  for (const [i, resource] of result.entries()) addToIndex(indexes, resource, i);
   for (const resource of more) {
     if (isEmptyResource(resource)) continue;
-    const place = places.get(keyOf(resource))?.find((i) => isAddable(result[i] as Resource, resource));
-    if (place === undefined) enter(places, resource, result.push(resource) - 1);
-    else result[place] = addAmount(result[place] as Resource, resource);
+    const index = indexes.get(keyOf(resource))?.find((i) => isAddable(result[i] as Resource, resource));
+    if (index === undefined) addToIndex(indexes, resource, result.push(resource) - 1);
+    else result[index] = addAmount(result[index] as Resource, resource);
   }
 }
 
-function enter(places: Map<string, number[]>, resource: Resource, place: number): void {
+function addToIndex(indexes: Map<string, number[]>, resource: Resource, index: number): void {
   const key = keyOf(resource);
-  const known = places.get(key);
-  if (known) known.push(place);
-  else places.set(key, [place]);
+  const known = indexes.get(key);
+  if (known) known.push(index);
+  else indexes.set(key, [index]);
 }
 
-/** What resources of one kind have in common, and most of other kinds have not. */
+/** Returns an index key that is equal for resources of the same kind and usually differs between kinds. */
 function keyOf({ name, reservations, disk }: Resource): string {
   return `${name} ${reservations?.at(-1)?.role} ${disk?.persistence?.id}`;
 }
@@ -50,7 +51,7 @@ function keyOf({ name, reservations, disk }: Resource): string {
 export function sumResources(lists: Iterable<Resources>): Resources {
   const result: Resource[] = [];
   for (const list of lists) for (const resource of list) addTo(result, resource);
-  return result.slice(); // An array that grew has room for sixteen more, and there is one for each task.
+  return result.slice(); // Trim the array: one that has grown keeps 16 spare slots, and there is one such array per task.
 }
 
 function addTo(result: Resource[], resource: Resource): void {
@@ -65,7 +66,7 @@ function addTo(result: Resource[], resource: Resource): void {
   result.push(resource);
 }
 
-/** `left` - `right`; what of `right` is not in `left` is ignored, and an entry that would go below nothing disappears. */
+/** Returns `left` - `right`. Resources that are not in `left` are ignored, and an entry that would become negative is removed. */
 export function subtractResources(left: Resources, right: Resources): Resources {
   if (right.length === 0 || left.length === 0) return left;
   const result = [...left];
@@ -85,7 +86,7 @@ function subtractFrom(result: Resource[], resource: Resource): void {
   }
 }
 
-/** Whether all of `right` can be taken out of `left`. */
+/** Returns whether all of `right` can be subtracted from `left`. */
 export function containsResources(left: Resources, right: Resources): boolean {
   if (right.length === 1) return left.some((resource) => containsResource(resource, right[0] as Resource));
   const remaining = [...left];
@@ -97,7 +98,7 @@ export function containsResources(left: Resources, right: Resources): boolean {
   return true;
 }
 
-/** Whether one entry contains another: same kind, and at least its amount. */
+/** Returns whether `left` is of the same kind as `right` and has at least the same amount. */
 export function containsResource(left: Resource, right: Resource): boolean {
   if (!isSubtractable(left, right)) return false;
   switch (left.type) {
@@ -112,7 +113,7 @@ export function containsResource(left: Resource, right: Resource): boolean {
   }
 }
 
-/** Whether both hold the same, in any order. */
+/** Returns whether both lists contain the same resources, in any order. */
 export function resourcesEqual(left: Resources, right: Resources): boolean {
   if (left === right) return true;
   if (left.length !== right.length) return false;
@@ -125,7 +126,7 @@ export function resourcesEqual(left: Resources, right: Resources): boolean {
   return true;
 }
 
-/** Whether a resource holds nothing: scalar 0 (in thousandths), no range, no item. */
+/** Returns whether a resource is empty: a scalar that rounds to 0 thousandths, no ranges, or no items. */
 export function isEmptyResource(resource: Resource): boolean {
   switch (resource.type) {
     case "SCALAR":
@@ -139,7 +140,7 @@ export function isEmptyResource(resource: Resource): boolean {
   }
 }
 
-/** The same kind of scalar resource with another amount, in thousandths. */
+/** Returns a copy of a scalar resource with a different amount, given in thousandths. */
 export function withScalarMillis(resource: Resource, millis: number): Resource {
   return { ...resource, scalar: { value: fromMillis(millis) } };
 }

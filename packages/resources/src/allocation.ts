@@ -6,7 +6,7 @@ export function allocate(resources: Resources, role: string): Resources {
   return normalize(resources.map((r) => ({ ...r, allocation_info: { role } })));
 }
 
-/** Removes the allocation marks; kinds that differed only in them merge. */
+/** Removes the allocation info, and merges entries that differed only in it. */
 export function unallocate(resources: Resources): Resources {
   if (resources.every((r) => r.allocation_info === undefined)) return resources;
   return normalize(resources.map((r) => ({ ...r, allocation_info: undefined })));

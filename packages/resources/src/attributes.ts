@@ -3,7 +3,7 @@ import type { Attribute } from "./types.ts";
 import { formatRanges } from "./ranges.ts";
 import { parseValue } from "./value-text.ts";
 
-/** `rack:r2;level:10;ports:[21000-24000]`, the form of `--attributes`. Sets are no attributes. */
+/** Parses `--attributes`, for example `rack:r2;level:10;ports:[21000-24000]`. Sets are not valid attribute values. */
 export function parseAttributes(text: string): Result<readonly Attribute[]> {
   const attributes: Attribute[] = [];
   for (const token of text.split(/[;\n]/)) {
@@ -33,7 +33,7 @@ function parseAttribute(token: string): Result<Attribute> {
   }
 }
 
-/** The value alone: a number, `[1-2]` or the text. v0 endpoints show exactly this. */
+/** Returns the value as the v0 endpoints show it: a number, `[1-2]`, or the text. */
 export function attributeValue(attribute: Attribute): number | string {
   switch (attribute.type) {
     case "SCALAR":

@@ -3,7 +3,7 @@ import * as is from "./predicates.ts";
 import { addRanges, type Ranges } from "./ranges.ts";
 import { fromMillis, toMillis } from "./scalar.ts";
 
-// Parts of a list. All keep entries as they are.
+// Filters for resource lists. None of them modifies an entry.
 
 /** All reserved entries, or those whose innermost reservation is for `role`. */
 export function reserved(resources: Resources, role?: string): Resources {
@@ -15,7 +15,7 @@ export function reservationsByRole(resources: Resources): ReadonlyMap<string, Re
   return groupBy(resources, is.reservationRole);
 }
 
-/** Entries by the role they are allocated to; entries without one are left out. */
+/** Groups entries by the role that they are allocated to. Unallocated entries are omitted. */
 export function allocationsByRole(resources: Resources): ReadonlyMap<string, Resources> {
   return groupBy(resources, (r) => r.allocation_info?.role);
 }
@@ -40,7 +40,7 @@ export function nonRevocable(resources: Resources): Resources {
   return resources.filter((r) => !is.isRevocable(r));
 }
 
-/** The total of a scalar over all kinds of that name (reserved or not, revocable or not), or undefined without any. */
+/** Returns the sum of all scalars with this name, regardless of reservation or revocability, or undefined if there are none. */
 export function scalarTotal(resources: Resources, name: string): number | undefined {
   let millis: number | undefined;
   for (const r of resources) {
@@ -49,7 +49,7 @@ export function scalarTotal(resources: Resources, name: string): number | undefi
   return millis === undefined ? undefined : fromMillis(millis);
 }
 
-/** All numbers of a range resource such as `ports`, over all kinds of that name. */
+/** Returns the union of all range resources with this name, such as `ports`. */
 export function rangesTotal(resources: Resources, name: string): Ranges {
   return resources
     .filter((r) => r.name === name && r.type === "RANGES")

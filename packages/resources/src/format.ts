@@ -3,7 +3,10 @@ import { formatRanges } from "./ranges.ts";
 import { formatScalar } from "./scalar.ts";
 import { formatSet } from "./sets.ts";
 
-/** `cpus:4; mem(reservations: [(STATIC,web)]):1024`; `{}` for nothing. The form of the original's logs and messages. */
+/**
+ * Formats resources as Apache Mesos does in logs and messages: `cpus:4; mem(reservations: [(STATIC,web)]):1024`, or `{}` if
+ * empty.
+ */
 export function formatResources(resources: Resources): string {
   return resources.length === 0 ? "{}" : resources.map(formatResource).join("; ");
 }
@@ -23,7 +26,7 @@ export function formatResource(resource: Resource): string {
   ].join("");
 }
 
-/** The amount alone: `0.5`, `[31000-32000]`, `{a, b}`. */
+/** Formats only the amount: `0.5`, `[31000-32000]`, `{a, b}`. */
 export function formatAmount(resource: Resource): string {
   switch (resource.type) {
     case "SCALAR":

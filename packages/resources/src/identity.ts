@@ -3,7 +3,7 @@ import { rangesEqual } from "./ranges.ts";
 import { toMillis } from "./scalar.ts";
 import { setContains } from "./sets.ts";
 
-// When two Resource objects are the same kind of thing. Amounts merge only within one kind.
+// Defines when two Resource objects are of the same kind. Only amounts of the same kind can be merged.
 
 /** Whether both have the same name, type, allocation, reservations, disk, revocability, provider and sharedness. */
 export function sameKind(left: Resource, right: Resource): boolean {
@@ -34,7 +34,7 @@ function sameAmount(left: Resource, right: Resource): boolean {
     case "SET":
       return sameItems(left.set?.item ?? [], right.set?.item ?? []);
     default:
-      return false; // TEXT is no resource type.
+      return false; // TEXT is not a valid resource type.
   }
 }
 
@@ -47,14 +47,14 @@ export function isAddable(left: Resource, right: Resource): boolean {
   return left.shared === undefined && sameKind(left, right) && (left.disk === undefined || isDivisible(left.disk));
 }
 
-/** Whether `right` may be taken out of `left`: indivisible disks and shared volumes only as a whole. */
+/** Returns whether `right` can be subtracted from `left`. Indivisible disks and shared volumes can only be subtracted whole. */
 export function isSubtractable(left: Resource, right: Resource): boolean {
   if (!sameKind(left, right)) return false;
   if (left.shared !== undefined) return sameAmount(left, right);
   return left.disk === undefined || isDivisible(left.disk) || sameAmount(left, right);
 }
 
-/** Whether a disk can be given in parts: not a persistent volume, a whole device or a mount. */
+/** Returns whether a disk can be split. Persistent volumes, whole devices and mounts cannot. */
 export function isDivisible(disk: Disk): boolean {
   if (disk.persistence !== undefined) return false;
   const source = disk.source;
@@ -77,7 +77,7 @@ export function sameReservation(left: Reservation, right: Reservation): boolean 
   );
 }
 
-/** Labels are a multiset: order does not count. */
+/** Labels are a multiset, so their order is ignored. */
 export function sameLabels(left: LabelList | undefined, right: LabelList | undefined): boolean {
   if (left === right) return true;
   if (left === undefined || right === undefined) return false;
@@ -87,7 +87,7 @@ export function sameLabels(left: LabelList | undefined, right: LabelList | undef
   return a.length === b.length && a.every((x, i) => x === b[i]);
 }
 
-// The volume part of a disk says how the disk is mounted, not which disk it is; only its presence tells kinds apart.
+// Ignores `disk.volume`, which describes how the disk is mounted and does not identify the disk.
 function sameDisk(left: Disk | undefined, right: Disk | undefined): boolean {
   if (left === right) return true;
   if (left === undefined || right === undefined) return false;

@@ -1,7 +1,10 @@
 import { scalarTotal } from "./filters.ts";
 import type { Resources } from "./types.ts";
 
-/** What is wrong with the limits of something that gets these resources, to follow its name: only cpus and mem may have one, no lower than that. */
+/**
+ * Validates resource limits: only cpus and mem can have a limit, and it must not be below the request. Returns a sentence
+ * fragment to append to the name of the task or container, or undefined if the limits are valid.
+ */
 export function limitsProblem(
   limits: Readonly<Record<string, { readonly value: number }>>,
   resources: Resources,

@@ -33,7 +33,7 @@ function volume(id: string, value: number, ...roles: readonly string[]): Resourc
   return { ...reservedTo(disk(value), ...roles), disk: of };
 }
 
-/** Steps that a cluster may see, in any order: each picks from what is there. */
+/** A random operation on one of the existing resources. */
 const step = fc.record({
   kind: fc.constantFrom("reserve", "refine", "unreserve", "create", "share", "destroy", "grow", "shrink"),
   pick: fc.nat({ max: 20 }),
@@ -42,7 +42,7 @@ const step = fc.record({
 
 const total = normalize([cpus(8), disk(100), ports, { ...disk(20), reservations: [{ type: "STATIC", role: "a" }] }]);
 
-it("neither loses nor doubles anything, whatever is reserved, created, resized and given back", () => {
+it("conserves resources across any sequence of reserve, create, resize and release operations", () => {
   let applied = 0;
   fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), (steps) => {
@@ -95,7 +95,7 @@ function conversionOf(all: Resources, kind: string, from: Resource, millis: numb
   }
 }
 
-it("makes each operation the opposite of another one", () => {
+it("every operation has an inverse", () => {
   const pairs: [Result<Conversion>, Result<Conversion>][] = [
     [reserveConversion([reservedTo(cpus(2), "a", "a/b")]), unreserveConversion([reservedTo(cpus(2), "a", "a/b")])],
     [createConversion([volume("v", 5, "a")]), destroyConversion([volume("v", 5, "a")])],
@@ -106,18 +106,18 @@ it("makes each operation the opposite of another one", () => {
   expect(grown.ok && ok(opposite(grown.value))).toEqual(shrunk);
 });
 
-it("takes the innermost reservation of a refined one only", () => {
+it("converts only the innermost reservation of a refined resource", () => {
   const refined = reservedTo(cpus(2), "a", "a/b");
   expect(reserveConversion([refined])).toEqual(ok({ consumed: [reservedTo(cpus(2), "a")], converted: [refined] }));
 });
 
-it("reserves anew what was reserved otherwise, as much of the same", () => {
+it("re-reserves resources of the same kind and quantity", () => {
   const [from, to] = [reservedTo(cpus(2), "a"), reservedTo(cpus(2), "b", "b/c")];
   expect(reserveConversion([to], [from])).toEqual(ok({ consumed: [from], converted: [to] }));
   expect(reserveConversion([reservedTo(cpus(3), "b")], [from, cpus(1)]).ok).toBe(true);
 });
 
-it("keeps the mark of an allocation, so that it fits an offer", () => {
+it("preserves allocation info, so that a conversion applies to an offer", () => {
   const allocation_info = { role: "a" };
   const offered = [{ ...reservedTo(disk(8), "a"), allocation_info }];
   const created = createConversion([{ ...volume("v", 5, "a"), allocation_info }]);
@@ -160,11 +160,11 @@ it.each<[Result<Conversion>, string]>([
   [growConversion({ ...volume("v", 1, "a"), ...shared }, reservedTo(disk(1), "a")), "is shared and cannot be resized"],
   [shrinkConversion(volume("v", 1, "a"), 1_000), "cannot shrink to zero: destroy it instead"],
   [shrinkConversion(mounted, 1_000), "occupies a whole device and cannot be resized"],
-])("refuses with a sentence: %#", (conversion, sentence) => {
-  expect(conversion.ok ? "" : conversion.error).toContain(sentence);
+])("rejects an invalid operation with an error message: %#", (conversion, message) => {
+  expect(conversion.ok ? "" : conversion.error).toContain(message);
 });
 
-it("refuses what is not there, and a checkpoint that the agent's flags have no room for", () => {
+it("rejects missing resources, and checkpointed resources that exceed the agent's flags", () => {
   const create = createConversion([volume("v", 500, "a")]);
   const created = create.ok ? convertResources(addResources([], [reservedTo(disk(100), "a")]), create.value) : create;
   expect(created.ok ? "" : created.error).toBe(

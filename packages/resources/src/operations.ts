@@ -8,16 +8,17 @@ import { isDynamicallyReserved, isPersistentVolume, isReserved, isRevocable, isS
 import { resourceToPostRefinement, toPostRefinement } from "./refinement.ts";
 import { toMillis } from "./scalar.ts";
 
-// Reservations and volumes are made of resources that are there: each operation takes some and puts as much in their place. The
-// functions work on the post-refinement form. They keep marks of an allocation, so that they fit an offer as well as an agent's total.
+// Reservations and volumes are conversions of existing resources: each operation consumes some resources and produces the same
+// quantity. The functions work on the post-refinement form. They preserve allocation info, so they apply to an offer as well as
+// to an agent's total.
 
-/** What an operation takes away, and what stands there instead. */
+/** The resources that an operation consumes, and those that replace them. */
 export interface Conversion {
   readonly consumed: Resources;
   readonly converted: Resources;
 }
 
-/** All resources that an operation names. */
+/** Returns all resources that an operation refers to. */
 export function resourcesOfOperation(operation: Offer_Operation): Resources {
   const { reserve, unreserve, create, destroy, grow_volume: grow, shrink_volume: shrink } = operation;
   if (grow) return [grow.volume, grow.addition];
@@ -26,7 +27,7 @@ export function resourcesOfOperation(operation: Offer_Operation): Resources {
   return unreserve?.resources ?? create?.volumes ?? destroy?.volumes ?? [];
 }
 
-/** What an operation of any type would do. A launch converts nothing, nor does what only a resource provider can do. */
+/** Returns the conversion for an operation. Returns an error for launches and for operations that need a resource provider. */
 export function operationConversion(operation: Offer_Operation): Result<Conversion> {
   const { type = "UNKNOWN", reserve, unreserve, create, destroy, grow_volume, shrink_volume } = operation;
   if (type === "RESERVE" && reserve)
@@ -42,8 +43,9 @@ export function operationConversion(operation: Offer_Operation): Result<Conversi
 }
 
 /**
- * RESERVE: each entry names its new reservation last.
- * @param source what it is made of, when that is not the same without the last reservation: any other reservations of as much
+ * RESERVE: the last reservation of each entry is the new one.
+ * @param source the resources to consume, which may have any reservations but must have the same quantity; defaults to
+ * `resources` without their last reservation
  */
 export function reserveConversion(resources: Resources, source: Resources = []): Result<Conversion> {
   for (const resource of resources) {
@@ -62,7 +64,7 @@ export function reserveConversion(resources: Resources, source: Resources = []):
   );
 }
 
-/** UNRESERVE: takes the last reservation of each entry off. */
+/** UNRESERVE: removes the last reservation of each entry. */
 export function unreserveConversion(resources: Resources): Result<Conversion> {
   for (const resource of resources) {
     const problem = reservationProblem(resource);
@@ -73,7 +75,7 @@ export function unreserveConversion(resources: Resources): Result<Conversion> {
   return ok({ consumed: resources, converted: resources.map(withoutLastReservation) });
 }
 
-/** CREATE: persistent volumes of reserved disk. */
+/** CREATE: converts reserved disk to persistent volumes. */
 export function createConversion(volumes: Resources): Result<Conversion> {
   for (const volume of volumes) {
     const problem = volumeProblem(volume) ?? revocableProblem(volume, "used for a persistent volume");
@@ -82,7 +84,7 @@ export function createConversion(volumes: Resources): Result<Conversion> {
   return ok({ consumed: volumes.map(diskOf), converted: volumes });
 }
 
-/** DESTROY: the disk of the volumes, still reserved. */
+/** DESTROY: converts volumes back to disk, which stays reserved. */
 export function destroyConversion(volumes: Resources): Result<Conversion> {
   for (const volume of volumes) {
     if (!isPersistentVolume(volume)) return err(`${nameOf(volume)} is not a persistent volume`);
@@ -90,7 +92,7 @@ export function destroyConversion(volumes: Resources): Result<Conversion> {
   return ok({ consumed: volumes, converted: volumes.map(diskOf) });
 }
 
-/** GROW_VOLUME: a volume takes in `addition`, disk of its own kind. */
+/** GROW_VOLUME: extends a volume by `addition`, which must be the same kind of disk. */
 export function growConversion(volume: Resource, addition: Resource): Result<Conversion> {
   const problem = resizeProblem(volume);
   if (problem !== undefined) return err(problem);
@@ -102,7 +104,7 @@ export function growConversion(volume: Resource, addition: Resource): Result<Con
   return ok({ consumed: [volume, addition], converted: [grown] });
 }
 
-/** SHRINK_VOLUME: a volume gives back so many thousandths of its disk. */
+/** SHRINK_VOLUME: releases `millis` thousandths of a MiB from a volume. */
 export function shrinkConversion(volume: Resource, millis: number): Result<Conversion> {
   const problem = resizeProblem(volume);
   if (problem !== undefined) return err(problem);
@@ -112,7 +114,7 @@ export function shrinkConversion(volume: Resource, millis: number): Result<Conve
   return ok({ consumed: [volume], converted: [withScalarMillis(volume, rest), withScalarMillis(diskOf(volume), millis)] });
 }
 
-/** `resources` after the conversion; an error when they lack what it takes. */
+/** Applies a conversion. Returns an error if `resources` do not contain what it consumes. */
 export function convertResources(resources: Resources, { consumed, converted }: Conversion): Result<Resources> {
   const taken = normalize(consumed);
   if (containsResources(resources, taken)) return ok(addResources(subtractResources(resources, taken), converted));
@@ -120,12 +122,17 @@ export function convertResources(resources: Resources, { consumed, converted }: 
   return err(`${formatResources(taken)} is not contained in ${formatResources(alike) || "the available resources"}`);
 }
 
-/** What an agent has to remember, because its flags do not say it: dynamic reservations and persistent volumes. */
+/**
+ * Returns the resources that an agent must checkpoint because they are not in its flags: dynamic reservations and persistent
+ * volumes.
+ */
 export function checkpointedOf(resources: Resources): Resources {
   return resources.filter((resource) => isDynamicallyReserved(resource) || isPersistentVolume(resource));
 }
 
-/** An agent's total: what its flags give it, with what it remembers in the place of that from which it was made. */
+/**
+ * Returns an agent's total: the resources from its flags, with each checkpointed resource replacing the one it was created from.
+ */
 export function withCheckpointed(total: Resources, checkpointed: Resources): Result<Resources> {
   let result = total;
   for (const resource of checkpointed) {
@@ -144,7 +151,7 @@ function asInFlags(resource: Resource): Resource {
   return kept.length > 0 ? { ...rest, reservations: kept } : rest;
 }
 
-/** The disk that a volume is made of. Other resources stay as they are. */
+/** Returns the disk underlying a volume. Other resources are returned unchanged. */
 function diskOf(resource: Resource): Resource {
   if (!isPersistentVolume(resource)) return resource;
   const { disk, shared: _, ...rest } = resource;

@@ -11,23 +11,23 @@ const problem = (text: string): string | undefined => {
   return result.ok ? undefined : result.error;
 };
 
-describe("resources of a flag", () => {
-  it("are read from text", () => {
+describe("parsing --resources", () => {
+  it("parses the text format", () => {
     expect(formatResources(parsed("cpus:4; mem(web):1024 ;ports:[31000-32000, 5-6];disk(a/b):0.5;set:{x,y};gpus:0"))).toBe(
       "cpus:4; mem(reservations: [(STATIC,web)]):1024; ports:[5-6, 31000-32000]; disk(reservations: [(STATIC,a/b)]):0.5; set:{x, y}",
     );
     expect(parsed("")).toEqual([]);
   });
 
-  it("belong to the default role unless they name one", () => {
+  it("uses the default role unless a role is given", () => {
     expect(formatResources(parsed("cpus:1;mem(*):2", "web"))).toBe("cpus(reservations: [(STATIC,web)]):1; mem:2");
   });
 
-  it("merge: cpus twice is their sum", () => {
+  it("sums duplicate entries", () => {
     expect(formatResources(parsed("cpus:1;cpus:2.5"))).toBe("cpus:3.5");
   });
 
-  it("are read from JSON in the old and the new form", () => {
+  it("parses JSON with old and new reservation formats", () => {
     const old = parsed('[{"name":"cpus","type":"SCALAR","scalar":{"value":2},"role":"web"}]');
     const stack = parsed(
       '[{"name":"cpus","type":"SCALAR","scalar":{"value":2},"reservations":[{"type":"STATIC","role":"web"}]}]',
@@ -65,7 +65,7 @@ describe("resources of a flag", () => {
       '[{"name":"cpus","type":"SCALAR","scalar":{"value":1},"reservations":[{"type":"STATIC","role":"a"},{"type":"DYNAMIC","role":"b"}]}]',
       "does not refine",
     ],
-  ])("refuses %s", (text, reason) => {
+  ])("rejects %s", (text, reason) => {
     expect(problem(text)).toContain(reason);
   });
 });
@@ -73,7 +73,7 @@ describe("resources of a flag", () => {
 describe("an agent's resources", () => {
   const machine = { cpus: 4, memMiB: 8000, diskMiB: 20_000 };
 
-  it("are what the machine has, less what the system needs", () => {
+  it("default to the machine's resources minus a share for the system", () => {
     const detected = agentResources("", "*", machine);
     expect(detected.ok && formatResources(detected.value)).toBe("cpus:4; mem:6976; disk:14880; ports:[31000-32000]");
     const small = agentResources("", "*", { cpus: 1, memMiB: 1001, diskMiB: 5000 });
@@ -82,14 +82,14 @@ describe("an agent's resources", () => {
     expect(unknown.ok && formatResources(unknown.value)).toBe("cpus:1; mem:1024; disk:10240; ports:[31000-32000]");
   });
 
-  it("are not detected where the flag names them, even as nothing", () => {
+  it("are not detected if the flag specifies them, even as zero", () => {
     const given = agentResources("cpus:0;mem(web):100", "dev", machine);
     expect(given.ok && formatResources(given.value)).toBe(
       "mem(reservations: [(STATIC,web)]):100; disk(reservations: [(STATIC,dev)]):14880; ports(reservations: [(STATIC,dev)]):[31000-32000]",
     );
   });
 
-  it("name the flag when it is wrong", () => {
+  it("name the flag in the error if it is invalid", () => {
     const wrong = agentResources("cpus:x", "*", machine);
     expect(wrong.ok ? "" : wrong.error).toContain("--resources");
   });
@@ -106,17 +106,20 @@ describe("attributes", () => {
     ]);
   });
 
-  it.each(["rack", "rack:", ":r", "s:{a,b}"])("refuses %s", (text) => {
+  it.each(["rack", "rack:", ":r", "s:{a,b}"])("rejects %s", (text) => {
     expect(parseAttributes(text).ok).toBe(false);
   });
 });
 
-describe("a file of resources, as people save it", () => {
-  it.each(["\uFEFFcpus:2;mem:512\n", '\uFEFF[{"name":"cpus","type":"SCALAR","scalar":{"value":2}}]\n'])("is read: %j", (text) => {
-    expect(parseResources(text)).toMatchObject({ ok: true });
-  });
+describe("a hand-edited resources file", () => {
+  it.each(["\uFEFFcpus:2;mem:512\n", '\uFEFF[{"name":"cpus","type":"SCALAR","scalar":{"value":2}}]\n'])(
+    "is parsed: %j",
+    (text) => {
+      expect(parseResources(text)).toMatchObject({ ok: true });
+    },
+  );
 
-  it("with a mistake in its JSON is refused with the place of the mistake", () => {
+  it("is rejected with the error position if its JSON is invalid", () => {
     const text = '[\n {"name": "cpus", "type": "SCALAR" "scalar": {"value": 2}}\n]\n';
     expect(parseResources(text)).toMatchObject({
       ok: false,

@@ -8,9 +8,9 @@ import { validateResource } from "./validate.ts";
 import { parseValue, type ParsedValue } from "./value-text.ts";
 
 /**
- * What `--resources` says, either as text `cpus:4;ports:[31000-32000];disk(role):10` or as a JSON array of resource
- * objects. Entries without a role of their own get `defaultRole`. Volumes, revocable resources and dynamic
- * reservations are made through the API and refused here.
+ * Parses `--resources`: either text such as `cpus:4;ports:[31000-32000];disk(role):10`, or a JSON array of resource objects.
+ * Entries without a role get `defaultRole`. Volumes, revocable resources and dynamic reservations are rejected, because they are
+ * created through the API.
  */
 export function parseResources(text: string, defaultRole = "*"): Result<Resources> {
   const listed = parseResourceList(text, defaultRole);
@@ -24,9 +24,9 @@ export function parseResources(text: string, defaultRole = "*"): Result<Resource
   return ok(normalize(listed.value));
 }
 
-/** The same without validation and merging: tells `cpus:0` from no cpus. In post-refinement form. */
+/** Parses without validating or merging, so that `cpus:0` can be distinguished from no cpus. Returns the post-refinement form. */
 export function parseResourceList(text: string, defaultRole: string): Result<Resources> {
-  const plain = text.trim(); // Also without the mark that some editors begin a file with.
+  const plain = text.trim(); // This also removes a byte-order mark.
   if (!/^[[{]/.test(plain)) return parseText(plain, defaultRole);
   const json = parseJsonText(plain);
   if (!json.ok) return err(`invalid JSON: ${json.error}`);

@@ -1,7 +1,7 @@
 import type { Resource } from "./types.ts";
 import { isStrictSubrole } from "./roles.ts";
 
-// Questions about one resource in post-refinement form.
+// Predicates on one resource in post-refinement form.
 
 export function isReserved(resource: Resource): boolean {
   return (resource.reservations?.length ?? 0) > 0;
@@ -25,19 +25,19 @@ export function isDynamicallyReserved(resource: Resource): boolean {
   return resource.reservations?.at(-1)?.type === "DYNAMIC";
 }
 
-/** Whether a role may get it: unreserved, or reserved to the role or to one of its ancestors. */
+/** Returns whether the resource can be allocated to a role: it is unreserved, or reserved to the role or one of its ancestors. */
 export function isAllocatableTo(resource: Resource, role: string): boolean {
   const reserved = reservationRole(resource);
   return reserved === undefined || reserved === role || isStrictSubrole(role, reserved);
 }
 
-/** Whether it is reserved to the role or to a role below it. */
+/** Returns whether the resource is reserved to the role or one of its descendants. */
 export function isReservedToSubtree(resource: Resource, role: string): boolean {
   const reserved = reservationRole(resource);
   return reserved !== undefined && (reserved === role || isStrictSubrole(reserved, role));
 }
 
-/** Whether the reservation stack has more than one entry, which the old wire form cannot say. */
+/** Returns whether the reservation stack has more than one entry, which the pre-refinement format cannot represent. */
 export function hasRefinedReservations(resource: Resource): boolean {
   return (resource.reservations?.length ?? 0) > 1;
 }
@@ -54,7 +54,7 @@ export function isPersistentVolume(resource: Resource): boolean {
   return resource.disk?.persistence !== undefined;
 }
 
-/** Whether both are one volume: its data is under one name. Sizes, and where tasks see it, may differ. */
+/** Returns whether both resources refer to the same volume data. Their sizes and container paths may differ. */
 export function isSameVolume(left: Resource, right: Resource): boolean {
   return (
     isPersistentVolume(left) &&

@@ -1,10 +1,10 @@
 import type { Resources } from "./types.ts";
 import { fromMillis, toMillis } from "./scalar.ts";
 
-/** Amounts of scalar resources by name, in thousandths, all > 0: reservations and everything else that tells kinds apart is left out. */
+/** Positive scalar amounts by resource name, in thousandths. Reservations and all other metadata are dropped. */
 export type Quantities = ReadonlyMap<string, number>;
 
-/** Upper bounds by name, in thousandths. A name that is absent has no bound; 0 is a bound. */
+/** Limits by resource name, in thousandths. An absent name is unlimited; 0 is a real limit. */
 export type Limits = ReadonlyMap<string, number>;
 
 /** The scalars of a list summed by name. */
@@ -18,7 +18,7 @@ export function quantitiesOf(resources: Resources): Quantities {
   return result;
 }
 
-/** Quantities from numbers in natural units, such as `{cpus: 0.5, mem: 64}`; what is not above 0 is left out. */
+/** Converts numbers in natural units, such as `{cpus: 0.5, mem: 64}`, to quantities. Values that are not positive are omitted. */
 export function quantitiesFromNumbers(numbers: Readonly<Record<string, number>>): Quantities {
   return new Map(
     Object.entries(numbers)
@@ -27,12 +27,12 @@ export function quantitiesFromNumbers(numbers: Readonly<Record<string, number>>)
   );
 }
 
-/** Limits from numbers in natural units; 0 stays. */
+/** Converts numbers in natural units to limits. Zeros are kept. */
 export function limitsFromNumbers(numbers: Readonly<Record<string, number>>): Limits {
   return new Map(Object.entries(numbers).map(([k, v]) => [k, toMillis(v)]));
 }
 
-/** Back to natural units. */
+/** Converts thousandths to natural units. */
 export function quantitiesToNumbers(quantities: ReadonlyMap<string, number>): Record<string, number> {
   return Object.fromEntries([...quantities].map(([k, v]) => [k, fromMillis(v)]));
 }
@@ -53,7 +53,7 @@ export function withinLimits(quantities: Quantities, limits: Limits): boolean {
   return [...limits].every(([name, millis]) => (quantities.get(name) ?? 0) <= millis);
 }
 
-/** Whether a list has at least these quantities; ranges count their numbers, sets their items. */
+/** Returns whether a list has at least these quantities. Ranges and sets count as their number of elements. */
 export function resourcesHaveQuantities(resources: Resources, wanted: Quantities): boolean {
   return [...wanted].every(([name, millis]) => amountOf(resources, name) >= millis);
 }

@@ -10,7 +10,7 @@ const numbers = (list: readonly { begin: number; end: number }[]): Set<number> =
   new Set(list.flatMap(({ begin, end }) => Array.from({ length: end - begin + 1 }, (_, i) => begin + i)));
 
 describe("ranges", () => {
-  it("are the sets of their numbers", () => {
+  it("behave like sets of integers", () => {
     fc.assert(
       fc.property(ranges, ranges, (a, b) => {
         const [x, y] = [numbers(a), numbers(b)];
@@ -22,7 +22,7 @@ describe("ranges", () => {
     );
   });
 
-  it("are the same in thousands of pieces, however often something is put in and taken out", () => {
+  it("stay correct when heavily fragmented, across repeated additions and subtractions", () => {
     const change = fc.record({ isAdded: fc.boolean(), piece: ranges.map((list) => list.slice(0, 3)), at: fc.nat({ max: 400 }) });
     const pieces = (gap: number): { begin: number; end: number }[] =>
       Array.from({ length: 100 }, (_, i) => ({ begin: gap * i, end: gap * i }));
@@ -44,7 +44,7 @@ describe("ranges", () => {
     );
   });
 
-  it("merge when they touch, and print sorted", () => {
+  it("merge when adjacent, and print in sorted order", () => {
     expect(
       formatRanges(
         coalesce([

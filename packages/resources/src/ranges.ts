@@ -1,6 +1,6 @@
 import type { Range } from "./types.ts";
 
-/** Inclusive integer ranges, sorted, disjoint and not touching: the normal form that every function here returns. */
+/** Inclusive integer ranges that are sorted, disjoint and not adjacent. Every function here returns this normal form. */
 export type Ranges = readonly Range[];
 
 /** Sorts and merges overlapping and adjacent ranges. Ranges with begin > end are dropped. */
@@ -22,19 +22,19 @@ function merge(ranges: readonly Range[]): Ranges {
 }
 
 /**
- * Lists of the normal form, which are not looked through again. Only long ones: an agent whose ports are in thousands of pieces is asked
- * for some of them thousands of times.
+ * Caches which long lists are already in normal form, so that they are not scanned again. An agent's ports can be fragmented into
+ * thousands of ranges and queried thousands of times.
  */
 const known = new WeakSet<Ranges>();
-const long = 64;
+const minCachedLength = 64;
 
 function remember(ranges: Ranges): Ranges {
-  if (ranges.length >= long) known.add(ranges);
+  if (ranges.length >= minCachedLength) known.add(ranges);
   return ranges;
 }
 
 function isCoalesced(ranges: readonly Range[]): boolean {
-  if (ranges.length >= long && known.has(ranges)) return true;
+  if (ranges.length >= minCachedLength && known.has(ranges)) return true;
   let previousEnd = -2;
   for (const range of ranges) {
     if (range.begin > range.end || range.begin <= previousEnd + 1) return false;
@@ -44,7 +44,7 @@ function isCoalesced(ranges: readonly Range[]): boolean {
   return true;
 }
 
-/** The index of the first range that ends at `number` or later; the length when there is none. */
+/** Returns the index of the first range that ends at or after `number`, or the length if there is none. */
 function firstEndingFrom(ranges: Ranges, number: number): number {
   let [low, high] = [0, ranges.length];
   while (low < high) {
@@ -59,25 +59,25 @@ function firstEndingFrom(ranges: Ranges, number: number): number {
 export function addRanges(left: readonly Range[], right: readonly Range[]): Ranges {
   let sum = coalesce(left);
   const more = coalesce(right);
-  if (more.length > few) return coalesce([...sum, ...more]);
+  if (more.length > maxIncrementalRanges) return coalesce([...sum, ...more]);
   for (const range of more)
     sum = replaced(sum, { begin: range.begin - 1, end: range.end + 1 }, (touched) => [united(range, touched)]);
   return sum;
 }
 
-/** What of `left` is not in `right`. */
+/** Returns the numbers in `left` that are not in `right`. */
 export function subtractRanges(left: readonly Range[], right: readonly Range[]): Ranges {
   let rest = coalesce(left);
   const cuts = coalesce(right);
-  if (cuts.length > few) return remember(subtractAll(rest, cuts));
+  if (cuts.length > maxIncrementalRanges) return remember(subtractAll(rest, cuts));
   for (const cut of cuts) rest = replaced(rest, cut, (touched) => touched.flatMap((range) => without(range, cut)));
   return rest;
 }
 
-/** As many ranges are put in, or cut out, one by one: each copies the list, but looks only at what it touches. */
-const few = 4;
+/** Up to this many ranges are added or subtracted one by one. Each step copies the list but examines only the affected ranges. */
+const maxIncrementalRanges = 4;
 
-/** The list with the ranges that touch `span` replaced. */
+/** Returns the list with the ranges that overlap `span` replaced. */
 function replaced(ranges: Ranges, span: Range, by: (touched: Ranges) => readonly Range[]): Ranges {
   const from = firstEndingFrom(ranges, span.begin);
   let to = from;
@@ -85,7 +85,7 @@ function replaced(ranges: Ranges, span: Range, by: (touched: Ranges) => readonly
   return remember(ranges.toSpliced(from, to - from, ...by(ranges.slice(from, to))));
 }
 
-/** One range from a range and those that touch it, in order. */
+/** Merges a range with the sorted ranges that it overlaps or adjoins. */
 function united(range: Range, touched: Ranges): Range {
   const [first, last] = [touched[0] ?? range, touched.at(-1) ?? range];
   return { begin: Math.min(range.begin, first.begin), end: Math.max(range.end, last.end) };
@@ -124,7 +124,7 @@ export function rangesContain(left: readonly Range[], right: readonly Range[]): 
   });
 }
 
-/** Whether both hold the same numbers. */
+/** Returns whether both lists contain the same numbers. */
 export function rangesEqual(left: readonly Range[], right: readonly Range[]): boolean {
   if (left === right) return true;
   const a = coalesce(left);

@@ -4,7 +4,7 @@ import { toEndpoint, toPostRefinement, toPreRefinement, validateResources, type 
 const cpus: Resource = { name: "cpus", type: "SCALAR", scalar: { value: 1 } };
 const labels = { labels: [{ key: "k", value: "v" }] };
 
-// Each row: what everything inside uses, what old agents and frameworks send, what endpoints show.
+// Each row has a name, the internal form, the form that old agents and frameworks send, and the form that endpoints show.
 const forms: readonly (readonly [string, Resource, Resource | undefined, Resource])[] = [
   ["unreserved", cpus, { ...cpus, role: "*" }, { ...cpus, role: "*" }],
   [
@@ -44,7 +44,7 @@ const forms: readonly (readonly [string, Resource, Resource | undefined, Resourc
   ],
 ];
 
-describe("forms of reservations", () => {
+describe("reservation formats", () => {
   it.each(forms)("%s", (_, post, pre, endpoint) => {
     expect(toPreRefinement([post])).toEqual(pre === undefined ? undefined : [pre]);
     expect(toEndpoint([post])).toEqual([endpoint]);
@@ -53,7 +53,7 @@ describe("forms of reservations", () => {
     for (const form of [post, endpoint, ...(pre === undefined ? [] : [pre])]) expect(validateResources([form])).toBeUndefined();
   });
 
-  it("says what contradicts itself", () => {
+  it("rejects contradictory reservation fields", () => {
     expect(validateResources([{ ...cpus, role: "b", reservations: [{ type: "STATIC", role: "a" }] }])).toContain("'role' is 'b'");
     expect(validateResources([{ ...cpus, role: "*", reservation: {} }])).toContain("cannot be dynamically reserved");
   });

@@ -2,9 +2,9 @@ import type { Reservation, Resource, Resources } from "./types.ts";
 import { hasRefinedReservations } from "./predicates.ts";
 
 /**
- * Three forms of one resource. *Post-refinement* (what everything inside uses): a stack `reservations`, no `role`, no
- * `reservation`. *Pre-refinement* (Mesos before 1.4, and what agents without refined reservations still send): `role`
- * ("*" when unreserved) and, when dynamic, `reservation`. *Endpoint*: both at once, for readers of either.
+ * A resource has three forms. *Post-refinement*, used internally, has a `reservations` stack and no `role` or `reservation`.
+ * *Pre-refinement*, used before Mesos 1.4 and still sent by agents without refined reservations, has `role` ("*" if unreserved)
+ * and, if dynamic, `reservation`. The *endpoint* form has both sets of fields, so that any client can read it.
  */
 export function toPostRefinement(resources: Resources): Resources {
   return resources.every(isPostRefinement) ? resources : resources.map(resourceToPostRefinement);
@@ -22,7 +22,9 @@ export function resourceToPostRefinement(resource: Resource): Resource {
   return { ...rest, reservations: [only] };
 }
 
-/** The old form; undefined when an entry has refined reservations, which that form cannot say. */
+/**
+ * Converts to the pre-refinement form. Returns undefined if an entry has refined reservations, which that form cannot represent.
+ */
 export function toPreRefinement(resources: Resources): Resources | undefined {
   if (resources.some(hasRefinedReservations)) return undefined;
   return resources.map((resource) => {
@@ -31,7 +33,7 @@ export function toPreRefinement(resources: Resources): Resources | undefined {
   });
 }
 
-/** Both forms at once where the old one can say it; refined reservations keep only the stack. */
+/** Converts to the endpoint form. Entries with refined reservations keep only the stack. */
 export function toEndpoint(resources: Resources): Resources {
   return resources.map(resourceToEndpoint);
 }

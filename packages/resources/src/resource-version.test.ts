@@ -7,7 +7,7 @@ const bytesOf = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text.r
 const someTime = fc.integer({ min: 0, max: 2 ** 47 });
 
 describe("resource versions of an agent", () => {
-  test("are in the order in which it had them, whatever its clock does", () => {
+  test("are ordered by creation, even if the clock goes back", () => {
     fc.assert(
       fc.property(fc.integer(), fc.array(someTime, { minLength: 2, maxLength: 20 }), (seed, [first = 0, ...times]) => {
         const versions = [firstResourceVersion(new Random(seed), first)];
@@ -31,7 +31,7 @@ describe("resource versions of an agent", () => {
     expect(isEarlierVersion(second, bytesOf(firstResourceVersion(new Random(1), 0x019b58a00002)))).toBe(true);
   });
 
-  test("are of another run after its restart, and those of Mesos's agents have no order", () => {
+  test("belong to a new run after a restart, and are unordered for Apache Mesos agents", () => {
     const random = new Random(1);
     const [before, after] = [firstResourceVersion(random, 1_000), firstResourceVersion(random, 2_000)].map(bytesOf);
     expect(isOfSameRun(before, after)).toBe(false);

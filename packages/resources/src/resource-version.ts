@@ -1,8 +1,8 @@
 /**
- * An agent draws a new resource version whenever launches that are on their way must not be taken any more. Messages may overtake each other on
- * another connection, so the versions of Mesolite agents are ordered: a timestamp in milliseconds, then random bits that stay the same while the
- * agent runs. They are marked as version 1 UUIDs, because a master of Mesos 1.5 aborts on a version above 5. Earlier releases marked them as
- * version 7. Agents of Mesos send version 4 UUIDs, which have no order.
+ * An agent generates a new resource version whenever in-flight launches must no longer be accepted. Messages can be reordered
+ * across connections, so the versions of Mesolite agents are ordered: a timestamp in milliseconds, then random bits that stay the
+ * same while the agent runs. They are marked as version 1 UUIDs, because a Mesos 1.5 master aborts on a version above 5. Earlier
+ * releases marked them as version 7. Apache Mesos agents send version 4 UUIDs, which are unordered.
  */
 import type { Random } from "@mesolite/base";
 
@@ -12,20 +12,20 @@ export function firstResourceVersion(random: Random, nowMs: number): string {
   return versionAt(Math.floor(nowMs), hexOf(random.uuid()).slice(timeChars));
 }
 
-/** A later one than `version`, also within the same millisecond and when the clock goes back. */
+/** Returns a version later than `version`, even within the same millisecond or if the clock goes back. */
 export function nextResourceVersion(version: string, nowMs: number): string {
   const hex = hexOf(version);
   return versionAt(Math.max(Math.floor(nowMs), Number.parseInt(hex.slice(0, timeChars), 16) + 1), hex.slice(timeChars));
 }
 
-/** Whether an agent had `version` before `other`: never, where one of them has no order. */
+/** Returns whether `version` precedes `other`. Returns false if either is unordered. */
 export function isEarlierVersion(version: Uint8Array, other: Uint8Array): boolean {
   return isOrdered(version) && isOrdered(other) && timeOf(version) < timeOf(other);
 }
 
 /**
- * Whether both are of one agent between its start and its end: never, where they have no order. One that was started anew may have a clock
- * that was set back.
+ * Returns whether both versions come from the same run of an agent process, and false if either is unordered. This matters
+ * because the clock may have been set back between runs.
  */
 export function isOfSameRun(version: Uint8Array, other: Uint8Array): boolean {
   return isOrdered(version) && isOrdered(other) && version.every((byte, i) => i < timeChars / 2 || byte === other[i]);

@@ -3,7 +3,9 @@ import { Resource, WireError } from "@mesolite/wire";
 import type { Resources } from "./types.ts";
 import { resourceToPostRefinement } from "./refinement.ts";
 
-/** Resources from a JSON array; entries without a role get `defaultRole`. In post-refinement form, not validated. */
+/**
+ * Converts a JSON array to resources in post-refinement form, without validating them. Entries without a role get `defaultRole`.
+ */
 export function resourcesFromJson(values: readonly unknown[], defaultRole: string): Result<Resources> {
   const resources: Resource[] = [];
   for (const [index, value] of values.entries()) {

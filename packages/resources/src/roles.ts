@@ -1,6 +1,6 @@
-// Role names form a tree by "/": "eng/web" is below "eng". "*" stands for no reservation and is not in the tree.
+// Role names form a tree: "eng/web" is a child of "eng". "*" means unreserved and is not part of the tree.
 
-/** Whether `role` lies strictly below `ancestor`: "eng/web" below "eng". */
+/** Returns whether `role` is a strict descendant of `ancestor`, as "eng/web" is of "eng". */
 export function isStrictSubrole(role: string, ancestor: string): boolean {
   return role.length > ancestor.length && role[ancestor.length] === "/" && role.startsWith(ancestor);
 }
@@ -12,10 +12,10 @@ export function roleAncestors(role: string): readonly string[] {
   return result;
 }
 
-// Whitespace, delete: what the original refuses in a component.
+// Whitespace and DEL, which Apache Mesos rejects in a component of a role name.
 const FORBIDDEN = /[\t\n\v\f\r \x7f]/;
 
-/** What is wrong with a role name, or undefined when it is valid. */
+/** Returns an error message, or undefined if the role name is valid. */
 export function validateRole(role: string): string | undefined {
   if (role === "*") return undefined;
   if (role === "") return "a role name must not be empty";

@@ -1,5 +1,5 @@
 /**
- * Scalars are fixed-point: three decimals, like the original's. All sums and comparisons happen on whole thousandths
+ * Scalars are fixed-point numbers with three decimals, as in Apache Mesos. All sums and comparisons use whole thousandths
  * ("millis"), so that 0.1 + 0.2 is 0.3 on both ends of the wire.
  */
 
@@ -8,7 +8,7 @@ export function toMillis(value: number): number {
   return value < 0 ? -Math.round(-value * 1000) : Math.round(value * 1000);
 }
 
-/** The nearest double of a count of thousandths. */
+/** Converts thousandths to the nearest double. */
 export function fromMillis(millis: number): number {
   return millis / 1000;
 }

@@ -1,6 +1,6 @@
-/** A list in which an item is found at once, also when both it and what is looked up are long. */
-function lookup(items: readonly string[], asked: readonly string[]): (item: string) => boolean {
-  if (asked.length < 8) return (item) => items.includes(item);
+/** Returns a membership test for `items`. It uses a Set if there are many queries, to avoid quadratic time. */
+function lookup(items: readonly string[], queries: readonly string[]): (item: string) => boolean {
+  if (queries.length < 8) return (item) => items.includes(item);
   const known = new Set(items);
   return (item) => known.has(item);
 }
@@ -12,7 +12,7 @@ export function addSets(left: readonly string[], right: readonly string[]): read
   return missing.length === 0 ? left : [...left, ...missing];
 }
 
-/** What of `left` is not in `right`. */
+/** Returns the items of `left` that are not in `right`. */
 export function subtractSets(left: readonly string[], right: readonly string[]): readonly string[] {
   const isTaken = lookup(right, left);
   return left.filter((item) => !isTaken(item));

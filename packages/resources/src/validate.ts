@@ -3,7 +3,9 @@ import { formatResource } from "./format.ts";
 import { isStrictSubrole, validateRole } from "./roles.ts";
 import { toMillis } from "./scalar.ts";
 
-/** The first problem of the list, naming the resource, or undefined when all are valid. Any of the three forms. */
+/**
+ * Returns an error message for the first invalid resource, or undefined if all are valid. Accepts all three reservation forms.
+ */
 export function validateResources(resources: Resources): string | undefined {
   for (const resource of resources) {
     const problem = validateResource(resource);
@@ -12,7 +14,7 @@ export function validateResources(resources: Resources): string | undefined {
   return undefined;
 }
 
-/** What is wrong with one resource, or undefined. */
+/** Returns an error message, or undefined if the resource is valid. */
 export function validateResource(resource: Resource): string | undefined {
   if (resource.name === "") return "a resource name must not be empty";
   return (
@@ -39,7 +41,7 @@ function amountProblem(resource: Resource): string | undefined {
   }
 }
 
-// A number that is below a thousandth counts as nothing, and only an exact 0 may say nothing.
+// Rejects a nonzero value that would round to 0 thousandths: an empty amount must be written as exactly 0.
 function scalarProblem(value: number): string | undefined {
   if (!Number.isFinite(value)) return "a scalar must be a finite number";
   if (value !== 0 && toMillis(value) <= 0) return "a scalar must be 0 or at least 0.001";
@@ -60,7 +62,7 @@ function setProblem(items: readonly string[]): string | undefined {
   return new Set(items).size === items.length ? undefined : "a set contains a duplicate item";
 }
 
-/** Whole devices only. The original checks this for tasks; here it holds wherever resources come in. */
+/** GPUs cannot be fractional. Apache Mesos checks this only for tasks; Mesolite checks it for all incoming resources. */
 function gpuProblem(resource: Resource): string | undefined {
   if (resource.name !== "gpus" || resource.type !== "SCALAR") return undefined;
   return toMillis(resource.scalar?.value ?? 0) % 1000 === 0 ? undefined : "gpus must be a whole number";
@@ -111,7 +113,7 @@ function stackProblem(stack: readonly Reservation[]): string | undefined {
   return undefined;
 }
 
-/** With one reservation the old fields may stand beside the stack, but must say the same. */
+/** With a single reservation, the old fields may be set in addition to the stack, but they must agree with it. */
 function agreementProblem(resource: Resource, only: Reservation): string | undefined {
   if (resource.role !== undefined && resource.role !== only.role) {
     return `'role' is '${resource.role}', but the reservation's role is '${only.role ?? ""}'`;

@@ -2,7 +2,7 @@ import { err, ok, type Result } from "@mesolite/base";
 import type { Range } from "./types.ts";
 import { coalesce } from "./ranges.ts";
 
-/** A value of the text forms of `--resources` and `--attributes`. */
+/** A value in the text format of `--resources` and `--attributes`. */
 export type ParsedValue =
   | { readonly type: "SCALAR"; readonly value: number }
   | { readonly type: "RANGES"; readonly ranges: readonly Range[] }
@@ -10,8 +10,8 @@ export type ParsedValue =
   | { readonly type: "TEXT"; readonly text: string };
 
 /**
- * Reads `4`, `[31000-32000, 33000-33001]`, `{a, b}` or any other text. Blanks do not count. What looks like a number but
- * is negative or not finite is text, as in the original.
+ * Parses `4`, `[31000-32000, 33000-33001]`, `{a, b}` or any other text. Spaces are ignored. As in Apache Mesos, a negative or
+ * non-finite number is treated as text.
  */
 export function parseValue(text: string): Result<ParsedValue> {
   const compact = text.replaceAll(" ", "");
@@ -54,7 +54,7 @@ function parseSet(text: string): Result<ParsedValue> {
   return items === undefined ? err(`expected a set such as {a,b}, found '${text}'`) : ok({ type: "SET", items });
 }
 
-/** The comma-separated parts between the first character and a closing one at the very end. */
+/** Returns the comma-separated items between the brackets, or undefined if the brackets are malformed. */
 function bracketed(text: string, close: string): readonly string[] | undefined {
   const inner = text.slice(1, -1);
   if (!text.endsWith(close) || /[[\]{}()]/.test(inner)) return undefined;

@@ -1,4 +1,4 @@
-// Module hooks: hands out one built module with a planted bug in it. Nothing on the disk changes.
+// Module loader hooks that inject a planted bug into one built module. The files on disk are not modified.
 let planted;
 
 export function initialize(data) {

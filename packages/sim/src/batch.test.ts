@@ -23,8 +23,8 @@ function batch(fields: Partial<Batch> = {}): Batch {
   };
 }
 
-describe("a batch is refused", () => {
-  test("when a seed failed, however few there are", () => {
+describe("a batch is rejected", () => {
+  test("when any seed failed, even in a small batch", () => {
     expect(summarise(batch({ seeds: 1, failures: ["seed 1: gone"] })).problems).toEqual(["1 seeds failed"]);
   });
 
@@ -33,7 +33,7 @@ describe("a batch is refused", () => {
     expect(problems).toEqual(["in less than 5 % of the seeds: reboot, create"]);
   });
 
-  test("when too little happened in too many seeds", () => {
+  test("when too many seeds had little activity", () => {
     const { problems } = summarise(batch({ busy: 189, running: 99 }));
     expect(problems).toEqual([
       "only 189 of 200 seeds launched more than 20 tasks",
@@ -41,7 +41,7 @@ describe("a batch is refused", () => {
     ]);
   });
 
-  test("when less than 95 % of the cells were reached: it names the others", () => {
+  test("when less than 95 % of the cells were reached, and the missing cells are listed", () => {
     const enough = Math.ceil(0.95 * cells.length);
     const share = Math.floor(0.94 * cells.length);
     const { problems } = summarise(batch({ cells: inSeeds(50, cells.slice(0, share)) }));
@@ -51,12 +51,12 @@ describe("a batch is refused", () => {
     expect(summarise(batch({ cells: inSeeds(50, cells.slice(0, enough)) })).problems).toEqual([]);
   });
 
-  test("but not for that while it has less than 200 seeds", () => {
+  test("but not for low coverage if it has fewer than 200 seeds", () => {
     expect(summarise(batch({ seeds: 199, busy: 0, running: 0, cells: {}, operations: { create: 0 } })).problems).toEqual([]);
   });
 });
 
-test("the last line of a good batch", () => {
+test("prints the summary line of a passing batch", () => {
   const { line, problems } = summarise(mergeBatches([batch(), batch()]));
   expect(problems).toEqual([]);
   expect(line).toMatch(
@@ -64,19 +64,19 @@ test("the last line of a good batch", () => {
   );
 });
 
-test("the last line names cells that were reached although a rule says that they can't be", () => {
+test("the summary line lists cells that were reached although a rule marks them unreachable", () => {
   const { line, problems } = summarise(batch({ cells: inSeeds(50, [...cells, "agent: running x containersRecovered"]) }));
   expect(problems).toEqual([]);
   expect(line).toMatch(/; reached, though ruled out: agent: running x containersRecovered$/);
 });
 
-test("the rarest cells come first, and none that is met in more than a hundredth of the seeds", () => {
+test("lists cells reached in at most 1 % of the seeds, rarest first", () => {
   const [never = "", twice = "", often = ""] = cells;
   const counts = { ...inSeeds(50), [never]: 0, [twice]: 2, [often]: 3 };
   expect(rareCells(batch({ cells: counts }))).toEqual([`0 ${never}`, `2 ${twice}`]);
 });
 
-test("cells beyond the list count for nothing; every rule names states and events of its machine", () => {
+test("unknown cells are not counted, and every rule uses only states and events of its machine", () => {
   expect(shareOfCells(["agent: asleep x dream"]).share).toBe(0);
   for (const { states, events, never, seldom = [] } of Object.values(machines)) {
     for (const rule of [...never, ...seldom]) {

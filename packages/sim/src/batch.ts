@@ -2,34 +2,34 @@ import { reachableCells, shareOfCells } from "./coverage/reachable-cells.ts";
 import { type Fault, faultKinds } from "./faults/fault-phase.ts";
 import { runSeed, SeedFailure, type SeedReport } from "./run-seed.ts";
 
-/** What many seeds did together. Plain data: it goes between processes. */
+/** The combined results of many seeds. This is plain data, because it is sent between processes. */
 export interface Batch {
   readonly seeds: number;
   readonly events: number;
-  /** In how many seeds each fault happened. */
+  /** The number of seeds in which each fault occurred. */
   readonly faults: Readonly<Record<Fault, number>>;
-  /** In how many seeds people asked for something of this kind, and got it. */
+  /** The number of seeds in which each kind of operator request succeeded. */
   readonly operations: Readonly<Record<string, number>>;
   /** Seeds in which batch frameworks launched more than a few tasks. */
   readonly busy: number;
-  /** Seeds in which tasks of Marathon run in the end. */
+  /** Seeds in which Marathon tasks were running at the end. */
   readonly running: number;
-  /** In how many seeds each cell was reached, `machine: state x event`. */
+  /** The number of seeds that reached each cell, keyed by `machine: state x event`. */
   readonly cells: Readonly<Record<string, number>>;
-  /** Reports of the seeds that broke something. */
+  /** The reports of the failed seeds. */
   readonly failures: readonly string[];
 }
 
-/** A batch of fewer seeds is too small to say that something never happens. */
-const seedsToJudge = 200;
-const leastShareOfSeeds = 0.05;
-const leastShareOfBusySeeds = 0.95;
-const leastShareOfRunningSeeds = 0.5;
+/** Coverage is checked only for batches of at least this many seeds. */
+const minSeedsForCoverage = 200;
+const minShareOfSeeds = 0.05;
+const minShareOfBusySeeds = 0.95;
+const minShareOfRunningSeeds = 0.5;
 const idleTasks = 5;
 const busyTasks = 20;
-const leastShareOfCells = 0.95;
+const minShareOfCells = 0.95;
 
-/** Runs the seeds `from` to `from + seeds - 1`, whatever fails. */
+/** Runs the seeds `from` to `from + seeds - 1`, and continues after a failure. */
 export function runSeeds(from: number, seeds: number): Batch {
   return mergeBatches(Array.from({ length: seeds }, (_, i) => runOne(from + i)));
 }
@@ -46,7 +46,7 @@ function runOne(seed: number): Batch {
   }
 }
 
-/** The batch of one seed that went well. */
+/** Converts the report of one passing seed to a batch. */
 function batchOf({ events, faults, operations, tasks, running, cells }: SeedReport): Batch {
   return {
     seeds: 1,
@@ -87,7 +87,10 @@ function sumOfCounts(all: readonly Readonly<Record<string, number>>[]): Record<s
   return sums;
 }
 
-/** The cells that were reached in one seed of a hundred at most, the rarest first, with their numbers of seeds: other seeds may miss them. */
+/**
+ * Returns the cells reached in at most 1 % of the seeds, rarest first, with their seed counts. Another range of seeds may miss
+ * these cells.
+ */
 export function rareCells({ cells, seeds }: Batch): readonly string[] {
   return reachableCells()
     .map((cell) => ({ cell, count: cells[cell] ?? 0 }))
@@ -96,12 +99,12 @@ export function rareCells({ cells, seeds }: Batch): readonly string[] {
     .map(({ cell, count }) => `${count} ${cell}`);
 }
 
-/** The batch's last line, and what is wrong with the batch: nothing when it may be relied on. */
+/** Returns the batch's summary line and its problems. The batch passes if there are no problems. */
 export function summarise(batch: Batch): { readonly line: string; readonly problems: readonly string[] } {
   const { share, missing, impossible } = shareOfCells(Object.keys(batch.cells));
   const percent = (part: number): string => `${Math.round(100 * part)} %`;
   const faults = faultKinds.map((kind) => `${kind} ${percent(batch.faults[kind] / Math.max(1, batch.seeds))}`).join(", ");
-  // Some are ruled out for being all but impossible: no failure, but a rule to look at.
+  // Some cells are ruled out only because they are extremely unlikely. Reaching one is not a failure, but its rule needs review.
   const wrong = impossible.length > 0 ? `; reached, though ruled out: ${impossible.join("; ")}` : "";
   const line =
     `${batch.seeds} seeds, ${batch.failures.length} failed, ${batch.events} events, ` +
@@ -111,15 +114,15 @@ export function summarise(batch: Batch): { readonly line: string; readonly probl
 
 function problemsOf(batch: Batch, share: number, missing: readonly string[]): string[] {
   const problems = batch.failures.length > 0 ? [`${batch.failures.length} seeds failed`] : [];
-  if (batch.seeds < seedsToJudge) return problems;
+  if (batch.seeds < minSeedsForCoverage) return problems;
   const counts = Object.entries({ ...batch.faults, ...batch.operations });
-  const rare = counts.filter(([, seeds]) => seeds / batch.seeds < leastShareOfSeeds).map(([kind]) => kind);
+  const rare = counts.filter(([, seeds]) => seeds / batch.seeds < minShareOfSeeds).map(([kind]) => kind);
   if (rare.length > 0) problems.push(`in less than 5 % of the seeds: ${rare.join(", ")}`);
-  if (batch.busy / batch.seeds < leastShareOfBusySeeds)
+  if (batch.busy / batch.seeds < minShareOfBusySeeds)
     problems.push(`only ${batch.busy} of ${batch.seeds} seeds launched more than ${busyTasks} tasks`);
-  if (batch.running / batch.seeds < leastShareOfRunningSeeds)
+  if (batch.running / batch.seeds < minShareOfRunningSeeds)
     problems.push(`Marathon ran something in the end in only ${batch.running} of ${batch.seeds} seeds`);
-  if (share < leastShareOfCells)
+  if (share < minShareOfCells)
     problems.push(`only ${(100 * share).toFixed(1)} % of the cells were reached; not these: ${missing.join("; ")}`);
   return problems;
 }

@@ -1,9 +1,14 @@
 import type { ContainerSpec } from "@mesolite/base";
 
-/** The command of an executor: `executor stream` speaks the v1 API, `executor driver` is an old one. */
+/**
+ * The command of a simulated executor. `executor stream` uses the v1 API, and `executor driver` uses the legacy driver protocol.
+ */
 export const executorCommand = "executor";
 
-/** Whether a container is that of an executor in which several tasks live: one that a framework brought, or what holds a group. */
+/**
+ * Returns whether a container belongs to an executor that can run several tasks: a custom executor, or the parent of a task
+ * group.
+ */
 export function isExecutor({ command }: ContainerSpec): boolean {
   return command?.kind === "none" || (command?.kind === "shell" && command.value.startsWith(`${executorCommand} `));
 }

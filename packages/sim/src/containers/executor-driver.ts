@@ -5,37 +5,37 @@ import type { SimulatedNetwork } from "../platform/simulated-network.ts";
 import type { ExecutorLink, ExecutorProcess } from "./executor-process.ts";
 import type { ExecutorIds } from "./executor-streams.ts";
 
-/** Where a driver is, and where its agent. */
-export interface DriverPlace {
+/** The addresses of an executor driver and its agent. */
+export interface DriverLocation {
   readonly network: SimulatedNetwork;
-  /** `127.0.0.1:40001`; nobody else ever had it. */
+  /** For example `127.0.0.1:40001`. Addresses are never reused. */
   readonly address: string;
   readonly machine: string;
   readonly agentPid: string;
 }
 
 /**
- * An old driver: speaks libprocess, registers once, and waits for its agent to ask when that one was away. It listens at its address until
- * its process ends.
+ * Simulates a legacy executor driver. It uses libprocess, registers once, and after an agent restart waits for the agent's
+ * reconnect request. It listens on its address until its process exits.
  */
-export function connectDriver(process: ExecutorProcess, ids: ExecutorIds, place: DriverPlace): ExecutorLink {
-  const { network, address, machine, agentPid } = place;
+export function connectDriver(process: ExecutorProcess, ids: ExecutorIds, location: DriverLocation): ExecutorLink {
+  const { network, address, machine, agentPid } = location;
   const pid = `executor(1)@${address}`;
   const framework_id = { value: ids.frameworkId };
   const executor_id = { value: ids.executorId };
   let hasRegistered = false;
-  let isOver = false;
+  let hasExited = false;
   const send = (message: AgentInbound): void => network.send(pid, agentPid, message);
   network.listen(address, {
     machine,
-    incarnation: () => (isOver ? undefined : 1),
+    incarnation: () => (hasExited ? undefined : 1),
     receive: (_, message) => {
-      const said = message as AgentOutbound;
-      if (said.name === "mesos.internal.ExecutorRegisteredMessage") hasRegistered = true;
-      if (said.name === "mesos.internal.ReconnectExecutorMessage") process.reconnect();
-      else hear(process, said);
+      const outbound = message as AgentOutbound;
+      if (outbound.name === "mesos.internal.ExecutorRegisteredMessage") hasRegistered = true;
+      if (outbound.name === "mesos.internal.ReconnectExecutorMessage") process.reconnect();
+      else hear(process, outbound);
     },
-    // Of an earlier connection it may hear when the agent is back already.
+    // The break of an earlier connection can be reported after the agent has already reconnected.
     linkBroken: () => network.isLinked(address, agentPid) || process.abandoned(),
   });
   return {
@@ -53,7 +53,7 @@ export function connectDriver(process: ExecutorProcess, ids: ExecutorIds, place:
       }),
     leave: () => {},
     end: () => {
-      isOver = true;
+      hasExited = true;
       network.processEnded(address);
     },
   };
@@ -63,7 +63,7 @@ export function connectDriver(process: ExecutorProcess, ids: ExecutorIds, place:
   }
 }
 
-/** The agent's messages in the words of the v1 API. */
+/** Translates the agent's libprocess messages to v1 API events. */
 function hear(process: ExecutorProcess, { name, body }: AgentOutbound): void {
   switch (name) {
     case "mesos.internal.ExecutorRegisteredMessage":
@@ -89,7 +89,7 @@ function hear(process: ExecutorProcess, { name, body }: AgentOutbound): void {
     case "mesos.internal.UnregisterSlaveMessage":
     case "mesos.internal.ExecutorToFrameworkMessage":
     case "mesos.internal.ReconnectExecutorMessage":
-      return; // For masters, or heard already.
+      return; // These messages are meant for masters or were handled by the caller.
     default:
       return unreachable(name);
   }

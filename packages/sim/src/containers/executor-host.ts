@@ -4,7 +4,7 @@ import type { EventQueue } from "../platform/event-queue.ts";
 import type { SimulatedNetwork } from "../platform/simulated-network.ts";
 import { executorCommand } from "./executor-container.ts";
 import { connectDriver } from "./executor-driver.ts";
-import { drawExecutorManners } from "./executor-manners.ts";
+import { drawExecutorBehavior } from "./executor-manners.ts";
 import { ExecutorProcess } from "./executor-process.ts";
 import { type AgentDoor, ExecutorStreams } from "./executor-streams.ts";
 import type { Program, RunningTask } from "./scripted-host.ts";
@@ -16,13 +16,13 @@ export interface ExecutorHostParts {
   readonly hostname: string;
   readonly agentPid: string;
   readonly agent: AgentDoor;
-  /** Ids of all tasks of the machine. */
+  /** Returns the IDs of all tasks on the machine. */
   readonly neighbours: () => readonly string[];
-  /** An executor was told that its agent has stored what it said of its own task. */
+  /** Called when the agent acknowledges an executor's status update for one of the executor's own tasks. */
   readonly acknowledged: (frameworkId: string, status: TaskStatus) => void;
 }
 
-/** The executors' processes of one machine. */
+/** The executor processes of one machine. */
 export class ExecutorHost {
   readonly streams: ExecutorStreams;
   readonly #parts: ExecutorHostParts;
@@ -33,7 +33,7 @@ export class ExecutorHost {
     this.streams = new ExecutorStreams(parts.queue, parts.random, parts.agent);
   }
 
-  /** The program of a container that has just started, when it is an executor. */
+  /** Returns the program for a newly started container, or undefined if the container is not an executor. */
   start(spec: ContainerSpec, [word, connection]: readonly string[], exit: (exit: Exit) => void): Program | undefined {
     if (word !== executorCommand) return undefined;
     const { queue, random, neighbours, acknowledged } = this.#parts;
@@ -43,11 +43,11 @@ export class ExecutorHost {
       random,
       exit,
       neighbours,
-      manners: drawExecutorManners(random),
+      manners: drawExecutorBehavior(random),
       acknowledged: (status: TaskStatus) => acknowledged(frameworkId, status),
     };
     const process = new ExecutorProcess(parts, (self) =>
-      connection === "driver" ? connectDriver(self, spec, this.#placeOfDriver()) : this.streams.connect(self, spec),
+      connection === "driver" ? connectDriver(self, spec, this.#nextDriverLocation()) : this.streams.connect(self, spec),
     );
     return {
       terminate: () => process.terminate(),
@@ -56,7 +56,7 @@ export class ExecutorHost {
     };
   }
 
-  #placeOfDriver() {
+  #nextDriverLocation() {
     const { network, hostname, agentPid } = this.#parts;
     return { network, address: `${hostname}:${40_000 + this.#drivers++}`, machine: hostname, agentPid };
   }

@@ -2,13 +2,13 @@ import { type Exit, Random } from "@mesolite/base";
 import { encodeUtf8, type TaskStatus } from "@mesolite/wire";
 import { expect, test } from "vitest";
 import { EventQueue } from "../platform/event-queue.ts";
-import type { ExecutorManners } from "./executor-manners.ts";
+import type { ExecutorBehavior } from "./executor-manners.ts";
 import { ExecutorProcess, recoveryTimeoutMs, type Unacknowledged } from "./executor-process.ts";
 
-const good: ExecutorManners = {
+const good: ExecutorBehavior = {
   registersAfterMs: 10,
   diesAfterMs: undefined,
-  diesTelling: undefined,
+  crashesOnTerminalUpdate: undefined,
   idleMs: undefined,
   leavesEveryMs: undefined,
   claimsOthers: false,
@@ -16,8 +16,8 @@ const good: ExecutorManners = {
   hangsInShutdown: false,
 };
 
-/** An executor that has subscribed, and all that it said and did. */
-function start(manners: Partial<ExecutorManners> = {}) {
+/** Starts a subscribed executor and records everything that it sends and does. */
+function start(manners: Partial<ExecutorBehavior> = {}) {
   const queue = new EventQueue(0);
   const said: string[] = [];
   const statuses: TaskStatus[] = [];
@@ -60,7 +60,7 @@ function start(manners: Partial<ExecutorManners> = {}) {
   return { process, said, statuses, subscriptions, exits, run, launch };
 }
 
-test("it tells of its tasks until it is acknowledged", () => {
+test("retries status updates until they are acknowledged", () => {
   const { process, said, statuses, run, launch } = start();
   launch("a", "finish 1000");
   run(15_000);
@@ -71,7 +71,7 @@ test("it tells of its tasks until it is acknowledged", () => {
   expect(said).toHaveLength(4);
 });
 
-test("it comes back with what was not acknowledged, or gives its agent up", () => {
+test("resubscribes with unacknowledged tasks and updates, or exits after the recovery timeout", () => {
   const { process, subscriptions, exits, run, launch } = start();
   launch("a", "run");
   process.disconnected();
@@ -81,11 +81,11 @@ test("it comes back with what was not acknowledged, or gives its agent up", () =
   expect(exits).toEqual([{ kind: "exited", code: 1 }]);
 });
 
-test("its manners decide what goes wrong", () => {
+test("misbehaves as configured", () => {
   const liar = start({ claimsOthers: true });
   liar.run(11_000);
   expect(new Set(liar.said)).toEqual(new Set(["other TASK_FAILED"]));
-  const fragile = start({ diesTelling: "before" });
+  const fragile = start({ crashesOnTerminalUpdate: "before" });
   fragile.launch("a", "finish 5");
   fragile.run(10);
   expect(fragile.said).toEqual(["a TASK_RUNNING"]);

@@ -1,7 +1,7 @@
 import { type Exit, type Random, toVersion4Uuid, unreachable } from "@mesolite/base";
 import type { executor, TaskInfo, TaskState, TaskStatus } from "@mesolite/wire";
 import type { EventQueue } from "../platform/event-queue.ts";
-import type { ExecutorManners } from "./executor-manners.ts";
+import type { ExecutorBehavior } from "./executor-manners.ts";
 
 /** What an executor has said, or was told, without having heard an acknowledgement. */
 export interface Unacknowledged {
@@ -26,7 +26,7 @@ export interface ExecutorLink {
 export interface ExecutorProcessParts {
   readonly queue: EventQueue;
   readonly random: Random;
-  readonly manners: ExecutorManners;
+  readonly manners: ExecutorBehavior;
   readonly exit: (exit: Exit) => void;
   /** Ids of all tasks of the machine, whoever runs them. */
   readonly neighbours: () => readonly string[];
@@ -191,11 +191,11 @@ export class ExecutorProcess {
   #endTask(taskId: string, state: TaskState): void {
     const task = this.#tasks.get(taskId);
     if (!task || task.isOver || this.#hasEnded) return;
-    const { diesTelling } = this.#parts.manners;
-    if (diesTelling === "before") return this.#exit({ kind: "exited", code: 2 });
+    const { crashesOnTerminalUpdate } = this.#parts.manners;
+    if (crashesOnTerminalUpdate === "before") return this.#exit({ kind: "exited", code: 2 });
     task.isOver = true;
     this.#say(taskId, state);
-    if (diesTelling === "after") return this.#exit({ kind: "exited", code: 2 });
+    if (crashesOnTerminalUpdate === "after") return this.#exit({ kind: "exited", code: 2 });
     if (state !== "TASK_FINISHED") for (const other of task.group) this.#endTask(other, "TASK_KILLED");
     this.#watchIdleness();
   }
