@@ -1,23 +1,26 @@
 import type { Acls } from "@mesolite/http-api";
 
-/** What the core needs of Marathon's flags (names and defaults: Marathon 1.11's command line). Times in milliseconds unless named otherwise. */
+/**
+ * The flags that the core needs, with the names and defaults of Marathon 1.11. Durations are in milliseconds unless the name says
+ * otherwise.
+ */
 export interface MarathonConfig {
-  /** `host:port` and URL under which this process answers HTTP. */
+  /** The `host:port` and the URL at which this process serves HTTP. */
   readonly leaderHostPort: string;
   readonly leaderUrl: string;
   readonly version: string;
   readonly buildref: string;
   readonly master: string;
-  /** How the master's pages are reached; default http. */
+  /** The URL scheme of the master's web UI. Defaults to http. */
   readonly masterScheme?: "http" | "https";
   readonly hostname: string;
   readonly webuiUrl: string;
   readonly mesosUser: string;
   readonly mesosRole: string;
   readonly principal?: string;
-  /** Who may do what over the REST API; absent: everybody everything. */
+  /** The ACLs of the REST API. If absent, every request is allowed. */
   readonly acls?: Acls | undefined;
-  /** Names the key that opens secrets, and tells nothing of it; absent: there is none. */
+  /** Identifies the key that decrypts secrets, without revealing it. Absent if no key is configured. */
   readonly secretKeyId?: string | undefined;
   readonly frameworkName: string;
   readonly failoverTimeoutSeconds: number;
@@ -54,14 +57,14 @@ export interface MarathonConfig {
   readonly killChunkSize: number;
   readonly killRetryTimeoutMs: number;
   readonly zkMaxVersions: number;
-  /** Path of the file that --backup_location names. */
+  /** The path of the file given by --backup_location. */
   readonly backupLocation?: string;
   readonly maxConcurrentHealthChecks: number;
-  /** Whether somebody may have events posted to an address. */
+  /** Whether clients may register HTTP callbacks for events. */
   readonly takesCallbacks: boolean;
-  /** Whether /metrics/prometheus answers; it does unless told otherwise. */
+  /** Whether /metrics/prometheus is enabled. Defaults to true. */
   readonly metricsPrometheus?: boolean;
-  /** Shown by /v2/info only; the core does nothing with them. */
+  /** Only reported by /v2/info. The core does not use these values. */
   readonly info: InfoConfig;
 }
 
@@ -127,7 +130,7 @@ export const defaultConfig: MarathonConfig = {
       task_reservation_timeout: 20000,
     },
     zookeeper: {
-      zk: "", // Its state is elsewhere.
+      zk: "", // Marathon's state is not stored in ZooKeeper.
       zk_compression: true,
       zk_compression_threshold: 65536,
       zk_connection_timeout: 10000,

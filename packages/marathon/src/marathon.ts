@@ -28,12 +28,12 @@ import { storeKeys } from "./store-keys.ts";
 import { log, setTimer, Turn } from "./turn.ts";
 import { onReservationsListed, pollReservations } from "./volumes/poll-reservations.ts";
 
-/** Marathon as a state machine: keeps applications running over Mesos's v1 scheduler API. */
+/** Marathon as a state machine. It keeps applications running through the Mesos v1 scheduler API. */
 export class Marathon implements Core<MarathonEvent, MarathonEffect> {
   #state: MarathonState | undefined;
   readonly #changes = newChangeState();
 
-  /** For views. Exists from the first event on. */
+  /** The state that read requests use. Available after the first event. */
   get state(): MarathonState {
     return must(this.#state, "Marathon's state (before the first event)");
   }
@@ -77,7 +77,10 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
   }
 }
 
-/** Recovery: nothing is killed that was not doomed before; what is known is checked against the master, deployments go on. */
+/**
+ * Recovers after a start: resumes pending kills and deployments, and schedules reconciliation with the master. Only instances
+ * that were already being stopped are killed.
+ */
 function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void {
   const { state, nowMs } = turn;
   const { config } = state;
@@ -94,7 +97,7 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
     const isUnplaced = isScheduled(instance) && !instance.reservation;
     if (isUnplaced && isResident(state.root.apps.get(instance.appId) ?? {})) expungeInstance(turn, instance);
   }
-  // Volumes of these records that still exist are discovered and retained.
+  // Delete the legacy records. Any of their volumes that still exist are discovered and retained.
   for (const key of recovered.keys()) if (key.startsWith(storeKeys.legacyReleases)) turn.persist(key, undefined);
   warnOfClosedSecrets(turn);
   resumeDeployments(turn);
@@ -113,7 +116,7 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
   subscribe(turn);
 }
 
-/** Nothing is lost: they wait for their key, or to be set anew. */
+/** Secrets that cannot be decrypted are kept until Marathon has the right key or a client sets them again. */
 function warnOfClosedSecrets(turn: Turn): void {
   const { state } = turn;
   const closed = [...state.secrets.values()].filter((secret) => !canOpen(state, secret)).map(({ name }) => name);
@@ -156,7 +159,7 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
     case "changeContinued":
       return continueChange(changes, turn);
     case "matchOffers":
-      return; // The end of every step looks at the queue.
+      return; // Queued offers are matched at the end of every step.
     case "launchTokens":
       return refreshLaunchTokens(turn);
     case "agenda":

@@ -23,10 +23,10 @@ import { setTimer, type Turn } from "../turn.ts";
 import { canariesOf, heldUpdateOf } from "../versions/canaries.ts";
 import { recordDeployed, steadyMs } from "../versions/version-health.ts";
 
-/** A paused action has its canaries, and replaces no more instances until its deployment is promoted. */
+/** A paused action has launched its canaries and replaces no more instances until its deployment is promoted. */
 type Progress = "done" | "underWay" | "paused";
 
-/** One step towards the end of one action. Level-triggered: looks at what is, and changes what is missing. */
+/** Advances one deployment action. Level-triggered: it compares the current state with the target and applies the difference. */
 export function advanceAction(turn: Turn, plan: DeploymentPlan, action: DeploymentAction): Progress {
   const found = turn.state.root.apps.get(action.app);
   const isPlaced = action.action === "ScaleApplication" || action.action === "RestartApplication";
@@ -51,7 +51,7 @@ export function keepStableScale(turn: Turn, appId: string): void {
   fillWithStable(turn, app, held.stable, Math.min(app.instances, held.stable.instances));
 }
 
-/** Schedules instances of the stable definition until there are `wanted` old ones, within the capacity limit of the app. */
+/** Schedules instances of the stable definition until there are `wanted` old instances, within the app's capacity limit. */
 function fillWithStable(turn: Turn, app: App, stable: App, wanted: number): void {
   const { instances } = turn.state;
   const old = instances.countWhere(app.id, (instance) => counts(instance) && !isNew(app, instance));
@@ -61,10 +61,10 @@ function fillWithStable(turn: Turn, app: App, stable: App, wanted: number): void
 
 function isFinished(turn: Turn, plan: DeploymentPlan, { action, app: appId }: DeploymentAction, app: App | undefined): boolean {
   if (action === "StopApplication") return stop(turn, appId);
-  if (!app) return true; // A forced later deployment has removed it.
+  if (!app) return true; // A later forced deployment has removed the app.
   switch (action) {
     case "StartApplication":
-      return true; // Nothing to start yet; its instances come with the scale step of its layer.
+      return true; // Instances are launched later, by the scale step of the app's dependency layer.
     case "ScaleApplication":
       return scale(turn, app, new Set(plan.toKill[appId])) && giveUpReplaced(turn, app);
     case "RestartApplication":
@@ -80,9 +80,9 @@ function stop(turn: Turn, appId: string): boolean {
 }
 
 /**
- * Instances of a former definition that have been out of reach for long do not hold a deployment up. When it ends they are given up: one that
- * came back later would be kept in place of a new one.
- * @returns false when there are more than one step may give up
+ * Retires inactive unreachable instances of an old definition when the action finishes. They do not block the deployment, but one
+ * that returned later would be kept instead of a new instance.
+ * @returns false if some remain because the kill budget of this step is used up
  */
 function giveUpReplaced(turn: Turn, app: App): boolean {
   const { instances } = turn.state;
@@ -92,13 +92,13 @@ function giveUpReplaced(turn: Turn, app: App): boolean {
   return instances.countWhere(app.id, isReplaced) === 0;
 }
 
-/** Finished when the surplus is gone and enough instances run, healthy where the app has health checks, and the new ones ready. */
+/** Returns true once the surplus instances are gone and enough instances are running and healthy, and the new ones are ready. */
 function scale(turn: Turn, app: App, preferred: ReadonlySet<string>): boolean {
   scaleTo(turn, app, app.instances, preferred);
   const { instances } = turn.state;
   const { leaving, counted, healthy, notSick } = instances.tallyOf(app.id);
   if (leaving > 0) return false;
-  if (counted > app.instances) return false; // More than one step may give up.
+  if (counted > app.instances) return false; // The surplus exceeds the kill budget of this step.
   if (notSick < app.instances) return false;
   if (healthy >= app.instances && app.readinessChecks.length === 0 && !isCautious(app)) return true;
   const isFit = (instance: Instance): boolean =>
@@ -106,15 +106,21 @@ function scale(turn: Turn, app: App, preferred: ReadonlySet<string>): boolean {
   return instances.countWhere(app.id, isFit) >= app.instances;
 }
 
-/** A new instance has to prove its health where the app has checks. One of another definition may have none: it is good until found sick. */
+/**
+ * A new instance must pass the app's health checks, if any. An old instance may have no checks, so it counts as healthy until one
+ * fails.
+ */
 export function isGood(app: App, instance: Instance): boolean {
   return isHealthy(instance, isNew(app, instance) && app.healthChecks.length > 0);
 }
 
-/** Where nobody asked for more care: by then a program that isn't there, or that knows no such option, has ended. */
+/** The minimum uptime of an instance without checks. A missing program, or one with an invalid option, exits within this time. */
 const firstMomentMs = 2_000;
 
-/** Whoever has a way back in mind wants to know first that an instance does not end at once. @returns 0 when it counts */
+/**
+ * Returns the time until an instance counts as steady, or 0 if it already does. Only apps with a deadline or canaries wait, so
+ * that a crash at startup is detected while a rollback is still possible.
+ */
 export function steadyInMs(app: App, { sinceMs }: Instance, nowMs: number): number {
   return isCautious(app) ? Math.max(0, sinceMs + steadyMs - nowMs) : 0;
 }
@@ -124,7 +130,10 @@ function isSteady(turn: Turn, app: App, instance: Instance, leftMs = steadyInMs(
   return leftMs === 0;
 }
 
-/** Whether an old instance may give way to it, if one is left. Health checks tell more than time. */
+/**
+ * Whether a new instance has run long enough to replace an old one. The minimum uptime applies only if old instances are left and
+ * the app has no health or readiness checks.
+ */
 function isProven(turn: Turn, app: App, instance: Instance, isLeft: boolean): boolean {
   const hasChecks = app.healthChecks.length + app.readinessChecks.length > 0;
   const momentMs = hasChecks || !isLeft ? 0 : Math.max(0, instance.sinceMs + firstMomentMs - turn.nowMs);
@@ -136,14 +145,14 @@ function isCautious({ upgradeStrategy: { deadlineSeconds, canary } }: App): bool
 }
 
 /**
- * The rolling restart: old instances give way to new ones within the bounds of the upgrade strategy.
- * @param canaries how many instances are replaced for now
- * @param stable the definition of all other instances; without one, missing instances are new
+ * Performs a rolling update: replaces old instances with new ones within the limits of the upgrade strategy.
+ * @param canaries how many instances to replace for now
+ * @param stable the definition of all other instances; if absent, missing instances use the new definition
  */
 function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): boolean {
   const isFresh = (instance: Instance): boolean => isNew(app, instance);
   const isFit = (instance: Instance): boolean => isGood(app, instance);
-  // An old one that only waits for an offer has nothing to keep alive.
+  // An old instance that is still waiting for an offer has no task to keep alive.
   const isIdle = (instance: Instance): boolean => !hasLiveTask(instance) && !isSuspended(instance);
   const idle = turn.state.instances.ofApp(app.id).filter((instance) => !isFresh(instance) && isIdle(instance));
   if (!stable) giveUp(turn, app.id, idle);
@@ -174,7 +183,8 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
   // The canaries of a cancelled deployment are replaced before the instances of the stable definition.
   const isStable = (instance: Instance): number => Number(stable !== undefined && isNew(stable, instance));
   const order = orderOfKills(turn, app, old).sort((a, b) => isStable(a) - isStable(b));
-  // What runs where data is and cannot be reached is waited for: a new instance elsewhere would be without it.
+  // An unreachable instance with persistent volumes is not replaced, because a new instance on another agent would not have its
+  // data.
   const canEnd = (instance: Instance): boolean => !isUnreachable(instance) || !instance.reservation;
   giveUp(turn, app.id, order.filter((instance) => !isFit(instance) && canEnd(instance)).slice(0, moves.killUnhealthy));
   giveUp(turn, app.id, order.filter(isFit).slice(0, moves.killHealthy));
@@ -183,7 +193,10 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
   return moves.isDone;
 }
 
-/** Instances with data that can't be reached are waited for only as far as the app needs them: a restart may also scale down. */
+/**
+ * Retires unreachable instances with persistent volumes that exceed the app's instance count, because an update may also scale
+ * down.
+ */
 function trimLost(turn: Turn, app: App): void {
   const { instances } = turn.state;
   const surplus = instances.tallyOf(app.id).counted - app.instances;
@@ -199,8 +212,8 @@ function trimNew(turn: Turn, app: App, max: number): void {
 }
 
 /**
- * What comes back from machines that could not be reached takes room that new instances were scheduled for. Those that have no task are
- * withdrawn: the moves decide anew which old one goes, and schedule new ones when it has gone.
+ * Instances that return from unreachable agents use capacity that new instances were scheduled for. This retires the excess
+ * instances that have no task yet. `replaceMoves` then chooses an old instance to kill, and schedules a new one once it is gone.
  */
 function trimWaiting(turn: Turn, app: App): void {
   const most = mostAtOnce(app);

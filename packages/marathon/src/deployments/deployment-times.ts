@@ -1,16 +1,19 @@
-/** When a deployment has failed, and when one that is paused goes on by itself. A new leader counts both anew: it may have been missing for long. */
+/**
+ * Timers for deployment deadlines and for the automatic promotion of canaries. A new leader restarts both, because there may have
+ * been no leader for a long time.
+ */
 import { type Deployment, type DeploymentPlan, isPaused } from "../model/deployment.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { clearTimer, setTimer, type Turn } from "../turn.ts";
 
-/** Sets the time by which a deployment has to be done: the shortest that one of its apps has. */
+/** Starts the deadline timer of a deployment, using the shortest deadline among its apps. */
 export function watchDeadline(turn: Turn, plan: DeploymentPlan): void {
   const seconds = deadlineSeconds(plan);
   if (seconds === undefined) return;
   setTimer(turn, deadlineTimer(plan), turn.nowMs + seconds * 1000, { kind: "deploymentOverdue", deploymentId: plan.id });
 }
 
-/** Called when apps have left a deployment. Its deadline goes with them if none of the remaining apps has one. */
+/** Called when apps have been detached from a deployment. The deadline is cleared if none of the remaining apps has one. */
 export function reviseDeadline(turn: Turn, before: Deployment, after: Deployment): void {
   const isSame = deadlineSeconds(before.plan) === deadlineSeconds(after.plan) && isPaused(before) === isPaused(after);
   if (isSame) return;
@@ -28,14 +31,14 @@ export function deadlineSeconds({ change, isReturn }: DeploymentPlan): number | 
   return shortest;
 }
 
-/** The deadline does not count while all open apps of a deployment are paused. Afterwards it starts again. */
+/** Stops the deadline timer while all unfinished apps of the current step are paused, and restarts it afterwards. */
 export function watchPause(turn: Turn, deployment: Deployment, wasPaused: boolean): void {
   if (isPaused(deployment) === wasPaused) return;
   if (wasPaused) watchDeadline(turn, deployment.plan);
   else clearTimer(turn, deadlineTimer(deployment.plan));
 }
 
-/** Records whether an app waits for its promotion. Each app has its own timer for `pauseSeconds`. */
+/** Records whether an app is waiting for promotion. Each app has its own timer for `pauseSeconds`. */
 export function notePause(turn: Turn, { plan, paused }: Deployment, appId: string, isWaiting: boolean): void {
   if (paused.has(appId) === isWaiting) return;
   const seconds = pauseSeconds(turn.state, appId);

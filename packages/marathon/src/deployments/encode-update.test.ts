@@ -15,7 +15,7 @@ function app(id: string, version: string): App {
   return read.value;
 }
 
-/** Every third app is new, every third one is changed, every third one goes. */
+/** A plan that adds a third of the apps, changes a third and removes a third. */
 function planOf(count: number): DeploymentPlan {
   const apps = Array.from({ length: count }, (_, i) => {
     const id = `/a${i}`;
@@ -39,7 +39,7 @@ function encode(plan: DeploymentPlan, zkMaxVersions = 50, kept: Record<string, s
 }
 
 describe("encodeUpdate", () => {
-  it.each([0, 1, 49, 50, 51, 100, 130])("of %i apps is the JSON of the whole", (count) => {
+  it.each([0, 1, 49, 50, 51, 100, 130])("encodes %i apps to the same JSON as the whole plan", (count) => {
     const plan = planOf(count);
     const { apps, rootVersion, deployment } = encode(plan);
     expect(JSON.parse(decodeUtf8(rootVersion))).toEqual({ version: "v2", change: plan.change });
@@ -50,10 +50,10 @@ describe("encodeUpdate", () => {
       expect(stored.get(storeKeys.app(id)) ?? null).toEqual(after);
       if (after) expect(stored.get(storeKeys.version(id, "v2"))).toEqual(after);
     }
-    expect(stored.size).toBe(apps.length); // No key twice: nothing depends on their order.
+    expect(stored.size).toBe(apps.length); // Keys are unique, so their order does not matter.
   });
 
-  it("removes all versions of an app that goes, and the oldest of one that stays", () => {
+  it("deletes all versions of a removed app, and the oldest version of a changed app", () => {
     const { apps } = encode(planOf(3), 2, { "/a1": ["v0", "v1"], "/a2": ["v0", "v1"] });
     const gone = apps.filter(({ key, value }) => key.startsWith("versions/") && value === undefined).map(({ key }) => key);
     expect(gone).toEqual(["versions/a1/v0", "versions/a2/v0", "versions/a2/v1"]);

@@ -6,19 +6,20 @@ import { appsPerSlice, type Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { storeKeys } from "../store-keys.ts";
 
-/** What an update stores, as the store gets it. */
+/** The encoded values that an update writes to the store. */
 export interface EncodedUpdate {
-  /** Each app that changed, its new version, and the versions of it that go. */
+  /** Writes for each changed app and its new version, and deletions of its evicted versions. */
   readonly apps: readonly Put[];
-  /** By app: the stored versions that exceed `--zk_max_versions`. */
+  /** The stored versions that exceed `--zk_max_versions`, by app ID. */
   readonly evicted: ReadonlyMap<string, readonly string[]>;
   readonly rootVersion: Uint8Array;
   readonly deployment: Uint8Array;
 }
 
 /**
- * Each app becomes text once, although it stands in its own key, in its version's, in the root version's and in the deployment's. The
- * last two, which hold all apps, are put together from pieces: of 10,000 apps each has 10 MB, which to encode at once takes 30 ms.
+ * Serializes each app only once, although it is stored under four keys: the app, its version, the root version and the
+ * deployment. The last two contain all changed apps and are assembled from chunks. With 10,000 apps each is 10 MB, which takes 30
+ * ms to encode in one call.
  */
 export function* encodeUpdate(
   plan: DeploymentPlan,
@@ -55,7 +56,7 @@ export function* encodeUpdate(
   return { apps, evicted, rootVersion, deployment };
 }
 
-/** The oldest versions beyond the limit. The current version and those that a rollback needs are never among them. */
+/** Returns the oldest versions beyond the limit. The current version and those that a rollback needs are never evicted. */
 function surplusVersions(kept: ReadonlySet<string>, max: number, pinned: readonly (string | undefined)[]): readonly string[] {
   if (kept.size <= max) return [];
   return [...kept]

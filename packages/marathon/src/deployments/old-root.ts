@@ -1,7 +1,7 @@
 import { draftOf, revertChange, type Root, rootOf } from "../runspec/root.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
-/** The root as it was at a version: the present one with every later change undone. `undefined` = not kept. */
+/** Returns the root group at a past version by undoing all later changes, or undefined if that version is no longer stored. */
 export function rootAt(state: MarathonState, version: string): Root | undefined {
   const index = state.rootVersions.findIndex((kept) => kept.version === version);
   if (index < 0) return undefined;

@@ -26,7 +26,7 @@ function steps(before: readonly App[], after: readonly App[]): string[][] {
 
 const changed = { lastScalingAt: "v2", lastConfigChangeAt: "v2" };
 
-it("stops, starts, then goes through the layers", () => {
+it("stops removed apps, starts new apps, then processes the dependency layers in order", () => {
   const kept = app("/kept");
   const before = [app("/gone"), app("/changed"), app("/scaled"), kept];
   const after = [
@@ -43,7 +43,7 @@ it("stops, starts, then goes through the layers", () => {
   ]);
 });
 
-it("scales what is changed and wanted no more, instead of restarting it", () => {
+it("scales a changed app with 0 instances instead of restarting it", () => {
   expect(steps([app("/a")], [app("/a", { versionInfo: changed, instances: 0 })])).toEqual([["ScaleApplication /a"]]);
 });
 
@@ -52,7 +52,7 @@ it("has no steps when nothing changes", () => {
   expect(steps([same], [same])).toEqual([]);
 });
 
-it("a dependency on a group is one on everything inside, and a group's dependency one of everything inside it", () => {
+it("applies dependencies on and of a group to every app in the group", () => {
   const after = [app("/db/one"), app("/db/two"), app("/web", { dependencies: ["/db"] })];
   expect(steps([], after).slice(1)).toEqual([
     ["ScaleApplication /db/one", "ScaleApplication /db/two"],

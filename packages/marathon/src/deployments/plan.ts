@@ -4,9 +4,9 @@ import { dependencyLayers } from "../runspec/dependency-graph.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
 
 /**
- * The steps from one root to another: stop what was removed; start what is new with no instance; then, dependencies first, scale or
- * restart what is new or changed. Steps without actions are left out.
- * @param mustRestart apps whose instances are replaced although their definition stays
+ * Plans the steps from one root group to the next: stop removed apps, start new apps with no instances, then scale or restart new
+ * and changed apps in dependency order. Empty steps are omitted.
+ * @param mustRestart apps whose instances are replaced although their definition is unchanged
  */
 export function planDeployment(
   id: string,

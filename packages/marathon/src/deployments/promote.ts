@@ -9,7 +9,9 @@ export function onPauseEnded(turn: Turn, deploymentId: string, appId: string): v
   if (deployment?.paused.has(appId)) promote(turn, deployment, [appId]);
 }
 
-/** The apps of the first unfinished step that has unpromoted canaries. The apps of later steps get their own pause. */
+/**
+ * Returns the apps with unpromoted canaries in the first unfinished step that has any. The apps of later steps pause separately.
+ */
 export function nextToPromote({ plan, stepIndex }: Deployment): readonly string[] {
   const hasCanaries = (id: string): boolean =>
     plan.change.apps[id]?.after?.upgradeStrategy.canary !== undefined && !isPromoted(plan, id);
@@ -19,7 +21,7 @@ export function nextToPromote({ plan, stepIndex }: Deployment): readonly string[
   return byStep.find((ids) => ids.length > 0) ?? [];
 }
 
-/** Lets the remaining instances of these apps follow their canaries. */
+/** Promotes the canaries of these apps, so that their remaining instances are updated. */
 export function promote(turn: Turn, deployment: Deployment, appIds: readonly string[]): void {
   const ids = appIds.filter((id) => !isPromoted(deployment.plan, id));
   if (ids.length === 0) return;

@@ -24,8 +24,8 @@ export function rollBackDeployment(now: Moment, plan: DeploymentPlan, by: Reques
 }
 
 /**
- * Ends a deployment that has missed its deadline. An app without a working definition to return to, such as one that the deployment
- * created, stays as it is so that the operator can inspect it.
+ * Rolls back or cancels a deployment that has missed its deadline. An app without a working definition to return to, such as one
+ * that the deployment created, is left unchanged so that the operator can inspect it.
  * @returns a function that applies the prepared change
  */
 export function* endOverdue(now: Moment, deploymentId: string): Sliced<(turn: Turn) => void> {
@@ -50,7 +50,7 @@ export function* endOverdue(now: Moment, deploymentId: string): Sliced<(turn: Tu
   };
 }
 
-/** @param target the definition that an app returns to; null removes the app, and undefined leaves it unchanged */
+/** @param target returns the definition to roll an app back to; null removes the app, and undefined leaves it unchanged */
 function* revert(
   now: Moment,
   plan: DeploymentPlan,
@@ -73,7 +73,7 @@ function* revert(
     prepared,
     make: (turn) => {
       const result = make(turn);
-      // If no definition changes, the rollback does not conflict with the deployment.
+      // If no definition changes, the rollback does not conflict with the deployment, so the deployment must be cancelled here.
       if (result.ok) cancelIfActive(turn, plan.id, reason);
       return result;
     },
@@ -118,7 +118,7 @@ export function rollBackApp(
   );
 }
 
-/** Returns null for an app that its deployment created. */
+/** Returns null if the deployment in progress created the app. */
 function defaultTarget(now: Moment, id: string, plan: DeploymentPlan | undefined, version: string): Result<App | null> {
   const app = now.state.root.apps.get(id);
   const choose = `To choose a version, run "mesolite versions ${id}" and "mesolite rollback ${id} --to VERSION"`;

@@ -6,9 +6,10 @@ import type { Moment } from "../turn.ts";
 import { healthOf, healthyVersionsOf, isRunningWell } from "../versions/version-health.ts";
 
 /**
- * The last working definition of an app that a deployment updates. Usually this is the one from before the deployment. If that one never
- * worked, because the deployment replaced another failing one, it is an earlier definition at the current scale.
- * @param version names the result if it differs from the stored version
+ * Returns the last working definition of an app that a deployment updates. Usually this is the definition from before the
+ * deployment. If that one never worked, because the deployment replaced another failing deployment, the result is an earlier
+ * definition at the current scale.
+ * @param version the version to give the result if it differs from the stored definition
  * @returns undefined if no definition of the app has worked
  */
 export function lastWorking({ state, nowMs }: Moment, plan: DeploymentPlan, appId: string, version: string): App | undefined {
@@ -21,10 +22,11 @@ export function lastWorking({ state, nowMs }: Moment, plan: DeploymentPlan, appI
     (one) => one.version !== after.version || before.version === after.version,
   );
   const isOnlyScaled = (app: App): boolean => app.versionInfo.lastConfigChangeAt === after.versionInfo.lastConfigChangeAt;
-  // If only the scale fails, the previous scale may be that of another failing deployment.
+  // If only the instance count changed, the previous count may come from another failing deployment, so use the last healthy
+  // version.
   if (healthy && isOnlyScaled(before) && isOnlyScaled(healthy)) return healthy;
   const stable = plan.proven?.[appId];
-  // Healthy canaries do not prove a definition: only a promotion does.
+  // A definition with canaries counts as working only after its promotion, even if the canaries are healthy.
   const isCanary = stable !== undefined && before.upgradeStrategy.canary !== undefined;
   if (isCanary ? healthOf(state, before) === "healthy" : hasWorked(before)) return before;
   const isUntested = stable !== undefined && healthOf(state, stable) === "unknown";
@@ -35,15 +37,18 @@ export function lastWorking({ state, nowMs }: Moment, plan: DeploymentPlan, appI
   return healthy && atScaleOf(healthy, after, version);
 }
 
-/** The definition from before a deployment, or from before the unpromoted canaries that the deployment replaced. */
+/**
+ * Returns the definition from before a deployment. If that definition had unpromoted canaries, returns the stable definition
+ * instead.
+ */
 export function lastPromoted({ change, proven }: DeploymentPlan, appId: string): App | null {
   const before = change.apps[appId]?.before ?? null;
   return (before?.upgradeStrategy.canary && proven?.[appId]) ?? before;
 }
 
 /**
- * The version that an app had before its last change, leaving out versions that never worked and restarts. If the current definition never
- * worked and was scaled since, the result has the current scale.
+ * Returns the app's previous version, skipping plain restarts and versions that never worked. If the current definition never
+ * worked and has been scaled since, the result keeps the current instance count.
  */
 export function previousWorking({ state }: Moment, app: App, version: string): App | undefined {
   const stored = [...(state.versions.get(app.id)?.values() ?? [])].sort((a, b) => (a.version < b.version ? 1 : -1));
@@ -56,7 +61,9 @@ export function previousWorking({ state }: Moment, app: App, version: string): A
   return target && asVersion(keepsScale ? atScaleOf(target, app, version) : target, version);
 }
 
-/** A stored definition under a new version. It keeps its configuration version, so instances that still run it are not replaced. */
+/**
+ * Gives a stored definition a new version. It keeps its configuration version, so instances that still run it are not replaced.
+ */
 export function asVersion(app: App, version: string): App {
   return { ...app, version, versionInfo: { ...app.versionInfo, lastScalingAt: version } };
 }

@@ -12,7 +12,7 @@ import { advanceAction } from "./actions.ts";
 import { forgetTimes, notePause, reviseDeadline, watchDeadline, watchPause } from "./deployment-times.ts";
 import { deploymentOfApps } from "./split-plan.ts";
 
-/** Begins to carry a plan out. It moves on at the end of this step, and of every later one that touches its apps. */
+/** Starts a deployment. It advances at the end of this turn, and of every later turn that touches one of its apps. */
 export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uint8Array): void {
   const { plan } = deployment;
   turn.state.deployments.set(plan.id, deployment);
@@ -25,10 +25,10 @@ export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uin
   if (affected.length > appsPerSlice) turn.leaveAppsUnsettled();
   awaitSurvivors(turn, plan);
   watchDeadline(turn, plan);
-  if (deployment.open.size === 0) advance(turn, deployment, []); // Nothing will touch it.
+  if (deployment.open.size === 0) advance(turn, deployment, []); // The plan is empty, so no app would trigger this.
 }
 
-/** The deployments that another Marathon has begun go on: what they have launched is asked again whether it is ready. */
+/** Resumes the deployments of the previous leader, and repeats the readiness checks of the instances that they launched. */
 export function resumeDeployments(turn: Turn): void {
   for (const deployment of [...turn.state.deployments.values()]) {
     const { plan } = deployment;
@@ -40,8 +40,8 @@ export function resumeDeployments(turn: Turn): void {
 }
 
 /**
- * A restart waits also for running instances that are of the new definition already: a rollback finds such. Scaling waits for those
- * only that run since `sinceMs`.
+ * Starts readiness checks for instances that are already running. A restart waits for all that have the new definition, which
+ * happens in a rollback. Scaling waits only for those that started at or after `sinceMs`.
  */
 function awaitSurvivors(turn: Turn, plan: DeploymentPlan, sinceMs = Infinity): void {
   const { root, instances } = turn.state;
@@ -57,8 +57,8 @@ function awaitSurvivors(turn: Turn, plan: DeploymentPlan, sinceMs = Infinity): v
 }
 
 /**
- * Takes a deployment off the list without finishing it. What it has changed so far stays.
- * @param successor the plan that takes its place: it waits for the same instances to be ready
+ * Cancels a deployment without undoing the changes that it has made.
+ * @param successor the plan that replaces it, which keeps the readiness results of the apps that both change
  */
 export function cancelDeployment(turn: Turn, deployment: Deployment, reason: CancelReason, successor?: DeploymentPlan): void {
   remove(turn, deployment, successor);
@@ -85,18 +85,24 @@ export function detachApps(turn: Turn, deployment: Deployment, reason: CancelRea
   if (rest.open.size === 0) advance(turn, rest, []);
 }
 
-/** A request that changes nothing makes a deployment, too, which its answer and the events name: for the log it is none. */
+/**
+ * A request that changes nothing also creates a deployment, because the response and the events refer to one. Such deployments
+ * are not logged.
+ */
 function logChange(turn: Turn, plan: DeploymentPlan, what: string): void {
   if (affectedApps(plan).length > 0) log(turn, "info", `Deployment ${plan.id} of ${namesOf(plan)} ${what}`);
 }
 
-/** The first few apps: a log line stays a line. */
+/** Lists only the first few apps, to keep log lines short. */
 function namesOf(plan: DeploymentPlan): string {
   const ids = affectedApps(plan);
   return ids.length > 5 ? `${ids.slice(0, 5).join(", ")} and ${ids.length - 5} more` : ids.join(", ") || "nothing";
 }
 
-/** However a deployment ends, the apps that it removed are gone, unless the present root has them (again). */
+/**
+ * Removes a finished or cancelled deployment. The records of the apps that it deleted are removed too, unless those apps exist
+ * again.
+ */
 function remove(turn: Turn, deployment: Deployment, successor?: DeploymentPlan): void {
   const { plan } = deployment;
   turn.state.deployments.delete(plan.id);
@@ -109,12 +115,15 @@ function remove(turn: Turn, deployment: Deployment, successor?: DeploymentPlan):
   }
 }
 
-/** The deployment that an app has to wait for, if any. */
+/** Returns the deployment that is still changing an app, if any. */
 export function deploymentBusyWith(turn: Turn, appId: string): Deployment | undefined {
   return turn.state.deployments.ofApp(appId).find((deployment) => isBusyWith(deployment, appId));
 }
 
-/** Moves a deployment as far as it goes by what has become of these apps. Those of the next step are looked at when their turn comes. */
+/**
+ * Advances a deployment as far as the state of the touched apps allows. The apps of the next step are marked as touched and
+ * evaluated later.
+ */
 export function advance(turn: Turn, deployment: Deployment, touched: readonly string[]): void {
   const next = advanceStep(turn, deployment, touched);
   if (!next) return;
@@ -122,7 +131,7 @@ export function advance(turn: Turn, deployment: Deployment, touched: readonly st
   if (next.open.size === 0) advance(turn, next, []);
 }
 
-/** @returns the deployment at its next step; `undefined` when it has to wait or is finished */
+/** @returns the deployment at its next step, or undefined if it must wait or has finished */
 function advanceStep(turn: Turn, deployment: Deployment, touched: readonly string[]): Deployment | undefined {
   const { plan, open, stepIndex } = deployment;
   const wasPaused = isPaused(deployment);

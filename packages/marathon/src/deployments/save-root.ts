@@ -4,15 +4,18 @@ import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import type { EncodedUpdate } from "./encode-update.ts";
 
-/** Makes a root the present one, in memory and in the store, and keeps what is needed to go back. Old versions beyond the limit go. */
+/**
+ * Makes `after` the current root group, in memory and in the store, and records the change for rollbacks. Versions beyond the
+ * limit are deleted.
+ */
 export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: EncodedUpdate): void {
   const { state } = turn;
   state.root = after;
   turn.persist(storeKeys.root, after.version);
-  for (const put of encoded.apps) turn.puts.push(put); // Nothing else in this step writes these keys.
+  for (const put of encoded.apps) turn.puts.push(put); // Nothing else in this turn writes these keys.
   for (const [id, { before, after: app }] of Object.entries(change.apps)) {
     if (app) keepVersion(turn, app, encoded.evicted.get(id));
-    else state.versions.delete(id); // A root version can still bring the app back.
+    else state.versions.delete(id); // The app can still be restored from a root version.
     publishHealthChecks(turn, id, before, app);
   }
   for (const [id, { after: group }] of Object.entries(change.groups)) turn.persist(storeKeys.group(id), group ?? undefined);
@@ -20,7 +23,7 @@ export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: E
   turn.publish("group_change_success", { groupId: "/", version: after.version });
 }
 
-/** Listeners learn of health checks that come and go with a definition. */
+/** Publishes events for the health checks that a change adds or removes. */
 function publishHealthChecks(turn: Turn, appId: string, before: App | null, after: App | null): void {
   const [old, checks] = [before?.healthChecks ?? [], after?.healthChecks ?? []];
   if (old === checks || old.length + checks.length === 0 || JSON.stringify(old) === JSON.stringify(checks)) return;
@@ -30,7 +33,7 @@ function publishHealthChecks(turn: Turn, appId: string, before: App | null, afte
   }
 }
 
-/** What is stored of it is among the encoded. */
+/** Updates only the in-memory state. The store writes are part of the `EncodedUpdate`. */
 function keepVersion({ state: { versions } }: Turn, app: App, evicted: readonly string[] = []): void {
   const kept = versions.get(app.id) ?? new Map<string, App>();
   kept.set(app.version, app);

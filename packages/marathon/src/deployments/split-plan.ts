@@ -1,7 +1,7 @@
 import { atStep, beginDeployment, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
 import { ancestorsOf } from "../runspec/path-id.ts";
 
-/** The part of a plan that concerns some of its apps, with the changes of the groups that contain them. */
+/** Returns the part of a plan that affects the given apps, including the changes to their ancestor groups. */
 export function planOfApps(plan: DeploymentPlan, appIds: ReadonlySet<string>, id = plan.id): DeploymentPlan {
   const pick = <T>(all: Readonly<Record<string, T>>, keys: Iterable<string> = appIds): Record<string, T> =>
     Object.fromEntries([...keys].flatMap((key) => (all[key] === undefined ? [] : [[key, all[key]]])));
@@ -17,7 +17,7 @@ export function planOfApps(plan: DeploymentPlan, appIds: ReadonlySet<string>, id
   };
 }
 
-/** A deployment that continues with only some of its apps, from where it is. */
+/** Restricts a deployment to the given apps and keeps its progress. */
 export function deploymentOfApps(deployment: Deployment, appIds: ReadonlySet<string>): Deployment {
   const { plan, stepIndex, open, paused } = deployment;
   const remains = plan.steps.map(({ actions }) => actions.some(({ app }) => appIds.has(app)));

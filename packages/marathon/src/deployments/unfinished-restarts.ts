@@ -2,8 +2,8 @@ import { isBusyWith, type Deployment } from "../model/deployment.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
 
 /**
- * Apps of which a deployment that is about to be cancelled was replacing instances. The change that cancels it goes on with them: the
- * original leaves such an app running on two configurations for good.
+ * Returns the apps whose rolling update is interrupted by cancelling these deployments. The new deployment finishes those
+ * updates. Apache Marathon leaves such an app running two configurations indefinitely.
  */
 export function unfinishedRestarts(cancelled: readonly Deployment[], target: Root): ReadonlySet<string> {
   const restarting = cancelled.flatMap((deployment) =>
@@ -15,7 +15,7 @@ export function unfinishedRestarts(cancelled: readonly Deployment[], target: Roo
   return new Set(restarting.filter((app) => target.apps.has(app)));
 }
 
-/** The change with these apps in it, so that the new deployment holds them too; undoing it leaves them as they are. */
+/** Adds these apps to a change so that the new deployment locks them too. Reverting the change leaves them unchanged. */
 export function withApps(change: RootChange, apps: ReadonlySet<string>, target: Root): RootChange {
   const added = [...apps].flatMap((id) => {
     const app = target.apps.get(id);

@@ -29,25 +29,25 @@ import { planOfApps } from "./split-plan.ts";
 import { unfinishedRestarts, withApps } from "./unfinished-restarts.ts";
 
 export interface UpdateOptions {
-  /** Who wants it, and needs the rights for it. Marathon itself needs none. */
+  /** The caller whose permissions are checked. Changes that Marathon makes itself are not checked. */
   readonly by: Requester | "marathon";
-  /** Cancels deployments that hold the same apps instead of refusing. */
+  /** Cancels conflicting deployments instead of rejecting the update. */
   readonly force: boolean;
   readonly toKill?: DeploymentPlan["toKill"];
   /** The request is an explicit delete: the persistent volumes of the apps that it removes are destroyed instead of retained. */
   readonly deletesVolumes?: true;
   /** Set when the change is a rollback. */
   readonly returnsBecause?: CancelReason | undefined;
-  /** A conflicting deployment is not cancelled. It continues without the apps of this update. */
+  /** Detaches this update's apps from conflicting deployments instead of cancelling those deployments. */
   readonly detaches?: true;
-  /** Divides the changed apps into sets that each get a deployment of their own. */
+  /** Divides the changed apps into sets that each get their own deployment. */
   readonly partition?: (after: Root, appIds: readonly string[]) => readonly ReadonlySet<string>[];
 }
 
-/** Changes a draft, or refuses; a refusal leaves everything as it was. */
+/** Modifies a draft or rejects the request. A rejected edit has no effect. */
 export type Edit = (draft: RootDraft) => Sliced<Result<void, Refusal>>;
 
-/** An edit of a few apps, which needs no slices. */
+/** Wraps an edit that changes only a few apps and therefore does not need to yield. */
 export function editAtOnce(edit: (draft: RootDraft) => void): Edit {
   // oxlint-disable-next-line require-yield -- It is done within one slice.
   return function* (draft) {
@@ -56,15 +56,16 @@ export function editAtOnce(edit: (draft: RootDraft) => void): Edit {
   };
 }
 
-/** The version that a change made now gets: later than every one before. */
+/** Returns the version for a new change: a timestamp later than all previous versions. */
 export function nextVersion({ state, nowMs }: Moment): string {
   const lastMs = msOfTimestamp(state.root.version) ?? 0;
   return timestampOf(Math.max(nowMs, lastMs + 1));
 }
 
 /**
- * The one way to change what Marathon runs: draft, ports, versions, validation, plan, and the texts to store, in slices; then conflicts,
- * store and start, all in the step that is given to `make`. Only one update may be under way: nothing else changes the root.
+ * All changes to app definitions go through this function. It runs in slices to edit a draft, assign ports and versions,
+ * validate, plan and encode. `make` then checks for conflicts, stores the change and starts the deployment in a single turn. Only
+ * one update may be in progress, so that the root group cannot change in between.
  */
 export function* updateRoot(now: Moment, edit: Edit, options: UpdateOptions): Sliced<RootUpdate> {
   const prepared = yield* prepare(now, edit, options);
@@ -81,13 +82,13 @@ export function* updateRoot(now: Moment, edit: Edit, options: UpdateOptions): Sl
   return { prepared, make };
 }
 
-/** Nothing has changed until it is made. */
+/** A prepared update. Nothing changes until `make` is called. */
 export interface RootUpdate {
   readonly prepared: Result<PreparedUpdate, Refusal>;
   readonly make: (turn: Turn) => Result<DeploymentPlan, Refusal>;
 }
 
-/** An update that only needs to be carried out. */
+/** A validated and encoded update that is ready to be applied. */
 export interface PreparedUpdate {
   readonly deployment: Deployment;
   readonly after: Root;
@@ -116,7 +117,7 @@ function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Resul
   yield changed;
   const after = rootOf(draft);
   yield changed;
-  // By the time of the change some may be finished: then the new deployment finds nothing left to do for them.
+  // Some of these may finish before the change is applied. The new deployment then has no work left for their apps.
   const conflicting = conflictsOf(state, diff);
   const refusal =
     options.by === "marathon"
@@ -147,13 +148,15 @@ function* prepare(now: Moment, edit: Edit, options: UpdateOptions): Sliced<Resul
   yield affected;
   const deletesVolumes = options.deletesVolumes === true;
   if (now.isDryRun) return ok({ deployment, after, deletesVolumes, encoded: noTexts, parts: [] });
-  planText(plan); // The events of the deployment have it.
+  planText(plan); // Fills the cache that the deployment's events use.
   yield affected;
   const parts = yield* partsOf(state, plan, options.partition?.(after, affectedApps(plan)) ?? []);
   return ok({ deployment, after, deletesVolumes, parts, encoded: yield* encodeUpdate(plan, state) });
 }
 
-/** The first part has the id of the whole plan. Returns no parts if there is only one, or more than may run at a time. */
+/**
+ * The first part keeps the ID of the whole plan. Returns no parts if there is only one, or more than `--max_running_deployments`.
+ */
 function* partsOf(
   state: MarathonState,
   whole: DeploymentPlan,
@@ -169,7 +172,7 @@ function* partsOf(
   return parts;
 }
 
-/** Of what looks at all apps of a change one after the other, as many make a slice's worth of 1. */
+/** In a cheap pass over all apps of a change, this many apps count as one unit of a slice's budget. */
 const appsPerPause = 100;
 
 const noTexts: EncodedUpdate = { apps: [], evicted: new Map(), rootVersion: new Uint8Array(), deployment: new Uint8Array() };
@@ -190,7 +193,7 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   return ok(plan);
 }
 
-/** Deployments that hold an app of this change. */
+/** Returns the deployments that lock any app of this change. */
 export function conflictsOf({ deployments }: MarathonState, { apps }: RootChange): readonly Deployment[] {
   return deployments.ofApps(Object.keys(apps));
 }
@@ -203,12 +206,12 @@ function checkLimits(turn: Turn, conflicting: readonly Deployment[], force: bool
   return isFull ? { kind: "tooManyDeployments", limit: config.maxRunningDeployments } : undefined;
 }
 
-/** Apps of the draft that are not those of the root, whether they differ or not. */
+/** Returns the apps that were written to the draft, even if they equal their current definition. */
 function newApps({ apps }: RootDraft): readonly App[] {
   return Object.values(apps.changes()).flatMap(({ after }) => after ?? []);
 }
 
-/** Service ports for the apps that this draft adds or changes. */
+/** Assigns service ports to the apps that the draft adds or changes. */
 function* assignPorts({ root, config, random }: MarathonState, draft: RootDraft): Sliced<Violation[]> {
   const open = newApps(draft).filter((app) => servicePortsOf(app).includes(0));
   if (open.length === 0) return [];
@@ -227,7 +230,7 @@ function* assignPorts({ root, config, random }: MarathonState, draft: RootDraft)
   return [];
 }
 
-/** A changed app gets the draft's version; one that is equal to what it was stays what it was. Definitions restored from before keep theirs. */
+/** Gives each changed app the draft's version. Unchanged apps and restored definitions keep their own version. */
 function* setVersions(before: Root, draft: RootDraft): Sliced<void> {
   for (const app of newApps(draft)) {
     const old = before.apps.get(app.id);
@@ -243,13 +246,13 @@ function versioned(old: App, app: App, version: string): App {
   // A rollback restores an earlier configuration under its own configuration version.
   const configVersion = app.versionInfo.lastConfigChangeAt;
   if (configVersion !== version && configVersion !== old.versionInfo.lastConfigChangeAt) return app;
-  // A difference of form alone, as between releases, restarts nothing.
+  // Definitions that differ only in how different releases store them do not cause a restart.
   if (!isSameConfig(old, app) && !isSameConfig(inTodaysForm(old), inTodaysForm(app))) return app;
   if (old.instances === app.instances) return old;
   return { ...app, versionInfo: { lastScalingAt: version, lastConfigChangeAt: old.versionInfo.lastConfigChangeAt } };
 }
 
-/** In place of a timestamp: replace all instances although nothing is different. */
+/** A sentinel for `lastConfigChangeAt` that forces all instances to be replaced although the definition is unchanged. */
 const forcedRestart = "restart";
 
 export function markRestart(app: App, version: string): App {

@@ -1,4 +1,4 @@
-/** The types of events that /v2/events can carry (`?event_type=` filters by them). Strict clients refuse any other. */
+/** The event types of /v2/events, which `?event_type=` filters by. Strict clients reject unknown types. */
 export const eventTypes = [
   "api_post_event",
   "pod_created_event",
@@ -31,7 +31,7 @@ export const eventTypes = [
   "framework_message_event",
 ] as const;
 
-/** Those go only to subscribers that name them. */
+/** Job events are sent only to subscribers that request them by name. */
 export const jobEventTypes = [
   "job_created",
   "job_updated",
@@ -46,16 +46,19 @@ export const jobEventTypes = [
 export type MarathonEventType = (typeof eventTypes)[number] | JobEventType;
 export type JobEventType = (typeof jobEventTypes)[number];
 
-/** One event of /v2/events. */
+/** An event on /v2/events. */
 export interface PublishedEvent {
   readonly eventType: MarathonEventType;
-  /** A line; or, of small events, which come by the thousand, what `eventJson` writes when somebody wants to read them. */
+  /**
+   * One line of JSON. Small, frequent events hold their fields instead, and `eventJson` serializes them only if there is a
+   * subscriber.
+   */
   readonly json: string | { readonly fields: Readonly<Record<string, unknown>>; readonly timestamp: string };
-  /** Ids of apps: only who may see all of them hears of it. */
+  /** The IDs of the affected apps. Only subscribers that may view all of them receive the event. */
   readonly about: readonly string[];
 }
 
-/** As its subscribers get it: one line. */
+/** Returns the event as one line of JSON, as subscribers receive it. */
 export function eventJson({ eventType, json }: PublishedEvent): string {
   return typeof json === "string" ? json : JSON.stringify({ ...json.fields, eventType, timestamp: json.timestamp });
 }

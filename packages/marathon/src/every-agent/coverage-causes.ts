@@ -3,11 +3,11 @@ import type { App } from "../runspec/app/app.ts";
 import { instancesOf, isLookingAround } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
-/** Why an app with `onEveryAgent` is missing on some agents. */
+/** Why an app with `onEveryAgent` is not running on some agents. */
 type CoverageCause = WithoutText<Extract<Cause, { kind: "looksForAgents" | "noAgentMatches" | "agentsWithoutInstance" }>>;
 type BareAgent = Extract<Cause, { kind: "agentsWithoutInstance" }>["agents"][number];
 
-/** Of more agents a reader needs the number. */
+/** At most this many agents are listed. The others are only counted. */
 const maxAgents = 3;
 
 export function coverageCauses(state: MarathonState, app: App, nowMs: number): CoverageCause[] {

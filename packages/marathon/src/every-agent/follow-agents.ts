@@ -9,16 +9,19 @@ import { wantRevive } from "../state/revive-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { heldUpdateOf, nextSpec } from "../versions/canaries.ts";
 
-/** Offers of all agents come within a second or two after they were asked for. */
+/** How long to collect offers after a REVIVE. All agents are offered within one or two seconds. */
 const lookMs = 3_000;
-/** What was declined unseen is offered again after Mesos's five seconds. */
+/** Offers that were declined without matching return after Mesos's default filter of five seconds. */
 const lookLongerMs = 7_000;
-/** Where a task has ended more is free than was declined before: mostly that is offered by itself. */
+/**
+ * How long to wait before sending REVIVE. When a task exits, its agent has more free resources than were declined, so it is
+ * usually offered without one.
+ */
 const askAfterMs = 5_000;
-/** After that a silent agent is forgotten. Mostly it has left while nobody listened. */
+/** An agent that sends no offers for this long is forgotten. Usually it left the cluster while Marathon was disconnected. */
 const memoryMs = 10 * 60_000;
 
-/** Keeps what is known of the agents of one app up to date. Called before its wanted and actual state are compared. */
+/** Updates the agent coverage of an app. Called before the app's desired and actual state are compared. */
 export function followAgents(turn: Turn, appId: string): void {
   const { state } = turn;
   const app = state.root.apps.get(appId);
@@ -28,7 +31,7 @@ export function followAgents(turn: Turn, appId: string): void {
   const configVersion = `${app.versionInfo.lastConfigChangeAt}${isHeldElsewhere(turn, app) ? " held" : ""}`;
   const coverage = known?.configVersion === configVersion ? known : lookAround(turn, app, configVersion);
   if (state.instances.tallyOf(appId).scheduled > 0) {
-    // Whatever became of their tasks: the next instance there comes with the next offer.
+    // Such apps have no scheduled instances. Whatever happened to the last task, the agent's next offer creates a new instance.
     for (const instance of state.instances.ofApp(appId)) if (isScheduled(instance)) expungeInstance(turn, instance);
   }
   waitForOffers(turn, app, coverage);
@@ -56,7 +59,7 @@ function lookUntil(turn: Turn, appId: string, coverage: Coverage, atMs: number):
   setTimer(turn, `look/${appId}`, atMs, { kind: "steadyCheck", appId });
 }
 
-/** There is a connection again, and with it offers of all agents that are there. */
+/** Restarts agent discovery after a reconnect, when the master offers all agents again. */
 export function lookAgain(turn: Turn): void {
   for (const [appId, coverage] of turn.state.coverage) {
     coverage.full.clear();
@@ -65,13 +68,13 @@ export function lookAgain(turn: Turn): void {
   }
 }
 
-/** More offers have come than can be looked at. */
+/** Extends agent discovery because the offer queue overflowed and some offers were declined without matching. */
 export function lookLonger(turn: Turn): void {
   for (const [appId, coverage] of turn.state.coverage)
     if (turn.nowMs < coverage.lookUntilMs) lookUntil(turn, appId, coverage, turn.nowMs + lookLongerMs);
 }
 
-/** Whether the app is to be launched wherever there is room. */
+/** Whether launches of the app are blocked for a reason unrelated to offers. */
 export function isHeld({ state, nowMs }: Turn, app: App): boolean {
   return (
     !state.isSubscribed ||
@@ -81,7 +84,7 @@ export function isHeld({ state, nowMs }: Turn, app: App): boolean {
   );
 }
 
-/** Asks for the offers of agents that are to have an instance, and gives up on those that stay silent. */
+/** Sends REVIVE for agents that need an instance, and stops waiting for agents that send no offers. */
 function waitForOffers(turn: Turn, app: App, coverage: Coverage): void {
   const { open } = coverage;
   const { nowMs } = turn;
@@ -100,7 +103,9 @@ function waitForOffers(turn: Turn, app: App, coverage: Coverage): void {
   setTimer(turn, `vacant/${app.id}`, nowMs + askAfterMs, { kind: "steadyCheck", appId: app.id });
 }
 
-/** Ends what an app has too much on an agent: it had no such rule before, or comes back from where nobody could reach it. */
+/**
+ * Retires duplicate instances on an agent. They exist after `onEveryAgent` is enabled, or when an unreachable instance returns.
+ */
 export function keepOnePerAgent(turn: Turn, { id }: App): void {
   const first = new Map<string, Instance>();
   for (const instance of turn.state.instances.ofApp(id)) {
@@ -111,7 +116,7 @@ export function keepOnePerAgent(turn: Turn, { id }: App): void {
   }
 }
 
-/** Ends what a deployment that was stopped has left on agents that match no more. */
+/** Retires old instances that a cancelled deployment left on agents that no longer match the constraints. */
 export function leaveOtherAgents(turn: Turn, app: App): void {
   const { instances, homeRegion } = turn.state;
   for (const instance of instances.ofApp(app.id)) {

@@ -6,9 +6,10 @@ import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
 /**
- * What a client says of `instances` where the agents decide. Whoever sends back what he was shown means nothing by it; every other number is
- * refused. An app that is to be on every agent no more goes on with as many as it has.
- * @param isWhole the definition takes the place of the present one: what it does not mention is not so
+ * Validates `instances` in a request for an app with `onEveryAgent`, where the number of agents determines the count. A client
+ * may send back the value that it read, which is ignored; any other value is rejected. An app that turns `onEveryAgent` off keeps
+ * its current count.
+ * @param isWhole the request replaces the whole definition, so omitted fields are reset
  */
 export function withoutInstances(
   state: MarathonState,
@@ -18,7 +19,7 @@ export function withoutInstances(
 ): Result<RawApp, Refused> {
   const shown = present?.onEveryAgent ? instancesOf(state, present) : undefined;
   if (raw.onEveryAgent ?? (!isWhole && present?.onEveryAgent)) {
-    // Definitions as they are stored have 1, as every one that says nothing of it.
+    // Stored definitions have the default value of 1.
     const isStored = raw.onEveryAgent === true && raw.instances === 1;
     const isEcho = raw.instances === undefined || raw.instances === shown || isStored;
     return isEcho ? ok({ ...raw, instances: undefined }) : err({ kind: "invalid", violations: [notScalable] });

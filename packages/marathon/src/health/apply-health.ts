@@ -7,7 +7,9 @@ import type { HealthResult } from "../state/health-state.ts";
 import type { Turn } from "../turn.ts";
 import { combinedHealth, publishAlive } from "./check-result.ts";
 
-/** Records a result of a Marathon-level check and acts on it: events, the instance's health, and a kill after too many failures. */
+/**
+ * Records the result of a Marathon-level health check, publishes events, and kills the task after too many consecutive failures.
+ */
 export function applyHealth(
   turn: Turn,
   instance: Instance,
@@ -31,14 +33,17 @@ export function applyHealth(
     killUnhealthy(turn, instance, next);
 }
 
-/** The goal stays Running: another task takes its place. */
+/** The instance's goal stays Running, so a new task replaces the killed one. */
 function killUnhealthy(turn: Turn, instance: Instance, result: HealthResult): void {
   if (turn.state.kills.inFlight.has(instance.id) || turn.state.kills.waiting.has(instance.id)) return;
   tellUnhealthyKill(turn, instance, result.lastFailureCause ?? "health check failed");
   requestKill(turn, instance.id);
 }
 
-/** A task is killed for failing health checks, by Marathon or by its executor. Nobody would see why, since to be killed is no failure. */
+/**
+ * Reports that Marathon or the executor kills a task for failing its health checks. A kill is not a task failure, so the cause
+ * would otherwise be invisible.
+ */
 export function tellUnhealthyKill(turn: Turn, instance: Instance, reason: string): void {
   turn.publish("unhealthy_instance_kill_event", {
     appId: instance.appId,
@@ -49,6 +54,6 @@ export function tellUnhealthyKill(turn: Turn, instance: Instance, reason: string
     host: instance.agent?.host,
     slaveId: instance.agent?.agentId,
   });
-  // The sentence is the original's: tools look for it.
+  // Tools match on this message, which is the same as in Apache Marathon.
   recordTaskFailure(turn, instance, "TASK_KILLED", `Task was killed since health check failed. Reason: ${reason}`);
 }

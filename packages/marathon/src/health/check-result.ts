@@ -5,7 +5,7 @@ import type { HealthResult } from "../state/health-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 
-/** What is known of a check after one more answer; `cause` is undefined for a good one. */
+/** Returns the state of a health check after another result. `cause` is undefined if the check passed. */
 export function nextResult(
   index: number,
   before: HealthResult | undefined,
@@ -35,15 +35,15 @@ export function publishAlive(turn: Turn, instance: Instance, alive: boolean): vo
   });
 }
 
-/** Why the checks of an instance fail, as far as anybody said. */
+/** Returns the reported cause of an instance's failing health check, if any. */
 export function failureCause({ health }: Pick<MarathonState, "health">, { id }: Instance): string | undefined {
   return [...(health.results.get(id)?.values() ?? [])].find(({ alive }) => !alive)?.lastFailureCause;
 }
 
-/** Unhealthy when any check says so, healthy when all do, unknown otherwise. */
+/** Returns false if any check fails, true if all checks pass, and undefined otherwise. */
 export function combinedHealth(app: App, results: ReadonlyMap<number, HealthResult>): boolean | undefined {
   const ofExecutor = app.healthChecks.findIndex(isMesosLevel);
-  // An executor runs one check: of those behind it nothing will ever be known.
+  // An executor runs only the first Mesos-level check, so the others never have a result.
   const all = app.healthChecks.flatMap((check, index) =>
     isMesosLevel(check) && index !== ofExecutor ? [] : [results.get(index)?.alive],
   );

@@ -10,12 +10,12 @@ import { applyHealth } from "./apply-health.ts";
 import { nextResult } from "./check-result.ts";
 
 /**
- * Within the grace period an instance is asked at least this often until its first success, so that a deployment does not wait a whole
- * interval (a minute by default) for a service that came up right after the first question. Afterwards only the interval counts.
+ * The maximum check interval during the grace period, until the first success. Otherwise a deployment would wait a whole interval
+ * (a minute by default) for a service that came up just after the first check.
  */
 const startingIntervalMs = 5_000;
 
-/** Time for one check: the probe goes out, the next one is due after the interval. A gone instance's timer ends here. */
+/** Sends a health probe and schedules the next one. The checks stop once the instance is no longer running. */
 export function onHealthCheckDue(turn: Turn, instanceId: string, index: number): void {
   const instance = turn.state.instances.get(instanceId);
   const app = instance && definitionOf(turn.state, instance);
@@ -41,7 +41,7 @@ export function onHealthCheckDue(turn: Turn, instanceId: string, index: number):
   });
 }
 
-/** `ignored` is neither success nor failure. */
+/** An `ignored` result counts as neither a success nor a failure. */
 type Verdict = { readonly kind: "alive" | "ignored" } | { readonly kind: "failed"; readonly cause: string };
 
 function verdictOf(check: HealthCheck, result: ProbeResult): Verdict {

@@ -6,10 +6,13 @@ import { definitionOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { combinedHealth, nextResult, publishAlive } from "./check-result.ts";
 
-/** Statuses that repeat what the executor has found before. */
+/** Status updates with these reasons repeat an earlier health check result. */
 const repeating: ReadonlySet<string | undefined> = new Set(["REASON_RECONCILIATION", "REASON_TASK_CHECK_STATUS_UPDATED"]);
 
-/** Health that the executor found and a status update brought. What it says of a task that has ended is no result of the next one. */
+/**
+ * Applies the executor's health check result from a status update. Results are ignored unless the task is running, so that they
+ * do not carry over to the next task.
+ */
 export function withMesosHealth(turn: Turn, instance: Instance, { healthy, reason }: TaskStatus): Instance {
   if (healthy === undefined || instance.condition !== "Running") return instance;
   const app = definitionOf(turn.state, instance);

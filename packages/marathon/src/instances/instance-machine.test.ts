@@ -39,7 +39,7 @@ function instance(condition: Condition): Instance {
   };
 }
 
-/** What each condition becomes when a status arrives; "." = stays. Columns in the order of `states`. */
+/** The next condition for each task state, with columns in the order of `states`. "." means unchanged. */
 const table: Readonly<Record<Condition, string>> = {
   Scheduled: "Staging Starting Running Killing Unreachable Finished Failed Killed Error Dropped Gone Gone Unknown Unknown",
   Provisioned: "Staging Starting Running Killing Unreachable Finished Failed Killed Error Dropped Gone Gone Unknown Unknown",
@@ -58,7 +58,7 @@ const table: Readonly<Record<Condition, string>> = {
   Unknown: ". . . . . . . . . . . . . .",
 };
 
-describe("every condition meets every task state", () => {
+describe("transitions from each condition for each task state", () => {
   it.each(conditions)("%s", (condition) => {
     const expected = table[condition].split(" ").map((word) => (word === "." ? condition : word));
     const found = states.map(
@@ -68,7 +68,7 @@ describe("every condition meets every task state", () => {
   });
 });
 
-it("a task that has ended is never revived", () => {
+it("ignores status updates for a terminal task", () => {
   for (const condition of conditions.filter(isTerminal)) {
     const ended = instance(condition);
     for (const state of states) expect(withStatus(ended, { task_id: { value: "x" }, state }, 5)).toBe(ended);
@@ -80,11 +80,11 @@ it.each([
   ["REASON_AGENT_REMOVED", "Gone"],
   ["REASON_INVALID_OFFERS", "Dropped"],
   [undefined, "Unknown"],
-] as const)("TASK_LOST because of %s is %s", (reason, condition) => {
+] as const)("maps TASK_LOST with reason %s to %s", (reason, condition) => {
   expect(conditionOf({ task_id: { value: "x" }, state: "TASK_LOST", reason })).toBe(condition);
 });
 
-it("remembers when it started, where it answers, and since when it cannot be reached", () => {
+it("records the start time, the IP addresses and the time it became unreachable", () => {
   const status = {
     task_id: { value: "a.instance-1._app.1" },
     state: "TASK_RUNNING" as const,

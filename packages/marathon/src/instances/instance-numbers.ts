@@ -1,17 +1,20 @@
 /**
- * Instances of an app with `instanceNumbers` are told apart by 0, 1, 2 …, as members of a database's cluster need it. A number outlives tasks, and
- * goes to whoever takes the place of an instance that is gone.
+ * The instances of an app with `instanceNumbers` are numbered 0, 1, 2 and so on, as the members of a database cluster require. A
+ * number outlives individual tasks, and a replacement instance inherits it.
  */
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 
-/** The lowest numbers that nobody has. One that is out of reach for long has been replaced: its number is its successor's. */
+/** Yields the unused numbers in ascending order. The number of an inactive unreachable instance is free for its replacement. */
 export function* freeNumbers(instances: readonly Instance[]): Generator<number, never> {
   const taken = new Set(instances.filter(({ condition }) => condition !== "UnreachableInactive").map(({ number }) => number));
   for (let number = 0; ; number++) if (!taken.has(number)) yield number;
 }
 
-/** Of those with the same number all but one: what came back from an agent that was out of reach, or its successor. The one that runs longest stays. */
+/**
+ * Returns the surplus instances that share a number, which happens when an unreachable instance returns after it was replaced.
+ * For each number, the instance that has run longest is kept.
+ */
 export function twinsIn(instances: readonly Instance[]): readonly Instance[] {
   const first = new Map<number, Instance>();
   const twins: Instance[] = [];
@@ -29,7 +32,7 @@ function ageOf({ task, createdAtMs }: Instance): number {
   return task?.startedAtMs ?? createdAtMs;
 }
 
-/** The definition with an instance's number among its variables. */
+/** Adds the instance number to the environment variables of a definition. */
 export function numbered(app: App, { number }: Instance): App {
   return number === undefined ? app : { ...app, env: { MARATHON_APP_INSTANCE_NUMBER: String(number), ...app.env } };
 }

@@ -4,7 +4,7 @@ import { setTimer, type Turn } from "../turn.ts";
 
 const retryTimer = "kill-retry";
 
-/** @param id an instance's id, or the id of a task that belongs to no instance */
+/** @param id an instance ID, or the ID of a task that belongs to no instance */
 export function requestKill(turn: Turn, id: string): void {
   const { waiting, inFlight } = turn.state.kills;
   if (inFlight.has(id)) return;
@@ -12,13 +12,13 @@ export function requestKill(turn: Turn, id: string): void {
   sendKills(turn);
 }
 
-/** Nobody wants it killed any more. */
+/** Cancels a pending kill. */
 export function withdrawKill({ state: { kills } }: Turn, id: string): void {
   kills.waiting.delete(id);
   kills.inFlight.delete(id);
 }
 
-/** The task ended, or is forgotten. */
+/** Called when the task has terminated or its instance has been expunged. */
 export function killFinished(turn: Turn, id: string): void {
   const { waiting, inFlight } = turn.state.kills;
   waiting.delete(id);
@@ -28,7 +28,7 @@ export function killFinished(turn: Turn, id: string): void {
   }
 }
 
-/** Sends what may be in flight. While disconnected everything waits. */
+/** Sends queued kills up to the in-flight limit. Nothing is sent while Marathon is disconnected. */
 export function sendKills(turn: Turn): void {
   const { state, nowMs } = turn;
   if (!state.isSubscribed) return;
@@ -44,12 +44,15 @@ export function sendKills(turn: Turn): void {
 }
 
 /**
- * The shortest wait before a KILL is repeated. A master that has just been elected drops kills for agents that are not back yet, which
- * takes them a second or a few.
+ * The minimum delay before a KILL is retried. A newly elected master drops kills for agents that have not reregistered yet, which
+ * takes a few seconds.
  */
 const firstRetryMs = 1_000;
 
-/** As long as the subscription was old when the KILL was sent: when it is 1, 2, 4, ... s old, and in the end every `killRetryTimeoutMs`. */
+/**
+ * The delay equals the age of the subscription when the KILL was sent. Retries therefore happen 1, 2, 4, ... s after subscribing,
+ * and eventually every `killRetryTimeoutMs`.
+ */
 function retryDelayMs({ state }: Turn, sentAtMs: number): number {
   return Math.min(Math.max(sentAtMs - state.kills.subscribedAtMs, firstRetryMs), state.config.killRetryTimeoutMs);
 }
@@ -68,7 +71,10 @@ export function retryKills(turn: Turn): void {
   setRetryTimer(turn);
 }
 
-/** A lost connection may have lost kills with it: those in flight are repeated at once, and no more than were. */
+/**
+ * Resends the in-flight kills after a reconnect, because they may have been lost with the connection. The in-flight limit still
+ * applies.
+ */
 export function resumeKills(turn: Turn): void {
   const { kills } = turn.state;
   kills.subscribedAtMs = turn.nowMs;
@@ -83,7 +89,7 @@ function sendAgain(turn: Turn, id: string): void {
   if (!sendKill(turn, id)) inFlight.delete(id);
 }
 
-/** @returns false when the instance has nothing left to kill; an unknown task is asked for once and forgotten. */
+/** Returns false if the instance has no live task. The kill of an unknown task is sent once and not tracked. */
 function sendKill(turn: Turn, id: string): boolean {
   const { instances, kills } = turn.state;
   const instance = instances.get(id);
@@ -95,7 +101,7 @@ function sendKill(turn: Turn, id: string): boolean {
       kill: { task_id: { value: taskId }, agent_id: agentId === undefined ? undefined : { value: agentId } },
     });
   }
-  // The master reports an unknown task again on reconciliation when this kill was lost.
+  // If this kill is lost, the master reports the unknown task again during reconciliation.
   if (!instance) kills.inFlight.delete(id);
   return true;
 }

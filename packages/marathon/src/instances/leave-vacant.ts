@@ -4,7 +4,10 @@ import { type Instance, isUnreachable } from "../model/instance.ts";
 import { patienceMs } from "../state/coverage.ts";
 import type { Turn } from "../turn.ts";
 
-/** An instance is no more: if the app still belongs on its agent, another one is to take its place there. */
+/**
+ * Called when an instance is removed. If its app has `onEveryAgent` and still matches the agent, marks the agent as needing an
+ * instance.
+ */
 export function leaveVacant({ state, nowMs }: Turn, instance: Instance): void {
   const { appId, agent, condition } = instance;
   const coverage = state.coverage.get(appId);
@@ -12,7 +15,8 @@ export function leaveVacant({ state, nowMs }: Turn, instance: Instance): void {
   const isLost = isUnreachable(instance);
   if (!app || !agent || !(isTerminal(condition) || isLost)) return;
   if (constraintMismatches(app, agent, [], state.homeRegion).length > 0) return;
-  // An agent that may be back has offered what it has, and was refused: it is asked again at once, and nobody waits for it.
+  // If an unreachable agent has returned, its offer was already declined. Backdating the vacancy requests a new offer
+  // immediately, and keeps deployments from waiting for the agent.
   const sinceMs = isLost ? nowMs - patienceMs : nowMs;
   coverage.open.set(agent.agentId, { host: agent.host, sinceMs, isAskedFor: false, isSilent: isLost });
 }

@@ -6,11 +6,14 @@ import { log, setTimer, type Turn } from "../turn.ts";
 import { requestKill } from "./kill-service.ts";
 import { expungeInstance, putInstance, retire } from "./update-instance.ts";
 
-/** First after 30 s, then every 5 s. */
+/** The first check for overdue tasks runs after 30 s, and later checks run every 5 s. */
 export const overdueInitialDelayMs = 30_000;
 const overdueIntervalMs = 5_000;
 
-/** Kills tasks that nobody confirmed or that do not get going; the instance is launched again. The kill service repeats what is not obeyed. */
+/**
+ * Kills tasks that were not confirmed or did not start in time, so that their instances are relaunched. The kill service handles
+ * retries.
+ */
 export function checkOverdue(turn: Turn): void {
   const { config, instances } = turn.state;
   for (const instance of [...instances.all()]) {
@@ -26,7 +29,7 @@ export function checkOverdue(turn: Turn): void {
   setTimer(turn, "overdue", turn.nowMs + overdueIntervalMs, { kind: "overdueCheck" });
 }
 
-/** When an instance is killed for not getting going; Infinity for one that did. */
+/** Returns the time at which a task is killed for not starting, or Infinity if it has started. */
 export function overdueAtMs(instance: Instance, config: MarathonConfig, nowMs: number): number {
   return (instance.task?.stagedAtMs ?? nowMs) + launchLimitMs(instance, config);
 }
@@ -36,10 +39,13 @@ function launchLimitMs({ condition }: Instance, config: MarathonConfig): number 
   return condition === "Staging" || condition === "Starting" ? config.taskLaunchTimeoutMs : Number.POSITIVE_INFINITY;
 }
 
-/** How many instances one check changes, some 10 ms of work: when a rack is lost they are thousands. */
+/** The most instances that one check may expire, about 10 ms of work. Losing a rack can make thousands unreachable. */
 const maxExpired = 500;
 
-/** Unreachable instances become inactive (and are replaced) after a while, and are forgotten after a longer one. */
+/**
+ * Marks unreachable instances as inactive after `inactiveAfterSeconds`, so that they are replaced, and expunges them after
+ * `expungeAfterSeconds`.
+ */
 export function checkUnreachable(turn: Turn): void {
   const { config, instances } = turn.state;
   let left = maxExpired;
@@ -59,8 +65,8 @@ export function checkUnreachable(turn: Turn): void {
 }
 
 /**
- * When an instance with data, whose agent cannot be reached, gives way to one without. Its data stays where it is, for an instance that is
- * wanted later. Infinity: it is waited for, as most such apps want it.
+ * Returns the time at which an unreachable instance with persistent volumes is replaced by one without its data. The volumes are
+ * kept for a later instance. Returns Infinity if the app waits indefinitely, as most resident apps do.
  */
 export function escalatesAtMs({ root }: Pick<MarathonState, "root">, { appId, goal, reservation, task }: Instance): number {
   const residency = root.apps.get(appId)?.residency;
@@ -69,7 +75,9 @@ export function escalatesAtMs({ root }: Pick<MarathonState, "root">, { appId, go
   return task.unreachableSinceMs + residency.relaunchEscalationTimeoutSeconds * 1000;
 }
 
-/** Every app is looked at again, and instances of apps that no longer exist (nor are being stopped) are given up. */
+/**
+ * Re-evaluates every app. This also decommissions the instances of apps that no longer exist and that no deployment is stopping.
+ */
 export function checkScale(turn: Turn): void {
   const { config, instances, root } = turn.state;
   for (const appId of root.apps.keys()) turn.touchedApps.add(appId);

@@ -10,7 +10,10 @@ import { putInstance } from "./update-instance.ts";
 
 type Provisioned = Instance & { readonly task: Task };
 
-/** Gives an instance its next task. Stored before the task is launched: the driver performs ACCEPT after persisting. */
+/**
+ * Creates the next task of an instance. The task is stored before it is launched, because the driver sends ACCEPT only after
+ * persisting.
+ */
 export function provision(
   turn: Turn,
   instance: Instance,
@@ -48,7 +51,7 @@ export function agentOfOffer(offer: Pick<Offer, "agent_id" | "hostname" | "domai
   };
 }
 
-/** Stands in for the last task of an instance that is rebuilt from its volumes. */
+/** A placeholder for the last task of an instance that is rebuilt from its volumes. */
 export function endedTask(instanceId: string, incarnation: number, app: App, nowMs: number): Task {
   const task = newTask(instanceId, incarnation, app, [], nowMs);
   return { ...task, containers: task.containers?.map((container) => ({ ...container, condition: "Killed" })) };
@@ -67,7 +70,7 @@ function newTask(instanceId: string, incarnation: number, { pod }: App, ports: M
   return { ...stagedTask(executorIdOf(instanceId, incarnation), incarnation, hostPorts, stagedAtMs), containers };
 }
 
-/** With all its members, as a new instance. */
+/** Sets every property, even if undefined, for the performance reason given at `newInstance`. */
 function stagedTask(id: string, incarnation: number, hostPorts: readonly number[], stagedAtMs: number): Task {
   return {
     id,

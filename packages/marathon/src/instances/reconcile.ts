@@ -2,10 +2,10 @@ import { liveTasks } from "../model/containers.ts";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import { setTimer, type Turn } from "../turn.ts";
 
-/** Tasks asked about in one call: some 100 KB. */
+/** The number of tasks in one RECONCILE call, about 100 KB. */
 const tasksPerReconcile = 1_000;
 
-/** Asks the master for the state of all tasks that we know of, then for all that it knows of. */
+/** Runs explicit reconciliation for all known tasks, followed by implicit reconciliation. */
 export function reconcile(turn: Turn): void {
   const { config, instances, isSubscribed } = turn.state;
   if (isSubscribed) {
@@ -15,7 +15,7 @@ export function reconcile(turn: Turn): void {
   setTimer(turn, "reconcile", turn.nowMs + config.reconciliationIntervalMs, { kind: "reconcile" });
 }
 
-/** A connection that ended may have taken launches with it, and so may the end of this process: the master knows which it has had. */
+/** Reconciles unconfirmed launches, which may have been lost in a disconnect or a restart of Marathon. */
 export function reconcileUnconfirmed(turn: Turn): void {
   askAbout(
     turn,
@@ -24,15 +24,15 @@ export function reconcileUnconfirmed(turn: Turn): void {
 }
 
 /**
- * An agent is lost. A master that has begun since its tasks did does not know them, and says no more than that: the next regular question may be ten
- * minutes away.
+ * Reconciles the tasks of a lost agent. A master that was elected after they were launched does not know them and reports only
+ * the loss of the agent. The next periodic reconciliation may be ten minutes away.
  */
 export function askAboutAgent(turn: Turn, agentId: string): void {
   const isThere = (instance: Instance): boolean => instance.agent?.agentId === agentId && hasLiveTask(instance);
   askAbout(turn, [...turn.state.instances.all()].filter(isThere));
 }
 
-/** Asks for the state of the tasks of these instances. The answers are status updates. */
+/** Reconciles the tasks of these instances. The master responds with status updates. */
 export function askAbout(turn: Turn, instances: readonly Instance[]): void {
   const tasks = instances.flatMap((instance) => {
     const agent_id = instance.agent && { value: instance.agent.agentId };

@@ -5,7 +5,7 @@ import { timestampOf } from "../runspec/timestamp.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
 
-/** The failure of an instance's task is what its app's lastTaskFailure says from now on; the log has it too. */
+/** Logs a task failure and stores it as the app's `lastTaskFailure`. */
 export function recordTaskFailure(
   turn: Turn,
   instance: Instance,
@@ -17,7 +17,7 @@ export function recordTaskFailure(
   const taskId = instance.task?.id ?? "";
   const host = instance.agent?.host;
   log(turn, "warn", `Task ${taskId} on ${host ?? "an unknown host"}: ${state}, ${message || "no message"}`);
-  if (isRunSpecId(instance.appId) && !turn.state.jobs.runs.get(instance.appId)) return; // Nobody would ever forget it.
+  if (isRunSpecId(instance.appId) && !turn.state.jobs.runs.get(instance.appId)) return; // The job run is gone, so the record would never be deleted.
   const failure = {
     appId: instance.appId,
     host: host ?? "",

@@ -1,4 +1,7 @@
-/** The only functions that change the set of instances: they keep store, events, timers of health checks and kill queue in step. */
+/**
+ * All changes to instances go through these functions. They keep the store, events, health check timers and kill queue
+ * consistent.
+ */
 import { isTerminal } from "../model/condition.ts";
 import { hasLiveTask, isUnreachable, type Instance } from "../model/instance.ts";
 import { publishHealthChanged, publishInstanceChanged } from "../outbox/instance-events.ts";
@@ -34,12 +37,12 @@ function hasChanged(before: Instance | undefined, next: Instance): boolean {
   return keys.some((key) => before?.[key] !== next[key]);
 }
 
-/** Also while it ends: what its checks have found may be why. */
+/** Includes Killing, because the health check results may explain the kill. */
 function isUp({ condition }: Instance): boolean {
   return condition === "Running" || condition === "Killing";
 }
 
-/** Health is learnt again after a restart. */
+/** Health is not stored. It is determined again after a restart. */
 function storedForm(instance: Instance): Instance {
   const { task } = instance;
   if (!task?.containers) return { ...instance, healthy: undefined };
@@ -59,8 +62,8 @@ export function expungeInstance(turn: Turn, instance: Instance): void {
 }
 
 /**
- * Gives an instance up: forgotten at once when nothing of it can be running or nobody can be asked to kill it, killed otherwise.
- * An unreachable task that comes back belongs to no instance and is killed then.
+ * Removes an instance permanently. It is expunged immediately if it has no live task or is unreachable, and killed otherwise. If
+ * an unreachable task returns, it belongs to no instance and is killed then.
  */
 export function decommission(turn: Turn, instance: Instance): void {
   if (!hasLiveTask(instance) || isUnreachable(instance)) {
@@ -72,7 +75,10 @@ export function decommission(turn: Turn, instance: Instance): void {
   requestKill(turn, instance.id);
 }
 
-/** An instance is not wanted now. One with data is killed and kept: the next one that is wanted goes on with it. */
+/**
+ * Stops an instance that is no longer needed. An instance with persistent volumes is killed but kept, so that the app can reuse
+ * its data later.
+ */
 export function retire(turn: Turn, instance: Instance): void {
   if (!instance.reservation) return decommission(turn, instance);
   if (instance.goal === "Running") putInstance(turn, { ...instance, goal: "Stopped", stoppedAtMs: turn.nowMs });

@@ -1,4 +1,4 @@
-/** The only functions that change the records of retained and deleted volumes. They keep the store in step. */
+/** All changes to the records of retained and deleted volumes go through these functions, which also update the store. */
 import type { Instance } from "../model/instance.ts";
 import { type KeptVolume, volumesExcept } from "../model/reservation.ts";
 import { wantRevive } from "../state/revive-state.ts";
@@ -31,7 +31,8 @@ export function retain(turn: Turn, found: RetainedVolumes): void {
   const known = turn.state.volumes.retained.get(found.instanceId);
   const added = volumesExcept(found.volumes, known?.volumes);
   const volumes = [...volumesExcept(known?.volumes ?? [], found.volumes), ...found.volumes];
-  // The record of an instance is newer than one that lists volumes which the instance did not use.
+  // An existing record keeps its metadata when more volumes are discovered, because the instance did not use those and its own
+  // record is newer.
   const base = known && found.reason === "discovered" ? known : found;
   putRetained(turn, { ...base, agent: found.agent, role: found.role, volumes });
   turn.touchedApps.add(found.appId);
@@ -73,7 +74,7 @@ export function releaseReservation(turn: Turn, instance: Instance): void {
   pollSoon(turn);
 }
 
-/** Asks for offers in the role of a reservation, until one contains the reservation or the time is up. */
+/** Requests offers for the role of a reservation until an offer contains the reservation or the request times out. */
 export function requestCleanup(
   turn: Turn,
   { instanceId, role, agent }: Pick<InstanceVolumes, "instanceId" | "role" | "agent">,
@@ -82,7 +83,7 @@ export function requestCleanup(
   wantRevive(turn, role);
 }
 
-/** Restarts the backoff between polls. */
+/** Resets the polling backoff. */
 function pollSoon(turn: Turn): void {
   const { volumes } = turn.state;
   volumes.pollSinceMs = turn.nowMs;

@@ -14,7 +14,7 @@ import type { Turn } from "../turn.ts";
 import { nextSpec } from "../versions/canaries.ts";
 import { hasTurn, launch, placedOf, type Run, type Use } from "./use-offer.ts";
 
-/** Launches one instance of each app with `onEveryAgent` that belongs on the agent of an offer and has none there. */
+/** Launches an instance of each app with `onEveryAgent` that matches the offer's agent and has no instance there. */
 export function coverAgent(turn: Turn, run: Run, use: Use): void {
   const { state } = turn;
   for (const [appId, coverage] of state.coverage) {
@@ -23,13 +23,13 @@ export function coverAgent(turn: Turn, run: Run, use: Use): void {
     if (!app || (use.offer.allocation_info?.role ?? app.role) !== app.role) continue;
     const there = coveredOf(turn, run, appId).get(agentId);
     if (!there) cover(turn, run, nextSpec(state, app), coverage, use);
-    else if (coverage.open.delete(agentId)) turn.touchedApps.add(appId); // It had more than one, and has one still.
-    // The agent is back. Whether its instance is there, too, a master that has begun meanwhile does not say by itself.
+    else if (coverage.open.delete(agentId)) turn.touchedApps.add(appId); // A duplicate instance was removed, but the agent still has one.
+    // The agent has returned. After a failover the master does not report whether the task still exists, so reconcile it.
     if (there && isUnreachable(there)) askAbout(turn, [there]);
   }
 }
 
-/** By agent: its instance, which may still run where nobody can tell. */
+/** Returns the app's live instances by agent ID, including unreachable ones. */
 function coveredOf({ state }: Turn, run: Run, appId: string): Map<string, Instance> {
   const known = run.covered.get(appId);
   if (known) return known;
@@ -45,7 +45,7 @@ function cover(turn: Turn, run: Run, app: App, { open, full }: Coverage, use: Us
   const { offer } = use;
   const agentId = offer.agent_id.value;
   const mayLaunch = hasTurn(turn, use) && !isHeld(turn, app);
-  const pool = mayLaunch ? use.pool : new OfferPool(offer); // What is only tried takes nothing away.
+  const pool = mayLaunch ? use.pool : new OfferPool(offer); // A trial match must not consume the offer's resources.
   run.attempts++;
   turn.touchedApps.add(app.id);
   const result = matchOffer(app, offer, pool, placedOf(turn, run, app), { config, random, nowMs, homeRegion });
@@ -76,7 +76,7 @@ function misfit(
   if (mismatches.every(isPassing))
     full.set(agentId, { host: offer.hostname, sinceMs: full.get(agentId)?.sinceMs ?? nowMs, mismatches });
   else full.delete(agentId);
-  // Where no agent matches somebody will want to know why.
+  // If no agent matches, record the mismatches so that the operator can see why.
   if (full.has(agentId) || instancesOf(turn.state, app) === 0)
     recordUnused(queueEntry(turn, app.id).stats, offer, mismatches, nowMs);
 }

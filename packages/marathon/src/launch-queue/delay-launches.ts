@@ -6,7 +6,7 @@ import { specOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { heldUpdateOf } from "../versions/canaries.ts";
 
-/** A task failed, so the next launch of its configuration waits. A configuration that is no longer launched is ignored. */
+/** Increases the launch backoff after a task failure. Failures of a configuration that is no longer launched are ignored. */
 export function addDelay(turn: Turn, instance: Instance): void {
   const current = specOf(turn.state, instance.appId);
   const app = current && (isNew(current, instance) ? current : heldUpdateOf(turn.state, current.id)?.stable);
@@ -28,7 +28,7 @@ export function resetDelay(turn: Turn, appId: string): void {
   onBackoffEnded(turn, appId);
 }
 
-/** The app may launch again: offers that were declined meanwhile are wanted back. */
+/** Revives offers when an app's backoff expires, because offers were declined in the meantime. */
 export function onBackoffEnded(turn: Turn, appId: string): void {
   const app = specOf(turn.state, appId);
   if (app && turn.state.queue.get(appId)?.launchable) wantRevive(turn, app.role);

@@ -2,7 +2,7 @@ import type { FrameworkInfo } from "@mesolite/wire";
 import type { Root } from "../runspec/root.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
-/** The roles that apps and job runs ask for, the default role, and the roles of reservations that wait for a cleanup. */
+/** Returns the default role, the roles of apps and job runs, and the roles of reservations with a pending cleanup. */
 export function wantedRoles(state: MarathonState): readonly string[] {
   const roles = rolesOfApps(state);
   if (state.volumes.cleanups.size === 0) return roles;
@@ -17,7 +17,10 @@ function rolesOfApps({ root, jobs, config }: MarathonState): readonly string[] {
   return [...new Set([config.mesosRole, ...root.tally.roles.keys(), ...jobs.runs.roles()])].sort();
 }
 
-/** The roles of apps with `onEveryAgent`. @param ids of those that may be, where they are known: there may be thousands of others */
+/**
+ * Returns the roles of apps with `onEveryAgent`.
+ * @param ids the candidate apps, if known, to avoid scanning thousands of others
+ */
 export function rolesOnEveryAgent({ apps }: Root, ids: Iterable<string> = apps.keys()): ReadonlySet<string> {
   const roles = new Set<string>();
   for (const id of ids) {

@@ -4,16 +4,18 @@ import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
 /**
- * How many of an app's scheduled instances may be launched without exceeding its over-capacity. Nearly always all of them; fewer when
- * instances that were replaced because nobody could reach them have come back, and the surplus is not given up yet.
+ * Returns how many scheduled instances may be launched without exceeding the app's over-capacity limit. Usually that is all of
+ * them. It is fewer if unreachable instances have returned after being replaced, and the surplus has not been retired yet.
  */
 export function launchRoom({ instances }: MarathonState, app: App, scheduled: number): number {
   const most = mostAtOnce(app);
-  if (instances.countOf(app.id) <= most) return scheduled; // The usual case does not count an app of thousands.
+  if (instances.countOf(app.id) <= most) return scheduled; // Fast path that avoids scanning thousands of instances.
   return Math.min(scheduled, Math.max(0, most - instances.countWhere(app.id, takesRoom)));
 }
 
-/** One that is out of reach may be replaced, one that is being given up has been. */
+/**
+ * Whether an instance counts towards the launch limit. Unreachable and stopping instances do not, because they may be replaced.
+ */
 export function takesRoom(instance: Instance): boolean {
   return instance.goal === "Running" && hasLiveTask(instance) && !isUnreachable(instance);
 }

@@ -10,8 +10,8 @@ import { launchSpecs } from "./launchable-apps.ts";
 import { hasTurn, launch, moveToEnd, placedOf, type Run, scheduledOf, useOf } from "./use-offer.ts";
 
 /**
- * Launches what apps with `spread` wait for, before other apps look at the offers one by one: each instance goes to the best of all that there
- * are. Those that have data go back to where it is all the same.
+ * Launches the instances of apps with `spread` before other apps are matched offer by offer, so that each instance gets the best
+ * of all queued offers. Instances with persistent volumes still return to the agent that has their data.
  */
 export function launchSpread(turn: Turn, run: Run, maxAttempts: number): void {
   for (const appId of [...run.candidates]) {

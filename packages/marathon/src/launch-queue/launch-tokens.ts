@@ -1,7 +1,10 @@
 import { wantRevive } from "../state/revive-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 
-/** Launches are throttled: so many tokens at the start of each interval, one back for each task that gets going. */
+/**
+ * Refills the launch tokens, which throttle launches. The bucket is refilled at each interval, and each task that starts running
+ * returns one token.
+ */
 export function refreshLaunchTokens(turn: Turn): void {
   const { config } = turn.state;
   turn.state.launchTokens = config.launchTokens;

@@ -9,7 +9,10 @@ import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { heldUpdateOf, launchedFrom } from "../versions/canaries.ts";
 
-/** Apps that may launch now, longest untouched first. Those with `onEveryAgent` look at every offer anyway. */
+/**
+ * Returns the apps that may launch now, in queue order. Apps with `onEveryAgent` are excluded, because they are matched against
+ * every offer anyway.
+ */
 export function launchableApps(turn: Turn): string[] {
   return [...turn.state.queue.values()]
     .filter((entry) => {

@@ -16,13 +16,13 @@ import { launchSpread } from "./launch-spread.ts";
 import { launchableApps, launchSpecs } from "./launchable-apps.ts";
 import { hasTurn, launch, launchedOf, moveToEnd, placedOf, type Run, scheduledOf, type Use, useOf } from "./use-offer.ts";
 
-/** Attempts to match one app with one offer in one step: some 10 ms. The rest of the offers waits for the next step. */
+/** The most app-to-offer match attempts in one step, about 10 ms of work. The remaining offers wait for the next step. */
 const maxAttemptsPerStep = 1_000;
-/** Offers that may wait; more are declined unseen. Marathon's --max_queued_offers. */
+/** The capacity of the offer queue, like Marathon's --max_queued_offers. Further offers are declined without matching. */
 const maxQueuedOffers = 1_024;
 /**
- * Nothing waits in such a role but for agents that are new, or have more free than they offered: those are offered all the same. With 10,000
- * agents these are three offers a second.
+ * The decline filter for roles that only watch for new agents. The filter does not apply to new agents, or to agents with more
+ * free resources than were declined. With 10,000 agents, this duration results in three offers per second.
  */
 const watchedForMs = 3_600_000;
 
@@ -39,7 +39,7 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
   if (surplus.length > 0) lookLonger(turn);
 }
 
-/** Looks at waiting offers, up to the limit of one step. */
+/** Matches queued offers, up to the limit for one step. */
 export function processOffers(turn: Turn): void {
   const { offers, config, coverage, revive } = turn.state;
   if (offers.size === 0) return;
@@ -61,7 +61,7 @@ export function processOffers(turn: Turn): void {
   }
   launchSpread(turn, run, maxAttemptsPerStep);
   for (const offer of [...offers.values()]) {
-    // One that is used already is to be accepted in this step.
+    // An offer that is already partly used must be accepted in this step, even beyond the limit.
     if (run.attempts > maxAttemptsPerStep && !run.uses.has(offer.id.value)) continue;
     if (useOffer(turn, run, offer)) offers.delete(offer.id.value);
   }
@@ -75,7 +75,7 @@ export function processOffers(turn: Turn): void {
   if (run.resent.length > 0) turn.state.revive.lackedTokens = true;
 }
 
-/** Without a duration Mesos's own short filter applies and the offer comes back soon. */
+/** Without a duration, Mesos applies its short default filter and the offer returns soon. */
 function decline(turn: Turn, offers: readonly Offer[], durationMs: number | undefined): void {
   if (offers.length === 0) return;
   turn.state.counters["mesos.offers.declined"] += offers.length;
@@ -83,7 +83,7 @@ function decline(turn: Turn, offers: readonly Offer[], durationMs: number | unde
   turn.call({ type: "DECLINE", decline: { offer_ids: offers.map((offer) => offer.id), filters } });
 }
 
-/** @returns false when it fitted nothing so far, and more apps are to be tried in the next step */
+/** @returns false if no app has matched so far and the remaining apps must be tried in the next step */
 function useOffer(turn: Turn, run: Run, offer: Offer): boolean {
   const { state } = turn;
   const use = useOf(turn, run, offer);
@@ -103,7 +103,8 @@ function useOffer(turn: Turn, run: Run, offer: Offer): boolean {
   if (use.tasks.length > 0) use.operations.push({ type: "LAUNCH", launch: { task_infos: use.tasks } });
   use.operations.push(...use.groups);
   if (use.operations.length > 0) {
-    // While work is left the rest of the offer is wanted back at once, not after Mesos's five seconds: a large scaling need not crawl.
+    // While launches are pending, request the rest of the offer back immediately instead of after Mesos's default five seconds.
+    // This speeds up large scale-ups.
     const filters = run.candidates.length > 0 || use.isWantedBack ? { refuse_seconds: 0 } : undefined;
     turn.call({ type: "ACCEPT", accept: { offer_ids: [offer.id], operations: use.operations, filters } });
   } else if (state.launchTokens <= 0 && (run.candidates.length > 0 || use.isWantedBack)) run.resent.push(offer);
@@ -129,7 +130,7 @@ function launchFrom(turn: Turn, run: Run, app: App, use: Use): void {
       const result = matchOffer(spec, offer, start.pool, others, { config, random, nowMs, homeRegion });
       if (!result.ok) {
         unused ??= result.mismatches;
-        if (start.pool === use.pool) break; // The others want the same.
+        if (start.pool === use.pool) break; // The remaining instances have the same requirements.
         continue;
       }
       launch(turn, run, spec, use, start, result.match);
@@ -137,12 +138,15 @@ function launchFrom(turn: Turn, run: Run, app: App, use: Use): void {
     }
   }
   if (launchedOf(use) > before) return moveToEnd(turn, run, app, specs);
-  if (app.spread) return; // It has looked at all offers already.
+  if (app.spread) return; // `launchSpread` has already matched the app against all offers.
   unused ??= isResident(app) ? [{ reason: "NoCorrespondingReservationFound" }] : undefined;
   if (unused) recordUnused(stats, offer, unused, nowMs);
 }
 
-/** Whoever has data goes where it is. The others take what is free, one after the other as long as it fits. */
+/**
+ * Yields the instances to try on an offer: first those whose persistent volumes are in it, then scheduled instances for as long
+ * as they fit.
+ */
 function* startsOf(turn: Turn, run: Run, app: App, { offer, pool }: Use): Generator<Start> {
   if (isResident(app)) {
     const isOwn = launchedFrom(turn.state, app);
@@ -152,6 +156,6 @@ function* startsOf(turn: Turn, run: Run, app: App, { offer, pool }: Use): Genera
   const scheduled = scheduledOf(turn, run, app);
   for (let [instance] = scheduled; instance; [instance] = scheduled) {
     yield { instance, pool };
-    scheduled.shift(); // Asked for the next one: this one is launched.
+    scheduled.shift(); // The caller resumes the generator only after launching this instance.
   }
 }

@@ -10,8 +10,8 @@ import { launchRoom } from "./launch-limit.ts";
 import { waitingSpecs } from "./launchable-apps.ts";
 
 /**
- * Compares an app's scheduled instances with its queue entry: new work, work that there is room for again, or work of another
- * configuration, asks for offers again.
+ * Updates an app's queue entry from its scheduled instances. Revives offers if more instances can be launched or the
+ * configuration has changed.
  */
 export function refreshQueue(turn: Turn, appId: string): void {
   const { state, nowMs } = turn;
@@ -45,7 +45,10 @@ function versionsText(specs: readonly App[] | undefined): string | undefined {
   return specs?.map(({ version }) => version).join();
 }
 
-/** In the queue stand the agents that lack an instance. Where none matches the entry stays: it knows why. */
+/**
+ * For an app with `onEveryAgent`, the queue entry counts the agents without an instance. If no agent matches, the entry is kept
+ * because it holds the reasons.
+ */
 function refreshVacancies(turn: Turn, app: App, { open, full }: Coverage): void {
   const { state, nowMs } = turn;
   const entry = queueEntry(turn, app.id);

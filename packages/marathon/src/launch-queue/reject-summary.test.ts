@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { mismatchReasons } from "../model/mismatch.ts";
 import { rejectFunnel } from "./reject-summary.ts";
 
-it("lets through at each step what the steps before have not stopped", () => {
+it("passes to each step the offers that earlier steps did not decline", () => {
   const funnel = rejectFunnel(
     10,
     new Map([

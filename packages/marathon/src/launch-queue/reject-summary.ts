@@ -2,18 +2,18 @@ import { mismatchReasons, type RejectStep } from "@mesolite/api";
 import type { MismatchReason } from "../model/mismatch.ts";
 import type { OfferStats } from "../state/offer-stats.ts";
 
-/** A funnel: each step in Marathon's order, with how many offers came to it and how many it stopped. */
+/** Returns the matching steps in Marathon's order, each with the number of offers that it processed and declined. */
 export function rejectFunnel(processed: number, declined: ReadonlyMap<MismatchReason, number>): readonly RejectStep[] {
   let left = processed;
   return mismatchReasons.flatMap((reason) => {
     const step = { reason, declined: declined.get(reason) ?? 0, processed: left };
     left -= step.declined;
-    // Clients know Marathon's own steps.
+    // Apache Marathon has no such step and clients may not expect it, so it is omitted when empty.
     return step.declined === 0 && reason === "InsufficientNetworkBandwidth" ? [] : [step];
   });
 }
 
-/** The funnel of the last unused offer of each agent. */
+/** Returns the same summary for only the last unused offer of each agent. */
 export function lastOffersFunnel(stats: OfferStats): readonly RejectStep[] {
   const declined = new Map<MismatchReason, number>();
   for (const { mismatches } of stats.lastOffers.values()) {

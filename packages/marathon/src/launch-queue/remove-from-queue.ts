@@ -1,7 +1,7 @@
 import { storeKeys } from "../store-keys.ts";
 import { clearTimer, type Turn } from "../turn.ts";
 
-/** What an app, or a run of a job, has left in the launch queue and among the failures. */
+/** Removes the queue entry, backoff timer and last task failure of an app or a job run. */
 export function forgetTraces(turn: Turn, id: string): void {
   turn.state.queue.delete(id);
   clearTimer(turn, `backoff/${id}`);

@@ -1,6 +1,7 @@
 /**
- * Which roles want offers: REVIVE when there is something new to launch (seldom), SUPPRESS when there is nothing to launch. A role in which
- * apps run on every agent is never suppressed: agents that come later are to be offered. What comes is declined for long.
+ * Manages offer demand by role: sends REVIVE (rate-limited) when there is something new to launch, and SUPPRESS when there is
+ * nothing to launch. A role with `onEveryAgent` apps is never suppressed, so that new agents are offered. Its unused offers are
+ * declined with a long filter.
  */
 import { specOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
@@ -29,14 +30,14 @@ function wantingRoles(turn: Turn, subscribedRoles: readonly string[]): ReadonlyS
   const { queue, instances } = turn.state;
   const roles = new Set([...cleanupRoles(turn.state), ...instances.awaitedRoles()]);
   for (const entry of queue.values()) {
-    if (roles.size === subscribedRoles.length) break; // All that there are: mostly it is one, and the queue may have thousands of apps.
+    if (roles.size === subscribedRoles.length) break; // All roles are found. Usually there is only one, while the queue may hold thousands of apps.
     const app = entry.launchable > 0 ? specOf(turn.state, entry.appId) : undefined;
     if (app && !app.onEveryAgent && !roles.has(app.role) && mayLaunch(turn, entry, app)) roles.add(app.role);
   }
   return roles;
 }
 
-/** Roles to be named as suppressed in SUBSCRIBE; from then on they are. */
+/** Returns the roles to list as suppressed in SUBSCRIBE, and marks them as suppressed. */
 export function suppressedAtStart(turn: Turn, roles: readonly string[]): readonly string[] {
   const { config, revive } = turn.state;
   const wanting = wantingRoles(turn, roles);
@@ -71,7 +72,7 @@ function suppress(turn: Turn, wanting: ReadonlySet<string>): void {
   turn.call({ type: "SUPPRESS", suppress: { roles: idle } });
 }
 
-/** Sends what is due, at most once per interval. */
+/** Sends REVIVE for the pending roles, at most once per interval. */
 function flushRevive(turn: Turn): void {
   const { config, revive } = turn.state;
   if (revive.due.size === 0) return;
@@ -91,7 +92,7 @@ function flushRevive(turn: Turn): void {
   setTimer(turn, "revive", turn.nowMs + config.minReviveOffersIntervalMs, { kind: "revive" });
 }
 
-/** The interval is over: what is due goes out, and what went out is repeated once. */
+/** Called when the revive interval has elapsed. Repeats the last REVIVE once, together with any pending roles. */
 export function onReviveTimer(turn: Turn): void {
   const { revive, isSubscribed, subscribedRoles } = turn.state;
   if (!isSubscribed) return;

@@ -18,36 +18,36 @@ import { releaseFrom } from "../volumes/unowned-reservations.ts";
 import { endUnreachable, homeOf, type Start } from "../volumes/use-kept.ts";
 import { launchRoom } from "./launch-limit.ts";
 
-/** What the matching of one step shares. */
+/** The state shared by all offer matching in one step. */
 export interface Run {
-  /** Apps with something to launch; one that launched goes to the end. */
+  /** The apps with instances to launch. An app moves to the end after a launch. */
   readonly candidates: string[];
   /** This map and the next are keyed by app id and configuration version. */
   readonly scheduled: Map<string, Instance[]>;
   readonly placed: Map<string, Instance[]>;
-  /** By app with `onEveryAgent`: agents that need no instance. */
+  /** For each app with `onEveryAgent`, its instances by agent ID. */
   readonly covered: Map<string, Map<string, Instance>>;
-  /** By the id of the offer. */
+  /** Keyed by offer ID. */
   readonly uses: Map<string, Use>;
   readonly declined: Offer[];
   readonly resent: Offer[];
   attempts: number;
 }
 
-/** What one offer is used for. */
+/** The operations and launches collected for one offer. */
 export interface Use {
   readonly offer: Offer;
   readonly pool: OfferPool;
-  /** In the order in which the master performs them; the tasks come last. */
+  /** In the order in which the master applies them. Launches come last. */
   readonly operations: Offer_Operation[];
   readonly tasks: TaskInfo[];
-  /** Launches of pods, each by an operation of its own. */
+  /** One LAUNCH_GROUP operation for each pod instance. */
   readonly groups: Offer_Operation[];
-  /** More would have been launched here, if as many as may be at once had not been already. */
+  /** More instances would have been launched on this offer if the launch limits had allowed it. */
   isWantedBack: boolean;
 }
 
-/** A launch costs as much as this many attempts that fail (measured). */
+/** A launch takes as much time as this many failed match attempts (measured). */
 const attemptsPerLaunch = 20;
 
 export function useOf(turn: Turn, run: Run, offer: Offer): Use {
@@ -64,7 +64,7 @@ export function launchedOf({ tasks, groups }: Use): number {
   return tasks.length + groups.length;
 }
 
-/** Whether one more task may be launched with the offer. */
+/** Whether the launch limits allow another task on this offer. */
 export function hasTurn({ state: { config, launchTokens } }: Turn, use: Use): boolean {
   return launchedOf(use) < config.maxInstancesPerOffer && launchTokens > 0;
 }
@@ -85,11 +85,14 @@ export function launch(turn: Turn, run: Run, app: App, use: Use, start: Start, m
   state.launchTokens--;
   state.counters["tasks.launched"]++;
   run.attempts += attemptsPerLaunch;
-  if (!start.instance.reservation) placedOf(turn, run, app).push(instance); // Else it had its place already.
+  if (!start.instance.reservation) placedOf(turn, run, app).push(instance); // An instance with a reservation is already in the list.
   return instance;
 }
 
-/** Those that there is room for now: the app may wait for its turn to be compared, so that its queue entry is out of date. */
+/**
+ * Returns the scheduled instances that the over-capacity limit allows to launch. The queue entry is not used, because it may be
+ * stale.
+ */
 export function scheduledOf({ state }: Turn, run: Run, app: App): Instance[] {
   const known = run.scheduled.get(keyOf(app));
   if (known) return known;
@@ -104,14 +107,20 @@ function keyOf({ id, versionInfo }: App): string {
   return `${id} ${versionInfo.lastConfigChangeAt}`;
 }
 
-/** The app has had its turn: others that wait come before it now. @param specs the definitions that it is launched from */
+/**
+ * Moves an app behind the other candidates after a launch, or removes it if it has nothing left to launch.
+ * @param specs the definitions that the app is launched from
+ */
 export function moveToEnd({ state }: Turn, run: Run, app: App, specs: readonly App[]): void {
   run.candidates.splice(run.candidates.indexOf(app.id), 1);
   const hasUnbound = specs.some((spec) => (run.scheduled.get(keyOf(spec))?.length ?? 0) > 0);
   if (hasUnbound || (isResident(app) && state.instances.tallyOf(app.id).scheduled > 0)) run.candidates.push(app.id);
 }
 
-/** Instances beside which others find their place. An app without a rule about places has none: nobody looks at its thousands for each offer. */
+/**
+ * Returns the placed instances that constraints and `spread` are evaluated against. The list starts empty for an app with
+ * neither, to avoid scanning thousands of instances for each offer.
+ */
 export function placedOf(turn: Turn, run: Run, app: App): Instance[] {
   const hasRules = app.constraints.length > 0 || app.spread !== undefined;
   const known = run.placed.get(keyOf(app)) ?? (hasRules ? placedInstances(turn.state, app) : []);

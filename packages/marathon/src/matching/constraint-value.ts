@@ -2,7 +2,7 @@ import { formatScalar } from "@mesolite/resources";
 import type { Attribute, Offer } from "@mesolite/wire";
 import type { AgentInfo, Instance } from "../model/instance.ts";
 
-/** What constraints may look at: of an offer, or of the agent that an instance was placed on. */
+/** The agent properties that constraints can refer to, taken from an offer or from a placed instance. */
 export type Place = Omit<AgentInfo, "agentId">;
 
 export function placeOfOffer(offer: Offer): Place {
@@ -10,7 +10,7 @@ export function placeOfOffer(offer: Offer): Place {
   return { host: offer.hostname, region: fault?.region?.name, zone: fault?.zone?.name, attributes: offer.attributes ?? [] };
 }
 
-/** The value that a constraint's field has in a place; `undefined` when the agent has no such attribute. */
+/** Returns an agent's value for a constraint field, or undefined if the agent has no such attribute. */
 export function constraintValue(place: Place, field: string): string | undefined {
   switch (field) {
     case "hostname":

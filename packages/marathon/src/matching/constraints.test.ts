@@ -33,7 +33,7 @@ it.each([
   ["span", "[1-3,7-7]"],
   ["tags", "{a,b}"],
   ["none", undefined],
-])("the value of %s is %s", (field, value) => {
+])("resolves the field %s to %s", (field, value) => {
   expect(constraintValue(place, field)).toBe(value);
 });
 
@@ -53,7 +53,7 @@ describe("operators", () => {
     [["rack", "UNLIKE", "r[12]"], [], false],
     [["rack", "LIKE", "(r+)+1|x"], [], true],
     [["rack", "LIKE", "(?i)R1"], [], true],
-    // Cannot be told, so nothing is placed there.
+    // The pattern cannot be evaluated, so the constraint is not met.
     [["rack", "UNLIKE", "(.)\\1"], [], false],
     [["none", "UNLIKE", ".*"], [], true],
     [["none", "LIKE", ".*"], [], false],
@@ -62,7 +62,7 @@ describe("operators", () => {
     [["rack", "MAX_PER", "2"], ["r1", "r1"], false],
     [["cores", "IS", "8.0"], [], true],
     [["rack", "IS", "r2"], [], false],
-    // GROUP_BY: a new group is always welcome; an old one only among the smallest, and when enough groups exist.
+    // GROUP_BY always allows a new group. An existing group must be among the smallest, and enough groups must exist.
     [["rack", "GROUP_BY"], [], true],
     [["rack", "GROUP_BY"], ["r1"], true],
     [["rack", "GROUP_BY"], ["r1", "r2"], true],
@@ -70,7 +70,7 @@ describe("operators", () => {
     [["rack", "GROUP_BY", "3"], ["r1", "r2"], false],
     [["rack", "GROUP_BY", "3"], ["r2", "r2", "r3"], true],
   ];
-  it.each(rows)("%j among %j: %s", (constraint, placed, expected) => {
+  it.each(rows)("%j with instances at %j returns %s", (constraint, placed, expected) => {
     expect(meetsConstraint(constraint, place, placed)).toBe(expected);
   });
 });

@@ -2,18 +2,18 @@ import { patternOf } from "@mesolite/base/pattern";
 import { formatScalar } from "@mesolite/resources";
 import { constraintValue, type Place } from "./constraint-value.ts";
 
-/** Values of a constraint's field at the places where instances of the same configuration already are. */
+/** The values of a constraint's field on the agents that already have instances of the same configuration. */
 export type Placed = readonly (string | undefined)[];
 
 /**
- * Does a place satisfy one constraint?
- * @param constraint [field, operator, value?], validated
- * @param placed where the other instances are
+ * Whether an agent satisfies a constraint.
+ * @param constraint a validated [field, operator, value?] tuple
+ * @param placed the field's values for the other instances
  */
 export function meetsConstraint(constraint: readonly string[], place: Place, placed: Placed): boolean {
   const [field = "", operator = "", value] = constraint;
   const found = constraintValue(place, field);
-  // An agent without the attribute satisfies nothing but UNLIKE.
+  // An agent without the attribute satisfies only UNLIKE.
   if (found === undefined) return operator === "UNLIKE";
   switch (operator) {
     case "UNIQUE":
@@ -36,8 +36,8 @@ export function meetsConstraint(constraint: readonly string[], place: Place, pla
 }
 
 /**
- * The algorithm of every released Marathon: a group that exists may grow once there are at least `wantedGroups` groups and when it is
- * among the smallest; a new group may always be opened.
+ * Same algorithm as in all Marathon releases. A new group is always allowed. An existing group may grow if it is among the
+ * smallest and there are at least `wantedGroups` groups.
  */
 function fitsGroupBy(found: string, wantedGroups: number, placed: Placed): boolean {
   const sizes = new Map<string, number>();
@@ -47,7 +47,7 @@ function fitsGroupBy(found: string, wantedGroups: number, placed: Placed): boole
   return sizes.size >= wantedGroups && mine === Math.min(...sizes.values());
 }
 
-/** Scalars compare as numbers: "2" is "2.0". */
+/** Scalars are compared as numbers, so "2" equals "2.0". */
 function sameValue(wanted: string, found: string): boolean {
   if (wanted === found) return true;
   const number = Number(wanted);

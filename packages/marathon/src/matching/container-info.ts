@@ -14,22 +14,22 @@ interface BoundPort {
   readonly protocol: string;
 }
 
-/** The ports that are mapped to the host, of all networks or of one. */
+/** Returns the ports that are mapped to the host, for one network or for all networks. */
 type PortsOn = (network?: string) => readonly BoundPort[];
 
-/** The container that a task runs in; `undefined` = none was asked for. */
+/** Returns the ContainerInfo of a task, or undefined if the app defines no container. */
 export function containerInfo(app: App, place: TaskPlace, bridgeName: string): ContainerInfo | undefined {
   const container = app.container;
   if (!container) return undefined;
   const tty_info = app.tty ? {} : undefined;
-  // Persistent volumes come with the task's resources.
+  // Persistent volumes are passed in the task's resources instead.
   const volumes = container.volumes.filter((volume) => !isLocalVolume(volume)).map((volume) => wireVolume(volume, app.secrets));
   const linux_info = container.linuxInfo && wireLinuxInfo(container.linuxInfo);
   const ports: PortsOn = (network) => boundPorts(container, place, network);
   if (container.type === "DOCKER") {
     const network_infos = networkInfos(app, () => [], bridgeName).filter((info) => info.name !== bridgeName);
     const docker = dockerInfo(app, container, ports(), place.taskId);
-    // DockerInfo has no place for it.
+    // DockerInfo has no field for the pull config.
     const mesos = container.docker?.pullConfig && { image: imageOf(container.docker, app.secrets) };
     return { type: "DOCKER", volumes, docker, mesos, linux_info, network_infos, tty_info };
   }
@@ -46,7 +46,7 @@ function imageOf({ image, forcePullImage, pullConfig }: DockerImage, secrets: Ap
   };
 }
 
-/** @param key of the definition's secrets */
+/** @param key a key in the definition's `secrets` */
 export function secretOf(secrets: App["secrets"], key: string): Secret {
   return secretReference(secretName(secrets, key) ?? key);
 }
@@ -68,7 +68,7 @@ function dockerNetwork(app: App): ContainerInfo_DockerInfo["network"] {
   return app.networks.some((network) => network.mode === "container/bridge") ? "BRIDGE" : "USER";
 }
 
-/** A mapping for udp and tcp is two; a container port 0 is the host port. */
+/** A mapping for both udp and tcp becomes two mappings. A container port of 0 is replaced by the host port. */
 function boundPorts(container: Container, place: TaskPlace, network: string | undefined): readonly BoundPort[] {
   return (container.portMappings ?? []).flatMap((mapping, i) => {
     const hostPort = place.hostPorts[i];
@@ -96,7 +96,7 @@ function wireVolume(volume: Volume, secrets: App["secrets"]): WireVolume {
   return { mode: volume.mode ?? "RW", container_path: volume.containerPath, host_path: volume.hostPath };
 }
 
-/** A file with the value of a secret. */
+/** A volume that mounts the value of a secret as a file. */
 export function secretVolume(container_path: string, secret: Secret): WireVolume {
   return { mode: "RO", container_path, source: { type: "SECRET", secret } };
 }

@@ -21,7 +21,7 @@ const disks = [
   disk("MOUNT", "/fast", 300, "fast"),
 ];
 
-describe("volumes on disks of their own", () => {
+describe("volumes on PATH and MOUNT disks", () => {
   it.each<[string, readonly PersistentVolume[], readonly (readonly [disk: number, sizeMiB: number])[]]>([
     ["share the emptiest one", [volume("path", 100)], [[1, 100]]],
     [
@@ -57,7 +57,7 @@ describe("volumes on disks of their own", () => {
     expect(matchDisks(volumes, disks)).toEqual({ ok: false, ...lack });
   });
 
-  it("none are needed for none", () => {
+  it("matches an empty list of volumes without disks", () => {
     expect(matchDisks([], [])).toEqual({ ok: true, places: [] });
   });
 });

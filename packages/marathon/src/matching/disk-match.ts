@@ -2,16 +2,16 @@ import { patternOf } from "@mesolite/base/pattern";
 import type { Resource } from "@mesolite/wire";
 import type { PersistentVolume } from "../runspec/app/app.ts";
 
-/** A disk beside the agent's own, and how much of it is left in MiB. */
+/** A PATH or MOUNT disk and its remaining space in MiB. */
 export interface Disk {
   readonly resource: Resource;
   readonly leftMiB: number;
 }
 
 export type DiskMatch =
-  /** For each volume the index of its disk, and how large it becomes: one on a disk of its own has all of it. */
+  /** The disk index and the size of each volume. A mount volume takes its whole disk. */
   | { readonly ok: true; readonly places: readonly DiskPlace[] }
-  /** Of the first volume that has no place. */
+  /** `wanted` and `available` describe the first volume that does not fit. */
   | { readonly ok: false; readonly wanted: number; readonly available: number };
 
 export interface DiskPlace {
@@ -20,8 +20,8 @@ export interface DiskPlace {
 }
 
 /**
- * Finds disks for volumes of type `path` and `mount`. The largest volume chooses first: of disks that are shared the emptiest, of disks
- * that it would have alone the smallest that is large enough.
+ * Assigns disks to volumes of type `path` and `mount`, largest volume first. A path volume gets the disk with the most free
+ * space. A mount volume gets the smallest disk that is large enough.
  */
 export function matchDisks(volumes: readonly PersistentVolume[], disks: readonly Disk[]): DiskMatch {
   const leftMiB = disks.map((disk) => disk.leftMiB);

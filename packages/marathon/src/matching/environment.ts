@@ -7,16 +7,19 @@ import { secretReference } from "../secrets/secret-values.ts";
 export interface TaskPlace {
   readonly taskId: string;
   readonly host: string;
-  /** In the order of the app's ports; `undefined` = not mapped to the host. */
+  /** In the order of the app's ports. An entry is undefined if the port is not mapped to the host. */
   readonly hostPorts: readonly (number | undefined)[];
-  /** For container ports 0 that are not mapped: what is used instead. Same order and length as `hostPorts`. */
+  /** The effective container ports, with 0 replaced by an actual port. Same order and length as `hostPorts`. */
   readonly containerPorts: readonly number[];
 }
 
-/** Labels longer than this are not passed on. */
+/** Labels with a name or value of this length or more are not exported as environment variables. */
 const maxLabelLength = 512;
 
-/** The variables of a task. The app's own win over all that Marathon adds; the prefix goes to HOST and PORT* only. */
+/**
+ * Returns the environment variables of a task. The app's own variables override those that Marathon adds. The prefix applies only
+ * to HOST and PORT*.
+ */
 export function environmentOf(
   app: App,
   place: TaskPlace,
@@ -31,7 +34,10 @@ export function environmentOf(
   return own.length === 0 ? variables : { ...variables, ...Object.fromEntries(own) };
 }
 
-/** Variables as Mesos has them. @param own those of the definition: its secrets win over what Marathon adds, too */
+/**
+ * Converts variables to a Mesos Environment.
+ * @param own the definition's variables; its secrets also override the variables that Marathon adds
+ */
 export function wireEnvironment(
   variables: Readonly<Record<string, string>>,
   own: Readonly<Record<string, EnvValue>>,
@@ -46,7 +52,7 @@ export function wireEnvironment(
   return { variables: [...plain.map(([name, value]) => ({ name, value })), ...ofSecrets] };
 }
 
-/** The same for all of an app's tasks, of which there may be thousands. */
+/** Cached because the variables are the same for all tasks of an app, and there may be thousands. */
 const variablesOfApps = new WeakMap<App, Readonly<Record<string, string>>>();
 
 function appVariables(app: App): Readonly<Record<string, string>> {
@@ -68,7 +74,7 @@ function appVariables(app: App): Readonly<Record<string, string>> {
   return variables;
 }
 
-/** Amounts are written with a decimal point, as in "32.0". */
+/** Formats an amount with a decimal point, as in "32.0". */
 export function decimal(value: number): string {
   return Number.isInteger(value) ? `${value}.0` : String(value);
 }
@@ -83,7 +89,10 @@ export function labelVariables(given: App["labels"]): Record<string, string> {
   };
 }
 
-/** PORTn, PORT, PORTS, PORT_<requested port> and PORT_<NAME>: the host port where there is one, else the container's. */
+/**
+ * Returns PORTn, PORT, PORTS, PORT_<requested port> and PORT_<NAME>. Each holds the host port if there is one, otherwise the
+ * container port.
+ */
 function portVariables(app: App, place: TaskPlace): Record<string, string> {
   const ports = portsOf(app);
   if (ports.length === 0) return {};

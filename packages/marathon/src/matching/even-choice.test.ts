@@ -12,7 +12,7 @@ function place({ host, rack }: Agent) {
   return { host, attributes: [{ name: "rack", type: "TEXT" as const, text: { value: rack } }] };
 }
 
-/** Launches so many instances, and @returns where they are. */
+/** Places `count` instances and returns the agent of each. */
 function launch(agents: readonly Agent[], fields: readonly string[], count: number): Agent[] {
   const choice = new EvenChoice(fields, [], agents, place);
   const launched: Agent[] = [];
@@ -31,20 +31,20 @@ function launch(agents: readonly Agent[], fields: readonly string[], count: numb
 const tally = (values: readonly string[]) =>
   Object.fromEntries([...new Set(values)].map((v) => [v, values.filter((o) => o === v).length]));
 
-it("fills the emptiest value first, and within it the emptiest of the next field", () => {
+it("chooses the least used value of the first field, and breaks ties by the next field", () => {
   const agents = ["a1", "a2", "b1"].map((host): Agent => ({ host, rack: host.slice(0, 1), room: 9 }));
   const launched = launch(agents, ["rack", "hostname"], 8);
   expect(tally(launched.map(({ rack }) => rack))).toEqual({ a: 4, b: 4 });
   expect(tally(launched.map(({ host }) => host))).toEqual({ a1: 2, a2: 2, b1: 4 });
 });
 
-it("counts what runs already", () => {
+it("counts instances that are already running", () => {
   const [a, b] = ["a", "b"].map((host): Agent => ({ host, rack: host, room: 9 }));
   const choice = new EvenChoice(["rack"], [{ agent: { agentId: "1", ...place(a!) } }], [a!, b!], place);
   expect(choice.best()).toBe(b);
 });
 
-it("takes whatever there is, and is as even as the room allows", () => {
+it("uses all available capacity and spreads as evenly as it allows", () => {
   const agent = fc.record({ host: fc.uuid(), rack: fc.constantFrom("a", "b", "c"), room: fc.integer({ min: 0, max: 4 }) });
   fc.assert(
     fc.property(fc.array(agent, { maxLength: 8 }), fc.integer({ min: 0, max: 20 }), (agents, count) => {
@@ -53,7 +53,7 @@ it("takes whatever there is, and is as even as the room allows", () => {
       expect(launched).toHaveLength(Math.min(count, roomOf(agents)));
       const at = (rack: string): number => launched.filter((one) => one.rack === rack).length;
       const most = Math.max(0, ...["a", "b", "c"].map(at));
-      // A rack has fewer than others, by more than one, only when it is full.
+      // Only a full rack may be more than one instance behind the others.
       for (const rack of ["a", "b", "c"])
         if (at(rack) < most - 1) expect(at(rack)).toBe(roomOf(agents.filter((one) => one.rack === rack)));
     }),

@@ -1,19 +1,20 @@
 import { constraintValue, constraintValueOfInstance, type Place } from "./constraint-value.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
 
-/** Options whose places have the same values of all fields. */
+/** Options that have the same values for all fields. */
 interface Group<T> {
   readonly values: readonly string[];
-  /** The next one to be chosen comes first. */
+  /** In the order in which they will be chosen. */
   readonly options: Set<T>;
 }
 
 /**
- * Where the next instance of an app with `spread` goes: there where the fewest are by the first field, among equals by the second, and so on.
- * It chooses among what there is, and never waits for more. An agent without an attribute counts as one that has an empty value.
+ * Chooses where the next instance of an app with `spread` runs: at the value of the first field that has the fewest instances,
+ * with ties broken by the following fields. It chooses among the available options and never waits for better ones. A missing
+ * attribute counts as an empty value.
  */
 export class EvenChoice<T> {
-  /** For each field, how many instances are at each of its values. */
+  /** For each field, the number of instances by value. */
   readonly #sizes: readonly Map<string, number>[];
   readonly #groups = new Map<string, Group<T>>();
   readonly #groupOf = new Map<T, Group<T>>();
@@ -44,7 +45,7 @@ export class EvenChoice<T> {
     return best?.options.values().next().value;
   }
 
-  /** An instance went there. Of the agents that are as good the others come first now. */
+  /** Records a launch on this option and moves it behind the equally good options. */
   use(option: T): void {
     const group = this.#groupOf.get(option);
     if (!group) return;
@@ -52,7 +53,7 @@ export class EvenChoice<T> {
     if (group.options.delete(option)) group.options.add(option);
   }
 
-  /** Nothing more fits there. */
+  /** Removes an option on which no more instances fit. */
   drop(option: T): void {
     this.#groupOf.get(option)?.options.delete(option);
   }

@@ -8,7 +8,10 @@ import { OfferPool } from "./offer-pool.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
 import { applyFit, type FitChange } from "./smallest-fit.ts";
 
-/** The changes as far as they can be made to the app; undefined where that alone does not make it fit into the offer. */
+/**
+ * Returns a patch with those changes that can be applied to the app, or undefined if the patched app still does not fit the
+ * offer.
+ */
 export function fittingPatch(
   app: App,
   offer: Offer,
@@ -39,6 +42,6 @@ function patchFor(app: App, offer: Offer, change: FitChange): Patch {
     case "label":
       return { labels: applyFit({ app, offer }, change).app.labels };
     default:
-      return {}; // Only the agent can mend it.
+      return {}; // This requires a change to the agent, not to the app.
   }
 }

@@ -4,7 +4,7 @@ import { portsOf } from "../runspec/app/app-ports.ts";
 import { isMesosLevel } from "../runspec/app/validate-checks.ts";
 import type { TaskPlace } from "./environment.ts";
 
-/** The health check that the task's executor runs; `undefined` when the app's checks are all Marathon's. */
+/** Returns the health check that the task's executor runs, or undefined if the app has no Mesos-level check. */
 export function mesosHealthCheck(app: App, place: TaskPlace): WireHealthCheck | undefined {
   const check = app.healthChecks.find(isMesosLevel);
   if (!check) return undefined;
@@ -23,7 +23,7 @@ export function mesosHealthCheck(app: App, place: TaskPlace): WireHealthCheck | 
   return { ...timing, type: "HTTP", http: { scheme, port, path: check.path ?? "/", protocol: check.ipProtocol } };
 }
 
-/** The executor asks inside the container's network: there the container's port counts. */
+/** The executor runs checks inside the container's network, so it uses the container port. */
 function portInContainer(app: App, at: Pick<HealthCheck, "port" | "portIndex">, place: TaskPlace): number {
   if (at.port !== undefined) return at.port;
   const index = at.portIndex ?? 0;
