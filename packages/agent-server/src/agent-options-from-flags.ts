@@ -91,7 +91,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     auditLog: flags.audit_log,
     isolation: {
       isolation: flags.isSet("isolation") ? flags.isolation : undefined,
-      usual: flags.enforce_container_disk_quota ? "cgroups/cpu,cgroups/mem,disk/du" : "cgroups/cpu,cgroups/mem",
+      defaultIsolation: flags.enforce_container_disk_quota ? "cgroups/cpu,cgroups/mem,disk/du" : "cgroups/cpu,cgroups/mem",
       hierarchy: flags.cgroups_hierarchy,
       root: flags.cgroups_root,
       cpus: Math.min(scalarTotal(info.resources ?? [], "cpus") ?? 0, availableParallelism()),

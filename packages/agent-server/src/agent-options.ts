@@ -53,7 +53,7 @@ export interface IsolationOptions {
   /** The value of --isolation, or undefined if the flag is not set. */
   readonly isolation?: string | undefined;
   /** The default isolators. Those that the host does not support are skipped. */
-  readonly usual: string;
+  readonly defaultIsolation: string;
   readonly hierarchy: string;
   readonly root: string;
   /** The number of offered CPUs, capped at the host's CPU count. It sets the combined CPU weight of all tasks. */

@@ -49,7 +49,7 @@ export interface AgentDaemon extends Daemon {
   /** Returns the number of non-terminal tasks. They keep running when the agent stops. */
   runningTasks(): number;
   /** A warning that says why tasks can exceed their requested resources. Undefined if they cannot. */
-  readonly notLimited: string | undefined;
+  readonly limitsWarning: string | undefined;
   /** Repeats master detection immediately. Use this when a master starts after its agents. */
   redetectMaster(): void;
 }
@@ -69,7 +69,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const { log, core: config } = options;
   const env = nodeEnv();
   const store = await server.openStore(`${config.workDir}/meta`, "work_dir");
-  const { containerizer: backends, fetches, isolation, notLimited } = await openContainerizer(options);
+  const { containerizer: backends, fetches, isolation, limitsWarning } = await openContainerizer(options);
   server.onStop(() => backends.close());
   const secrets = agentSecrets(options);
   const containerizer = secrets.containers(backends);
@@ -212,7 +212,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   return {
     url,
     leave: () => feed({ kind: "unregisterRequested" }),
-    notLimited,
+    limitsWarning,
     redetectMaster: () => finder.refresh(),
     runningTasks: () => countTasks(core.state),
   };

@@ -199,6 +199,6 @@ function readable(world: World): boolean {
   const open = [...world.agent.state.containers.values()].filter((owner) => owner.phase !== "ended");
   world.overrides = {};
   world.crash().start();
-  const asked = world.of("recoverContainers")[0]?.containers.map((spec) => spec.containerId) ?? [];
-  return JSON.stringify(asked.toSorted()) === JSON.stringify(open.map((executor) => executor.containerId).toSorted());
+  const recovered = world.of("recoverContainers")[0]?.containers.map((spec) => spec.containerId) ?? [];
+  return JSON.stringify(recovered.toSorted()) === JSON.stringify(open.map((executor) => executor.containerId).toSorted());
 }

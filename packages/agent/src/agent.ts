@@ -7,7 +7,7 @@ import type { ExecutorRecord } from "./state/executor-record.ts";
 import { findExecutor } from "./state/executor-table.ts";
 import { onRunTask, onRunTaskGroup } from "./executors/launch.ts";
 import { onContainerExited, onContainerLaunchFailed, onContainerStarted } from "./executors/table.ts";
-import { onContainerThrottled } from "./tasks/held-back.ts";
+import { onContainerThrottled } from "./tasks/throttling.ts";
 import { endDrain, onDrain } from "./lifecycle/drain.ts";
 import type { AgentEffect } from "./state/effect.ts";
 import type { AgentEvent, AgentStarted } from "./state/event.ts";
@@ -18,7 +18,7 @@ import {
   onShutdownFramework,
   onUpdateFramework,
 } from "./executors/framework-messages.ts";
-import { onPreKillCommandExited, onPreKillCommandTimeout } from "./tasks/before-kill.ts";
+import { onPreKillCommandExited, onPreKillCommandTimeout } from "./tasks/pre-kill-command.ts";
 import { onCompletionTimeReached, onKillTask } from "./executors/kill-task.ts";
 import { onKillGraceExpired } from "./tasks/kill-timer.ts";
 import type { AgentInbound, DriverInbound } from "./state/message.ts";

@@ -109,8 +109,8 @@ export class World {
 
   /** Responds to recoverContainers with the state of the scripted containers. */
   recover(): this {
-    const asked = this.effects.filter((effect) => effect.kind === "recoverContainers").at(-1);
-    const containers = (asked?.containers ?? []).map((spec) => ({
+    const request = this.effects.filter((effect) => effect.kind === "recoverContainers").at(-1);
+    const containers = (request?.containers ?? []).map((spec) => ({
       containerId: spec.containerId,
       state: this.fate(spec.containerId),
     }));

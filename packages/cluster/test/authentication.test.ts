@@ -107,8 +107,8 @@ test("the web UI and API clients of a standby master reach the leader with their
   const ofPage = (login: string) => fetch(url, { headers: { Referer: `${second.url}/`, Authorization: `Basic ${btoa(login)}` } });
   await vi.waitFor(async () => expect(await (await ofPage("ann:s3cret")).json()).toMatchObject({ cluster: "ours" }));
   expect((await ofPage("ann:wrong")).status).toBe(401);
-  const asked = await askUrl(url.replace("://", "://ann:s3cret@"), { trustsRedirects: true });
-  expect(JSON.parse(asked.text)).toMatchObject({ cluster: "ours" });
+  const response = await askUrl(url.replace("://", "://ann:s3cret@"), { trustsRedirects: true });
+  expect(JSON.parse(response.text)).toMatchObject({ cluster: "ours" });
 });
 
 test("a master without authentication relays an agent's challenge and the client's credentials", async () => {

@@ -64,16 +64,16 @@ async function marathonAt(address: string, port: number, lab: Lab, zk: string, .
 }
 
 test.each([
-  ["whose certificate is good", [], [], 200, /"elected":true/],
+  ["with a valid certificate", [], [], 200, /"elected":true/],
   [
-    "with another's certificate",
+    "with a certificate for another host",
     ["--wrong"],
     [],
     502,
     /Cannot establish a secure connection to the leader: the peer's certificate is for DNS:elsewhere/,
   ],
   [
-    "with another's certificate, where names don't matter",
+    "with a certificate for another host, if hostnames are not verified",
     ["--wrong"],
     ["--leader_proxy_ssl_ignore_hostname"],
     200,

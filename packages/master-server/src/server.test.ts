@@ -57,10 +57,10 @@ test("a standby's web UI shows the leader's data, and API clients are redirected
   const second = await startMaster(await optionsOf(zk));
   try {
     const follower = `http://127.0.0.1:${new URL(second.url).port}`;
-    const ask = (headers: Record<string, string>) => fetch(`${follower}/state`, { headers, redirect: "manual" });
-    await vi.waitFor(async () => expect((await ask({})).status).toBe(307));
-    expect(await (await ask({ Referer: `${follower}/` })).json()).toMatchObject({ cluster: "ours" });
-    expect((await ask({ Referer: "http://elsewhere/" })).status).toBe(307);
+    const getState = (headers: Record<string, string>) => fetch(`${follower}/state`, { headers, redirect: "manual" });
+    await vi.waitFor(async () => expect((await getState({})).status).toBe(307));
+    expect(await (await getState({ Referer: `${follower}/` })).json()).toMatchObject({ cluster: "ours" });
+    expect((await getState({ Referer: "http://elsewhere/" })).status).toBe(307);
   } finally {
     await second.stop();
     await first.stop();
@@ -105,14 +105,14 @@ test("the web UI stream sends the cluster state and then changes, also through a
     const headers = { Referer: `${follower}/` };
     await vi.waitFor(async () => expect((await fetch(`${follower}/cluster`, { headers })).status).toBe(200));
     const answer = await fetch(`${follower}/cluster?follow=true`, { headers, signal: end.signal });
-    let told = "";
+    let received = "";
     void (async () => {
-      for await (const piece of answer.body ?? []) told += new TextDecoder().decode(piece as Uint8Array);
+      for await (const piece of answer.body ?? []) received += new TextDecoder().decode(piece as Uint8Array);
     })().catch(() => undefined);
-    await vi.waitFor(() => expect(told).toContain('{"complete":true}'));
-    expect(told).toContain('"cluster":"ours"');
+    await vi.waitFor(() => expect(received).toContain('{"complete":true}'));
+    expect(received).toContain('"cluster":"ours"');
     await fetch(`${leader}/weights`, { method: "PUT", body: '[{"role":"dev","weight":2}]' });
-    await vi.waitFor(() => expect(told).toContain('"roles":[["dev",2,{},{}]]'));
+    await vi.waitFor(() => expect(received).toContain('"roles":[["dev",2,{},{}]]'));
   } finally {
     end.abort();
     await second.stop();

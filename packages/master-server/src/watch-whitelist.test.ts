@@ -16,23 +16,23 @@ test("reports the hosts at startup and on every change, and keeps them if the fi
   const end = await watchWhitelist(path, (hosts) => void reported.push(hosts), log);
   expect([reported, errors.length]).toEqual([[], 1]);
   expect(errors[0]).toMatch(/^--whitelist: ENOENT.*; offering all agents until the file can be read$/);
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     await vi.advanceTimersByTimeAsync(5_000);
     await vi.waitFor(() => expect(vi.getTimerCount()).toBe(1));
   };
   writeFileSync(path, "a\r\n\n b \na\n");
-  await look();
-  await look();
+  await poll();
+  await poll();
   expect(reported).toEqual([["a", "b"]]);
   rmSync(path);
-  await look();
-  await look();
+  await poll();
+  await poll();
   expect([reported.length, errors.length]).toEqual([1, 2]);
   writeFileSync(path, "c\rd\r");
-  await look();
+  await poll();
   expect(reported.at(-1)).toEqual(["c", "d"]);
   writeFileSync(path, "");
-  await look();
+  await poll();
   expect(reported.at(-1)).toEqual([]);
   end();
   expect(vi.getTimerCount()).toBe(0);

@@ -11,7 +11,7 @@ beforeEach(() => void (hierarchy = mkdtempSync(join(tmpdir(), "cgroups-"))));
 afterEach(() => rmSync(hierarchy, { recursive: true }));
 
 const log = { info: () => {}, warn: () => {} } as unknown as Logger;
-const usual = "cgroups/cpu,cgroups/mem,cgroups/pids";
+const defaultIsolation = "cgroups/cpu,cgroups/mem,cgroups/pids";
 
 /** Chooses the isolation on a host whose cgroup v2 hierarchy has the given controllers. */
 function choose(controllers: string, isolation?: string) {
@@ -19,7 +19,8 @@ function choose(controllers: string, isolation?: string) {
   return chooseIsolation({ ...options(), isolation }, log);
 }
 
-const options = () => ({ usual, hierarchy, root: "mesos", cpus: 4, enableCfs: false, pidsLimit: 100 }) as IsolationOptions;
+const options = () =>
+  ({ defaultIsolation, hierarchy, root: "mesos", cpus: 4, enableCfs: false, pidsLimit: 100 }) as IsolationOptions;
 
 function addVersion1(): void {
   for (const name of ["cpu", "cpuacct", "memory", "freezer"]) {
@@ -37,12 +38,12 @@ test("sets the combined CPU weight of all tasks from the offered CPUs", () => {
 });
 
 test("without --isolation, uses the default isolators that the host supports and reports the rest", () => {
-  expect(choose("cpu memory pids")).toMatchObject({ names: usual, cgroups: { version: 2 } });
+  expect(choose("cpu memory pids")).toMatchObject({ names: defaultIsolation, cgroups: { version: 2 } });
   const some = choose("cpu memory");
   expect(some).toMatchObject({ names: "cgroups/cpu,cgroups/mem", cgroups: { version: 2 } });
-  expect(some.notLimited).toMatch(/^Tasks run without cgroups\/pids: .* has no pids controller: /);
+  expect(some.limitsWarning).toMatch(/^Tasks run without cgroups\/pids: .* has no pids controller: /);
   const none = choose("");
-  expect(none).toMatchObject({ names: "posix/cpu,posix/mem", notLimited: expect.stringContaining("no cpu and no memory") });
+  expect(none).toMatchObject({ names: "posix/cpu,posix/mem", limitsWarning: expect.stringContaining("no cpu and no memory") });
   expect(none.cgroups).toBeUndefined();
 });
 
@@ -52,7 +53,7 @@ test("fails to start if a requested isolator is unavailable, and names what is m
   );
   expect(() => choose("", "cgroups/mem")).toThrow(/; run as root, or choose --isolation=posix\/cpu,posix\/mem$/);
   expect(choose("cpu memory", "cgroups/mem").names).toBe("cgroups/mem");
-  expect(choose("cpu memory", "posix/cpu").notLimited).toBe(
+  expect(choose("cpu memory", "posix/cpu").limitsWarning).toBe(
     "Tasks run without CPU, memory and process limits: --isolation=posix/cpu",
   );
 });

@@ -16,7 +16,7 @@ export interface ChosenIsolation {
   readonly names: string;
   readonly cgroups?: Cgroups;
   /** A warning that says which resources of command tasks are not limited, and why. Undefined if all expected limits apply. */
-  readonly notLimited?: string;
+  readonly limitsWarning?: string;
 }
 
 /**
@@ -31,7 +31,7 @@ export function chooseIsolation(options: IsolationOptions, log: Logger): ChosenI
     setRootCpuWeight(options, options.cpus);
     log.info(`Tasks are limited by cgroups under ${options.hierarchy}`);
   }
-  if (chosen.notLimited !== undefined) log.warn(chosen.notLimited);
+  if (chosen.limitsWarning !== undefined) log.warn(chosen.limitsWarning);
   return chosen;
 }
 
@@ -39,7 +39,8 @@ const posixIsolators = "posix/cpu,posix/mem";
 
 function chooseRequested(options: IsolationOptions, names: string, log: Logger): ChosenIsolation {
   for (const name of unsupportedIsolators(names)) log.warn(`--isolation: ${name} has no effect; tasks run without it`);
-  if (!listOf(names).some(usesCgroups)) return { names, notLimited: noLimitsWarning(`--isolation=${names}`, options.usual) };
+  if (!listOf(names).some(usesCgroups))
+    return { names, limitsWarning: noLimitsWarning(`--isolation=${names}`, options.defaultIsolation) };
   const wanted = requiredControllers(names);
   const cgroups = selectCgroups(options, wanted);
   if (cgroups.ok) return { names, cgroups: cgroups.value };
@@ -49,18 +50,18 @@ function chooseRequested(options: IsolationOptions, names: string, log: Logger):
 }
 
 function chooseDefault(options: IsolationOptions): ChosenIsolation {
-  const names = listOf(options.usual);
-  const all = selectCgroups(options, requiredControllers(options.usual));
-  if (all.ok) return { names: options.usual, cgroups: all.value };
+  const names = listOf(options.defaultIsolation);
+  const all = selectCgroups(options, requiredControllers(options.defaultIsolation));
+  if (all.ok) return { names: options.defaultIsolation, cgroups: all.value };
   const some = selectCgroups(options);
   if (!some.ok)
     return {
       names: [posixIsolators, ...names.filter((name) => !usesCgroups(name))].join(","),
-      notLimited: noLimitsWarning(some.error, options.usual),
+      limitsWarning: noLimitsWarning(some.error, options.defaultIsolation),
     };
   const supported = names.filter((name) => requiredControllers(name).length === 0);
   const missing = names.filter((name) => !supported.includes(name)).join(" and ");
-  return { names: supported.join(","), cgroups: some.value, notLimited: `Tasks run without ${missing}: ${all.error}` };
+  return { names: supported.join(","), cgroups: some.value, limitsWarning: `Tasks run without ${missing}: ${all.error}` };
 }
 
 function ioLimitProblem({ hierarchy, root }: IsolationOptions, { names, cgroups }: ChosenIsolation): string | undefined {

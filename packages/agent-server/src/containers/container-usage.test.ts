@@ -3,7 +3,7 @@ import { measure } from "./container-usage.ts";
 
 test("measures containers in small batches and yields to the event loop between them", async () => {
   const ids = Array.from({ length: 50 }, (_, index) => String(index));
-  const running = { now: 0, most: 0, sinceTurn: 0, mostWithoutTurn: 0 };
+  const running = { now: 0, peak: 0, sinceTurn: 0, peakWithoutYield: 0 };
   let next: NodeJS.Immediate;
   const otherTurn = (): void => {
     running.sinceTurn = 0;
@@ -13,8 +13,8 @@ test("measures containers in small batches and yields to the event loop between 
   const usages = await measure(
     {
       usage: async (id) => {
-        running.most = Math.max(running.most, ++running.now);
-        running.mostWithoutTurn = Math.max(running.mostWithoutTurn, ++running.sinceTurn);
+        running.peak = Math.max(running.peak, ++running.now);
+        running.peakWithoutYield = Math.max(running.peakWithoutYield, ++running.sinceTurn);
         await Promise.resolve();
         running.now--;
         return id === "7" ? undefined : { timestampMs: Number(id) };
@@ -24,6 +24,6 @@ test("measures containers in small batches and yields to the event loop between 
   );
   clearImmediate(next);
   expect([...usages.keys()]).toEqual(ids.filter((id) => id !== "7"));
-  expect(running.most).toBeLessThanOrEqual(8);
-  expect(running.mostWithoutTurn).toBeLessThanOrEqual(16);
+  expect(running.peak).toBeLessThanOrEqual(8);
+  expect(running.peakWithoutYield).toBeLessThanOrEqual(16);
 });

@@ -38,7 +38,7 @@ test("warns about each --isolation entry that has no effect, in any position", a
 
 test("without cgroup v2, puts a task in the systemd executor slice so that it outlives the agent's unit", async () => {
   const slice = join(place, "cgroup/systemd/mesos_executors.slice");
-  for (const folder of ["bin", "systemd", "cgroup/systemd", "sandbox"]) mkdirSync(join(place, folder), { recursive: true });
+  for (const directory of ["bin", "systemd", "cgroup/systemd", "sandbox"]) mkdirSync(join(place, directory), { recursive: true });
   writeFileSync(join(place, "cgroup/systemd/cgroup.procs"), "");
   writeFileSync(join(place, "bin/systemctl"), "#!/bin/sh\n");
   chmodSync(join(place, "bin/systemctl"), 0o755);

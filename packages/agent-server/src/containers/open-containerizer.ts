@@ -30,7 +30,7 @@ export interface OpenedContainerizer {
   /** The isolators in effect. Undefined if the mesos containerizer is disabled. */
   readonly isolation: string | undefined;
   /** A warning that says why command tasks can exceed their resources. Undefined if they cannot. */
-  readonly notLimited: string | undefined;
+  readonly limitsWarning: string | undefined;
 }
 
 /**
@@ -46,7 +46,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   const chosen = core.containerizers.includes("mesos")
     ? await restoreLinkOnError(shares, () => chooseIsolation(options.isolation, log))
     : undefined;
-  const names = chosen?.names ?? options.isolation.isolation ?? options.isolation.usual;
+  const names = chosen?.names ?? options.isolation.isolation ?? options.isolation.defaultIsolation;
   const writerCgroups = outlivingCgroups(options);
   const launching = startLaunching({ ...shared, fetcher: options.fetcher, logger: options.containerLogger, writerCgroups });
   const disk = measuresDisk(names) ? new DiskWatch({ ...options.isolation.disk, log: note }) : undefined;
@@ -71,8 +71,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       const docker = createDockerContainerizer();
       backends.docker = docker;
       log.info(`Connected to Docker Engine ${await docker.checkEngine()} at ${options.docker.socket}`);
-      const { isolation, usual } = options.isolation;
-      if (requiredControllers(isolation ?? usual).includes("pids") && !(await docker.canLimitProcesses())) {
+      const { isolation, defaultIsolation } = options.isolation;
+      if (requiredControllers(isolation ?? defaultIsolation).includes("pids") && !(await docker.canLimitProcesses())) {
         const problem = "the Docker Engine cannot limit processes, because its cgroups have no pids controller";
         if (isolation !== undefined) throw new Error(`--isolation=${isolation}: ${problem}; remove cgroups/pids`);
         log.warn(problem);
@@ -91,19 +91,19 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     disk?.close();
     await launching.close();
   };
-  const { notLimited } = chosen ?? {};
+  const { limitsWarning } = chosen ?? {};
   return {
     containerizer: { ...all, close },
     fetches: () => launching.fetcher.statistics,
     isolation: chosen?.names,
-    notLimited,
+    limitsWarning,
   };
 
   function createDockerContainerizer(): DockerContainerizer {
     const { socket, config, sandboxDirectory, removeDelayMs, killOrphans } = options.docker;
     const dockerConfig = config === undefined ? {} : { dockerConfig: dockerConfigOf(config) };
     // The Docker Engine enforces limits for any of its clients, even if this process cannot write to cgroups.
-    const { isolation = options.isolation.usual, hierarchy } = options.isolation;
+    const { isolation = options.isolation.defaultIsolation, hierarchy } = options.isolation;
     const parts = { hierarchy, enableCfs, pidsLimit, disk, shares, runner: launching.runner };
     const isolators = chooseIsolators(isolation, { ...parts, containerizer: "docker" });
     return new DockerContainerizer(

@@ -106,7 +106,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
     if (isStreamed(request.headers) && found.route === routes.get("/api/v1")) {
       const format = streamedMessages(request.headers);
       if (!format.ok) return toAnswer(format.error);
-      parts.audit?.did(request.raw, "ATTACH_CONTAINER_INPUT");
+      parts.audit?.recordAction(request.raw, "ATTACH_CONTAINER_INPUT");
       const { executor: caller, principal } = identity;
       return receiveInput(request, format.value, nested, (id) =>
         caller ? inputRefusal(id, caller, { called: nested }) : attachRefusal(inState(principal), id),
@@ -127,7 +127,7 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
     const result = answerRoute(found, apiRequest, context);
     if (!isContainerAnswer(result)) return perform(parts, request, files, logging, result);
     const change = containerChanges[result.kind];
-    if (change !== undefined) parts.audit?.did(request.raw, `${change} ${containerOf(result)}`);
+    if (change !== undefined) parts.audit?.recordAction(request.raw, `${change} ${containerOf(result)}`);
     return performContainerCall(containers, request, result);
   };
   app.rows(findRoute, answer, notFound);

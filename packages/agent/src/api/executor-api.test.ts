@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { handleRequest, contextOf, requestOf } from "../../test/ask.ts";
+import { handleRequest, contextOf, requestOf } from "../../test/api-request.ts";
 import { commandTask, World } from "../../test/world.ts";
 
 it("accepts an executor heartbeat without further action", () => {

@@ -3,7 +3,7 @@ export type * from "./answer.ts";
 export type * from "./context.ts";
 export { type ContainerAnswer, type ContainerEnd, isContainerAnswer } from "./operator/containers/container-answer.ts";
 export { ContainerInput, type InputStep } from "./operator/containers/container-input.ts";
-export { inputRefusal } from "./operator/containers/executor-rights.ts";
+export { inputRefusal } from "./operator/containers/executor-permissions.ts";
 export { isStreamed, type StreamFormat, streamedMessages } from "./operator/containers/stream-format.ts";
 export { attachRefusal } from "./permissions/call-refusal.ts";
 export { filesRefusal } from "./permissions/files-refusal.ts";

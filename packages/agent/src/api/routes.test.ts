@@ -1,7 +1,7 @@
 import type { ContainerUsage } from "@mesolite/base";
 import { agent, type AgentInfo } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
-import { handleRequest, contextOf, replyOf, requestOf, textOf } from "../../test/ask.ts";
+import { handleRequest, contextOf, replyOf, requestOf, textOf } from "../../test/api-request.ts";
 import { compare, placesOf, type Shape } from "../../../../tests/support/json-shape.ts";
 import { commandTask, framework, free, scalar, World } from "../../test/world.ts";
 import { metricNames } from "./fixtures/metric-names.ts";
@@ -213,7 +213,7 @@ describe("other agent endpoints", () => {
     const world = busy();
     const [framework] = world.agent.state.frameworks.values();
     const executorId = [...(framework?.runs.values() ?? [])].find(({ phase }) => phase === "running")?.executorId ?? "";
-    for (const id of [executorId, "stranger", "other"]) {
+    for (const id of [executorId, "unknown", "other"]) {
       const ids = { framework_id: { value: framework?.id ?? "" }, executor_id: { value: id }, agent_id: { value: "" } };
       world.master({ name: "mesos.internal.FrameworkToExecutorMessage", body: { ...ids, data: new Uint8Array(1) } });
     }

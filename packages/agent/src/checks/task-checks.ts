@@ -7,7 +7,7 @@ import { sandboxOf } from "../state/sandbox-path.ts";
 import type { TaskRun } from "../state/task-run.ts";
 import type { Turn } from "../state/turn.ts";
 import { armCheck, type CheckKind } from "../tasks/check-timers.ts";
-import { killGracefully } from "../tasks/kill-orderly.ts";
+import { killGracefully } from "../tasks/kill-gracefully.ts";
 import { killGraceMs } from "../tasks/kill-policy.ts";
 import { report, save } from "../updates/task-report.ts";
 import { replaceRun } from "../updates/task-updates.ts";

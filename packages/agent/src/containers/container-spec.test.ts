@@ -181,11 +181,14 @@ describe("the container of a Docker task", () => {
       [{ volumes: [{ mode: "RO", container_path: "data", host_path: "/srv" }] }, "read-only", ""],
       [{ tty_info: {} }, "", ""],
     ];
-    for (const [asked, message, dockerWords] of cases) {
-      const process = errorOf(commandTask("t", { container: { type: "MESOS", ...asked } }));
-      expect([process !== "", process], JSON.stringify(asked)).toEqual([message !== "", expect.stringContaining(message)]);
-      const image = errorOf(docker({ network: "BRIDGE" }, asked));
-      expect([image !== "", image], JSON.stringify(asked)).toEqual([dockerWords !== "", expect.stringContaining(dockerWords)]);
+    for (const [requested, message, dockerMessage] of cases) {
+      const process = errorOf(commandTask("t", { container: { type: "MESOS", ...requested } }));
+      expect([process !== "", process], JSON.stringify(requested)).toEqual([message !== "", expect.stringContaining(message)]);
+      const image = errorOf(docker({ network: "BRIDGE" }, requested));
+      expect([image !== "", image], JSON.stringify(requested)).toEqual([
+        dockerMessage !== "",
+        expect.stringContaining(dockerMessage),
+      ]);
     }
     const networks = { network_infos: [{ name: "blue" }, { name: "red" }] };
     expect(errorOf(docker({ network: "USER" }, networks))).toContain("more than one network");

@@ -2,7 +2,7 @@ import { type Exit, type Limitation, must } from "@mesolite/base";
 import type { ContainerLaunchFailed, ContainerStarted } from "../state/event.ts";
 import type { TaskRun } from "../state/task-run.ts";
 import { type TerminalStatus, terminalStatusOf, goneByReboot } from "../containers/exit-status.ts";
-import { preKillCommand, finishPreKillCommand, runPreKillCommand } from "../tasks/before-kill.ts";
+import { preKillCommand, finishPreKillCommand, runPreKillCommand } from "../tasks/pre-kill-command.ts";
 import { armKillTimer } from "../tasks/kill-timer.ts";
 import { completionTimerId, endRun, killedDuringLaunch } from "../tasks/end-run.ts";
 import { waitsForExecutor } from "../state/executor-table.ts";

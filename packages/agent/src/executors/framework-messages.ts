@@ -7,7 +7,7 @@ import { taskIdOf, type TaskRun } from "../state/task-run.ts";
 import { log, type Turn } from "../state/turn.ts";
 import { completeRun, saveFramework } from "../tasks/completion.ts";
 import { dropStream, resumeStreams, runOfTask } from "../updates/task-updates.ts";
-import { sendToExecutor } from "./custom/tell-executor.ts";
+import { sendToExecutor } from "./custom/send-to-executor.ts";
 import { shutDownExecutor } from "./table.ts";
 
 /** The scheduler failed over or changed its FrameworkInfo. A new scheduler has not seen the pending updates, so they are resent. */

@@ -5,7 +5,7 @@ import type { SandboxOwner } from "../state/sandbox-path.ts";
 import { taskIdOf, type TaskRun } from "../state/task-run.ts";
 import { log, type Turn } from "../state/turn.ts";
 import { requestKill } from "../tasks/end-run.ts";
-import { killGracefully } from "../tasks/kill-orderly.ts";
+import { killGracefully } from "../tasks/kill-gracefully.ts";
 import { killGraceMs } from "../tasks/kill-policy.ts";
 import { renewResourceVersion, sendResourceVersion } from "../updates/resource-version.ts";
 import { agentStatus } from "../updates/task-status.ts";

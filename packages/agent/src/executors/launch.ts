@@ -15,7 +15,7 @@ import { enqueueUpdate, streamKey } from "../updates/task-updates.ts";
 import { launchCommand } from "./command/launch-command.ts";
 import { launchHosted } from "./custom/launch-hosted.ts";
 import { launchGroup } from "./default/launch-group.ts";
-import { type LaunchContext, specOf } from "./launch-place.ts";
+import { type LaunchContext, specOf } from "./launch-context.ts";
 
 /** A request to launch one task or a task group. Either all of its tasks are launched or none. */
 interface Launch {

@@ -35,13 +35,13 @@ describe("a draining agent", () => {
   });
 
   it.each([
-    ["the drain's, where it is shorter", 10, 4, 4],
-    ["the task's own, where that is shorter", 4, 10, 4],
-    ["the drain's, where the task names none", undefined, 10, 10],
-    ["the usual one, where nobody names any", undefined, undefined, 3],
-  ])("gives a task %s", (_, own, most, expected) => {
+    ["the drain's grace period if that is shorter", 10, 4, 4],
+    ["its own grace period if that is shorter", 4, 10, 4],
+    ["the drain's grace period if it has none", undefined, 10, 10],
+    ["the default grace period if neither is set", undefined, undefined, 3],
+  ])("gives a task %s", (_, own, maxGrace, expected) => {
     const world = running(own === undefined ? {} : { kill_policy: { grace_period: seconds(own) } });
-    drain(world, most === undefined ? {} : { max_grace_period: seconds(most) });
+    drain(world, maxGrace === undefined ? {} : { max_grace_period: seconds(maxGrace) });
     world.advance(expected * 1000 - 1);
     expect(signals(world)).toEqual(["SIGTERM"]);
     world.advance(1);
@@ -85,12 +85,12 @@ describe("a draining agent", () => {
     const connection = { kind: "stream", streamId: "s" } as const;
     world.feed({ kind: "executorSubscribed", ...ids, connection, unacknowledgedTasks: [], unacknowledgedUpdates: [] });
     drain(world);
-    const told = (): readonly (string | undefined)[] => world.of("sendToExecutor").map(({ event }) => event.type);
-    expect(told().at(-1)).toBe("KILL");
+    const sentEventTypes = (): readonly (string | undefined)[] => world.of("sendToExecutor").map(({ event }) => event.type);
+    expect(sentEventTypes().at(-1)).toBe("KILL");
     const status = { task_id: { value: "a" }, state: "TASK_KILLED", uuid: new Uint8Array(16).fill(1) } as const;
     world.feed({ kind: "executorUpdated", ...ids, status });
     expect(world.last("a")).toMatchObject({ state: "TASK_KILLED", reason: "REASON_AGENT_DRAINING" });
-    expect(told().slice(-2)).toEqual(["ACKNOWLEDGED", "SHUTDOWN"]);
+    expect(sentEventTypes().slice(-2)).toEqual(["ACKNOWLEDGED", "SHUTDOWN"]);
     world.containerExited("e", { kind: "exited", code: 0 });
     expect(world.agent.state.drain).toBeDefined();
     world.ackAll("a");

@@ -5,7 +5,7 @@ import type { Drain } from "../state/agent-state.ts";
 import { log, put, type Turn } from "../state/turn.ts";
 import { encodeDrain } from "../store/agent-checkpoint.ts";
 import { drainKey } from "../store/store-keys.ts";
-import { preKillCommand } from "../tasks/before-kill.ts";
+import { preKillCommand } from "../tasks/pre-kill-command.ts";
 
 /** Handles DrainSlaveMessage. The master resends it on every registration until an operator reactivates the agent. */
 export function onDrain(turn: Turn, { config }: internal.DrainSlaveMessage): void {

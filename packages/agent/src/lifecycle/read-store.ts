@@ -6,7 +6,7 @@ import type { AgentConfig } from "../state/config.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import { isOpen } from "../state/executor-table.ts";
 import { type FrameworkRecord, newFramework } from "../state/framework-record.ts";
-import { type CheckpointedResources, noCheckpointedResources } from "../state/kept-resources.ts";
+import { type CheckpointedResources, noCheckpointedResources } from "../state/checkpointed-resources.ts";
 import type { SandboxOwner } from "../state/sandbox-path.ts";
 import { taskIdOf, type TaskRun } from "../state/task-run.ts";
 import { decodeDrain, decodeCheckpointedResources } from "../store/agent-checkpoint.ts";

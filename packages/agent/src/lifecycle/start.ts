@@ -12,7 +12,7 @@ import { newCounters } from "../state/counters.ts";
 import type { AgentEffect } from "../state/effect.ts";
 import type { AgentStarted, ContainersRecovered } from "../state/event.ts";
 import { executorsOf, isIdle } from "../state/framework-record.ts";
-import { noCheckpointedResources } from "../state/kept-resources.ts";
+import { noCheckpointedResources } from "../state/checkpointed-resources.ts";
 import { finishTurn, log, put, type Turn } from "../state/turn.ts";
 import { agentInfoKey, bootIdKey, isCompletedKey, checkpointedResourcesKey } from "../store/store-keys.ts";
 import { retireFramework } from "../tasks/completion.ts";

@@ -1,7 +1,7 @@
 import type { Resource } from "@mesolite/resources";
 import type { internal, Offer_Operation } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
-import { contextOf, replyOf, requestOf, textOf } from "../../test/ask.ts";
+import { contextOf, replyOf, requestOf, textOf } from "../../test/api-request.ts";
 import { agentId, free, masterPid, World } from "../../test/world.ts";
 import { uuidBytes } from "../updates/task-status.ts";
 
@@ -96,15 +96,15 @@ describe("an operation from the master", () => {
 
   it("is dropped when 2,000 other operations are unacknowledged", () => {
     const world = up();
-    const ask = (i: number): void => {
+    const sendOperation = (i: number): void => {
       const operation_uuid = { value: Uint8Array.from({ length: 16 }, (_, at) => (at < 2 ? (i >> (8 * at)) & 255 : 0)) };
       const version = { uuid: { value: uuidBytes(world.agent.state.resourceVersion) } };
       const body = { operation_info: reserve(reserved("cpus", 0.001)), operation_uuid, resource_version_uuid: version };
       world.master({ name: "mesos.internal.ApplyOperationMessage", body });
     };
-    for (let i = 0; i < 2_000; i++) ask(i);
+    for (let i = 0; i < 2_000; i++) sendOperation(i);
     expect([world.agent.state.operations.size, kept(world)]).toEqual([2_000, ["cpus:2"]]);
-    ask(2_000);
+    sendOperation(2_000);
     expect([world.agent.state.operations.size, kept(world)]).toEqual([2_000, ["cpus:2"]]);
     expect(statuses(world).at(-1)?.status).toMatchObject({ state: "OPERATION_DROPPED" });
     expect(statuses(world).at(-1)?.status.uuid).toBeUndefined();
@@ -125,9 +125,14 @@ describe("an operation from the master", () => {
   });
 
   it.each<[string, Offer_Operation, string, string]>([
-    ["takes more than there is", reserve(reserved("cpus", 40)), "OPERATION_DROPPED", "is not contained in"],
-    ["makes a volume with an id that leads elsewhere", create(volume("../v", 50)), "OPERATION_ERROR", "not a valid volume ID"],
-    ["is none that converts resources", { type: "CREATE_DISK" }, "OPERATION_ERROR", "is not a reservation or volume operation"],
+    ["exceeds the agent's resources", reserve(reserved("cpus", 40)), "OPERATION_DROPPED", "is not contained in"],
+    ["creates a volume whose ID is a path traversal", create(volume("../v", 50)), "OPERATION_ERROR", "not a valid volume ID"],
+    [
+      "is not a supported resource conversion",
+      { type: "CREATE_DISK" },
+      "OPERATION_ERROR",
+      "is not a reservation or volume operation",
+    ],
   ])("changes nothing when it %s, and the agent reports the reason and reregisters", (_, operation, state, message) => {
     const world = up();
     apply(world, 1, reserve(reserved("disk", 50)));
@@ -153,8 +158,8 @@ describe("an operation from the master", () => {
 
 it("GET_OPERATIONS lists unacknowledged operations", () => {
   const world = up();
-  const asked = requestOf("POST /api/v1", { "Content-Type": "application/json" }, '{"type":"GET_OPERATIONS"}');
-  const read = () => JSON.parse(textOf(replyOf(asked, contextOf(world)).body)) as unknown;
+  const request = requestOf("POST /api/v1", { "Content-Type": "application/json" }, '{"type":"GET_OPERATIONS"}');
+  const read = () => JSON.parse(textOf(replyOf(request, contextOf(world)).body)) as unknown;
   expect(read()).toEqual({ type: "GET_OPERATIONS", get_operations: {} });
   apply(world, 1, reserve(reserved("cpus", 1)));
   const operation = { info: { type: "RESERVE", id: { value: "r" } }, latest_status: { state: "OPERATION_FINISHED" } };

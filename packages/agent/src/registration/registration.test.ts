@@ -97,9 +97,9 @@ describe("registration", () => {
       world.feed({ kind: "masterDetected", pid: masterPid });
       expect(world.agent.state.registrationAttempt).toBe(before + 1);
     }
-    const looks = world.of("detectMaster").length;
-    expect(looks).toBeGreaterThan(1);
-    expect(looks).toBe(world.of("log").filter((effect) => effect.message.includes("has not confirmed")).length);
+    const detections = world.of("detectMaster").length;
+    expect(detections).toBeGreaterThan(1);
+    expect(detections).toBe(world.of("log").filter((effect) => effect.message.includes("has not confirmed")).length);
     // A re-election of the same master counts as a change, because it may have forgotten this agent.
     world.feed({ kind: "masterDetected", pid: masterPid });
     expect(world.agent.state.registrationAttempt).toBe(0);
@@ -113,11 +113,11 @@ describe("registration", () => {
     world.feed({ kind: "linkBroken", pid: masterPid });
     world.feed({ kind: "masterDetected", pid: masterPid });
     world.advance(300_000);
-    const looked = world.agent.state.lookingAgain;
+    const wasRedetecting = world.agent.state.lookingAgain;
     const before = world.sent("ReregisterSlaveMessage").length;
     world.feed({ kind: "masterDetected", pid: masterPid, isBack: true });
     world.advance(1_000);
-    expect(looked).toBe(true);
+    expect(wasRedetecting).toBe(true);
     expect(world.sent("ReregisterSlaveMessage")).toHaveLength(before + 1);
   });
 

@@ -106,8 +106,8 @@ describe("reservations and volumes of an agent", () => {
 
   it.each([
     ["larger than the disk", volume("data", 5_000)],
-    ["with an id that leads elsewhere", volume("../../../etc")],
-    ["of no role", { ...free("disk", 5), disk: { persistence: { id: "data" } }, role: "/etc" }],
+    ["whose ID is a path traversal", volume("../../../etc")],
+    ["with an invalid role", { ...free("disk", 5), disk: { persistence: { id: "data" } }, role: "/etc" }],
   ])("are not changed by a volume %s", (_, bad) => {
     const world = up();
     checkpoint(world, volume("mine"));

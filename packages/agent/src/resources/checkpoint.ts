@@ -15,7 +15,7 @@ import type { internal } from "@mesolite/wire";
 import { destroyedPath, isMount, volumePath } from "../containers/task-volumes.ts";
 import { reregister } from "../registration/registration.ts";
 import type { AgentState } from "../state/agent-state.ts";
-import type { CheckpointedResources, VolumeStep } from "../state/kept-resources.ts";
+import type { CheckpointedResources, VolumeStep } from "../state/checkpointed-resources.ts";
 import { log, put, type Turn } from "../state/turn.ts";
 import { encodeCheckpointedResources } from "../store/agent-checkpoint.ts";
 import { isUsableId, checkpointedResourcesKey } from "../store/store-keys.ts";

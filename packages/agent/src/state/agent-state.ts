@@ -3,7 +3,7 @@ import type { AgentConfig } from "./config.ts";
 import type { AgentCounters } from "./counters.ts";
 import type { ExecutorRecord } from "./executor-record.ts";
 import type { FrameworkRecord } from "./framework-record.ts";
-import type { CheckpointedResources } from "./kept-resources.ts";
+import type { CheckpointedResources } from "./checkpointed-resources.ts";
 import type { TaskRun } from "./task-run.ts";
 
 /**

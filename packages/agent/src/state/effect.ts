@@ -1,7 +1,7 @@
 import type { CheckProbe, CommonEffect, ContainerResources, ContainerSpec } from "@mesolite/base";
 import type { executor } from "@mesolite/wire";
 import type { AgentTimer } from "./event.ts";
-import type { VolumeStep } from "./kept-resources.ts";
+import type { VolumeStep } from "./checkpointed-resources.ts";
 import type { AgentOutbound } from "./message.ts";
 
 /** The combined resources of an executor and the tasks in its container. */

@@ -2,7 +2,7 @@
 import { normalize } from "@mesolite/resources";
 import { DrainConfig, internal } from "@mesolite/wire";
 import type { Drain } from "../state/agent-state.ts";
-import type { CheckpointedResources } from "../state/kept-resources.ts";
+import type { CheckpointedResources } from "../state/checkpointed-resources.ts";
 import { decodeRecord, encodeRecord } from "./record-codec.ts";
 
 export function encodeDrain({ config, startedAtMs }: Drain): Uint8Array {

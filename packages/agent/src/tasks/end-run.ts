@@ -13,7 +13,7 @@ import { saveExecutor } from "../store/executor-checkpoint.ts";
 import { sendExecutorExited } from "../updates/exited-executor.ts";
 import { report, reportKilling, save } from "../updates/task-report.ts";
 import { runOfTask } from "../updates/task-updates.ts";
-import { finishPreKillCommand } from "./before-kill.ts";
+import { finishPreKillCommand } from "./pre-kill-command.ts";
 import { stopChecks } from "./check-timers.ts";
 import { completeExecutor, completeRun } from "./completion.ts";
 import { killGraceMs, mergeKill } from "./kill-policy.ts";

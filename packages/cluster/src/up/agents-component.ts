@@ -34,7 +34,7 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
     const agent = await startAgent(await agentOptionsOfUp(options, index, flags, log));
     cleanup.add(() => agent.stop());
     agents.push(agent);
-    if (index === 0) notes.push(...flags.warnings, ...(agent.notLimited === undefined ? [] : [agent.notLimited]));
+    if (index === 0) notes.push(...flags.warnings, ...(agent.limitsWarning === undefined ? [] : [agent.limitsWarning]));
   }
   // Write this only after the agents have started, because a second cluster in the same directory has been rejected by then.
   try {
@@ -81,7 +81,7 @@ export async function agentOptionsOfUp(
   return {
     ...agent,
     info: { ...agent.info, resources: agentShare(whole, index, options.agents, named) },
-    isolation: { ...agent.isolation, usual: "cgroups/cpu,cgroups/mem,cgroups/pids,disk/du" },
+    isolation: { ...agent.isolation, defaultIsolation: "cgroups/cpu,cgroups/mem,cgroups/pids,disk/du" },
     ...overridesOf(options),
   };
 }

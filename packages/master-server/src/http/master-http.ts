@@ -176,12 +176,12 @@ function perform(
     case "reply":
       return toAnswer(result);
     case "event":
-      if (result.event.kind === "operatorCall") parts.audit?.did(request.raw, result.event.call.type ?? "");
+      if (result.event.kind === "operatorCall") parts.audit?.recordAction(request.raw, result.event.call.type ?? "");
       return dispatchAndWait(parts, request, [result.event]);
     case "events":
       return dispatchAndWait(parts, request, result.events);
     case "subscribe":
-      parts.audit?.did(request.raw, `SUBSCRIBE of framework ${result.subscribe.framework_info.name}`);
+      parts.audit?.recordAction(request.raw, `SUBSCRIBE of framework ${result.subscribe.framework_info.name}`);
       return subscribe(parts, request, result);
     case "subscribeToEvents":
       return subscribeToEvents(parts, request, result.format, principal);

@@ -15,8 +15,8 @@ function scratch(): string {
 /** Starts an audited server that responds with the status given by the last segment of the path. */
 async function serve(audit: AuditLog, did?: string): Promise<string> {
   const inner: RequestListener = (request, response) => {
-    if (request.headers.authorization !== undefined) audit.entered(request, "ann");
-    if (did !== undefined) audit.did(request, did);
+    if (request.headers.authorization !== undefined) audit.recordPrincipal(request, "ann");
+    if (did !== undefined) audit.recordAction(request, did);
     response.writeHead(Number(/\d+$/.exec(request.url?.split("?")[0] ?? "")?.[0])).end();
   };
   const server = createServer(audit.listener(inner)).listen(0, "127.0.0.1");

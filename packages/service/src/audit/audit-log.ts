@@ -59,12 +59,12 @@ export class AuditLog {
   }
 
   /** Records the authenticated principal of a request. */
-  entered(request: IncomingMessage, principal: string): void {
+  recordPrincipal(request: IncomingMessage, principal: string): void {
     this.#entryOf(request).by = principal;
   }
 
   /** Records the name of a change that the request's path does not identify. */
-  did(request: IncomingMessage, call: string): void {
+  recordAction(request: IncomingMessage, call: string): void {
     this.#entryOf(request).did = call;
   }
 

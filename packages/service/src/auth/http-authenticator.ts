@@ -41,7 +41,7 @@ export class HttpAuthenticator {
     const entry = this.#authenticate(request, realm);
     const { principal, executor } = entry;
     const name = executor ? `executor ${executor.executorId} of ${executor.frameworkId}` : principal;
-    if (name !== undefined) this.#audit?.entered(request, name);
+    if (name !== undefined) this.#audit?.recordPrincipal(request, name);
     return entry;
   }
 

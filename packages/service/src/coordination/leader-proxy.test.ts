@@ -46,10 +46,10 @@ test("forwards requests to the leader with the via and forwarded-for headers", a
 test("redirects an API client's event stream to the leader, but proxies it for the web UI", async () => {
   const leader = await serve((_request, response) => response.end("event: x"));
   const standby = await standbyOf(leader);
-  const ask = (headers: Record<string, string>) => fetch(`${standby}/v2/events`, { headers, redirect: "manual" });
-  expect((await ask({})).headers.get("location")).toBe(`http://${leader}/v2/events`);
-  expect((await ask({ Referer: "http://elsewhere/ui/" })).status).toBe(302);
-  expect(await (await ask({ Referer: `${standby}/ui/` })).text()).toBe("event: x");
+  const getEvents = (headers: Record<string, string>) => fetch(`${standby}/v2/events`, { headers, redirect: "manual" });
+  expect((await getEvents({})).headers.get("location")).toBe(`http://${leader}/v2/events`);
+  expect((await getEvents({ Referer: "http://elsewhere/ui/" })).status).toBe(302);
+  expect(await (await getEvents({ Referer: `${standby}/ui/` })).text()).toBe("event: x");
 });
 
 test("closes the request to the leader when the client disconnects mid-response", async () => {

@@ -110,16 +110,16 @@ const quick = { headersMs: 100, bodyMs: 100 };
 const head = "HTTP/1.1 200 OK\r\n";
 
 test.each([
-  ["ends without a word", (socket) => socket.end()],
-  ["breaks off in its first line", (socket) => socket.end("HTTP/1.1 2")],
-  ["never answers", () => {}],
+  ["closes without a response", (socket) => socket.end()],
+  ["closes within the status line", (socket) => socket.end("HTTP/1.1 2")],
+  ["never responds", () => {}],
   ["stalls within its headers", (socket) => socket.write(`${head}Content-Type: a`)],
-  ["speaks something else", (socket) => socket.write("220 mail.example ESMTP\r\n\r\n")],
-  ["has a length that is none", (socket) => socket.write(`${head}Content-Length: many\r\n\r\nx`)],
-  ["has two lengths", (socket) => socket.write(`${head}Content-Length: 1\r\nContent-Length: 2\r\n\r\nxy`)],
-  ["has headers without end", (socket) => socket.write(`${head}${"X-Long: 0123456789\r\n".repeat(10_000)}`)],
-  ["wants another protocol", (socket) => socket.write("HTTP/1.1 101 Switching\r\nConnection: upgrade\r\nUpgrade: x\r\n\r\n")],
-  ["has a header that can't be passed on", (socket) => socket.end(`${head}Content-Type: \u0001\r\nContent-Length: 0\r\n\r\n`)],
+  ["does not speak HTTP", (socket) => socket.write("220 mail.example ESMTP\r\n\r\n")],
+  ["sends an invalid Content-Length", (socket) => socket.write(`${head}Content-Length: many\r\n\r\nx`)],
+  ["sends two Content-Length headers", (socket) => socket.write(`${head}Content-Length: 1\r\nContent-Length: 2\r\n\r\nxy`)],
+  ["sends oversized headers", (socket) => socket.write(`${head}${"X-Long: 0123456789\r\n".repeat(10_000)}`)],
+  ["switches protocols", (socket) => socket.write("HTTP/1.1 101 Switching\r\nConnection: upgrade\r\nUpgrade: x\r\n\r\n")],
+  ["sends an invalid header value", (socket) => socket.end(`${head}Content-Type: \u0001\r\nContent-Length: 0\r\n\r\n`)],
 ] as [string, (socket: Socket) => void][])("returns a 502 with the address of an agent that %s", async (_, act) => {
   const agent = await serveRaw(act);
   const answer = await fetch(`${await proxyTo(() => agent, quick)}/agents/A/files/read`);
@@ -127,9 +127,9 @@ test.each([
 });
 
 test.each([
-  ["ends before the length that it promised", (socket) => socket.end(`${head}Content-Length: 9\r\n\r\nfirst`)],
+  ["closes before its Content-Length", (socket) => socket.end(`${head}Content-Length: 9\r\n\r\nfirst`)],
   ["stalls in the middle", (socket) => socket.write(`${head}Content-Length: 9\r\n\r\nfirst`)],
-  ["sends chunks that are none", (socket) => socket.write(`${head}Transfer-Encoding: chunked\r\n\r\n5\r\nfirst\r\nzz\r\n`)],
+  ["sends malformed chunks", (socket) => socket.write(`${head}Transfer-Encoding: chunked\r\n\r\n5\r\nfirst\r\nzz\r\n`)],
 ] as [string, (socket: Socket) => void][])(
   "aborts the response of an agent that %s, so that it does not look complete",
   async (_, act) => {

@@ -39,10 +39,10 @@ test("fails pending and new requests on a full disk, except those that opt to wa
     status: 503,
     body: expect.stringMatching(/no space left on device.*may still be applied/) as string,
   });
-  const asked: string[] = [];
-  const late = await pending.ask("c", client(), () => asked.push("c") > 0);
+  const dispatched: string[] = [];
+  const late = await pending.ask("c", client(), () => dispatched.push("c") > 0);
   expect(late).toMatchObject({ status: 503, body: expect.stringMatching(/Nothing was changed/) as string });
-  expect(asked).toEqual([]);
+  expect(dispatched).toEqual([]);
   pending.settle("a", { status: 201 }); // The change was saved after all, but the request has already been failed.
   pending.settle("b", { status: 202 });
   expect(await program).toEqual({ status: 202 });
@@ -55,12 +55,12 @@ test("fails pending and new requests on a full disk, except those that opt to wa
 test("stops waiting when the client disconnects, but still performs the request", async () => {
   const pending = new PendingReplies();
   const leaving = client();
-  const asked: string[] = [];
-  const waiting = pending.ask("a", leaving, () => asked.push("a") > 0);
+  const dispatched: string[] = [];
+  const waiting = pending.ask("a", leaving, () => dispatched.push("a") > 0);
   expect(pending.size).toBe(1);
   leaving.emit("close");
   expect(pending.size).toBe(0);
-  const gone = pending.ask("b", client(true), () => asked.push("b") > 0);
-  expect([pending.size, asked]).toEqual([0, ["a", "b"]]);
+  const gone = pending.ask("b", client(true), () => dispatched.push("b") > 0);
+  expect([pending.size, dispatched]).toEqual([0, ["a", "b"]]);
   await Promise.all([waiting, gone]);
 });

@@ -60,9 +60,9 @@ test.each([
   files.attach("/many", box);
   for (let i = 0; i < count; i++) writeFileSync(join(box, `é${i}`), "");
   const { signal } = new AbortController();
-  const ask = (format: "json" | "protobuf") => answerListFiles(files, { path: "/many", format }, codec, signal);
-  const text = [...((await ask("json")).body as Iterable<string>)].join("");
-  const answer = await ask("protobuf");
+  const listAs = (format: "json" | "protobuf") => answerListFiles(files, { path: "/many", format }, codec, signal);
+  const text = [...((await listAs("json")).body as Iterable<string>)].join("");
+  const answer = await listAs("protobuf");
   const message = codec.decode(Buffer.concat([...(answer.body as Iterable<Uint8Array>)]));
   expect(message.list_files?.file_infos ?? []).toHaveLength(count);
   expect((codec as typeof agent.Response).toJsonText(message as agent.Response)).toBe(text);

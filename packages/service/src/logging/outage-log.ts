@@ -1,8 +1,8 @@
 export interface OutageLogOptions {
   /** Shorter outages, such as a leader lookup or election, are not logged. Defaults to 5 s. */
-  readonly patienceMs?: number;
+  readonly initialDelayMs?: number;
   /** The interval between log lines during an outage. Defaults to one minute. */
-  readonly everyMs?: number;
+  readonly intervalMs?: number;
 }
 
 /** Logs one line per minute during an outage, however often it is reported, and nothing for a short outage. */
@@ -14,10 +14,10 @@ export class OutageLog {
   #sinceMs = 0;
   #problem = "";
 
-  constructor(print: (message: string) => void, { patienceMs = 5_000, everyMs = 60_000 }: OutageLogOptions = {}) {
+  constructor(print: (message: string) => void, { initialDelayMs = 5_000, intervalMs = 60_000 }: OutageLogOptions = {}) {
     this.#print = print;
-    this.#initialDelayMs = patienceMs;
-    this.#everyMs = everyMs;
+    this.#initialDelayMs = initialDelayMs;
+    this.#everyMs = intervalMs;
   }
 
   /** Reports an outage. The latest reason is the one that is logged. */

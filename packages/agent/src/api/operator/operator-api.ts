@@ -26,7 +26,7 @@ import { callRefusal, type CallPayload } from "../permissions/call-refusal.ts";
 import { agentMetrics } from "../metrics.ts";
 import { snapshotAgent } from "../snapshot.ts";
 import { attachOutput, killContainer, openSession, removeContainer, waitForContainer } from "./containers/container-calls.ts";
-import { executorRefusal } from "./containers/executor-rights.ts";
+import { executorRefusal } from "./containers/executor-permissions.ts";
 import { launchStandalone, launchNested } from "./containers/launch-container.ts";
 import { listContainers } from "./containers/list-containers.ts";
 import { streamFormat } from "./containers/stream-format.ts";

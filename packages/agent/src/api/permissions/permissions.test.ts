@@ -1,7 +1,7 @@
 import type { CalledContainer } from "@mesolite/base";
 import { type AclAction, type Acls, aclActions, Viewer } from "@mesolite/http-api";
 import { describe, expect, it, test } from "vitest";
-import { handleRequest, contextOf, replyOf, requestOf, textOf } from "../../../test/ask.ts";
+import { handleRequest, contextOf, replyOf, requestOf, textOf } from "../../../test/api-request.ts";
 import { commandTask, framework, scalar, World } from "../../../test/world.ts";
 import type { ApiContext } from "../context.ts";
 import { attachRefusal } from "./call-refusal.ts";

@@ -283,13 +283,13 @@ describe("a custom executor", () => {
       body: { framework_id: { value: "f-1" }, pid, framework_info: framework },
     });
     const to = { agent_id: { value: "m-S0" }, framework_id: { value: "f-1" }, executor_id: { value: "e" } };
-    const heard = (from: string): unknown => {
+    const deliveredFrom = (from: string): unknown => {
       const before = world.of("sendToExecutor").length;
       const body = { ...to, data: Uint8Array.of(1) };
       world.feed({ kind: "messageReceived", from, message: { name: "mesos.internal.FrameworkToExecutorMessage", body } });
       return world.of("sendToExecutor").length - before;
     };
-    expect([heard(pid), heard("scheduler-2@10.0.0.9:4000")]).toEqual([1, 0]);
+    expect([deliveredFrom(pid), deliveredFrom("scheduler-2@10.0.0.9:4000")]).toEqual([1, 0]);
   });
 
   it("receives a task group in a single event", () => {

@@ -4,7 +4,7 @@ import type { Turn } from "../../state/turn.ts";
 import type { ExecutorRecord } from "../../state/executor-record.ts";
 import { tasksOf } from "../../state/executor-table.ts";
 import { resizeExecutor } from "../../tasks/resize-executor.ts";
-import { sendToExecutor } from "./tell-executor.ts";
+import { sendToExecutor } from "./send-to-executor.ts";
 
 /** Sends the queued tasks to a connected executor in launch order. A task group is sent as one event. */
 export function deliverTasks(turn: Turn, executor: ExecutorRecord): void {

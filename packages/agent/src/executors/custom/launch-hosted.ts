@@ -8,7 +8,7 @@ import { put, type Turn } from "../../state/turn.ts";
 import { taskInfoKey, taskRunKey } from "../../store/store-keys.ts";
 import { encodeTaskInfo, encodeTaskRun } from "../../store/task-checkpoint.ts";
 import { replaceRun } from "../../updates/task-updates.ts";
-import { type LaunchContext, specOf } from "../launch-place.ts";
+import { type LaunchContext, specOf } from "../launch-context.ts";
 import { startExecutor } from "../start-executor.ts";
 import { deliverTasks } from "./deliver.ts";
 

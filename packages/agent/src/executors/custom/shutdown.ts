@@ -10,7 +10,7 @@ import { mergeKill } from "../../tasks/kill-policy.ts";
 import { armKillTimer } from "../../tasks/kill-timer.ts";
 import { resizeExecutor } from "../../tasks/resize-executor.ts";
 import { report, save } from "../../updates/task-report.ts";
-import { sendToExecutor } from "./tell-executor.ts";
+import { sendToExecutor } from "./send-to-executor.ts";
 
 /** Asks an executor to shut down with all its tasks. Its container is killed when the grace period expires. */
 export function shutDownCustom(turn: Turn, executor: ExecutorRecord, cause: KillIntent["cause"]): void {

@@ -9,7 +9,7 @@ import { save } from "../../updates/task-report.ts";
 import { drainStatusOverride, containerStatus } from "../../updates/task-status.ts";
 import { enqueueUpdate, streamKey, withStatus } from "../../updates/task-updates.ts";
 import { shutDownIfIdle, shutDownCustom } from "./shutdown.ts";
-import { sendToExecutor } from "./tell-executor.ts";
+import { sendToExecutor } from "./send-to-executor.ts";
 
 /**
  * The limit on a task's unacknowledged updates. Only a flooding executor reaches it, and further non-terminal updates are

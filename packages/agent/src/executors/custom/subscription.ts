@@ -11,7 +11,7 @@ import { report, save } from "../../updates/task-report.ts";
 import { deliverTasks } from "./deliver.ts";
 import { killUnresponsive, shutDownCustom } from "./shutdown.ts";
 import { onExecutorUpdate } from "./status-updates.ts";
-import { sendToExecutor } from "./tell-executor.ts";
+import { sendToExecutor } from "./send-to-executor.ts";
 
 export function onExecutorSubscribed(turn: Turn, event: ExecutorSubscribed): void {
   const { frameworkId, executorId, connection } = event;

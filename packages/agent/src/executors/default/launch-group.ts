@@ -7,7 +7,7 @@ import { withOtherUsers } from "../../containers/volume-users.ts";
 import type { Turn } from "../../state/turn.ts";
 import { resizeExecutor } from "../../tasks/resize-executor.ts";
 import { launchCommand } from "../command/launch-command.ts";
-import { type LaunchContext, specOf } from "../launch-place.ts";
+import { type LaunchContext, specOf } from "../launch-context.ts";
 import { startExecutor } from "../start-executor.ts";
 import { launchMembers } from "./container.ts";
 

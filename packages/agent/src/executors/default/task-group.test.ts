@@ -104,13 +104,13 @@ describe("a task group", () => {
     expect(world.of("destroyContainer").length).toBeGreaterThan(0);
   });
 
-  it.each(["a kill of one", "the end of its framework"])("terminates each queued task exactly once after %s", (why) => {
+  it.each(["one task is killed", "its framework is shut down"])("terminates each queued task exactly once after %s", (why) => {
     const world = new World().up();
     runGroup(
       world,
       ["a", "b", "c"].map((id) => commandTask(id)),
     );
-    if (why === "a kill of one") world.kill("a");
+    if (why === "one task is killed") world.kill("a");
     else world.master({ name: "mesos.internal.ShutdownFrameworkMessage", body: { framework_id: { value: "f-1" } } });
     for (const id of ["a", "b", "c"]) world.ackAll(id);
     expect(world.agent.state.frameworks.size).toBe(0);

@@ -36,8 +36,8 @@ test("logs nothing for passing checks, logs changes, and counts repeated failure
 });
 
 test.each([
-  ["reasons that are never the same", (second: number) => String(second)],
-  ["results that come and go", (second: number) => (second % 2 === 0 ? "a" : undefined)],
+  ["failures with changing reasons", (second: number) => String(second)],
+  ["flapping results", (second: number) => (second % 2 === 0 ? "a" : undefined)],
 ])("%s get ten lines, then one a minute", (_name, reason) => {
   const lines = linesOf(Array.from({ length: 3600 }, (_, second) => reason(second)));
   expect(lines.length).toBeGreaterThan(60);

@@ -1,6 +1,6 @@
 import { encodeRecord, encodeUtf8 } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
-import { handleRequest, contextOf, requestOf, textOf } from "../../../../test/ask.ts";
+import { handleRequest, contextOf, requestOf, textOf } from "../../../../test/api-request.ts";
 import { commandTask, World } from "../../../../test/world.ts";
 import { ContainerInput } from "./container-input.ts";
 

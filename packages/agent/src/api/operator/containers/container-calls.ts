@@ -11,7 +11,7 @@ import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
 import type { ContainerAnswer, ContainerEnd } from "./container-answer.ts";
 import { noSecrets, findParent } from "./launch-container.ts";
-import { findRunningContainer } from "./place.ts";
+import { findRunningContainer } from "./parent-container.ts";
 import type { StreamFormat } from "./stream-format.ts";
 
 /** Handles LAUNCH_NESTED_CONTAINER_SESSION. */

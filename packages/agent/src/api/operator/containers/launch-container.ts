@@ -10,7 +10,7 @@ import { standalonePath, nestedSandbox } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
 import type { ContainerAnswer } from "./container-answer.ts";
-import { findRunningContainer, noFramework, type ParentContainer } from "./place.ts";
+import { findRunningContainer, noFramework, type ParentContainer } from "./parent-container.ts";
 
 /** LAUNCH_NESTED_CONTAINER has a subset of these fields. */
 type Launch = agent.Call_LaunchContainer;

@@ -1,7 +1,7 @@
 import type { CalledContainer, ContainerSpec } from "@mesolite/base";
 import type { agent } from "@mesolite/wire";
 import { expect, it } from "vitest";
-import { contextOf } from "../../../../test/ask.ts";
+import { contextOf } from "../../../../test/api-request.ts";
 import { commandTask, framework, scalar, World } from "../../../../test/world.ts";
 import { listContainers } from "./list-containers.ts";
 

@@ -97,8 +97,8 @@ describe("the lifecycle of a command task", () => {
     world.ackAll("t");
     expect(world.last("t")).toMatchObject({ state: "TASK_FAILED", reason: "REASON_CONTAINER_LIMITATION_MEMORY", message });
     expect(world.last("t").limitation?.resources).toEqual([scalar("mem", 64)]);
-    const told = world.of("log").map((line) => line.message);
-    expect(told).toContainEqual(
+    const logged = world.of("log").map((line) => line.message);
+    expect(logged).toContainEqual(
       expect.stringMatching(/^Task t of framework .* was killed: Memory limit exceeded: Requested: 96MB/),
     );
   });

@@ -23,8 +23,8 @@ function endCommand(world: World, exitCode = 0): void {
   world.feed({ kind: "checkFinished", checkId, result: { kind: "command", exitCode } });
 }
 
-function drain(world: World, mostSeconds: number): void {
-  const config = { max_grace_period: { nanoseconds: mostSeconds * 1e9 } };
+function drain(world: World, maxSeconds: number): void {
+  const config = { max_grace_period: { nanoseconds: maxSeconds * 1e9 } };
   world.master({ name: "mesos.internal.DrainSlaveMessage", body: { config } });
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { contextOf, replyOf, requestOf } from "../../../test/ask.ts";
+import { contextOf, replyOf, requestOf } from "../../../test/api-request.ts";
 import { World } from "../../../test/world.ts";
 
 const json = { "Content-Type": "application/json" };

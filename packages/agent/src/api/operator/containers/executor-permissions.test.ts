@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { handleRequest, contextOf, requestOf } from "../../../../test/ask.ts";
+import { handleRequest, contextOf, requestOf } from "../../../../test/api-request.ts";
 import { commandTask, World } from "../../../../test/world.ts";
-import { inputRefusal } from "./executor-rights.ts";
+import { inputRefusal } from "./executor-permissions.ts";
 
 /**
  * Creates an agent with an executor that runs as `web` and an unrelated task. Container `in` is nested in the executor's

@@ -1,7 +1,7 @@
 import type { KillIntent, TaskRun } from "../state/task-run.ts";
 import type { Turn } from "../state/turn.ts";
 import { save } from "../updates/task-report.ts";
-import { preKillCommand, runPreKillCommand, timesWithCommand } from "./before-kill.ts";
+import { preKillCommand, runPreKillCommand, timesWithCommand } from "./pre-kill-command.ts";
 import { stopChecks } from "./check-timers.ts";
 import { requestKill } from "./end-run.ts";
 import { armKillTimer } from "./kill-timer.ts";
