@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { appFields, coreOperations, groupShellSchema, podFields, toJsonSchema } from "../../packages/api/src/index.ts";
-import { findRoute, plainPath } from "../../packages/marathon/src/api/find-route.ts";
+import { findRoute, normalizePath } from "../../packages/marathon/src/api/find-route.ts";
 import { eventTypes } from "../../packages/marathon/src/index.ts";
 import { marathonFlags } from "../../packages/marathon-server/src/flags.ts";
 import { repository } from "../support/program.ts";
@@ -50,7 +50,7 @@ test("every endpoint has one row, and unsupported endpoints have no route", () =
   expect(routes.map(({ method, path }) => `${method} ${path}`).filter((name) => !names.includes(sameForAll(name)))).toEqual([]);
   for (const name of rows.filter(({ state }) => state === "unsupported").flatMap((row) => row.names)) {
     const [method = "", path = ""] = name.split(" ");
-    expect([name, findRoute(method, plainPath(path)).kind]).toEqual([name, "notFound"]);
+    expect([name, findRoute(method, normalizePath(path)).kind]).toEqual([name, "notFound"]);
   }
 });
 

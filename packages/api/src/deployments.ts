@@ -71,7 +71,7 @@ const appWait = object(
   "An app or pod that a deployment waits for.",
 ).named("AppWait");
 
-/** Only with `?embed=waitsFor`, because Marathon's strict clients reject unknown keys. */
+/** These fields are returned only with `?embed=waitsFor`, because Marathon's strict clients reject unknown keys. */
 const progress = {
   isPaused: boolean("Whether the deployment waits for its canaries to be promoted.").optional(),
   promotesItself: boolean("Whether the pause ends automatically.").optional(),

@@ -143,7 +143,7 @@ const run = object(
   "What each run of the job executes.",
 ).named("JobTask");
 
-/** More than a crontab usually has for one program. */
+/** Ten is more than a crontab usually has for one program. */
 const maxSchedules = 10;
 
 export const jobFields = object(

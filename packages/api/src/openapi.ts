@@ -31,7 +31,7 @@ export function openApiDocument(version: string): JsonSchema {
   return {
     openapi: "3.1.0",
     info: { title: "Marathon", version, description },
-    // The empty alternative: authentication is optional unless the operator enables it.
+    // The empty entry allows anonymous requests: authentication is optional unless the operator enables it.
     security: [{}, { basic: [] }],
     paths,
     components: {

@@ -20,9 +20,9 @@ export interface Operation {
   /** The schema of the request body by media type. */
   readonly body?: Readonly<Record<string, AnySchema>>;
   readonly responses: Readonly<Record<number, Response>>;
-  /** In addition to those that {@link errorsOf} adds. */
+  /** The errors of this route, in addition to the common ones that {@link errorsOf} adds. */
   readonly errors?: Errors;
-  /** The route passes an agent's errors on, which are plain text. */
+  /** True if the route forwards an agent's error responses, which are plain text. */
   readonly forwardsErrors?: true;
 }
 
@@ -64,7 +64,7 @@ export function optionalText(description: string): AnySchema {
   return string(description).optional();
 }
 
-/** Errors that precede routing. Their bodies are plain text, as for the master and the agent, so they have no code. */
+/** Errors that occur before routing. Their bodies are plain text, as on the master and the agent, so they have no error code. */
 export const textErrors: Readonly<Record<number, string>> = {
   401: "The request has no valid credentials.",
   403: "The request comes from a web page of another origin.",

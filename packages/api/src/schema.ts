@@ -9,9 +9,12 @@ export type Presence =
   | "optional"
   /** The parser fills in `default`. */
   | "default"
-  /** The parser leaves the field absent, so that a partial update can tell. Marathon fills it in before it stores the definition. */
+  /**
+   * The parser leaves the field absent, so that a partial update can see that it was omitted. Marathon fills it in before it
+   * stores the definition.
+   */
   | "lateDefault"
-  /** The parser accepts its absence, and a later check rejects it. */
+  /** The parser accepts a missing field, and a later check rejects it. */
   | "lateRequired"
   /** Accepted in requests, converted to another field, and never returned. */
   | "deprecated";

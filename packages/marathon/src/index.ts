@@ -9,7 +9,7 @@ export * from "./runspec/timestamp.ts";
 export * from "./model/mismatch.ts";
 export { withCommonHeaders } from "./api/find-route.ts";
 export { type ApiResult, handleApi } from "./api/handle-api.ts";
-export type { DryRun, DryRunAnswer } from "./api/forecast-change.ts";
+export type { DryRun, DryRunResponse } from "./api/forecast-change.ts";
 export type { Prospects } from "./dry-run/available-capacity.ts";
 export type { ApiRequest, PendingExplanation } from "./api/request.ts";
 export type { ClusterFacts, FactQuery, MasterFacts } from "./explain/cluster-facts.ts";

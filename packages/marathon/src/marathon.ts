@@ -1,6 +1,6 @@
 import { must, unreachable, type Core } from "@mesolite/base";
 import { type ChangeState, newChangeState } from "./api/change-state.ts";
-import { continueChange, performWrite, takeBackOverdue } from "./api/perform-change.ts";
+import { continueChange, performWrite, rollBackOverdue } from "./api/perform-change.ts";
 import { onPauseEnded } from "./deployments/promote.ts";
 import { resumeDeployments } from "./deployments/run-deployments.ts";
 import { onHealthCheckDue, onHealthProbed } from "./health/health-checks.ts";
@@ -153,7 +153,7 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
     case "steadyCheck":
       return void turn.touchedApps.add(timer.appId);
     case "deploymentOverdue":
-      return takeBackOverdue(changes, turn, timer.deploymentId);
+      return rollBackOverdue(changes, turn, timer.deploymentId);
     case "pauseEnded":
       return onPauseEnded(turn, timer.deploymentId, timer.appId);
     case "changeContinued":

@@ -1,7 +1,7 @@
 /** Checks responses and events against the OpenAPI document. */
 import { eventSchemas, type EventType, openApiDocument, pathPatternOf } from "@mesolite/api";
 import { Ajv2020, type ValidateFunction } from "ajv/dist/2020.js";
-import { plainPath } from "../src/api/find-route.ts";
+import { normalizePath } from "../src/api/find-route.ts";
 
 interface DocumentedResponse {
   readonly description: string;
@@ -51,7 +51,7 @@ export function checkResponse({ method, target, status, contentType, text }: Exc
   };
   const [path = "", query = ""] = target.split("?");
   const key = method === "HEAD" ? "get" : method.toLowerCase();
-  const found = paths.find(({ methods, pattern }) => methods[key] && pattern.test(plainPath(path)));
+  const found = paths.find(({ methods, pattern }) => methods[key] && pattern.test(normalizePath(path)));
   const operation = found?.methods[key];
   if (!found || !operation)
     return /"code":"(routeNotFound|methodNotAllowed)"/.test(text) ? undefined : fail("the document lacks this route");

@@ -13,7 +13,7 @@ export function text(body: string, status = 200): Answer {
   return { status, body, contentType: "text/plain" };
 }
 
-/** The body and header of every answer that starts a deployment. */
+/** Builds the response, with body and header, to a request that started a deployment. */
 export function deploymentStarted(plan: DeploymentPlan, status = 200, headers: Readonly<Record<string, string>> = {}): Answer {
   return json<DeploymentResult>({ version: plan.version, deploymentId: plan.id }, status, {
     ...deploymentHeader(plan),
@@ -25,17 +25,17 @@ export function deploymentHeader(plan: DeploymentPlan): Readonly<Record<string, 
   return { "Marathon-Deployment-Id": plan.id };
 }
 
-/** A boolean as Java reads it: only "true" is true. An empty one (`?force`, `?force=`) counts as not given. */
+/** Parses a boolean query parameter as Java does: only "true" is true. An empty value (`?force`, `?force=`) counts as absent. */
 export function flag(query: Query, name: string, absent = false): boolean {
   const value = query[name]?.[0]?.trim() ?? "";
   return value === "" ? absent : value.toLowerCase() === "true";
 }
 
-export function refusalAnswer(refusal: Refusal): Answer {
+export function refusalResponse(refusal: Refusal): Answer {
   const { status, ...body } = errorResponseOf(refusal);
   return json<ApiError>(body, status);
 }
 
-export function errorAnswer(status: number, code: ErrorCode, message: string, details?: string): Answer {
+export function errorResponse(status: number, code: ErrorCode, message: string, details?: string): Answer {
   return json<ApiError>({ message, details, code }, status);
 }

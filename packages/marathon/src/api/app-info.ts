@@ -19,7 +19,7 @@ const names: Readonly<Record<string, readonly AppEmbed[]>> = {
   unreachable: ["unreachable"],
 };
 
-/** What `?embed=` asks for; `prefixes` such as "apps." may stand before a name. Unknown values are ignored. */
+/** Parses the values of `?embed=`. Each name must start with one of `prefixes`, such as "apps.". Unknown values are ignored. */
 export function parseAppEmbed(values: readonly string[], prefixes: readonly string[]): Set<AppEmbed> {
   const found = new Set<AppEmbed>();
   for (const value of values) {
@@ -30,32 +30,38 @@ export function parseAppEmbed(values: readonly string[], prefixes: readonly stri
   return found;
 }
 
-/** An app with what was asked to be embedded. The key set of each is Marathon's: strict clients refuse unknown ones. */
+/**
+ * Returns an app with the requested embeds. Each embed has the same keys as in Marathon, because strict clients reject unknown
+ * keys.
+ */
 export function appInfo(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): AppJson {
   return { ...appToJson(shownApp(state, app)), ...embedded(state, app, embed, nowMs) };
 }
 
-/** The same as JSON text. What runs changes all the time, definitions seldom: of a list of thousands only the former is written anew. */
+/**
+ * Like `appInfo`, but returns JSON text. Definitions rarely change, so their text is cached and only the runtime state is
+ * serialized for each request. This speeds up lists of thousands of apps.
+ */
 export function appInfoText(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): string {
-  if (app.onEveryAgent) return JSON.stringify(appInfo(state, app, embed, nowMs)); // The number of its instances is not its own.
+  if (app.onEveryAgent) return JSON.stringify(appInfo(state, app, embed, nowMs)); // Not cached, because its instance count depends on the agents.
   const text = JSON.stringify(embedded(state, app, embed, nowMs));
-  return text === "{}" ? `${openText(app)}}` : `${openText(app)},${text.slice(1)}`;
+  return text === "{}" ? `${unclosedJson(app)}}` : `${unclosedJson(app)},${text.slice(1)}`;
 }
 
 const texts = new WeakMap<App, string>();
-/** Of a definition that is kept as text: some have files of a megabyte in them. */
-const mostChars = 10_000;
+/** Longer definitions are not cached: some contain files of a megabyte. */
+const maxCachedChars = 10_000;
 
-/** The definition without its closing brace. */
-function openText(app: App): string {
+/** Returns the JSON text of the definition without its closing brace. */
+function unclosedJson(app: App): string {
   const known = texts.get(app);
   if (known !== undefined) return known;
   const text = JSON.stringify(appToJson(app)).slice(0, -1);
-  if (text.length <= mostChars) texts.set(app, text);
+  if (text.length <= maxCachedChars) texts.set(app, text);
   return text;
 }
 
-/** Without closures and copies: lists ask for thousands of apps. */
+/** Avoids closures and copies, because a list request calls this for thousands of apps. */
 function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): AppStatus {
   const fields: { -readonly [K in keyof AppStatus]: AppStatus[K] } = {};
   if (embed.has("counts")) {
@@ -65,7 +71,7 @@ function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, 
     fields.tasksHealthy = counts.healthy;
     fields.tasksUnhealthy = counts.unhealthy;
   }
-  // Only here: who does not ask for it sees no key that Marathon does not have.
+  // This Mesolite field has its own embed, so that other clients never see a key that Marathon lacks.
   if (embed.has("unreachable")) fields.tasksUnreachable = state.instances.tallyOf(app.id).unreachable;
   if (embed.has("deployments")) fields.deployments = deploymentsOf(state, app.id);
   if (embed.has("readiness")) fields.readinessCheckResults = readinessResults(state, app.id);
@@ -75,7 +81,7 @@ function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, 
   return fields;
 }
 
-/** Marathon since 1.9 spells the key with one s more; older clients and its own page look for the other. */
+/** Marathon 1.9 and later call the key `tasksStats`. Older clients and Marathon's own web UI expect `taskStats`. */
 function statsFields(state: MarathonState, app: App, nowMs: number): AppStatus {
   const stats = taskStats(state, app, nowMs);
   return { taskStats: stats, tasksStats: stats };

@@ -19,13 +19,13 @@ import type { Sliced } from "../slices.ts";
 import type { Moment, Turn } from "../turn.ts";
 import { flag, json } from "./answers.ts";
 import { announceApp, idIsTaken, resolveApp } from "./apps-write.ts";
-import { answered, refused } from "./change-answers.ts";
+import { prepareWithResponse, refused } from "./change-answers.ts";
 import { groupEdit, type NamedGroup, readNamedGroup } from "./groups-write.ts";
 import { announcePod, podIn } from "./pods-write.ts";
 import type { Change } from "./request.ts";
 import { findUnknownFields } from "./unknown-fields.ts";
 
-/** What the elements of the request define. An index is the position of an element. */
+/** The definitions in the request body. Each `index` is the position of a definition in the body. */
 interface Applied {
   readonly groups: (NamedGroup & { readonly index: number })[];
   /** Apps and pods that are not part of a group's definition, by id. */
@@ -51,7 +51,7 @@ export const applyDefinitions: Change = function* (now, _params, request) {
     // Unrelated definitions get separate deployments, so that the deadline or the canaries of one do not affect the others.
     partition: (after, appIds) => linkedApps(after, appIds, indexOf),
   });
-  return yield* answered(update, (plan, turn) => {
+  return yield* prepareWithResponse(update, (plan, turn) => {
     const deploymentIds = definitions.map((): string | null => null);
     for (const id of Object.keys(plan.change.apps)) {
       const index = indexOf(id);
@@ -131,12 +131,12 @@ function definedTwice(id: string): Refusal {
   return invalid([violation("/id", `${id} is defined more than once`)]);
 }
 
-/** Prefixes the paths of a refusal with the position of its definition. */
+/** Prefixes the paths of validation errors with the position of their definition. */
 function at(index: number, refusal: Refusal): Refusal {
   return "violations" in refusal ? { ...refusal, violations: nested(`/(${index})`, refusal.violations) } : refusal;
 }
 
-/** Publishes the events of a PUT of one app or pod. */
+/** Publishes the same events as a PUT of the single app or pod would. */
 function announce(turn: Turn, request: ApiRequestEvent, app: App, body: unknown, isNew: boolean): void {
   const path = `/v2/${app.pod ? "pods" : "apps"}${app.id}`;
   const unknown = findUnknownFields("PUT", path, body);

@@ -6,7 +6,7 @@ import { appAt, appsOf, isPod, podAt } from "../runspec/kinds.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import { readVersion } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { json, refusalAnswer, text } from "./answers.ts";
+import { json, refusalResponse, text } from "./answers.ts";
 import { appInfo, appInfoText, parseAppEmbed } from "./app-info.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import { parseLabelSelector } from "./label-selector.ts";
@@ -15,45 +15,51 @@ import { tasksOf } from "./task-json.ts";
 import { textTasks } from "./tasks-text.ts";
 import { versionHistory } from "./versions.ts";
 
-/** With whichever prefix, or none: clients mix them up. */
+/** Clients confuse the embed prefixes, so all of them are accepted, as is a name without a prefix. */
 const prefixes = ["group.apps.", "apps.", "app.", ""];
 
 export const listApps: Read = (state, _params, request, nowMs) => {
   const { query } = request;
   const selector = query["label"]?.[0];
   const predicate = selector ? parseLabelSelector(selector) : undefined;
-  if (predicate && !predicate.ok) return refusalAnswer({ kind: "unprocessable", message: predicate.error });
+  if (predicate && !predicate.ok) return refusalResponse({ kind: "unprocessable", message: predicate.error });
   const fields = namedFields(query["fields"]);
-  if (fields && fields.length > mostFields)
-    return refusalAnswer({ kind: "unprocessable", message: `The fields parameter must not list more than ${mostFields} names` });
+  if (fields && fields.length > maxFields)
+    return refusalResponse({ kind: "unprocessable", message: `The fields parameter must not list more than ${maxFields} names` });
   const [cmd = "", id = ""] = [query["cmd"], query["id"]].map((values) => values?.[0]?.toLowerCase());
   const matches = (app: App): boolean =>
     contains(app.cmd ?? "", cmd) && contains(app.id, id) && (predicate?.value(app.labels) ?? true);
   const embed = parseAppEmbed(query["embed"] ?? [], prefixes)
     .add("counts")
     .add("deployments");
-  const sees = viewOf(state, request);
-  const apps = appsOf(state.root).filter((app) => sees(app.id) && matches(app));
+  const canView = viewOf(state, request);
+  const apps = appsOf(state.root).filter((app) => canView(app.id) && matches(app));
   const write = (app: App): string =>
     fields ? JSON.stringify(appInfo(state, app, embed, nowMs), fields) : appInfoText(state, app, embed, nowMs);
   return { status: 200, body: objectPieces<AppList>("apps", arrayPieces(apps, write)) };
 };
 
-/** More than there are in an app, on all levels; each is looked for in every object. */
-const mostFields = 200;
+/**
+ * This exceeds the number of fields in an app, including nested ones. The limit exists because every name is looked up in every
+ * object.
+ */
+const maxFields = 200;
 
-/** `?fields=id,instances`: only members with these names, on every level. Not of Marathon; thousands of whole apps are megabytes. */
+/**
+ * Parses `?fields=id,instances`, which selects fields by name at every nesting level. This Mesolite extension exists because a
+ * full list of thousands of apps takes megabytes.
+ */
 function namedFields(values: readonly string[] = []): string[] | null {
   const names = values.flatMap((value) => value.split(",")).filter((name) => name !== "");
   return names.length === 0 ? null : names;
 }
 
-/** @param wanted in small letters; an empty one is in every text */
+/** @param wanted the lowercase text to search for; an empty string matches everything */
 function contains(value: string, wanted: string): boolean {
   return wanted === "" || value.toLowerCase().includes(wanted);
 }
 
-/** One app, or with a final `*` all apps below a group under the key "*". */
+/** Returns one app. If the ID ends with `/*`, returns all apps below that group under the key "*". */
 export const getApp: Read = (state, [path = ""], request, nowMs) => {
   const id = absoluteId(path);
   const { query } = request;
@@ -67,19 +73,19 @@ export const getApp: Read = (state, [path = ""], request, nowMs) => {
     return json<AppWildcardResponse>({ "*": apps.map((app) => appInfo(state, app, embed, nowMs)) });
   }
   const app = appAt(state.root, id);
-  return app ? json<AppResponse>({ app: appInfo(state, app, embed, nowMs) }) : refusalAnswer({ kind: "appNotFound", id });
+  return app ? json<AppResponse>({ app: appInfo(state, app, embed, nowMs) }) : refusalResponse({ kind: "appNotFound", id });
 };
 
-/** Those that somebody may see. */
-export function appsBelow(state: MarathonState, group: string, visitor: Visitor): readonly App[] {
-  const sees = viewOf(state, visitor);
-  return appsOf(state.root).filter((app) => isWithin(app.id, group) && sees(app.id));
+/** Returns the apps below a group that the caller may view. */
+export function appsBelow(state: MarathonState, group: string, caller: Visitor): readonly App[] {
+  const canView = viewOf(state, caller);
+  return appsOf(state.root).filter((app) => isWithin(app.id, group) && canView(app.id));
 }
 
 export const listAppVersions: Read = (state, [path = ""], { query }) => {
   const id = absoluteId(path);
   const versions = state.versions.get(id);
-  if (!versions || podAt(state.root, id)) return refusalAnswer({ kind: "appNotFound", id });
+  if (!versions || podAt(state.root, id)) return refusalResponse({ kind: "appNotFound", id });
   const history = query["embed"]?.includes("history") ? versionHistory(state, id) : undefined;
   return json<VersionList>({ versions: [...versions.keys()].sort().reverse(), history });
 };
@@ -87,9 +93,9 @@ export const listAppVersions: Read = (state, [path = ""], { query }) => {
 export const getAppVersion: Read = (state, [path = "", text = ""]) => {
   const id = absoluteId(path);
   const version = readVersion(text);
-  if (!version.ok) return refusalAnswer({ kind: "unprocessable", message: version.error });
+  if (!version.ok) return refusalResponse({ kind: "unprocessable", message: version.error });
   const app = state.versions.get(id)?.get(version.value);
-  return app && !isPod(app) ? json(appToJson(app)) : refusalAnswer({ kind: "appNotFound", id, version: version.value });
+  return app && !isPod(app) ? json(appToJson(app)) : refusalResponse({ kind: "appNotFound", id, version: version.value });
 };
 
 export const listAppTasks: Read = (state, [path = ""], request) => {
@@ -99,7 +105,7 @@ export const listAppTasks: Read = (state, [path = ""], request) => {
     return json<TaskList>({ tasks: apps.flatMap((app) => tasksOf(state, app.id)) });
   }
   const app = appAt(state.root, id);
-  if (!app) return refusalAnswer({ kind: "appNotFound", id });
+  if (!app) return refusalResponse({ kind: "appNotFound", id });
   return request.headers["accept"]?.includes("text/plain")
     ? text(textTasks(state, [app]))
     : json<TaskList>({ tasks: tasksOf(state, id) });

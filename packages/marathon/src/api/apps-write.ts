@@ -30,7 +30,7 @@ import { shownApp } from "../state/coverage.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Moment, Turn } from "../turn.ts";
 import { deploymentHeader, deploymentStarted, flag, json } from "./answers.ts";
-import { answered, refused } from "./change-answers.ts";
+import { prepareWithResponse, refused } from "./change-answers.ts";
 import type { Change } from "./request.ts";
 
 export const createApp: Change = function* (now, _params, request) {
@@ -45,7 +45,7 @@ export const createApp: Change = function* (now, _params, request) {
   const existing = root.apps.get(id);
   if (existing) return refused(idIsTaken(existing));
   const update = updateRoot(now, put([app.value]), { by: request, force: flag(request.query, "force") });
-  return yield* answered(update, (plan, turn) => {
+  return yield* prepareWithResponse(update, (plan, turn) => {
     const stored = turn.state.root.apps.get(id) ?? app.value;
     announceApp(turn, request, stored);
     return json<AppJson>({ ...appToJson(shownApp(turn.state, stored)), ...newAppInfo(plan) }, 201, {
@@ -55,7 +55,7 @@ export const createApp: Change = function* (now, _params, request) {
   });
 };
 
-/** Apps and pods share their ids. */
+/** Apps and pods share one ID namespace. */
 export function idIsTaken({ id, pod }: App): Refusal {
   return { kind: "conflict", code: "alreadyExists", message: `${pod ? "A pod" : "An app"} with id [${id}] already exists.` };
 }
@@ -76,7 +76,7 @@ export function announceApp(turn: Turn, request: ApiRequestEvent, app: App): voi
   turn.publish("api_post_event", fields, app.id);
 }
 
-/** For whoever asks later why the app is not as it was meant. */
+/** Stores the unknown-field warnings of a request, so that `explain` can later show why the app does not behave as intended. */
 export function keepUnknownFields(turn: Turn, appId: string, texts: readonly string[] | undefined): void {
   const { unknownFields } = turn.state;
   if (texts === undefined && !unknownFields.has(appId)) return;
@@ -86,7 +86,7 @@ export function keepUnknownFields(turn: Turn, appId: string, texts: readonly str
   turn.persist(storeKeys.unknownFields(appId), found);
 }
 
-/** PUT and PATCH of one app differ only in whether they may create it. */
+/** Handles PUT and PATCH of one app, which differ only in whether they may create the app. */
 function changeApp(mayCreate: boolean): Change {
   return function* (now, [path = ""], request) {
     const id = absoluteId(path);
@@ -99,7 +99,7 @@ function changeApp(mayCreate: boolean): Change {
     const app = resolveApp(now, { ...raw.value, id }, { mayCreate, partial });
     if (!app.ok) return refused(app.error);
     const update = updateRoot(now, put([app.value]), { by: request, force: flag(request.query, "force") });
-    return yield* answered(update, (plan, turn) => {
+    return yield* prepareWithResponse(update, (plan, turn) => {
       const stored = turn.state.root.apps.get(id);
       if (stored) announceApp(turn, request, stored);
       return isNew ? deploymentStarted(plan, 201, { Location: `/v2/apps/${id}` }) : deploymentStarted(plan);
@@ -110,7 +110,7 @@ function changeApp(mayCreate: boolean): Change {
 export const putOneApp: Change = changeApp(true);
 export const patchOneApp: Change = changeApp(false);
 
-/** PUT and PATCH of several apps: one change of the root, one deployment. */
+/** Handles PUT and PATCH of several apps as one update of the root group, with one deployment. */
 function changeApps(mayCreate: boolean): Change {
   return function* (now, _params, request) {
     const raws = yield* readApps(request.body);
@@ -129,7 +129,7 @@ function changeApps(mayCreate: boolean): Change {
       apps.push(app.value);
       yield 1;
     }
-    return yield* answered(updateRoot(now, put(apps), { by: request, force: flag(request.query, "force") }));
+    return yield* prepareWithResponse(updateRoot(now, put(apps), { by: request, force: flag(request.query, "force") }));
   };
 }
 
@@ -139,37 +139,40 @@ export const patchApps: Change = changeApps(false);
 interface ResolveOptions {
   readonly mayCreate: boolean;
   readonly partial: boolean;
-  /** The version and the groups of a draft, if one has begun. */
+  /** The version and the groups of the draft, if the app is part of one. */
   readonly version?: string;
   readonly groups?: Root["groups"];
 }
 
-/** The app that an update describes: a change of the present one, a former version, or a new app. */
+/** Returns the app that an update describes: a modified existing app, an earlier version, or a new app. */
 export function resolveApp(now: Moment, sent: RawApp, options: ResolveOptions): Result<App, Refusal> {
   const { root, config, versions } = now.state;
   const id = absoluteId(sent.id ?? "/");
   const { mayCreate, partial, version = nextVersion(now), groups = root.groups } = options;
-  const present = root.apps.get(id);
-  if (present?.pod) return err(idIsTaken(present));
-  const counted = withoutInstances(now.state, sent, present, !partial);
+  const current = root.apps.get(id);
+  if (current?.pod) return err(idIsTaken(current));
+  const counted = withoutInstances(now.state, sent, current, !partial);
   if (!counted.ok) return counted;
   const raw = counted.value;
-  // Of a definition that is to be taken whole the version is only what it was saved with.
-  if (raw.version !== undefined && present && partial) {
+  // In a full replacement, `version` is only a leftover of an exported definition and does not request a rollback.
+  if (raw.version !== undefined && current && partial) {
     const others = Object.entries(raw).filter(([key, value]) => value !== undefined && key !== "id" && key !== "version");
     if (others.length > 0) return err(invalid([violation("/", "The 'version' field may only be combined with the 'id' field.")]));
     const wanted = readVersion(raw.version);
     if (!wanted.ok) return err({ kind: "unprocessable", message: wanted.error });
-    const former = versions.get(id)?.get(wanted.value);
-    return former
-      ? ok({ ...former, version, versionInfo: { lastScalingAt: version, lastConfigChangeAt: version } })
+    const earlier = versions.get(id)?.get(wanted.value);
+    return earlier
+      ? ok({ ...earlier, version, versionInfo: { lastScalingAt: version, lastConfigChangeAt: version } })
       : err({ kind: "appNotFound", id, version: wanted.value });
   }
-  if (!present) return mayCreate ? newApp(raw, "/", config, version, groups) : err({ kind: "appNotFound", id });
-  return partial ? ok(updatedApp(present, raw, config, version, groups)) : newApp({ ...raw, id }, "/", config, version, groups);
+  if (!current) return mayCreate ? newApp(raw, "/", config, version, groups) : err({ kind: "appNotFound", id });
+  return partial ? ok(updatedApp(current, raw, config, version, groups)) : newApp({ ...raw, id }, "/", config, version, groups);
 }
 
-/** Apps and pods are restarted alike. @param find what has the id, if it is of the right kind */
+/**
+ * Builds the restart handler for apps or for pods.
+ * @param find returns the app or pod with this ID, if it is of the expected kind
+ */
 function restart(find: (root: Root, id: string) => App | undefined, notFound: "appNotFound" | "podNotFound"): Change {
   return function* (now, [path = ""], request) {
     const id = absoluteId(path);
@@ -178,28 +181,33 @@ function restart(find: (root: Root, id: string) => App | undefined, notFound: "a
     const app = find(now.state.root, id);
     if (!app) return refused({ kind: notFound, id });
     const edit = put([markRestart(app, nextVersion(now))]);
-    return yield* answered(updateRoot(now, edit, { by: request, force: flag(request.query, "force") }), (plan, turn) => {
-      resetDelay(turn, id);
-      return deploymentStarted(plan);
-    });
+    return yield* prepareWithResponse(
+      updateRoot(now, edit, { by: request, force: flag(request.query, "force") }),
+      (plan, turn) => {
+        resetDelay(turn, id);
+        return deploymentStarted(plan);
+      },
+    );
   };
 }
 
 export const restartApp: Change = restart(appAt, "appNotFound");
-/** The original has this for apps alone. */
+/** Apache Marathon can restart only apps. */
 export const restartPod: Change = restart(podAt, "podNotFound");
 
-/** Forced unless told otherwise, as Marathon always did it. */
+/** `force` defaults to true here, as it always has in Marathon. */
 export const deleteApp: Change = function* (now, [path = ""], request) {
   const id = absoluteId(path);
   const refusal = forbidden(now.state, request, "delete_apps", id);
   if (refusal) return refused(refusal);
   if (!appAt(now.state.root, id)) return refused({ kind: "appNotFound", id });
   const edit = editAtOnce((draft) => draft.apps.delete(id));
-  return yield* answered(updateRoot(now, edit, { by: request, force: flag(request.query, "force", true), deletesVolumes: true }));
+  return yield* prepareWithResponse(
+    updateRoot(now, edit, { by: request, force: flag(request.query, "force", true), deletesVolumes: true }),
+  );
 };
 
-/** Scales an app down and names the instances that are to go; used where tasks are killed with `scale=true`. */
+/** Scales apps down by removing specific instances. Used when tasks are killed with `scale=true`. */
 export function scaleDown(
   now: Moment,
   toKill: ReadonlyMap<string, readonly string[]>,
@@ -214,7 +222,7 @@ export function scaleDown(
   return updateRoot(now, edit, { ...options, toKill: Object.fromEntries(toKill) });
 }
 
-/** The same app with another number of instances. */
+/** Returns a copy of the app with a different instance count. */
 export function scaled(app: App, instances: number, version: string): App {
   return { ...app, instances, version, versionInfo: { ...app.versionInfo, lastScalingAt: version } };
 }

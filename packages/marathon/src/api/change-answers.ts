@@ -5,25 +5,25 @@ import type { DeploymentPlan } from "../model/deployment.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { Turn } from "../turn.ts";
-import { deploymentStarted, refusalAnswer } from "./answers.ts";
-import type { Finish } from "./change-state.ts";
+import { deploymentStarted, refusalResponse } from "./answers.ts";
+import type { PreparedChange } from "./change-state.ts";
 
-/** A change that ends before it has begun. */
-export function refused(refusal: Refusal): Finish {
-  return { update: err(refusal), make: () => refusalAnswer(refusal) };
+/** Returns the result of a change that was rejected before it started. */
+export function refused(refusal: Refusal): PreparedChange {
+  return { update: err(refusal), make: () => refusalResponse(refusal) };
 }
 
-/** An update of the root, and what is answered when its deployment has started. */
-export function* answered(
+/** Prepares an update of the root group. `answer` builds the response once the deployment has started. */
+export function* prepareWithResponse(
   update: Sliced<RootUpdate>,
   answer: (plan: DeploymentPlan, turn: Turn) => Answer = (plan) => deploymentStarted(plan),
-): Sliced<Finish> {
+): Sliced<PreparedChange> {
   const { prepared, make } = yield* update;
   return {
     update: prepared,
     make: (turn) => {
       const plan = make(turn);
-      return plan.ok ? answer(plan.value, turn) : refusalAnswer(plan.error);
+      return plan.ok ? answer(plan.value, turn) : refusalResponse(plan.error);
     },
   };
 }

@@ -5,24 +5,27 @@ import type { Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { Turn } from "../turn.ts";
 
-/** A change that is prepared: nothing has changed until it is made. */
-export interface Finish {
-  /** What it does to the definitions; absent where it leaves them as they are, and only ends tasks or a deployment. */
+/** A prepared change. The state is not modified until `make` is called. */
+export interface PreparedChange {
+  /** The update of the definitions. Absent if the change only kills tasks or cancels a deployment. */
   readonly update?: Result<PreparedUpdate, Refusal>;
-  /** Makes it and says so. */
+  /** Applies the change and returns the response. */
   readonly make: (turn: Turn) => Answer;
 }
 
-/** A deployment that is to be taken back because it was not done in time. */
+/** A deployment that missed its deadline and must be rolled back. */
 export interface OverdueDeployment {
   readonly kind: "deploymentOverdue";
   readonly deploymentId: string;
 }
 
-/** Changes, most of them over REST: the long one that takes several steps, and those that came after it. */
+/**
+ * The queue of changes, most of which are REST requests: the one in progress, which may take several steps, and those that wait
+ * for it.
+ */
 export interface ChangeState {
-  /** Without a request's id nobody waits for an answer. */
-  underWay: { readonly requestId?: string; readonly work: Sliced<Finish> } | undefined;
+  /** The change in progress. It has no `requestId` if no client waits for a response. */
+  underWay: { readonly requestId?: string; readonly work: Sliced<PreparedChange> } | undefined;
   readonly waiting: (ApiRequestEvent | OverdueDeployment)[];
 }
 

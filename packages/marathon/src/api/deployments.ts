@@ -9,43 +9,43 @@ import { forbiddenMember, type Requester } from "../rights/conceal.ts";
 import { forbidden, type Sees, viewOf } from "../rights/rights.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { deploymentStarted, flag, json, refusalAnswer } from "./answers.ts";
+import { deploymentStarted, flag, json, refusalResponse } from "./answers.ts";
 import { readinessResults } from "./app-info.ts";
-import { answered, refused } from "./change-answers.ts";
+import { prepareWithResponse, refused } from "./change-answers.ts";
 import type { Change, Read, Write } from "./request.ts";
 import { waitsFor } from "./waits-for.ts";
 
-/** `?embed=waitsFor` asks for what Marathon's own clients don't know: strict ones refuse unknown keys. */
+/** Mesolite's additional fields require `?embed=waitsFor`, because strict Marathon clients reject unknown keys. */
 export const listDeployments: Read = (state, _params, request) => {
-  const tellsWhy = request.query["embed"]?.includes("waitsFor") === true;
-  const sees = viewOf(state, request);
-  const deployments = [...state.deployments.values()].filter(({ plan }) => affectedApps(plan).some(sees));
+  const embedsWaitsFor = request.query["embed"]?.includes("waitsFor") === true;
+  const canView = viewOf(state, request);
+  const deployments = [...state.deployments.values()].filter(({ plan }) => affectedApps(plan).some(canView));
   return json(
     deployments.map((deployment): DeploymentJson => ({
-      ...deploymentJson(state, deployment, sees),
-      ...(tellsWhy &&
+      ...deploymentJson(state, deployment, canView),
+      ...(embedsWaitsFor &&
         ({
           isPaused: isPaused(deployment),
           promotesItself: isPaused(deployment) && [...deployment.paused].every((id) => pauseSeconds(state, id) !== undefined),
           isRollback: deployment.plan.isReturn === true,
-          pausedApps: [...deployment.paused].filter(sees),
-          waitsFor: waitsFor(state, deployment, sees),
+          pausedApps: [...deployment.paused].filter(canView),
+          waitsFor: waitsFor(state, deployment, canView),
         } satisfies Partial<DeploymentJson>)),
     })),
   );
 };
 
-/** Of a deployment that changes more than somebody may see, what he may. */
-function deploymentJson(state: MarathonState, { plan, stepIndex }: Deployment, sees: Sees): DeploymentJson {
+/** Renders a deployment, omitting the apps that the caller may not view. */
+function deploymentJson(state: MarathonState, { plan, stepIndex }: Deployment, canView: Sees): DeploymentJson {
   const steps = state.config.acls
-    ? plan.steps.map(({ actions }) => ({ actions: actions.filter(({ app }) => sees(app)) }))
+    ? plan.steps.map(({ actions }) => ({ actions: actions.filter(({ app }) => canView(app)) }))
     : plan.steps;
   const actions = steps[stepIndex]?.actions ?? [];
-  const pods = affectedPods(plan).filter(sees);
+  const pods = affectedPods(plan).filter(canView);
   return {
     id: plan.id,
     version: plan.version,
-    affectedApps: affectedApps(plan).filter((id) => sees(id) && !pods.includes(id)),
+    affectedApps: affectedApps(plan).filter((id) => canView(id) && !pods.includes(id)),
     affectedPods: pods,
     steps: steps.map(stepJson),
     currentActions: actions.map((action) => ({
@@ -57,12 +57,12 @@ function deploymentJson(state: MarathonState, { plan, stepIndex }: Deployment, s
   };
 }
 
-/** With `force` the deployment is only dropped; without, a new one takes back what it has changed. */
+/** With `force`, cancels the deployment. Without it, starts a new deployment that rolls back the changes. */
 export const deleteDeployment: Change = function* (now, [id = ""], request) {
   const deployment = now.state.deployments.get(id);
   if (!deployment) return refused({ kind: "deploymentNotFound", id });
   if (flag(request.query, "force")) {
-    const refusal = forbiddenToSteer(now.state, request, deployment);
+    const refusal = forbiddenToControl(now.state, request, deployment);
     if (refusal) return refused(refusal);
     return {
       make: (turn) => {
@@ -71,27 +71,27 @@ export const deleteDeployment: Change = function* (now, [id = ""], request) {
       },
     };
   }
-  return yield* answered(rollBackDeployment(now, deployment.plan, request));
+  return yield* prepareWithResponse(rollBackDeployment(now, deployment.plan, request));
 };
 
 /** Promotes the canaries of the app that `?app=` names, or else those of the current step. Apache Marathon has no such route. */
 export const promoteDeployment: Write = (turn, [id = ""], request) => {
   const { state } = turn;
   const deployment = state.deployments.get(id);
-  if (!deployment) return refusalAnswer({ kind: "deploymentNotFound", id });
+  if (!deployment) return refusalResponse({ kind: "deploymentNotFound", id });
   const named = request.query["app"]?.[0];
   const appId = named === undefined ? undefined : absoluteId(named);
   const refusal =
-    appId === undefined ? forbiddenToSteer(state, request, deployment) : forbidden(state, request, "update_apps", appId);
-  if (refusal) return refusalAnswer(refusal);
+    appId === undefined ? forbiddenToControl(state, request, deployment) : forbidden(state, request, "update_apps", appId);
+  if (refusal) return refusalResponse(refusal);
   if (appId !== undefined && !deployment.plan.change.apps[appId])
-    return refusalAnswer({ kind: "notFound", message: `Deployment ${id} does not change '${appId}'` });
+    return refusalResponse({ kind: "notFound", message: `Deployment ${id} does not change '${appId}'` });
   promote(turn, deployment, appId === undefined ? nextToPromote(deployment) : [appId]);
   return deploymentStarted(deployment.plan);
 };
 
-/** Whoever has a deployment end or go on needs the right to change each of its apps. */
-function forbiddenToSteer(state: MarathonState, requester: Requester, { plan }: Deployment): Forbidden | undefined {
+/** Canceling or promoting a deployment requires permission to update every app in it. */
+function forbiddenToControl(state: MarathonState, requester: Requester, { plan }: Deployment): Forbidden | undefined {
   for (const app of affectedApps(plan)) {
     const refusal = forbiddenMember(state, requester, "update_apps", app);
     if (refusal) return refusal;

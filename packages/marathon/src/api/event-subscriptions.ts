@@ -1,5 +1,8 @@
-/** Addresses that events are posted to, as clients of Marathon's first years ask for it. The shell does it. */
-import { errorAnswer, json, refusalAnswer } from "./answers.ts";
+/**
+ * Manages the HTTP callback URLs that clients of early Marathon versions register. The server, not the core, posts the events to
+ * them.
+ */
+import { errorResponse, json, refusalResponse } from "./answers.ts";
 import type { ApiEvent, CallbackList } from "@mesolite/api";
 import { forbidden, forbiddenToViewAll } from "../rights/rights.ts";
 import { storeKeys } from "../store-keys.ts";
@@ -7,8 +10,8 @@ import type { ApiRequestEvent } from "../messages.ts";
 import type { Turn } from "../turn.ts";
 import type { Read, Write } from "./request.ts";
 
-/** Each is sent every event: more are a mistake, or no friends. */
-const mostUrls = 100;
+/** Every URL receives every event, so more than this is either a mistake or abuse. */
+const maxUrls = 100;
 
 const notRunning =
   "http event callback system is not running on this Marathon instance: start it with --event_subscriber http_callback";
@@ -16,12 +19,12 @@ const notRunning =
 export const listCallbacks: Read = ({ config, callbackUrls }) =>
   config.takesCallbacks
     ? json<CallbackList>({ callbackUrls: [...callbackUrls] })
-    : errorAnswer(400, "featureDisabled", notRunning);
+    : errorResponse(400, "featureDisabled", notRunning);
 
 export const addCallback: Write = (turn, _params, request) =>
   changeCallbacks(turn, request, (urls, url) => {
     if (!/^https?:\/\/[^\s/]+(\/\S*)?$/i.test(url)) return `The callback URL '${url}' must start with http:// or https://`;
-    if (urls.size >= mostUrls && !urls.has(url)) return `The limit of ${mostUrls} callback URLs is reached; remove one first`;
+    if (urls.size >= maxUrls && !urls.has(url)) return `The limit of ${maxUrls} callback URLs is reached; remove one first`;
     urls.add(url);
     return undefined;
   });
@@ -32,18 +35,18 @@ export const removeCallback: Write = (turn, _params, request) =>
     return undefined;
   });
 
-/** @param change says what is wrong with an address, or does it */
+/** @param change applies the change and returns undefined, or returns an error message if the URL is rejected */
 function changeCallbacks(turn: Turn, request: ApiRequestEvent, change: (urls: Set<string>, url: string) => string | undefined) {
   const { config, callbackUrls } = turn.state;
   // A callback receives the events of all apps.
   const refusal =
     forbidden(turn.state, request, "update_marathon", "events") ??
     (request.method === "DELETE" ? undefined : forbiddenToViewAll(turn.state, request));
-  if (refusal) return refusalAnswer(refusal);
-  if (!config.takesCallbacks) return errorAnswer(400, "featureDisabled", notRunning);
+  if (refusal) return refusalResponse(refusal);
+  if (!config.takesCallbacks) return errorResponse(400, "featureDisabled", notRunning);
   const callbackUrl = request.query["callbackUrl"]?.[0] ?? "";
   const problem = change(callbackUrls, callbackUrl);
-  if (problem !== undefined) return errorAnswer(400, "invalidParameter", problem);
+  if (problem !== undefined) return errorResponse(400, "invalidParameter", problem);
   turn.persist(storeKeys.callbackUrls, [...callbackUrls]);
   const eventType = request.method === "DELETE" ? "unsubscribe_event" : "subscribe_event";
   const event = { clientIp: request.remoteAddress, callbackUrl };

@@ -5,7 +5,7 @@ import { diagnoseApp, type Diagnosis } from "../explain/diagnose.ts";
 import { explain } from "../explain/explain.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
 import { absoluteId } from "../runspec/path-id.ts";
-import { json, refusalAnswer } from "./answers.ts";
+import { json, refusalResponse } from "./answers.ts";
 import { getApp } from "./apps-read.ts";
 import { jobNotFound } from "./jobs-read.ts";
 import type { Explain, PendingExplanation } from "./request.ts";
@@ -15,16 +15,16 @@ export const explainApp: Explain = (state, [path = ""], request, nowMs) => {
   const id = absoluteId(path);
   const isApp = state.root.apps.has(`${id}/explain`);
   const refusal = forbidden(state, request, "view_apps", isApp ? `${id}/explain` : id);
-  if (refusal) return refusalAnswer(refusal);
+  if (refusal) return refusalResponse(refusal);
   if (isApp) return getApp(state, [`${id}/explain`], request, nowMs);
   const app = state.root.apps.get(id);
-  if (!app) return refusalAnswer({ kind: "appNotFound", id });
+  if (!app) return refusalResponse({ kind: "appNotFound", id });
   return pending(diagnoseApp(state, app, nowMs, viewOf(state, request)), nowMs);
 };
 
 export const explainJob: Explain = (state, [id = ""], request, nowMs) => {
   const job = state.jobs.jobs.get(id);
-  if (!job) return refusalAnswer(jobNotFound(id));
+  if (!job) return refusalResponse(jobNotFound(id));
   return pending(diagnoseJob(state, job, nowMs, viewOf(state, request)), nowMs);
 };
 

@@ -3,29 +3,29 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import type { Params } from "./request.ts";
 import { routes, type Route } from "./routes.ts";
 
-export type Found =
+export type RouteMatch =
   | { readonly kind: "found"; readonly route: Route; readonly params: Params }
   | { readonly kind: "wrongMethod"; readonly allowed: readonly string[] }
   | { readonly kind: "notFound" };
 
-/** @param path as {@link plainPath} makes it */
-export function findRoute(method: string, path: string): Found {
-  const fitting = routes.flatMap((route) => {
+/** @param path a path that {@link normalizePath} has normalized */
+export function findRoute(method: string, path: string): RouteMatch {
+  const matching = routes.flatMap((route) => {
     const match = route.pattern.exec(path);
     return match ? [{ route, params: match.slice(1) }] : [];
   });
-  const found = fitting.find(({ route }) => route.method === method);
+  const found = matching.find(({ route }) => route.method === method);
   if (found) return { kind: "found", ...found };
-  const allowed = [...new Set(fitting.map(({ route }) => route.method))];
+  const allowed = [...new Set(matching.map(({ route }) => route.method))];
   return allowed.length > 0 ? { kind: "wrongMethod", allowed } : { kind: "notFound" };
 }
 
 /** "/v2/apps//nginx/" -> "/v2/apps/nginx". */
-export function plainPath(path: string): string {
+export function normalizePath(path: string): string {
   return path.replace(/\/+/g, "/").replace(/(.)\/$/, "$1");
 }
 
-/** What every answer of the leader carries. */
+/** Adds the headers that every response of the leader has. */
 export function withCommonHeaders(state: MarathonState, result: Answer): Answer {
   return {
     ...result,

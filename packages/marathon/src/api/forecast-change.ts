@@ -16,82 +16,89 @@ import { type Sees, viewOf } from "../rights/rights.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Moment } from "../turn.ts";
-import { errorAnswer, refusalAnswer } from "./answers.ts";
+import { errorResponse, refusalResponse } from "./answers.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import type { Change, Params } from "./request.ts";
 
-/** A change that is prepared and will not be made. */
+/** A change that was prepared but will not be applied. */
 export interface DryRun {
-  /** Of the apps that are to be launched. What can be offered in them decides where; none: nobody needs to be asked. */
+  /**
+   * The roles of the apps to launch. The capacity available to these roles determines the placement. If the list is empty, the
+   * master is not queried.
+   */
   readonly roles: readonly string[];
-  /** @param prospects of each role; or why they are unknown */
-  answer(prospects: readonly Prospects[] | WithoutProblem<MasterProblem>): Sliced<DryRunAnswer>;
+  /** @param capacities the available capacity of each role, or the reason why it is unknown */
+  answer(capacities: readonly Prospects[] | WithoutProblem<MasterProblem>): Sliced<DryRunResponse>;
 }
 
-export interface DryRunAnswer extends Answer {
-  /** Instances that found no place: more agents may have some. */
+export interface DryRunResponse extends Answer {
+  /** The number of instances that could not be placed. They might fit if more agents were considered. */
   readonly waiting: number;
 }
 
 /**
- * `?dryRun=true`: prepares a change as if it were to be made, and says what it would do. It runs beside the core, between its steps, and
- * holds no other change up: of the state it only reads.
+ * Implements `?dryRun=true`: prepares a change like a real one and reports what it would do. The dry run only reads the state and
+ * runs between the steps of the core, so it does not block other changes.
  */
-export function* forecastChange(
+export function* dryRunChange(
   state: MarathonState,
   change: Change,
   params: Params,
   request: ApiRequestEvent,
   nowMs: number,
 ): Sliced<DryRun> {
-  // The root that it begins with, and ids and ports that the core may still draw.
+  // The copy pins the current root group. It has its own random generator, so that the dry run does not consume the core's IDs
+  // and ports.
   const now: Moment = { state: { ...state, random: state.random.copy() }, nowMs, isDryRun: true };
   const { update } = yield* change(now, params, request);
-  if (update === undefined) return known(errorAnswer(400, "badRequest", nothingToShow));
-  if (!update.ok) return known(refusalAnswer(update.error));
+  if (update === undefined) return withFixedResponse(errorResponse(400, "badRequest", unsupportedMessage));
+  if (!update.ok) return withFixedResponse(refusalResponse(update.error));
   const { plan } = update.value.deployment;
   const launched = Object.values(plan.change.apps).flatMap(({ after }) => (after && after.instances > 0 ? after.role : []));
-  return { roles: [...new Set(launched)], answer: (prospects) => answerOf(now, update.value, prospects, viewOf(state, request)) };
+  return {
+    roles: [...new Set(launched)],
+    answer: (capacities) => planResponse(now, update.value, capacities, viewOf(state, request)),
+  };
 }
 
-const nothingToShow =
+const unsupportedMessage =
   "dryRun is not supported for this request, because it stops tasks or a deployment without changing an app or group";
 
-function known(answer: Answer): DryRun {
+function withFixedResponse(answer: Answer): DryRun {
   // oxlint-disable-next-line require-yield -- It is known.
-  const finished = function* (): Sliced<DryRunAnswer> {
+  const finished = function* (): Sliced<DryRunResponse> {
     return { ...answer, waiting: 0 };
   };
   return { roles: [], answer: finished };
 }
 
-function* answerOf(
+function* planResponse(
   now: Moment,
   update: PreparedUpdate,
-  prospects: readonly Prospects[] | WithoutProblem<MasterProblem>,
-  sees: Sees,
-): Sliced<DryRunAnswer> {
+  capacities: readonly Prospects[] | WithoutProblem<MasterProblem>,
+  canView: Sees,
+): Sliced<DryRunResponse> {
   const { steps, lockedBy, apps, groups } = yield* forecastOf(now, update);
-  const isKnown = !("code" in prospects);
-  const rehearsal = isKnown ? yield* rehearse(now, update.deployment.plan, prospects) : undefined;
-  const problem = isKnown ? (rehearsal?.stage.isExhausted ? exhausted : undefined) : prospects;
+  const isKnown = !("code" in capacities);
+  const simulation = isKnown ? yield* rehearse(now, update.deployment.plan, capacities) : undefined;
+  const problem = isKnown ? (simulation?.stage.isExhausted ? exhausted : undefined) : capacities;
   const problemDetail = problem && renderMasterProblem(problem);
-  const excluded = isKnown ? (prospects[0]?.excluded ?? []) : undefined;
+  const excluded = isKnown ? (capacities[0]?.excluded ?? []) : undefined;
   const texts: string[] = [];
   let [waiting, explained] = [0, 0];
   for (const app of apps) {
-    if (!sees(app.id)) continue;
-    const outcome = rehearsal?.outcomes.get(app.id);
+    if (!canView(app.id)) continue;
+    const outcome = simulation?.outcomes.get(app.id);
     waiting += outcome?.waiting ?? 0;
-    const isExplained = outcome !== undefined && lacksSomething(outcome) && ++explained <= maxExplained;
-    const found = rehearsal && outcome ? yield* outcomeJson(rehearsal.stage, outcome, now.nowMs, isExplained) : {};
+    const isExplained = outcome !== undefined && needsExplanation(outcome) && ++explained <= maxExplained;
+    const found = simulation && outcome ? yield* outcomeJson(simulation.stage, outcome, now.nowMs, isExplained) : {};
     const start = outcome?.app.onEveryAgent ? { start: outcome.placement.size + outcome.waiting } : {};
     texts.push(JSON.stringify({ ...app, ...start, ...found } satisfies AppPlan));
     yield 0.1;
   }
-  const visibleGroups = groups.filter(({ id }) => sees(id));
+  const visibleGroups = groups.filter(({ id }) => canView(id));
   const head = JSON.stringify({
-    steps: steps.map(({ actions }) => stepJson({ actions: actions.filter(({ app }) => sees(app)) })),
+    steps: steps.map(({ actions }) => stepJson({ actions: actions.filter(({ app }) => canView(app)) })),
     deployments: lockedBy.map((id) => ({ id })),
     groups: visibleGroups.length > 0 ? visibleGroups : undefined,
     excluded,
@@ -102,14 +109,14 @@ function* answerOf(
   return { status: 200, body, waiting };
 }
 
-/** One that is to be on every agent, and of which none matches, is worth a word, too. */
-function lacksSomething({ app, waiting, placed }: Outcome): boolean {
+/** An `onEveryAgent` app that matches no agent also needs an explanation. */
+function needsExplanation({ app, waiting, placed }: Outcome): boolean {
   return waiting > 0 || (app.onEveryAgent === true && placed.length === 0);
 }
 
 const exhausted = { code: "searchLimitReached" } as const;
 
-/** Apps that are explained; of more a reader needs no reasons. */
+/** The maximum number of apps that get an explanation. More would not help the reader. */
 const maxExplained = 20;
 
 function* outcomeJson(stage: Stage, outcome: Outcome, nowMs: number, isExplained: boolean): Sliced<Partial<AppPlan>> {

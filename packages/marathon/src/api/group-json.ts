@@ -15,7 +15,7 @@ export interface GroupEmbed {
   readonly app: ReadonlySet<AppEmbed>;
 }
 
-/** Nothing asked for means apps, groups and pods; otherwise exactly what is named. */
+/** Without any embed, the response includes apps, groups and pods. Otherwise it includes exactly what is listed. */
 export function parseGroupEmbed(values: readonly string[]): GroupEmbed {
   const app = parseAppEmbed(values, ["group.apps.", "apps.", "app."]);
   const named = (name: string): boolean => values.includes(`group.${name}`);
@@ -28,7 +28,10 @@ export function parseGroupEmbed(values: readonly string[]): GroupEmbed {
   };
 }
 
-/** A group that there is, with what is asked for, as pieces of JSON text. Children are found in one pass over all groups and apps, however deep the tree. */
+/**
+ * Serializes an existing group and the requested embeds as chunks of JSON text. Children are found in one pass over all groups
+ * and apps, regardless of the depth of the tree.
+ */
 export function groupPieces(state: MarathonState, root: Root, id: string, embed: GroupEmbed, nowMs: number): Iterable<string> {
   const node = must(root.groups.get(id), id);
   const children = byParent(root.groups.values(), (group) => group.id);

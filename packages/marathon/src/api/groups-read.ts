@@ -8,51 +8,51 @@ import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
 import { readVersion } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { json, refusalAnswer } from "./answers.ts";
+import { json, refusalResponse } from "./answers.ts";
 import { parseAppEmbed, appInfo } from "./app-info.ts";
 import { groupPieces, parseGroupEmbed } from "./group-json.ts";
 import type { Read } from "./request.ts";
 
 export const getGroup: Read = (state, [path = "/"], request, nowMs) => {
   const id = absoluteId(path);
-  const seen = seenGroup(state, state.root, id, request);
-  if (!seen.ok) return refusalAnswer(seen.error);
-  return { status: 200, body: groupPieces(state, seen.value, id, parseGroupEmbed(request.query["embed"] ?? []), nowMs) };
+  const visible = visibleRootWith(state, state.root, id, request);
+  if (!visible.ok) return refusalResponse(visible.error);
+  return { status: 200, body: groupPieces(state, visible.value, id, parseGroupEmbed(request.query["embed"] ?? []), nowMs) };
 };
 
-/** A root with no more than somebody may see, where that has anything of this group. */
-function seenGroup(
+/** Returns the root group filtered to what the caller may view, or an error if the group `id` is not in it. */
+function visibleRootWith(
   state: MarathonState,
   root: Root | undefined,
   id: string,
-  visitor: Visitor,
+  caller: Visitor,
   version?: string,
 ): Result<Root, Refusal> {
-  const seen = root && seenOf(state, root, visitor);
-  if (seen?.groups.has(id)) return ok(seen);
-  const refusal = forbidden(state, visitor, "view_apps", id);
+  const visible = root && seenOf(state, root, caller);
+  if (visible?.groups.has(id)) return ok(visible);
+  const refusal = forbidden(state, caller, "view_apps", id);
   return err(refusal ?? { kind: "groupNotFound", id, ...(version === undefined ? {} : { version }) });
 }
 
 export const listGroupApps: Read = (state, [path = "/"], request, nowMs) => {
   const id = absoluteId(path);
-  const seen = seenGroup(state, state.root, id, request);
-  if (!seen.ok) return refusalAnswer(seen.error);
+  const visible = visibleRootWith(state, state.root, id, request);
+  if (!visible.ok) return refusalResponse(visible.error);
   const embed = parseAppEmbed(request.query["embed"] ?? [], ["group.apps.", "apps.", "app."])
     .add("counts")
     .add("deployments");
-  const apps = appsOf(seen.value).filter((app) => isWithin(app.id, id));
+  const apps = appsOf(visible.value).filter((app) => isWithin(app.id, id));
   return json<AppList>({ apps: apps.map((app) => appInfo(state, app, embed, nowMs)) });
 };
 
 export const listGroupVersions: Read = (state, [path = "/"], request) => {
   const id = absoluteId(path);
-  const seen = seenGroup(state, state.root, id, request);
-  if (!seen.ok) return refusalAnswer(seen.error);
+  const visible = visibleRootWith(state, state.root, id, request);
+  if (!visible.ok) return refusalResponse(visible.error);
   return json(versionsOf(state, id).reverse());
 };
 
-/** Root versions that changed something inside the group, oldest first. */
+/** Returns the root versions that changed something inside the group, oldest first. */
 function versionsOf(state: MarathonState, id: string): string[] {
   const touches = (ids: readonly string[]): boolean => id === "/" || ids.some((changed) => isWithin(changed, id));
   return state.rootVersions
@@ -63,9 +63,9 @@ function versionsOf(state: MarathonState, id: string): string[] {
 export const getGroupVersion: Read = (state, [path = "/", text = ""], request, nowMs) => {
   const id = absoluteId(path);
   const read = readVersion(text);
-  if (!read.ok) return refusalAnswer({ kind: "unprocessable", message: read.error });
+  if (!read.ok) return refusalResponse({ kind: "unprocessable", message: read.error });
   const version = read.value;
-  const seen = seenGroup(state, rootAt(state, version), id, request, version);
-  if (!seen.ok) return refusalAnswer(seen.error);
-  return { status: 200, body: groupPieces(state, seen.value, id, parseGroupEmbed(request.query["embed"] ?? []), nowMs) };
+  const visible = visibleRootWith(state, rootAt(state, version), id, request, version);
+  if (!visible.ok) return refusalResponse(visible.error);
+  return { status: 200, body: groupPieces(state, visible.value, id, parseGroupEmbed(request.query["embed"] ?? []), nowMs) };
 };

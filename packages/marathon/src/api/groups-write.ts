@@ -16,7 +16,7 @@ import type { Moment } from "../turn.ts";
 import { withoutInstances } from "../every-agent/sent-instances.ts";
 import { deploymentStarted, flag } from "./answers.ts";
 import { scaled } from "./apps-write.ts";
-import { answered, refused } from "./change-answers.ts";
+import { prepareWithResponse, refused } from "./change-answers.ts";
 import type { Change } from "./request.ts";
 
 /** Creates a group below `parent`; the body's id may be relative to it. */
@@ -27,7 +27,7 @@ export const createGroup: Change = function* (now, [parent = "/"], request) {
   const bad = checkNewGroup(now.state.root, id);
   if (bad) return refused(bad);
   const update = updateRoot(now, groupEdit(now, id, group), { by: request, force: flag(request.query, "force") });
-  return yield* answered(update, (plan) => deploymentStarted(plan, 201, { Location: `/v2/groups/${id}` }));
+  return yield* prepareWithResponse(update, (plan) => deploymentStarted(plan, 201, { Location: `/v2/groups/${id}` }));
 };
 
 export interface NamedGroup {
@@ -35,7 +35,7 @@ export interface NamedGroup {
   readonly group: RawGroup;
 }
 
-/** A group's JSON and which group it is about: the one of the path, or the one that its id names, seen from there. */
+/** Parses a group definition and resolves its ID: the body's `id` relative to the path, or else the path itself. */
 export function* readNamedGroup(path: string, body: unknown): Sliced<Result<NamedGroup, Refusal>> {
   const raw = yield* readGroup(body);
   if (!raw.ok) return raw;
@@ -58,14 +58,14 @@ function checkNewGroup(root: Root, id: string): Refusal | undefined {
   return undefined;
 }
 
-/** Creates or changes a group; `version` goes back, `scaleBy` scales all apps inside. */
+/** Creates or updates a group. `version` rolls the group back, and `scaleBy` scales all apps in it. */
 export const putGroup: Change = function* (now, [path = "/"], request) {
   const raw = yield* readNamedGroup(path, request.body);
   if (!raw.ok) return refused(raw.error);
   const { id, group } = raw.value;
   const isNew = group.scaleBy === undefined && !now.state.root.groups.has(id);
   const update = updateRoot(now, groupEdit(now, id, group), { by: request, force: flag(request.query, "force") });
-  return yield* answered(update, (plan) =>
+  return yield* prepareWithResponse(update, (plan) =>
     isNew ? deploymentStarted(plan, 201, { Location: `/v2/groups/${id}` }) : deploymentStarted(plan),
   );
 };
@@ -79,7 +79,7 @@ export function groupEdit(now: Moment, id: string, raw: RawGroup): Edit {
   return (draft) => updateGroup(draft, id, raw, config, readApp);
 }
 
-/** Everything inside the group becomes what it was, in new versions where it differs. */
+/** Restores everything in the group to an earlier version. Apps that differ from their current definition get a new version. */
 function* restore({ state }: Moment, draft: RootDraft, id: string, text: string): Sliced<Result<void, Refusal>> {
   const read = readVersion(text);
   if (!read.ok) return err({ kind: "unprocessable", message: read.error });
@@ -98,10 +98,10 @@ function* restore({ state }: Moment, draft: RootDraft, id: string, text: string)
   return ok(undefined);
 }
 
-/** A group that does not exist has no apps to scale, as for Marathon. */
+/** As in Marathon, scaling a group that does not exist changes nothing and is not an error. */
 function* scaleGroup(draft: RootDraft, id: string, factor: number): Sliced<Result<void, Refusal>> {
   for (const app of appsWithin(rootOf(draft), id)) {
-    if (app.onEveryAgent) continue; // The agents decide.
+    if (app.onEveryAgent) continue; // Its instance count depends on the agents.
     putApp(draft, scaled(app, Math.ceil(app.instances * factor), draft.version));
     yield 0.1;
   }
@@ -112,7 +112,9 @@ export const deleteGroup: Change = function* (now, [path = "/"], request) {
   const id = absoluteId(path);
   if (!now.state.root.groups.has(id)) return refused({ kind: "groupNotFound", id });
   const edit = editAtOnce((draft) => removeGroups(draft, [id]));
-  return yield* answered(updateRoot(now, edit, { by: request, force: flag(request.query, "force"), deletesVolumes: true }));
+  return yield* prepareWithResponse(
+    updateRoot(now, edit, { by: request, force: flag(request.query, "force"), deletesVolumes: true }),
+  );
 };
 
 /** Only enforceRole of a top-level group can be changed this way. */
@@ -127,5 +129,5 @@ export const patchGroup: Change = function* (now, [path = "/"], request) {
   if (!raw.ok) return refused(raw.error);
   const enforceRole = raw.value.enforceRole ?? node.enforceRole;
   const edit = editAtOnce((draft) => draft.groups.set(id, { ...node, version: draft.version, enforceRole }));
-  return yield* answered(updateRoot(now, edit, { by: request, force: flag(request.query, "force") }));
+  return yield* prepareWithResponse(updateRoot(now, edit, { by: request, force: flag(request.query, "force") }));
 };

@@ -2,40 +2,40 @@ import { unreachable } from "@mesolite/base";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { errorAnswer, flag } from "./answers.ts";
-import { findRoute, plainPath, withCommonHeaders } from "./find-route.ts";
-import { type DryRun, forecastChange } from "./forecast-change.ts";
+import { errorResponse, flag } from "./answers.ts";
+import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
+import { type DryRun, dryRunChange } from "./forecast-change.ts";
 import { parseBody } from "./parse-body.ts";
 import type { ApiRequest, Params, PendingExplanation } from "./request.ts";
 import type { Route } from "./routes.ts";
 import { findUnknownFields, isOneDefinition, needsBody } from "./unknown-fields.ts";
 
-/** Reads are answered at once from the state; a write becomes an event, whose answer comes as a `reply` effect. */
+/** A read is served immediately from the state. A write becomes an event, and its response arrives as a `reply` effect. */
 export type ApiResult =
   | { readonly kind: "answer"; readonly answer: Answer }
   | {
       readonly kind: "event";
       readonly event: ApiRequestEvent;
-      /** What its answer carries besides its own headers. */
+      /** Additional headers for the response. */
       readonly headers?: Readonly<Record<string, string>>;
     }
   | ({ readonly kind: "explain" } & PendingExplanation)
-  /** What a change would do: work that is done in slices, between which everything else goes on. */
+  /** A dry run. It is computed in slices, so that other work can run in between. */
   | { readonly kind: "dryRun"; readonly work: Sliced<DryRun> };
 
 /**
- * The door of the REST API: everything except /v2/events, static pages and what belongs to the process.
- * @param nowMs the same clock as the core's events
+ * The entry point of the REST API. It handles everything except /v2/events, static files and the routes of the server process.
+ * @param nowMs the time on the same clock as the core's events
  */
 export function handleApi(state: MarathonState, request: ApiRequest, nowMs: number): ApiResult {
-  const path = plainPath(request.path);
+  const path = normalizePath(request.path);
   const found = findRoute(request.method === "HEAD" ? "GET" : request.method, path);
   switch (found.kind) {
     case "notFound":
-      return answer(state, errorAnswer(404, "routeNotFound", `URI not found: ${request.path}`));
+      return answer(state, errorResponse(404, "routeNotFound", `URI not found: ${request.path}`));
     case "wrongMethod":
       return answer(state, {
-        ...errorAnswer(405, "methodNotAllowed", "Method Not Allowed"),
+        ...errorResponse(405, "methodNotAllowed", "Method Not Allowed"),
         headers: { Allow: found.allowed.join(", ") },
       });
     case "found":
@@ -51,13 +51,13 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
   if (isTooLong(request))
     return answer(
       state,
-      errorAnswer(413, "payloadTooLarge", "The definition of an app, pod or job must not exceed 1 MiB of JSON"),
+      errorResponse(413, "payloadTooLarge", "The definition of an app, pod or job must not exceed 1 MiB of JSON"),
     );
   const body = parseBody(request);
-  if (!body.ok) return answer(state, errorAnswer(400, "invalidJson", "Invalid JSON", body.error));
+  if (!body.ok) return answer(state, errorResponse(400, "invalidJson", "Invalid JSON", body.error));
   if (body.value === undefined && needsBody(method, path)) {
     const details = "the request has no body; if you use curl -d @FILE, check that the file exists and is readable";
-    return answer(state, errorAnswer(400, "invalidJson", "Please specify data in JSON format", details));
+    return answer(state, errorResponse(400, "invalidJson", "Please specify data in JSON format", details));
   }
   const sealed = "write" in route ? route.sealBody?.(params, body.value, request.seal) : undefined;
   if (sealed?.ok === false) return answer(state, sealed.error);
@@ -72,10 +72,11 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
     principal,
   };
   const unknownFields = findUnknownFields(method, path, body.value);
-  // As Kubernetes warns of them: clients that know the header show it, others are not disturbed.
+  // Unknown fields are reported in a `Warning` header, as in Kubernetes. Clients that know the header show it, and others ignore
+  // it.
   const headers = unknownFields.length > 0 ? { Warning: unknownFields.map((text) => `299 - "${text}"`).join(", ") } : undefined;
   if ("change" in route && flag(query, "dryRun"))
-    return { kind: "dryRun", work: dryRun(state, headers, forecastChange(state, route.change, params, event, nowMs)) };
+    return { kind: "dryRun", work: dryRun(state, headers, dryRunChange(state, route.change, params, event, nowMs)) };
   if ("write" in route && route.preview && flag(query, "dryRun")) {
     const shown = route.preview(state, params, event, nowMs);
     return answer(state, { ...shown, headers: { ...headers, ...shown.headers } });
@@ -83,19 +84,19 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
   return headers ? { kind: "event", event: { ...event, unknownFields }, headers } : { kind: "event", event };
 }
 
-/** What the original's store takes of one. */
-const longestDefinition = 2 ** 20;
+/** The size limit of one definition in Apache Marathon's store. */
+const maxDefinitionLength = 2 ** 20;
 
 function isTooLong({ method, path, body = "" }: ApiRequest): boolean {
-  return body.length > longestDefinition && isOneDefinition(method, path);
+  return body.length > maxDefinitionLength && isOneDefinition(method, path);
 }
 
 function* dryRun(state: MarathonState, headers: Answer["headers"], work: Sliced<DryRun>): Sliced<DryRun> {
   const { roles, answer: answerWith } = yield* work;
   return {
     roles,
-    *answer(prospects) {
-      const result = yield* answerWith(prospects);
+    *answer(capacities) {
+      const result = yield* answerWith(capacities);
       return { ...result, ...withCommonHeaders(state, { ...result, headers: { ...headers, ...result.headers } }) };
     },
   };

@@ -4,10 +4,13 @@ import { readErrand } from "../backup/errand.ts";
 import { forbidden, viewOf } from "../rights/rights.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { storeKeys } from "../store-keys.ts";
-import { json, refusalAnswer } from "./answers.ts";
+import { json, refusalResponse } from "./answers.ts";
 import type { Read, Write } from "./request.ts";
 
-/** The first type of the client's list that Marathon has; of several with the same weight the client's order counts. */
+/**
+ * Responds with the first supported media type in the client's `Accept` header. Among types of equal weight, the client's order
+ * decides.
+ */
 export const ping: Read = (_state, _params, { headers }) => {
   const accept = headers["accept"] ?? "*/*";
   const places = ["text/plain", "text/html", "application/json"]
@@ -21,27 +24,30 @@ export const ping: Read = (_state, _params, { headers }) => {
 export const getLeader: Read = (state) => json<Leader>({ leader: state.config.leaderHostPort });
 
 /**
- * The answer goes out first; then the driver gives up leadership. A backup is made, or restored, by the next leader: nothing changes the state
- * meanwhile.
+ * Sends the response first, and then the driver steps down as leader. The next leader performs any backup or restore, at a point
+ * where nothing else modifies the state.
  */
 export const deleteLeader: Write = (turn, _params, request) => {
   const refusal = forbidden(turn.state, request, "update_marathon", "leader");
-  if (refusal) return refusalAnswer(refusal);
-  const errand = readErrand(request.query, turn.state.config.backupLocation);
-  if (!errand.ok) return refusalAnswer({ kind: "unprocessable", message: errand.error });
-  if (errand.value) turn.persist(storeKeys.errand, errand.value);
+  if (refusal) return refusalResponse(refusal);
+  const backupRequest = readErrand(request.query, turn.state.config.backupLocation);
+  if (!backupRequest.ok) return refusalResponse({ kind: "unprocessable", message: backupRequest.error });
+  if (backupRequest.value) turn.persist(storeKeys.errand, backupRequest.value);
   turn.abdicate();
   return json<Message>({ message: "Leadership abdicated" });
 };
 
 export const listPlugins: Read = () => json<PluginList>({ plugins: [] });
 
-/** Pages and programs find Marathon's tasks by its framework id: whoever may not see the configuration gets the rest. */
+/**
+ * UIs and tools need the framework ID to find Marathon's tasks, so a caller who may not view the configuration still gets the
+ * other fields.
+ */
 export const getInfo: Read = (state, _params, request) => {
   const { config } = state;
   const isShown = forbidden(state, request, "view_marathon", "config") === undefined;
-  const sees = viewOf(state, request);
-  const unlimited = config.acls ? groupsWithoutPolicy(config.acls).filter((id) => isShown || sees(id)) : [];
+  const canView = viewOf(state, request);
+  const unlimited = config.acls ? groupsWithoutPolicy(config.acls).filter((id) => isShown || canView(id)) : [];
   return json<Info>({
     name: config.frameworkName,
     version: config.version,
@@ -76,12 +82,15 @@ function zookeeperConfig({ config }: MarathonState): Record<string, unknown> {
   return { ...config.info.zookeeper, zk: redacted(config.info.zookeeper.zk), zk_max_versions: config.zkMaxVersions };
 }
 
-/** `zk://user:secret@host` is shown without its credentials. */
+/** Hides the credentials in a URL such as `zk://user:secret@host`. */
 function redacted(url: string): string {
   return url.replace(/\/\/[^@/]+@/g, "//xxxxxxxx:xxxxxxxx@");
 }
 
-/** Pages of others link to a task's log by the address of the leading master. `--mesos_leader_ui_url` comes after it and wins. */
+/**
+ * Third-party UIs use the address of the leading master to link to task logs. `--mesos_leader_ui_url` is spread in afterwards and
+ * overrides it.
+ */
 function marathonConfig({ config, masterUrl }: MarathonState): Record<string, unknown> {
   return {
     mesos_leader_ui_url: masterUrl === undefined ? undefined : `${config.masterScheme ?? "http"}://${masterUrl}/`,

@@ -39,12 +39,12 @@ export function scheduleJson(state: MarathonState, schedule: Schedule, nowMs: nu
   return { ...schedule, nextRunAt: nextMs === undefined ? undefined : timeJson(nextMs) };
 }
 
-/** As Metronome writes times: clients read them with a pattern that takes no `Z`. */
+/** Formats a time as Metronome does. Its clients parse times with a pattern that does not accept `Z`. */
 function timeJson(ms: number): string {
   return timestampOf(ms).replace("Z", "+0000");
 }
 
-/** A run that is under way. `tasks` has those that failed before, too. */
+/** Renders an active run. `tasks` also includes earlier failed attempts. */
 export function runJson(state: MarathonState, { run, spec }: ActiveRun): JobRun {
   const [instance] = state.instances.ofApp(spec.id);
   const task = instance && hasLiveTask(instance) && instance.condition !== "Provisioned" ? instance.task : undefined;
@@ -82,7 +82,7 @@ function endedTaskJson(task: EndedTask, runStartMs: number): JobRunTask {
   };
 }
 
-/** Metronome knows three ends of a task: whatever is neither finished nor killed has failed. */
+/** Metronome has only three terminal states, so anything other than finished or killed is reported as failed. */
 function stateJson(condition: Condition): string {
   const state = taskStateOf[condition];
   if (condition === "Killing") return "TASK_RUNNING";
@@ -108,7 +108,7 @@ function historyJson(history: JobHistory): HistoryJson {
   };
 }
 
-/** `tasks` are ids alone; of the last one, and of how many there were, `lastTask` and `taskCount` tell more. */
+/** `tasks` contains only IDs. `lastTask` adds the details of the last task, and `taskCount` the total number of tasks. */
 function finishedJson({ id, createdAtMs, finishedAtMs, due, ends, tasks, taskCount }: FinishedRun): FinishedJobRun {
   const last = tasks.at(-1);
   return {

@@ -1,4 +1,4 @@
-/** `/v1/jobs` as Metronome has it: what is there. */
+/** The read routes of Metronome's `/v1/jobs` API. */
 import { type JobDefinition as Job, jobEmbeds, type JobQueueItem } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import type { Answer, Query } from "../messages.ts";
@@ -7,7 +7,7 @@ import { viewOf } from "../rights/rights.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { OfferStats } from "../state/offer-stats.ts";
-import { json, refusalAnswer } from "./answers.ts";
+import { json, refusalResponse } from "./answers.ts";
 import { type Embed, jobJson, runJson, scheduleJson } from "./job-json.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import { offersSummary } from "./queue.ts";
@@ -25,7 +25,7 @@ export function scheduleNotFound(id: string): Refusal {
   return { kind: "notFound", code: "scheduleNotFound", message: `Schedule '${id}' does not exist` };
 }
 
-/** The values of `embed`: several parameters, or one with commas. */
+/** Parses `embed`, which may be repeated or comma-separated. */
 function embedOf(query: Query): Result<ReadonlySet<Embed>, Refusal> {
   const names = (query["embed"] ?? []).flatMap((value) => value.split(",")).filter((name) => name !== "");
   const unknown = names.find((name) => !jobEmbeds.includes(name as Embed));
@@ -39,9 +39,9 @@ function embedOf(query: Query): Result<ReadonlySet<Embed>, Refusal> {
 
 export const listJobs: Read = (state, _params, request, nowMs) => {
   const embed = embedOf(request.query);
-  if (!embed.ok) return refusalAnswer(embed.error);
-  const sees = viewOf(state, request);
-  const jobs = [...state.jobs.jobs.values()].filter(({ id }) => sees(jobPath(id)));
+  if (!embed.ok) return refusalResponse(embed.error);
+  const canView = viewOf(state, request);
+  const jobs = [...state.jobs.jobs.values()].filter(({ id }) => canView(jobPath(id)));
   return {
     status: 200,
     body: arrayPieces(jobs, (job) => JSON.stringify(jobJson(state, job, embed.value, nowMs))),
@@ -50,13 +50,13 @@ export const listJobs: Read = (state, _params, request, nowMs) => {
 
 export const getJob: Read = (state, [id = ""], { query }, nowMs) => {
   const embed = embedOf(query);
-  if (!embed.ok) return refusalAnswer(embed.error);
+  if (!embed.ok) return refusalResponse(embed.error);
   return withJob(state, id, (job) => json(jobJson(state, job, embed.value, nowMs)));
 };
 
 function withJob(state: MarathonState, id: string, answer: (job: Job) => Answer): Answer {
   const job = state.jobs.jobs.get(id);
-  return job ? answer(job) : refusalAnswer(jobNotFound(id));
+  return job ? answer(job) : refusalResponse(jobNotFound(id));
 }
 
 export const listSchedules: Read = (state, [id = ""], _request, nowMs) =>
@@ -65,27 +65,27 @@ export const listSchedules: Read = (state, [id = ""], _request, nowMs) =>
 export const getSchedule: Read = (state, [id = "", scheduleId = ""], _request, nowMs) =>
   withJob(state, id, ({ schedules }) => {
     const schedule = schedules.find((one) => one.id === scheduleId);
-    return schedule ? json(scheduleJson(state, schedule, nowMs)) : refusalAnswer(scheduleNotFound(scheduleId));
+    return schedule ? json(scheduleJson(state, schedule, nowMs)) : refusalResponse(scheduleNotFound(scheduleId));
   });
 
-/** Those that are under way: a run that is over is found in the job's history. */
+/** Lists the active runs. Finished runs are in the job's history. */
 export const listRuns: Read = (state, [id = ""]) =>
   withJob(state, id, () => json(state.jobs.runs.ofJob(id).map((active) => runJson(state, active))));
 
 export const getRun: Read = (state, [id = "", runId = ""]) =>
   withJob(state, id, () => {
     const active = state.jobs.runs.ofJob(id).find(({ run }) => run.id === runId);
-    return active ? json(runJson(state, active)) : refusalAnswer(runNotFound(runId));
+    return active ? json(runJson(state, active)) : refusalResponse(runNotFound(runId));
   });
 
-/** Runs that wait for a place, by job; and, which Metronome does not tell, what became of the offers that they were compared with. */
+/** Lists the runs that wait for an offer, grouped by job. Unlike Metronome, this also reports the results of offer matching. */
 export const listWaitingRuns: Read = (state, _params, request) => {
-  const sees = viewOf(state, request);
+  const canView = viewOf(state, request);
   const { runs } = state.jobs;
   const byJob = new Map<string, { readonly runId: string; readonly stats: OfferStats }[]>();
   for (const { appId, scheduled, stats } of state.queue.values()) {
     const run = scheduled > 0 ? runs.get(appId)?.run : undefined;
-    if (!run || !sees(jobPath(run.job.id))) continue;
+    if (!run || !canView(jobPath(run.job.id))) continue;
     const found = byJob.get(run.job.id) ?? [];
     byJob.set(run.job.id, found);
     found.push({ runId: run.id, stats });

@@ -1,4 +1,4 @@
-/** `/v1/jobs` as Metronome has it: changes. Each is done within one step. */
+/** The write routes of Metronome's `/v1/jobs` API. Each completes within one step. */
 import type { ErrorCode, JobDefinition as Job, ScheduleDefinition as Schedule } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { differencesBetween } from "../dry-run/differences.ts";
@@ -22,14 +22,14 @@ import { pathInJob, readJob, readSchedule } from "../runspec/job/read-job.ts";
 import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
-import { flag, json, refusalAnswer } from "./answers.ts";
+import { flag, json, refusalResponse } from "./answers.ts";
 import { jobJson, runJson, scheduleJson } from "./job-json.ts";
 import { jobNotFound, runNotFound, scheduleNotFound } from "./jobs-read.ts";
 import type { Params, Preview, Write } from "./request.ts";
 
 /** How a request changes the definition of a job. */
 interface JobChange {
-  /** Absent of a new one. */
+  /** Absent for a new job. */
   readonly before?: Job | undefined;
   readonly after: Job;
 }
@@ -49,13 +49,13 @@ const resolveNew: Resolve = (state, _params, request, nowMs) => {
   );
 };
 
-/** The schedules stay as they are: they have routes of their own. */
+/** Keeps the existing schedules, which have their own routes. */
 const resolveUpdate: Resolve = (state, [id = ""], { body }, nowMs) => {
   const before = state.jobs.jobs.get(id);
   return before ? changeTo(state, before, { ...asObject(body), id, schedules: before.schedules }, nowMs) : err(jobNotFound(id));
 };
 
-/** Schedules included. With `mayCreate`, which Metronome does not have, a job that is not there is made. */
+/** Replaces a job including its schedules. With `mayCreate`, a Mesolite extension, a missing job is created. */
 const resolveWhole: Resolve = (state, [id = ""], { body, query }, nowMs) => {
   const before = state.jobs.jobs.get(id);
   return before || flag(query, "mayCreate") ? changeTo(state, before, { ...asObject(body), id }, nowMs) : err(jobNotFound(id));
@@ -70,7 +70,7 @@ function asObject(body: unknown): object {
   return typeof body === "object" && body !== null && !Array.isArray(body) ? body : {};
 }
 
-/** A route that changes a definition, and shows with `dryRun` what it would do. */
+/** Builds a route that changes a job definition and supports `dryRun`. */
 function definitionRoute(wanted: Resolve): { readonly write: Write; readonly preview: Preview } {
   const resolve: Resolve = (state, params, request, nowMs) => {
     const [id] = params;
@@ -94,15 +94,15 @@ function definitionRoute(wanted: Resolve): { readonly write: Write; readonly pre
   return {
     write: (turn, params, request) => {
       const change = resolve(turn.state, params, request, turn.nowMs);
-      return change.ok ? putJob(turn, change.value) : refusalAnswer(change.error);
+      return change.ok ? putJob(turn, change.value) : refusalResponse(change.error);
     },
-    // The jobs that it depends on may be about to be made as well.
+    // Dependencies are not checked, because the client may be about to create those jobs too.
     preview: (state, params, request, nowMs) => {
       const change = resolve(state, params, request, nowMs);
-      if (!change.ok) return refusalAnswer(change.error);
+      if (!change.ok) return refusalResponse(change.error);
       const { after } = change.value;
       const lacking = lackingSecrets(state, runSpecOf(after, jobPath(after.id), state.config, state.root.version));
-      return json(forecastJob(change.value, lacking ? [renderCause(lacking, nowMs)] : []));
+      return json(jobDryRunPlan(change.value, lacking ? [renderCause(lacking, nowMs)] : []));
     },
   };
 }
@@ -115,8 +115,8 @@ export const createJob = definitionRoute(resolveNew);
 export const updateJob = definitionRoute(resolveUpdate);
 export const updateScheduledJob = definitionRoute(resolveWhole);
 
-/** In the form of a change of apps, which nothing of has to be launched. */
-function forecastJob({ before, after }: JobChange, causes: readonly unknown[]): Record<string, unknown> {
+/** Returns the dry-run plan of a job change. It has the same format as for apps, with nothing to launch. */
+function jobDryRunPlan({ before, after }: JobChange, causes: readonly unknown[]): Record<string, unknown> {
   const differences = before ? differencesBetween(before, after) : [];
   const job = {
     id: after.id,
@@ -134,7 +134,7 @@ function forecastJob({ before, after }: JobChange, causes: readonly unknown[]): 
 
 function putJob(turn: Turn, { before, after }: JobChange): Answer {
   const checked = checkDependencies(turn.state.jobs.jobs, after);
-  if (!checked.ok) return refusalAnswer(checked.error);
+  if (!checked.ok) return refusalResponse(checked.error);
   saveJob(turn, after);
   planJob(turn, after, before);
   publishJob(turn, before ? "job_updated" : "job_created", after);
@@ -156,8 +156,8 @@ function checkDependencies(jobs: ReadonlyMap<string, Job>, job: Job): Result<Job
 }
 
 /** A dependent job that the caller cannot view or change must not block a deletion: the caller could not resolve the conflict. */
-function canDetach(state: MarathonState, visitor: Visitor, { id }: Job): boolean {
-  return (["view_apps", "update_apps"] as const).every((action) => !forbidden(state, visitor, action, jobPath(id)));
+function canDetach(state: MarathonState, caller: Visitor, { id }: Job): boolean {
+  return (["view_apps", "update_apps"] as const).every((action) => !forbidden(state, caller, action, jobPath(id)));
 }
 
 export const deleteJob: Write = (turn, [id = ""], request) =>
@@ -186,7 +186,7 @@ export const deleteJob: Write = (turn, [id = ""], request) =>
 export const createSchedule: Write = (turn, [id = ""], { body }) =>
   withJob(turn, id, (job) => {
     const schedule = readSchedule(body, turn.nowMs);
-    if (!schedule.ok) return refusalAnswer(schedule.error);
+    if (!schedule.ok) return refusalResponse(schedule.error);
     if (job.schedules.some((one) => one.id === schedule.value.id))
       return conflict("alreadyExists", `A schedule with id '${schedule.value.id}' already exists`);
     return putSchedules(turn, job, [...job.schedules, schedule.value], schedule.value, 201);
@@ -195,7 +195,7 @@ export const createSchedule: Write = (turn, [id = ""], { body }) =>
 export const updateSchedule: Write = (turn, [id = "", scheduleId = ""], { body }) =>
   withSchedule(turn, id, scheduleId, (job) => {
     const schedule = readSchedule({ ...asObject(body), id: scheduleId }, turn.nowMs);
-    if (!schedule.ok) return refusalAnswer(schedule.error);
+    if (!schedule.ok) return refusalResponse(schedule.error);
     const schedules = job.schedules.map((one) => (one.id === scheduleId ? schedule.value : one));
     return putSchedules(turn, job, schedules, schedule.value, 200);
   });
@@ -206,10 +206,12 @@ export const deleteSchedule: Write = (turn, [id = "", scheduleId = ""]) =>
     return putSchedules(turn, job, schedules, undefined, 200);
   });
 
-/** By the rules of the whole job: it may have a few schedules, and none beside dependencies. */
+/**
+ * Validates the whole job again, because the number of schedules is limited and schedules cannot be combined with dependencies.
+ */
 function putSchedules(turn: Turn, job: Job, schedules: readonly Schedule[], shown: Schedule | undefined, status: number): Answer {
   const change = changeTo(turn.state, job, { ...job, schedules }, turn.nowMs);
-  if (!change.ok) return refusalAnswer(change.error);
+  if (!change.ok) return refusalResponse(change.error);
   putJob(turn, change.value);
   return shown ? json(scheduleJson(turn.state, shown, turn.nowMs), status) : { status };
 }
@@ -224,20 +226,20 @@ export const createRun: Write = (turn, [id = ""]) =>
 export const stopRun: Write = (turn, [id = "", runId = ""]) =>
   withJob(turn, id, () => {
     const active: ActiveRun | undefined = turn.state.jobs.runs.ofJob(id).find(({ run }) => run.id === runId);
-    return active ? json(runJson(turn.state, endEarly(turn, active, "stopped"))) : refusalAnswer(runNotFound(runId));
+    return active ? json(runJson(turn.state, endEarly(turn, active, "stopped"))) : refusalResponse(runNotFound(runId));
   });
 
 function withJob(turn: Turn, id: string, change: (job: Job) => Answer): Answer {
   const job = turn.state.jobs.jobs.get(id);
-  return job ? change(job) : refusalAnswer(jobNotFound(id));
+  return job ? change(job) : refusalResponse(jobNotFound(id));
 }
 
 function withSchedule(turn: Turn, id: string, scheduleId: string, change: (job: Job) => Answer): Answer {
   return withJob(turn, id, (job) =>
-    job.schedules.some((one) => one.id === scheduleId) ? change(job) : refusalAnswer(scheduleNotFound(scheduleId)),
+    job.schedules.some((one) => one.id === scheduleId) ? change(job) : refusalResponse(scheduleNotFound(scheduleId)),
   );
 }
 
 function conflict(code: ErrorCode, message: string): Answer {
-  return refusalAnswer({ kind: "conflict", code, message });
+  return refusalResponse({ kind: "conflict", code, message });
 }

@@ -1,4 +1,4 @@
-/** Pieces of a JSON array, one element each, so that the shell can write a long one without holding the event loop. */
+/** Yields a JSON array one element at a time, so that the server can write a long array without blocking the event loop. */
 export function* arrayPieces<T>(items: Iterable<T>, write: (item: T) => string | Iterable<string>): Generator<string> {
   let separator = "[";
   for (const item of items) {
@@ -11,7 +11,7 @@ export function* arrayPieces<T>(items: Iterable<T>, write: (item: T) => string |
   yield separator === "[" ? "[]" : "]";
 }
 
-/** Pieces of an object with one long field. */
+/** Yields the JSON chunks of an object that has one large field. */
 export function* objectPieces<Body>(key: keyof Body, value: Iterable<string>): Generator<string> {
   yield `{${JSON.stringify(key)}:`;
   yield* value;

@@ -3,7 +3,7 @@ import { parseLabelSelector } from "./label-selector.ts";
 
 const labels = { team: "pay", tier: "front", "a b": "c,d" };
 
-function fits(selector: string): boolean | string {
+function matches(selector: string): boolean | string {
   const parsed = parseLabelSelector(selector);
   return parsed.ok ? parsed.value(labels) : parsed.error;
 }
@@ -22,17 +22,17 @@ it.each([
   ["a\\ b==c\\,d", true],
   ["a\\ b in (c\\,d)", true],
 ])("%s: %s", (selector, expected) => {
-  expect(fits(selector)).toBe(expected);
+  expect(matches(selector)).toBe(expected);
 });
 
 it.each(["", "a=b", "a==", "a in", "a in (b", "a b", "team,,tier", "a in (b) c"])(
-  "'%s' is none, and the answer says so",
+  "rejects '%s' with a parse error",
   (selector) => {
-    expect(fits(selector)).toMatch(/^Can not parse label selector .* Reason: /s);
+    expect(matches(selector)).toMatch(/^Can not parse label selector .* Reason: /s);
   },
 );
 
-describe("a selector as long as an address may be holds nobody up", () => {
+describe("a selector of the maximum URL length is evaluated quickly", () => {
   const apps = 10_000;
   it.each([
     ["commas", ",".repeat(16_000)],
@@ -46,6 +46,6 @@ describe("a selector as long as an address may be holds nobody up", () => {
     const parsed = parseLabelSelector(selector);
     if (parsed.ok) for (let i = 0; i < apps; i++) parsed.value(labels);
     const { user, system } = process.cpuUsage(before);
-    expect((user + system) / 1000).toBeLessThan(1000); // Milliseconds, of which most machines need 10.
+    expect((user + system) / 1000).toBeLessThan(1000); // In milliseconds. Most machines need about 10.
   });
 });

@@ -3,10 +3,13 @@ import type { Labels } from "../runspec/app/app.ts";
 
 type Predicate = (labels: Labels) => boolean;
 
-/** What is compared with each app. People write a handful. */
-const mostConditions = 100;
+/** Every condition is evaluated for every app. Real selectors have only a few. */
+const maxConditions = 100;
 
-/** A key or value: letters, digits and `-_.`; anything else after a backslash. Each character fits one way, so a text is read once. */
+/**
+ * A key or value consists of letters, digits and `-_.`. Other characters need a backslash. Each character can match in only one
+ * way, so the pattern never backtracks.
+ */
 const token = String.raw`((?:[-A-Za-z0-9_.]|\\.)+)`;
 const comparison = new RegExp(`^${token}(?:\\s*(==|!=)\\s*${token})?$`, "s");
 const membership = new RegExp(`^${token}\\s+(in|notin)\\s*\\((.*)\\)$`, "s");
@@ -15,7 +18,7 @@ const membership = new RegExp(`^${token}\\s+(in|notin)\\s*\\((.*)\\)$`, "s");
 export function parseLabelSelector(input: string): Result<Predicate> {
   const conditions = new Set(splitAtCommas(input));
   const refuse = (reason: string): Result<Predicate> => err(`Can not parse label selector ${input}. Reason: ${reason}`);
-  if (conditions.size > mostConditions) return refuse(`more than ${mostConditions} conditions`);
+  if (conditions.size > maxConditions) return refuse(`more than ${maxConditions} conditions`);
   const predicates: Predicate[] = [];
   for (const condition of conditions) {
     const predicate = readCondition(condition);
@@ -28,16 +31,16 @@ export function parseLabelSelector(input: string): Result<Predicate> {
 function readCondition(text: string): Predicate | undefined {
   const [, name, operator, operand = ""] = comparison.exec(text) ?? membership.exec(text) ?? [];
   if (name === undefined) return undefined;
-  // As the name of a property a text is looked up by its identity; another one would be read anew for each app.
-  const [key = ""] = Object.keys({ [plain(name)]: true });
+  // Interns the key by using it as a property name. Otherwise the engine would read the whole string again for each app.
+  const [key = ""] = Object.keys({ [unescapeToken(name)]: true });
   if (operator === undefined) return (labels) => Object.hasOwn(labels, key);
   const isList = operator === "in" || operator === "notin";
-  const values = new Set((isList ? splitAtCommas(operand) : [operand]).map(plain));
+  const values = new Set((isList ? splitAtCommas(operand) : [operand]).map(unescapeToken));
   const isWanted = operator === "==" || operator === "in";
   return (labels) => Object.hasOwn(labels, key) && values.has(labels[key] ?? "") === isWanted;
 }
 
-/** Parts between commas that stand neither in parentheses nor behind a backslash. */
+/** Splits at commas that are neither inside parentheses nor escaped with a backslash. */
 function splitAtCommas(text: string): string[] {
   const parts: string[] = [];
   let [start, depth] = [0, 0];
@@ -54,6 +57,6 @@ function splitAtCommas(text: string): string[] {
   return [...parts, text.slice(start).trim()];
 }
 
-function plain(escaped: string): string {
+function unescapeToken(escaped: string): string {
   return escaped.replace(/\\(.)/gs, "$1");
 }

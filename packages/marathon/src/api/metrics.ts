@@ -3,10 +3,10 @@ import { prometheusText, prometheusType } from "@mesolite/http-api";
 import { podsOf } from "../runspec/kinds.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { countersByName } from "../state/metrics.ts";
-import { json, refusalAnswer } from "./answers.ts";
+import { json, refusalResponse } from "./answers.ts";
 import type { ProcessView, Read } from "./request.ts";
 
-/** Metrics in the form of Marathon since 1.7; names under the prefix "marathon.", with their type and unit at the end. */
+/** Returns metrics in the format of Marathon 1.7 and later: names start with "marathon." and end with the type and unit. */
 export const getMetrics: Read = (state, _params, { process }, nowMs) =>
   json<MetricsJson>({
     version: "5.0.0",
@@ -20,7 +20,7 @@ export const getMetrics: Read = (state, _params, { process }, nowMs) =>
 export const getPrometheusMetrics: Read = (state, _params, { process }, nowMs) => {
   if (state.config.metricsPrometheus === false) {
     const message = "Prometheus reporter is disabled: start Marathon without --disable_metrics_prometheus";
-    return refusalAnswer({ kind: "notFound", code: "featureDisabled", message });
+    return refusalResponse({ kind: "notFound", code: "featureDisabled", message });
   }
   const body = prometheusText(gauges(state, nowMs, process), "gauge") + prometheusText(counters(state), "counter");
   return { status: 200, body, contentType: prometheusType };
@@ -47,7 +47,7 @@ function gauges(state: MarathonState, nowMs: number, process: ProcessView | unde
     "instances.inflight-kills": state.kills.inFlight.size,
     "health-checks.active": state.health.inFlight.size,
     ...(process && { "http.requests.active": process.openRequests }),
-    "uptime.seconds": Math.floor(leadsMs / 1000), // As Mesolite's first release called it.
+    "uptime.seconds": Math.floor(leadsMs / 1000), // The name that Mesolite's first release used.
   };
   const seconds = { uptime: process?.upMs ?? leadsMs, "leadership.duration": leadsMs };
   return [

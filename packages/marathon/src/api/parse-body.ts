@@ -1,12 +1,15 @@
 import { decodeText, err, ok, parseJsonText, type Result } from "@mesolite/base";
 import type { ApiRequest } from "./request.ts";
 
-/** Readers of a body walk through it by recursion. The deepest that Marathon has a use for are groups in groups, two levels each. */
+/**
+ * Bodies are processed recursively, so their depth is limited. The deepest legitimate bodies are nested groups, with two levels
+ * per group.
+ */
 const maxLevels = 100;
 
 /**
- * A request's JSON, in whatever encoding its file was saved; undefined when there is no body.
- * @returns else a sentence for whoever wrote the file
+ * Parses a request body as JSON, in whichever text encoding the client used.
+ * @returns the value, undefined if there is no body, or an error message for the user
  */
 export function parseBody({ body, headers }: Pick<ApiRequest, "body" | "headers">): Result<unknown> {
   const charset = /;\s*charset="?([^\s;"]+)/i.exec(headers["content-type"] ?? "")?.[1];
@@ -17,7 +20,7 @@ export function parseBody({ body, headers }: Pick<ApiRequest, "body" | "headers"
   return parseJsonText(text.value);
 }
 
-/** Asked before the text is parsed: of ten million brackets the parser makes as many arrays first. */
+/** Runs before parsing, because the parser would first allocate ten million arrays for ten million brackets. */
 function isDeeperThan(levels: number, text: string): boolean {
   let depth = 0;
   for (let i = 0; i < text.length; i++) {
@@ -29,7 +32,9 @@ function isDeeperThan(levels: number, text: string): boolean {
   return false;
 }
 
-/** Where the string that begins at `start` has its closing quote; the end of the text where it has none. */
+/**
+ * Returns the index of the closing quote of the string that begins at `start`, or the text length if the string is unterminated.
+ */
 function endOfString(text: string, start: number): number {
   for (let end = text.indexOf('"', start + 1); end !== -1; end = text.indexOf('"', end + 1)) {
     let backslashes = 0;

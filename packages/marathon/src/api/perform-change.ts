@@ -1,16 +1,22 @@
-/** Changes are made one after the other. A long one takes several steps, between which everything else goes on; those after it wait. */
+/**
+ * Applies changes one at a time. A long change takes several steps, so that other events are handled in between, while later
+ * changes wait in a queue.
+ */
 import { endOverdue } from "../deployments/roll-back.ts";
 import type { Answer, ApiRequestEvent } from "../messages.ts";
 import { runSlice, type Sliced } from "../slices.ts";
 import { type Moment, setTimer, type Turn } from "../turn.ts";
-import { errorAnswer } from "./answers.ts";
-import type { ChangeState, Finish, OverdueDeployment } from "./change-state.ts";
-import { findRoute, plainPath, withCommonHeaders } from "./find-route.ts";
+import { errorResponse } from "./answers.ts";
+import type { ChangeState, PreparedChange, OverdueDeployment } from "./change-state.ts";
+import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
 
-/** Requests that wait behind a long one at most; more are refused. The longest takes seconds: nobody sends so many meanwhile in earnest. */
+/**
+ * The maximum number of requests that wait behind a long change. Further ones are rejected. The longest change takes seconds, and
+ * legitimate clients do not send this many in that time.
+ */
 const maxWaiting = 1_000;
 
-/** A write inside a step. It is answered when its turn has come and it is done. */
+/** Starts or queues a write request. The response is sent once the write has been performed. */
 export function performWrite(changes: ChangeState, turn: Turn, event: ApiRequestEvent): void {
   if (!changes.underWay && changes.waiting.length === 0) return begin(changes, turn, event);
   if (changes.waiting.length < maxWaiting) changes.waiting.push(event);
@@ -18,17 +24,17 @@ export function performWrite(changes: ChangeState, turn: Turn, event: ApiRequest
     reply(
       turn,
       event.requestId,
-      errorAnswer(503, "tooManyRequests", "Too many changes are queued behind a change in progress; retry later"),
+      errorResponse(503, "tooManyRequests", "Too many changes are queued behind a change in progress; retry later"),
     );
 }
 
-/** A change of Marathon's own, which is never turned away. */
-export function takeBackOverdue(changes: ChangeState, turn: Turn, deploymentId: string): void {
+/** Queues the rollback of an overdue deployment. Marathon initiates this change itself, so the queue limit does not apply. */
+export function rollBackOverdue(changes: ChangeState, turn: Turn, deploymentId: string): void {
   changes.waiting.push({ kind: "deploymentOverdue", deploymentId });
-  goOn(changes, turn);
+  scheduleNextStep(changes, turn);
 }
 
-/** The next slice of the change under way, or the beginning of the next change. */
+/** Runs the next slice of the change in progress, or starts the next change. */
 export function continueChange(changes: ChangeState, turn: Turn): void {
   if (changes.underWay) return advance(changes, turn);
   const next = changes.waiting.shift();
@@ -40,21 +46,21 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
     changes.underWay = { work: overdueWork(turn, event) };
     return advance(changes, turn);
   }
-  const found = findRoute(event.method, plainPath(event.path));
+  const found = findRoute(event.method, normalizePath(event.path));
   const route = found.kind === "found" ? found.route : undefined;
   if (found.kind !== "found" || !route || "read" in route) {
-    reply(turn, event.requestId, errorAnswer(404, "routeNotFound", `URI not found: ${event.path}`));
-    return goOn(changes, turn);
+    reply(turn, event.requestId, errorResponse(404, "routeNotFound", `URI not found: ${event.path}`));
+    return scheduleNextStep(changes, turn);
   }
   if ("write" in route) {
     reply(turn, event.requestId, route.write(turn, found.params, event));
-    return goOn(changes, turn);
+    return scheduleNextStep(changes, turn);
   }
   changes.underWay = { requestId: event.requestId, work: route.change(turn, found.params, event) };
   advance(changes, turn);
 }
 
-function* overdueWork(now: Moment, { deploymentId }: OverdueDeployment): Sliced<Finish> {
+function* overdueWork(now: Moment, { deploymentId }: OverdueDeployment): Sliced<PreparedChange> {
   const end = yield* endOverdue(now, deploymentId);
   return {
     make(turn) {
@@ -73,10 +79,10 @@ function advance(changes: ChangeState, turn: Turn): void {
     const answer = done.value.make(turn);
     if (requestId !== undefined) reply(turn, requestId, answer);
   }
-  goOn(changes, turn);
+  scheduleNextStep(changes, turn);
 }
 
-function goOn({ underWay, waiting }: ChangeState, turn: Turn): void {
+function scheduleNextStep({ underWay, waiting }: ChangeState, turn: Turn): void {
   if (underWay || waiting.length > 0) setTimer(turn, "change", turn.nowMs, { kind: "changeContinued" });
 }
 

@@ -1,4 +1,4 @@
-/** What runs of a pod, as GET /v2/pods/{id}::status tells it. States, conditions and messages are those of Marathon. */
+/** The runtime state of a pod, as returned by GET /v2/pods/{id}::status. States, conditions and messages match Marathon's. */
 import type { ContainerStatus, ContainerTermination, PodContainer, PodInstanceStatus, PodStatus } from "@mesolite/api";
 import { isTerminal, taskStateOf } from "../model/condition.ts";
 import { type ContainerRun, type Instance, isScheduled, type Task } from "../model/instance.ts";
@@ -57,7 +57,7 @@ function instanceStatus(state: MarathonState, app: PodAsApp, instance: Instance,
 }
 
 function stateOf(instance: Instance): { readonly state: InstanceState; readonly message?: string } {
-  if (isScheduled(instance)) return { state: "PENDING" }; // Whatever became of its last tasks.
+  if (isScheduled(instance)) return { state: "PENDING" }; // Regardless of how its previous tasks terminated.
   switch (instance.condition) {
     case "Provisioned":
       return { state: "PENDING" };
@@ -76,7 +76,7 @@ function stateOf(instance: Instance): { readonly state: InstanceState; readonly 
   }
 }
 
-/** What all containers and their executor take. */
+/** Returns the total resources of all containers and their executor. */
 function resourcesOf({ containers, executorResources }: Pod): PodInstanceStatus["resources"] {
   const { cpus, mem, disk, gpus } = sumOf(containers);
   const rounded = (amount: number): number => Math.round(amount * 1000) / 1000;
@@ -124,27 +124,27 @@ function healthCondition({
   return { name: "healthy", value: String(healthy === true), reason };
 }
 
-/** The health check asks one of the endpoints: of the others nobody knows. */
+/** Health is known only for the endpoint that the health check uses. */
 function endpointStatuses(
   { endpoints, healthCheck }: PodContainer,
   { task, healthy }: ContainerRun,
 ): ContainerStatus["endpoints"] {
-  const asked = (healthCheck?.http ?? healthCheck?.tcp)?.endpoint;
+  const checkedEndpoint = (healthCheck?.http ?? healthCheck?.tcp)?.endpoint;
   const hostPorts = [...task.hostPorts];
   return endpoints.map(({ name, hostPort }) => ({
     name,
     allocatedHostPort: hostPort === undefined ? undefined : hostPorts.shift(),
-    healthy: name === asked ? healthy : undefined,
+    healthy: name === checkedEndpoint ? healthy : undefined,
   }));
 }
 
-/** Executors tell the status in words alone: `Command exited with status 3`. */
+/** Executors report the exit status only in the message text: `Command exited with status 3`. */
 function termination(message = ""): ContainerTermination {
   const code = /exited with status (\d+)/.exec(message)?.[1];
   return { exitCode: code === undefined ? undefined : Number(code), message };
 }
 
-/** The last container that failed. */
+/** Returns the termination history, which contains only the last failed container. */
 function terminations(failure: TaskFailure | undefined): PodStatus["terminationHistory"] {
   if (!failure) return [];
   const { taskId, state, message, timestamp, startedAt } = failure;

@@ -6,7 +6,7 @@ import { absoluteId } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
 import { readVersion } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { json, refusalAnswer } from "./answers.ts";
+import { json, refusalResponse } from "./answers.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import { podStatus } from "./pod-status.ts";
 import type { Read } from "./request.ts";
@@ -16,37 +16,37 @@ export function podJson(app: PodAsApp): PodDefinition {
   return podToJson(podOf(app) ?? app.pod);
 }
 
-/** Those that somebody may see. */
-function podsFor(state: MarathonState, visitor: Visitor): readonly PodAsApp[] {
-  const sees = viewOf(state, visitor);
-  return podsOf(state.root).filter(({ id }) => sees(id));
+/** Returns the pods that the caller may view. */
+function visiblePods(state: MarathonState, caller: Visitor): readonly PodAsApp[] {
+  const canView = viewOf(state, caller);
+  return podsOf(state.root).filter(({ id }) => canView(id));
 }
 
-/** Clients ask with HEAD whether there are pods at all. */
+/** Clients also send HEAD to this route to detect whether pods are supported. */
 export const listPods: Read = (state, _params, request) => {
-  return { status: 200, body: arrayPieces(podsFor(state, request), (pod) => JSON.stringify(podJson(pod))) };
+  return { status: 200, body: arrayPieces(visiblePods(state, request), (pod) => JSON.stringify(podJson(pod))) };
 };
 
 export const getPod: Read = ({ root }, [path = ""]) => {
   const id = absoluteId(path);
   const pod = podAt(root, id);
-  return pod ? json(podJson(pod)) : refusalAnswer({ kind: "podNotFound", id });
+  return pod ? json(podJson(pod)) : refusalResponse({ kind: "podNotFound", id });
 };
 
 export const listPodStatuses: Read = (state, _params, request, nowMs) => {
-  return { status: 200, body: arrayPieces(podsFor(state, request), (pod) => JSON.stringify(podStatus(state, pod, nowMs))) };
+  return { status: 200, body: arrayPieces(visiblePods(state, request), (pod) => JSON.stringify(podStatus(state, pod, nowMs))) };
 };
 
 export const getPodStatus: Read = (state, [path = ""], _request, nowMs) => {
   const id = absoluteId(path);
   const pod = podAt(state.root, id);
-  return pod ? json(podStatus(state, pod, nowMs)) : refusalAnswer({ kind: "podNotFound", id });
+  return pod ? json(podStatus(state, pod, nowMs)) : refusalResponse({ kind: "podNotFound", id });
 };
 
 /** Marathon returns a bare list. With `?embed=history` the response has the same form as for an app. */
 export const listPodVersions: Read = (state, [path = ""], { query }) => {
   const id = absoluteId(path);
-  if (!podAt(state.root, id)) return refusalAnswer({ kind: "podNotFound", id });
+  if (!podAt(state.root, id)) return refusalResponse({ kind: "podNotFound", id });
   const versions = [...(state.versions.get(id)?.keys() ?? [])].sort().reverse();
   return json(
     query["embed"]?.includes("history") ? ({ versions, history: versionHistory(state, id) } satisfies VersionList) : versions,
@@ -56,7 +56,7 @@ export const listPodVersions: Read = (state, [path = ""], { query }) => {
 export const getPodVersion: Read = ({ versions }, [path = "", text = ""]) => {
   const id = absoluteId(path);
   const version = readVersion(text);
-  if (!version.ok) return refusalAnswer({ kind: "unprocessable", message: version.error });
+  if (!version.ok) return refusalResponse({ kind: "unprocessable", message: version.error });
   const pod = versions.get(id)?.get(version.value);
-  return pod && isPod(pod) ? json(podJson(pod)) : refusalAnswer({ kind: "podNotFound", id, version: version.value });
+  return pod && isPod(pod) ? json(podJson(pod)) : refusalResponse({ kind: "podNotFound", id, version: version.value });
 };

@@ -12,9 +12,9 @@ import { newPod, readRawPod } from "../runspec/pod/read-pod.ts";
 import { readJson } from "../runspec/read-json.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { Moment, Turn } from "../turn.ts";
-import { deploymentHeader, flag, json, refusalAnswer } from "./answers.ts";
+import { deploymentHeader, flag, json, refusalResponse } from "./answers.ts";
 import { idIsTaken, keepUnknownFields, put } from "./apps-write.ts";
-import { answered, refused } from "./change-answers.ts";
+import { prepareWithResponse, refused } from "./change-answers.ts";
 import { podJson } from "./pods-read.ts";
 import { attributeJson } from "./queue.ts";
 import type { Change, Write } from "./request.ts";
@@ -29,13 +29,13 @@ export const createPod: Change = function* (now, _params, request) {
   const existing = now.state.root.apps.get(id);
   if (existing) return refused(idIsTaken(existing));
   const update = updateRoot(now, put([pod.value]), { by: request, force: flag(request.query, "force") });
-  return yield* answered(update, (plan, turn) => {
+  return yield* prepareWithResponse(update, (plan, turn) => {
     const stored = announcePod(turn, request, "pod_created_event", pod.value);
     return json(podJson(stored), 201, { ...deploymentHeader(plan), Location: `/v2/pods/${id}` });
   });
 };
 
-/** A pod is always sent whole, and made where there is none. */
+/** Replaces the whole pod, or creates it if it does not exist. */
 export const putPod: Change = function* (now, [path = ""], request) {
   const id = absoluteId(path);
   const pod = podIn(now, request.body);
@@ -48,7 +48,7 @@ export const putPod: Change = function* (now, [path = ""], request) {
   if (existing && !existing.pod) return refused(idIsTaken(existing));
   const event = existing ? "pod_updated_event" : "pod_created_event";
   const update = updateRoot(now, put([pod.value]), { by: request, force: flag(request.query, "force") });
-  return yield* answered(update, (plan, turn) => {
+  return yield* prepareWithResponse(update, (plan, turn) => {
     return json(podJson(announcePod(turn, request, event, pod.value)), 200, deploymentHeader(plan));
   });
 };
@@ -84,7 +84,7 @@ export const deletePod: Change = function* (now, [path = ""], request) {
   if (!podAt(now.state.root, id)) return refused({ kind: "podNotFound", id });
   const edit = editAtOnce((draft) => draft.apps.delete(id));
   const update = updateRoot(now, edit, { by: request, force: flag(request.query, "force"), deletesVolumes: true });
-  return yield* answered(update, (plan, turn) => {
+  return yield* prepareWithResponse(update, (plan, turn) => {
     turn.publish("pod_deleted_event", { clientIp: request.remoteAddress, uri: request.path }, id);
     return { status: 202, headers: deploymentHeader(plan) };
   });
@@ -92,16 +92,19 @@ export const deletePod: Change = function* (now, [path = ""], request) {
 
 export const deletePodInstance: Write = (turn, [path = "", instanceId = ""], request) => {
   const killed = killAll(turn, absoluteId(path), [instanceId], request);
-  return killed.ok ? json(killed.value[0]) : refusalAnswer(killed.error);
+  return killed.ok ? json(killed.value[0]) : refusalResponse(killed.error);
 };
 
 export const deletePodInstances: Write = (turn, [path = ""], request) => {
   const ids = readJson(instanceIdsSchema, request.body);
   const killed = ids.ok ? killAll(turn, absoluteId(path), ids.value, request) : ids;
-  return killed.ok ? json(killed.value) : refusalAnswer(killed.error);
+  return killed.ok ? json(killed.value) : refusalResponse(killed.error);
 };
 
-/** Killed instances are replaced; with `wipe` their data goes too. Where one is not there, none is killed. */
+/**
+ * Kills instances, which are then replaced. `wipe` also destroys their data. If any of the instances does not exist, none is
+ * killed.
+ */
 function killAll(
   turn: Turn,
   podId: string,

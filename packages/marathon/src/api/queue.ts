@@ -24,13 +24,13 @@ import { shownApp } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { OfferStats, UnusedOffer } from "../state/offer-stats.ts";
 import type { QueueEntry } from "../state/queue-entry.ts";
-import { json, refusalAnswer } from "./answers.ts";
+import { json, refusalResponse } from "./answers.ts";
 import type { Read, Write } from "./request.ts";
 
 export const listQueue: Read = (state, _params, request, nowMs) => {
   const withOffers = request.query["embed"]?.includes("lastUnusedOffers") ?? false;
-  const sees = viewOf(state, request);
-  const entries = queued(state).filter(([entry]) => sees(entry.appId));
+  const canView = viewOf(state, request);
+  const entries = queued(state).filter(([entry]) => canView(entry.appId));
   return json<Queue>({ queue: entries.map(([entry, app]) => queueItem(entry, shownApp(state, app), withOffers, nowMs)) });
 };
 
@@ -72,11 +72,11 @@ function unusedOfferJson({ offer, mismatches, atMs }: UnusedOffer): UnusedOfferJ
   return { offer: offerJson(offer), reason: reasonsOf(mismatches), timestamp: timestampOf(atMs) };
 }
 
-/** Each once. Marathon looks at the ports only when nothing else was wrong, but for the role. */
+/** Returns the distinct reasons. Marathon checks ports only if every other check passed, apart from the role. */
 function reasonsOf(mismatches: readonly Mismatch[]): MismatchReason[] {
   const reasons = [...new Set(mismatches.map(({ reason }) => reason))];
-  const arePortsLookedAt = reasons.every((reason) => reason === "InsufficientPorts" || reason === "UnfulfilledRole");
-  return arePortsLookedAt ? reasons : reasons.filter((reason) => reason !== "InsufficientPorts");
+  const arePortsChecked = reasons.every((reason) => reason === "InsufficientPorts" || reason === "UnfulfilledRole");
+  return arePortsChecked ? reasons : reasons.filter((reason) => reason !== "InsufficientPorts");
 }
 
 function offerJson(offer: Offer): OfferJson {
@@ -104,9 +104,9 @@ function valueJson(value: Pick<Attribute, "scalar" | "ranges" | "set">): Offered
 export const resetQueueDelay: Write = (turn, [path = ""], request) => {
   const id = absoluteId(path);
   const refusal = forbidden(turn.state, request, "update_apps", id);
-  if (refusal) return refusalAnswer(refusal);
+  if (refusal) return refusalResponse(refusal);
   if (!turn.state.queue.get(id)?.scheduled)
-    return refusalAnswer({ kind: "notFound", message: `Application ${id} not found in tasks queue.` });
+    return refusalResponse({ kind: "notFound", message: `Application ${id} not found in tasks queue.` });
   resetDelay(turn, id);
   return { status: 204 };
 };

@@ -4,38 +4,38 @@ import type { SecretSeal } from "../model/stored-secret.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Moment, Turn } from "../turn.ts";
-import type { Finish } from "./change-state.ts";
+import type { PreparedChange } from "./change-state.ts";
 
-/** What the shell knows of the process that answers. */
+/** Statistics of the server process that handles the request. */
 export interface ProcessView {
   readonly upMs: number;
-  /** Requests that are being answered, this one among them. */
+  /** The number of requests in progress, including this one. */
   readonly openRequests: number;
 }
 
-/** An HTTP request as the shell hands it over. */
+/** An HTTP request as the server passes it to the core. */
 export interface ApiRequest {
   readonly requestId: string;
   readonly method: string;
-  /** Decoded, without query. */
+  /** The decoded path, without the query string. */
   readonly path: string;
   readonly query: Query;
-  /** Names in lower case. */
+  /** Header names are in lowercase. */
   readonly headers: Readonly<Record<string, string | undefined>>;
-  /** As it came; absent or empty = no body. */
+  /** The raw body. Absent or empty if the request has none. */
   readonly body?: string | Uint8Array;
   readonly remoteAddress: string;
-  /** Who has logged in. */
+  /** The authenticated user. */
   readonly principal?: string | undefined;
-  /** Closes a secret before the core hears of it; absent: there is no key. */
+  /** Encrypts a secret before it reaches the core. Absent if no key is configured. */
   readonly seal?: SecretSeal | undefined;
   readonly process?: ProcessView | undefined;
 }
 
-/** The groups that a route's pattern caught, in order. */
+/** The capture groups of a route's pattern, in order. */
 export type Params = readonly string[];
 
-/** A read: a pure view of the state. */
+/** A read handler: a pure function of the state. */
 export type Read = (state: MarathonState, params: Params, request: ApiRequest, nowMs: number) => Answer;
 /** A read whose response also needs facts from the master and the agents. */
 export type Explain = (...parameters: Parameters<Read>) => Answer | PendingExplanation;
@@ -46,9 +46,9 @@ export interface PendingExplanation {
   readonly answer: (facts: ClusterFacts) => Answer;
 }
 
-/** A small write: done within one step. */
+/** A handler for a small write, which completes within one step. */
 export type Write = (turn: Turn, params: Params, request: ApiRequestEvent) => Answer;
-/** What a small write would do, where somebody asks for that with `dryRun`. */
+/** A handler that reports what a small write would do, for requests with `dryRun`. */
 export type Preview = (state: MarathonState, params: Params, request: ApiRequestEvent, nowMs: number) => Answer;
-/** A write that may be long: prepared in slices from what `now` shows, and made in one step. */
-export type Change = (now: Moment, params: Params, request: ApiRequestEvent) => Sliced<Finish>;
+/** A handler for a write that may take long. It is prepared in slices from the state in `now`, and applied in one step. */
+export type Change = (now: Moment, params: Params, request: ApiRequestEvent) => Sliced<PreparedChange>;

@@ -3,7 +3,7 @@ import { appFields, type CoreOperationId, coreOperations, openApiDocument, pathP
 import { forbidden, type MarathonAction } from "../rights/rights.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId } from "../runspec/path-id.ts";
-import { json, refusalAnswer } from "./answers.ts";
+import { json, refusalResponse } from "./answers.ts";
 import { applyDefinitions } from "./apply.ts";
 import { getApp, getAppVersion, listApps, listAppTasks, listAppVersions } from "./apps-read.ts";
 import { createApp, deleteApp, patchApps, patchOneApp, putApps, putOneApp, restartApp, restartPod } from "./apps-write.ts";
@@ -48,7 +48,7 @@ function readApp(read: Read): Handler {
     read: (state, params, request, nowMs) => {
       const id = absoluteId(params[0] ?? "");
       const refusal = id.endsWith("/*") ? undefined : forbidden(state, request, "view_apps", id);
-      return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);
+      return refusal ? refusalResponse(refusal) : read(state, params, request, nowMs);
     },
   };
 }
@@ -58,7 +58,7 @@ function readPart(part: string, read: Read): Handler {
   return {
     read: (state, params, request, nowMs) => {
       const refusal = forbidden(state, request, "view_marathon", part);
-      return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);
+      return refusal ? refusalResponse(refusal) : read(state, params, request, nowMs);
     },
   };
 }
@@ -68,7 +68,7 @@ function readJob(read: Read | Explain): Handler {
   return {
     read: (state, params, request, nowMs) => {
       const refusal = forbidden(state, request, "view_apps", jobPath(params[0] ?? ""));
-      return refusal ? refusalAnswer(refusal) : read(state, params, request, nowMs);
+      return refusal ? refusalResponse(refusal) : read(state, params, request, nowMs);
     },
   };
 }
@@ -78,7 +78,7 @@ function writeJob(write: Write, action: MarathonAction = "update_apps"): Handler
   return {
     write: (turn, params, request) => {
       const refusal = forbidden(turn.state, request, action, jobPath(params[0] ?? ""));
-      return refusal ? refusalAnswer(refusal) : write(turn, params, request);
+      return refusal ? refusalResponse(refusal) : write(turn, params, request);
     },
   };
 }

@@ -1,4 +1,7 @@
-/** Secrets over REST: they are set, named and removed, and nobody gets a value back. Not of Marathon, which left them to plugins. */
+/**
+ * The REST routes that set, list and delete secrets. No route returns a value. Apache Marathon has no such routes and leaves
+ * secrets to plugins.
+ */
 import { type Secret, type SecretList, secretValueSchema } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
@@ -18,22 +21,22 @@ import { definitionOf } from "../state/spec-of.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { lastHealthy } from "../versions/version-health.ts";
-import { flag, json, refusalAnswer } from "./answers.ts";
+import { flag, json, refusalResponse } from "./answers.ts";
 import type { Params, Read, Write } from "./request.ts";
 
-/** What a request becomes before the core hears of it. */
+/** The encrypted form of a request body. The core never sees the plaintext. */
 type SealedBody = Pick<StoredSecret, "sealed" | "keyId">;
 
-/** A variable of a program has at most 128 KiB on Linux, and each launch carries its secrets to the agent. */
-const mostBytes = 64 * 1024;
+/** Linux limits an environment variable to 128 KiB, and every launch sends its secrets to the agent. */
+const maxBytes = 64 * 1024;
 
-/** The body of a PUT, with the value closed. */
+/** Returns the body of a PUT request with the value encrypted. */
 export function sealBody([name = ""]: Params, body: unknown, seal: SecretSeal | undefined): Result<SealedBody, Answer> {
   const problem = secretNameProblem(name);
-  if (problem !== undefined) return err(refusalAnswer({ kind: "unprocessable", message: problem }));
+  if (problem !== undefined) return err(refusalResponse({ kind: "unprocessable", message: problem }));
   const value = readValue(body);
-  if (!value.ok) return err(refusalAnswer(value.error));
-  if (!seal) return err(refusalAnswer({ kind: "conflict", code: "featureDisabled", message: noKey }));
+  if (!value.ok) return err(refusalResponse(value.error));
+  if (!seal) return err(refusalResponse({ kind: "conflict", code: "featureDisabled", message: noKey }));
   return ok({ sealed: encodeBase64(seal.close(value.value, name)), keyId: seal.keyId });
 }
 
@@ -41,7 +44,7 @@ const noKey =
   "Marathon has no key to encrypt secrets with. Start every Marathon of this cluster with --secret_key_file=FILE, " +
   "where FILE contains the same 32 bytes on each (head -c 32 /dev/urandom > FILE)";
 
-/** Sentences that say nothing of the value. */
+/** The error messages must not reveal the value. */
 function readValue(body: unknown): Result<Uint8Array, Refusal> {
   const read = readJson(secretValueSchema, body);
   if (!read.ok) return err(invalid([violation("/", 'must be {"value": "TEXT"}, or {"base64": "..."} for binary data')]));
@@ -50,8 +53,8 @@ function readValue(body: unknown): Result<Uint8Array, Refusal> {
   const bytes = base64 === undefined ? encodeUtf8(value ?? "") : decodeBase64(base64);
   if (!bytes) return err(invalid([violation("/base64", "is not valid Base64")]));
   if (bytes.length === 0) return err(invalid([violation("/", "a secret must not be empty")]));
-  if (bytes.length > mostBytes)
-    return err(invalid([violation("/", `a secret must not exceed ${mostBytes} bytes; this one has ${bytes.length}`)]));
+  if (bytes.length > maxBytes)
+    return err(invalid([violation("/", `a secret must not exceed ${maxBytes} bytes; this one has ${bytes.length}`)]));
   return ok(bytes);
 }
 
@@ -65,7 +68,7 @@ export const putSecret: Write = (turn, [name = ""], request) => {
   const { state } = turn;
   const isNew = !state.secrets.has(name);
   const refusal = forbidden(state, request, isNew ? "create_apps" : "update_apps", secretPath(name));
-  if (refusal) return refusalAnswer(refusal);
+  if (refusal) return refusalResponse(refusal);
   const secret: StoredSecret = { name, ...(request.body as SealedBody), changedAt: turn.timestamp };
   state.secrets.set(name, secret);
   turn.persist(storeKeys.secret(name), secret);
@@ -76,16 +79,16 @@ export const putSecret: Write = (turn, [name = ""], request) => {
 export const deleteSecret: Write = (turn, [name = ""], request) => {
   const { state } = turn;
   const refusal = forbidden(state, request, "delete_apps", secretPath(name));
-  if (refusal) return refusalAnswer(refusal);
+  if (refusal) return refusalResponse(refusal);
   if (!state.secrets.has(name))
-    return refusalAnswer({ kind: "notFound", code: "secretNotFound", message: `Secret '${name}' does not exist` });
-  // Also of apps that this visitor may not see it counts that there are some.
+    return refusalResponse({ kind: "notFound", code: "secretNotFound", message: `Secret '${name}' does not exist` });
+  // Apps that the caller may not view also count as users of the secret, and are listed as "others".
   const users = usersBySecret(state, request, () => "others").get(name);
   if (users && !flag(request.query, "force")) {
     const shown = [...users.apps, ...users.jobs];
     const names = `${shown.slice(0, 10).join(", ")}${shown.length > 10 ? `, and ${shown.length - 10} more` : ""}`;
     const message = `Secret '${name}' is used by ${names}, whose new tasks cannot start without it. To delete it anyway, use '?force=true'`;
-    return refusalAnswer({ kind: "conflict", code: "inUse", message });
+    return refusalResponse({ kind: "conflict", code: "inUse", message });
   }
   state.secrets.delete(name);
   turn.persist(storeKeys.secret(name), undefined);
@@ -102,12 +105,12 @@ function secretJson(state: MarathonState, secret: StoredSecret, { apps, jobs }: 
   return { name, changedAt, apps, jobs, problem: canOpen(state, secret) ? undefined : "sealed with another key" };
 }
 
-/** @param unseen what stands for an app that the visitor may not see; absent: it is left out */
-function usersBySecret(state: MarathonState, visitor: Visitor, unseen?: () => string): ReadonlyMap<string, Users> {
-  const sees = viewOf(state, visitor);
+/** @param hiddenName returns the placeholder for an app that the caller may not view; without it, such apps are omitted */
+function usersBySecret(state: MarathonState, caller: Visitor, hiddenName?: () => string): ReadonlyMap<string, Users> {
+  const canView = viewOf(state, caller);
   const found = new Map<string, Users>();
   const add = (kind: keyof Users, id: string, path: string, app: App): void => {
-    const shown = sees(path) ? id : unseen?.();
+    const shown = canView(path) ? id : hiddenName?.();
     for (const name of shown === undefined ? [] : namedSecrets(app)) {
       const users = found.get(name) ?? { apps: [], jobs: [] };
       found.set(name, users);
@@ -141,7 +144,7 @@ function definitionsInUse(state: MarathonState): ReadonlySet<App> {
   return new Set([...found].flatMap((app) => app ?? []));
 }
 
-/** What has waited for it may be launched. What runs goes on with the value that it has. */
+/** Lets apps and jobs that were waiting for this secret launch. Running tasks keep their current value. */
 function wakeUsers(turn: Turn, name: string): void {
   const specs = [...definitionsInUse(turn.state), ...[...turn.state.jobs.runs.all()].map(({ spec }) => spec)];
   for (const app of specs) {

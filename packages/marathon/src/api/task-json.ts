@@ -10,7 +10,7 @@ import type { HealthResult } from "../state/health-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { definitionOf } from "../state/spec-of.ts";
 
-/** A task as the REST API shows it. Times, ports and version belong to a task that has not ended. */
+/** Renders a task for the REST API. Times, ports and version are included only until the task terminates. */
 export function taskJson(state: MarathonState, instance: Instance): Task | undefined {
   const { task, agent } = instance;
   if (!task) return undefined;
@@ -54,7 +54,7 @@ export function tasksOf(state: MarathonState, appId: string): Task[] {
   });
 }
 
-/** Empty for an app without health checks: the key is always written, as Marathon does it. */
+/** Returns an empty list for an app without health checks, because Marathon always includes the key. */
 function healthJson(state: MarathonState, instance: Instance, app: App | undefined): readonly HealthCheckResult[] {
   if (!app?.healthChecks.length) return [];
   const results = state.health.results.get(instance.id);

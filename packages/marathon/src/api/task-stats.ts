@@ -4,14 +4,14 @@ import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { taskJson } from "./task-json.ts";
 
-/** Of all instances of an app. Looks at none of them, however many there are. */
+/** Counts the tasks of an app in constant time, without iterating over its instances. */
 export function countTasks({ instances }: MarathonState, app: App): TaskCounts {
   const { staged, running, shownHealthy, shownSick } = instances.tallyOf(app.id);
   const hasChecks = app.healthChecks.length > 0;
   return { staged, running, healthy: hasChecks ? shownHealthy : 0, unhealthy: hasChecks ? shownSick : 0 };
 }
 
-/** Statistics by version, under the key `taskStats`; a category without tasks is left out. */
+/** Returns the `taskStats` statistics by version. Categories without tasks are omitted. */
 export function taskStats(state: MarathonState, app: App, nowMs: number): TaskStats {
   const instances = state.instances.ofApp(app.id).filter((instance) => taskJson(state, instance) !== undefined);
   const latest = instances.filter((instance) => instance.configVersion === app.versionInfo.lastConfigChangeAt);

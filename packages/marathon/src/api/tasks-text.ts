@@ -28,7 +28,10 @@ function linesOf(state: MarathonState, app: App): string[] {
   });
 }
 
-/** A task of a definition before, with fewer ports, has port 0. A port of the container is left out while its address is not known. */
+/**
+ * A task of an older definition that lacks this port is listed with port 0. A container port is omitted until its address is
+ * known.
+ */
 function endpointsOf(app: App, instance: Instance, isMapped: boolean, portIndex: number): readonly string[] {
   const address = instanceAddress(app, instance, undefined, portIndex);
   if (address) return [`${address.host}:${address.port}`];

@@ -16,8 +16,8 @@ import { wipeInstance } from "../volumes/remove-volumes.ts";
 import { flag, json, text } from "./answers.ts";
 import { appsBelow } from "./apps-read.ts";
 import { scaleDown } from "./apps-write.ts";
-import { answered, refused } from "./change-answers.ts";
-import type { Finish } from "./change-state.ts";
+import { prepareWithResponse, refused } from "./change-answers.ts";
+import type { PreparedChange } from "./change-state.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Change, Read } from "./request.ts";
 import { taskJson } from "./task-json.ts";
@@ -25,7 +25,7 @@ import { textTasks } from "./tasks-text.ts";
 
 export const listTasks: Read = (state, _params, request) => {
   const { query, headers } = request;
-  const sees = viewOf(state, request);
+  const canView = viewOf(state, request);
   if (headers["accept"]?.includes("text/plain")) return text(textTasks(state, appsBelow(state, "/", request)));
   const wanted = new Set<string>(
     [...(query["status"] ?? []), ...(query["status[]"] ?? [])]
@@ -37,7 +37,7 @@ export const listTasks: Read = (state, _params, request) => {
       instance.task !== undefined &&
       !instance.task.containers &&
       !isRunSpecId(instance.appId) &&
-      sees(instance.appId) &&
+      canView(instance.appId) &&
       (wanted.size === 0 || wanted.has(statusOf(instance))),
   );
   const body = objectPieces<TaskList>(
@@ -64,7 +64,7 @@ export const deleteTasks: Change = function* (now, _params, request) {
   return yield* killTasks(now, instances, request);
 };
 
-/** An instance by its own id or by the id of its present task. */
+/** Finds an instance by its own ID or by the ID of its current task. */
 function findInstance(state: MarathonState, id: string): Instance | undefined {
   const instance = state.instances.get(instanceIdOfTask(id) ?? id);
   return instance && (instance.id === id || instance.task?.id === id) ? instance : undefined;
@@ -96,8 +96,11 @@ export const deleteAppTask: Change = function* (now, [path = "", taskId = ""], r
   return { ...finish, make };
 };
 
-/** Killed tasks are replaced; with `scale` the apps shrink, with `wipe` the instance itself is given up and another takes its place. */
-function* killTasks(now: Moment, instances: readonly Instance[], request: ApiRequestEvent): Sliced<Finish> {
+/**
+ * Killed tasks are normally replaced. With `scale`, the apps are scaled down instead. With `wipe`, the instance itself is removed
+ * and a new one replaces it.
+ */
+function* killTasks(now: Moment, instances: readonly Instance[], request: ApiRequestEvent): Sliced<PreparedChange> {
   const { query } = request;
   for (const appId of new Set(instances.map((instance) => instance.appId))) {
     const refusal = forbidden(now.state, request, "update_apps", appId);
@@ -108,11 +111,13 @@ function* killTasks(now: Moment, instances: readonly Instance[], request: ApiReq
   if (scale && wipe) return refused({ kind: "badRequest", message: "You cannot use scale and wipe at the same time." });
   const withTask = instances.filter((instance) => instance.task !== undefined);
   if (scale)
-    return yield* answered(scaleDown(now, byApp(withTask.filter(isWanted)), { by: request, force: flag(query, "force") }));
+    return yield* prepareWithResponse(
+      scaleDown(now, byApp(withTask.filter(isWanted)), { by: request, force: flag(query, "force") }),
+    );
   return { make: (turn) => killNow(turn, withTask, wipe) };
 }
 
-/** One that is suspended is not among those that the app has. */
+/** A suspended instance does not count toward the app's instance count. */
 function isWanted(instance: Instance): boolean {
   return !isSuspended(instance);
 }

@@ -1,4 +1,4 @@
-/** Names the fields of a definition that nobody knows: `instance` or `memory`, which Marathon has always passed over in silence. */
+/** Detects unknown fields in a definition, such as `instance` or `memory`. Apache Marathon ignores them silently. */
 import {
   type AnySchema,
   appFields,
@@ -13,46 +13,52 @@ import {
 import { nearestNames } from "@mesolite/base";
 import { definitionKind } from "../runspec/definition-kind.ts";
 
-/** What may stand somewhere in a document. Without `fields` and `items` anything may: values, and objects with names of the user's. */
-interface Known {
-  readonly fields?: ReadonlyMap<string, Known>;
-  readonly items?: Known;
+/**
+ * The fields that are allowed at one position in a document. Without `fields` and `items`, anything is allowed, as for scalar
+ * values and objects with user-defined keys.
+ */
+interface KnownFields {
+  readonly fields?: ReadonlyMap<string, KnownFields>;
+  readonly items?: KnownFields;
 }
 
-const anything: Known = {};
+const anything: KnownFields = {};
 
-/** Marathon has written these beside a definition, or once had them: whoever saved an app and sends it back has done nothing wrong. */
-const written = [...Object.keys(appStatusSchema.fields), "storeUrls"].sort();
+/**
+ * Marathon returns these fields with a definition, or used to accept them. Exporting an app and submitting it again must not
+ * cause warnings.
+ */
+const responseOnlyFields = [...Object.keys(appStatusSchema.fields), "storeUrls"].sort();
 
-function knownOf({ shape }: AnySchema): Known {
+function knownOf({ shape }: AnySchema): KnownFields {
   if (shape.type === "array") return { items: knownOf(shape.items) };
   if (shape.type === "union") return shape.options.map(knownOf).find(({ fields }) => fields) ?? anything;
   if (shape.type !== "object") return anything;
   return { fields: new Map(Object.entries(shape.fields).map(([name, field]) => [name, knownOf(field)])) };
 }
 
-/** Fields that only answers have: they may be sent back. */
-function withMore(
-  { fields = new Map<string, Known>() }: Known,
+/** Adds fields that only responses have, so that clients may send them back. */
+function withExtraFields(
+  { fields = new Map<string, KnownFields>() }: KnownFields,
   names: readonly string[],
-): { readonly fields: Map<string, Known> } {
+): { readonly fields: Map<string, KnownFields> } {
   return { fields: new Map([...fields, ...names.map((name) => [name, anything] as const)]) };
 }
 
-const app: Known = withMore(knownOf(appFields), written);
+const app: KnownFields = withExtraFields(knownOf(appFields), responseOnlyFields);
 const pod = knownOf(podFields);
 const groupFields = new Map([...(knownOf(groupShellSchema).fields ?? []), ["apps", { items: app }], ["pods", anything]]);
-const group: Known = { fields: groupFields };
+const group: KnownFields = { fields: groupFields };
 groupFields.set("groups", { items: group });
 
 const secret = knownOf(secretValueSchema);
 
-const schedule = withMore(knownOf(scheduleFields), ["nextRunAt"]);
-const job = withMore(knownOf(jobFields), [...jobEmbeds, "lastSkipped"]);
+const schedule = withExtraFields(knownOf(scheduleFields), ["nextRunAt"]);
+const job = withExtraFields(knownOf(jobFields), [...jobEmbeds, "lastSkipped"]);
 job.fields.set("schedules", { items: schedule });
 
-/** What a request's body should be: undefined where it is no definition. */
-function documentAt(method: string, path: string): Known | undefined {
+/** Returns the expected structure of a request body, or undefined if the route does not take a definition. */
+function documentAt(method: string, path: string): KnownFields | undefined {
   if (method === "DELETE" || /\/(?:restart|delay|delete)$/.test(path)) return undefined;
   if (method === "POST" && /^\/v2\/(?:apps|pods)\/.+\/rollback$/.test(path)) return undefined;
   if (/^\/v2\/pods(?:\/|$)/.test(path)) return pod;
@@ -64,28 +70,31 @@ function documentAt(method: string, path: string): Known | undefined {
   return /^\/v2\/groups(?:\/|$)/.test(path) ? group : undefined;
 }
 
-/** True where an empty body can only be a mistake, such as `curl -d @FILE` with a name that is none. */
+/** Returns true if an empty body can only be a mistake, such as `curl -d @FILE` with a file that does not exist. */
 export function needsBody(method: string, path: string): boolean {
   return documentAt(method, path) !== undefined;
 }
 
-/** Whether a body is one app, pod or job: groups and lists may have thousands, and secrets have a bound of their own. */
+/**
+ * Returns whether the body is a single app, pod or job. Groups and lists may contain thousands, and secrets have their own size
+ * limit.
+ */
 export function isOneDefinition(method: string, path: string): boolean {
   const document = documentAt(method, path);
   return document === app || document === pod || document === job;
 }
 
-/** A header is to be read: of a document full of unknown names these are enough. */
-const mostNamed = 5;
+/** The maximum number of unknown fields to report, so that the header stays readable. */
+const maxReported = 5;
 
 /**
- * A sentence for each of the first few fields of a body that nobody knows; fit for a header.
- * @param path as `plainPath` makes it
+ * Returns a warning for each of the first few unknown fields in a body. The warnings are safe to use in a header.
+ * @param path a path that `plainPath` has normalized
  */
 export function findUnknownFields(method: string, path: string, body: unknown): readonly string[] {
-  if (path === "/v2/apply" && Array.isArray(body)) return [...firstOf(unknownInDefinitions(body), mostNamed)];
+  if (path === "/v2/apply" && Array.isArray(body)) return [...firstOf(unknownInDefinitions(body), maxReported)];
   const known = documentAt(method, path);
-  return known ? [...firstOf(unknownFields(known, body, "", path.startsWith("/v2/") ? app : known), mostNamed)] : [];
+  return known ? [...firstOf(unknownFields(known, body, "", path.startsWith("/v2/") ? app : known), maxReported)] : [];
 }
 
 function* unknownInDefinitions(definitions: readonly unknown[]): Generator<string> {
@@ -103,8 +112,8 @@ function* firstOf<T>(items: Iterable<T>, count: number): Generator<T> {
   }
 }
 
-/** @param whole where a field that stands in the wrong place may belong */
-function* unknownFields(known: Known, value: unknown, path: string, whole: Known): Generator<string> {
+/** @param whole the structure in which to look for the correct position of a misplaced field */
+function* unknownFields(known: KnownFields, value: unknown, path: string, whole: KnownFields): Generator<string> {
   if (typeof value !== "object" || value === null) return;
   if (Array.isArray(value)) {
     if (known.items) for (const [i, item] of value.entries()) yield* unknownFields(known.items, item, `${path}(${i})`, whole);
@@ -114,45 +123,48 @@ function* unknownFields(known: Known, value: unknown, path: string, whole: Known
   for (const [name, field] of Object.entries(value)) {
     const inner = known.fields.get(name);
     if (inner) yield* unknownFields(inner, field, `${path}/${name}`, whole);
-    else if (field !== null) yield `unknown field ${path}/${plainName(name)} is ignored${advice(known.fields, name, whole)}`;
+    else if (field !== null) yield `unknown field ${path}/${headerSafeName(name)} is ignored${advice(known.fields, name, whole)}`;
   }
 }
 
-/** Longer names are no misspelt ones, and would take long to compare. */
-const longestName = 40;
+/** Longer names are unlikely to be typos, and would be slow to compare. */
+const maxNameLength = 40;
 
-/** What Compose and Kubernetes call it, and what a health check and an app call the same thing. */
-const otherNames = new Map([
+/** Synonyms from Docker Compose and Kubernetes. Health checks and apps also use different names for their command. */
+const synonyms = new Map([
   ["command", "cmd"],
   ["cmd", "command"],
   ["replicas", "instances"],
 ]);
 
-function advice(fields: ReadonlyMap<string, Known>, name: string, whole: Known): string {
-  if (name.length > longestName) return "";
-  const same = otherNames.get(name);
+function advice(fields: ReadonlyMap<string, KnownFields>, name: string, whole: KnownFields): string {
+  if (name.length > maxNameLength) return "";
+  const same = synonyms.get(name);
   if (same !== undefined && fields.has(same)) return `: did you mean ${same}?`;
-  const place = placeOf(name, whole);
+  const place = parentOfField(name, whole);
   if (place !== undefined) return `: it belongs in ${place}`;
   const [near] = nearestNames(name, [...fields.keys()]);
   return near === undefined ? "" : `: did you mean ${near}?`;
 }
 
-/** `image` at the top of an app: the object that has a field of this name, when it is the only one. */
-function placeOf(name: string, whole: Known): string | undefined {
-  const places = [...placesOf(name, whole, "")];
+/**
+ * Returns the path of the object where a misplaced field belongs, such as `image` at the top level of an app, if exactly one
+ * object has such a field.
+ */
+function parentOfField(name: string, whole: KnownFields): string | undefined {
+  const places = [...parentsOfField(name, whole, "")];
   return places.length === 1 ? places[0] : undefined;
 }
 
-function* placesOf(name: string, { fields }: Known, path: string): Generator<string> {
+function* parentsOfField(name: string, { fields }: KnownFields, path: string): Generator<string> {
   for (const [key, inner] of fields ?? []) {
     if (inner.fields?.has(name)) yield `${path}${key}`;
-    yield* placesOf(name, inner, `${path}${key}.`);
+    yield* parentsOfField(name, inner, `${path}${key}.`);
   }
 }
 
-/** A header takes neither quotes nor letters outside of ASCII. */
-function plainName(name: string): string {
+/** Replaces quotes and non-ASCII characters, which the header cannot contain. */
+function headerSafeName(name: string): string {
   const plain = name.replace(/[^\w .:/-]/g, "?");
-  return plain.length > longestName ? `${plain.slice(0, longestName)}...` : plain;
+  return plain.length > maxNameLength ? `${plain.slice(0, maxNameLength)}...` : plain;
 }

@@ -8,7 +8,7 @@ import { readVersion } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { healthOf } from "../versions/version-health.ts";
 import { deploymentStarted } from "./answers.ts";
-import { answered, refused } from "./change-answers.ts";
+import { prepareWithResponse, refused } from "./change-answers.ts";
 import type { Change } from "./request.ts";
 
 /** The stored versions of an app or pod, newest first. */
@@ -40,7 +40,7 @@ function rollBack(notFound: "appNotFound" | "podNotFound"): Change {
     if (version && !wanted) return refused({ kind: notFound, id, version: version.value });
     const update = rollBackApp(now, id, wanted, request);
     if (!update.ok) return refused(update.error);
-    return yield* answered(update.value, (plan, turn) => {
+    return yield* prepareWithResponse(update.value, (plan, turn) => {
       resetDelay(turn, id);
       return deploymentStarted(plan);
     });

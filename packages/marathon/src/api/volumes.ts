@@ -9,15 +9,15 @@ import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import type { Turn } from "../turn.ts";
 import { allVolumes } from "../volumes/list-volumes.ts";
 import { wipeInstance } from "../volumes/remove-volumes.ts";
-import { json, refusalAnswer } from "./answers.ts";
+import { json, refusalResponse } from "./answers.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Preview, Read, Write } from "./request.ts";
 
 /** `?app=` selects the volumes of one app or pod, or of all in a group. */
 export const listVolumes: Read = (state, _params, request) => {
-  const sees = viewOf(state, request);
+  const canView = viewOf(state, request);
   const scope = absoluteId(request.query["app"]?.[0] ?? "/");
-  const volumes = [...allVolumes(state)].filter(({ appId }) => isWithin(appId, scope) && sees(appId));
+  const volumes = [...allVolumes(state)].filter(({ appId }) => isWithin(appId, scope) && canView(appId));
   volumes.sort((a, b) => (a.persistenceId < b.persistenceId ? -1 : 1));
   const pieces = arrayPieces(volumes, (volume) => JSON.stringify(volume));
   return { status: 200, body: objectPieces<VolumeList>("volumes", pieces) };
@@ -46,12 +46,12 @@ function destroy(turn: Turn, { id, instanceId }: Volume): void {
 export const deleteVolume: { readonly write: Write; readonly preview: Preview } = {
   write: (turn, params, request) => {
     const volume = deletableVolume(turn.state, params, request, turn.nowMs);
-    if (!volume.ok) return refusalAnswer(volume.error);
+    if (!volume.ok) return refusalResponse(volume.error);
     destroy(turn, volume.value);
     return json<VolumeResponse>({ volume: { ...volume.value, state: "deleting" } }, 202);
   },
   preview: (state, params, request, nowMs) => {
     const volume = deletableVolume(state, params, request, nowMs);
-    return volume.ok ? json<VolumeResponse>({ volume: volume.value }) : refusalAnswer(volume.error);
+    return volume.ok ? json<VolumeResponse>({ volume: volume.value }) : refusalResponse(volume.error);
   },
 };

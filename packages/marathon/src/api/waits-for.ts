@@ -10,14 +10,16 @@ import type { MarathonState } from "../state/marathon-state.ts";
 
 type Wait = InstanceWait["waitsFor"];
 
-/** Apps of a step, and instances of an app, that are named one by one. The counts are of all. */
+/**
+ * The maximum number of apps per step, and of instances per app, that are listed individually. The counts include all instances.
+ */
 const maxApps = 20;
 const maxInstances = 20;
 
-/** Not of Marathon: what the present step of a deployment is not finished with. */
-export function waitsFor(state: MarathonState, { open }: Deployment, sees: Sees): AppWait[] {
+/** Returns what the current step of a deployment is still waiting for. This is a Mesolite extension. */
+export function waitsFor(state: MarathonState, { open }: Deployment, canView: Sees): AppWait[] {
   return [...open.values()]
-    .filter(({ app }) => sees(app))
+    .filter(({ app }) => canView(app))
     .slice(0, maxApps)
     .map((action) => appWaits(state, action));
 }

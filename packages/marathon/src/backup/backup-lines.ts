@@ -1,31 +1,31 @@
 /**
- * A backup is text: a first line that says what it is, then one JSON object for each key of the
- * store, in their order, and a last line.
+ * A backup is a text file: a header line that identifies the format, one JSON object per store key in key order, and a trailer
+ * line.
  */
 import { err, ok, type Result } from "@mesolite/base";
 import { decodeBase64, decodeUtf8, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { storeKeys } from "../store-keys.ts";
 
-const first = '{"backup":"mesolite marathon","form":1}';
-/** Tells a whole backup from one that was cut off. */
-const last = (entries: number): string => `{"entries":${entries}}`;
+const header = '{"backup":"mesolite marathon","form":1}';
+/** The trailer line, which distinguishes a complete backup from a truncated one. */
+const trailer = (entries: number): string => `{"entries":${entries}}`;
 
-/** Without line ends. */
+/** Yields the lines of a backup, without line terminators. */
 export function* backupLines(store: ReadonlyMap<string, Uint8Array>): Generator<string, void, undefined> {
-  yield first;
+  yield header;
   const keys = [...store.keys()].filter((key) => key !== storeKeys.errand).sort();
   for (const key of keys) yield lineOf(key, store.get(key) ?? new Uint8Array(0));
-  yield last(keys.length);
+  yield trailer(keys.length);
 }
 
-/** Nearly all values are JSON themselves, and stay readable. */
+/** Almost all values are JSON, and are embedded as such to keep them readable. */
 function lineOf(key: string, value: Uint8Array): string {
   const name = JSON.stringify(key);
   const text = decodeUtf8(value);
   return isCompactJson(text) ? `{"key":${name},"json":${text}}` : `{"key":${name},"bytes":"${encodeBase64(value)}"}`;
 }
 
-/** As we store it: what is read back has the same bytes. */
+/** Returns whether the text survives parsing and serializing unchanged, so that a restore yields the same bytes. */
 function isCompactJson(text: string): boolean {
   try {
     return JSON.stringify(JSON.parse(text)) === text;
@@ -34,30 +34,30 @@ function isCompactJson(text: string): boolean {
   }
 }
 
-/** Takes a backup's lines one after the other. */
+/** Parses a backup line by line. */
 export class BackupReader {
   readonly #contents = new Map<string, Uint8Array>();
   #lines = 0;
   #problem: string | undefined;
-  #isWhole = false;
+  #isComplete = false;
 
   take(line: string): void {
     this.#lines++;
-    if (this.#problem !== undefined || (line === "" && this.#isWhole)) return;
+    if (this.#problem !== undefined || (line === "" && this.#isComplete)) return;
     if (this.#lines === 1) {
-      if (line !== first) this.#problem = "the file is not a Mesolite Marathon backup";
+      if (line !== header) this.#problem = "the file is not a Mesolite Marathon backup";
       return;
     }
-    if (this.#isWhole || !this.#takeEntry(line)) this.#problem = `line ${this.#lines} is invalid`;
+    if (this.#isComplete || !this.#takeEntry(line)) this.#problem = `line ${this.#lines} is invalid`;
   }
 
   end(): Result<ReadonlyMap<string, Uint8Array>> {
     if (this.#problem !== undefined) return err(this.#problem);
-    return this.#isWhole ? ok(this.#contents) : err("the file is truncated: its last line is missing");
+    return this.#isComplete ? ok(this.#contents) : err("the file is truncated: its last line is missing");
   }
 
   #takeEntry(line: string): boolean {
-    if (line === last(this.#contents.size)) return (this.#isWhole = true);
+    if (line === trailer(this.#contents.size)) return (this.#isComplete = true);
     const value = parsed(line);
     if (typeof value !== "object" || value === null || !("key" in value) || typeof value.key !== "string") return false;
     const bytes =

@@ -18,7 +18,7 @@ function read(lines: Iterable<string>) {
 }
 
 describe("a backup", () => {
-  test("has every byte but the errand that it was made by, and can be read by people", () => {
+  test("preserves every byte except the pending backup request, and is human-readable", () => {
     const lines = [...backupLines(contents)];
     expect(lines[1]).toBe('{"key":"apps/web","json":{"id":"/web","cpus":0.1}}');
     const kept = [...contents].filter(([key]) => key !== "errand").sort(([a], [b]) => (a < b ? -1 : 1));
@@ -32,9 +32,9 @@ describe("a backup", () => {
     ["a half", [...backupLines(contents)].slice(0, 3), /truncated/],
     ["one that lacks a line", [...backupLines(contents)].filter((_, i) => i !== 2), /^line \d+ is invalid/],
     ["one that goes on behind its end", [...backupLines(contents), "{}"], /^line \d+ is invalid/],
-  ])("is refused when it is %s", (_, lines, sentence) => {
+  ])("is rejected when it is %s", (_, lines, message) => {
     const found = read(lines);
-    expect(found.ok ? "read" : found.error).toMatch(sentence);
+    expect(found.ok ? "read" : found.error).toMatch(message);
   });
 });
 
@@ -47,9 +47,9 @@ test.each([
   ["s3://b/x", /expected file:\/\/\/DIRECTORY\/FILE/],
   ["/b/x", /expected file:\/\/\/DIRECTORY\/FILE/],
   ["file:///b/", /expected file:\/\/\/DIRECTORY\/FILE/],
-])("DELETE /v2/leader?backup=%s writes beside --backup_location only", (uri, expected) => {
-  const errand = readErrand({ backup: [uri] }, "/b/location");
-  if (expected instanceof RegExp) expect(errand.ok ? "taken" : errand.error).toMatch(expected);
-  else expect(errand).toEqual({ ok: true, value: expected });
+])("DELETE /v2/leader?backup=%s writes only next to --backup_location", (uri, expected) => {
+  const request = readErrand({ backup: [uri] }, "/b/location");
+  if (expected instanceof RegExp) expect(request.ok ? "taken" : request.error).toMatch(expected);
+  else expect(request).toEqual({ ok: true, value: expected });
   expect(readErrand({ backup: [uri] }, undefined).ok).toBe(false);
 });
