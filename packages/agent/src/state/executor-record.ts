@@ -25,7 +25,7 @@ export interface ExecutorRecord {
   /** Set only if the sandbox is not at its default path. Use `sandboxOf` instead of reading this. */
   readonly sandboxDir?: string;
   readonly info: ExecutorInfo;
-  /** To start its container, and to find it again. */
+  /** Used to launch and to recover the executor's container. */
   readonly spec?: ContainerSpec;
   readonly attempt: number;
   readonly phase: ContainerPhase;
@@ -33,13 +33,13 @@ export interface ExecutorRecord {
   readonly pid?: number;
   readonly network?: ContainerNetwork;
   readonly kill?: KillIntent;
-  /** Used to launch and to recover the executor's container. */
-  readonly connection?: ExecutorConnection;
   /** For a custom executor. Absent before it subscribes and while it is disconnected. */
-  readonly hasSubscribed: boolean;
+  readonly connection?: ExecutorConnection;
   /** Whether a custom executor has ever subscribed, including to a previous agent process. */
-  readonly driverPid?: string;
+  readonly hasSubscribed: boolean;
   /** The address of a v0 driver that has subscribed. A restarted agent uses it to request a reconnect. */
+  readonly driverPid?: string;
+  /** The acknowledged terminal tasks, oldest first. They are kept for the API. */
   readonly completedTasks: readonly TaskRecord[];
 }
 
