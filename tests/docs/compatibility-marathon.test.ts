@@ -55,8 +55,7 @@ test("every endpoint has one row, and unsupported endpoints have no route", () =
 });
 
 test.each([
-  // Marathon has no `fields` parameter.
-  ["Parameters of requests", routes.flatMap(({ query = {} }) => Object.keys(query)).filter((name) => name !== "fields")],
+  ["Parameters of requests", routes.flatMap(({ query = {} }) => Object.keys(query))],
   ["Events", eventTypes],
   ["Flags", marathonFlags.map(({ name }) => name)],
 ] as const)("each has one row: %s", (heading, names) => {
